@@ -7,6 +7,7 @@ import {
   type PlannedGroup,
   type TablePlan,
 } from '../../tools/cluster/simulate/hosts/hosts-plan.ts';
+import type { LifeStep } from '../../tools/cluster/simulate/hosts/life-plan.ts';
 
 interface Story {
   readonly promise: string;
@@ -56,6 +57,20 @@ function table(ticks: number, changes: Partial<TablePlan> = {}): Partial<HostsPl
 
 /** The plan that `npm run simulate -- --tables --servers 3 --ticks 2000` draws, without any change. */
 const drawn = (seed: number) => drawHostsPlan(seed, 2000, { hosts: 'tables', servers: 3 });
+
+/** Three founders and a fourth host, without clients. */
+function life(seed: number, steps: readonly LifeStep[]): HostsPlan {
+  const changes = {
+    hosts: [...members, 'h4'],
+    life: { founders: 3, steps },
+    lostAfterMs: 1000,
+    workTicks: 20_000,
+  };
+  return story(seed, { ...table(0, { clients: 0, mostOperatorTicks: 1e6 }), ...changes });
+}
+
+const join = { kind: 'join', host: 3 } as const;
+const lose = { kind: 'lose', host: 0 } as const;
 
 export const stories: readonly Story[] = [
   {
@@ -140,6 +155,36 @@ export const stories: readonly Story[] = [
     promise: 'readers see all changes of changeAll, or none',
     ...{ bug: 'changes-one-by-one', check: 'changeAll' },
     planOf: (seed) => story(seed, table(1500, { mostOperatorTicks: 1e6 })),
+  },
+  {
+    promise: 'the replicas of a lost host are replaced',
+    ...{ bug: 'lost-replica-kept', check: 'desired' },
+    planOf: (seed) => life(seed, [lose, join]),
+  },
+  {
+    promise: 'a lost host is replaced as a voter of the directory',
+    ...{ bug: 'lost-voter-kept', check: 'desired' },
+    planOf: (seed) => life(seed, [lose, { kind: 'remove', host: 0 }, join]),
+  },
+  {
+    promise: 'the planner is quiet once the hosts are balanced',
+    ...{ bug: 'planner-never-quiet', check: 'L2' },
+    planOf: (seed) => ({ ...life(seed, [join]), workTicks: 5000 }),
+  },
+  {
+    promise: 'a host retires without taking the only replica of a shard with it',
+    ...{ bug: 'removed-before-drained', check: 'L2' },
+    planOf: (seed) => life(seed, [join, { kind: 'configure', copies: 1 }, { kind: 'retire', host: 0 }]),
+  },
+  {
+    promise: 'a move to a lost host is cancelled',
+    ...{ bug: 'stalled-migration-kept', check: 'L2' },
+    planOf: (seed) => life(seed, [join, lose]),
+  },
+  {
+    promise: 'no shard of a dropped table serves a key',
+    ...{ bug: 'dropped-shards-stay-open', check: 'removal' },
+    planOf: (seed) => life(seed, [{ kind: 'drop' }]),
   },
   {
     promise: 'a host reads every record that it has written',

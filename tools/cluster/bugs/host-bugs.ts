@@ -2,7 +2,7 @@
 
 import type { KnownBug } from './known-bug.ts';
 
-const handover = 'runtime/tables/migration.ts';
+const commands = 'runtime/tables/migration-commands.ts';
 const rest = 'spec/rules/rest.ts';
 
 const restBugs: readonly KnownBug[] = [
@@ -61,7 +61,7 @@ const tableBugs: readonly KnownBug[] = [
     id: 'serves-before-last-changes',
     name: 'the new part serves before the last changes are copied',
     why: 'Writes that the source shard has acknowledged are lost.',
-    path: handover,
+    path: commands,
     from: '[...last, putState(next)]',
     to: '[putState(next)]',
   },
@@ -69,15 +69,15 @@ const tableBugs: readonly KnownBug[] = [
     id: 'former-stamp-accepted',
     name: 'the new part accepts copies with the stamp of a former leader',
     why: 'A delayed migration write overwrites newer values.',
-    path: handover,
-    from: 'changeIf(target, [isOurs], operations)',
+    path: 'runtime/tables/row-copy.ts',
+    from: 'changeIf(target, [this.#isOurs], operations)',
     to: 'changeIf(target, [], operations)',
   },
   {
     id: 'old-part-keeps-places',
     name: 'the old part does not give up the places',
     why: 'Two shards serve the same keys.',
-    path: handover,
+    path: commands,
     from: 'places: without(known.places, places)',
     to: 'places: known.places',
   },
@@ -85,24 +85,24 @@ const tableBugs: readonly KnownBug[] = [
     id: 'sealed-handover-not-continued',
     name: 'the next leader gives up if the old part has given up the places already',
     why: 'No shard serves the key range any more (redis #4937).',
-    path: handover,
-    from: 'return succeeded ? revision : null;',
-    to: 'return succeeded && !isSealed ? revision : null;',
+    path: commands,
+    from: 'if (succeeded) return revision;',
+    to: 'if (succeeded && !isSealed) return revision;',
   },
   {
     id: 'removes-before-records-are-known',
     name: 'a host removes a part when it has applied the directory, before it has read the records',
     why: 'A host that has started a minute before the others deletes replicas that are in use.',
-    path: 'runtime/tables/host-tables.ts',
-    from: 'await this.#readRecords();',
-    to: 'if (!(await this.#directory.sharedStore.isUpToDate())) return;',
+    path: 'runtime/tables/local-replicas.ts',
+    from: 'await tables.directory.refresh();',
+    to: 'if (!(await tables.directory.node.sharedStore.isUpToDate())) return;',
   },
   {
     id: 'removal-not-repeated',
     name: 'a host does not try again to remove a part if the directory has not answered',
     why: 'The shard keeps its memory and its disk space until the table changes.',
-    path: 'runtime/tables/host-tables.ts',
-    from: 'this.isClosed || this.#retire(id)',
+    path: 'runtime/tables/local-replicas.ts',
+    from: 'this.#tables.isClosed || this.#retire(id)',
     to: 'undefined',
   },
   {
@@ -112,6 +112,59 @@ const tableBugs: readonly KnownBug[] = [
     path: 'runtime/tables/table.ts',
     from: 'const comparisons = changes.flatMap(',
     to: "if (!('expected' in first)) await this.#change(shardKey, success.shift()!);\nconst comparisons = changes.flatMap(",
+  },
+];
+
+const planner = 'runtime/tables/planner';
+
+const lifeBugs: readonly KnownBug[] = [
+  {
+    id: 'lost-replica-kept',
+    name: 'the replica of a lost host is not replaced',
+    why: 'The next failure takes the shard down.',
+    path: `${planner}/placement.ts`,
+    from: "view.stays(host) && view.replicaState(id, host) !== 'stopped'",
+    to: "view.stateOf(host) === 'active'",
+  },
+  {
+    id: 'lost-voter-kept',
+    name: 'a lost host keeps its vote in the directory',
+    why: 'After a second loss no table opens, and no host can join.',
+    path: `${planner}/plan-directory.ts`,
+    from: ' ?? changeVoters(view)',
+    to: '',
+  },
+  {
+    id: 'planner-never-quiet',
+    name: 'the planner moves a replica to a host that has only one fewer',
+    why: 'Shards move back and forth for ever.',
+    path: `${planner}/placement.ts`,
+    from: 'count(this.#replicas, spare) < 2',
+    to: 'count(this.#replicas, spare) < 1',
+  },
+  {
+    id: 'removed-before-drained',
+    name: 'a retiring host is removed while it still has replicas',
+    why: 'With one copy, the shards of that host are lost.',
+    path: `${planner}/plan.ts`,
+    from: '!isUsed && replicas.length === 0 && ',
+    to: '',
+  },
+  {
+    id: 'stalled-migration-kept',
+    name: 'a migration whose target has no quorum is not cancelled',
+    why: 'Its source can never be repaired, split or moved again.',
+    path: `${planner}/plan.ts`,
+    from: '...cancellations(view),',
+    to: '',
+  },
+  {
+    id: 'dropped-shards-stay-open',
+    name: 'a table is dropped without closing its shards',
+    why: 'A host with a stale record acknowledges writes that no one can read.',
+    path: `${planner}/plan.ts`,
+    from: 'shards: shards.map(({ id }) => id)',
+    to: 'shards: []',
   },
 ];
 
@@ -177,4 +230,4 @@ const dataBugs: readonly KnownBug[] = [
   },
 ];
 
-export const hostBugs: readonly KnownBug[] = [...restBugs, ...tableBugs, ...dataBugs];
+export const hostBugs: readonly KnownBug[] = [...restBugs, ...tableBugs, ...lifeBugs, ...dataBugs];

@@ -127,7 +127,9 @@ export class HostFaults {
   /** Redirects the fault to the host that is running a migration, if there is one. */
   #retarget(fault: HostFault): HostFault {
     const { hosts, groups } = this.#dependencies;
-    const [migration] = hosts.flatMap(({ program }) => program?.record?.underWay ?? []);
+    const [migration] = hosts
+      .flatMap(({ program }) => [...(program?.records.values() ?? [])])
+      .flatMap(({ underWay }) => underWay);
     const replicas = groups.byName.get(`${SHARD_GROUP_PREFIX}${migration?.from}`)?.replicas ?? [];
     const server = replicas.findIndex(({ role }) => role.startsWith('leader'));
     if (server === -1) return fault;

@@ -3,7 +3,7 @@
 import type { RaftHost } from '../../../../runtime/groups/raft-host.ts';
 import { InvalidOptionsError, RaftError, RequestTooLargeError } from '../../../../runtime/raft/errors.ts';
 import type { RaftNode } from '../../../../runtime/shared/raft-node.ts';
-import { HostTables } from '../../../../runtime/tables/host-tables.ts';
+import { tablesOfHosts } from '../../../../runtime/tables/host-tables.ts';
 import {
   DifferentPartsError,
   openTable,
@@ -33,7 +33,6 @@ export class HostProgram {
   isUndisturbed = false;
   /** Null until the table is open. */
   table: Table<string> | null = null;
-  #tables: HostTables | null = null;
   readonly #world: World<HostsPlan>;
   /** The description of each pending call, keyed by the function that resolves it. */
   readonly #pending = new Map<(outcome: 'unknown') => void, string>();
@@ -51,9 +50,9 @@ export class HostProgram {
     this.openGroups();
   }
 
-  /** The latest table record that this host has seen. */
-  get record(): TableRecord | undefined {
-    return this.#tables?.record(TABLE);
+  /** The latest records that this host has seen, by the name of the table. */
+  get records(): ReadonlyMap<string, TableRecord> {
+    return tablesOfHosts.get(this.host)?.directory.tables ?? new Map();
   }
 
   /** The descriptions of the pending calls. */
@@ -132,7 +131,6 @@ export class HostProgram {
   async #openTable(options: TableOptions): Promise<void> {
     while (this.table === null) {
       await this.call('open the table', async () => {
-        this.#tables = await HostTables.of(this.host);
         this.table = await openTable(this.host, TABLE, options);
       });
       await this.sleep(RETRY_TICKS);

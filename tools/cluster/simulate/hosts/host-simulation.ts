@@ -6,14 +6,18 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { defaultTimers } from '../../../../runtime/raft/raft-node-options.ts';
 import { DIRECTORY } from '../../../../runtime/tables/join.ts';
+import { activeShards } from '../../../../runtime/tables/table-record.ts';
+import { tablesStatus } from '../../../../runtime/tables/tables-status.ts';
 import { isLeader } from '../../../../spec/cluster-view.ts';
 import { Cuts } from '../partition.ts';
 import type { Outcome } from '../simulation.ts';
 import { type TraceSink, World } from '../world.ts';
+import { DesiredState } from './desired-state.ts';
 import { GroupClients } from './group-clients.ts';
 import { HostFaults } from './host-faults.ts';
 import type { HostProgram } from './host-program.ts';
 import type { HostsPlan } from './hosts-plan.ts';
+import { Operator } from './operator.ts';
 import { Recovery } from './recovery.ts';
 import { ShardOwners } from './shard-owners.ts';
 import { type HostDependencies, SimulatedHost } from './simulated-host.ts';
@@ -61,12 +65,19 @@ export async function simulateHosts(plan: HostsPlan, options: HostsOptions = {})
   return { seed: plan.seed, failure, ticks: timeline.tick, ...run.stats() };
 }
 
+function tableOf(hosts: readonly SimulatedHost[], shard: number): string | undefined {
+  const records = hosts.flatMap(({ program }) => [...(program?.records ?? [])]);
+  return records.find(([, record]) => activeShards(record).some(({ id }) => id === shard))?.[0];
+}
+
 class HostsRun {
   readonly #world: World<HostsPlan>;
   readonly #hosts: SimulatedHost[] = [];
   readonly #groups: WatchedGroups;
   readonly #faults: HostFaults;
   readonly #recovery: Recovery;
+  readonly #operator: Operator;
+  readonly #desired: DesiredState;
   readonly #workload: Workload;
   readonly #groupClients: GroupClients;
   readonly #tableClients: TableClients | null;
@@ -74,7 +85,7 @@ class HostsRun {
   constructor(world: World<HostsPlan>, tracedGroup: string) {
     const { plan } = world;
     const hosts = this.#hosts;
-    const owners = new ShardOwners(world);
+    const owners = new ShardOwners(world, (id) => tableOf(hosts, id));
     const groups = new WatchedGroups({ world, hosts, tracedGroup, onGroup: (group) => owners.follow(group) });
     const dependencies: HostDependencies = {
       world,
@@ -91,6 +102,8 @@ class HostsRun {
     this.#faults = new HostFaults(dependencies);
     owners.onStep = () => this.#faults.onMigrationStep();
     this.#recovery = new Recovery(dependencies);
+    this.#operator = new Operator(dependencies, this.#recovery);
+    this.#desired = new DesiredState(dependencies, this.#recovery, this.#operator);
     this.#groupClients = new GroupClients(workload);
     this.#tableClients = plan.table && new TableClients(workload, plan.table, owners);
   }
@@ -99,12 +112,15 @@ class HostsRun {
     const { plan, timeline } = this.#world;
     for (const host of this.#hosts) {
       host.start();
-      if (host.joinsLater) timeline.at(plan.joinTick ?? 0, null, () => host.start());
+      if (host.joinsLater && plan.joinTick !== null) timeline.at(plan.joinTick, null, () => host.admit());
     }
     this.#workload.start(plan.ticks);
+    void this.#operator.run();
     await this.#advance(plan.ticks);
     if (plan.outageTicks > 0) await this.#outage();
+    await this.#finishLife();
     await this.#recover();
+    if (plan.life !== null || plan.awaitsRemoval) await this.#settle();
     await this.#failQuiescedLeader();
     await this.#recover();
     await this.#useAgain();
@@ -122,8 +138,38 @@ class HostsRun {
   async #outage(): Promise<void> {
     this.#faults.heal();
     for (const host of this.#hosts) host.crash();
-    this.#hosts[0]?.start();
+    this.#hosts.find(({ isPresent }) => isPresent)?.start();
     await this.#advance(this.#world.plan.outageTicks);
+  }
+
+  /** Without faults, each remaining step of the operator must succeed. */
+  async #finishLife(): Promise<void> {
+    this.#faults.heal();
+    for (
+      let { step } = this.#operator;
+      step !== null && this.#world.failure === null;
+      { step } = this.#operator
+    ) {
+      const problem = `The operator's step ${JSON.stringify(step)} does not succeed.`;
+      await this.#await('life', this.#world.plan.workTicks, () =>
+        this.#operator.step === step ? problem : null,
+      );
+    }
+  }
+
+  async #settle(): Promise<void> {
+    await this.#await('desired', this.#world.plan.workTicks, () => this.#desired.missing());
+    const [program] = this.#programs;
+    if (program === undefined || this.#world.failure !== null) return;
+    const call = program.call('status', () => tablesStatus(program.host));
+    const outcome = await this.#finish(call, 'There is no status.');
+    const { isSettled = false, problems = [] } = typeof outcome === 'object' ? outcome.result : {};
+    // A host that is gone, but was never removed, needs the operator's attention.
+    const count = (kind: string) =>
+      this.#world.plan.life?.steps.filter((step) => step.kind === kind).length ?? 0;
+    const lost = count('lose') - count('remove');
+    if (problems.length !== lost || isSettled !== (lost === 0))
+      this.#world.fail('status', program.host.id, `With ${lost} lost hosts: ${JSON.stringify(outcome)}`);
   }
 
   async #recover(): Promise<void> {

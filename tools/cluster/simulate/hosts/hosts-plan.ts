@@ -10,6 +10,7 @@ import { partitionShapes } from '../faults.ts';
 import type { Cut } from '../partition.ts';
 import type { FaultRates, PlanLimits } from '../plan.ts';
 import type { BasicPlan } from '../world.ts';
+import { drawLife, hostCountOf, type LifePlan } from './life-plan.ts';
 
 /**
  * `crash`: the operating system closes the process's connections. `powerLoss`: the other hosts get no signal.
@@ -74,6 +75,10 @@ export interface HostsPlan extends BasicPlan {
   readonly hosts: readonly string[];
   /** The tick at which the last host joins the cluster; null if it is a founding member. */
   readonly joinTick: number | null;
+  /** The steps of an operator who replaces every founding host. Null in most seeds. */
+  readonly life: LifePlan | null;
+  /** If it is short, hosts that are only paused or restarted count as lost, and then return. */
+  readonly lostAfterMs: number;
   readonly groups: readonly PlannedGroup[];
   readonly table: TablePlan | null;
   /** Busy and idle periods of this length alternate, so that the table's groups quiesce in between. */
@@ -113,19 +118,29 @@ export interface HostsPlan extends BasicPlan {
 
 export function drawHostsPlan(seed: number, ticks: number, limits: PlanLimits): HostsPlan {
   const random = new SeededRandom(seed, 'hosts');
-  const drawnCount = random.between(3, 5);
-  const hosts = Array.from({ length: limits.servers ?? drawnCount }, (_, at) => `h${at + 1}`);
   const hasTable = limits.hosts === 'tables';
-  const joins = random.chance(0.3) && hasTable && hosts.length > 3;
+  const hasLife = hasTable && limits.servers === undefined && random.fork('has life').chance(0.3);
+  const life = hasLife ? drawLife(random.fork('life')) : null;
+  const drawnCount = random.between(3, 5);
+  const count = life === null ? (limits.servers ?? drawnCount) : hostCountOf(life);
+  const hosts = Array.from({ length: count }, (_, at) => `h${at + 1}`);
+  const joins = random.chance(0.3) && hasTable && !hasLife && hosts.length > 3;
   const table = hasTable ? drawTable(random.fork('table'), limits) : null;
-  const schedule = drawSchedule(random.fork('schedule'), hosts.length, ticks);
+  const schedule = drawSchedule(random.fork('schedule'), hosts.length, ticks).filter(
+    // A damaged replica and a lost host together would be a majority.
+    ({ kind }) => !hasLife || kind !== 'damage',
+  );
   return {
     seed,
     ticks,
     hosts,
     onlyHarm: limits.onlyHarm ?? false,
     joinTick: joins ? random.fork('join').below(ticks) : null,
-    groups: drawGroups(random.fork('groups'), joins ? hosts.slice(0, -1) : hosts, hasTable ? 2 : 6),
+    life,
+    lostAfterMs: random.fork('lost').pick(hasLife ? [2000, 8000] : [2000, 300_000, 300_000]),
+    groups: hasLife
+      ? []
+      : drawGroups(random.fork('groups'), joins ? hosts.slice(0, -1) : hosts, hasTable ? 2 : 6),
     table,
     busyTicks: random.pick([3000, 6000, ticks]),
     ...drawLimits(random.fork('limits'), table?.valueBytes ?? 0),
@@ -135,8 +150,7 @@ export function drawHostsPlan(seed: number, ticks: number, limits: PlanLimits): 
     faultRates: drawFaultRates(random.fork('luck')),
     schedule: schedule.filter(({ number }) => limits.only?.includes(number) ?? true),
     outageTicks: random.chance(0.1) ? random.between(55_000, 65_000) : 0,
-    // This is long because the locks of crashed hosts must expire, and the repair of a shard may be queued
-    // for a minute.
+    // This is long because the locks of crashed hosts must expire, and a moved shard is pinned for a minute.
     workTicks: 120_000,
     undisturbedTicks: Math.ceil(ticks / 10),
     faultAtRest: {

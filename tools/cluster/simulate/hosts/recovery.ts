@@ -5,6 +5,7 @@
 
 import { isMajority, type NodeId } from '../../../../generated/vocabulary.ts';
 import { SHARD_GROUP_PREFIX } from '../../../../runtime/tables/host-tables.ts';
+import { DIRECTORY } from '../../../../runtime/tables/join.ts';
 import { activeShards, type TableRecord } from '../../../../runtime/tables/table-record.ts';
 import { isLeader, lastIndexOf } from '../../../../spec/cluster-view.ts';
 import type { HostDependencies, SimulatedHost } from './simulated-host.ts';
@@ -28,10 +29,7 @@ export class Recovery {
   /** All groups except retired shards. */
   get usedGroups(): readonly WatchedGroup[] {
     const { groups } = this.#dependencies;
-    const record = this.#record;
-    const shards = (record === undefined ? [] : activeShards(record)).map(
-      ({ id }) => `${SHARD_GROUP_PREFIX}${id}`,
-    );
+    const shards = this.records.flatMap(activeShards).map(({ id }) => `${SHARD_GROUP_PREFIX}${id}`);
     return [...groups.byName.values()].filter(
       ({ name }) => !name.startsWith(SHARD_GROUP_PREFIX) || shards.includes(name),
     );
@@ -46,7 +44,9 @@ export class Recovery {
       const [leader, second] = replicas.filter(
         (replica) => isLeader(replica) && !(replica.id === broken?.id && broken.isPaused),
       );
-      const usable = replicas.filter(({ id, disk }) => id !== broken?.id && !disk.isDamaged);
+      const usable = replicas.filter(
+        (each) => each.id !== broken?.id && !each.disk.isDamaged && this.#isPresent(each),
+      );
       if (leader === undefined) {
         if (usable.some((replica) => canElect(replica, usable))) return `${name} has no leader.`;
         continue;
@@ -62,20 +62,18 @@ export class Recovery {
 
   /** All calls have returned, all migrations are complete, and all members have applied the whole log. */
   missingWork(): string | null {
-    const { hosts } = this.#dependencies;
-    for (const { id, program } of hosts) {
+    for (const { id, program } of this.#present) {
       const [call] = program?.openCalls ?? [];
       if (call !== undefined) return `${id} still has a pending call: ${call}.`;
-      if (program?.record?.version !== this.#record?.version) return `${id} has a stale table record.`;
+      for (const [name, { version }] of this.#latestRecords)
+        if (program?.records.get(name)?.version !== version) return `${id} has a stale record of ${name}.`;
     }
-    const [migration] = this.#record?.underWay ?? [];
+    const [migration] = this.records.flatMap(({ underWay }) => underWay);
     if (migration !== undefined) return `A migration does not complete: ${JSON.stringify(migration)}.`;
     for (const { name, replicas } of this.usedGroups) {
       const leader = replicas.find(isLeader);
       if (leader === undefined) return `${name} has no leader.`;
-      const [learner] = leader.state.configuration.futureVoters;
-      if (learner !== undefined) return `${learner} does not become a voter of ${name}.`;
-      const members = replicas.filter(({ id }) => leader.state.followers.has(id));
+      const members = replicas.filter((each) => leader.state.followers.has(each.id) && this.#isPresent(each));
       const lagging = members.find(
         ({ running, state }) => !running || state.lastApplied < lastIndexOf(leader.state),
       );
@@ -104,6 +102,7 @@ export class Recovery {
     for (const { name } of this.usedGroups) {
       const liveBytes = owners.liveBytesOf(name);
       if (liveBytes === undefined) continue;
+      if (owners.hasStrayRows(name)) return `${name} has rows outside its key range.`;
       for (const { id, program } of hosts) {
         const bytes = program?.host.openNodes.get(name)?.sharedStore.bytes ?? 0;
         if (bytes > liveBytes + Math.max(liveBytes, historyBytes) + SPARE_BYTES)
@@ -116,16 +115,40 @@ export class Recovery {
   /** No host still has a replica of a retired shard. */
   missingRemoval(): string | null {
     const used = this.usedGroups.map(({ name }) => name);
-    const kept = this.#dependencies.hosts
-      .flatMap(({ replicas }) => replicas)
-      .find(({ name }) => !used.includes(name));
+    const kept = this.#present.flatMap(({ replicas }) => replicas).find(({ name }) => !used.includes(name));
     return kept === undefined ? null : `${kept.id} still has ${kept.name}, which is retired.`;
   }
 
-  /** The latest table record that any host has seen. */
-  get #record(): TableRecord | undefined {
-    const records = this.#dependencies.hosts.flatMap(({ program }) => program?.record ?? []);
-    return records.sort((one, other) => other.version - one.version)[0];
+  /** Whether each group would keep a majority without this host. */
+  toleratesLossOf(host: SimulatedHost): boolean {
+    const left = this.#present.filter((other) => other !== host).map(({ id }): string => id);
+    const survives = (members: readonly string[]) =>
+      2 * members.filter((member) => left.includes(member)).length > members.length;
+    const leader = this.#dependencies.groups.byName.get(DIRECTORY)?.replicas.find(isLeader);
+    const isStable = leader !== undefined && leader.state.commitIndex === lastIndexOf(leader.state);
+    const lists = [
+      leader?.state.configuration.voters ?? [],
+      ...this.records.flatMap(activeShards).map(({ members }) => members),
+    ];
+    return isStable && lists.every(survives);
+  }
+
+  /** The latest record of each table that any host has seen. */
+  get records(): readonly TableRecord[] {
+    return [...this.#latestRecords.values()];
+  }
+
+  get #latestRecords(): ReadonlyMap<string, TableRecord> {
+    const all = this.#dependencies.hosts.flatMap(({ program }) => [...(program?.records ?? [])]);
+    return new Map(all.sort(([, one], [, other]) => one.version - other.version));
+  }
+
+  get #present(): readonly SimulatedHost[] {
+    return this.#dependencies.hosts.filter(({ isPresent }) => isPresent);
+  }
+
+  #isPresent({ id }: { readonly id: NodeId }): boolean {
+    return this.#present.some((host) => host.id === id);
   }
 }
 

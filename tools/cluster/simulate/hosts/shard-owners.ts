@@ -11,7 +11,13 @@ import { onlyKey, range } from '../../../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../../../runtime/store/byte-string.ts';
 import { encodeRequest } from '../../../../runtime/store/request-encoding.ts';
 import { SHARD_GROUP_PREFIX } from '../../../../runtime/tables/host-tables.ts';
-import { INCOMING, readState, rowsOf, stateIn } from '../../../../runtime/tables/shard-state.ts';
+import {
+  INCOMING,
+  readState,
+  rowsOf,
+  shardKeyOfRow,
+  stateIn,
+} from '../../../../runtime/tables/shard-state.ts';
 import { includes, type ShardRange } from '../../../../runtime/tables/table-record.ts';
 import type { World } from '../world.ts';
 import type { HostsPlan } from './hosts-plan.ts';
@@ -37,9 +43,14 @@ export class ShardOwners {
   readonly #readers = new Map<string, (query: Uint8Array) => KvAnswer | undefined>();
   /** The owned key ranges, by group name. Shards without a range are omitted. */
   readonly #ranges = new Map<string, ShardRange>();
+  /** The name of each shard's table, by group name. */
+  readonly #tables = new Map<string, string | undefined>();
+  readonly #tableOf: (id: number) => string | undefined;
 
-  constructor(world: World<HostsPlan>) {
+  /** `tableOf` names the table of a shard that a host is opening. */
+  constructor(world: World<HostsPlan>, tableOf: (id: number) => string | undefined) {
     this.#world = world;
+    this.#tableOf = tableOf;
   }
 
   follow(group: WatchedGroup): void {
@@ -51,6 +62,7 @@ export class ShardOwners {
     });
     const read = (query: Uint8Array) => decodeAnswer(machine.localStore.query(query));
     this.#readers.set(group.name, read);
+    this.#tables.set(group.name, this.#tableOf(Number(group.name.slice(SHARD_GROUP_PREFIX.length))));
     let stepRevision = 0;
     group.onCommit = ({ kind, command }) => {
       if (kind !== 'command' || command.length === 0) return;
@@ -74,6 +86,12 @@ export class ShardOwners {
     return rows.kvs.reduce((sum, { key, value }) => sum + key.length + value.length + ROW_BYTES, 0);
   }
 
+  hasStrayRows(name: string): boolean {
+    const rows = this.#readers.get(name)?.(rowsQuery);
+    const owned = this.#ranges.get(name) ?? null;
+    return rows?.kind === 'range' && rows.kvs.some(({ key }) => !includes(owned, shardKeyOfRow(key)));
+  }
+
   checkRemoval({ name, id }: Replica): void {
     if (!this.#ranges.has(name)) return;
     this.#world.fail('removal', id, `${name} is deleted although it owns a key range.`);
@@ -83,6 +101,7 @@ export class ShardOwners {
     this.#ranges.delete(name);
     if (keyRange === null) return;
     for (const [other, owned] of this.#ranges) {
+      if (this.#tables.get(other) !== this.#tables.get(name)) continue;
       const shared = [owned.start, keyRange.start].find(
         (at) => includes(owned, at) && includes(keyRange, at),
       );

@@ -17,6 +17,7 @@ import { SharedLog } from '../../../../runtime/node/storage/shared-log/shared-lo
 import { zlibChecksum } from '../../../../runtime/node/transport/zlib-checksum.ts';
 import { sealedEntryCodec } from '../../../../runtime/raft/storage/entry-codec.ts';
 import type { RaftNode } from '../../../../runtime/shared/raft-node.ts';
+import { HostRemovedError } from '../../../../runtime/tables/host-record.ts';
 import { Life } from '../life.ts';
 import type { Cuts } from '../partition.ts';
 import { PausableProcess } from '../pausable-process.ts';
@@ -56,6 +57,9 @@ export class SimulatedHost extends PausableProcess implements LinkEnd {
   #groupNames: () => readonly string[] = () => [];
   readonly #dependencies: HostDependencies;
   #lives = 0;
+  /** The other `peers` of a host that has joined. */
+  #seeds: readonly SimulatedHost[] | null = null;
+  #hasLeft = false;
 
   constructor(number: number, dependencies: HostDependencies) {
     const { timeline, plan, random } = dependencies.world;
@@ -74,14 +78,31 @@ export class SimulatedHost extends PausableProcess implements LinkEnd {
 
   /** Whether this host joins the cluster after its start. */
   get joinsLater(): boolean {
-    const { joinTick, hosts } = this.#dependencies.world.plan;
-    return joinTick !== null && this.number === hosts.length - 1;
+    const { joinTick, hosts, life } = this.#dependencies.world.plan;
+    return this.number >= (life?.founders ?? hosts.length - (joinTick === null ? 0 : 1));
+  }
+
+  /** False before the host joins, and after it has left for good. */
+  get isPresent(): boolean {
+    return this.#hasLeft ? false : this.#seeds !== null || !this.joinsLater;
+  }
+
+  /** Starts a host that joins later. It knows only the hosts that are present now. */
+  admit(): void {
+    this.#seeds = this.#dependencies.hosts.filter(({ isPresent }) => isPresent);
+    this.start();
+  }
+
+  /** Cuts the power for good. */
+  leave(): void {
+    this.#hasLeft = true;
+    this.hasPower = false;
+    this.crash();
   }
 
   start(): void {
     const { world, cuts, hosts, groups } = this.#dependencies;
-    const isEarly = this.joinsLater && world.timeline.tick < (world.plan.joinTick ?? 0);
-    if (this.program !== null || isEarly) return;
+    if (this.program !== null || !this.isPresent) return;
     this.#lives += 1;
     this.hasPower = true;
     const life = new Life(this.#lives, this, () => this.crash());
@@ -129,7 +150,9 @@ export class SimulatedHost extends PausableProcess implements LinkEnd {
     const { world, hosts } = this.#dependencies;
     const stream = world.random.fork(`${this.id}/${life.number}`);
     const backgroundClock = new SimulatedClock(world, life, this.clockFault, stream.fork('timers'));
-    const peers = hosts.filter((host) => host === this || !host.joinsLater).map(({ id }) => id);
+    const known =
+      this.#seeds === null ? hosts.filter(({ joinsLater }) => !joinsLater) : [...this.#seeds, this];
+    const peers = known.map(({ id }) => id);
     const common = {
       id: this.id,
       clock: new HostClock(backgroundClock),
@@ -143,6 +166,7 @@ export class SimulatedHost extends PausableProcess implements LinkEnd {
       ...common,
       backgroundClock,
       joinExisting: this.joinsLater,
+      lostAfterMs: world.plan.lostAfterMs,
       peers: Object.fromEntries(peers.map((id) => [id, `${id}:2380`])),
       transport: new HostTransport({ ...common, peers, link, codec: link.labels, labelOf, onReachable }),
     };
@@ -196,8 +220,10 @@ export class SimulatedHost extends PausableProcess implements LinkEnd {
     const { world, groups, hosts } = this.#dependencies;
     const founders = hosts.filter(({ joinsLater }) => !joinsLater).map(({ id }) => id);
     const replica = groups.named(name, options.members ?? founders).replicas[this.number] as Replica;
-    const onFailure = ({ message }: Error) =>
-      life.isAlive && world.fail('stopped', this.id, `${name}: ${message}`);
+    const onFailure = ({ message, cause }: Error) =>
+      life.isAlive &&
+      !(cause instanceof HostRemovedError) &&
+      world.fail('stopped', this.id, `${name}: ${message}`);
     return { ...options, ...world.plan.groupLimits, onFailure, core: replica.core() };
   }
 }

@@ -2,6 +2,7 @@
 
 import { MAX_NAME_BYTES } from '../../../../runtime/shared/store-keys.ts';
 import { DEFAULT_PAGE_BYTES } from '../../../../runtime/store/page-query.ts';
+import { MigrationCancelledError } from '../../../../runtime/tables/manual-migration.ts';
 import type { EntriesOptions, Table, TableChange } from '../../../../runtime/tables/table.ts';
 import type { SeededRandom } from '../../../explore/seeded-random.ts';
 import { type CasRegisterInput, casRegister, type RegisterOutput } from '../../../judge/models/register.ts';
@@ -96,10 +97,18 @@ export class TableClients {
 
   #reshard({ program, table, random }: Caller): Promise<unknown> {
     const key = this.#drawKey(random);
-    const hosts = sample(random, this.#workload.world.plan.hosts, 3);
+    const hosts = sample(random, this.#workload.presentHosts, 3).map(({ id }) => id);
     const kind = random.pick(['split', 'split', 'merge', 'merge', 'move'] as const);
-    return program.call(`${kind} ${key}`, () =>
-      kind === 'move' ? table.move(key, hosts) : table[kind](key),
+    if (kind !== 'move') return program.call(`${kind} ${key}`, () => table[kind](key));
+    // The abort may come in any step of the migration, or after its end.
+    const aborter = new AbortController();
+    if (random.chance(0.5))
+      void program.sleep(random.below(random.pick([50, 500]))).then(() => aborter.abort());
+    const ignoreAbort = (cause: unknown) => {
+      if (!(aborter.signal.aborted && cause instanceof MigrationCancelledError)) throw cause;
+    };
+    return program.call(`move ${key}`, () =>
+      table.move(key, hosts, { signal: aborter.signal }).catch(ignoreAbort),
     );
   }
 

@@ -27,6 +27,10 @@ export class Workload {
     this.#hosts = hosts;
   }
 
+  get presentHosts(): readonly SimulatedHost[] {
+    return this.#hosts.filter(({ isPresent }) => isPresent);
+  }
+
   /** False during the table's idle periods. */
   get isBusyTime(): boolean {
     const { timeline, plan } = this.world;
@@ -50,7 +54,7 @@ export class Workload {
     for (;;) {
       await sleep(random.between(1, maxThinkTicks));
       if (timeline.tick >= endTick) return;
-      const { program } = random.pick(this.#hosts);
+      const { program } = random.pick(this.presentHosts);
       if (program !== null) await Promise.race([act(program, random), sleep(CALL_TIMEOUT_TICKS)]);
     }
   }

@@ -3,18 +3,22 @@
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { beforeAll, onTestFinished } from 'vitest';
+import { beforeAll, onTestFinished, vi } from 'vitest';
 import type { OpenGroupOptions, RaftHost } from '../../runtime/groups/raft-host.ts';
-import { openHost } from '../../runtime/node/hosts/open-host.ts';
+import { type OpenHostOptions, openHost } from '../../runtime/node/hosts/open-host.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { openTable, type Table, type TableOptions } from '../../runtime/tables/table.ts';
+import { HUNG_MS } from '../process/eventually.ts';
 import { Journal } from '../process/opened-nodes.ts';
 
 const NAMES = ['h1', 'h2', 'h3'] as const;
 /** Opened by `join`. */
 const JOINING = 'h4';
 type HostName = (typeof NAMES)[number] | typeof JOINING;
+
+/** Repeats an idempotent call until it succeeds, as it must after an election or once space is freed. */
+export const whenPossible = <Result>(call: () => Promise<Result>) => vi.waitFor(call, { timeout: HUNG_MS });
 
 export class OpenedHosts {
   /** `kind: detail` of all problems. */
@@ -24,7 +28,10 @@ export class OpenedHosts {
   readonly #joiningAddress: string;
   readonly #hosts = new Map<HostName, RaftHost>();
 
-  private constructor(firstPort: number) {
+  readonly #options: Partial<OpenHostOptions>;
+
+  private constructor(firstPort: number, options: Partial<OpenHostOptions> = {}) {
+    this.#options = options;
     this.#peers = Object.fromEntries(NAMES.map((name, at) => [name, `127.0.0.1:${firstPort + at}`]));
     this.#joiningAddress = `127.0.0.1:${firstPort + NAMES.length}`;
   }
@@ -34,6 +41,13 @@ export class OpenedHosts {
     const opened = new OpenedHosts(await freePortRun(NAMES.length + 1));
     onTestFinished(() => opened.#remove());
     await opened.reopen();
+    return opened;
+  }
+
+  /** Prepares three hosts for one test, but starts none. `start` passes them these options. */
+  static async stopped(options: Partial<OpenHostOptions> = {}): Promise<OpenedHosts> {
+    const opened = new OpenedHosts(await freePortRun(NAMES.length + 1), options);
+    onTestFinished(() => opened.#remove());
     return opened;
   }
 
@@ -80,12 +94,26 @@ export class OpenedHosts {
     return this.start(JOINING, { [known]: this.#peers[known] ?? '', [JOINING]: this.#joiningAddress });
   }
 
-  async start(name: HostName, peers = this.#peers): Promise<RaftHost> {
-    const host = await openHost({
+  /** The `peers` of a cluster with only this host. */
+  peersOf(name: HostName): Readonly<Record<string, string>> {
+    return { [name]: this.#peers[name] ?? '' };
+  }
+
+  dataDirOf(name: HostName): string {
+    return join(this.#directory, name);
+  }
+
+  start(name: HostName, peers = this.#peers, options: Partial<OpenHostOptions> = {}): Promise<RaftHost> {
+    return this.startWith((common) => openHost({ ...common, ...this.#options, ...options }), name, peers);
+  }
+
+  /** `open` gets only the options that every release knows. */
+  async startWith(open: typeof openHost, name: HostName, peers = this.#peers): Promise<RaftHost> {
+    const host = await open({
       id: name,
       joinExisting: name === JOINING,
       peers,
-      dataDir: join(this.#directory, name),
+      dataDir: this.dataDirOf(name),
       clusterToken: 'shop',
       onProblem: ({ kind, detail }) => this.problems.push(`${kind}: ${detail}`),
     });

@@ -2,6 +2,7 @@
 
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { revisionOf, SharedStore } from '../../runtime/shared/shared-store.ts';
+import type { ByteString } from '../../runtime/store/byte-string.ts';
 import { readState } from '../../runtime/tables/shard-state.ts';
 import { eventually } from '../process/eventually.ts';
 import { OpenedHosts } from './opened-hosts.ts';
@@ -123,6 +124,29 @@ describe('a table with one replica', () => {
 
     expect(letters.join('')).toBe('ooooooooo');
     expect(readPage).toHaveBeenCalledTimes(9);
+  });
+
+  it('holds the revision of a scan across overwrites, a split and a move, and then releases it', async () => {
+    const options = { splitBy: 'range', keepTogether: '/', copies: 1 } as const;
+    const [table] = await sharedHosts().table<string>('held', options);
+    const changesOf = (prefix: string, value: string) =>
+      Array.from({ length: 100 }, (_, at) => ({ key: `${prefix}/${at}`, value }));
+    const setAll = (letter: string) =>
+      Promise.all([...'abcdefg'].map((prefix) => table.changeAll(changesOf(prefix, letter.repeat(1000)))));
+    await table.move('a', ['h1']);
+    await setAll('o');
+    const { store } = await table.access.route('' as ByteString, async (shard) => shard);
+    const scan = table.entries();
+    await scan.next();
+
+    for (const letter of 'nnn') await setAll(letter);
+    await table.split('d');
+    await table.move('a', ['h2']);
+
+    const letters = [];
+    for await (const { value } of scan) letters.push(value[0]);
+    expect(letters.join('')).toBe('o'.repeat(699));
+    await expect.poll(() => store.bytes).toBeLessThan(200_000);
   });
 
   it('continues a scan whose revision is compacted, and never shows a partial changeAll', async () => {

@@ -3,3 +3,6 @@
 import { fileURLToPath } from 'node:url';
 
 export const releasedSource = fileURLToPath(new URL('fixtures/81d82b8.tgz', import.meta.url));
+
+/** The files that `openHost` and `openTable` of commit 22528746 import, and `hosts.ts`, which exports the two. */
+export const releasedHostSource = fileURLToPath(new URL('fixtures/22528746-hosts.tgz', import.meta.url));

@@ -42,7 +42,11 @@ export function benchCommand(): Command {
     .option('--memory', 'memory of the leader after N puts (700000), compared with etcd; also with --compare')
     .option('--keys', 'puts with N keys (1000000), compared with 10000 keys')
     .option('--groups', 'N groups (1000) in three processes: idle, busy, after a kill and after a restart')
-    .option('--tables', '100 clients write to a table with N keys (10000) while it is split')
+    .option(
+      '--tables',
+      '100 clients write to a table with N keys (10000) while it is split; then the cost of its size',
+    )
+    .option('--megabytes <count>', 'the size of the large table for --tables', '1000')
     .option('--clients <counts>', 'numbers of clients for --etcd, --compare and --keys', '1,64,256,1000')
     .option('--json', 'print one JSON object instead of text');
 }
@@ -68,6 +72,7 @@ export function readCommandLine(words: readonly string[], command = benchCommand
     single: name === undefined ? null : { name, count: countOf(`--${name}`, count, defaultCounts[name]) },
     /** The directory of another checkout of raftchart to compare with. */
     other: compare as string | null,
+    megabytes: countOf('--megabytes', String(flags.megabytes)),
     clientCounts: String(flags.clients)
       .split(',')
       .map((text) => countOf('--clients', text)),

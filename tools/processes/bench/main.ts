@@ -13,6 +13,7 @@ import type { LoadFigures } from './load.ts';
 import { blockedMs } from './loop-monitor.ts';
 import { benchPage, type Frames } from './page-bench.ts';
 import { benchRestart } from './restart-bench.ts';
+import { benchTableSize, linesOfTableSize } from './table-size-bench.ts';
 import { benchTables, linesOfTables } from './tables-bench.ts';
 import { benchWatched } from './watched-bench.ts';
 
@@ -114,9 +115,10 @@ async function reportGroups(count: number): Promise<Report> {
   return { figures, lines: linesOfGroups(figures) };
 }
 
-async function reportTables(keys: number): Promise<Report> {
-  const figures = await benchTables(keys);
-  return { figures, lines: linesOfTables(figures) };
+async function reportTables(keys: number, { megabytes }: BenchSettings): Promise<Report> {
+  const split = await benchTables(keys);
+  const size = await benchTableSize(megabytes);
+  return { figures: { ...split, ...size }, lines: [...linesOfTables(split), '', ...linesOfTableSize(size)] };
 }
 
 const reports: Readonly<

@@ -1,15 +1,11 @@
 /** Measures how a shard split affects clients that write to a table, with hosts in three processes. */
 
-import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { freePortRun } from '../../../runtime/server/command-line/start/cluster-ports.ts';
-import { TABLES_HOST } from '../../build/built-program.ts';
-import { ForkedHost } from './forked-host.ts';
 import { progress } from './progress.ts';
-import type { TablesHostOptions, TablesReport, TablesRequest } from './tables-messages.ts';
-
-type TablesHost = ForkedHost<TablesRequest, TablesReport>;
+import { TablesHost } from './table-size-bench.ts';
+import { withServers } from './with-servers.ts';
 
 const NAMES = ['h1', 'h2', 'h3'] as const;
 /** The number of clients per host, 100 in total. */
@@ -20,29 +16,21 @@ const WRITE_MS = 5000;
 export type TablesFigures = Awaited<ReturnType<typeof benchTables>>;
 
 export async function benchTables(keys: number) {
-  const directory = mkdtempSync(join(process.cwd(), '.bench-'));
   const first = await freePortRun(NAMES.length);
   const peers = Object.fromEntries(NAMES.map((name, at) => [name, `127.0.0.1:${first + at}`]));
-  const hosts = NAMES.map((id): TablesHost => {
-    const options: TablesHostOptions = { id, dataDir: join(directory, id), peers };
-    return new ForkedHost(TABLES_HOST, options);
-  });
-  const [splitting] = hosts as [TablesHost];
-  try {
-    for (const host of hosts) host.fork();
-    await Promise.all(hosts.map((host) => host.next('opened')));
+  const create = (folder: string) =>
+    NAMES.map((id) => new TablesHost({ id, dataDir: join(folder, id), peers, splitBy: 'range' }));
+  return await withServers(create, async (hosts) => {
+    const splitting = hosts[0] as TablesHost;
     progress(`writing ${keys} keys`);
-    await splitting.request({ kind: 'fill', keys }, 'filled');
+    await splitting.request({ kind: 'fill', keys, bytes: 256 }, 'filled');
     await write(hosts, keys, () => pause(WARM_UP_MS));
     progress('clients write');
     const before = await write(hosts, keys, () => pause(WRITE_MS));
     progress('clients write during a split');
     const split = () => splitting.request({ kind: 'split', at: Math.floor(keys / 2) }, 'split');
     return { keys, before, during: await write(hosts, keys, split) };
-  } finally {
-    await Promise.all(hosts.map((host) => host.kill()));
-    rmSync(directory, { recursive: true, force: true, maxRetries: 10 });
-  }
+  });
 }
 
 /** Runs the writing clients for as long as `work` takes. */

@@ -1,25 +1,59 @@
 /** The process of one host in the table benchmark. */
 
+import { setTimeout as pause } from 'node:timers/promises';
 import { RaftError } from '../../../runtime/index.ts';
 import { openHost } from '../../../runtime/node/hosts/open-host.ts';
 import { openTable } from '../../../runtime/tables/table.ts';
+import { tablesStatus } from '../../../runtime/tables/tables-status.ts';
 import type { TablesHostOptions, TablesReport, TablesRequest } from './tables-messages.ts';
 
-const options: TablesHostOptions = JSON.parse(process.argv[2] ?? '');
+const { splitBy, copies = 3, ...options }: TablesHostOptions = JSON.parse(process.argv[2] ?? '');
 const report = (message: TablesReport) => process.send?.(message);
-const value = 'x'.repeat(256);
+let value = 'x'.repeat(256);
 const FILLED_AT_A_TIME = 100;
+const POLL_MS = 500;
+/** A table counts as settled after this long, so that the figures include the snapshots that follow. */
+const QUIET_MS = 5000;
+/** The host is still at work if its event loop is busy for this share of the time. */
+const BUSY_SHARE = 0.5;
 
 const host = await openHost({ ...options, clusterToken: 'bench' });
-const table = await openTable<string>(host, 'bench', { splitBy: 'range' });
+const table = await openTable<string>(host, 'bench', { splitBy, copies });
 const keyOf = (at: number) => String(at).padStart(9, '0');
 
-async function fill(keys: number): Promise<TablesReport> {
+async function fill(keys: number, bytes: number): Promise<TablesReport> {
+  value = 'x'.repeat(bytes);
   const client = async (first: number) => {
     for (let at = first; at < keys; at += FILLED_AT_A_TIME) await table.set(keyOf(at), value);
   };
   await Promise.all(Array.from({ length: FILLED_AT_A_TIME }, (_, first) => client(first)));
   return { kind: 'filled' };
+}
+
+async function settle(): Promise<TablesReport> {
+  let plannedMs = performance.now();
+  let loop = performance.eventLoopUtilization();
+  for (let sinceMs = performance.now(); ; await pause(POLL_MS)) {
+    const { isSettled, hosts, tables } = await tablesStatus(host);
+    const hasRecovered = [...host.openNodes.values()].every(
+      (node) => node.isRunning && node.status().hasRecovered,
+    );
+    const isBusy = performance.eventLoopUtilization(loop).utilization > BUSY_SHARE;
+    loop = performance.eventLoopUtilization();
+    if (!isSettled || !hasRecovered) plannedMs = performance.now();
+    if (!isSettled || !hasRecovered || isBusy) sinceMs = performance.now();
+    if (performance.now() - sinceMs < QUIET_MS) continue;
+    const { userCPUTime, systemCPUTime, maxRSS } = process.resourceUsage();
+    return {
+      kind: 'settled',
+      settledMs: performance.now() - plannedMs,
+      cpuMs: (userCPUTime + systemCPUTime) / 1000,
+      residentBytes: process.memoryUsage.rss(),
+      peakBytes: maxRSS * 1024,
+      shards: tables[0]?.parts.length ?? 0,
+      replicas: hosts.map(({ replicas }) => replicas),
+    };
+  }
 }
 
 let isWriting = false;
@@ -51,7 +85,8 @@ async function split(at: number): Promise<TablesReport> {
 }
 
 process.on('message', async (request: TablesRequest) => {
-  if (request.kind === 'fill') report(await fill(request.keys));
+  if (request.kind === 'fill') report(await fill(request.keys, request.bytes));
+  else if (request.kind === 'settle') report(await settle());
   else if (request.kind === 'write') report(await write(request.keys, request.clients));
   else if (request.kind === 'split') report(await split(request.at));
   else isWriting = false;

@@ -4,11 +4,16 @@ export interface TablesHostOptions {
   readonly id: string;
   readonly dataDir: string;
   readonly peers: Readonly<Record<string, string>>;
+  readonly joinExisting?: boolean;
+  readonly splitBy: 'range' | 'hash';
+  readonly copies?: number;
 }
 
 export type TablesRequest =
-  /** Sets each of the keys once. */
-  | { readonly kind: 'fill'; readonly keys: number }
+  /** Sets each of the keys once, to a string of this length. */
+  | { readonly kind: 'fill'; readonly keys: number; readonly bytes: number }
+  /** Waits until every shard responds and the planner is quiet. */
+  | { readonly kind: 'settle' }
   /** Clients set keys, one request at a time each, until they are stopped. */
   | { readonly kind: 'write'; readonly keys: number; readonly clients: number }
   | { readonly kind: 'stop' }
@@ -18,6 +23,18 @@ export type TablesRequest =
 export type TablesReport =
   | { readonly kind: 'opened' }
   | { readonly kind: 'filled' }
+  | {
+      readonly kind: 'settled';
+      /** How long the table had been settled when the figures were taken. */
+      readonly settledMs: number;
+      /** Since the start of the process. */
+      readonly cpuMs: number;
+      readonly residentBytes: number;
+      readonly peakBytes: number;
+      readonly shards: number;
+      /** For each host of the cluster. */
+      readonly replicas: readonly number[];
+    }
   /** The latency of each successful call. */
   | { readonly kind: 'written'; readonly tookMs: readonly number[]; readonly failed: number }
   | { readonly kind: 'split'; readonly ms: number };

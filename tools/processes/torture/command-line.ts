@@ -35,6 +35,10 @@ export function tortureCommand(): Command {
       'instead, inject each fault N times into the leader and a lock holder while they run jobs',
     )
     .option('--tables', 'instead, split, merge and move the shards of a table while clients use it')
+    .option(
+      '--life',
+      'with --tables: grow, lose and retire hosts, upgrade (with --from), and restore into a new cluster',
+    )
     .option('--json', 'print one JSON object instead of text')
     .option('--keep', 'keep the directory even if no violation is found')
     .addOption(new Option('--plant <name>', 'the old name of --inject-bug').hideHelp());
@@ -53,6 +57,7 @@ export function readCommandLine(given: readonly string[], randomSeed: number, co
     json = false,
     keep = false,
     tables = false,
+    life = false,
   } = command.opts<Readonly<Partial<Record<string, boolean>>>>();
   const minutes = Number(length);
   if (!(minutes > 0)) throw new Error(`--minutes takes a number above 0, and not "${length}".`);
@@ -83,7 +88,9 @@ export function readCommandLine(given: readonly string[], randomSeed: number, co
     usesAuth: auth,
     json,
     keep,
-    tables,
+    tables: tables || life,
+    /** `--tables --from` implies it, because only this run can change versions. */
+    life: life || (tables && from !== null),
     /** Null unless `--leader-jobs` was given. */
     leaderJobRounds:
       flags.leaderJobs === undefined ? null : wholeNumber('--leader-jobs', flags.leaderJobs, 1),

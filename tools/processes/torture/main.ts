@@ -10,8 +10,16 @@ import { reportFailure } from '../../build/script-command.ts';
 import { SeededRandom } from '../../explore/seeded-random.ts';
 import { readCommandLine, repeatLine, type Settings, tortureCommand } from './command-line.ts';
 import { tortureLeaderJobs } from './leadership/leader-jobs.ts';
-import { reportOf, textOfLeaderJobs, textOfReport, textOfTables, undecidedIn } from './report.ts';
+import {
+  reportOf,
+  textOfLeaderJobs,
+  textOfReport,
+  textOfTableLife,
+  textOfTables,
+  undecidedIn,
+} from './report.ts';
 import { drawSchedule } from './schedule.ts';
+import { tableLife } from './tables/table-life.ts';
 import { tortureTables } from './tables/torture-tables.ts';
 import { type TortureOptions, torture, writeEvidence } from './torture.ts';
 
@@ -58,9 +66,12 @@ async function runTables(settings: Settings): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'raftchart-tables-'));
   const random = new SeededRandom(seed, 'tables');
   printProgress(`seed ${seed}, in ${directory}`);
-  const load = { forMs: minutes * 60_000, largeBytesPerSecond, checksMemory: true };
-  const result = await tortureTables({ ...load, directory, random, printProgress });
-  console.log(settings.json ? JSON.stringify(result) : textOfTables(result));
+  const load = { forMs: minutes * 60_000, largeBytesPerSecond, directory, random, printProgress };
+  const result = await (settings.life
+    ? tableLife({ ...load, from: settings.from })
+    : tortureTables({ ...load, checksMemory: true }));
+  const text = 'backups' in result ? textOfTableLife(result) : textOfTables(result);
+  console.log(settings.json ? JSON.stringify(result) : text);
   conclude(settings, directory, result.violations, result.data.undecided);
 }
 

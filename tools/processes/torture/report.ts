@@ -6,6 +6,7 @@ import { type DelaysMs, holderFaults, type LeaderJobsResult } from './leadership
 import { inMiB, type MemoryCheck, type RssRange } from './memory.ts';
 import type { Memory } from './process-memory.ts';
 import { faultClasses } from './schedule.ts';
+import type { TableLifeResult } from './tables/table-life.ts';
 import type { TortureTablesResult } from './tables/torture-tables.ts';
 import type { TortureResult } from './torture.ts';
 
@@ -133,6 +134,16 @@ export function textOfTables(result: TortureTablesResult): string {
         `${name} memory: ${inMiB(beforeBytes)}, after overwrites ${inMiB(afterBytes)}; ` +
         `${replicas} replicas, ${inMiB(memory?.dataBytes ?? 0)} in the table`,
     ),
+    ...verdictLines(result.violations, data.undecided),
+  ].join('\n');
+}
+
+/** The report of `npm run torture -- --tables --life`. */
+export function textOfTableLife(result: TableLifeResult): string {
+  const { data, crashes, versionChanges, backups } = result;
+  return [
+    dataLine(data),
+    `${crashes} kills, ${versionChanges} changes of version, ${backups} backups under load`,
     ...verdictLines(result.violations, data.undecided),
   ].join('\n');
 }

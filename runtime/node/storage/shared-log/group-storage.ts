@@ -204,12 +204,12 @@ export function snapshotDirectory(directory: string, { group }: GroupLog): strin
   return join(directory, `group-${group}`);
 }
 
-function lostRecords(path: string, { name }: GroupLog): DamagedStorageError {
+export function lostRecords(path: string, { name }: GroupLog): DamagedStorageError {
   const expected = `all records of group ${name}`;
   return new DamagedStorageError({ path, offset: 0, expected, actual: 'a damaged region of the log' });
 }
 
-function missingEntries(path: string, { name, before, lastIndex }: GroupLog): DamagedStorageError {
+export function missingEntries(path: string, { name, before, lastIndex }: GroupLog): DamagedStorageError {
   const expected = `the entries from ${before + 1} to ${lastIndex} of group ${name}`;
   return new DamagedStorageError({ path, offset: 0, expected, actual: 'only some of them' });
 }

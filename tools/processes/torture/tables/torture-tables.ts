@@ -8,11 +8,12 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { SeededRandom } from '../../../explore/seeded-random.ts';
-import { eventually, PATIENCE_MS, reportedTo } from '../eventually.ts';
+import { eventually } from '../eventually.ts';
 import { Network } from '../network.ts';
 import { DataClients } from '../workload/data-clients.ts';
 import type { Guarantees } from '../workload/store.ts';
 import { checkHostMemory } from './host-memory.ts';
+import { RunSteps } from './run-steps.ts';
 import { ShardChanges } from './shard-changes.ts';
 import { TableWorker } from './table-worker.ts';
 
@@ -31,19 +32,14 @@ export interface TortureTablesOptions {
 export type TortureTablesResult = Awaited<ReturnType<typeof tortureTables>>;
 
 const NAMES = ['h1', 'h2', 'h3', 'h4'] as const;
-const CLIENTS = 12;
+export const CLIENTS = 12;
 /** The longest time between two faults, and the longest duration of a fault. */
 const PAUSE_MS = 4000;
 const FAULT_MS = 3000;
 const CHECK_MS = 500;
-/**
- * The timeout of one phase of the run (`#step`). It exceeds PATIENCE_MS, so that a failing call reports its
- * own error first.
- */
-const STEP_MS = 3 * PATIENCE_MS;
 
 /** The limits that the manual documents for tables. */
-const guarantees: Guarantees = {
+export const guarantees: Guarantees = {
   valueBytes: {
     accepted: 3_999_900,
     refused: 4 * 1024 * 1024 + 1,
@@ -73,14 +69,15 @@ class TablesRun {
   readonly #clients: DataClients;
   readonly #changes: ShardChanges;
   readonly #faults = { kill: 0, close: 0, stop: 0, cut: 0 };
-  readonly #violations: string[] = [];
+  readonly #steps: RunSteps;
   #migrations = 0;
   #memory: Awaited<ReturnType<typeof checkHostMemory>> | null = null;
   #isOver = false;
 
   constructor(options: TortureTablesOptions, network: Network, peers: Readonly<Record<string, string>>) {
     const { directory, largeBytesPerSecond, random } = options;
-    const onViolation = this.#violate;
+    this.#steps = new RunSteps(options.printProgress);
+    const onViolation = this.#steps.violate;
     this.#options = options;
     this.#network = network;
     this.#workers = NAMES.map(
@@ -100,16 +97,16 @@ class TablesRun {
 
   /** Ends after the first violation: if a host has failed, the later checks would only time out. */
   async run() {
-    await this.#step('Starting the hosts', () => this.#onAll((worker) => worker.start()));
+    await this.#steps.step('Starting the hosts', () => this.#onAll((worker) => worker.start()));
     const endMs = performance.now() + this.#options.forMs;
     this.#clients.start();
     this.#changes.start();
     const checking = this.#checkOwners();
     const isDone = () => performance.now() >= endMs && this.#changes.count > 0;
-    while (!isDone() && this.#violations.length === 0) await this.#injectFault();
+    while (!isDone() && this.#steps.violations.length === 0) await this.#injectFault();
     this.#isOver = true;
     const stopped = Promise.all([this.#clients.stop(), this.#changes.stop(), checking]);
-    await this.#step('Waiting for all calls and migrations', () => stopped);
+    await this.#steps.step('Waiting for all calls and migrations', () => stopped);
     await this.#checkWithoutFaults();
     const { counts, most, tookMs } = this.#changes;
     return {
@@ -118,7 +115,7 @@ class TablesRun {
       handovers: this.#migrations,
       faults: this.#faults,
       memory: this.#memory,
-      violations: [...this.#violations],
+      violations: [...this.#steps.violations],
     };
   }
 
@@ -127,7 +124,7 @@ class TablesRun {
   }
 
   async #checkWithoutFaults(): Promise<void> {
-    await this.#step('Waiting for the last migrations', async () => {
+    await this.#steps.step('Waiting for the last migrations', async () => {
       this.#migrations = await eventually<number>('finishing all migrations', async () => {
         const outcome = await this.#anyWorker().call<number>({ op: 'handovers' });
         return outcome.kind === 'ok' && outcome.answer === null
@@ -135,46 +132,25 @@ class TablesRun {
           : outcome;
       });
     });
-    await this.#step('Comparing all data', () => this.#clients.compareAll());
+    await this.#steps.step('Comparing all data', () => this.#clients.compareAll());
     if (this.#options.checksMemory)
-      await this.#step('Measuring memory', async () => {
-        this.#memory = await checkHostMemory(this.#workers, this.#clients, this.#violate);
+      await this.#steps.step('Measuring memory', async () => {
+        this.#memory = await checkHostMemory(this.#workers, this.#clients, this.#steps.violate);
       });
-    await this.#step('Trying the limits', () => this.#clients.checkLimits());
-    await this.#step('Closing all hosts', () => this.#onAll((worker) => worker.stop()));
-    await this.#step('Opening all hosts again', () => this.#onAll((worker) => worker.start()));
-    await this.#step('Comparing all data after the restart', () => this.#clients.compareAll());
-  }
-
-  /**
-   * Runs one phase of the run, unless a violation was already found. Table calls have no timeout here, so a
-   * phase that hangs is reported as a violation.
-   */
-  async #step(title: string, work: () => Promise<unknown>): Promise<void> {
-    if (this.#violations.length > 0) return;
-    this.#options.printProgress(`${title}.`);
-    const done = new AbortController();
-    const late = pause(STEP_MS, undefined, { signal: done.signal }).then(
-      () => this.#violate(`${title} took more than ${STEP_MS} ms.`),
-      () => undefined,
-    );
-    await Promise.race([work().catch(reportedTo(this.#violate)), late]).finally(() => done.abort());
+    await this.#steps.step('Trying the limits', () => this.#clients.checkLimits());
+    await this.#steps.step('Closing all hosts', () => this.#onAll((worker) => worker.stop()));
+    await this.#steps.step('Opening all hosts again', () => this.#onAll((worker) => worker.start()));
+    await this.#steps.step('Comparing all data after the restart', () => this.#clients.compareAll());
   }
 
   async #checkOwners(): Promise<void> {
     while (!this.#isOver) {
       const outcome = await this.#anyWorker().call<string | null>({ op: 'sharedPlace' });
       if (outcome.kind === 'ok' && outcome.answer !== null)
-        this.#violate(`Two shards own the shard key ${JSON.stringify(outcome.answer)}.`);
+        this.#steps.violate(`Two shards own the shard key ${JSON.stringify(outcome.answer)}.`);
       await pause(CHECK_MS);
     }
   }
-
-  readonly #violate = (message: string): void => {
-    if (this.#violations.includes(message)) return;
-    this.#violations.push(message);
-    this.#options.printProgress(`VIOLATION: ${message}`);
-  };
 
   #onAll(act: (worker: TableWorker) => Promise<void>): Promise<unknown> {
     return Promise.all(this.#workers.map(act));
@@ -191,7 +167,7 @@ class TablesRun {
     const fault = random.pick(['kill', 'close', 'stop', 'stop', 'cut', 'cut'] as const);
     const forMs = FAULT_MS * random.fraction();
     const title = `After ${this.#clients.counts.ok} calls and ${this.#changes.count} migrations: ${fault} ${worker.name}`;
-    await this.#step(title, async () => {
+    await this.#steps.step(title, async () => {
       this.#faults[fault] += 1;
       if (fault === 'kill') await worker.kill();
       else if (fault === 'close') await worker.stop();

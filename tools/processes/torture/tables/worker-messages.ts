@@ -8,6 +8,13 @@ export interface TableWorkerOptions {
   readonly id: string;
   readonly dataDir: string;
   readonly peers: Readonly<Record<string, string>>;
+  readonly joinExisting?: boolean;
+  readonly clusterToken?: string;
+  readonly lostAfterMs?: number;
+  /** The path of a release's `raftchart/node`. Default: this checkout's. */
+  readonly library?: string | null;
+  /** The table comes from this backup. The first of the peers restores it, and the others wait for it. */
+  readonly restoresFrom?: string;
 }
 
 export type ShardChange =
@@ -26,6 +33,11 @@ export type TableCall =
   /** Returns the number of migrations started so far, or null while any is in progress. */
   | { readonly op: 'handovers' }
   | { readonly op: 'memory' }
+  | { readonly op: 'status' }
+  | { readonly op: 'retire' | 'remove'; readonly name: string }
+  | { readonly op: 'backUp'; readonly file: string }
+  /** Backs the table up, restores it under another name, scans that table, and drops it. */
+  | { readonly op: 'scanBackup'; readonly file: string; readonly range: KeyRange }
   /** Closes the host gracefully. */
   | { readonly op: 'close' };
 

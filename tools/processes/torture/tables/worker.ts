@@ -1,23 +1,30 @@
 /** A worker process that runs one host with a table, and executes calls sent by the parent test process. */
 
-import { InvalidOptionsError, RaftError } from '../../../../runtime/index.ts';
-import { openHost } from '../../../../runtime/node/hosts/open-host.ts';
+import { setTimeout as pause } from 'node:timers/promises';
+import { pathToFileURL } from 'node:url';
+import type { Table } from '../../../../runtime/server/index.ts';
 import { HostTables } from '../../../../runtime/tables/host-tables.ts';
-import { openTable } from '../../../../runtime/tables/table.ts';
 import { activeShards, type TableRecord } from '../../../../runtime/tables/table-record.ts';
 import type { Outcome } from '../gateway.ts';
 import { measureMemory } from '../process-memory.ts';
 import { DELIMITER } from '../workload/registers.ts';
-import { type Change, type Entry, type Label, labelOf, valueWith } from '../workload/store.ts';
+import { type Change, type Entry, type KeyRange, type Label, labelOf, valueWith } from '../workload/store.ts';
 import { doublyOwnedKey } from './shard-owners.ts';
 import type { TableCall, TableReport, TableRequest, TableWorkerOptions } from './worker-messages.ts';
 
-const { id, dataDir, peers }: TableWorkerOptions = JSON.parse(process.argv[2] ?? '');
+const options: TableWorkerOptions = JSON.parse(process.argv[2] ?? '');
 const report = (message: TableReport) => process.send?.(message);
 
 const NAME = 'registers';
 /** Small enough that the large values trigger automatic splits. */
 const SHARD_BYTES = 16 * 1024 * 1024;
+const tableOptions = {
+  splitBy: 'range',
+  keepTogether: DELIMITER,
+  copies: 3,
+  partBytes: SHARD_BYTES,
+} as const;
+const RETRY_MS = 100;
 
 /** Exit with the parent process, so that no orphan remains. */
 process.on('disconnect', () => process.exit());
@@ -25,35 +32,67 @@ if (!process.connected) process.exit();
 
 process.on('uncaughtException', (error) => report({ kind: 'failed', reason: `${error.stack}` }));
 
-const host = await openHost({
-  id,
-  dataDir,
-  peers,
+const { library = null, lostAfterMs, restoresFrom, ...hostOptions } = options;
+/** A release has only some of these exports. */
+const raftchart: typeof import('../../../../runtime/server/index.ts') = await (library === null
+  ? import('../../../../runtime/server/index.ts')
+  : import(pathToFileURL(library).href));
+
+const host = await raftchart.openHost({
   clusterToken: 'tortured tables',
+  ...hostOptions,
+  ...(library === null && lostAfterMs !== undefined && { lostAfterMs }),
   onProblem: ({ kind, detail }) => {
     if (kind === 'damagedPart') report({ kind: 'failed', reason: detail });
   },
 });
 
-async function untilOpened() {
-  for (;;) {
+/** The cluster may have no quorum yet. */
+async function retried<Result>(call: () => Promise<Result>): Promise<Result> {
+  for (; ; await pause(RETRY_MS)) {
     try {
-      return await openTable<string>(host, NAME, {
-        splitBy: 'range',
-        keepTogether: DELIMITER,
-        copies: 3,
-        partBytes: SHARD_BYTES,
-      });
+      return await call();
     } catch (cause) {
-      if (!(cause instanceof RaftError)) throw cause;
+      if (!(cause instanceof raftchart.RaftError)) throw cause;
     }
   }
 }
 
-const table = await untilOpened();
+/** Opening the table before the restore has begun would create an empty one. */
+async function waitForRestore(file: string): Promise<void> {
+  const exists = async () => (await raftchart.tablesStatus(host)).tables.some(({ name }) => name === NAME);
+  const isRestorer = Object.keys(options.peers)[0] === options.id && host.groupNames.length === 0;
+  if (isRestorer) await retried(() => raftchart.restoreTable(host, NAME, [file]));
+  while (!(await exists())) await pause(RETRY_MS);
+}
 
-const tables = await HostTables.of(host);
-const record = () => tables.record(NAME) as TableRecord;
+if (restoresFrom !== undefined) await waitForRestore(restoresFrom);
+const table = await retried(() => raftchart.openTable<string>(host, NAME, tableOptions));
+
+async function scan(scanned: Table<string>, range: KeyRange): Promise<readonly Entry[]> {
+  const entries: Entry[] = [];
+  for await (const { key, value } of scanned.entries(range)) entries.push([key, labelOf(value)]);
+  return entries;
+}
+
+async function scanBackup(file: string, range: KeyRange): Promise<readonly Entry[]> {
+  const name = `${NAME}, restored`;
+  await raftchart.backUpTable(table, file);
+  await raftchart.dropTable(host, name);
+  await raftchart.restoreTable(host, name, [file]);
+  const entries = await scan(await raftchart.openTable(host, name, tableOptions), range);
+  await raftchart.dropTable(host, name);
+  return entries;
+}
+
+/** Reads internals, so it works only with this checkout's library. */
+async function inspect(op: 'sharedPlace' | 'handovers'): Promise<unknown> {
+  const tables = await HostTables.of(host);
+  const record = tables.record(NAME) as TableRecord;
+  if (op === 'handovers') return record.underWay.length === 0 ? record.handovers : null;
+  const shards = await Promise.all(activeShards(record).map(({ id }) => tables.shard(id)));
+  return await doublyOwnedKey(shards.map(({ store }) => store));
+}
 
 async function change({ keys, label, expected }: Change): Promise<boolean> {
   const stored = (of: Label) => (of === null ? undefined : valueWith(of));
@@ -76,11 +115,10 @@ async function execute(call: TableCall): Promise<unknown> {
     }
     case 'change':
       return await change(call.change);
-    case 'scan': {
-      const entries: Entry[] = [];
-      for await (const { key, value } of table.entries(call.range)) entries.push([key, labelOf(value)]);
-      return entries;
-    }
+    case 'scan':
+      return await scan(table, call.range);
+    case 'scanBackup':
+      return await scanBackup(call.file, call.range);
     case 'parts':
       return table.parts;
     case 'split':
@@ -89,12 +127,17 @@ async function execute(call: TableCall): Promise<unknown> {
       return await table.merge(call.key);
     case 'move':
       return await table.move(call.key, call.hosts);
-    case 'sharedPlace': {
-      const parts = await Promise.all(activeShards(record()).map(({ id: part }) => tables.shard(part)));
-      return await doublyOwnedKey(parts.map(({ store }) => store));
-    }
+    case 'sharedPlace':
     case 'handovers':
-      return record().underWay.length === 0 ? record().handovers : null;
+      return await inspect(call.op);
+    case 'status':
+      return await raftchart.tablesStatus(host);
+    case 'retire':
+      return await raftchart.retireHost(host, call.name);
+    case 'remove':
+      return await raftchart.removeHost(host, call.name);
+    case 'backUp':
+      return await raftchart.backUpTable(table, call.file);
     case 'memory':
       return { ...(await measureMemory()), replicas: host.groupNames.length };
     case 'close':
@@ -104,8 +147,8 @@ async function execute(call: TableCall): Promise<unknown> {
 
 /** Any error other than a RaftError is a bug. */
 function outcomeOf(cause: unknown): Outcome<never> {
-  if (!(cause instanceof RaftError)) throw cause;
-  const isRefused = cause.outcome === 'refused' || cause instanceof InvalidOptionsError;
+  if (!(cause instanceof raftchart.RaftError)) throw cause;
+  const isRefused = cause.outcome === 'refused' || cause instanceof raftchart.InvalidOptionsError;
   return { kind: isRefused ? 'refused' : 'unknown', reason: `${cause}` };
 }
 

@@ -1,0 +1,135 @@
+/** Backs up a table while clients use it. */
+
+import { setTimeout as pause } from 'node:timers/promises';
+import {
+  NoLeaderError,
+  NotLeaderError,
+  OutcomeUnknownError,
+  QueueFullError,
+  RequestTimeoutError,
+} from '../../../raft/errors.ts';
+import { formatValue } from '../../../raft/format-value.ts';
+import { validateSignal } from '../../../raft/leadership/job-arguments.ts';
+import { invalidArgument, type TypesOf, validateOptions } from '../../../raft/option-checks.ts';
+import { kindOf } from '../../../raft/value-kinds.ts';
+import type { ByteString } from '../../../store/byte-string.ts';
+import { Table } from '../../../tables/table.ts';
+import { ShardScan, type TableAccess } from '../../../tables/table-scan.ts';
+import { type BackupWriter, headerOf, writeBackup } from './backup-file.ts';
+
+export interface BackupProgress {
+  /** The keys that have been written so far, and their size in the file. */
+  readonly keys: number;
+  readonly bytes: number;
+  /** The shards that are complete, and how many the table has now. */
+  readonly parts: number;
+  readonly totalParts: number;
+}
+
+export interface BackupOptions {
+  /** Ends the backup, which then rejects with the signal's reason. */
+  readonly signal?: AbortSignal;
+  /** Called after each page of up to 500 keys. */
+  readonly onProgress?: (progress: BackupProgress) => void;
+}
+
+const backupOptions: TypesOf<BackupOptions> = { signal: 'any', onProgress: 'function' };
+
+/** How often a backup reads one shard, or a restore sends one write, before it gives up. */
+export const MAX_ATTEMPTS = 5;
+/** The pause after the first failure. It grows with each further one, to outlast an election. */
+export const RETRY_MS = 500;
+
+/** Whether a request may succeed if it is repeated, for example after an election. */
+export function isTransient(cause: unknown): boolean {
+  const kinds = [NoLeaderError, NotLeaderError, OutcomeUnknownError, QueueFullError, RequestTimeoutError];
+  return kinds.some((kind) => cause instanceof kind);
+}
+
+/**
+ * Writes the table's options and entries to `file`, which is complete or unchanged afterwards. Each shard is
+ * read at one revision, but different shards at different times. The backup has every write that was
+ * acknowledged before this call.
+ *
+ * Rejects with BackupFileError if the file cannot be written, and with the errors of `entries`. See
+ * docs/library/table-data.md.
+ */
+export async function backUpTable<Value>(
+  table: Table<Value>,
+  file: string,
+  options: BackupOptions = {},
+): Promise<{ readonly keys: number }> {
+  validateOptions('backUpTable', options, backupOptions);
+  validateSignal('backUpTable', options.signal);
+  if (!(table instanceof Table))
+    throw invalidArgument(`Cannot back up ${kindOf(table)}. Pass the result of await openTable().`);
+  if (typeof file !== 'string' || file === '')
+    throw invalidArgument(`Cannot write a backup to ${formatValue(file)}. Pass the path of a file.`);
+  const { access, name } = table;
+  return await writeBackup(file, headerOf(name, access.record()), (writer) =>
+    new Backup(access, writer, options).run(),
+  );
+}
+
+class Backup {
+  readonly #table: TableAccess;
+  readonly #writer: BackupWriter;
+  readonly #options: BackupOptions;
+  /** The totals of the complete sections. */
+  #done = { keys: 0, bytes: 0 };
+  /** The first shard key that is not in a complete section. Null at the end. */
+  #next: ByteString | null = '' as ByteString;
+
+  constructor(table: TableAccess, writer: BackupWriter, options: BackupOptions) {
+    this.#table = table;
+    this.#writer = writer;
+    this.#options = options;
+  }
+
+  async run(): Promise<{ readonly keys: number }> {
+    for (let failures = 0; this.#next !== null; ) {
+      try {
+        await this.#copyShard(this.#next);
+        failures = 0;
+      } catch (cause) {
+        failures += 1;
+        if (failures === MAX_ATTEMPTS || !isTransient(cause)) throw cause;
+        // Rows of two revisions could contain half of a `changeAll`, so the shard is read from its start.
+        this.#writer.discardSection();
+        await pause(failures * RETRY_MS);
+      }
+    }
+    return { keys: this.#done.keys };
+  }
+
+  async #copyShard(start: ByteString): Promise<void> {
+    const { signal, onProgress } = this.#options;
+    signal?.throwIfAborted();
+    const scan = await ShardScan.open(this.#table, { start, end: null });
+    let { keys, bytes } = this.#done;
+    for await (const rows of scan.pages()) {
+      bytes += await this.#writer.addRows(rows);
+      keys += rows.length;
+      onProgress?.({ keys, bytes, ...this.#countShards(scan.position) });
+      signal?.throwIfAborted();
+    }
+    if (!scan.isComplete) throw revisionLost();
+    await this.#writer.endSection({ start, end: scan.position, epoch: 0, term: 0, index: 0 });
+    this.#done = { keys, bytes };
+    this.#next = scan.position;
+  }
+
+  #countShards(position: ByteString | null): Pick<BackupProgress, 'parts' | 'totalParts'> {
+    const { parts } = this.#table.record();
+    const current = position === null ? parts.length : parts.findLastIndex(({ start }) => start <= position);
+    return { parts: current, totalParts: parts.length };
+  }
+}
+
+function revisionLost(): RequestTimeoutError {
+  return new RequestTimeoutError(
+    'Cannot back up the table: a shard changes faster than it can be read at one revision. Try again when ' +
+      'there are fewer writes, or write the file to a faster disk.',
+    'refused',
+  );
+}

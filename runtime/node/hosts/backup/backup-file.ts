@@ -1,0 +1,273 @@
+/** Writes and reads the backup file of a table. README.md describes the format. */
+
+import { randomBytes } from 'node:crypto';
+import { type FileHandle, open, rename, rm, stat } from 'node:fs/promises';
+import { dirname, resolve } from 'node:path';
+import { crc32 } from 'node:zlib';
+import { RaftError } from '../../../raft/errors.ts';
+import { messageOf } from '../../../raft/value-kinds.ts';
+import { ByteReader } from '../../../store/byte-reader.ts';
+import type { ByteString } from '../../../store/byte-string.ts';
+import { ByteWriter } from '../../../store/byte-writer.ts';
+import { shardKeyOfRow } from '../../../tables/shard-state.ts';
+import { copiesOf, type ShardRange, type TableRecord } from '../../../tables/table-record.ts';
+import { nodeFileSystem } from '../../storage/file-system.ts';
+
+/** A backup file cannot be written or read, or is damaged. */
+export class BackupFileError extends RaftError {
+  override readonly name = 'BackupFileError';
+}
+
+/** Stored as JSON, so the field names are fixed. */
+export interface BackupHeader extends Pick<TableRecord, 'splitBy' | 'keepTogether' | 'partBytes'> {
+  readonly name: string;
+  readonly copies: number;
+  /** Only in a file saved from a stopped host. Files can be combined if they have the same value. */
+  readonly origin?: string;
+}
+
+/** Describes the rows of one key range. Stored as JSON, so the field names are fixed. */
+export interface Section extends ShardRange {
+  readonly epoch: number;
+  /** The last entry in the log of the replica. Both are 0 in the backup of a running cluster. */
+  readonly term: number;
+  readonly index: number;
+}
+
+export interface StoredSection extends Section {
+  readonly file: BackupReader;
+  /** The offset of its first frame. */
+  readonly offset: number;
+  /** The size of its frames of rows. */
+  readonly bytes: number;
+}
+
+export interface Row {
+  readonly key: ByteString;
+  readonly value: Uint8Array;
+}
+
+const NAME = 'RAFTTABLE';
+const PREFACE = Buffer.from(`${NAME}\x01`, 'latin1');
+/** A kind is stored as its index in this list, so only append to it. */
+const KINDS = ['header', 'rows', 'section', 'end'] as const;
+type Kind = (typeof KINDS)[number];
+const HEAD_BYTES = 5;
+const CHECKSUM_BYTES = 4;
+const MAX_CONTENT_BYTES = 16 * 1024 * 1024;
+
+export function headerOf(name: string, record: TableRecord): BackupHeader {
+  const { splitBy, keepTogether, partBytes, parts } = record;
+  const copies = Math.max(...parts.map((shard) => copiesOf(record, shard)));
+  return { name, splitBy, keepTogether, partBytes, copies };
+}
+
+/** The checksum depends on the offset, so that a frame that was lost, repeated or moved is noticed. */
+function checksumOf(bytes: Uint8Array, offset: number): number {
+  return crc32(bytes, offset % 2 ** 32);
+}
+
+/**
+ * Creates or replaces `path` with what `fill` writes. The file is renamed into place once it is durable, so a
+ * crash or an error never leaves a partial backup under that name.
+ */
+export async function writeBackup<Result>(
+  path: string,
+  header: BackupHeader,
+  fill: (writer: BackupWriter) => Promise<Result>,
+): Promise<Result> {
+  const temporary = `${path}.${randomBytes(4).toString('hex')}.part`;
+  const failed = (cause: unknown): never => {
+    const message = `Cannot write the backup ${path}: ${messageOf(cause)}. Correct that, or name another file.`;
+    throw new BackupFileError(message, { cause });
+  };
+  const file = await open(temporary, 'wx', 0o600).catch(failed);
+  try {
+    const writer = new BackupWriter(file, failed);
+    await writer.begin(header);
+    const result = await fill(writer);
+    await writer.end();
+    await rename(temporary, path).catch(failed);
+    await nodeFileSystem.flushDirectory(dirname(resolve(path))).catch(failed);
+    return result;
+  } finally {
+    await file.close();
+    await rm(temporary, { force: true });
+  }
+}
+
+export class BackupWriter {
+  readonly #file: FileHandle;
+  readonly #failed: (cause: unknown) => never;
+  #offset = 0;
+  /** Where the rows of the current section start. */
+  #sectionOffset = 0;
+
+  constructor(file: FileHandle, failed: (cause: unknown) => never) {
+    this.#file = file;
+    this.#failed = failed;
+  }
+
+  async begin(header: BackupHeader): Promise<void> {
+    await this.#append(PREFACE);
+    await this.#appendFrame('header', Buffer.from(JSON.stringify(header)));
+    this.#sectionOffset = this.#offset;
+  }
+
+  /** Takes one page of a shard's rows, with the keys that they have in its store. Returns their size. */
+  async addRows(rows: readonly Row[]): Promise<number> {
+    if (rows.length === 0) return 0;
+    const writer = new ByteWriter();
+    for (const { key, value } of rows) {
+      writer.key(shardKeyOfRow(key));
+      writer.value(value);
+    }
+    const content = writer.finish();
+    await this.#appendFrame('rows', content);
+    return content.length;
+  }
+
+  async endSection(section: Section): Promise<void> {
+    await this.#appendFrame('section', Buffer.from(JSON.stringify(section)));
+    this.#sectionOffset = this.#offset;
+  }
+
+  /** Drops the rows that were added since the last section. */
+  discardSection(): void {
+    this.#offset = this.#sectionOffset;
+  }
+
+  async end(): Promise<void> {
+    await this.#appendFrame('end', new Uint8Array(0));
+    await this.#file.truncate(this.#offset).catch(this.#failed);
+    await this.#file.datasync().catch(this.#failed);
+  }
+
+  #appendFrame(kind: Kind, content: Uint8Array): Promise<void> {
+    const end = HEAD_BYTES + content.length;
+    const frame = Buffer.allocUnsafe(end + CHECKSUM_BYTES);
+    frame.writeUInt32LE(content.length);
+    frame[HEAD_BYTES - 1] = KINDS.indexOf(kind);
+    frame.set(content, HEAD_BYTES);
+    frame.writeUInt32LE(checksumOf(frame.subarray(0, end), this.#offset), end);
+    return this.#append(frame);
+  }
+
+  async #append(bytes: Buffer): Promise<void> {
+    for (let at = 0; at < bytes.length; ) {
+      const written = await this.#file.write(bytes, at, bytes.length - at, this.#offset).catch(this.#failed);
+      at += written.bytesWritten;
+      this.#offset += written.bytesWritten;
+    }
+  }
+}
+
+interface Frame {
+  readonly kind: Kind | undefined;
+  readonly content: Buffer;
+  /** The offset of the next frame. */
+  readonly next: number;
+}
+
+/** All methods reject with BackupFileError. */
+export class BackupReader {
+  readonly path: string;
+  readonly size: number;
+  readonly #file: FileHandle;
+
+  private constructor(path: string, file: FileHandle, size: number) {
+    this.path = path;
+    this.size = size;
+    this.#file = file;
+  }
+
+  static async open(path: string): Promise<BackupReader> {
+    const failed = (cause: unknown) => unreadable(path, cause);
+    const { size } = await stat(path).catch(failed);
+    return new BackupReader(path, await open(path, 'r').catch(failed), size);
+  }
+
+  /** Reads the whole file and checks every frame. Calls `onRead` with the offset after each. */
+  async verify(onRead: (offset: number) => void) {
+    await this.#checkPreface();
+    let frame = await this.#frameAt(PREFACE.length);
+    if (frame.kind !== 'header') throw this.#damaged(PREFACE.length, 'the header is missing');
+    const header: BackupHeader = JSON.parse(frame.content.toString());
+    const sections: StoredSection[] = [];
+    for (let offset = frame.next; frame.kind !== 'end'; ) {
+      const at = frame.next;
+      frame = await this.#frameAt(at);
+      onRead(frame.next);
+      if (frame.kind !== 'section') continue;
+      const section: Section = JSON.parse(frame.content.toString());
+      sections.push({ ...section, file: this, offset, bytes: at - offset });
+      offset = frame.next;
+    }
+    if (frame.next < this.size) throw this.#damaged(frame.next, 'data follows its end');
+    return { header, sections };
+  }
+
+  /** Yields the rows of a section, frame by frame, with their shard keys. Checks each frame again. */
+  async *rowsOf({ offset, bytes }: StoredSection): AsyncGenerator<{ rows: Row[]; bytes: number }> {
+    for (let at = offset; at < offset + bytes; ) {
+      const { content, next } = await this.#frameAt(at);
+      const reader = new ByteReader(content);
+      const rows: Row[] = [];
+      while (reader.isValid && !reader.isFinished) rows.push({ key: reader.key(), value: reader.value() });
+      if (!reader.isValid) throw this.#damaged(at, 'a row is malformed');
+      yield { rows, bytes: next - at };
+      at = next;
+    }
+  }
+
+  close(): Promise<void> {
+    return this.#file.close();
+  }
+
+  async #checkPreface(): Promise<void> {
+    const preface = await this.#read(0, PREFACE.length);
+    if (preface.equals(PREFACE)) return;
+    throw new BackupFileError(
+      preface.length === PREFACE.length && preface.toString('latin1').startsWith(NAME)
+        ? `Cannot read the backup ${this.path}: it has format ${preface.at(-1)}, which this version does not ` +
+            'know. Restore it with the version of raftchart that wrote it.'
+        : `Cannot read the backup ${this.path}: it is not the backup of a table. Name a file that ` +
+            'backUpTable or raftchart tables save has written.',
+    );
+  }
+
+  async #frameAt(offset: number): Promise<Frame> {
+    const head = await this.#read(offset, HEAD_BYTES);
+    const length = head.length < HEAD_BYTES ? 0 : head.readUInt32LE();
+    if (length > MAX_CONTENT_BYTES) throw this.#damaged(offset, 'a length is invalid');
+    const end = HEAD_BYTES + length;
+    const frame = await this.#read(offset, end + CHECKSUM_BYTES);
+    if (frame.length < end + CHECKSUM_BYTES) throw this.#damaged(offset + frame.length, 'it ends too early');
+    if (frame.readUInt32LE(end) !== checksumOf(frame.subarray(0, end), offset))
+      throw this.#damaged(offset, 'a checksum does not match');
+    const kind = KINDS[frame.readUInt8(HEAD_BYTES - 1)];
+    return { kind, content: frame.subarray(HEAD_BYTES, end), next: offset + frame.length };
+  }
+
+  /** Returns fewer bytes only at the end of the file. */
+  async #read(offset: number, length: number): Promise<Buffer> {
+    const bytes = Buffer.allocUnsafe(length);
+    let filled = 0;
+    for (let count = 1; count > 0 && filled < length; filled += count) {
+      const reading = this.#file.read(bytes, filled, length - filled, offset + filled);
+      count = (await reading.catch((cause) => unreadable(this.path, cause))).bytesRead;
+    }
+    return bytes.subarray(0, filled);
+  }
+
+  #damaged(offset: number, reason: string): BackupFileError {
+    return new BackupFileError(
+      `Cannot read the backup ${this.path}: it is damaged at byte ${offset}, where ${reason}. Use another copy.`,
+    );
+  }
+}
+
+function unreadable(path: string, cause: unknown): never {
+  const message = `Cannot read the backup ${path}: ${messageOf(cause)}. Check the path and its permissions.`;
+  throw new BackupFileError(message, { cause });
+}

@@ -1,0 +1,214 @@
+/** Creates a table from a backup, or from the files that were saved from the hosts of a lost cluster. */
+
+import { randomUUID } from 'node:crypto';
+import { TABLE_VERSION } from '../../../groups/host-versions.ts';
+import { RaftHost } from '../../../groups/raft-host.ts';
+import { formatValue } from '../../../raft/format-value.ts';
+import { validateSignal } from '../../../raft/leadership/job-arguments.ts';
+import { invalidArgument, type TypesOf, validateOptions } from '../../../raft/option-checks.ts';
+import { kindOf } from '../../../raft/value-kinds.ts';
+import { textOfKey } from '../../../shared/store-keys.ts';
+import type { ByteString } from '../../../store/byte-string.ts';
+import { createTable } from '../../../tables/create-table.ts';
+import { checkTableName, dropTableIf } from '../../../tables/drop-table.ts';
+import { HostTables } from '../../../tables/host-tables.ts';
+import { Table } from '../../../tables/table.ts';
+import { includes, type ShardRange, type TableRecord } from '../../../tables/table-record.ts';
+import { type BackupHeader, BackupReader, type StoredSection } from './backup-file.ts';
+import { type ChosenRange, chooseSections } from './choose-sections.ts';
+import { writeRows } from './write-rows.ts';
+
+export interface RestoreProgress {
+  /** All files are checked before the first row is written. */
+  readonly phase: 'checking' | 'writing';
+  /** The bytes that this phase has read from the files, and how many it will read. */
+  readonly bytes: number;
+  readonly totalBytes: number;
+}
+
+export interface RestoreOptions {
+  /** The number of replicas, from 1 to 7. Default: that of the original table. */
+  readonly copies?: number;
+  /** Restores the table even if the files lack some key ranges, which are then empty. Default: false. */
+  readonly allowMissing?: boolean;
+  /** Ends the restore, which then drops what it has written and rejects with the signal's reason. */
+  readonly signal?: AbortSignal;
+  /** Called about once per megabyte or 500 keys. */
+  readonly onProgress?: (progress: RestoreProgress) => void;
+}
+
+const restoreOptions: TypesOf<RestoreOptions> = {
+  copies: { least: 1, most: 7, whole: true },
+  allowMissing: 'flag',
+  signal: 'any',
+  onProgress: 'function',
+};
+
+export interface RestoreResult {
+  readonly keys: number;
+  /** The key ranges that no file had. `to` is exclusive. The bounds are written as in `tablesStatus`. */
+  readonly missing: readonly { readonly from: string; readonly to: string | null }[];
+}
+
+/** The number of shards that are filled at the same time. */
+const CONCURRENT_SHARDS = 4;
+
+type Source = ChosenRange<StoredSection>;
+
+/**
+ * Creates the table `name` from one backup, or from all files that `raftchart tables save` has written for
+ * one table. The table can be opened only once it is complete. An unfinished restore of that name is replaced.
+ *
+ * Rejects with InvalidOptionsError if the table exists or a key range is missing, with BackupFileError if a
+ * file is unreadable or damaged, with UnsupportedVersionError while a host runs the previous release, and
+ * with the errors of a table's `set`. See docs/library/table-data.md.
+ */
+export async function restoreTable(
+  host: RaftHost,
+  name: string,
+  files: readonly string[],
+  options: RestoreOptions = {},
+): Promise<RestoreResult> {
+  validateArguments(host, name, files, options);
+  const readers: BackupReader[] = [];
+  try {
+    for (const file of files) readers.push(await BackupReader.open(file));
+    const { header, ranges } = await checkFiles(readers, options);
+    const missing = ranges
+      .filter(({ source }) => source === undefined)
+      .map((range) => describe(header, range));
+    if (missing.length > 0 && options.allowMissing !== true) throw missingRanges(name, missing);
+    return { keys: await restore(await HostTables.of(host), { name, header, ranges }, options), missing };
+  } finally {
+    await Promise.all(readers.map((reader) => reader.close()));
+  }
+}
+
+function validateArguments(host: unknown, name: string, files: unknown, options: RestoreOptions): void {
+  validateOptions('restoreTable', options, restoreOptions);
+  validateSignal('restoreTable', options.signal);
+  if (!(host instanceof RaftHost))
+    throw invalidArgument(`Cannot restore a table on ${kindOf(host)}. Pass the result of await openHost().`);
+  checkTableName(name);
+  if (!Array.isArray(files) || files.length === 0 || !files.every((file) => typeof file === 'string'))
+    throw invalidArgument(`Cannot restore from ${formatValue(files)}. Pass an array of one or more paths.`);
+}
+
+async function checkFiles(readers: readonly BackupReader[], { signal, onProgress }: RestoreOptions) {
+  const totalBytes = readers.reduce((sum, { size }) => sum + size, 0);
+  let bytes = 0;
+  const files = [];
+  for (const reader of readers) {
+    const file = await reader.verify((offset) => {
+      onProgress?.({ phase: 'checking', bytes: bytes + offset, totalBytes });
+      signal?.throwIfAborted();
+    });
+    files.push(file);
+    bytes += reader.size;
+  }
+  const { header } = files[0] as (typeof files)[number];
+  // Epochs order the rows only within one table of one cluster, and backups have none.
+  const other = files.findIndex(
+    (file, at) => at > 0 && (header.origin === undefined || file.header.origin !== header.origin),
+  );
+  if (other >= 0)
+    throw invalidArgument(
+      `Cannot restore from both ${readers[0]?.path} and ${readers[other]?.path}: they were not saved from the ` +
+        'same table. Pass one backup, or the files that raftchart tables save has written for one table.',
+    );
+  return { header, ranges: chooseSections(files.flatMap(({ sections }) => sections)) };
+}
+
+interface Restore {
+  readonly name: string;
+  readonly header: BackupHeader;
+  readonly ranges: readonly Source[];
+}
+
+/**
+ * The record is marked until the table is full, so that nobody opens half a table, even after a crash. The
+ * mark is unique, so a restore that a later one has replaced neither publishes nor drops the other's table.
+ */
+async function restore(tables: HostTables, { name, header, ranges }: Restore, options: RestoreOptions) {
+  // A host of the previous release would ignore the mark.
+  await tables.requireVersion(TABLE_VERSION);
+  await dropTableIf(tables, name, (record) => record.restoring !== undefined);
+  const { splitBy, keepTogether, partBytes } = header;
+  const copies = options.copies ?? header.copies;
+  const tableOptions = { splitBy, partBytes, copies, ...(keepTogether === null ? {} : { keepTogether }) };
+  const layout = { restoring: randomUUID(), starts: ranges.map(({ start }) => start) };
+  const isOurs = (record: TableRecord | undefined) => record?.restoring === layout.restoring;
+  try {
+    await createTable(tables, name, tableOptions, layout);
+    if (!isOurs(tables.record(name))) throw tableExists(name);
+    const keys = await fill(new Table(tables, name), ranges, options);
+    let isPublished = false;
+    await tables.change(name, (record) => {
+      isPublished = isOurs(record) && record?.isDropped !== true;
+      if (record === undefined || !isPublished) return record;
+      const { restoring: _, ...published } = record;
+      return { ...published, version: record.version + 1 };
+    });
+    if (!isPublished) throw replaced(name);
+    return keys;
+  } catch (cause) {
+    // If this fails too, the next restore or `dropTable` removes the table.
+    await dropTableIf(tables, name, isOurs).catch(() => undefined);
+    throw cause;
+  }
+}
+
+/** Resolves with the number of keys. */
+async function fill({ access }: Table<unknown>, ranges: readonly Source[], options: RestoreOptions) {
+  const totalBytes = ranges.reduce((sum, { source }) => sum + (source?.bytes ?? 0), 0);
+  const waiting = [...ranges];
+  const failures: unknown[] = [];
+  let [keys, bytes] = [0, 0];
+  const work = async () => {
+    for (let range = waiting.shift(); range !== undefined; range = waiting.shift())
+      for await (const frame of range.source?.file.rowsOf(range.source) ?? []) {
+        if (failures.length > 0) return;
+        options.signal?.throwIfAborted();
+        const rows = frame.rows.filter(({ key }) => includes(range, key));
+        await writeRows(access, rows);
+        keys += rows.length;
+        bytes += frame.bytes;
+        options.onProgress?.({ phase: 'writing', bytes, totalBytes });
+      }
+  };
+  // Wait for all workers even after a failure, because the files are closed next.
+  await Promise.all(
+    Array.from({ length: CONCURRENT_SHARDS }, () => work().catch((cause) => failures.push(cause))),
+  );
+  if (failures.length > 0) throw failures[0];
+  return keys;
+}
+
+function describe(header: BackupHeader, { start, end }: ShardRange): RestoreResult['missing'][number] {
+  const slotOf = (bound: ByteString) => (bound === '' ? 0 : Buffer.from(bound, 'latin1').readUInt16BE());
+  const textOf = (bound: ByteString) =>
+    header.splitBy === 'range' ? textOfKey(bound) : slotOf(bound).toString(16).padStart(4, '0');
+  return { from: textOf(start), to: end === null ? null : textOf(end) };
+}
+
+function missingRanges(name: string, missing: RestoreResult['missing']) {
+  const shown = missing
+    .slice(0, 5)
+    .map(({ from, to }) => `from ${formatValue(from)} to ${to === null ? 'the end' : formatValue(to)}`);
+  return invalidArgument(
+    `Cannot restore the table "${name}": the files lack ${missing.length} of its key ranges (${shown.join(', ')}` +
+      `${missing.length > shown.length ? ', …' : ''}). Add the files of other hosts, or set allowMissing to restore the rest.`,
+  );
+}
+
+function tableExists(name: string) {
+  return invalidArgument(
+    `Cannot restore the table "${name}": it exists. Drop it with dropTable, or restore under another name.`,
+  );
+}
+
+function replaced(name: string) {
+  return invalidArgument(
+    `Cannot restore the table "${name}": it was dropped, or another restore has replaced this one. Run one at a time.`,
+  );
+}

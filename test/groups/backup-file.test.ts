@@ -1,0 +1,87 @@
+/** The backup file of a table, and the choice among overlapping sections. */
+
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { BackupReader, type Section, writeBackup } from '../../runtime/node/hosts/backup/backup-file.ts';
+import { chooseSections } from '../../runtime/node/hosts/backup/choose-sections.ts';
+import type { ByteString } from '../../runtime/store/byte-string.ts';
+import { rowKey } from '../../runtime/tables/shard-state.ts';
+import { newDirectory } from '../new-directory.ts';
+
+const header = { name: 'shop', splitBy: 'range', keepTogether: null, partBytes: 4096, copies: 3 } as const;
+const row = (key: string) => ({ key: rowKey(key as ByteString), value: Buffer.from('1') });
+
+function section(
+  start: string,
+  end: string | null,
+  [epoch = 0, term = 0, index = 0]: number[] = [],
+): Section {
+  return { start: start as ByteString, end: end as ByteString | null, epoch, term, index };
+}
+
+async function keysIn(path: string): Promise<readonly string[]> {
+  const reader = await BackupReader.open(path);
+  try {
+    const keys: string[] = [];
+    for (const each of (await reader.verify(() => undefined)).sections)
+      for await (const { rows } of reader.rowsOf(each)) keys.push(...rows.map(({ key }) => key));
+    return keys;
+  } finally {
+    await reader.close();
+  }
+}
+
+async function written(directory: string): Promise<string> {
+  const path = join(directory, 'backup');
+  await writeBackup(path, header, async (writer) => {
+    await writer.addRows(Array.from({ length: 50 }, (_, at) => row(`discarded ${at}`)));
+    writer.discardSection();
+    await writer.addRows([row('a'), row('b')]);
+    await writer.endSection(section('', null));
+  });
+  return path;
+}
+
+describe('a backup file', () => {
+  it('has only the rows of complete sections', async () => {
+    expect(await keysIn(await written(newDirectory()))).toEqual(['a', 'b']);
+  });
+
+  it('is rejected if any byte is changed, missing or added', async () => {
+    const path = await written(newDirectory());
+    const whole = readFileSync(path);
+    const damaged = [...whole.keys()].flatMap((at) => [
+      whole.subarray(0, at),
+      whole.map((byte, position) => (position === at ? byte ^ 1 : byte)),
+    ]);
+
+    for (const bytes of [...damaged, Buffer.concat([whole, whole])]) {
+      writeFileSync(path, bytes);
+      await expect(keysIn(path)).rejects.toMatchObject({ name: 'BackupFileError' });
+    }
+  });
+
+  it('is left as it was if the next backup fails', async () => {
+    const directory = newDirectory();
+    const path = await written(directory);
+
+    await expect(writeBackup(path, header, () => Promise.reject(new Error('lost')))).rejects.toThrow('lost');
+
+    expect([readdirSync(directory), await keysIn(path)]).toEqual([['backup'], ['a', 'b']]);
+  });
+});
+
+it('a key range comes from the highest epoch, then the latest log, or is missing', () => {
+  const beforeSplit = section('b', 'x', [1, 9, 900]);
+  const [target, laggingTarget] = [section('m', 'q', [2, 2, 5]), section('m', 'q', [2, 1, 7])];
+  const behind = section('b', 'x', [1, 9, 899]);
+
+  expect(chooseSections([behind, laggingTarget, beforeSplit, target])).toEqual([
+    { start: '', end: 'b', source: undefined },
+    { start: 'b', end: 'm', source: beforeSplit },
+    { start: 'm', end: 'q', source: target },
+    { start: 'q', end: 'x', source: beforeSplit },
+    { start: 'x', end: null, source: undefined },
+  ]);
+});

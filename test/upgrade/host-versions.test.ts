@@ -1,0 +1,73 @@
+/** Hosts of the previous release are replaced one by one, and back until the table version has risen. */
+
+import { expect, it } from 'vitest';
+import type { openHost } from '../../runtime/node/hosts/open-host.ts';
+import { dropTable } from '../../runtime/tables/drop-table.ts';
+import { openTable } from '../../runtime/tables/table.ts';
+import { buildReleasedProgram } from '../../tools/processes/torture/released-program.ts';
+import { OpenedHosts, whenPossible } from '../groups/opened-hosts.ts';
+import { newDirectory } from '../new-directory.ts';
+import { Journal } from '../process/opened-nodes.ts';
+import { releasedHostSource } from './released-source.ts';
+
+interface Library {
+  readonly openHost: typeof openHost;
+  readonly openTable: typeof openTable;
+}
+
+const MEBIBYTE = 2 ** 20;
+const NAMES = ['h1', 'h2', 'h3'] as const;
+
+async function releasedLibrary(): Promise<Library> {
+  return await import(await buildReleasedProgram(releasedHostSource, newDirectory(), 'hosts.ts'));
+}
+
+it('hosts go back to the previous release until a call needs the new version, which locks it out', async () => {
+  const released = await releasedLibrary();
+  const hosts = await OpenedHosts.stopped({ machineVersionDelayMs: 2 ** 30 });
+  const start = async (name: (typeof NAMES)[number], isOld: boolean) => {
+    await hosts.stop(name);
+    const host = await (isOld ? hosts.startWith(released.openHost, name) : hosts.start(name));
+    const open = isOld ? released.openTable : openTable;
+    return await whenPossible(() => open<string>(host, 'shop', { splitBy: 'range' }));
+  };
+  await Promise.all(NAMES.map((name) => start(name, true)));
+  const written: string[] = [];
+  const replace = async (name: (typeof NAMES)[number], isOld: boolean) => {
+    const table = await start(name, isOld);
+    // Enough for a snapshot of the shard, which the other version must then read.
+    await whenPossible(() => table.set(`key ${written.length}`, 'x'.repeat(300_000)));
+    written.push(`key ${written.length}`);
+    for (const key of written) expect(await whenPossible(() => table.get(key))).toHaveLength(300_000);
+  };
+
+  for (const name of NAMES) await replace(name, false);
+  await replace('h1', true);
+  await expect(dropTable(hosts.host('h2'), 'other')).rejects.toThrow('replace the binary of h1');
+  await replace('h1', false);
+  await whenPossible(() => dropTable(hosts.host('h2'), 'other'));
+  await expect.poll(() => hosts.host('h1').versions.current).toBe(2);
+
+  await expect(start('h1', true)).rejects.toMatchObject({ name: 'OutdatedStorageError' });
+  await replace('h1', false);
+});
+
+it('a host accepts no command that the previous release could not read, until the version has risen', async () => {
+  const released = await releasedLibrary();
+  const hosts = await OpenedHosts.stopped();
+  const peers = hosts.peersOf('h1');
+  const group = await (await hosts.start('h1', peers)).openGroup('large', { stateMachine: new Journal() });
+  const largest = new Uint8Array(4 * MEBIBYTE).fill(120);
+
+  await expect(group.propose(largest.subarray(255))).rejects.toMatchObject({ name: 'RequestTooLargeError' });
+  await group.propose(largest.subarray(256));
+  await hosts.stop('h1');
+  const rolledBack = await hosts.startWith(released.openHost, 'h1', peers);
+  await rolledBack.openGroup('large', { stateMachine: new Journal() });
+  await hosts.stop('h1');
+
+  const host = await hosts.start('h1', peers);
+  await openTable(host, 'shop', { splitBy: 'range' });
+  await expect.poll(() => host.versions.current).toBe(2);
+  await (await host.openGroup('large', { stateMachine: new Journal() })).propose(largest);
+});

@@ -75,7 +75,7 @@ describe('from any state, while steps fail and migrations are slow, the planner'
       atEnd(cluster.view);
     };
     fc.assert(fc.property(fc.noShrink(fc.noBias(fc.nat())), run), {
-      numRuns: Number(process.env.RUNS ?? 100),
+      numRuns: 100,
     });
   }
 

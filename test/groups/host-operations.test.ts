@@ -1,0 +1,104 @@
+/** What an operator does with hosts and tables, on real files and sockets. */
+
+import { expect, it } from 'vitest';
+import type { RaftHost } from '../../runtime/groups/raft-host.ts';
+import { hostMetrics } from '../../runtime/node/metrics/host-metrics.ts';
+import { dropTable, TableDroppedError } from '../../runtime/tables/drop-table.ts';
+import { removeHost, retireHost } from '../../runtime/tables/host-operations.ts';
+import { MigrationCancelledError } from '../../runtime/tables/manual-migration.ts';
+import { openTable } from '../../runtime/tables/table.ts';
+import { type TablesStatus, tablesStatus } from '../../runtime/tables/tables-status.ts';
+import { eventually, pollPause } from '../process/eventually.ts';
+import { OpenedHosts } from './opened-hosts.ts';
+
+const options = { splitBy: 'range' } as const;
+
+async function statusWhen(
+  host: RaftHost,
+  isWanted: (status: TablesStatus) => boolean,
+): Promise<TablesStatus> {
+  for (; ; await pollPause()) {
+    const status = await tablesStatus(host);
+    if (isWanted(status)) return status;
+  }
+}
+
+/** The sorted hosts of each shard, once the planner has nothing left to do. */
+async function settledLayout(host: RaftHost): Promise<readonly string[]> {
+  const { tables } = await statusWhen(host, ({ isSettled }) => isSettled);
+  return tables.flatMap(({ parts }) => parts.map(({ hosts }) => hosts.toSorted().join()));
+}
+
+const hasStopped = (host: RaftHost) => [...host.openNodes.values()].every((node) => node.isStopped);
+
+it('replaces a dead host, and keeps it out if it returns', async () => {
+  const hosts = await OpenedHosts.open();
+  const [one] = await hosts.table<number>('orders', options);
+  const h1 = hosts.host('h1');
+  await one.set('pear', 1);
+  await expect(removeHost(h1, 'h3')).rejects.toThrow('it is running. Call retireHost');
+  await expect(removeHost(h1, 'h9')).rejects.toThrow('the hosts are h1, h2, h3');
+
+  await hosts.stop('h3');
+  expect((await tablesStatus(h1)).problems).toEqual([expect.stringContaining('h3 is unreachable')]);
+  expect(await hostMetrics(h1)).toContain('raftchart_table_under_replicated_shards{table="orders"} 1');
+  await openTable(await hosts.join('h2'), 'orders', options);
+  await removeHost(h1, 'h3');
+
+  expect(await settledLayout(h1)).toEqual(['h1,h2,h4']);
+  expect(await hostMetrics(h1)).toContain('raftchart_table_under_replicated_shards{table="orders"} 0');
+  await expect(openTable(await hosts.start('h3'), 'orders', options)).rejects.toThrow('h3 was removed');
+  await hosts.stop('h2');
+  expect(await one.get('pear')).toBe(1);
+});
+
+it('follows copies, and retires a host once enough others remain and it runs no other group', async () => {
+  const hosts = await OpenedHosts.open();
+  const [one, two] = await hosts.table<number>('orders', { ...options, copies: 1 });
+  const [h1, h2] = [hosts.host('h1'), hosts.host('h2')];
+  await one.set('pear', 1);
+  await openTable(h2, 'orders', { ...options, copies: 3 });
+  await openTable(h2, 'orders', { ...options, copies: 2 });
+  expect(await settledLayout(h2)).toEqual(['h1,h2,h3']);
+  await expect(retireHost(h1, 'h1')).rejects.toThrow('needs 3 hosts, and only 2 would remain');
+  await two.configure({ copies: 2 });
+
+  const group = await h1.openGroup('own', { members: ['h1'] });
+  const aborter = new AbortController();
+  const aborted = expect(retireHost(h2, 'h1', { signal: aborter.signal })).rejects.toThrow('Enough.');
+  await statusWhen(h2, ({ problems }) => problems.join().includes('runs the groups own'));
+  aborter.abort(new Error('Enough.'));
+  await aborted;
+  expect((await tablesStatus(h2)).hosts[0]).toMatchObject({ name: 'h1', state: 'active' });
+  await group.close();
+  await retireHost(h1, 'h1');
+
+  await eventually('h1 stops', () => hasStopped(h1));
+  expect(await settledLayout(h2)).toEqual(['h2,h3']);
+  expect(await two.get('pear')).toBe(1);
+  expect(hosts.problems.join()).not.toContain('damagedPart');
+});
+
+it('cancels a move, and drops a table for all its handles, even if a shard is gone', async () => {
+  const hosts = await OpenedHosts.open();
+  const [one, two] = await hosts.table<number>('orders', { ...options, copies: 1 });
+  const h1 = hosts.host('h1');
+  await one.set('pear', 1);
+  await expect(one.move('pear', ['h3'], { signal: AbortSignal.abort() })).rejects.toThrow(
+    MigrationCancelledError,
+  );
+  await one.split('m');
+  await one.move('pear', ['h3']);
+  await one.move('apple', ['h1']);
+  await hosts.stop('h3');
+
+  await expect(dropTable(h1, 'orders')).rejects.toThrow('its shard on h3 has no quorum');
+  await expect(removeHost(h1, 'h3')).rejects.toThrow('has no quorum without it');
+  await removeHost(h1, 'h3', { allowDataLoss: true });
+  expect([await dropTable(h1, 'orders'), await dropTable(h1, 'orders')]).toEqual([true, false]);
+
+  const next = await openTable<number>(hosts.host('h2'), 'orders', { splitBy: 'hash' });
+  expect(await next.get('pear')).toBeUndefined();
+  await expect(one.get('apple')).rejects.toThrow(TableDroppedError);
+  await expect(two.set('apple', 2)).rejects.toThrow(TableDroppedError);
+});

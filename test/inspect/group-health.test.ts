@@ -21,6 +21,7 @@ interface Poll {
   /** They run without their groups. */
   readonly closed?: string;
   readonly hasNoLeaders?: boolean;
+  readonly removed?: string;
 }
 
 const named = (digits = '') => [...digits].map((digit) => `h${digit}`);
@@ -36,6 +37,7 @@ function answerOf(id: string, { groups, parts = [] }: Cluster, poll: Poll, count
       id: other,
       isReachable: !named(poll.down).includes(other),
     })),
+    removed: named(poll.removed),
     groups: own.map(([name, digits]) => {
       const running = named(digits).filter((host) => !gone.includes(host));
       const leaderId =
@@ -129,6 +131,19 @@ describe('the verdict on groups', () => {
       'Open both groups on h2 and h5',
     );
     expect(judge(shop, ...polls(16, { closed: '2' })).headline).toBe('3 of 5 groups do not run on h2.');
+  });
+
+  it('warns of shards that have long had fewer replicas than copies, although all hosts run', () => {
+    const parts = [{ group: 'raftchart/part/1', table: 'orders', keys: 1, copies: 3 }];
+    const on = (hosts: string) => ({ groups: { 'raftchart/part/1': hosts }, parts });
+
+    expect(judge(on('12'), ...polls(15)).severity).toBe('well');
+    expect(judge(on('12'), ...polls(16)).headline).toBe('1 shard is under-replicated.');
+    expect(judge(on('123'), ...polls(16)).severity).toBe('well');
+  });
+
+  it('does not ask to start a host that was removed', () => {
+    expect(judge(shop, {}, ...polls(4, { down: '2', removed: '2' })).severity).toBe('well');
   });
 
   it('does not know when a problem began before the first poll', () => {

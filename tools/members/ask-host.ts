@@ -18,6 +18,7 @@ const health = z.object({
   id: z.string(),
   cluster: z.string(),
   hosts: z.array(z.object({ id: z.string(), isReachable: z.boolean() })),
+  removed: names.exactOptional(),
   groups: z.array(
     z.object({
       name: z.string(),
@@ -33,6 +34,7 @@ const health = z.object({
       group: z.string(),
       table: z.string(),
       members: names,
+      copies: z.number().exactOptional(),
       keys: z.union([z.number(), z.object({ from: z.string(), to: z.string().nullable() })]),
     }),
   ),

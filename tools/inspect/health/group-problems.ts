@@ -10,6 +10,8 @@ import { counted, inWords } from './words.ts';
  * How long a replica may stay closed before it is reported. An application opens its groups one at a time.
  */
 const NOT_OPEN_MS = 30_000;
+/** How long a shard may lack a replica before it is reported. A restart or a repair is normally faster. */
+const UNDER_REPLICATED_MS = 30_000;
 
 export function withLeaderlessGroups(samples: readonly HealthSample[], groups: GroupsSample): Verdict | null {
   const failure = groups.details?.failure ?? null;
@@ -40,6 +42,29 @@ export function withClosedReplicas(samples: readonly HealthSample[], groups: Gro
     help: {
       clientsSee: "Nothing, as long as a majority of each group's replicas is running.",
       toDo: 'Open each group on all of its members. If a group has stopped itself, onFailure says why.',
+      command: null,
+      began: [],
+    },
+    sinceMs: since,
+  };
+}
+
+export function withUnderReplicatedShards(
+  samples: readonly HealthSample[],
+  groups: GroupsSample,
+): Verdict | null {
+  const since = sinceWhen(samples, (sample) => (sample.groups?.underReplicated ?? 0) > 0);
+  if (since === null || (samples.at(-1) as HealthSample).timeMs - since < UNDER_REPLICATED_MS) return null;
+  const count = groups.underReplicated;
+  return {
+    severity: 'risk',
+    headline: `${counted(count)} ${count === 1 ? 'shard is' : 'shards are'} under-replicated.`,
+    more: "Fewer replicas are running than the table's copies.",
+    help: {
+      clientsSee: "Nothing, as long as a majority of each shard's replicas is running.",
+      toDo:
+        'Start the hosts that are down, or add a host. The replicas of a silent host are replaced after ' +
+        'lostAfterMs, or at once after removeHost. tablesStatus says what is in the way.',
       command: null,
       began: [],
     },

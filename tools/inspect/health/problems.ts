@@ -1,7 +1,12 @@
 /** Detects the problems of a cluster, with their impact on clients, the remedy and the start time. */
 
 import { beganAt, type HealthEvent, sinceWhen } from './events.ts';
-import { riskOf, withClosedReplicas, withLeaderlessGroups } from './group-problems.ts';
+import {
+  riskOf,
+  withClosedReplicas,
+  withLeaderlessGroups,
+  withUnderReplicatedShards,
+} from './group-problems.ts';
 import {
   type HealthSample,
   LEADERLESS_MS,
@@ -66,6 +71,7 @@ export function problemsOf(samples: readonly HealthSample[]): readonly Verdict[]
     // If there is no leader, the advice for that problem already names the members that are down.
     leaderless === null ? withoutMember(samples, last) : null,
     groups === undefined ? null : withClosedReplicas(samples, groups),
+    groups === undefined ? null : withUnderReplicatedShards(samples, groups),
     withFullDisk(samples, last),
     withExpiringCertificates(last),
     withSlowDisk(samples, last, slowWrites !== null),

@@ -28,6 +28,8 @@ export interface GroupsSample {
   readonly leaderless: number;
   /** The groups that are missing a replica, and would lose their majority with one more failure. */
   readonly withoutSpare: number;
+  /** The shards with fewer running replicas than their table has `copies`. */
+  readonly underReplicated: number;
   /** The groups with a replica that is not open although its host is running. */
   readonly notOpen: number;
   /** The pending requests of groups without a leader. */

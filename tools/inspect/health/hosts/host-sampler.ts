@@ -47,7 +47,9 @@ export class HostSampler {
     const reached = fresh.flatMap(({ id, hosts }) => [{ id, isReachable: true }, ...hosts]);
     const running = new Set(reached.filter(({ isReachable }) => isReachable).map(({ id }) => id));
     const groups = groupsOf({ fresh, old, running });
-    const names = inOrder([...running, ...this.#last.keys(), ...groups.flatMap(({ hosts }) => hosts)]);
+    const removed = new Set(all.flatMap(({ health }) => health.removed ?? []));
+    const known = inOrder([...running, ...this.#last.keys(), ...groups.flatMap(({ hosts }) => hosts)]);
+    const names = known.filter((name) => !removed.has(name));
     this.#silent = streaks(
       this.#silent,
       names.filter((name) => !running.has(name)),
@@ -91,6 +93,9 @@ export class HostSampler {
       leaderless: without.length,
       withoutSpare: groups.filter((group) => group.missing.length > 0 && spareOf(group) === 0).length,
       waitingRequests: without.reduce((sum, { openRequests }) => sum + openRequests, 0),
+      underReplicated: groups.filter(
+        ({ hosts, missing, part }) => hosts.length - missing.length < (part?.copies ?? 0),
+      ).length,
       notOpen: closed.length,
       details: {
         rows: rowsOf(groups, new Set(failing)),

@@ -116,7 +116,7 @@ export const stories: readonly Story[] = [
   },
   {
     promise: 'a former leader that goes on with a handover overwrites nothing',
-    ...{ bug: 'former-stamp-accepted', check: 'I15', firstSeed: 6 },
+    ...{ bug: 'former-stamp-accepted', check: 'I15', firstSeed: 20 },
     planOf: (seed) =>
       story(seed, {
         ...table(4000, { families: 4, mostOperatorTicks: 1500 }),
@@ -141,7 +141,7 @@ export const stories: readonly Story[] = [
   },
   {
     promise: 'a host that starts a minute before the others keeps its parts',
-    ...{ bug: 'removes-before-records-are-known', check: 'removal', firstSeed: 3 },
+    ...{ bug: 'removes-before-records-are-known', check: 'removal' },
     planOf: (seed) =>
       story(seed, { ...table(1500, { clients: 0, mostOperatorTicks: 1e6 }), outageTicks: 60_500 }),
   },
@@ -168,8 +168,8 @@ export const stories: readonly Story[] = [
   },
   {
     promise: 'the planner is quiet once the hosts are balanced',
-    ...{ bug: 'planner-never-quiet', check: 'L2' },
-    planOf: (seed) => ({ ...life(seed, [join]), workTicks: 5000 }),
+    ...{ bug: 'planner-never-quiet', check: 'rest' },
+    planOf: (seed) => ({ ...life(seed, [join]), workTicks: 8000, usualDelayTicks: 30 }),
   },
   {
     promise: 'a host retires without taking the only replica of a shard with it',
@@ -194,9 +194,9 @@ export const stories: readonly Story[] = [
     planOf: drawn,
   },
   {
-    promise: 'changeAll loses no write, wherever the table is split',
+    promise: 'changeAll writes no row outside its shard, wherever the table is split',
     bug: 'only-first-key-checked',
-    check: 'I15',
+    check: 'memory',
     firstSeed: 19,
     planOf: drawn,
   },
@@ -211,7 +211,7 @@ export const stories: readonly Story[] = [
     promise: 'without faults, a call succeeds or names a documented limit',
     bug: 'too-many-changes-sent',
     check: 'answer',
-    firstSeed: 3,
+    firstSeed: 5,
     planOf: drawn,
   },
   {
@@ -235,7 +235,7 @@ export const stories: readonly Story[] = [
     promise: 'all data is there after an orderly restart',
     bug: 'snapshot-omits-rows',
     check: 'restart',
-    firstSeed: 5,
+    firstSeed: 6,
     planOf: (seed) => story(seed, table(1000, { mostOperatorTicks: 1e6 })),
   },
 ];

@@ -91,11 +91,11 @@ const tableBugs: readonly KnownBug[] = [
   },
   {
     id: 'removes-before-records-are-known',
-    name: 'a host removes a part when it has applied the directory, before it has read the records',
+    name: 'a host removes a shard before it has read the records of the directory',
     why: 'A host that has started a minute before the others deletes replicas that are in use.',
     path: 'runtime/tables/local-replicas.ts',
     from: 'await tables.directory.refresh();',
-    to: 'if (!(await tables.directory.node.sharedStore.isUpToDate())) return;',
+    to: '',
   },
   {
     id: 'removal-not-repeated',

@@ -178,7 +178,7 @@ function drawLimits(random: SeededRandom, valueBytes: number): Pick<HostsPlan, '
     },
     logLimits: {
       segmentBytes: random.pick([2 ** 15, 2 ** 17, 2 ** 19]),
-      spareBytes: near(2048, [1, 16, 256]),
+      spareBytes: near(2048, [8, 128, 2048]),
       recordBytes: near(256, [1, 4, 4096]),
     },
   };

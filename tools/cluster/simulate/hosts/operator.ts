@@ -74,7 +74,7 @@ export class Operator {
   /** Each handle of a dropped table must reject, and a new table of the same name must be empty. */
   async #createAndDrop(): Promise<void> {
     const { world } = this.#dependencies;
-    const open = ({ host }: HostProgram) => openTable<number>(host, SCRATCH, { splitBy: 'range', copies: 1 });
+    const open = ({ host }: HostProgram) => openTable<number>(host, SCRATCH, { splitBy: 'range' });
     const handles = new Map<HostProgram, Table<number>>();
     await this.#repeat('fill a table', async (program) => {
       const table = await open(program);

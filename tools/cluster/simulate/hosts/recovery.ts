@@ -103,6 +103,7 @@ export class Recovery {
       const liveBytes = owners.liveBytesOf(name);
       if (liveBytes === undefined) continue;
       if (owners.hasStrayRows(name)) return `${name} has rows outside its key range.`;
+      if (owners.isHeld(name)) continue;
       for (const { id, program } of hosts) {
         const bytes = program?.host.openNodes.get(name)?.sharedStore.bytes ?? 0;
         if (bytes > liveBytes + Math.max(liveBytes, historyBytes) + SPARE_BYTES)

@@ -5,12 +5,14 @@
 
 import { absentMachine } from '../../../../runtime/raft/absent-machine.ts';
 import { NodeMachine } from '../../../../runtime/shared/node-machine.ts';
+import { keysWith } from '../../../../runtime/shared/store-keys.ts';
 import { decodeAnswer } from '../../../../runtime/store/answer-encoding.ts';
 import type { KvAnswer } from '../../../../runtime/store/answers.ts';
 import { onlyKey, range } from '../../../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../../../runtime/store/byte-string.ts';
 import { encodeRequest } from '../../../../runtime/store/request-encoding.ts';
 import { SHARD_GROUP_PREFIX } from '../../../../runtime/tables/host-tables.ts';
+import { holdKey } from '../../../../runtime/tables/scan-holds.ts';
 import {
   INCOMING,
   readState,
@@ -26,6 +28,7 @@ import type { WatchedGroup } from './watched-groups.ts';
 
 const stateQuery = encodeRequest(readState);
 const tokenQuery = encodeRequest(range(onlyKey(INCOMING)));
+const holdsQuery = encodeRequest(range(keysWith(holdKey(''))));
 const rowsQuery = encodeRequest(range(rowsOf({ start: '' as ByteString, end: null })));
 /** An upper bound for the memory usage of a row without its key and value. */
 const ROW_BYTES = 200;
@@ -84,6 +87,12 @@ export class ShardOwners {
     const rows = this.#readers.get(name)?.(rowsQuery);
     if (rows?.kind !== 'range') return undefined;
     return rows.kvs.reduce((sum, { key, value }) => sum + key.length + value.length + ROW_BYTES, 0);
+  }
+
+  /** Whether a scan holds the shard's history. If its host has crashed, the hold lasts for minutes. */
+  isHeld(name: string): boolean {
+    const holds = this.#readers.get(name)?.(holdsQuery);
+    return holds?.kind === 'range' && holds.kvs.length > 0;
   }
 
   hasStrayRows(name: string): boolean {

@@ -29,6 +29,11 @@ const RESUME_SHARE = 0.9;
 /** How soon after a write the usage is measured. The quota can be exceeded by what is written meanwhile. */
 const MEASURE_DELAY_MS = 25;
 const UPKEEP_INTERVAL_MS = 1000;
+/**
+ * No further snapshot starts while this many bytes of them are being written. The shards of a hash table are
+ * all due at once, and would otherwise need twice the disk space, and lose all that work in a crash.
+ */
+const CONCURRENT_SNAPSHOT_BYTES = 128 * 1024 * 1024;
 
 export class HostSpace {
   readonly #host: RaftHost;
@@ -103,9 +108,23 @@ export class HostSpace {
     this.#host.backgroundClock.startTimer(UPKEEP_INTERVAL_MS, () => {
       if (this.#directory.isStopped) return;
       this.#measure();
-      for (const replica of this.#replicas.values()) replica.freeGarbage();
+      this.#freeGarbage();
       this.#scheduleUpkeep();
     });
+  }
+
+  #freeGarbage(): void {
+    const replicas = [...this.#replicas];
+    let writing = replicas.reduce((sum, [, { snapshotBytes }]) => sum + snapshotBytes, 0);
+    for (const [id, replica] of replicas) {
+      const before = replica.snapshotBytes;
+      replica.freeGarbage(writing < CONCURRENT_SNAPSHOT_BYTES);
+      writing += replica.snapshotBytes - before;
+      if (replica.snapshotBytes <= before) continue;
+      // Move it to the end, so that a busy shard cannot keep the others from their turn.
+      this.#replicas.delete(id);
+      this.#replicas.set(id, replica);
+    }
   }
 
   #scheduleMeasure(): void {

@@ -87,15 +87,20 @@ export class ReplicaSpace {
     return Number.isFinite(this.#holds.lowestRevision());
   }
 
+  /** The size of the snapshot that is being written; 0 if there is none. */
+  get snapshotBytes(): number {
+    return this.#requested?.mark.storeBytes ?? 0;
+  }
+
   /** Call about once a second. It does not wake a quiesced group unless there is something to free. */
-  freeGarbage(): void {
+  freeGarbage(maySnapshot: boolean): void {
     if (!this.#node.isRunning) return;
     const status = this.#node.status();
     this.#idleRounds += 1;
     if (status.leaderId === status.id) this.#holds.deleteExpired();
     this.#defragment();
     this.#followSnapshots(status);
-    if (this.#requested !== null || !this.#isSnapshotDue(status)) return;
+    if (!maySnapshot || this.#requested !== null || !this.#isSnapshotDue(status)) return;
     this.#requested = { mark: this.#markAt(status.lastApplied), rounds: SNAPSHOT_ROUNDS };
     this.#node.trigger({ type: 'CompactionRequested' });
   }

@@ -72,6 +72,30 @@ describe('a shared log', () => {
     expect(intactIndexes(oldest, 10_000)).toHaveLength(600);
   });
 
+  it('reads only the records of a group that shares its batches with many others', async () => {
+    const disk = new MemoryDisk('/data');
+    const open = async (files: MemoryDisk) => {
+      const log = new SharedLog({ ...place, segmentBytes: 2 ** 22, files, clock: systemClock });
+      await log.open();
+      return (name: number) =>
+        new GroupStorage({ directory: '/data', files, identity, log, name: `${name}`, initialVoters: [] });
+    };
+    const groups = [...new Array(40).keys()].map(await open(disk));
+    await Promise.all(groups.map((group) => group.open()));
+    for (let index = 1; index <= 10; index += 1)
+      await Promise.all(groups.map((group) => group.write(voting(vote(1, null), entriesOf(index, 1, 9000)))));
+    const copy = copyOf(disk);
+    const groupAt = await open(copy);
+    const reads = vi.spyOn(copy, 'readSync');
+
+    // The displaced bytes of the last group's records are in a later sector than those of the first.
+    for (const name of [1, 39])
+      expect(intactIndexes((await groupAt(name).open()).log, 9000)).toHaveLength(10);
+
+    // The log has 3.6 MB.
+    expect(reads.mock.results.reduce((sum, { value }) => sum + value, 0)).toBeLessThan(1_000_000);
+  });
+
   it('splits a large write into bounded records, and syncs them together', async () => {
     const disk = new MemoryDisk('/data');
     const { group } = await openGroup(disk);

@@ -119,6 +119,21 @@ describe('a shared log', () => {
     );
   });
 
+  it('removes the snapshot that a group was writing when the host crashed', async () => {
+    const disk = new MemoryDisk('/data');
+    const group = (await hostOn(disk)).group('crashed');
+    await group.open();
+    await group.write(voting(vote(1, null), entries(1, 1)));
+    await group.createSnapshot(mark(1, 1)).append(new Uint8Array(2 ** 21));
+    const unfinished = (files: MemoryDisk) => files.list('/data/group-1').filter((name) => name.endsWith('.new'));
+    const copy = new MemoryDisk('/data', disk.files());
+    expect(unfinished(copy)).toHaveLength(1);
+
+    await imageOf(await hostOn(copy), 'crashed');
+
+    expect(unfinished(copy)).toEqual([]);
+  });
+
   it('shrinks without further writes when a group is removed', async () => {
     const disk = new MemoryDisk('/data');
     const host = await hostOn(disk, 2 ** 16, { segmentBytes: 2 ** 16 });

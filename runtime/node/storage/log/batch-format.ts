@@ -238,6 +238,19 @@ function restoreDisplaced(bytes: Buffer, offset: number, payloadEnd: number): vo
   }
 }
 
+/**
+ * Like `withoutMarkers`, in place, for the part of a batch that begins at `start`. `displaced` has the bytes
+ * of the batch from `payloadEnd` to `contentBytes`.
+ */
+export function restorePart(part: Buffer, start: number, displaced: Buffer, payloadEnd: number): void {
+  let from = payloadEnd;
+  for (let sector = SECTOR_BYTES; sector < start + part.length; sector += SECTOR_BYTES) {
+    if (from % SECTOR_BYTES === 0) from += 1;
+    if (sector >= start) part[sector - start] = displaced[from - payloadEnd] ?? 0;
+    from += 1;
+  }
+}
+
 /** Returns the header of the batch at `offset`; null if there is none or its checksum is wrong. */
 export function readBatchHeader(bytes: Buffer, offset: number): BatchHeader | null {
   const magic = offset + HEADER_BYTES > bytes.length ? 0 : bytes.readUInt32LE(offset);

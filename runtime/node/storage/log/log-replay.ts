@@ -104,7 +104,8 @@ export class LogReplay {
 
   constructor(settings: ReplaySettings) {
     this.#settings = settings;
-    this.batches = new OpenedBatches(settings.files, settings.codec);
+    // Only the shared log of a host survives lost entries.
+    this.batches = new OpenedBatches(settings.files, settings.codec, settings.onLostEntries !== null);
     this.#hasBegun = settings.firstSegment === 1;
   }
 

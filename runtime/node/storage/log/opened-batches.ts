@@ -1,11 +1,11 @@
 /** Reads batches back from the log, with read-ahead and a cache, because entries are needed in sequence. */
 
-import type { EntryCodec } from '../../../raft/storage/entry-codec.ts';
+import type { EntryCodec, OpenedEntry } from '../../../raft/storage/entry-codec.ts';
 import { DamagedStorageError, StorageFailedError } from '../../../raft/storage/storage-errors.ts';
 import { messageOf } from '../../../raft/value-kinds.ts';
 import { type FileSystem, readFullySync } from '../file-system.ts';
 import { DISK_BLOCK_BYTES } from '../sectors.ts';
-import { bodyChecksum, readBatchHeader, withoutMarkers } from './batch-format.ts';
+import { bodyChecksum, HEADER_BYTES, readBatchHeader, restorePart, withoutMarkers } from './batch-format.ts';
 import type { BatchLocation } from './stored-batch.ts';
 
 /**
@@ -16,11 +16,22 @@ const WINDOW_BYTES = 320 * 1024;
 /** The cache has two generations of about this size. When the newer one is full, the older one is dropped. */
 const CACHE_GENERATION_BYTES = 1024 * 1024;
 
+/** The sizes that are tried for an entry that is read without the rest of its batch. */
+const ENTRY_WINDOWS = [16 * 1024, 128 * 1024];
+
 /** A range of a segment that was read ahead. It begins with a batch. */
 interface Window {
   readonly path: string;
   readonly from: number;
   readonly bytes: Buffer;
+}
+
+interface LastCommand {
+  readonly sequence: number;
+  /** Where its entry begins in the batch, and where the next one does. */
+  readonly start: number;
+  readonly next: number;
+  readonly command: Uint8Array;
 }
 
 export class OpenedBatches {
@@ -35,12 +46,14 @@ export class OpenedBatches {
    * The command that was read last. The shared log reads a record once for each group entry in it, and this
    * cache avoids verifying the record's checksum each time.
    */
-  #lastCommand: { readonly batch: Buffer; readonly start: number; readonly command: Uint8Array } | null =
-    null;
+  #lastCommand: LastCommand | null = null;
+  readonly #isShared: boolean;
   /** Reused for the next window, because allocating would take longer than reading. */
   #memory = Buffer.alloc(0);
 
-  constructor(files: FileSystem, codec: EntryCodec) {
+  /** `isShared`: the entries of a batch belong to different groups, which read them at different times. */
+  constructor(files: FileSystem, codec: EntryCodec, isShared: boolean) {
+    this.#isShared = isShared;
     this.#files = files;
     this.#codec = codec;
   }
@@ -62,13 +75,52 @@ export class OpenedBatches {
 
   /** Returns the command of the entry that begins at `start` in the batch. Throws as `read` does. */
   commandAt(location: BatchLocation, start: number): Uint8Array {
+    const { sequence } = location;
+    const last = this.#lastCommand?.sequence === sequence ? this.#lastCommand : null;
+    if (last?.start === start) return last.command;
+    const isInSequence = start === (last?.next ?? HEADER_BYTES);
+    const isCached = this.#cache.has(sequence) || this.#previousCache.has(sequence);
+    const alone = this.#isShared && !isInSequence && !isCached ? this.#readAlone(location, start) : null;
+    const { entry, next } = alone ?? this.#readWithBatch(location, start);
+    this.#lastCommand = { sequence, start, next, command: entry.command };
+    return entry.command;
+  }
+
+  #readWithBatch(location: BatchLocation, start: number): OpenedEntry {
     const batch = this.read(location);
-    if (this.#lastCommand?.batch === batch && this.#lastCommand.start === start)
-      return this.#lastCommand.command;
     const opened = this.#codec.open(batch, start, batch.length);
-    const command = 'refusal' in opened ? changed(location, opened.refusal) : opened.entry.command;
-    this.#lastCommand = { batch, start, command };
-    return command;
+    return 'refusal' in opened ? changed(location, opened.refusal) : opened;
+  }
+
+  /**
+   * Reads one entry, which its own checksum protects. Otherwise every group that replays its log would read
+   * and verify the batches of all groups. Returns null if the entry is large or anything is wrong: reading the
+   * whole batch then finds the entry, or reports the error.
+   */
+  #readAlone({ path, offset, sequence }: BatchLocation, start: number): OpenedEntry | null {
+    let file: number | undefined;
+    const read = (from: number, to: number) => {
+      file ??= this.#files.open(path, 'existing');
+      const bytes = Buffer.allocUnsafe(to - from);
+      return bytes.subarray(0, readFullySync(this.#files, file, bytes, offset + from));
+    };
+    try {
+      const header = readBatchHeader(read(0, HEADER_BYTES), 0);
+      if (header?.sequence !== sequence) return null;
+      const { payloadEnd, contentBytes } = header;
+      const displaced = read(payloadEnd, contentBytes);
+      for (const windowBytes of ENTRY_WINDOWS) {
+        const part = read(start, Math.min(payloadEnd, start + windowBytes));
+        restorePart(part, start, displaced, payloadEnd);
+        const opened = this.#codec.open(part, 0, part.length);
+        if (!('refusal' in opened)) return { entry: opened.entry, next: start + opened.next };
+      }
+      return null;
+    } catch {
+      return null;
+    } finally {
+      if (file !== undefined) this.#files.close(file);
+    }
   }
 
   #addToCache(sequence: number, batch: Buffer): void {

@@ -17,6 +17,7 @@ import {
 import { messageOf } from '../../../raft/value-kinds.ts';
 import type { FileSystem } from '../file-system.ts';
 import type { StorageIdentity } from '../log/segment-header.ts';
+import { removeLeftovers } from '../log/segment-supply.ts';
 import { SnapshotDirectory } from '../snapshots/snapshot-directory.ts';
 import { VOTE_FILE, VoteFile } from '../vote-file.ts';
 import type { GroupLog } from './group-log.ts';
@@ -75,6 +76,8 @@ export class GroupStorage implements Storage {
     snapshots.open();
     snapshots.refuseHole(group.before);
     snapshots.removeOlder();
+    // A crash leaves the snapshot that was being written.
+    removeLeftovers({ files, directory });
     const entries = group.open();
     if (entries === undefined) throw missingEntries(directory, group);
     this.#recoverVote(group, directory);

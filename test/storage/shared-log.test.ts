@@ -125,7 +125,8 @@ describe('a shared log', () => {
     await group.open();
     await group.write(voting(vote(1, null), entries(1, 1)));
     await group.createSnapshot(mark(1, 1)).append(new Uint8Array(2 ** 21));
-    const unfinished = (files: MemoryDisk) => files.list('/data/group-1').filter((name) => name.endsWith('.new'));
+    const unfinished = (files: MemoryDisk) =>
+      files.list('/data/group-1').filter((name) => name.endsWith('.new'));
     const copy = new MemoryDisk('/data', disk.files());
     expect(unfinished(copy)).toHaveLength(1);
 

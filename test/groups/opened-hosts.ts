@@ -3,13 +3,12 @@
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { beforeAll, onTestFinished, vi } from 'vitest';
+import { beforeAll, expect, onTestFinished } from 'vitest';
 import type { OpenGroupOptions, RaftHost } from '../../runtime/groups/raft-host.ts';
 import { type OpenHostOptions, openHost } from '../../runtime/node/hosts/open-host.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { openTable, type Table, type TableOptions } from '../../runtime/tables/table.ts';
-import { HUNG_MS } from '../process/eventually.ts';
 import { Journal } from '../process/opened-nodes.ts';
 
 const NAMES = ['h1', 'h2', 'h3'] as const;
@@ -18,7 +17,11 @@ const JOINING = 'h4';
 type HostName = (typeof NAMES)[number] | typeof JOINING;
 
 /** Repeats an idempotent call until it succeeds, as it must after an election or once space is freed. */
-export const whenPossible = <Result>(call: () => Promise<Result>) => vi.waitFor(call, { timeout: HUNG_MS });
+export async function whenPossible<Result>(call: () => Promise<Result>): Promise<Result> {
+  const results: Result[] = [];
+  await expect.poll(async () => results.push(await call())).toBe(1);
+  return results[0] as Result;
+}
 
 export class OpenedHosts {
   /** `kind: detail` of all problems. */

@@ -4,5 +4,5 @@ import { fileURLToPath } from 'node:url';
 
 export const releasedSource = fileURLToPath(new URL('fixtures/81d82b8.tgz', import.meta.url));
 
-/** The files that `openHost` and `openTable` of commit 22528746 import, and `hosts.ts`, which exports the two. */
+/** The files that `openHost` and `openTable` of commit 22528746 need. `hosts.ts` exports the two. */
 export const releasedHostSource = fileURLToPath(new URL('fixtures/22528746-hosts.tgz', import.meta.url));

@@ -57,7 +57,7 @@ type Source = ChosenRange<StoredSection>;
 
 /**
  * Creates the table `name` from one backup, or from all files that `raftchart tables save` has written for
- * one table. The table can be opened only once it is complete. An unfinished restore of that name is replaced.
+ * one table. The table can be opened only once it is complete. It replaces an unfinished restore.
  *
  * Rejects with InvalidOptionsError if the table exists or a key range is missing, with BackupFileError if a
  * file is unreadable or damaged, with UnsupportedVersionError while a host runs the previous release, and

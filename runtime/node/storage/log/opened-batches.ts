@@ -94,8 +94,8 @@ export class OpenedBatches {
 
   /**
    * Reads one entry, which its own checksum protects. Otherwise every group that replays its log would read
-   * and verify the batches of all groups. Returns null if the entry is large or anything is wrong: reading the
-   * whole batch then finds the entry, or reports the error.
+   * and verify the batches of all groups. Returns null if the entry is large or anything is wrong: reading
+   * the whole batch then finds the entry, or reports the error.
    */
   #readAlone({ path, offset, sequence }: BatchLocation, start: number): OpenedEntry | null {
     let file: number | undefined;

@@ -1,7 +1,7 @@
 /**
- * The whole life of a table, under load: it starts on one host, is upgraded, grows to six hosts, loses two for
- * ever, leaves all its original hosts, and is restored into a new cluster. The operator uses only documented
- * calls. The history of each key must be linearizable from the first host to the last.
+ * The whole life of a table, under load: it starts on one host, is upgraded, grows to six hosts, loses two
+ * for ever, leaves all its original hosts, and is restored into a new cluster. The operator uses only
+ * documented calls. The history of each key must be linearizable from the first host to the last.
  */
 
 import { mkdirSync } from 'node:fs';

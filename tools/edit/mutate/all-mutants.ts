@@ -75,13 +75,17 @@ const adapterFiles = new Set([
   'role-path.ts',
   'server-setup.ts',
   'lift-lock-rules.ts',
+  'lift-plain-rules.ts',
 ]);
 const hasChart = (name: string) => name.endsWith('.ts') && !adapterFiles.has(name);
+
+/** The checks that judge a mutant run no tables. The migration chart has a model check of its own. */
+const isMigration = (name: string) => name.startsWith('migration.');
 
 function sourcesIn(root: string, folder: string, isWanted: (name: string) => boolean): readonly Source[] {
   const names = readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' });
   return names
-    .filter(isWanted)
+    .filter((name) => isWanted(name) && !isMigration(name))
     .sort()
     .map((name) => read(root, `${folder}/${name}`));
 }

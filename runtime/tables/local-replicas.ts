@@ -1,4 +1,4 @@
-/** Opens a replica of each shard of which this host is a member, and deletes those that are no longer used. */
+/** Opens a replica of each shard of which this host is a member, and deletes those no longer in use. */
 
 import { OWN_GROUPS, type RaftHost } from '../groups/raft-host.ts';
 import { InvalidOptionsError, type NodeStoppedError } from '../raft/errors.ts';

@@ -1,5 +1,5 @@
 /**
- * Runs the chart `migration.machine.ts`, and performs its effects. It migrates a key range from a source shard
+ * Runs the chart `migration.machine.ts` and performs its effects, to migrate a key range from a source shard
  * to a target shard while clients use both. The source's leader runs it; after a failure, it starts over.
  */
 

@@ -1,4 +1,4 @@
-/** Copies the rows of a key range from one shard to another, and then the changes that clients make to them. */
+/** Copies the rows of a key range from one shard to another, and then the changes to them. */
 
 import { MapChanges } from '../shared/maps/map-changes.ts';
 import type { RangeFollower } from '../shared/range-follower.ts';

@@ -1,4 +1,4 @@
-/** Tells the planner where to split a shard, and whether to merge it. Only a replica has the keys for that. */
+/** Tells the planner where to split a shard, and whether to merge it. Only a replica has its keys. */
 
 import type { SharedStore } from '../shared/shared-store.ts';
 import { range } from '../store/build-requests.ts';

@@ -118,7 +118,7 @@ export async function openTable<Value>(
       'Cannot use an empty string as keepTogether. Pass a delimiter, or omit the option.',
     );
   const tables = await HostTables.of(host);
-  // The known record may be that of a table that was dropped since. But shards can serve without the directory.
+  // The known record may be that of a dropped table. But shards can serve without the directory.
   await tables.directory.refresh(name).catch((cause: unknown) => {
     if (tables.record(name) === undefined) throw cause;
   });
@@ -372,7 +372,7 @@ export class Table<Value> {
   }
 
   /**
-   * Throws the error, unless the request should be routed again. The connections to a remote shard may just be
+   * Throws the error, unless the request should be routed again. Connections to a remote shard may just be
    * coming up. And a shard that has given up its keys may be gone, with its host or its table.
    */
   #ignoreIfTransient({ id }: ShardClient, cause: unknown, startMs: number): undefined {

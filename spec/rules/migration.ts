@@ -35,7 +35,7 @@ export function cancelInSource(_migration: MigrationState, _event: unknown, effe
   effects.cancelInSource();
 }
 
-/** One command has the last changes and the new range, so no client sees one without the other. @paper §5.3 */
+/** One command has the last changes and the new range, so clients see both or neither. @paper §5.3 */
 export function activateTarget(_migration: MigrationState, _event: unknown, effects: MigrationEffects): void {
   effects.activateTarget();
 }

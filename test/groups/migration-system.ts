@@ -106,7 +106,7 @@ const directoryHandlers: Handlers<typeof directoryContext> = {
 
 const leaderContext = {
   name: 'leader',
-  /** The number of attempts so far. It survives a crash only so that responses to earlier ones are dropped. */
+  /** The number of attempts. It survives a crash only so that responses to earlier ones are dropped. */
   attempts: 0,
   role: null as MigrationRole | null,
   wasAskedToCancel: false,

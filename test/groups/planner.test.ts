@@ -1,4 +1,4 @@
-/** The planner reaches the desired state from any other, takes no unsafe step on the way, and then is quiet. */
+/** The planner reaches the desired state from any other, takes no unsafe step, and then is quiet. */
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

@@ -116,7 +116,7 @@ export const stories: readonly Story[] = [
   },
   {
     promise: 'a former leader that goes on with a handover overwrites nothing',
-    ...{ bug: 'former-stamp-accepted', check: 'I15', firstSeed: 20 },
+    ...{ bug: 'former-stamp-accepted', check: 'I15', firstSeed: 25 },
     planOf: (seed) =>
       story(seed, {
         ...table(4000, { families: 4, mostOperatorTicks: 1500 }),

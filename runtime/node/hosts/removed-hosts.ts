@@ -1,5 +1,5 @@
 /**
- * Keeps removed hosts out. The handshake has no way to tell a host that it was removed, so the response to the
+ * Keeps removed hosts out. The handshake cannot tell a host that it was removed, so the response to the
  * introduction of its disk does.
  */
 

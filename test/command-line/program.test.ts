@@ -10,3 +10,9 @@ it('`raftchart snapshot` reads files, and gives the reason if it cannot', async 
 
   await expect(runCommandLine({ entryPoint: '', words })).rejects.toThrow('missing.db');
 });
+
+it('`raftchart tables save` refuses a directory that is not that of a host', async () => {
+  const words = ['tables', 'save', newDirectory(), '--data-dir', newDirectory()];
+
+  await expect(runCommandLine({ entryPoint: '', words })).rejects.toThrow('not the data directory of a host');
+});

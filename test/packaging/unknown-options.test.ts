@@ -32,8 +32,11 @@ const calls: Readonly<Record<string, Call>> = {
   'RaftNode.whileLeading': (options) => local.whileLeading(job, options),
   'SharedMap.watch': (options) => raftchart.openMap(local, 'a').watch(options).next(),
   'Table.changeAll': (options) => table.changeAll([options]),
+  'Table.configure': (options) => table.configure(options),
+  'Table.move': (options) => table.move('a', ['h1'], options),
   'Table.entries': (options) => table.entries(options).next(),
   'TracingCore.join': (options) => new raftchart.TracingCore({} as never).join({} as never, options),
+  backUpTable: (options) => raftchart.backUpTable(table, 'a', options),
   encodeSessionCommand: (options: object) => raftchart.encodeSessionCommand({ kind: 'open', ...options }),
   'new FileStorage': (options) => new raftchart.FileStorage(options),
   'new KeyValueMachine': (options) => new raftchart.KeyValueMachine(options),
@@ -50,6 +53,9 @@ const calls: Readonly<Record<string, Call>> = {
   openNodeInThread: (options) => raftchart.openNodeInThread(options),
   openTable: (options) => raftchart.openTable(host, 'a', options),
   openTrace: (options) => raftchart.openTrace('', options),
+  removeHost: (options) => raftchart.removeHost(host, 'h2', options),
+  restoreTable: (options) => raftchart.restoreTable(host, 'b', ['a'], options),
+  retireHost: (options) => raftchart.retireHost(host, 'h2', options),
 };
 
 /** Puts the options where the path says: `['timers']` makes `{ timers: options }`. */

@@ -3,7 +3,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { RaftError } from '../../../runtime/index.ts';
 import { openHost } from '../../../runtime/node/hosts/open-host.ts';
-import { openTable } from '../../../runtime/tables/table.ts';
+import { openTable, type Table } from '../../../runtime/tables/table.ts';
 import { tablesStatus } from '../../../runtime/tables/tables-status.ts';
 import type { TablesHostOptions, TablesReport, TablesRequest } from './tables-messages.ts';
 
@@ -18,7 +18,12 @@ const QUIET_MS = 5000;
 const BUSY_SHARE = 0.5;
 
 const host = await openHost({ ...options, clusterToken: 'bench' });
-const table = await openTable<string>(host, 'bench', { splitBy, copies });
+/** The other hosts may start later, so the first attempts may find no leader. */
+const open = (): Promise<Table<string>> =>
+  openTable<string>(host, 'bench', { splitBy, copies }).catch((cause) =>
+    cause instanceof RaftError && cause.outcome !== undefined ? open() : Promise.reject(cause),
+  );
+const table = await open();
 const keyOf = (at: number) => String(at).padStart(9, '0');
 
 async function fill(keys: number, bytes: number): Promise<TablesReport> {

@@ -4,6 +4,14 @@
 export type { OpenGroupOptions, RaftHost } from '../groups/raft-host.ts';
 export * from '../index.ts';
 export type { ServedFaults } from '../node/faults.ts';
+export { type BackupOptions, type BackupProgress, backUpTable } from '../node/hosts/backup/back-up-table.ts';
+export { BackupFileError } from '../node/hosts/backup/backup-file.ts';
+export {
+  type RestoreOptions,
+  type RestoreProgress,
+  type RestoreResult,
+  restoreTable,
+} from '../node/hosts/backup/restore-table.ts';
 export { type OpenHostOptions, openHost } from '../node/hosts/open-host.ts';
 export { hostHealth } from '../node/metrics/host-health.ts';
 export { type HostMetricsOptions, hostMetrics } from '../node/metrics/host-metrics.ts';
@@ -22,6 +30,17 @@ export type { StreamSink } from '../node/trace/trace-stream.ts';
 export { TcpTransport } from '../node/transport/tcp-transport.ts';
 export type { TcpTransportOptions } from '../node/transport/tcp-transport-options.ts';
 export type { TransportProblem } from '../node/transport/transport-problem.ts';
+export { UnsupportedVersionError } from '../node/version-messages.ts';
+export { dropTable, TableDroppedError } from '../tables/drop-table.ts';
+export {
+  HostChangeRefusedError,
+  type RemoveHostOptions,
+  removeHost,
+  retireHost,
+} from '../tables/host-operations.ts';
+export { HostRemovedError } from '../tables/host-record.ts';
+export { NoSpaceError } from '../tables/host-space.ts';
+export { type AbortOptions, MigrationCancelledError } from '../tables/manual-migration.ts';
 export {
   DifferentPartsError,
   type EntriesOptions,
@@ -30,6 +49,13 @@ export {
   type TableChange,
   type TableOptions,
 } from '../tables/table.ts';
+export {
+  type HostStatus,
+  type ShardStatus,
+  type TableStatus,
+  type TablesStatus,
+  tablesStatus,
+} from '../tables/tables-status.ts';
 export { ApiServer, type ApiServerOptions } from './api/api-server.ts';
 export type { EtcdBackend, ServedFollower, ServedMember, ServedNodeStatus } from './api/etcd/etcd-backend.ts';
 export type { ServedTrace } from './api/pages/trace-page.ts';

@@ -7,6 +7,7 @@ import {
   type PlannedGroup,
   type TablePlan,
 } from '../../tools/cluster/simulate/hosts/hosts-plan.ts';
+import type { LifeStep } from '../../tools/cluster/simulate/hosts/life-plan.ts';
 
 interface Story {
   readonly promise: string;
@@ -57,6 +58,20 @@ function table(ticks: number, changes: Partial<TablePlan> = {}): Partial<HostsPl
 /** The plan that `npm run simulate -- --tables --servers 3 --ticks 2000` draws, without any change. */
 const drawn = (seed: number) => drawHostsPlan(seed, 2000, { hosts: 'tables', servers: 3 });
 
+/** Three founders and a fourth host, without clients. */
+function life(seed: number, steps: readonly LifeStep[]): HostsPlan {
+  const changes = {
+    hosts: [...members, 'h4'],
+    life: { founders: 3, steps },
+    lostAfterMs: 1000,
+    workTicks: 20_000,
+  };
+  return story(seed, { ...table(0, { clients: 0, mostOperatorTicks: 1e6 }), ...changes });
+}
+
+const join = { kind: 'join', host: 3 } as const;
+const lose = { kind: 'lose', host: 0 } as const;
+
 export const stories: readonly Story[] = [
   {
     promise: 'a resting group replaces a leader whose process is paused, without a request',
@@ -101,7 +116,7 @@ export const stories: readonly Story[] = [
   },
   {
     promise: 'a former leader that goes on with a handover overwrites nothing',
-    ...{ bug: 'former-stamp-accepted', check: 'I15', firstSeed: 6 },
+    ...{ bug: 'former-stamp-accepted', check: 'I15', firstSeed: 25 },
     planOf: (seed) =>
       story(seed, {
         ...table(4000, { families: 4, mostOperatorTicks: 1500 }),
@@ -126,7 +141,7 @@ export const stories: readonly Story[] = [
   },
   {
     promise: 'a host that starts a minute before the others keeps its parts',
-    ...{ bug: 'removes-before-records-are-known', check: 'removal', firstSeed: 3 },
+    ...{ bug: 'removes-before-records-are-known', check: 'removal' },
     planOf: (seed) =>
       story(seed, { ...table(1500, { clients: 0, mostOperatorTicks: 1e6 }), outageTicks: 60_500 }),
   },
@@ -142,6 +157,36 @@ export const stories: readonly Story[] = [
     planOf: (seed) => story(seed, table(1500, { mostOperatorTicks: 1e6 })),
   },
   {
+    promise: 'the replicas of a lost host are replaced',
+    ...{ bug: 'lost-replica-kept', check: 'desired' },
+    planOf: (seed) => life(seed, [lose, join]),
+  },
+  {
+    promise: 'a lost host is replaced as a voter of the directory',
+    ...{ bug: 'lost-voter-kept', check: 'desired' },
+    planOf: (seed) => life(seed, [lose, { kind: 'remove', host: 0 }, join]),
+  },
+  {
+    promise: 'the planner is quiet once the hosts are balanced',
+    ...{ bug: 'planner-never-quiet', check: 'rest' },
+    planOf: (seed) => ({ ...life(seed, [join]), workTicks: 8000, usualDelayTicks: 30 }),
+  },
+  {
+    promise: 'a host retires without taking the only replica of a shard with it',
+    ...{ bug: 'removed-before-drained', check: 'L2' },
+    planOf: (seed) => life(seed, [join, { kind: 'configure', copies: 1 }, { kind: 'retire', host: 0 }]),
+  },
+  {
+    promise: 'a move to a lost host is cancelled',
+    ...{ bug: 'stalled-migration-kept', check: 'L2' },
+    planOf: (seed) => life(seed, [join, lose]),
+  },
+  {
+    promise: 'no shard of a dropped table serves a key',
+    ...{ bug: 'dropped-shards-stay-open', check: 'removal' },
+    planOf: (seed) => life(seed, [{ kind: 'drop' }]),
+  },
+  {
     promise: 'a host reads every record that it has written',
     bug: 'record-too-large-to-read',
     check: 'stopped',
@@ -149,9 +194,9 @@ export const stories: readonly Story[] = [
     planOf: drawn,
   },
   {
-    promise: 'changeAll loses no write, wherever the table is split',
+    promise: 'changeAll writes no row outside its shard, wherever the table is split',
     bug: 'only-first-key-checked',
-    check: 'I15',
+    check: 'memory',
     firstSeed: 19,
     planOf: drawn,
   },
@@ -166,7 +211,7 @@ export const stories: readonly Story[] = [
     promise: 'without faults, a call succeeds or names a documented limit',
     bug: 'too-many-changes-sent',
     check: 'answer',
-    firstSeed: 3,
+    firstSeed: 5,
     planOf: drawn,
   },
   {
@@ -190,7 +235,7 @@ export const stories: readonly Story[] = [
     promise: 'all data is there after an orderly restart',
     bug: 'snapshot-omits-rows',
     check: 'restart',
-    firstSeed: 5,
+    firstSeed: 6,
     planOf: (seed) => story(seed, table(1000, { mostOperatorTicks: 1e6 })),
   },
 ];

@@ -102,6 +102,54 @@ describe('a shared log', () => {
     expect((await imageOf(restarted, 'busy')).log.map(({ index }) => index)).toEqual([400]);
   });
 
+  it('counts the disk block of each small write, and copies many small records in one batch', async () => {
+    const disk = new MemoryDisk('/data');
+    const host = await hostOn(disk, 2 ** 18, { segmentBytes: 2 ** 16 });
+    const group = host.group('small');
+    await group.open();
+    await group.write(voting(vote(1, null)));
+
+    for (let index = 1; index <= 600; index += 1) await group.write(saving(entries(index, 1)));
+
+    // The writes have taken 600 blocks, or 2.4 MB.
+    expect(logBytes(disk)).toBeLessThan(2 ** 20);
+    const restarted = await hostOn(new MemoryDisk('/data', disk.files()));
+    expect(legible(await imageOf(restarted, 'small'))).toEqual(
+      legible({ ...vote(1, null), log: entries(1, 600) }),
+    );
+  });
+
+  it('removes the snapshot that a group was writing when the host crashed', async () => {
+    const disk = new MemoryDisk('/data');
+    const group = (await hostOn(disk)).group('crashed');
+    await group.open();
+    await group.write(voting(vote(1, null), entries(1, 1)));
+    await group.createSnapshot(mark(1, 1)).append(new Uint8Array(2 ** 21));
+    const unfinished = (files: MemoryDisk) =>
+      files.list('/data/group-1').filter((name) => name.endsWith('.new'));
+    const copy = new MemoryDisk('/data', disk.files());
+    expect(unfinished(copy)).toHaveLength(1);
+
+    await imageOf(await hostOn(copy), 'crashed');
+
+    expect(unfinished(copy)).toEqual([]);
+  });
+
+  it('shrinks without further writes when a group is removed', async () => {
+    const disk = new MemoryDisk('/data');
+    const host = await hostOn(disk, 2 ** 16, { segmentBytes: 2 ** 16 });
+    const group = host.group('large');
+    await group.open();
+    await group.write(voting(vote(1, null)));
+    for (let index = 1; index <= 100; index += 1)
+      await group.write(saving(entries(index, 1, { bytes: 20_000 })));
+    await group.close();
+
+    await host.log.remove('large');
+
+    await expect.poll(() => logBytes(disk)).toBeLessThan(2 ** 19);
+  });
+
   it('stays small with one busy group and 999 idle ones', async () => {
     const disk = new MemoryDisk('/data');
     const host = await hostOn(disk, 2 ** 20, { segmentBytes: 2 ** 18 });

@@ -5,13 +5,21 @@
 
 import { absentMachine } from '../../../../runtime/raft/absent-machine.ts';
 import { NodeMachine } from '../../../../runtime/shared/node-machine.ts';
+import { keysWith } from '../../../../runtime/shared/store-keys.ts';
 import { decodeAnswer } from '../../../../runtime/store/answer-encoding.ts';
 import type { KvAnswer } from '../../../../runtime/store/answers.ts';
 import { onlyKey, range } from '../../../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../../../runtime/store/byte-string.ts';
 import { encodeRequest } from '../../../../runtime/store/request-encoding.ts';
 import { SHARD_GROUP_PREFIX } from '../../../../runtime/tables/host-tables.ts';
-import { INCOMING, readState, rowsOf, stateIn } from '../../../../runtime/tables/shard-state.ts';
+import { holdKey } from '../../../../runtime/tables/scan-holds.ts';
+import {
+  INCOMING,
+  readState,
+  rowsOf,
+  shardKeyOfRow,
+  stateIn,
+} from '../../../../runtime/tables/shard-state.ts';
 import { includes, type ShardRange } from '../../../../runtime/tables/table-record.ts';
 import type { World } from '../world.ts';
 import type { HostsPlan } from './hosts-plan.ts';
@@ -20,6 +28,7 @@ import type { WatchedGroup } from './watched-groups.ts';
 
 const stateQuery = encodeRequest(readState);
 const tokenQuery = encodeRequest(range(onlyKey(INCOMING)));
+const holdsQuery = encodeRequest(range(keysWith(holdKey(''))));
 const rowsQuery = encodeRequest(range(rowsOf({ start: '' as ByteString, end: null })));
 /** An upper bound for the memory usage of a row without its key and value. */
 const ROW_BYTES = 200;
@@ -37,9 +46,14 @@ export class ShardOwners {
   readonly #readers = new Map<string, (query: Uint8Array) => KvAnswer | undefined>();
   /** The owned key ranges, by group name. Shards without a range are omitted. */
   readonly #ranges = new Map<string, ShardRange>();
+  /** The name of each shard's table, by group name. */
+  readonly #tables = new Map<string, string | undefined>();
+  readonly #tableOf: (id: number) => string | undefined;
 
-  constructor(world: World<HostsPlan>) {
+  /** `tableOf` names the table of a shard that a host is opening. */
+  constructor(world: World<HostsPlan>, tableOf: (id: number) => string | undefined) {
     this.#world = world;
+    this.#tableOf = tableOf;
   }
 
   follow(group: WatchedGroup): void {
@@ -51,6 +65,7 @@ export class ShardOwners {
     });
     const read = (query: Uint8Array) => decodeAnswer(machine.localStore.query(query));
     this.#readers.set(group.name, read);
+    this.#tables.set(group.name, this.#tableOf(Number(group.name.slice(SHARD_GROUP_PREFIX.length))));
     let stepRevision = 0;
     group.onCommit = ({ kind, command }) => {
       if (kind !== 'command' || command.length === 0) return;
@@ -74,6 +89,18 @@ export class ShardOwners {
     return rows.kvs.reduce((sum, { key, value }) => sum + key.length + value.length + ROW_BYTES, 0);
   }
 
+  /** Whether a scan holds the shard's history. If its host has crashed, the hold lasts for minutes. */
+  isHeld(name: string): boolean {
+    const holds = this.#readers.get(name)?.(holdsQuery);
+    return holds?.kind === 'range' && holds.kvs.length > 0;
+  }
+
+  hasStrayRows(name: string): boolean {
+    const rows = this.#readers.get(name)?.(rowsQuery);
+    const owned = this.#ranges.get(name) ?? null;
+    return rows?.kind === 'range' && rows.kvs.some(({ key }) => !includes(owned, shardKeyOfRow(key)));
+  }
+
   checkRemoval({ name, id }: Replica): void {
     if (!this.#ranges.has(name)) return;
     this.#world.fail('removal', id, `${name} is deleted although it owns a key range.`);
@@ -83,6 +110,7 @@ export class ShardOwners {
     this.#ranges.delete(name);
     if (keyRange === null) return;
     for (const [other, owned] of this.#ranges) {
+      if (this.#tables.get(other) !== this.#tables.get(name)) continue;
       const shared = [owned.start, keyRange.start].find(
         (at) => includes(owned, at) && includes(keyRange, at),
       );

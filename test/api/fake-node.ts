@@ -9,6 +9,7 @@ import type {
   ServedMemberChange,
 } from '../../runtime/server/api/etcd/etcd-backend.ts';
 import { LeaseExpiry } from '../../runtime/server/api/etcd/leases/lease-expiry.ts';
+import { countersOf } from '../../runtime/server/api/pages/metrics/server-counters.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { wholeOf, writeAll } from '../contracts/snapshot-pieces.ts';
 
@@ -63,6 +64,11 @@ export class FakeNode implements EtcdBackend {
   gate: Promise<void> = Promise.resolve();
   /** The recorded requests, in order. */
   readonly asked: ('propose' | 'read' | 'readLocal')[] = [];
+
+  constructor() {
+    // Each sample of the server's history reads the alarms. In a slow test, `asked` would list that read.
+    countersOf(this).history.isDue = () => false;
+  }
 
   async propose(command: Uint8Array): Promise<Uint8Array> {
     await this.#arrive('propose');

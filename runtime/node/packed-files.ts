@@ -7,7 +7,7 @@ export class PackedFileError extends RaftError {
   override readonly name = 'PackedFileError';
 }
 
-/** The number of leading bytes that `refusePacked` needs. */
+/** The number of leading bytes that `throwIfPacked` needs. */
 export const START_BYTES = 512;
 
 /** `start` is the magic string, and `at` its offset if that is not 0. */
@@ -31,15 +31,15 @@ export function isGzip(start: Uint8Array): boolean {
 }
 
 /** Throws PackedFileError if these are the first bytes of an archive or a compressed file. */
-export function refusePacked(start: Uint8Array): void {
+export function throwIfPacked(start: Uint8Array): void {
   const found = packings.find(({ start: first, at = 0 }) => hasText(start, first, at));
   if (found !== undefined) throw packedWith(found.name, found.command);
 }
 
 /** Throws PackedFileError if the decompressed content is itself an archive or compressed. */
-export function refusePackedTwice(start: Uint8Array): void {
+export function throwIfPackedTwice(start: Uint8Array): void {
   if (isGzip(start)) throw packedWith('gzip twice', 'gunzip');
-  refusePacked(start);
+  throwIfPacked(start);
 }
 
 /** Converts a zlib error to a PackedFileError. */

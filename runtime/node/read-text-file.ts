@@ -7,7 +7,7 @@ import { pipeline } from 'node:stream/promises';
 import { createGunzip, gunzipSync } from 'node:zlib';
 import { codeOf } from '../raft/value-kinds.ts';
 import { decodeText, TextTooLongError } from './decode-text.ts';
-import { gzipDamage, isGzip, refusePacked, refusePackedTwice, START_BYTES } from './packed-files.ts';
+import { gzipDamage, isGzip, START_BYTES, throwIfPacked, throwIfPackedTwice } from './packed-files.ts';
 
 /** The size of decompressed chunks. With zlib's default, a chunk would hold only a few lines. */
 const CHUNK_BYTES = 1_048_576;
@@ -17,8 +17,8 @@ export function readTextFile(path: string): string {
   const bytes = readFileSync(path);
   const isPacked = isGzip(bytes);
   const content = isPacked ? unzipped(bytes) : bytes;
-  if (isPacked) refusePackedTwice(content);
-  else refusePacked(content);
+  if (isPacked) throwIfPackedTwice(content);
+  else throwIfPacked(content);
   return decodeText(content);
 }
 
@@ -39,7 +39,7 @@ export async function* unpackedChunks(chunks: AsyncIterable<Buffer>): AsyncGener
   const source = chunks[Symbol.asyncIterator]();
   try {
     const [start, whole] = await peekStart(source);
-    if (!isGzip(start)) refusePacked(start);
+    if (!isGzip(start)) throwIfPacked(start);
     yield* isGzip(start) ? unzippedChunks(whole) : whole;
   } finally {
     await source.return?.();
@@ -52,7 +52,7 @@ async function* unzippedChunks(packed: AsyncIterable<Buffer>): AsyncGenerator<Bu
   const reading = pipeline(Readable.from(packed), gunzip).catch(() => undefined);
   try {
     const [start, whole] = await peekStart(gunzip[Symbol.asyncIterator]());
-    refusePackedTwice(start);
+    throwIfPackedTwice(start);
     yield* whole;
   } catch (cause) {
     throw isOfZlib(cause) ? gzipDamage(cause) : cause;

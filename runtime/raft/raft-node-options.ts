@@ -63,7 +63,7 @@ export interface CloseOptions {
    * false.
    */
   readonly handOver?: boolean;
-  /** How long to wait for the jobs of this server, and for the transfer. Default: 5000. */
+  /** How long to wait for `whileLeading` jobs to end, and for the leadership transfer. Default: 5000. */
   readonly timeoutMs?: number;
 }
 

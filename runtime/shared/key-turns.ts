@@ -9,14 +9,14 @@
 import { crc32 } from '../raft/checksum.ts';
 import { type Clock, settledWithin } from '../raft/clock/clock.ts';
 import {
-  decodeAnswer as decodeSessionAnswer,
+  decodeSessionResponse as decodeSessionAnswer,
   decodeCommand as decodeSessionCommand,
 } from '../raft/sessions/envelope.ts';
-import { decodeAnswer } from '../store/answer-encoding.ts';
-import type { KvAnswer } from '../store/answers.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import { comparisonsIn } from '../store/operation-encoding.ts';
 import type { Comparison } from '../store/requests.ts';
+import { decodeResult } from '../store/result-encoding.ts';
+import type { KvResult } from '../store/results.ts';
 
 /** A process whose compare-and-swap on the key has failed. */
 interface Loser {
@@ -188,7 +188,7 @@ export function attemptIn(command: Uint8Array, response: Uint8Array): KeyAttempt
   const comparisons = comparisonsIn(call.payload);
   const key = comparedKey(comparisons);
   if (key === undefined) return undefined;
-  const result = decodeAnswer(decodeSessionAnswer(response).payload);
+  const result = decodeResult(decodeSessionAnswer(response).payload);
   if (result?.kind !== 'txn') return undefined;
   const { value } = comparisons[0] ?? { value: 0 };
   const expected =
@@ -200,7 +200,7 @@ export function attemptIn(command: Uint8Array, response: Uint8Array): KeyAttempt
 export class OwnAttempts {
   readonly #clock: Clock;
   /** The attempts in flight, by key. */
-  readonly #open = new Map<ByteString, Set<Promise<KvAnswer>>>();
+  readonly #open = new Map<ByteString, Set<Promise<KvResult>>>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -210,7 +210,7 @@ export class OwnAttempts {
    * Settles like `attempt`. When a compare-and-swap succeeds, the other attempts in flight on that key fail.
    * The winner's response is delayed briefly, so that the losers get their responses and retry first.
    */
-  async run(key: ByteString, attempt: () => Promise<KvAnswer>): Promise<KvAnswer> {
+  async run(key: ByteString, attempt: () => Promise<KvResult>): Promise<KvResult> {
     const startMs = this.#clock.nowMs();
     const open = this.#open.get(key) ?? new Set();
     const pending = attempt();
@@ -227,7 +227,7 @@ export class OwnAttempts {
     }
   }
 
-  async #settled(others: readonly Promise<KvAnswer>[], atMostMs: number): Promise<void> {
+  async #settled(others: readonly Promise<KvResult>[], atMostMs: number): Promise<void> {
     await settledWithin(this.#clock, atMostMs, Promise.allSettled(others));
     await new Promise<void>((resolve) => this.#clock.defer(resolve));
   }

@@ -2,12 +2,16 @@
 
 import type { LogEntry } from '../../generated/vocabulary.ts';
 import { InvalidOptionsError } from '../raft/errors.ts';
-import { decodeCommand, encodeAnswer as encodeSessionAnswer, isAnswer } from '../raft/sessions/envelope.ts';
+import {
+  decodeCommand,
+  encodeSessionResponse as encodeSessionAnswer,
+  isSessionResponse,
+} from '../raft/sessions/envelope.ts';
 import { sessionsOf } from '../raft/sessions/session-machine.ts';
 import type { StateMachine } from '../raft/state-machine.ts';
 import type { DiskImage } from '../raft/storage/storage.ts';
-import { encodeAnswer } from '../store/answer-encoding.ts';
 import { KeyValueMachine } from '../store/key-value-machine.ts';
+import { encodeResult } from '../store/result-encoding.ts';
 import { isSame } from './maps/map-values.ts';
 import { hasPrefix, isForStore, withoutMark } from './store-prefix.ts';
 
@@ -91,7 +95,7 @@ export function refuseResponseWithoutSessions(command: Uint8Array, response: Uin
 }
 
 const invalidForSessions = encodeSessionAnswer({ status: 'malformed', payload: new Uint8Array(0) });
-const invalidForKeys = encodeAnswer({ kind: 'refused', refusal: 'malformed' });
+const invalidForKeys = encodeResult({ kind: 'refused', refusal: 'malformed' });
 
 /**
  * If the response shows that the machine could not decode a committed command, the reason; otherwise null.
@@ -107,7 +111,7 @@ export function misreadingOf(
   if (wrapped === undefined) {
     // `sessionsOf` misses a SessionMachine that the application has wrapped, so only the response can show
     // that the state machine has no sessions.
-    const isMisread = !isAnswer(response) && decodeCommand(command)?.kind === 'call';
+    const isMisread = !isSessionResponse(response) && decodeCommand(command)?.kind === 'call';
     return isMisread ? 'it belongs to a session, but the state machine is not a SessionMachine' : null;
   }
   if (isSame(response, invalidForSessions)) return 'it was not encoded for a SessionMachine';

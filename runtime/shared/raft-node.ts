@@ -4,7 +4,7 @@ import { ledTerm, type ServerState } from '../../generated/vocabulary.ts';
 import type { NodeStoppedError } from '../raft/errors.ts';
 import type { RaftNodeOptions } from '../raft/raft-node-options.ts';
 import { RaftServer } from '../raft/raft-server.ts';
-import type { AnswerCallbacks, Cancellation } from '../raft/requests/client-request.ts';
+import type { Cancellation, ResponseCallbacks } from '../raft/requests/client-request.ts';
 import { Locks } from './locks/locks.ts';
 import { type CommandSizeCheck, NodeMachine } from './node-machine.ts';
 import { SharedStore } from './shared-store.ts';
@@ -59,7 +59,7 @@ export class RaftNode extends RaftServer {
   }
 
   /** @internal */
-  override proposeFor(command: Uint8Array, callbacks: AnswerCallbacks): void {
+  override proposeFor(command: Uint8Array, callbacks: ResponseCallbacks): void {
     super.proposeFor(forMachine(command), callbacks);
   }
 

@@ -1,14 +1,14 @@
 /** Lists a key range in the local store and then watches it, without blocking the event loop. */
 
 import type { Clock } from '../raft/clock/clock.ts';
-import { decodeAnswer } from '../store/answer-encoding.ts';
-import type { KeyValue } from '../store/answers.ts';
 import { onlyKey, range as readRange } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import type { KeyValueMachine } from '../store/key-value-machine.ts';
 import { DEFAULT_PAGE_BYTES, encodePage } from '../store/page-query.ts';
 import { encodeRequest } from '../store/request-encoding.ts';
 import type { KeyRange } from '../store/requests.ts';
+import { decodeResult } from '../store/result-encoding.ts';
+import type { KeyValue } from '../store/results.ts';
 import type { KeyEvent } from '../store/watch/change-reader.ts';
 import type { Watcher } from '../store/watch/watchers.ts';
 import { WorkMeter } from '../store/work-meter.ts';
@@ -59,7 +59,7 @@ export class RangeFollower {
 
   /** The local value of a key, or undefined if the key has changed since `revision`. */
   valueAt(key: ByteString, revision: number): Uint8Array | undefined {
-    const response = decodeAnswer(
+    const response = decodeResult(
       this.#dependencies.localStore.query(encodeRequest(readRange(onlyKey(key)))),
     );
     const pair = response?.kind === 'range' ? response.kvs[0] : undefined;
@@ -93,7 +93,7 @@ export class RangeFollower {
   #readPairs(key: ByteString, revision: number): void {
     const { localStore, range, reader } = this.#dependencies;
     const request = readRange({ ...range, key }, { revision, limit: PAIRS_PER_PAGE });
-    const response = decodeAnswer(localStore.query(encodePage(request, DEFAULT_PAGE_BYTES)));
+    const response = decodeResult(localStore.query(encodePage(request, DEFAULT_PAGE_BYTES)));
     // The revision was compacted, or a snapshot has replaced the store.
     if (response?.kind !== 'range') return this.#later(() => this.#begin());
     const at = revision === 0 ? response.revision : revision;

@@ -8,14 +8,14 @@ import {
   type ProposingNode,
   SessionExpiredError,
 } from '../raft/sessions/client-session.ts';
-import { decodeAnswer as decodeSessionAnswer, encodeCommand } from '../raft/sessions/envelope.ts';
-import { decodeAnswer } from '../store/answer-encoding.ts';
-import type { KvAnswer, Refusal } from '../store/answers.ts';
+import { decodeSessionResponse as decodeSessionAnswer, encodeCommand } from '../raft/sessions/envelope.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import type { KeyValueMachine } from '../store/key-value-machine.ts';
 import { encodePage } from '../store/page-query.ts';
 import { encodeRequest } from '../store/request-encoding.ts';
 import type { KeyRange, KvCommand, KvQuery } from '../store/requests.ts';
+import { decodeResult } from '../store/result-encoding.ts';
+import type { KvResult, Rejection } from '../store/results.ts';
 import { WorkMeter } from '../store/work-meter.ts';
 import { HistoryCompactor, type HistoryLimits } from './history-compactor.ts';
 import { attemptIn, comparedKey, KeyTurns, OwnAttempts } from './key-turns.ts';
@@ -80,7 +80,7 @@ export class SharedStore {
   }
 
   /** Applies the command exactly once. Rejects with a RaftError, like `ClientSession.propose`. */
-  async change(command: KvCommand): Promise<KvAnswer> {
+  async change(command: KvCommand): Promise<KvResult> {
     const payload = encodeRequest(command);
     const key = command.kind === 'txn' ? comparedKey(command.comparisons) : undefined;
     for (;;) {
@@ -104,19 +104,19 @@ export class SharedStore {
    * Proposes the command once, without a session or retries. Use it for commands that may safely be applied
    * late or not at all. Rejects with a RaftError.
    */
-  async attempt(command: KvCommand): Promise<KvAnswer> {
+  async attempt(command: KvCommand): Promise<KvResult> {
     const payload = encodeRequest(command);
     const response = await this.#node.propose(encodeCommand({ kind: 'plain', payload }));
     return this.#decode(decodeSessionAnswer(response).payload);
   }
 
   /** A linearizable read: it reflects every change that was acknowledged before this call. */
-  async read(query: KvQuery): Promise<KvAnswer> {
+  async read(query: KvQuery): Promise<KvResult> {
     return this.#decode(await this.#dependencies.read(forStore(encodeRequest(query))));
   }
 
   /** Like `read`, but limits the response to about `maxBytes`; see `encodePage`. */
-  async readPage(query: KvQuery, maxBytes: number): Promise<KvAnswer> {
+  async readPage(query: KvQuery, maxBytes: number): Promise<KvResult> {
     const response = this.#decode(await this.#dependencies.read(forStore(encodePage(query, maxBytes))));
     // A host with an older version cannot decode page queries. Fall back to the limit on the number of pairs.
     return response.kind === 'refused' && response.refusal === 'malformed'
@@ -125,7 +125,7 @@ export class SharedStore {
   }
 
   /** @internal Runs a small query on the local store, which may be stale. */
-  readLocal(query: KvQuery): KvAnswer {
+  readLocal(query: KvQuery): KvResult {
     return this.#decode(this.#dependencies.machine.localStore.query(encodeRequest(query)));
   }
 
@@ -222,8 +222,8 @@ export class SharedStore {
     return this.#session;
   }
 
-  #decode(bytes: Uint8Array): KvAnswer {
-    const response = decodeAnswer(bytes);
+  #decode(bytes: Uint8Array): KvResult {
+    const response = decodeResult(bytes);
     if (response === undefined)
       throw new OutcomeUnknownError('The store returned a response that this version cannot decode.');
     return response;
@@ -250,24 +250,24 @@ async function openSessionWithRetries(node: ProposingNode, attempts: number): Pr
 export class StoreRefusal extends RaftError {
   override readonly name = 'StoreRefusal';
   override readonly outcome = 'refused';
-  readonly refusal: Refusal;
+  readonly refusal: Rejection;
 
-  constructor(refusal: Refusal) {
+  constructor(refusal: Rejection) {
     super(`The store for locks, maps and tables has refused the request: ${refusal}. Nothing was changed.`);
     this.refusal = refusal;
   }
 }
 
 /** The revision of the store after a request. Throws if the store rejected it. */
-export function revisionOf(response: KvAnswer): number {
+export function revisionOf(response: KvResult): number {
   throwIfRejected(response);
   return response.revision;
 }
 
 /** Throws StoreRefusal or AnswerTooLargeError if the store rejected the request. */
 export function throwIfRejected(
-  response: KvAnswer,
-): asserts response is Extract<KvAnswer, { revision: number }> {
+  response: KvResult,
+): asserts response is Extract<KvResult, { revision: number }> {
   if ('revision' in response) return;
   if (response.refusal !== 'answerTooLarge') throw new StoreRefusal(response.refusal);
   throw new AnswerTooLargeError('The response of the store is larger than 1 GiB. Read fewer keys at a time.');

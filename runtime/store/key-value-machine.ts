@@ -3,13 +3,11 @@ import type { Checksum } from '../../generated/messages/byte-reader.ts';
 import { crc32 } from '../raft/checksum.ts';
 import { atLeast, type TypesOf, validateOptions, withDefaults } from '../raft/option-checks.ts';
 import type { SlicedWork, SnapshotSink, SnapshotSource, StateMachine } from '../raft/state-machine.ts';
-import { encodeAnswer, encodePutResult } from './answer-encoding.ts';
-import type { Refusal } from './answers.ts';
 import { admittedCommand, admittedQuery, withoutCaller } from './auth/admission.ts';
 import type { Access, ReadableAuth } from './auth/auth-state.ts';
 import type { Caller } from './auth/caller.ts';
 import { callerEnd, mayWrite } from './auth/caller-of-put.ts';
-import { refusalOfLease } from './auth/request-permissions.ts';
+import { authorizeLease } from './auth/request-permissions.ts';
 import { byteString } from './byte-string.ts';
 import { WITH_LISTED_REVISIONS } from './command-version.ts';
 import type { ValueFiles } from './disk-values.ts';
@@ -19,7 +17,7 @@ import { emptyState, type MachineState } from './machine-state.ts';
 import { OlderValueMover } from './older-value-mover.ts';
 import { splitPage, withinBytes } from './page-query.ts';
 import { KEY_START, keyEndOfPlainPut, LENGTH_BYTES } from './plain-put.ts';
-import { refusalOf } from './request-checks.ts';
+import { checkRequest } from './request-checks.ts';
 import { decodeCommand } from './request-encoding.ts';
 import { checkSpace, execute } from './request-execution.ts';
 import {
@@ -32,6 +30,8 @@ import {
   workLimits,
 } from './request-size.ts';
 import type { HashRequest, KvCommand, KvQuery, KvRequest } from './requests.ts';
+import { encodePutResult, encodeResult } from './result-encoding.ts';
+import type { Rejection } from './results.ts';
 import { commandInSlices, queryInSlices, type SlicedRequest } from './sliced-request.ts';
 import { KeyValueRestoration } from './snapshot-sink.ts';
 import { KeyValueSnapshot } from './snapshot-source.ts';
@@ -104,7 +104,7 @@ const machineOptions: TypesOf<KeyValueMachineOptions> = {
 /**
  * Commands are puts, deletions, transactions, compactions, announcements, alarms, lease grants and
  * revocations, and auth changes. Queries are ranges, read-only transactions and requests about the store and
- * its leases. See `request-encoding.ts` and `answer-encoding.ts` for the encodings. Invalid bytes are
+ * its leases. See `request-encoding.ts` and `result-encoding.ts` for the encodings. Invalid bytes are
  * rejected as `malformed` and change nothing. `README.md` describes the snapshot format.
  */
 export class KeyValueMachine implements StateMachine {
@@ -160,7 +160,7 @@ export class KeyValueMachine implements StateMachine {
     if (typeof request === 'string') return refused(request);
     if (!isLarge(request) || isSmall(this.#state.store, request, this.#limits))
       return this.#applyNow(request);
-    const rejection = refusalOf(request) ?? checkSpace(request, this.#state.alarms);
+    const rejection = checkRequest(request) ?? checkSpace(request, this.#state.alarms);
     if (rejection !== undefined) return refused(rejection);
     // The command's buffer is valid only during this call, but later slices need its values, so decode a
     // copy.
@@ -187,11 +187,11 @@ export class KeyValueMachine implements StateMachine {
     if (typeof query === 'string') return refused(query);
     if (query.kind === 'hash') return this.#read(query);
     if (!isLarge(query)) return this.#queryNow(query);
-    const rejection = refusalOf(query);
+    const rejection = checkRequest(query);
     if (rejection !== undefined) return refused(rejection);
     if (this.#unfinished === undefined && isSmallQuery(this.#state.store, query, this.#limits)) {
       const result = execute(this.#state, query);
-      if (valueBytes(result) <= this.#limits.bytesAtOnce) return encodeAnswer(result);
+      if (valueBytes(result) <= this.#limits.bytesAtOnce) return encodeResult(result);
     }
     return this.#read(query);
   }
@@ -269,8 +269,8 @@ export class KeyValueMachine implements StateMachine {
   }
 
   /** Authorizes a call about a lease: the user needs access to all keys attached to it. */
-  refusalOfLease(caller: Caller, access: Access, lease: bigint): Refusal | undefined {
-    return refusalOfLease(this.#state, caller, access, lease);
+  refusalOfLease(caller: Caller, access: Access, lease: bigint): Rejection | undefined {
+    return authorizeLease(this.#state, caller, access, lease);
   }
 
   /** The current leases. Only commands change them. */
@@ -326,11 +326,11 @@ export class KeyValueMachine implements StateMachine {
     return revision;
   }
 
-  #admit(command: Uint8Array): KvCommand | Refusal {
+  #admit(command: Uint8Array): KvCommand | Rejection {
     return admittedCommand(this.#state, command, this.#version);
   }
 
-  #admitQuery(request: Uint8Array): KvQuery | Refusal {
+  #admitQuery(request: Uint8Array): KvQuery | Rejection {
     const page = splitPage(request);
     const query = admittedQuery(this.#state, page?.query ?? request);
     if (page === undefined || typeof query === 'string') return query;
@@ -338,14 +338,14 @@ export class KeyValueMachine implements StateMachine {
   }
 
   #applyNow(request: KvCommand): Uint8Array {
-    const result = encodeAnswer(execute(this.#state, request));
+    const result = encodeResult(execute(this.#state, request));
     this.#endCommand(request.kind);
     if (request.kind === 'compact') this.#sweep();
     return result;
   }
 
   #queryNow(query: Exclude<KvQuery, HashRequest>): Uint8Array {
-    const result = encodeAnswer(execute(this.#state, query));
+    const result = encodeResult(execute(this.#state, query));
     if (query.kind === 'defragment') this.#sweep();
     return result;
   }
@@ -396,7 +396,7 @@ export class KeyValueMachine implements StateMachine {
   }
 }
 
-const refused = (refusal: Refusal) => encodeAnswer({ kind: 'refused', refusal });
+const refused = (refusal: Rejection) => encodeResult({ kind: 'refused', refusal });
 
 function isLarge(request: KvRequest): request is LargeRequest {
   const { kind } = request;

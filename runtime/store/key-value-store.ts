@@ -2,7 +2,7 @@
  * The MVCC key-value store, with etcd's data model: it keeps all versions of each key since the last
  * compaction.
  */
-import type { DeleteRangeResult, KeyValue, PutResult, SizeResult } from './answers.ts';
+
 import type { ByteString } from './byte-string.ts';
 import type { ChangeCursor, ChangeHistory } from './change-history.ts';
 import { type KeyRecord, type KeyVersion, newRecord } from './key-record.ts';
@@ -14,6 +14,7 @@ import type { OlderVersions } from './older-versions.ts';
 import { mergeKeys, type OrderedKeys } from './ordered-keys.ts';
 import { endOf } from './range-arrangement.ts';
 import type { DeleteRangeRequest, KeyRange, PutRequest } from './requests.ts';
+import type { DeleteRangeResult, KeyValue, PutResult, SizeResult } from './results.ts';
 import { emptyContents } from './store-contents.ts';
 import { type Hold, type ReadView, StoreHolds } from './store-holds.ts';
 import type { ValueArena } from './value-arena.ts';

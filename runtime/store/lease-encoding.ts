@@ -2,10 +2,11 @@
  * Encodes lease requests and their results. The kinds of commands are stored in the log, so never change
  * them; only add new ones.
  */
-import type { ExpiryTokenResult, LeaseResult, LeasesResult } from './answers.ts';
+
 import { type ByteReader, readItems } from './byte-reader.ts';
 import type { ByteWriter } from './byte-writer.ts';
 import type { LeaseCommand, LeaseQuery } from './requests.ts';
+import type { ExpiryTokenResult, LeaseResult, LeasesResult } from './results.ts';
 
 const GRANT_LEASE = 13;
 const REVOKE_LEASE = 14;

@@ -1,6 +1,5 @@
 /** Executes lease requests. */
-import { writeResult } from './answer-encoding.ts';
-import type { KvAnswer, Refusal } from './answers.ts';
+
 import type { ByteString } from './byte-string.ts';
 import type { KeyValueStore } from './key-value-store.ts';
 import type { Lease } from './lease-table.ts';
@@ -11,6 +10,8 @@ import type {
   LeasesRequest,
   RevokeLeaseRequest,
 } from './requests.ts';
+import { writeResult } from './result-encoding.ts';
+import type { KvResult, Rejection } from './results.ts';
 import type { SlicedExecution } from './sliced-range.ts';
 import type { Steps } from './work-meter.ts';
 
@@ -22,7 +23,7 @@ const UNITS_PER_KEY = 4;
 
 const nothing = '' as ByteString;
 
-export function executeLeaseRequest(store: KeyValueStore, request: LeaseCommand | LeaseQuery): KvAnswer {
+export function executeLeaseRequest(store: KeyValueStore, request: LeaseCommand | LeaseQuery): KvResult {
   const { leases, revision } = store;
   switch (request.kind) {
     case 'grantLease':
@@ -43,7 +44,7 @@ export function executeLeaseRequest(store: KeyValueStore, request: LeaseCommand 
 function checkRevocation(
   { leases }: KeyValueStore,
   { id, expiryToken }: RevokeLeaseRequest,
-): Refusal | undefined {
+): Rejection | undefined {
   // A deposed leader's revocation of an expired lease can reach the log after the new leader has renewed the
   // lease. Without this fencing check, it would delete the keys of a client that was just told its lease is
   // alive.
@@ -51,7 +52,7 @@ function checkRevocation(
   return leases.get(id) === undefined ? 'leaseNotFound' : undefined;
 }
 
-function revoke(store: KeyValueStore, request: RevokeLeaseRequest): KvAnswer {
+function revoke(store: KeyValueStore, request: RevokeLeaseRequest): KvResult {
   const refusal = checkRevocation(store, request);
   if (refusal !== undefined) return { kind: 'refused', refusal };
   store.begin();
@@ -65,7 +66,7 @@ function revoke(store: KeyValueStore, request: RevokeLeaseRequest): KvAnswer {
 export function* writeRevocation(
   { store, meter, output }: SlicedExecution,
   request: RevokeLeaseRequest,
-): Steps<Refusal | undefined> {
+): Steps<Rejection | undefined> {
   const rejection = checkRevocation(store, request);
   if (rejection !== undefined) return rejection;
   const lease = store.leases.get(request.id) as Lease;
@@ -81,14 +82,14 @@ export function* writeRevocation(
   return undefined;
 }
 
-function readLease({ leases, readView }: KeyValueStore, { id, withKeys, from }: LeaseRequest): KvAnswer {
+function readLease({ leases, readView }: KeyValueStore, { id, withKeys, from }: LeaseRequest): KvResult {
   const lease = leases.get(id);
   const keys = withKeys ? (lease?.keys?.slice(from, undefined, ITEMS_PER_PAGE + 1) ?? []) : [];
   const next = keys.length > ITEMS_PER_PAGE ? (keys.pop() as ByteString) : nothing;
   return { kind: 'lease', revision: readView.revision, ttl: lease?.ttl ?? 0, keys, next };
 }
 
-function readLeases({ leases, readView }: KeyValueStore, { from }: LeasesRequest): KvAnswer {
+function readLeases({ leases, readView }: KeyValueStore, { from }: LeasesRequest): KvResult {
   const names = leases.namesFrom(from, ITEMS_PER_PAGE + 1);
   const next = names.length > ITEMS_PER_PAGE ? (names.pop() as ByteString) : nothing;
   const ids = names.map((name) => (leases.named(name) as Lease).id);

@@ -1,8 +1,9 @@
 /** The replicated state of the key-value machine. */
-import type { Announcement } from './answers.ts';
+
 import { AuthState } from './auth/auth-state.ts';
 import type { ByteString } from './byte-string.ts';
 import { KeyValueStore } from './key-value-store.ts';
+import type { Announcement } from './results.ts';
 
 /** The announcements of servers, by id. */
 export type Announced = Map<ByteString, Announcement>;

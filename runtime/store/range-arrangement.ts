@@ -2,9 +2,10 @@
  * Filters, sorts and limits the pairs of a range exactly as etcd does (`server/etcdserver/apply.go`,
  * `Range`).
  */
-import type { KeyValue, VersionFields } from './answers.ts';
+
 import { type ByteString, compareBytes } from './byte-string.ts';
 import type { RangeRequest, SortTarget } from './requests.ts';
+import type { KeyValue, VersionFields } from './results.ts';
 
 const EMPTY = new Uint8Array(0);
 const EVERYTHING_FROM = '\0';

@@ -1,11 +1,12 @@
 /** Reads small ranges synchronously. `sliced-range.ts` reads large ones. */
-import type { KeyValue, KvAnswer } from './answers.ts';
+
 import type { ByteString } from './byte-string.ts';
 import type { KeyValueStore } from './key-value-store.ts';
 import { arrangeRange, endOf, fetchLimit } from './range-arrangement.ts';
 import type { KeyRange, RangeRequest } from './requests.ts';
+import type { KeyValue, KvResult } from './results.ts';
 
-export function readRange(store: KeyValueStore, request: RangeRequest): KvAnswer {
+export function readRange(store: KeyValueStore, request: RangeRequest): KvResult {
   const { revision } = store;
   const at = request.revision <= 0 ? revision : request.revision;
   if (at > revision) return { kind: 'refused', refusal: 'futureRevision' };
@@ -18,7 +19,7 @@ export function readRange(store: KeyValueStore, request: RangeRequest): KvAnswer
   return { kind: 'range', revision, count, ...arrangeRange(request, found) };
 }
 
-function readPast(store: KeyValueStore, request: RangeRequest, at: number): KvAnswer {
+function readPast(store: KeyValueStore, request: RangeRequest, at: number): KvResult {
   const { revision } = store;
   const found: KeyValue[] = [];
   let count = 0;

@@ -1,6 +1,7 @@
 /** Stateless validation of requests, so that invalid ones are rejected before they enter the log. */
-import type { Refusal } from './answers.ts';
+
 import type { KvRequest, Operation, TxnRequest } from './requests.ts';
+import type { Rejection } from './results.ts';
 import { hasDuplicateKeys } from './txn-overlaps.ts';
 
 /**
@@ -17,7 +18,7 @@ const MAX_TOTAL_OPERATIONS = 4096;
 /**
  * Returns the reason to reject the request, or undefined if it is valid. Checks in the same order as etcd.
  */
-export function refusalOf(request: KvRequest): Refusal | undefined {
+export function checkRequest(request: KvRequest): Rejection | undefined {
   switch (request.kind) {
     case 'txn':
       return checkTxn(request, MAX_OPERATIONS) ?? checkWholeTxn(request);
@@ -63,12 +64,12 @@ export function longestList({ comparisons, success, failure }: TxnOutline): numb
 }
 
 /** Validates a transaction's shape and comparisons, but not its operations. */
-export function checkOutline(outline: TxnOutline, maxOperations: number): Refusal | undefined {
+export function checkOutline(outline: TxnOutline, maxOperations: number): Rejection | undefined {
   if (longestList(outline) > maxOperations) return 'tooManyOperations';
   return outline.comparisons.some(({ key }) => key.length === 0) ? 'emptyKey' : undefined;
 }
 
-function checkTxn(request: TxnRequest, maxOperations: number): Refusal | undefined {
+function checkTxn(request: TxnRequest, maxOperations: number): Rejection | undefined {
   const rejection = checkOutline(request, maxOperations);
   if (rejection !== undefined) return rejection;
   const left = maxOperations - longestList(request);
@@ -79,7 +80,7 @@ function checkTxn(request: TxnRequest, maxOperations: number): Refusal | undefin
   return undefined;
 }
 
-function checkWholeTxn(request: TxnRequest): Refusal | undefined {
+function checkWholeTxn(request: TxnRequest): Rejection | undefined {
   if (countOperations(request) > MAX_TOTAL_OPERATIONS) return 'tooManyOperations';
   return hasDuplicateKeys(request) ? 'duplicateKey' : undefined;
 }
@@ -92,7 +93,7 @@ function countOperations({ success, failure }: TxnRequest): number {
   return count;
 }
 
-function checkOperation(operation: Operation, maxOperations: number): Refusal | undefined {
+function checkOperation(operation: Operation, maxOperations: number): Rejection | undefined {
   if (operation.kind === 'txn') return checkTxn(operation, maxOperations);
   if (operation.key.length === 0) return 'emptyKey';
   if (operation.kind !== 'put') return undefined;

@@ -1,21 +1,22 @@
 /** Executes requests on the store. */
-import type { AnnouncedMember, KvAnswer, Refusal } from './answers.ts';
+
 import type { AuthRequest } from './auth/auth-requests.ts';
 import type { AuthState } from './auth/auth-state.ts';
 import type { KeyValueStore } from './key-value-store.ts';
 import { executeLeaseRequest } from './lease-execution.ts';
 import type { Announced, MachineState } from './machine-state.ts';
 import { readRange } from './range-reading.ts';
-import { refusalOf, takesSpace } from './request-checks.ts';
+import { checkRequest, takesSpace } from './request-checks.ts';
 import type { AlarmRequest, CompactRequest, HashRequest, KvRequest, PutRequest } from './requests.ts';
+import type { AnnouncedMember, KvResult, Rejection } from './results.ts';
 import { checkPutRequest, executeTxn } from './txn-execution.ts';
 
 /** Executes one request atomically. Hash requests are handled by `store-hash.ts`. */
 export function execute(
   { store, announced, alarms, auth }: MachineState,
   request: Exclude<KvRequest, HashRequest>,
-): KvAnswer {
-  const refusal = refusalOf(request) ?? checkSpace(request, alarms);
+): KvResult {
+  const refusal = checkRequest(request) ?? checkSpace(request, alarms);
   if (refusal !== undefined) return { kind: 'refused', refusal };
   switch (request.kind) {
     case 'put':
@@ -52,18 +53,18 @@ export function execute(
   }
 }
 
-function executePut(store: KeyValueStore, request: PutRequest): KvAnswer {
+function executePut(store: KeyValueStore, request: PutRequest): KvResult {
   const refusal = checkPutRequest(store, request);
   return refusal === undefined ? store.put(request) : { kind: 'refused', refusal };
 }
 
-function changeAuth(store: KeyValueStore, auth: AuthState, { change }: AuthRequest): KvAnswer {
+function changeAuth(store: KeyValueStore, auth: AuthState, { change }: AuthRequest): KvResult {
   const refusal = auth.change(change);
   if (refusal !== undefined) return { kind: 'refused', refusal };
   return { kind: 'done', revision: store.revision };
 }
 
-function compact(store: KeyValueStore, { revision }: CompactRequest): KvAnswer {
+function compact(store: KeyValueStore, { revision }: CompactRequest): KvResult {
   if (revision <= store.compactRevision) return { kind: 'refused', refusal: 'compacted' };
   if (revision > store.revision) return { kind: 'refused', refusal: 'futureRevision' };
   store.compact(revision);
@@ -74,11 +75,11 @@ function compact(store: KeyValueStore, { revision }: CompactRequest): KvAnswer {
  * While an alarm is active, every server rejects puts. Deletions and compactions are allowed, because they
  * free space.
  */
-export function checkSpace(request: KvRequest, alarms: MachineState['alarms']): Refusal | undefined {
+export function checkSpace(request: KvRequest, alarms: MachineState['alarms']): Rejection | undefined {
   return alarms.size > 0 && takesSpace(request) ? 'noSpace' : undefined;
 }
 
-function changeAlarm(store: KeyValueStore, alarms: Set<bigint>, request: AlarmRequest): KvAnswer {
+function changeAlarm(store: KeyValueStore, alarms: Set<bigint>, request: AlarmRequest): KvResult {
   const { action, member } = request;
   const isAffected = action === 'activate' || alarms.has(member);
   if (action === 'activate') alarms.add(member);

@@ -1,6 +1,5 @@
 /** Decides which requests are small enough to run synchronously, without the overhead of time slicing. */
 import { atLeast, type TypesOf } from '../raft/option-checks.ts';
-import type { KvAnswer } from './answers.ts';
 import { onlyKey } from './build-requests.ts';
 import type { KeyValueStore } from './key-value-store.ts';
 import { fetchLimit } from './range-arrangement.ts';
@@ -14,6 +13,7 @@ import type {
   RevokeLeaseRequest,
   TxnRequest,
 } from './requests.ts';
+import type { KvResult } from './results.ts';
 
 /** Limits on the work that a request may do synchronously, and on the work per time slice. */
 export interface WorkLimits {
@@ -54,7 +54,7 @@ export function isSmallQuery(store: KeyValueStore, query: LargeRequest, limits: 
 }
 
 /** The total size of the values in a range result, in bytes; 0 for other results. */
-export function valueBytes(result: KvAnswer): number {
+export function valueBytes(result: KvResult): number {
   let bytes = 0;
   if (result.kind === 'range') for (const { value } of result.kvs) bytes += value.length;
   return bytes;

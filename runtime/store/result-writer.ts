@@ -1,8 +1,9 @@
 /** Builds a result of any size in chunks, and concatenates them in time slices. */
-import { writePair } from './answer-encoding.ts';
-import type { VersionFields } from './answers.ts';
+
 import type { ByteString } from './byte-string.ts';
 import { ByteWriter } from './byte-writer.ts';
+import { writePair } from './result-encoding.ts';
+import type { VersionFields } from './results.ts';
 import type { Steps, WorkMeter } from './work-meter.ts';
 
 const CHUNK_BYTES = 32 * 1024;

@@ -1,13 +1,14 @@
 /** Reads ranges of any size in time slices. The results are byte-identical to those of `readRange`. */
-import { RESULT_TAG } from './answer-encoding.ts';
-import type { Refusal } from './answers.ts';
+
 import type { ByteString } from './byte-string.ts';
 import type { KeyVersion } from './key-record.ts';
 import type { KeyValueStore } from './key-value-store.ts';
 import { endOf, fetchLimit, isWithinBounds } from './range-arrangement.ts';
 import { RankedKeys } from './ranked-keys.ts';
 import type { KeyRange, RangeRequest } from './requests.ts';
+import { RESULT_TAG } from './result-encoding.ts';
 import type { ResultWriter } from './result-writer.ts';
+import type { Rejection } from './results.ts';
 import type { ReadView } from './store-holds.ts';
 import type { Steps, WorkMeter } from './work-meter.ts';
 
@@ -25,7 +26,7 @@ export interface SlicedExecution {
 type Visit = (key: ByteString, version: KeyVersion) => boolean;
 
 /** Rejects a range whose revision is in the future or compacted. */
-export function checkRangeRevision({ revision }: RangeRequest, now: ReadView): Refusal | undefined {
+export function checkRangeRevision({ revision }: RangeRequest, now: ReadView): Rejection | undefined {
   if (revision > now.revision) return 'futureRevision';
   return revision > 0 && revision < now.compactRevision ? 'compacted' : undefined;
 }

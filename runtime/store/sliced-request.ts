@@ -1,13 +1,13 @@
 /** Runs a command or a query in time slices, between which the event loop is free. See `README.md`. */
 import type { Checksum } from '../../generated/messages/byte-reader.ts';
 import type { SlicedWork } from '../raft/state-machine.ts';
-import { encodeAnswer } from './answer-encoding.ts';
-import type { Refusal } from './answers.ts';
 import type { KeyValueStore } from './key-value-store.ts';
 import { writeRevocation } from './lease-execution.ts';
 import type { LargeRequest, WorkLimits } from './request-size.ts';
 import type { HashRequest } from './requests.ts';
+import { encodeResult } from './result-encoding.ts';
 import { ResultWriter } from './result-writer.ts';
+import type { Rejection } from './results.ts';
 import { checkRangeRevision, type SlicedExecution, writeRange } from './sliced-range.ts';
 import { type Now, writeDeletion, writeTxn } from './sliced-txn.ts';
 import { type HashedStore, hashPage } from './store-hash.ts';
@@ -111,17 +111,17 @@ export function queryInSlices(
 }
 
 function* hashInSlices(hashed: HashedStore, request: HashRequest): Steps<Uint8Array> {
-  return encodeAnswer(yield* hashPage(hashed, request));
+  return encodeResult(yield* hashPage(hashed, request));
 }
 
 function* executeInSlices(execution: SlicedExecution, request: LargeRequest, now: Now): Steps<Uint8Array> {
   const refusal = yield* write(execution, request, now);
-  if (refusal !== undefined) return encodeAnswer({ kind: 'refused', refusal });
+  if (refusal !== undefined) return encodeResult({ kind: 'refused', refusal });
   const result = yield* execution.output.join();
-  return result ?? encodeAnswer({ kind: 'refused', refusal: 'answerTooLarge' });
+  return result ?? encodeResult({ kind: 'refused', refusal: 'answerTooLarge' });
 }
 
-function* write(execution: SlicedExecution, request: LargeRequest, now: Now): Steps<Refusal | undefined> {
+function* write(execution: SlicedExecution, request: LargeRequest, now: Now): Steps<Rejection | undefined> {
   if (request.kind === 'txn') return yield* writeTxn(execution, request, now);
   if (request.kind === 'revokeLease') return yield* writeRevocation(execution, request);
   if (request.kind === 'deleteRange') {

@@ -2,10 +2,11 @@
  * Executes transactions and deletions of any size in slices, with the same results as `executeTxn` and
  * `deleteRange`.
  */
-import { RESULT_TAG, writeOperationResult } from './answer-encoding.ts';
-import type { Refusal } from './answers.ts';
+
 import type { ByteString } from './byte-string.ts';
 import type { Comparison, DeleteRangeRequest, TxnRequest } from './requests.ts';
+import { RESULT_TAG, writeOperationResult } from './result-encoding.ts';
+import type { Rejection } from './results.ts';
 import { type SlicedExecution, visitPairs, writeRange } from './sliced-range.ts';
 import type { ReadView } from './store-holds.ts';
 import {
@@ -31,7 +32,7 @@ export function* writeTxn(
   execution: SlicedExecution,
   request: TxnRequest,
   now: Now,
-): Steps<Refusal | undefined> {
+): Steps<Rejection | undefined> {
   const decided = yield* decide(execution, request, now());
   const rejection = checkSteps(execution.store, decided, now());
   if (rejection === undefined) yield* executeDecided(execution, decided, now);

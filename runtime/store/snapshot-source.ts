@@ -1,7 +1,6 @@
 /** Writes a snapshot of the key-value store incrementally, while the store continues to change. */
 import type { Checksum } from '../../generated/messages/byte-reader.ts';
 import type { SnapshotSource } from '../raft/state-machine.ts';
-import type { Announcement } from './answers.ts';
 import { writeAuth } from './auth/auth-items.ts';
 import type { AuthContents, AuthState } from './auth/auth-state.ts';
 import type { ByteString } from './byte-string.ts';
@@ -9,6 +8,7 @@ import type { HeldLeases } from './held-leases.ts';
 import type { KeyRecord, KeyVersion } from './key-record.ts';
 import type { KeyValueStore } from './key-value-store.ts';
 import { type Announced, formatOf } from './machine-state.ts';
+import type { Announcement } from './results.ts';
 import { SectionWriter } from './section-writer.ts';
 import { ITEM, PREFACES } from './snapshot-format.ts';
 import type { Hold } from './store-holds.ts';

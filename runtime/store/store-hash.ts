@@ -1,11 +1,11 @@
 /** A hash over the versions of all keys. It is the same on all servers with the same history. */
 import type { Checksum } from '../../generated/messages/byte-reader.ts';
-import type { HashResult, RejectedResult } from './answers.ts';
 import type { ByteString } from './byte-string.ts';
 import { ByteWriter } from './byte-writer.ts';
 import type { KeyRecord, KeyVersion } from './key-record.ts';
 import type { KeyValueStore } from './key-value-store.ts';
 import type { HashRequest } from './requests.ts';
+import type { HashResult, RejectedResult } from './results.ts';
 import type { ReadView } from './store-holds.ts';
 import type { Steps, WorkMeter } from './work-meter.ts';
 

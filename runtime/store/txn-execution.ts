@@ -2,7 +2,7 @@
  * Executes transactions as etcd does (`server/etcdserver/txn/txn.go`): first evaluates all comparisons and
  * validates all operations, and then executes the operations, which can no longer fail.
  */
-import type { KvAnswer, OperationAnswer, Refusal, TxnAnswer, VersionFields } from './answers.ts';
+
 import { compareBytes } from './byte-string.ts';
 import type { KeyValueStore } from './key-value-store.ts';
 import { readRange } from './range-reading.ts';
@@ -14,6 +14,7 @@ import type {
   RangeRequest,
   TxnRequest,
 } from './requests.ts';
+import type { KvResult, OperationResult, Rejection, TxnResult, VersionFields } from './results.ts';
 import type { ReadView } from './store-holds.ts';
 
 /** A transaction whose comparisons, including nested ones, have been evaluated. */
@@ -25,7 +26,7 @@ export interface DecidedTxn {
 
 export type Step = RangeRequest | PutRequest | DeleteRangeRequest | DecidedTxn;
 
-export function executeTxn(store: KeyValueStore, request: TxnRequest): KvAnswer {
+export function executeTxn(store: KeyValueStore, request: TxnRequest): KvResult {
   const decided = decide(store, request);
   const refusal = checkSteps(store, decided);
   if (refusal !== undefined) return { kind: 'refused', refusal };
@@ -36,7 +37,7 @@ export function executeTxn(store: KeyValueStore, request: TxnRequest): KvAnswer 
  * Validates a single put against the current store. As in etcd, a missing lease takes precedence here,
  * whereas in a transaction a missing key does.
  */
-export function checkPutRequest(store: KeyValueStore, put: PutRequest): Refusal | undefined {
+export function checkPutRequest(store: KeyValueStore, put: PutRequest): Rejection | undefined {
   return checkPutLease(store, put) ?? checkPutKey(store, put);
 }
 
@@ -103,7 +104,7 @@ export function checkSteps(
   store: KeyValueStore,
   decided: DecidedTxn,
   now: ReadView = store,
-): Refusal | undefined {
+): Rejection | undefined {
   const checkPut = (step: Step) =>
     step.kind === 'put' ? (checkPutKey(store, step) ?? checkPutLease(store, step)) : undefined;
   const checkRange = (step: Step) => (step.kind === 'range' ? checkRangeInTxn(step, now) : undefined);
@@ -112,8 +113,8 @@ export function checkSteps(
 
 function firstRejection(
   { steps }: DecidedTxn,
-  check: (step: Step) => Refusal | undefined,
-): Refusal | undefined {
+  check: (step: Step) => Rejection | undefined,
+): Rejection | undefined {
   for (const step of steps) {
     const rejection = step.kind === 'decided' ? firstRejection(step, check) : check(step);
     if (rejection !== undefined) return rejection;
@@ -122,19 +123,19 @@ function firstRejection(
 }
 
 /** Unlike a range on its own, one in a transaction does not treat a negative revision as the current one. */
-function checkRangeInTxn({ revision }: RangeRequest, now: ReadView): Refusal | undefined {
+function checkRangeInTxn({ revision }: RangeRequest, now: ReadView): Rejection | undefined {
   if (revision === 0) return undefined;
   if (revision > now.revision) return 'futureRevision';
   return revision < now.compactRevision ? 'compacted' : undefined;
 }
 
 /** Each operation sees the changes of earlier ones. */
-function executeDecided(store: KeyValueStore, { succeeded, steps }: DecidedTxn): TxnAnswer {
-  const answers = steps.map((step): OperationAnswer => {
+function executeDecided(store: KeyValueStore, { succeeded, steps }: DecidedTxn): TxnResult {
+  const answers = steps.map((step): OperationResult => {
     if (step.kind === 'decided') return executeDecided(store, step);
     if (step.kind === 'put') return store.put(step);
     if (step.kind === 'deleteRange') return store.deleteRange(step);
-    return readRange(store, step) as OperationAnswer;
+    return readRange(store, step) as OperationResult;
   });
   return { kind: 'txn', revision: store.revision, succeeded, answers };
 }

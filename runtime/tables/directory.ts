@@ -6,10 +6,10 @@ import { openMap } from '../shared/maps/shared-map.ts';
 import type { RaftNode } from '../shared/raft-node.ts';
 import { throwIfRejected } from '../shared/shared-store.ts';
 import { keyOfText, keysWith, prefixOf, textOfKey } from '../shared/store-keys.ts';
-import type { RangeAnswer, TxnAnswer } from '../store/answers.ts';
 import { put, range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import type { Comparison, KeyRange, PutRequest } from '../store/requests.ts';
+import type { RangeResult, TxnResult } from '../store/results.ts';
 import { type HostRecord, HostRemovedError, type HostsRecord } from './host-record.ts';
 import type { Desired, DirectoryMember } from './planner/cluster-view.ts';
 import { changeIf, singleKeyRange } from './shard-state.ts';
@@ -107,7 +107,7 @@ export class Directory implements Desired {
     const success = [range(singleKeyRange(HOSTS)), range(tables)];
     const response = await this.node.sharedStore.read({ kind: 'txn', comparisons: [], success, failure: [] });
     throwIfRejected(response);
-    const [hosts, records] = (response as TxnAnswer).answers as [RangeAnswer, RangeAnswer];
+    const [hosts, records] = (response as TxnResult).answers as [RangeResult, RangeResult];
     for (const { value } of hosts.kvs) this.#applyHosts(decode(value));
     for (const { key, value } of records.kvs)
       this.#applyTable(textOfKey(key.slice(TABLES.length) as ByteString), decode(value));

@@ -7,9 +7,9 @@
 import type { Clock } from '../raft/clock/clock.ts';
 import type { SharedStore } from '../shared/shared-store.ts';
 import { keysWith } from '../shared/store-keys.ts';
-import type { KeyValue } from '../store/answers.ts';
 import { deletion, ifUnchanged, range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
+import type { KeyValue } from '../store/results.ts';
 
 const HOLDS = 'scan/';
 /** A hold expires if its key is not rewritten for this long, because its host may have crashed. */

@@ -2,15 +2,15 @@
 
 import { isBytes } from '../raft/value-kinds.ts';
 import { type SharedStore, throwIfRejected } from '../shared/shared-store.ts';
-import type { KvAnswer, OperationAnswer } from '../store/answers.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import type { Comparison, Operation, RangeRequest } from '../store/requests.ts';
+import type { KvResult, OperationResult } from '../store/results.ts';
 import { changeIf, isState, readState, type StoredState, shardKeyOfRow, stateIn } from './shard-state.ts';
 import { includes, type ShardRange } from './table-record.ts';
 import { WriteWindow } from './write-window.ts';
 
 export interface ShardResponse {
-  readonly response: OperationAnswer;
+  readonly response: OperationResult;
   /** The key range that the shard owned when it executed the request. */
   readonly owned: ShardRange;
   readonly epoch: number;
@@ -119,7 +119,7 @@ export class ShardClient {
    */
   async #send(
     shardKey: string,
-    send: (isCurrent: Comparison, owned: ShardRange) => Promise<KvAnswer>,
+    send: (isCurrent: Comparison, owned: ShardRange) => Promise<KvResult>,
   ): Promise<ShardResponse | undefined> {
     let isFresh = false;
     for (;;) {
@@ -129,7 +129,7 @@ export class ShardClient {
         throwIfRejected(response);
         const [first] = response.kind === 'txn' ? response.answers : [];
         if (response.kind === 'txn' && response.succeeded)
-          return { response: first as OperationAnswer, owned: state.places, epoch: state.handover };
+          return { response: first as OperationResult, owned: state.places, epoch: state.handover };
         this.updateState(stateIn(first));
       } else if (isFresh) return undefined;
       else await this.#refreshState();

@@ -8,11 +8,11 @@ import { definedOptions } from '../raft/passed-options.ts';
 import { defaultRequestLimits } from '../raft/raft-node-options.ts';
 import { decode, encode } from '../shared/maps/map-values.ts';
 import { isName, keyOfText, MAX_NAME_BYTES } from '../shared/store-keys.ts';
-import type { TxnAnswer } from '../store/answers.ts';
 import { deletion, onlyKey, put, range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import { MAX_OPERATIONS } from '../store/request-checks.ts';
 import type { Comparison, Operation } from '../store/requests.ts';
+import type { TxnResult } from '../store/results.ts';
 import { createTable, raiseCopies } from './create-table.ts';
 import { checkTableName, TableDroppedError } from './drop-table.ts';
 import { CONNECT_WAIT_MS, HostTables } from './host-tables.ts';
@@ -212,7 +212,7 @@ export class Table<Value> {
     );
     try {
       const { response } = await this.#change(shardKey, { kind: 'txn', comparisons, success, failure: [] });
-      return (response as TxnAnswer).succeeded;
+      return (response as TxnResult).succeeded;
     } catch (cause) {
       throw cause instanceof SeparatedKeys ? this.#separated(shardKey, cause.shardKey) : cause;
     }

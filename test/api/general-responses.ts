@@ -5,13 +5,13 @@ import { keyValueMessage } from '../../runtime/server/api/etcd/watch/watch-trans
 import * as rpc from '../../runtime/server/api/protocol/rpc_pb.ts';
 import type {
   DeleteRangeResult,
-  OperationAnswer,
+  OperationResult,
   PutResult,
-  RangeAnswer,
-  TxnAnswer,
-} from '../../runtime/store/answers.ts';
+  RangeResult,
+  TxnResult,
+} from '../../runtime/store/results.ts';
 
-export function rangeResponse(answer: RangeAnswer, header: rpc.ResponseHeader): rpc.RangeResponse {
+export function rangeResponse(answer: RangeResult, header: rpc.ResponseHeader): rpc.RangeResponse {
   const { kvs, more, count } = answer;
   return create(rpc.RangeResponseSchema, {
     header,
@@ -37,11 +37,11 @@ export function deleteRangeResponse(
   });
 }
 
-export function txnResponse({ succeeded, answers }: TxnAnswer, header: rpc.ResponseHeader): rpc.TxnResponse {
+export function txnResponse({ succeeded, answers }: TxnResult, header: rpc.ResponseHeader): rpc.TxnResponse {
   return create(rpc.TxnResponseSchema, { header, succeeded, responses: answers.map(responseOp) });
 }
 
-function responseOp(answer: OperationAnswer): rpc.ResponseOp {
+function responseOp(answer: OperationResult): rpc.ResponseOp {
   return create(rpc.ResponseOpSchema, { response: responseWithin(answer) });
 }
 
@@ -49,7 +49,7 @@ function responseOp(answer: OperationAnswer): rpc.ResponseOp {
  * As in etcd, headers inside a transaction contain only the revision, and those of nested transactions are
  * empty.
  */
-function responseWithin(answer: OperationAnswer): rpc.ResponseOp['response'] {
+function responseWithin(answer: OperationResult): rpc.ResponseOp['response'] {
   const header = create(rpc.ResponseHeaderSchema, { revision: BigInt(answer.revision) });
   switch (answer.kind) {
     case 'range':

@@ -23,9 +23,9 @@ import {
   ResponseHeaderSchema,
   TxnResponseSchema,
 } from '../../runtime/server/api/protocol/rpc_pb.ts';
-import { encodeAnswer } from '../../runtime/store/answer-encoding.ts';
-import type { KeyValue, OperationAnswer } from '../../runtime/store/answers.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
+import { encodeResult } from '../../runtime/store/result-encoding.ts';
+import type { KeyValue, OperationResult } from '../../runtime/store/results.ts';
 import { key, put } from '../kv/kv-driver.ts';
 import { deleteRangeResponse, putResponse, rangeResponse, txnResponse } from './general-responses.ts';
 import { post, type Served, serve } from './served.ts';
@@ -41,7 +41,7 @@ const keyValue: fc.Arbitrary<KeyValue> = fc.record({
 });
 const keyValues = fc.array(keyValue, { maxLength: 4 });
 
-const { answer: anyAnswer } = fc.letrec<{ answer: OperationAnswer }>((tie) => ({
+const { answer: anyAnswer } = fc.letrec<{ answer: OperationResult }>((tie) => ({
   answer: fc.oneof(
     { depthSize: 'small' },
     fc.record({ kind: fc.constant('range'), revision: count, kvs: keyValues, more: fc.boolean(), count }),
@@ -53,13 +53,13 @@ const { answer: anyAnswer } = fc.letrec<{ answer: OperationAnswer }>((tie) => ({
       succeeded: fc.boolean(),
       answers: fc.array(tie('answer'), { maxLength: 3 }),
     }),
-  ) as fc.Arbitrary<OperationAnswer>,
+  ) as fc.Arbitrary<OperationResult>,
 }));
 
 const header = create(ResponseHeaderSchema, { clusterId: 2n ** 64n - 1n, memberId: 7n, raftTerm: 2n });
 
 /** The output of the generic encoders. */
-function written(answer: OperationAnswer): { binary: Uint8Array; gateway: unknown; connect: unknown } {
+function written(answer: OperationResult): { binary: Uint8Array; gateway: unknown; connect: unknown } {
   const both = (schema: Parameters<typeof toJson>[0], message: Parameters<typeof toJson>[1]) => ({
     binary: toBinary(schema, message),
     gateway: toJson(schema, message, { useProtoFieldName: true }),
@@ -82,7 +82,7 @@ it('a response is byte-identical to that of the generic encoders, whole or in ch
   await fc.assert(
     fc.asyncProperty(anyAnswer, async (answer) => {
       const expected = written(answer);
-      const response = new KvResponse(encodeAnswer(answer), header);
+      const response = new KvResponse(encodeResult(answer), header);
 
       const { length, chunks } = await response.protobufChunks();
       const binary = await joined(chunks);
@@ -103,8 +103,8 @@ it('a response is byte-identical to that of the generic encoders, whole or in ch
 });
 
 it('a response that the store did not encode is rejected', () => {
-  const answer = encodeAnswer({ kind: 'range', revision: 3, kvs: [], more: false, count: 0 });
-  const nested = Buffer.from(encodeAnswer({ kind: 'txn', revision: 3, succeeded: true, answers: [] }));
+  const answer = encodeResult({ kind: 'range', revision: 3, kvs: [], more: false, count: 0 });
+  const nested = Buffer.from(encodeResult({ kind: 'txn', revision: 3, succeeded: true, answers: [] }));
   nested.writeUInt32LE(1, nested.length - 4);
   const others = [
     answer.subarray(0, -1),
@@ -123,7 +123,7 @@ it('a response that the store did not encode is rejected', () => {
 it('a chunk is about 64 KiB, whatever the response contains', async () => {
   const pair = { createRevision: 2, modRevision: 3, version: 2, lease: 0n, value: new Uint8Array(1000) };
   const kvs = Array.from({ length: 5000 }, (_, at) => ({ key: key(`k${at}`), ...pair }));
-  const answer = encodeAnswer({ kind: 'range', revision: 3, kvs, more: false, count: 5000 });
+  const answer = encodeResult({ kind: 'range', revision: 3, kvs, more: false, count: 5000 });
   const large = new KvResponse(answer, header);
 
   for (const pieces of [(await large.protobufChunks()).chunks, large.jsonChunks('protobuf')]) {

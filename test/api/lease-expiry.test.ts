@@ -2,11 +2,11 @@
 import fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
 import { LeaseExpiry } from '../../runtime/server/api/etcd/leases/lease-expiry.ts';
-import { decodeAnswer } from '../../runtime/store/answer-encoding.ts';
-import type { KvAnswer } from '../../runtime/store/answers.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import type { KvRequest } from '../../runtime/store/requests.ts';
+import { decodeResult } from '../../runtime/store/result-encoding.ts';
+import type { KvResult } from '../../runtime/store/results.ts';
 import { grant, key, keysOf, put, range, revoke } from '../kv/kv-driver.ts';
 import { NodeCluster } from '../runtime/node-cluster.ts';
 
@@ -56,8 +56,8 @@ class LeasedCluster extends NodeCluster {
     }
   }
 
-  async propose(id: Name, request: KvRequest): Promise<KvAnswer | undefined> {
-    return decodeAnswer((await this.until(this.node(id).propose(encodeRequest(request)))) as Uint8Array);
+  async propose(id: Name, request: KvRequest): Promise<KvResult | undefined> {
+    return decodeResult((await this.until(this.node(id).propose(encodeRequest(request)))) as Uint8Array);
   }
 
   renew(id: Name, ...leases: bigint[]): Promise<readonly number[] | undefined> {

@@ -10,8 +10,8 @@ import {
   KV,
   Maintenance,
 } from '../../runtime/server/api/protocol/rpc_pb.ts';
-import { decodeAnswer } from '../../runtime/store/answer-encoding.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
+import { decodeResult } from '../../runtime/store/result-encoding.ts';
 import { post, type Served, serve } from './served.ts';
 
 let served: Served;
@@ -69,7 +69,7 @@ describe('a member’s announcement of its name and URLs', () => {
     }
 
     expect(served.node.asked).toEqual(['read', 'propose', 'read', 'read', 'propose']);
-    const answer = decodeAnswer(served.node.readLocal(encodeRequest({ kind: 'members' })));
+    const answer = decodeResult(served.node.readLocal(encodeRequest({ kind: 'members' })));
     expect(answer).toEqual({
       kind: 'members',
       revision: 1,

@@ -7,12 +7,12 @@ import { newSecret, replacementOf } from '../../runtime/server/api/etcd/auth/sig
 import { DEFAULT_TOKEN_EXPIRY, Tokens } from '../../runtime/server/api/etcd/auth/tokens.ts';
 import { snapshotBlobs } from '../../runtime/server/api/etcd/services/snapshot-blobs.ts';
 import { restoreDirectory } from '../../runtime/server/snapshot-files/restored-directory.ts';
-import { decodeAnswer } from '../../runtime/store/answer-encoding.ts';
 import type { AuthChange } from '../../runtime/store/auth/auth-requests.ts';
 import { ROOT } from '../../runtime/store/auth/auth-state.ts';
 import { WITH_KEY_ROTATION, WITH_USERS } from '../../runtime/store/command-version.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
+import { decodeResult } from '../../runtime/store/result-encoding.ts';
 import { wholeOf } from '../contracts/snapshot-pieces.ts';
 import { ask, key, put } from '../kv/kv-driver.ts';
 import { OpenedNodes } from '../process/opened-nodes.ts';
@@ -168,11 +168,11 @@ describe('the key rotation command', () => {
   it('rejects commands whose tokens a follower has verified with the previous key', () => {
     const machine = machineWith(WITH_KEY_ROTATION, 'root');
     const command = encodeRequest(put('a', '1'), { name: ROOT, since: 2 });
-    expect(decodeAnswer(machine.apply(command))).toMatchObject({ kind: 'put' });
+    expect(decodeResult(machine.apply(command))).toMatchObject({ kind: 'put' });
 
     ask(machine, { kind: 'auth', change: replacementOf(first) });
 
-    expect(decodeAnswer(machine.apply(command))).toEqual({ kind: 'refused', refusal: 'invalidToken' });
+    expect(decodeResult(machine.apply(command))).toEqual({ kind: 'refused', refusal: 'invalidToken' });
   });
 
   it('has the same effect on a server that has loaded a snapshot', () => {

@@ -3,12 +3,12 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { textsInFile } from '../../runtime/server/command-line/settings/configuration-file.ts';
+import { parseConfigurationFile } from '../../runtime/server/command-line/settings/configuration-file.ts';
 import { gatherSettings } from '../../runtime/server/command-line/settings/gathered-settings.ts';
 import { serveSettings } from '../../runtime/server/command-line/settings/serve-settings.ts';
 import { newDirectory } from '../new-directory.ts';
 
-const writtenValue = (written: string) => textsInFile('a.yaml', `key: ${written}\n`)[0]?.[1];
+const writtenValue = (written: string) => parseConfigurationFile('a.yaml', `key: ${written}\n`)[0]?.[1];
 
 function gathered(bytes: string | Uint8Array) {
   const directory = newDirectory();
@@ -58,17 +58,17 @@ describe('a value in the file', () => {
   });
 
   it.each(['', '~', 'null', '""', '# later'])('that is %j means the default', (written) => {
-    expect(textsInFile('a.yaml', `key: ${written}\n`)).toEqual([]);
+    expect(parseConfigurationFile('a.yaml', `key: ${written}\n`)).toEqual([]);
   });
 
   it('can be an alias of an anchor, or merged from another mapping', () => {
     const text = 'name: &own 007\ninitial-cluster-token: *own\n';
 
-    expect(textsInFile('a.yaml', text)).toEqual([
+    expect(parseConfigurationFile('a.yaml', text)).toEqual([
       ['name', '007'],
       ['initial-cluster-token', '007'],
     ]);
-    expect(textsInFile('a.yaml', '<<: { name: 007 }\ncors: 1\n')).toEqual([
+    expect(parseConfigurationFile('a.yaml', '<<: { name: 007 }\ncors: 1\n')).toEqual([
       ['name', '007'],
       ['cors', '1'],
     ]);
@@ -104,7 +104,7 @@ describe('the file', () => {
 
   it('has no settings if its first document is empty', () => {
     for (const empty of ['', '# Nothing', '---\n---\nname: n2\n'])
-      expect(textsInFile('a.yaml', empty)).toEqual([]);
+      expect(parseConfigurationFile('a.yaml', empty)).toEqual([]);
   });
 
   it('is rejected with the number of a line that was copied from a web page', () => {

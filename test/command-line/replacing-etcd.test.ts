@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CommanderError } from 'commander';
 import { describe, expect, it } from 'vitest';
-import { refuseEtcdData, refuseToReplaceEtcd } from '../../runtime/server/command-line/serve/etcd-data.ts';
+import { throwIfEtcdData, throwIfReplacingEtcd } from '../../runtime/server/command-line/serve/etcd-data.ts';
 import { serveCommand } from '../../runtime/server/command-line/server-commands.ts';
 import type { Environment } from '../../runtime/server/command-line/settings/environment-settings.ts';
 import { etcdFlagGroups, etcdFlagNames } from '../../runtime/server/command-line/settings/etcd-flags.ts';
@@ -398,24 +398,26 @@ describe('an etcd data directory', () => {
     const dataDir = newDirectory();
     mkdirSync(join(dataDir, 'member/wal'), { recursive: true });
 
-    expect(() => refuseEtcdData(dataDir)).toThrow('raftchart snapshot restore FILE --data-dir NEW_DIRECTORY');
+    expect(() => throwIfEtcdData(dataDir)).toThrow(
+      'raftchart snapshot restore FILE --data-dir NEW_DIRECTORY',
+    );
   });
 
   it('is not confused with a raftchart directory or an empty one', () => {
     const dataDir = newDirectory();
-    expect(() => refuseEtcdData(dataDir)).not.toThrow();
+    expect(() => throwIfEtcdData(dataDir)).not.toThrow();
     mkdirSync(join(dataDir, 'member'));
     writeFileSync(join(dataDir, 'identity.json'), '{}');
 
-    expect(() => refuseEtcdData(dataDir)).not.toThrow();
+    expect(() => throwIfEtcdData(dataDir)).not.toThrow();
   });
 
   it('at the default path is not replaced by an empty store beside it', () => {
     const name = join(newDirectory(), 'n1');
     mkdirSync(join(`${name}.etcd`, 'member'), { recursive: true });
 
-    expect(() => refuseToReplaceEtcd(name, `${name}.raftchart`)).toThrow(`--data-dir ${name}.raftchart`);
-    expect(() => refuseToReplaceEtcd(name, '/elsewhere')).not.toThrow();
+    expect(() => throwIfReplacingEtcd(name, `${name}.raftchart`)).toThrow(`--data-dir ${name}.raftchart`);
+    expect(() => throwIfReplacingEtcd(name, '/elsewhere')).not.toThrow();
     expect(existsSync(`${name}.raftchart`)).toBe(false);
   });
 });

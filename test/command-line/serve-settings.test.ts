@@ -268,7 +268,7 @@ describe('an error message', () => {
 it('a cluster of even size gives a warning that names better sizes', () => {
   expect([1, 3, 5].map(evenSizeWarning)).toEqual([null, null, null]);
   expect(evenSizeWarning(4)).toBe(
-    'A cluster of 4 servers survives the loss of 1, as one of 3 does, and waits for one more disk on every ' +
-      'write. Use 3 or 5 servers.',
+    'A cluster of 4 servers tolerates no more failures (1) than a cluster of 3, and waits for one more ' +
+      'disk on every write. Use 3 or 5 servers.',
   );
 });

@@ -119,7 +119,7 @@ describe('a server', () => {
 
     const output = await server.until(() => server.stderr.includes('Waiting') && server.stderr);
 
-    expect(output).toContain('A cluster of 2 servers survives the loss of 0');
+    expect(output).toContain('A cluster of 2 servers tolerates no more failures (0)');
   });
 });
 

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { ForeignStorageError, StorageFailedError } from '../../runtime/raft/storage/storage-errors.ts';
 import { TransportFailedError } from '../../runtime/raft/transport/transport.ts';
 import { CommandRefusedError } from '../../runtime/server/command-line/command-errors.ts';
-import { clientPortRefusal, startFailure } from '../../runtime/server/command-line/serve/start-failure.ts';
+import { clientPortError, startFailure } from '../../runtime/server/command-line/serve/start-failure.ts';
 import type { ServeSettings } from '../../runtime/server/command-line/settings/serve-settings.ts';
 
 const endpoint = { host: '127.0.0.1', port: 80 };
@@ -60,7 +60,7 @@ describe('a port that cannot be opened', () => {
   ])('because of %s comes with advice', (code, nextStep) => {
     const peers = new TransportFailedError('No port.', { cause: failure(code) });
 
-    const texts = [textOf(clientPortRefusal(endpoint, failure(code))), textOf(startFailure(peers, settings))];
+    const texts = [textOf(clientPortError(endpoint, failure(code))), textOf(startFailure(peers, settings))];
 
     for (const text of texts) expect(text).toContain(nextStep);
     for (const text of texts) expect(text.includes('Stop that process')).toBe(code === 'EADDRINUSE');

@@ -4,7 +4,7 @@ import type { StepLine } from '../../runtime/raft/trace/trace-lines.ts';
 import { RunHistory } from '../../tools/inspect/run/run-history.ts';
 import { Timeline } from '../../tools/inspect/timeline/timeline.ts';
 import { MergedTraces } from '../../tools/inspect/traces/merged-traces.ts';
-import { takePart } from '../../tools/inspect/traces/trace-part.ts';
+import { takeBatch } from '../../tools/inspect/traces/trace-batch.ts';
 import { answerTo } from '../../tools/inspect/why/questions/answer.ts';
 import { tracesOf, withClockAhead } from './server-traces.ts';
 
@@ -33,7 +33,7 @@ async function read(...files: readonly File[]) {
   const timeline = new Timeline();
   const merged = traces.next(Number.POSITIVE_INFINITY);
   if (merged.failure !== null) throw new Error(merged.failure);
-  takePart(timeline, merged);
+  takeBatch(timeline, merged);
   const history = new RunHistory(timeline);
   history.update();
   return { merged, timeline, history };
@@ -119,7 +119,7 @@ describe('merged trace files', () => {
     const timeline = new Timeline();
 
     const batch = traces.next(Number.POSITIVE_INFINITY);
-    takePart(timeline, batch);
+    takeBatch(timeline, batch);
 
     expect(batch.failure).toBe(
       'Cannot read n2.ndjson:61: the line is not JSON. The file is damaged: copy it again.',

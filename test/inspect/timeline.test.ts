@@ -8,7 +8,7 @@ import { Timeline } from '../../tools/inspect/timeline/timeline.ts';
 import { lastEntries, TracedLog } from '../../tools/inspect/timeline/traced-log.ts';
 import { ValueHistory } from '../../tools/inspect/timeline/value-history.ts';
 import { MergedTraces } from '../../tools/inspect/traces/merged-traces.ts';
-import { takePart } from '../../tools/inspect/traces/trace-part.ts';
+import { takeBatch } from '../../tools/inspect/traces/trace-batch.ts';
 import { linesOfScript } from './scenario-traces.ts';
 
 /** The timeline of a run with these commands. */
@@ -243,7 +243,7 @@ describe('a timeline', () => {
     for (const line of lines) for (const moment of trace.take(line)) kept.take(moment);
     const file = new File([lines.map((line) => JSON.stringify(line)).join('\n')], 'n1.ndjson');
     const traces = await MergedTraces.open([file]);
-    takePart(recorded, structuredClone(traces.next(Number.POSITIVE_INFINITY)));
+    takeBatch(recorded, structuredClone(traces.next(Number.POSITIVE_INFINITY)));
 
     const said = (timeline: Timeline) =>
       Array.from({ length: timeline.last + 1 }, (_, number) => {

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { KvAnswer } from '../../runtime/store/answers.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
-import { refusalOf } from '../../runtime/store/request-checks.ts';
+import { checkRequest } from '../../runtime/store/request-checks.ts';
 import type { HashRequest, KvRequest } from '../../runtime/store/requests.ts';
+import type { KvResult } from '../../runtime/store/results.ts';
 import { answerTo, ask, key, legible, range } from './kv-driver.ts';
 import { NaiveStore } from './naive-store.ts';
 import { anyRange, anyRequest } from './random-requests.ts';
@@ -13,7 +13,7 @@ const wholeHash: HashRequest = { kind: 'hash', revision: 0, from: key(''), seed:
 
 /** The model does not check requests that are rejected without looking at the store. */
 function expected(naive: NaiveStore, request: KvRequest): unknown {
-  return refusalOf(request) ?? legible(naive.execute(request));
+  return checkRequest(request) ?? legible(naive.execute(request));
 }
 
 describe('the machine answers every sequence of requests like a model with a list of pairs per revision', () => {
@@ -89,7 +89,7 @@ it('the random requests cover old revisions, compactions and both kinds of trans
   expect([...seen]).toEqual(expect.arrayContaining([...kinds, ...refusals]));
 });
 
-function outcomeOf(request: KvRequest, answer: KvAnswer | undefined): string {
+function outcomeOf(request: KvRequest, answer: KvResult | undefined): string {
   if (answer?.kind === 'refused') return answer.refusal;
   if (answer?.kind === 'txn') return answer.succeeded ? 'success' : 'failure';
   if (request.kind !== 'range' || answer?.kind !== 'range') return request.kind;

@@ -1,8 +1,6 @@
 /** Calls a key-value state machine with requests instead of bytes. */
 
 import type { StateMachine } from '../../runtime/raft/state-machine.ts';
-import { decodeAnswer } from '../../runtime/store/answer-encoding.ts';
-import type { KvAnswer } from '../../runtime/store/answers.ts';
 import { byteString } from '../../runtime/store/byte-string.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import type {
@@ -14,6 +12,8 @@ import type {
   RangeRequest,
   TxnRequest,
 } from '../../runtime/store/requests.ts';
+import { decodeResult } from '../../runtime/store/result-encoding.ts';
+import type { KvResult } from '../../runtime/store/results.ts';
 
 const nothing = byteString(new Uint8Array(0));
 
@@ -78,8 +78,8 @@ export function ask(machine: StateMachine, request: KvRequest): unknown {
   return legible(answerTo(machine, request));
 }
 
-export function answerTo(machine: StateMachine, request: KvRequest): KvAnswer | undefined {
-  return decodeAnswer(answerBytes(machine, request));
+export function answerTo(machine: StateMachine, request: KvRequest): KvResult | undefined {
+  return decodeResult(answerBytes(machine, request));
 }
 
 /** Runs queries, and applies all other requests. */
@@ -90,13 +90,13 @@ export function answerBytes(machine: StateMachine, request: KvRequest): Uint8Arr
 
 /** The keys in the response to a range, in order. */
 export function keysOf(machine: StateMachine, request: RangeRequest): string[] {
-  const answer = decodeAnswer(machine.query(encodeRequest(request)));
+  const answer = decodeResult(machine.query(encodeRequest(request)));
   if (answer?.kind !== 'range') throw new Error(`The range was answered by ${answer?.kind}.`);
   return answer.kvs.map((pair) => pair.key);
 }
 
 /** Converts values to texts and refusals to their names, and omits undefined fields. */
-export function legible(answer: KvAnswer | undefined): unknown {
+export function legible(answer: KvResult | undefined): unknown {
   if (answer?.kind === 'refused') return answer.refusal;
   const text = JSON.stringify(answer, (_, field) => {
     if (typeof field === 'bigint') return Number(field);

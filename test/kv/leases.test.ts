@@ -1,9 +1,9 @@
 /** Leases in the state machine. `key-value-model.test.ts` compares random requests with a model. */
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { SlicedWork } from '../../runtime/raft/state-machine.ts';
-import { decodeAnswer } from '../../runtime/store/answer-encoding.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
+import { decodeResult } from '../../runtime/store/result-encoding.ts';
 import { cutAt, wholeOf, writeAll } from '../contracts/snapshot-pieces.ts';
 import {
   answerTo,
@@ -185,7 +185,7 @@ it('a lease with 100,000 keys is revoked in slices, and its keys are read in par
 
   expect(new Set(keys).size).toBe(count);
   expect(slices).toBeGreaterThan(300);
-  expect(decodeAnswer(answer)).toEqual({ kind: 'done', revision: count + 2 });
+  expect(decodeResult(answer)).toEqual({ kind: 'done', revision: count + 2 });
   expect(keysOf(machine, everything)).toEqual([]);
   ask(machine, compact(count + 2));
   expect(ask(machine, { kind: 'size' })).toMatchObject({ bytesInUse: 0 });

@@ -1,5 +1,5 @@
 /** A simple model of the store, to compare with: a sorted list of pairs for each revision. */
-import type { KeyValue, KvAnswer, OperationAnswer, Refusal } from '../../runtime/store/answers.ts';
+
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import type {
   Comparison,
@@ -11,11 +11,12 @@ import type {
   RangeRequest,
   TxnRequest,
 } from '../../runtime/store/requests.ts';
+import type { KeyValue, KvResult, OperationResult, Rejection } from '../../runtime/store/results.ts';
 
 type Pairs = readonly KeyValue[];
 class Refused {
-  readonly refusal: Refusal;
-  constructor(refusal: Refusal) {
+  readonly refusal: Rejection;
+  constructor(refusal: Rejection) {
     this.refusal = refusal;
   }
 }
@@ -28,7 +29,7 @@ export class NaiveStore {
   #expiryToken = 0;
 
   /** Executes a request completely, or not at all. */
-  execute(request: KvRequest): KvAnswer {
+  execute(request: KvRequest): KvResult {
     const before = [...this.#states];
     try {
       return this.#execute(request);
@@ -51,7 +52,7 @@ export class NaiveStore {
     );
   }
 
-  #execute(request: KvRequest): KvAnswer {
+  #execute(request: KvRequest): KvResult {
     if (request.kind === 'compact') {
       if (request.revision <= this.#compacted) throw new Refused('compacted');
       if (request.revision > this.revision) throw new Refused('futureRevision');
@@ -66,7 +67,7 @@ export class NaiveStore {
   }
 
   /** Undefined if the request is not about leases. */
-  #lease(request: KvRequest): KvAnswer | undefined {
+  #lease(request: KvRequest): KvResult | undefined {
     const { revision } = this;
     const next = '' as ByteString;
     switch (request.kind) {
@@ -123,7 +124,7 @@ export class NaiveStore {
     if ((inTxn ? revision !== 0 : revision > 0) && revision < this.#compacted) throw new Refused('compacted');
   }
 
-  #operation(request: Operation, base: number, atFirst: Pairs): OperationAnswer {
+  #operation(request: Operation, base: number, atFirst: Pairs): OperationResult {
     if (request.kind === 'put') return this.#put(request, base);
     if (request.kind === 'deleteRange') return this.#deleteRange(request, base);
     if (request.kind === 'range') return this.#range(request);
@@ -133,7 +134,7 @@ export class NaiveStore {
     return { kind: 'txn', revision: this.revision, succeeded, answers };
   }
 
-  #put(request: PutRequest, base: number): OperationAnswer {
+  #put(request: PutRequest, base: number): OperationResult {
     const now = this.#now;
     const old = now.find((pair) => pair.key === request.key);
     const revision = base + 1;
@@ -147,7 +148,7 @@ export class NaiveStore {
     return { kind: 'put', revision, prevKv: request.prevKv ? old : undefined };
   }
 
-  #deleteRange(request: DeleteRangeRequest, base: number): OperationAnswer {
+  #deleteRange(request: DeleteRangeRequest, base: number): OperationResult {
     const now = this.#now;
     const found = now.filter((pair) => means(request, pair));
     if (found.length > 0) this.#states[base + 1] = now.filter((pair) => !means(request, pair));
@@ -155,7 +156,7 @@ export class NaiveStore {
     return { kind: 'deleteRange', revision: this.revision, deleted: found.length, prevKvs };
   }
 
-  #range(request: RangeRequest): OperationAnswer {
+  #range(request: RangeRequest): OperationResult {
     const { revision } = this;
     const at = request.revision <= 0 ? revision : request.revision;
     const found = (this.#states[at] as Pairs).filter((pair) => means(request, pair));

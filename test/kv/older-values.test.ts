@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { SnapshotSource } from '../../runtime/raft/state-machine.ts';
-import type { SizeResult } from '../../runtime/store/answers.ts';
 import type { ValueFile, ValueFiles } from '../../runtime/store/disk-values.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
+import type { SizeResult } from '../../runtime/store/results.ts';
 import { ask, compact, key, put, range } from './kv-driver.ts';
 import { anyRequest } from './random-requests.ts';
 

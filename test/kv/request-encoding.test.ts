@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { decodeAnswer, encodeAnswer, encodePutResult } from '../../runtime/store/answer-encoding.ts';
-import type { KvAnswer } from '../../runtime/store/answers.ts';
 import { byteString, bytesOf } from '../../runtime/store/byte-string.ts';
 import { KEY_START, keyEndOfPlainPut, LENGTH_BYTES, PutEncoder } from '../../runtime/store/plain-put.ts';
 import { decodeCommand, decodeQuery, encodeRequest } from '../../runtime/store/request-encoding.ts';
 import type { KvRequest } from '../../runtime/store/requests.ts';
+import { decodeResult, encodePutResult, encodeResult } from '../../runtime/store/result-encoding.ts';
+import type { KvResult } from '../../runtime/store/results.ts';
 import { compact, del, grant, key, leaseOf, put, range, revoke, txn } from './kv-driver.ts';
 
 const requests = [
@@ -87,7 +87,7 @@ it('a transaction that is nested too deeply is invalid, and does not exhaust the
   const bytes = Uint8Array.from({ length: 900_000 }, (_, at) => level[at % level.length] as number);
 
   expect(decode(bytes)).toBeUndefined();
-  expect(decodeAnswer(bytes)).toBeUndefined();
+  expect(decodeResult(bytes)).toBeUndefined();
 });
 
 it('an integer beyond 2^53, an unknown order and an unknown flag are rejected', () => {
@@ -133,18 +133,18 @@ it('an answer survives its encoding', () => {
         { kind: 'txn', revision: 3, succeeded: false, answers: [] },
       ],
     },
-  ] as const satisfies readonly KvAnswer[];
+  ] as const satisfies readonly KvResult[];
 
-  for (const answer of answers) expect(decodeAnswer(encodeAnswer(answer))).toEqual(answer);
+  for (const answer of answers) expect(decodeResult(encodeResult(answer))).toEqual(answer);
   expect(encodePutResult(2 ** 40 + 1)).toEqual(
-    encodeAnswer({ kind: 'put', revision: 2 ** 40 + 1, prevKv: undefined }),
+    encodeResult({ kind: 'put', revision: 2 ** 40 + 1, prevKv: undefined }),
   );
 });
 
 it('bytes that are not an answer are not decoded as one', () => {
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => void decodeAnswer(bytes)));
-  expect(decodeAnswer(Uint8Array.of(0, 200))).toBeUndefined();
-  expect(decodeAnswer(new Uint8Array(0))).toBeUndefined();
+  fc.assert(fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => void decodeResult(bytes)));
+  expect(decodeResult(Uint8Array.of(0, 200))).toBeUndefined();
+  expect(decodeResult(new Uint8Array(0))).toBeUndefined();
 });
 
 it('a byte string has one unit for each byte, however long it is', () => {
@@ -166,14 +166,14 @@ it('other encodings of the same values are invalid', () => {
   limited[limited.length - 1] = 0x80;
   expect(decodeQuery(limited)).toBeUndefined();
 
-  const refused = encodeAnswer({ kind: 'refused', refusal: 'emptyKey' });
-  expect(decodeAnswer(Uint8Array.of(9, ...refused.subarray(1)))).toBeUndefined();
-  const whole = encodeAnswer({ kind: 'range', revision: 1, kvs: [], more: true, count: 0 });
+  const refused = encodeResult({ kind: 'refused', refusal: 'emptyKey' });
+  expect(decodeResult(Uint8Array.of(9, ...refused.subarray(1)))).toBeUndefined();
+  const whole = encodeResult({ kind: 'range', revision: 1, kvs: [], more: true, count: 0 });
   const more = whole.lastIndexOf(1);
-  expect(decodeAnswer(whole.with(more, 2))).toBeUndefined();
+  expect(decodeResult(whole.with(more, 2))).toBeUndefined();
   const negative = Buffer.from(whole);
   negative.writeDoubleLE(-1, negative.length - 8);
-  expect(decodeAnswer(negative)).toBeUndefined();
+  expect(decodeResult(negative)).toBeUndefined();
 });
 
 it('puts that are encoded from their bytes have the same encoding', () => {

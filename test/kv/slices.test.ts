@@ -2,10 +2,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { SlicedWork } from '../../runtime/raft/state-machine.ts';
-import { decodeAnswer } from '../../runtime/store/answer-encoding.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import type { KvRequest } from '../../runtime/store/requests.ts';
+import { decodeResult } from '../../runtime/store/result-encoding.ts';
 import { answerBytes, answerTo, del, key, put, range, txn } from './kv-driver.ts';
 import { anyRequest } from './random-requests.ts';
 
@@ -127,7 +127,7 @@ it('an answer above the limit is dropped, and the command still takes effect', (
   const remove = txn([], [everything, put('a'), del('k', { rangeEnd: key('l') })]);
 
   const [read, removed, after] = [everything, remove, everything].map((request) =>
-    decodeAnswer(finish(begin(machine, request)).answer),
+    decodeResult(finish(begin(machine, request)).answer),
   );
 
   expect([read, removed]).toEqual(Array(2).fill({ kind: 'refused', refusal: 'answerTooLarge' }));

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { SnapshotSource } from '../../runtime/raft/state-machine.ts';
-import { decodeAnswer } from '../../runtime/store/answer-encoding.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import type { KvRequest } from '../../runtime/store/requests.ts';
+import { decodeResult } from '../../runtime/store/result-encoding.ts';
 import { CONTENT_BYTES } from '../../runtime/store/snapshot-format.ts';
 import { StoreHolds } from '../../runtime/store/store-holds.ts';
 import { anyCuts, cutAt, type Snapshotting, wholeOf, writeAll } from '../contracts/snapshot-pieces.ts';
@@ -62,7 +62,7 @@ function expectSameAnswer(one: Laggard, other: Laggard, request: KvRequest): voi
     Uint8Array,
     Uint8Array,
   ];
-  if (Buffer.compare(...answers) !== 0) expect(decodeAnswer(answers[1])).toEqual(decodeAnswer(answers[0]));
+  if (Buffer.compare(...answers) !== 0) expect(decodeResult(answers[1])).toEqual(decodeResult(answers[0]));
 }
 
 function expectSameBytes(actual: Uint8Array, expected: Uint8Array): void {

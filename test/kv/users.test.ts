@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { decodeAnswer } from '../../runtime/store/answer-encoding.ts';
 import type { AuthChange, PermissionType } from '../../runtime/store/auth/auth-requests.ts';
 import { ANONYMOUS, type Caller } from '../../runtime/store/auth/caller.ts';
 import { KeyIntervals } from '../../runtime/store/auth/key-intervals.ts';
 import { KeyValueMachine, WITH_USERS } from '../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import type { KvRequest } from '../../runtime/store/requests.ts';
+import { decodeResult } from '../../runtime/store/result-encoding.ts';
 import { refusalOf, wholeOf } from '../contracts/snapshot-pieces.ts';
 import { ask, compact, del, grant, key, leaseOf, legible, put, range, revoke, txn } from './kv-driver.ts';
 
@@ -39,7 +39,7 @@ const disable: AuthChange = { action: 'disable' };
 function askAs(machine: KeyValueMachine, caller: Caller, request: KvRequest): unknown {
   const bytes = encodeRequest(request, caller);
   const isQuery = ['range', 'lease', 'leases', 'hash', 'alarms'].includes(request.kind);
-  return legible(decodeAnswer(isQuery ? machine.query(bytes) : machine.apply(bytes)));
+  return legible(decodeResult(isQuery ? machine.query(bytes) : machine.apply(bytes)));
 }
 
 function machineWith(...changes: readonly AuthChange[]): KeyValueMachine {
@@ -134,7 +134,7 @@ describe('a change of users and roles', () => {
 
 function machineChange(machine: KeyValueMachine, change: AuthChange): unknown {
   const caller = machine.auth.isEnabled ? callerOf(machine, 'root') : undefined;
-  return legible(decodeAnswer(machine.apply(encodeRequest({ kind: 'auth', change }, caller))));
+  return legible(decodeResult(machine.apply(encodeRequest({ kind: 'auth', change }, caller))));
 }
 
 describe('while authentication is enabled', () => {
@@ -210,7 +210,7 @@ describe('while authentication is enabled', () => {
     sink.finish();
 
     for (const request of [del('x'), txn([], [put('x')])])
-      expect(legible(decodeAnswer(sliced.applyInSlices(encodeRequest(request, user)) as Uint8Array))).toBe(
+      expect(legible(decodeResult(sliced.applyInSlices(encodeRequest(request, user)) as Uint8Array))).toBe(
         'permissionDenied',
       );
   });

@@ -3,16 +3,16 @@ import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import { OutcomeUnknownError } from '../../runtime/raft/errors.ts';
 import { LockExpiry } from '../../runtime/shared/locks/lock-expiry.ts';
 import type { LockQueueEntry } from '../../runtime/shared/locks/lock-queues.ts';
-import type { KvAnswer } from '../../runtime/store/answers.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import type { KvCommand } from '../../runtime/store/requests.ts';
+import type { KvResult } from '../../runtime/store/results.ts';
 
 /** Rejects all commands of a turn if there are several, as an overloaded leader does. */
 class StrictStore {
   readonly entries = new Map<ByteString, LockQueueEntry>();
   #waiting = 0;
 
-  async attempt(command: KvCommand): Promise<KvAnswer> {
+  async attempt(command: KvCommand): Promise<KvResult> {
     this.#waiting += 1;
     await new Promise((resolve) => setImmediate(resolve));
     const isAlone = this.#waiting === 1;
@@ -21,7 +21,7 @@ class StrictStore {
     if (!isAlone) throw new OutcomeUnknownError('The leader has too many uncommitted bytes.');
     const text = JSON.stringify(command);
     for (const key of this.entries.keys()) if (text.includes(key)) this.entries.delete(key);
-    return { kind: 'txn', revision: 1, succeeded: true, answers: [] } as unknown as KvAnswer;
+    return { kind: 'txn', revision: 1, succeeded: true, answers: [] } as unknown as KvResult;
   }
 }
 
@@ -54,7 +54,7 @@ it('does not remove a request that was renewed before the removal is retried', a
   const key = 'lock/a/10' as ByteString;
   const entry: LockQueueEntry = { key, token: 10, renewal: 10, ttlMs: 100, renewalSeenMs: 0 };
   const removals: string[] = [];
-  const attempt = (command: KvCommand): Promise<KvAnswer> => {
+  const attempt = (command: KvCommand): Promise<KvResult> => {
     removals.push(JSON.stringify(command));
     entry.renewal += 1;
     return Promise.reject(new OutcomeUnknownError('The leader was paused, and another one leads.'));

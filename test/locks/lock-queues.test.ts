@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { LockQueues, lockPrefix, writeValue } from '../../runtime/shared/locks/lock-queues.ts';
-import type { KeyValue } from '../../runtime/store/answers.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
+import type { KeyValue } from '../../runtime/store/results.ts';
 
 const lock = lockPrefix('a');
 

@@ -6,8 +6,8 @@ import { HostedStore } from '../../runtime/node/thread/hosted-store.ts';
 import { OutcomeUnknownError } from '../../runtime/raft/errors.ts';
 import { MapChanges } from '../../runtime/shared/maps/map-changes.ts';
 import { type MapStore, openMap } from '../../runtime/shared/maps/shared-map.ts';
-import type { KeyValue } from '../../runtime/store/answers.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
+import type { KeyValue } from '../../runtime/store/results.ts';
 import { NodeCluster } from '../runtime/node-cluster.ts';
 
 const MEBIBYTE = 1024 * 1024;

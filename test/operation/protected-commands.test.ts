@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { clientSettings, userOf } from '../../runtime/server/command-line/client/client-settings.ts';
-import { askFirst, ClusterClient } from '../../runtime/server/command-line/client/cluster-client.ts';
+import { ClusterClient, tryEndpoints } from '../../runtime/server/command-line/client/cluster-client.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { COMMAND_LINE } from '../../tools/build/built-program.ts';
 import { repository } from '../../tools/build/repository.ts';
@@ -67,7 +67,7 @@ it('each error names the flag that fixes it', async () => {
   const withoutTls = (await serve()).url.replace('http', 'https');
   await enable();
   const ask = (flags: object, endpoint = url) =>
-    askFirst('list', { endpoints: [endpoint], timeoutMs: 100_000 }, () =>
+    tryEndpoints('list', { endpoints: [endpoint], timeoutMs: 100_000 }, () =>
       clientOf(flags).json(endpoint, '/v3/auth/user/list', { body: {}, signal }),
     ).then(() => 'listed', String);
 

@@ -14,7 +14,7 @@ import {
   memberFlags,
   membersFrom,
   serverNames,
-  wordsOf,
+  toArguments,
 } from '../../runtime/server/command-line/start/members.ts';
 import { ServerProcess } from '../../runtime/server/command-line/start/server-process.ts';
 import { PROGRAM } from './server-process.ts';
@@ -60,7 +60,7 @@ async function bundleProgram(): Promise<void> {
 async function recordCodeCache(execArgv: string[]): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'raftchart-bundle-'));
   const members = membersFrom(await freePortRun(2), serverNames(1));
-  const flags = members.flatMap((member) => wordsOf(memberFlags(member, members, directory)));
+  const flags = members.flatMap((member) => toArguments(memberFlags(member, members, directory)));
   const server: ServerProcess = new ServerProcess({
     entryPoint: PROGRAM,
     flags,

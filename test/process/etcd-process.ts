@@ -10,7 +10,7 @@ import {
   type Member,
   memberFlags,
   membersFrom,
-  wordsOf,
+  toArguments,
 } from '../../runtime/server/command-line/start/members.ts';
 import { type AtEnd, newDirectory } from '../new-directory.ts';
 import { isInstalled } from '../programs.ts';
@@ -40,7 +40,7 @@ export class EtcdProcess {
       '--heartbeat-interval=10',
       '--election-timeout=100',
     ];
-    this.#child = spawn('/usr/bin/env', ['etcd', ...wordsOf(flags), ...fast], { stdio: 'ignore' });
+    this.#child = spawn('/usr/bin/env', ['etcd', ...toArguments(flags), ...fast], { stdio: 'ignore' });
     this.#closed = once(this.#child, 'close');
   }
 
@@ -53,7 +53,7 @@ export class EtcdProcess {
     const [member] = members as [Member];
     const flags = memberFlags(member, members, newDirectory(atEnd));
     if (snapshot !== undefined) {
-      const ofMember = wordsOf({
+      const ofMember = toArguments({
         'data-dir': flags['data-dir'],
         'initial-cluster': flags['initial-cluster'],
         'initial-advertise-peer-urls': urlOf(member.peer),

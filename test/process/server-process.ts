@@ -1,7 +1,7 @@
 /** Runs `raftchart serve` in a separate process, which reports its address and the leader. */
 
 import { join } from 'node:path';
-import { type Member, memberFlags, wordsOf } from '../../runtime/server/command-line/start/members.ts';
+import { type Member, memberFlags, toArguments } from '../../runtime/server/command-line/start/members.ts';
 import {
   ServerProcess as LocalProcess,
   type ServerExit,
@@ -33,7 +33,7 @@ export class ServerProcess extends LocalProcess {
     const ofCluster = { 'initial-cluster-state': clusterState, 'initial-cluster-token': TOKEN };
     super({
       entryPoint: PROGRAM,
-      flags: [...wordsOf({ ...memberFlags(member, listed, directory), ...ofCluster }), ...flags],
+      flags: [...toArguments({ ...memberFlags(member, listed, directory), ...ofCluster }), ...flags],
       execArgv: [],
       logPath: join(directory, `${member.name}.log`),
     });

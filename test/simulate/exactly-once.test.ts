@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { SessionCommand, SessionStatus } from '../../runtime/raft/sessions/envelope.ts';
-import { encodeAnswer, encodeCommand, encodeNumber } from '../../runtime/raft/sessions/envelope.ts';
+import { encodeCommand, encodeNumber, encodeSessionResponse } from '../../runtime/raft/sessions/envelope.ts';
 import type { Applied } from '../../tools/cluster/simulate/applied-commands.ts';
 import { ExactlyOnce } from '../../tools/cluster/simulate/exactly-once.ts';
 import { drawPlan } from '../../tools/cluster/simulate/plan.ts';
@@ -15,7 +15,7 @@ function applied(
   asked: boolean,
 ): Applied {
   const effect = asked ? { request: bytes(), answer: payload } : null;
-  return { command: encodeCommand(command), answer: encodeAnswer({ status, payload }), effect };
+  return { command: encodeCommand(command), answer: encodeSessionResponse({ status, payload }), effect };
 }
 
 const opening = (number: number) => applied({ kind: 'open' }, 'done', encodeNumber(number), false);

@@ -21,7 +21,7 @@ const disk = (changes: Partial<Record<keyof DiskDescription, unknown>> = {}) =>
 
 function memoryOf(description: DiskDescription): DiskMemory {
   const memory = new DiskMemory({});
-  expect(memory.judge('n2', description, null)).toBeNull();
+  expect(memory.checkAndRecord('n2', description, null)).toBeNull();
   return memory;
 }
 
@@ -48,7 +48,7 @@ describe('a remembered disk', () => {
     ],
     ['so many restarts that the latest known one is not listed', { startCount: 600, starts: ['s600'] }, null],
   ])('is compared with %s', (_, changes, loss) => {
-    expect(memoryOf(disk()).judge('n2', disk(changes), null)).toBe(loss);
+    expect(memoryOf(disk()).checkAndRecord('n2', disk(changes), null)).toBe(loss);
   });
 
   it('must have the committed entries that the leader has seen acknowledged', () => {
@@ -63,23 +63,23 @@ describe('a remembered disk', () => {
 
   it('is not replaced by the disk that was rejected', () => {
     const memory = memoryOf(disk());
-    memory.judge('n2', disk({ diskId: 'elm' }), null);
+    memory.checkAndRecord('n2', disk({ diskId: 'elm' }), null);
 
-    expect(memory.judge('n2', disk(), null)).toBeNull();
+    expect(memory.checkAndRecord('n2', disk(), null)).toBeNull();
   });
 
   it('is kept while its server is being added', () => {
     const memory = memoryOf(disk());
     memory.noticeLost('n2', leading(0, ['n1', 'n3'], ['n1', 'n2', 'n3']));
 
-    expect(memory.judge('n2', disk({ diskId: 'elm' }), null)).toBe('everything');
+    expect(memory.checkAndRecord('n2', disk({ diskId: 'elm' }), null)).toBe('everything');
   });
 
   it('is forgotten when its server was removed from the cluster', () => {
     const memory = memoryOf(disk());
     memory.noticeLost('n2', leading(0, ['n1', 'n3']));
 
-    expect(memory.judge('n2', disk({ diskId: 'elm' }), null)).toBeNull();
+    expect(memory.checkAndRecord('n2', disk({ diskId: 'elm' }), null)).toBeNull();
   });
 });
 

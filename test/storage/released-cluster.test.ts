@@ -16,11 +16,11 @@ import { MemoryNetwork } from '../../runtime/raft/transport/memory-transport.ts'
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { openMap } from '../../runtime/shared/maps/shared-map.ts';
 import { RaftNode } from '../../runtime/shared/raft-node.ts';
-import { decodeAnswer } from '../../runtime/store/answer-encoding.ts';
-import type { KvAnswer } from '../../runtime/store/answers.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import type { RangeRequest } from '../../runtime/store/requests.ts';
+import { decodeResult } from '../../runtime/store/result-encoding.ts';
+import type { KvResult } from '../../runtime/store/results.ts';
 import { keyOf, range } from '../../tools/cluster/fuzz/key-value-requests.ts';
 import { newDirectory } from './storage-directory.ts';
 
@@ -73,8 +73,8 @@ async function startCluster(directory: string, clusterId: string): Promise<reado
   return nodes;
 }
 
-async function ask(node: RaftNode, request: Parameters<typeof encodeRequest>[0]): Promise<KvAnswer> {
-  return decodeAnswer(await node.read(encodeRequest(request))) as KvAnswer;
+async function ask(node: RaftNode, request: Parameters<typeof encodeRequest>[0]): Promise<KvResult> {
+  return decodeResult(await node.read(encodeRequest(request))) as KvResult;
 }
 
 async function keysOf(node: RaftNode, options: Partial<RangeRequest> = {}): Promise<Keys> {

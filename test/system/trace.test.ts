@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { Timeline } from '../../tools/inspect/timeline/timeline.ts';
 import { MergedTraces } from '../../tools/inspect/traces/merged-traces.ts';
-import { takePart } from '../../tools/inspect/traces/trace-part.ts';
+import { takeBatch } from '../../tools/inspect/traces/trace-batch.ts';
 import { Explainer } from '../../tools/inspect/why/explainer.ts';
 import { pathTo } from '../../tools/inspect/why/path.ts';
 import { exploreSystem } from '../../tools/system/explore-system.ts';
@@ -15,7 +15,7 @@ it('the inspector opens the run to a violation, with all actors, messages and st
 
   const traces = await MergedTraces.open([new File([lines.join('\n')], 'unsafe.ndjson')]);
   const timeline = new Timeline();
-  takePart(timeline, traces.next(1000));
+  takeBatch(timeline, traces.next(1000));
 
   const moments = Array.from({ length: timeline.last + 1 }, (_, number) => timeline.moment(number));
   expect(timeline.actorsAt(timeline.last).map(({ name }) => name)).toEqual(['ann', 'bob', 'eve', 'server']);

@@ -18,7 +18,7 @@ export function authCommand(): Command {
     .description('Replace the key that signs auth tokens. All tokens become invalid; passwords are kept.')
     .exitOverride()
     .action(async (flags: ClientFlags) => {
-      const { askFirst, ClusterClient } = await import(
+      const { tryEndpoints: askFirst, ClusterClient } = await import(
         '../../runtime/server/command-line/client/cluster-client.ts'
       );
       const settings = { ...clientSettings(flags), timeoutMs: TIMEOUT_MS };

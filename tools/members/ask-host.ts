@@ -43,7 +43,7 @@ const health = z.object({
 });
 
 /** Never rejects. */
-export async function askHost(
+export async function fetchHostHealth(
   client: ClusterClient,
   url: string,
   timeoutMs: number,

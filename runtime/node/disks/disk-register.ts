@@ -103,7 +103,7 @@ export class DiskRegister implements PeerScreening {
     const decoded = decodeDiskQuery(query);
     if (decoded === null) throw new Error('Cannot handle the query: this version does not support it.');
     const { from, disk, isIntroduction } = decoded;
-    const loss = this.#memory.judge(from, disk, this.#status);
+    const loss = this.#memory.checkAndRecord(from, disk, this.#status);
     if (!isIntroduction) {
       if (performance.now() - this.#savedAtMs > REPORT_MS) void this.#save();
       return encodeJson({ loss: null });

@@ -18,7 +18,7 @@ import { ClusterVersion, LATEST_CLUSTER_VERSION } from '../cluster-version.ts';
 import { DiskRegister, type RegisteredProgress } from '../disks/disk-register.ts';
 import { addressOf } from '../endpoint.ts';
 import { settleIdentity } from '../identity-file.ts';
-import { type OpenNodeOptions, peersOf, refuseEmptyPath } from '../open-node.ts';
+import { checkDataDir, type OpenNodeOptions, peersOf } from '../open-node.ts';
 import { timedFileSystem } from '../storage/disk-syncs.ts';
 import { nodeFileSystem } from '../storage/file-system.ts';
 import { SharedLog } from '../storage/shared-log/shared-log.ts';
@@ -97,7 +97,7 @@ export const optionsOfHosts = new WeakMap<RaftHost, Pick<OpenHostOptions, 'clust
 export async function openHost(options: OpenHostOptions): Promise<RaftHost> {
   validateOptions('openHost', options, openHostOptions);
   const { id, dataDir, joinExisting = false } = options;
-  refuseEmptyPath(dataDir);
+  checkDataDir(dataDir);
   const clusterId = clusterIdOf(`${clusterIdOf(options.clusterToken)}${CLUSTER_SUFFIX}`);
   const onProblem = guardedCallback('onProblem', options.onProblem);
   const clock = new HostClock(systemClock);

@@ -102,7 +102,7 @@ export class FileStorage implements Storage {
     this.#location = { files, directory, identity: { clusterId, nodeId }, segmentBytes: bytes };
     this.#snapshots = new SnapshotDirectory(
       { files, directory, identity: options },
-      { refuseIfUnusable: () => void this.#healthy(), fail: (cause) => this.#fail(cause) },
+      { throwIfUnusable: () => void this.#healthy(), fail: (cause) => this.#fail(cause) },
     );
   }
 
@@ -296,7 +296,7 @@ export class FileStorage implements Storage {
       accept: ({ before }) => {
         // Upgrade the vote file only after all checks have passed. If this release rejects the directory, the
         // previous one can then still open it.
-        this.#snapshots.refuseHole(before);
+        this.#snapshots.assertNoGap(before);
         votes.upgrade();
       },
       codec,

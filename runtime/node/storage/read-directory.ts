@@ -60,14 +60,14 @@ async function readUnlocked<Result>(
   );
   const location = { files, directory, identity: { clusterId, nodeId } };
   const snapshots = new SnapshotDirectory(location, {
-    refuseIfUnusable: () => undefined,
+    throwIfUnusable: () => undefined,
     fail: (cause) => new StorageFailedError(`Cannot write to ${directory}: it is open read-only.`, { cause }),
   });
   try {
     snapshots.open();
     const settings = { codec, currentTerm, firstSegment, isNew: sequence === 1, onLostEntries };
     const { before, log } = readLog(location, settings).replay;
-    snapshots.refuseHole(before);
+    snapshots.assertNoGap(before);
     const { metadata: snapshot } = snapshots;
     const isContinued = snapshot === null || continuesSnapshot(snapshot, { before, entries: log });
     const image = { currentTerm, votedFor, snapshot, log: isContinued ? log : [] };

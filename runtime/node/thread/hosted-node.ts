@@ -15,7 +15,7 @@ import {
   defaultRequestLimits,
   type NodeTrigger,
 } from '../../raft/raft-node-options.ts';
-import { type RequestLimits, refusalOf } from '../../raft/requests/request-limits.ts';
+import { checkLimits, type RequestLimits } from '../../raft/requests/request-limits.ts';
 import type { RequestedChange } from '../../raft/requests/requested-changes.ts';
 import type { ApplicationCallbacks } from './application-callbacks.ts';
 import { HostedJobs, resultOf } from './hosted-jobs.ts';
@@ -192,7 +192,7 @@ export class HostedNode implements OpenedNode {
     if (this.#stopReason !== null) throw this.#stopped();
     const kind = callsWithEffect.includes(name) ? 'command' : 'query';
     const open = { requestCount: this.#requestCount, byteCount: this.#byteCount };
-    const rejection = refusalOf({ kind, payload }, this.#limits, open);
+    const rejection = checkLimits({ kind, payload }, this.#limits, open);
     if (rejection !== null) throw rejection;
     const { byteLength } = payload;
     this.#requestCount += 1;

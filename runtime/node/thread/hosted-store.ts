@@ -3,10 +3,10 @@
 import type { UnreadChange } from '../../shared/maps/map-changes.ts';
 import type { MapStore } from '../../shared/maps/shared-map.ts';
 import type { RangeReader } from '../../shared/range-follower.ts';
-import { decodeAnswer } from '../../store/answer-encoding.ts';
-import type { KvAnswer } from '../../store/answers.ts';
 import { encodeRequest } from '../../store/request-encoding.ts';
 import type { KeyRange, KvCommand, KvQuery } from '../../store/requests.ts';
+import { decodeResult } from '../../store/result-encoding.ts';
+import type { KvResult } from '../../store/results.ts';
 import type { CallNode } from './thread-calls.ts';
 
 type Call = CallNode<'nextChange' | 'endChanges'>;
@@ -29,12 +29,12 @@ export class HostedStore implements MapStore {
     this.#call = call;
   }
 
-  async read(query: KvQuery): Promise<KvAnswer> {
-    return decodeAnswer(await this.#request('readStore', encodeRequest(query))) as KvAnswer;
+  async read(query: KvQuery): Promise<KvResult> {
+    return decodeResult(await this.#request('readStore', encodeRequest(query))) as KvResult;
   }
 
-  async change(command: KvCommand): Promise<KvAnswer> {
-    return decodeAnswer(await this.#request('changeStore', encodeRequest(command))) as KvAnswer;
+  async change(command: KvCommand): Promise<KvResult> {
+    return decodeResult(await this.#request('changeStore', encodeRequest(command))) as KvResult;
   }
 
   follow(range: KeyRange, reader: RangeReader): { close(): void } {

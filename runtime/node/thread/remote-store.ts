@@ -2,18 +2,18 @@
 
 import { MapChanges, type UnreadChange } from '../../shared/maps/map-changes.ts';
 import type { SharedStore } from '../../shared/shared-store.ts';
-import { encodeAnswer } from '../../store/answer-encoding.ts';
 import { decodeCommand, decodeQuery } from '../../store/request-encoding.ts';
 import type { KvCommand, KvQuery } from '../../store/requests.ts';
+import { encodeResult } from '../../store/result-encoding.ts';
 import type { FollowedRange } from './thread-calls.ts';
 
 /** `query` was encoded by this process, so decoding cannot fail. */
 export async function readStore(store: SharedStore, query: Uint8Array): Promise<Uint8Array> {
-  return encodeAnswer(await store.read(decodeQuery(query) as KvQuery));
+  return encodeResult(await store.read(decodeQuery(query) as KvQuery));
 }
 
 export async function changeStore(store: SharedStore, command: Uint8Array): Promise<Uint8Array> {
-  return encodeAnswer(await store.change(decodeCommand(command) as KvCommand));
+  return encodeResult(await store.change(decodeCommand(command) as KvCommand));
 }
 
 interface Watch {

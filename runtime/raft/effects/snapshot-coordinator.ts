@@ -21,8 +21,8 @@ import type { MachineWatch } from './machine-watch.ts';
 import { SnapshotJob } from './snapshot-job.ts';
 
 /**
- * The pause after each burst of a local snapshot. It limits the snapshot to about a tenth of the event loop's
- * time.
+ * The pause after each `BURST_BYTES` that a local snapshot writes (see snapshot-job.ts). It limits the
+ * snapshot to about a tenth of the event loop's time.
  */
 const PAUSE_MS = 8;
 
@@ -47,7 +47,7 @@ export class SnapshotCoordinator {
   /** The newest snapshot on the disk, which readSnapshot reads. */
   #committed: SnapshotMetadata | null;
   #job: SnapshotJob | null = null;
-  /** The next job. It starts once the commit of the current job has finished. */
+  /** The next job. It starts once `SnapshotWriter.commit` has made the current job's snapshot durable. */
   #waiting: SnapshotJob | null = null;
   /** The snapshot that the core has requested. It starts after the step. */
   #requested: SnapshotMetadata | null = null;

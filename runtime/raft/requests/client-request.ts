@@ -16,7 +16,7 @@ export interface Cancellation {
 const cancelled = new RequestTimeoutError('The request was dropped: its caller cancelled it.', 'refused');
 
 /** Exactly one of these is called, once. The caller is local, or is the server that forwarded the request. */
-export interface AnswerCallbacks {
+export interface ResponseCallbacks {
   /** `index` is the command's log index, or the query's read index. */
   done(result: Uint8Array, index: LogIndex): void;
   /** `index` is the command's log index, if the command took effect despite the error. */
@@ -65,7 +65,7 @@ export interface ClientRequestOptions {
    * forth forever.
    */
   readonly mayForward: boolean;
-  readonly callbacks: AnswerCallbacks;
+  readonly callbacks: ResponseCallbacks;
 }
 
 export class ClientRequest {
@@ -76,7 +76,7 @@ export class ClientRequest {
   /** The neighbours in the list of open requests. Only RequestList uses them. */
   previous: ClientRequest | null = null;
   next: ClientRequest | null = null;
-  readonly #callbacks: AnswerCallbacks;
+  readonly #callbacks: ResponseCallbacks;
   readonly #onClosed: (request: ClientRequest) => void;
   #state: RequestState = 'queued';
   /** Removes the request from whichever collection is waiting for its response. */

@@ -9,12 +9,12 @@ import {
   RequestTimeoutError,
 } from '../errors.ts';
 import {
-  type AnswerCallbacks,
   ClientRequest,
   type RequestKind,
   type RequestState,
+  type ResponseCallbacks,
 } from './client-request.ts';
-import { type RequestLimits, refusalOf } from './request-limits.ts';
+import { checkLimits, type RequestLimits } from './request-limits.ts';
 
 export class OpenRequests {
   readonly #clock: Clock;
@@ -47,10 +47,10 @@ export class OpenRequests {
     kind: RequestKind,
     payload: Uint8Array,
     mayForward: boolean,
-    callbacks: AnswerCallbacks,
+    callbacks: ResponseCallbacks,
   ): ClientRequest | RaftError {
     const open = { requestCount: this.#open.count, byteCount: this.#openBytes };
-    const rejection = refusalOf({ kind, payload }, this.#limits, open);
+    const rejection = checkLimits({ kind, payload }, this.#limits, open);
     if (rejection !== null) return rejection;
     const deadlineMs = this.#runningMs() + this.#limits.requestTimeoutMs;
     const ownPayload = kind === 'query' ? new Uint8Array(payload) : payload;

@@ -9,7 +9,13 @@ import {
 } from '../errors.ts';
 import { invalidArgument } from '../option-checks.ts';
 import { isBytes, kindOf } from '../value-kinds.ts';
-import { decodeAnswer, decodeNumber, encodeCommand, isAnswer, type SessionAnswer } from './envelope.ts';
+import {
+  decodeNumber,
+  decodeSessionResponse,
+  encodeCommand,
+  isSessionResponse,
+  type SessionResponse,
+} from './envelope.ts';
 
 /** What a session needs from a node. */
 export interface ProposingNode {
@@ -231,8 +237,8 @@ const abandonedError = () =>
     'Cannot send a call that was abandoned. Check whether it took effect, then prepare another one.',
   );
 
-function readResponse(bytes: Uint8Array): SessionAnswer {
-  const response = isAnswer(bytes) ? decodeAnswer(bytes) : null;
+function readResponse(bytes: Uint8Array): SessionResponse {
+  const response = isSessionResponse(bytes) ? decodeSessionResponse(bytes) : null;
   if (response === null || response.status === 'malformed') throw new NoSessionsError();
   return response;
 }

@@ -27,7 +27,7 @@ export type SessionCommand =
  */
 export type SessionStatus = 'done' | 'expired' | 'stale' | 'malformed';
 
-export interface SessionAnswer {
+export interface SessionResponse {
   readonly status: SessionStatus;
   readonly payload: Uint8Array;
 }
@@ -97,7 +97,7 @@ export function decodeCommand(bytes: Uint8Array): SessionCommand | null {
   return { kind, session, sequence, acknowledged, payload };
 }
 
-export function encodeAnswer({ status, payload }: SessionAnswer): Uint8Array {
+export function encodeSessionResponse({ status, payload }: SessionResponse): Uint8Array {
   const bytes = new Uint8Array(1 + payload.length);
   bytes[0] = statuses.indexOf(status);
   bytes.set(payload, 1);
@@ -105,11 +105,11 @@ export function encodeAnswer({ status, payload }: SessionAnswer): Uint8Array {
 }
 
 /** Whether the bytes could be a response from a SessionMachine. */
-export const isAnswer = (bytes: Uint8Array): boolean =>
+export const isSessionResponse = (bytes: Uint8Array): boolean =>
   bytes.length > 0 && (bytes[0] as number) < statuses.length;
 
 /** Throws RangeError if the bytes are not a response from a SessionMachine. */
-export function decodeAnswer(bytes: Uint8Array): SessionAnswer {
+export function decodeSessionResponse(bytes: Uint8Array): SessionResponse {
   const status = statuses[bytes[0] ?? -1];
   if (status === undefined)
     throw new RangeError(`A response cannot begin with ${bytes[0]}: the state machine has no sessions.`);

@@ -15,10 +15,10 @@ import {
 } from '../state-machine.ts';
 import {
   decodeCommand,
-  encodeAnswer,
   encodeNumber,
-  type SessionAnswer,
+  encodeSessionResponse,
   type SessionCommand,
+  type SessionResponse,
 } from './envelope.ts';
 import { SessionSink, SessionSource } from './session-snapshot.ts';
 import { SessionTable } from './session-table.ts';
@@ -112,7 +112,7 @@ export class SessionMachine implements StateMachine {
 
   apply(command: Uint8Array): Uint8Array {
     const request = decodeCommand(command);
-    if (!this.needsApply(request)) return encodeAnswer(this.execute(request));
+    if (!this.needsApply(request)) return encodeSessionResponse(this.execute(request));
     return this.record(request, this.machine.apply(request.payload));
   }
 
@@ -126,7 +126,7 @@ export class SessionMachine implements StateMachine {
 
   private beginCommand(command: Uint8Array): Uint8Array | SlicedWork {
     const request = decodeCommand(command);
-    if (!this.needsApply(request)) return encodeAnswer(this.execute(request));
+    if (!this.needsApply(request)) return encodeSessionResponse(this.execute(request));
     const begun = (this.machine as Required<StateMachine>).applyInSlices(request.payload);
     if (!isSlicedWork(begun)) return this.record(request, begun);
     const next = () => {
@@ -149,11 +149,11 @@ export class SessionMachine implements StateMachine {
   private record(command: MachineCommand, returned: Uint8Array): Uint8Array {
     const payload = toResult(returned, this.machine);
     if (command.kind === 'call') this.table.record(command, payload ?? nothing);
-    return payload === null ? returned : encodeAnswer({ status: 'done', payload });
+    return payload === null ? returned : encodeSessionResponse({ status: 'done', payload });
   }
 
   /** Executes a command that does not change the wrapped machine. */
-  private execute(command: Exclude<SessionCommand, { kind: 'plain' }> | null): SessionAnswer {
+  private execute(command: Exclude<SessionCommand, { kind: 'plain' }> | null): SessionResponse {
     switch (command?.kind) {
       case 'open':
         return { status: 'done', payload: encodeNumber(this.table.open()) };

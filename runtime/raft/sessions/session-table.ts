@@ -1,7 +1,7 @@
 /** The open sessions, and the cached results that retries may need. @thesis §6.3 */
 
 import { joinBytes } from '../join-bytes.ts';
-import type { SessionAnswer } from './envelope.ts';
+import type { SessionResponse } from './envelope.ts';
 
 interface Session {
   /** The results of calls up to this sequence number have been discarded. */
@@ -64,7 +64,7 @@ export class SessionTable {
   }
 
   /** Returns the cached result of a call that was applied earlier. */
-  repeat(call: Call): SessionAnswer {
+  repeat(call: Call): SessionResponse {
     const session = this.#touch(call);
     if (session === undefined) return { status: 'expired', payload: nothing };
     const known = session.answers.get(call.sequence);

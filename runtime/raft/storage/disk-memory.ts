@@ -43,7 +43,7 @@ export class DiskMemory {
   }
 
   /** Like `lossOf`, but also records the state of the disk if no data was lost. */
-  judge(id: string, disk: DiskDescription, progress: Progress): DiskLoss | null {
+  checkAndRecord(id: string, disk: DiskDescription, progress: Progress): DiskLoss | null {
     const loss = this.lossOf(id, disk, progress);
     if (loss === null) this.#disks.set(id, rememberDisk(disk, this.#latest(id, progress)));
     return loss;

@@ -81,7 +81,7 @@ export function assertNewerSnapshot(metadata: SnapshotMetadata, present: Snapsho
 }
 
 /** Implements readSnapshot. */
-export function partOf(snapshot: WholeSnapshot | null, offset: number, maxBytes: number): Uint8Array {
+export function readChunk(snapshot: WholeSnapshot | null, offset: number, maxBytes: number): Uint8Array {
   if (snapshot === null)
     throw new BrokenInvariantError('Cannot read a snapshot: there is none. Send the log instead.');
   const { length } = snapshot.data;

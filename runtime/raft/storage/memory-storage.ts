@@ -4,7 +4,12 @@ import type { LogEntry, SnapshotMetadata, Term } from '../../../generated/vocabu
 import { BrokenInvariantError } from '../errors.ts';
 import { atLeast, type TypesOf, validateOptions } from '../option-checks.ts';
 import { MemoryLog } from './memory-log.ts';
-import { assertNewerSnapshot, MemorySnapshotWriter, partOf, type WholeSnapshot } from './memory-snapshot.ts';
+import {
+  assertNewerSnapshot,
+  MemorySnapshotWriter,
+  readChunk,
+  type WholeSnapshot,
+} from './memory-snapshot.ts';
 import { netEntries } from './net-entries.ts';
 import { assertCoveredBySnapshot } from './snapshot-continuity.ts';
 import type { DiskImage, LogStart, SaveBatch, SnapshotWriter, Storage } from './storage.ts';
@@ -122,7 +127,7 @@ export class MemoryStorage implements Storage {
 
   readSnapshot(offset: number, maxBytes: number): Uint8Array {
     if (this.#failure !== null) throw this.#failure;
-    return partOf(this.#synced.snapshot, offset, maxBytes);
+    return readChunk(this.#synced.snapshot, offset, maxBytes);
   }
 
   /** Waits for pending writes, so they must complete or fail. */

@@ -36,7 +36,7 @@ export interface NamedServer {
  * The first line of an incarnation: one run of a server from start to stop, which traces call a `life`.
  * LogLines follow, with the entries up to `lastLogIndex`.
  */
-export interface LifeLine {
+export interface IncarnationLine {
   readonly kind: 'life';
   readonly format: 'raftchart-trace';
   readonly version: typeof TRACE_VERSION;

@@ -152,7 +152,7 @@ export class TracingCore implements ServerCore {
     const { index, term } = state.log[omitted - 1] ?? state.logStart;
     const logStart: LogPosition = { index, term };
     this.named = namesServer ? { server: state.id } : {};
-    const line: lines.LifeLine = {
+    const line: lines.IncarnationLine = {
       kind: 'life',
       format: 'raftchart-trace',
       version: lines.TRACE_VERSION,
@@ -236,7 +236,10 @@ export class TracingCore implements ServerCore {
     output.appendSeries(this.withLog(line, server.log.slice(keptTo - server.logStart.index)));
   }
 
-  private withLog(line: lines.LifeLine | lines.GapLine, entries: readonly LogEntry[]): Iterator<string> {
+  private withLog(
+    line: lines.IncarnationLine | lines.GapLine,
+    entries: readonly LogEntry[],
+  ): Iterator<string> {
     return joined(jsonLine(line), lines.logLines(entries, this.options.base64, this.named));
   }
 

@@ -16,7 +16,7 @@ import {
   memberFlags,
   membersFrom,
   serverNames,
-  wordsOf,
+  toArguments,
 } from '../command-line/start/members.ts';
 import { ServerProcess } from '../command-line/start/server-process.ts';
 import { restoreDirectory } from './restored-directory.ts';
@@ -72,7 +72,7 @@ export async function rehearse({
       const logPath = join(work, `${member.name}.log`);
       const server = new ServerProcess({
         entryPoint,
-        flags: wordsOf(flags),
+        flags: toArguments(flags),
         logPath,
         env: withoutSettings(),
       });

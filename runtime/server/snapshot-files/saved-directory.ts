@@ -15,16 +15,16 @@ import type { DiskImage } from '../../raft/storage/storage.ts';
 import { StorageFailedError, StorageLockedError } from '../../raft/storage/storage-errors.ts';
 import { codeOf, messageOf } from '../../raft/value-kinds.ts';
 import { NodeMachine } from '../../shared/node-machine.ts';
-import { encodeAnswer } from '../../store/answer-encoding.ts';
 import { STORE_VERSION } from '../../store/command-version.ts';
 import { KeyValueMachine } from '../../store/key-value-machine.ts';
+import { encodeResult } from '../../store/result-encoding.ts';
 import { newSecret } from '../api/etcd/auth/signing-key.ts';
 import { snapshotBlobs } from '../api/etcd/services/snapshot-blobs.ts';
 import { CommandRefusedError } from '../command-line/command-errors.ts';
 import { dataDirError } from '../command-line/serve/start-failure.ts';
 import { replaceFile } from './replace-file.ts';
 
-const MALFORMED = Buffer.from(encodeAnswer({ kind: 'refused', refusal: 'malformed' }));
+const MALFORMED = Buffer.from(encodeResult({ kind: 'refused', refusal: 'malformed' }));
 
 /**
  * Replays the directory's snapshot and whole log, and atomically replaces `path` with the result. The commit

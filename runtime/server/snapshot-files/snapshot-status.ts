@@ -1,9 +1,9 @@
 /** The output of `raftchart snapshot status`, in the formats of etcdctl. */
 
 import { zlibChecksum } from '../../node/transport/zlib-checksum.ts';
-import type { HashResult } from '../../store/answers.ts';
 import type { ByteString } from '../../store/byte-string.ts';
 import type { KeyValueStore } from '../../store/key-value-store.ts';
+import type { HashResult } from '../../store/results.ts';
 import { hashPage } from '../../store/store-hash.ts';
 import { WorkMeter } from '../../store/work-meter.ts';
 import { readSnapshotFile } from './snapshot-file.ts';

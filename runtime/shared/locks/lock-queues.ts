@@ -5,8 +5,8 @@
 
 import type { QueuedRequest } from '../../../generated/lock-vocabulary.ts';
 import type { Clock } from '../../raft/clock/clock.ts';
-import type { KeyValue } from '../../store/answers.ts';
 import type { ByteString } from '../../store/byte-string.ts';
+import type { KeyValue } from '../../store/results.ts';
 import type { KeyEvent } from '../../store/watch/change-reader.ts';
 import type { RangeReader } from '../range-follower.ts';
 import { bytesOfText, keysWith, prefixOf, textOfBytes } from '../store-keys.ts';

@@ -1,7 +1,7 @@
 /** Buffers the changes that a reader has not consumed yet, keeping only the latest one for each key. */
 
-import type { KeyValue } from '../../store/answers.ts';
 import type { ByteString } from '../../store/byte-string.ts';
+import type { KeyValue } from '../../store/results.ts';
 import type { KeyEvent } from '../../store/watch/change-reader.ts';
 import type { RangeReader } from '../range-follower.ts';
 

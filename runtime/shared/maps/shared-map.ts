@@ -4,10 +4,10 @@ import { formatValue } from '../../raft/format-value.ts';
 import { validateSignal } from '../../raft/leadership/job-arguments.ts';
 import { invalidArgument, type TypesOf, validateOptions } from '../../raft/option-checks.ts';
 import { kindOf } from '../../raft/value-kinds.ts';
-import type { KvAnswer } from '../../store/answers.ts';
 import { deletion, ifAbsent, ifEqual, onlyKey, put, range } from '../../store/build-requests.ts';
 import type { ByteString } from '../../store/byte-string.ts';
 import type { KeyRange } from '../../store/requests.ts';
+import type { KvResult } from '../../store/results.ts';
 import type { RangeFollower, RangeReader } from '../range-follower.ts';
 import { type SharedStore, throwIfRejected } from '../shared-store.ts';
 import { isName, keyOfText, keysWith, MAX_NAME_BYTES, prefixOf, textOfKey } from '../store-keys.ts';
@@ -163,7 +163,7 @@ export class SharedMap<Value> {
     return (this.#prefix + keyOfText(key)) as ByteString;
   }
 
-  #entriesIn(response: KvAnswer): Map<string, Value> {
+  #entriesIn(response: KvResult): Map<string, Value> {
     throwIfRejected(response);
     const pairs = response.kind === 'range' ? response.kvs : [];
     return new Map(

@@ -1,11 +1,12 @@
 /** Decodes commands and queries, and rejects those that the caller is not authorized to send. */
-import type { Refusal } from '../answers.ts';
+
 import { WITH_KEY_ROTATION, WITH_USERS } from '../command-version.ts';
 import { decodeCommand, decodeQuery } from '../request-encoding.ts';
 import type { KvCommand, KvQuery, KvRequest } from '../requests.ts';
+import type { Rejection } from '../results.ts';
 import { AUTH } from './auth-requests.ts';
 import { splitCaller, WITH_CALLER } from './caller.ts';
-import { type AuthContext, authorizeAnonymous, refusalForCaller } from './request-permissions.ts';
+import { type AuthContext, authorize, authorizeAnonymous } from './request-permissions.ts';
 
 /** Strips the caller prefix from a request. Returns a view. */
 export function withoutCaller(bytes: Uint8Array): Uint8Array {
@@ -26,7 +27,7 @@ export function admittedCommand(
   context: AuthContext,
   bytes: Uint8Array,
   version: number,
-): KvCommand | Refusal {
+): KvCommand | Rejection {
   if (version < WITH_USERS && !context.auth.isUsed && involvesAuth(bytes)) return 'malformed';
   return admitted(context, bytes, version < WITH_KEY_ROTATION ? decodeWithoutRotation : decodeCommand);
 }
@@ -37,7 +38,7 @@ function decodeWithoutRotation(bytes: Uint8Array): KvCommand | undefined {
 }
 
 /** Returns the query, or the reason to reject it. */
-export function admittedQuery(context: AuthContext, bytes: Uint8Array): KvQuery | Refusal {
+export function admittedQuery(context: AuthContext, bytes: Uint8Array): KvQuery | Rejection {
   return admitted(context, bytes, decodeQuery);
 }
 
@@ -45,13 +46,13 @@ function admitted<Request extends KvRequest>(
   context: AuthContext,
   bytes: Uint8Array,
   decode: (bytes: Uint8Array) => Request | undefined,
-): Request | Refusal {
+): Request | Rejection {
   const called = splitCaller(bytes);
   const request = decode(called?.request ?? bytes);
   if (request === undefined) return 'malformed';
   const rejection =
     called === undefined
       ? authorizeAnonymous(context.auth, request)
-      : refusalForCaller(context, called.caller, request);
+      : authorize(context, called.caller, request);
   return rejection ?? request;
 }

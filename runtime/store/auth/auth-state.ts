@@ -1,7 +1,8 @@
 /** The users and roles of a cluster. Changes follow etcd's rules. */
-import type { Refusal } from '../answers.ts';
+
 import { type ByteString, byteString } from '../byte-string.ts';
 import type { KeyRange } from '../requests.ts';
+import type { Rejection } from '../results.ts';
 import type { AuthChange, Permission } from './auth-requests.ts';
 import type { Caller } from './caller.ts';
 import { KeyIntervals } from './key-intervals.ts';
@@ -38,10 +39,10 @@ export interface AuthContents {
  */
 export interface ReadableAuth extends AuthContents {
   /** Requires any authenticated user. */
-  checkUser(caller: Caller): Refusal | undefined;
+  checkUser(caller: Caller): Rejection | undefined;
   /** Requires the `root` role. */
-  checkRoot(caller: Caller): Refusal | undefined;
-  refusalOfAccess(caller: Caller, access: Access, range: KeyRange): Refusal | undefined;
+  checkRoot(caller: Caller): Rejection | undefined;
+  checkAccess(caller: Caller, access: Access, range: KeyRange): Rejection | undefined;
 }
 
 interface Writer {
@@ -119,7 +120,7 @@ export class AuthState implements ReadableAuth {
     return new AuthState({ ...this.contents(), secret });
   }
 
-  checkUser({ name, since }: Caller): Refusal | undefined {
+  checkUser({ name, since }: Caller): Rejection | undefined {
     if (!this.#isEnabled) return undefined;
     if (since < 0) return 'userEmpty';
     const user = this.#users.get(name);
@@ -127,13 +128,13 @@ export class AuthState implements ReadableAuth {
     return user?.since === since ? undefined : 'invalidToken';
   }
 
-  checkRoot(caller: Caller): Refusal | undefined {
+  checkRoot(caller: Caller): Rejection | undefined {
     const rejection = this.checkUser(caller);
     if (rejection !== undefined || !this.#isEnabled || this.#isRoot(caller)) return rejection;
     return 'permissionDenied';
   }
 
-  refusalOfAccess(caller: Caller, access: Access, range: KeyRange): Refusal | undefined {
+  checkAccess(caller: Caller, access: Access, range: KeyRange): Rejection | undefined {
     const rejection = this.checkUser(caller);
     if (rejection !== undefined || !this.#isEnabled || this.#isRoot(caller)) return rejection;
     return this.#intervalsOf(caller.name, access).contains(range) ? undefined : 'permissionDenied';
@@ -156,7 +157,7 @@ export class AuthState implements ReadableAuth {
   }
 
   /** Applies a change, or returns the reason to reject it. */
-  change(change: AuthChange): Refusal | undefined {
+  change(change: AuthChange): Rejection | undefined {
     const before = this.#revision;
     const rejection = this.#apply(change);
     if (this.#revision !== before)
@@ -164,7 +165,7 @@ export class AuthState implements ReadableAuth {
     return rejection;
   }
 
-  #apply(change: AuthChange): Refusal | undefined {
+  #apply(change: AuthChange): Rejection | undefined {
     switch (change.action) {
       case 'enable':
         return this.#enable(change.secret);
@@ -190,7 +191,7 @@ export class AuthState implements ReadableAuth {
     }
   }
 
-  #enable(secret: Uint8Array): Refusal | undefined {
+  #enable(secret: Uint8Array): Rejection | undefined {
     if (this.#isEnabled) return undefined;
     const root = this.#users.get(ROOT);
     if (root === undefined) return 'rootUserMissing';
@@ -215,7 +216,7 @@ export class AuthState implements ReadableAuth {
     }
   }
 
-  #changeUser(change: Extract<AuthChange, { readonly user: ByteString }>): Refusal | undefined {
+  #changeUser(change: Extract<AuthChange, { readonly user: ByteString }>): Rejection | undefined {
     const name = change.user;
     const user = this.#users.get(name);
     if (change.action === 'addUser') {
@@ -247,7 +248,7 @@ export class AuthState implements ReadableAuth {
     }
   }
 
-  #deleteRole(role: ByteString): Refusal | undefined {
+  #deleteRole(role: ByteString): Rejection | undefined {
     if (this.#isEnabled && role === ROOT) return 'invalidAuthManagement';
     if (!this.#roles.delete(role)) return 'roleMissing';
     for (const [name, user] of this.#users)
@@ -256,7 +257,7 @@ export class AuthState implements ReadableAuth {
   }
 
   /** Replaces any existing permission for the same range. */
-  #grantPermission(role: ByteString, permission: Permission): Refusal | undefined {
+  #grantPermission(role: ByteString, permission: Permission): Rejection | undefined {
     const { key, rangeEnd } = permission;
     if (key === '' || (rangeEnd !== '' && rangeEnd !== '\0' && rangeEnd <= key))
       return 'invalidAuthManagement';
@@ -267,7 +268,7 @@ export class AuthState implements ReadableAuth {
     return this.#bumpRevision();
   }
 
-  #revokePermission(role: ByteString, range: KeyRange): Refusal | undefined {
+  #revokePermission(role: ByteString, range: KeyRange): Rejection | undefined {
     const permissions = this.#roles.get(role);
     if (permissions === undefined) return 'roleMissing';
     const others = permissions.filter((each) => !isSameRange(each, range));

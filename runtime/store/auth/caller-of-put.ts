@@ -22,7 +22,7 @@ export function mayWrite(auth: AuthState, command: Uint8Array, key: ByteString):
   if (writer !== undefined && isNamed(command, end, writer.name))
     return writer.keys === undefined || writer.keys.has(key);
   const caller = { name: byteString(command, NAME_START, end - SINCE_BYTES), since };
-  return auth.refusalOfAccess(caller, 'write', { key, rangeEnd: '' as ByteString }) === undefined;
+  return auth.checkAccess(caller, 'write', { key, rangeEnd: '' as ByteString }) === undefined;
 }
 
 function isNamed(command: Uint8Array, end: number, name: ByteString): boolean {

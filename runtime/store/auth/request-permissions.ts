@@ -1,9 +1,10 @@
 /** Authorizes requests, requiring the same permissions as etcd. */
-import type { Refusal } from '../answers.ts';
+
 import type { ByteString } from '../byte-string.ts';
 import type { KeyValueStore } from '../key-value-store.ts';
 import { ITEMS_PER_PAGE } from '../lease-execution.ts';
 import type { KvRequest, LeasesRequest, Operation, TxnRequest } from '../requests.ts';
+import type { Rejection } from '../results.ts';
 import type { Access, AuthState } from './auth-state.ts';
 import type { Caller } from './caller.ts';
 
@@ -13,11 +14,7 @@ export interface AuthContext {
 }
 
 /** Returns the reason to reject the request, or undefined if the caller is authorized. */
-export function refusalForCaller(
-  context: AuthContext,
-  caller: Caller,
-  request: KvRequest,
-): Refusal | undefined {
+export function authorize(context: AuthContext, caller: Caller, request: KvRequest): Rejection | undefined {
   const { auth } = context;
   const rejection = auth.checkUser(caller);
   if (rejection !== undefined || !auth.isEnabled) return rejection;
@@ -28,9 +25,9 @@ export function refusalForCaller(
     case 'txn':
       return authorizeOperation(context, caller, request);
     case 'revokeLease':
-      return refusalOfLease(context, caller, 'write', request.id);
+      return authorizeLease(context, caller, 'write', request.id);
     case 'lease':
-      return request.withKeys ? refusalOfLease(context, caller, 'read', request.id) : undefined;
+      return request.withKeys ? authorizeLease(context, caller, 'read', request.id) : undefined;
     case 'leases':
       return authorizeLeaseList(context, caller, request);
     case 'grantLease':
@@ -48,7 +45,7 @@ export function refusalForCaller(
  * server that had not yet applied the command that enabled authentication. The other kinds of request are
  * internal to the servers.
  */
-export function authorizeAnonymous(auth: AuthState, request: KvRequest): Refusal | undefined {
+export function authorizeAnonymous(auth: AuthState, request: KvRequest): Rejection | undefined {
   const isFromClient =
     request.kind === 'put' ||
     request.kind === 'deleteRange' ||
@@ -60,12 +57,12 @@ export function authorizeAnonymous(auth: AuthState, request: KvRequest): Refusal
 }
 
 /** Requires read or write permission for all keys attached to a lease. */
-export function refusalOfLease(
+export function authorizeLease(
   { auth, store }: AuthContext,
   caller: Caller,
   access: Access,
   lease: bigint,
-): Refusal | undefined {
+): Rejection | undefined {
   const rejection = auth.checkUser(caller);
   if (rejection !== undefined) return rejection;
   const keys = store.leases.get(lease)?.keys;
@@ -78,31 +75,35 @@ function authorizeLeaseList(
   context: AuthContext,
   caller: Caller,
   { from }: LeasesRequest,
-): Refusal | undefined {
+): Rejection | undefined {
   const { leases } = context.store;
   for (const name of leases.namesFrom(from, ITEMS_PER_PAGE)) {
-    const rejection = refusalOfLease(context, caller, 'read', leases.named(name)?.id ?? 0n);
+    const rejection = authorizeLease(context, caller, 'read', leases.named(name)?.id ?? 0n);
     if (rejection !== undefined) return rejection;
   }
   return undefined;
 }
 
-function authorizeOperation(context: AuthContext, caller: Caller, operation: Operation): Refusal | undefined {
+function authorizeOperation(
+  context: AuthContext,
+  caller: Caller,
+  operation: Operation,
+): Rejection | undefined {
   const { auth } = context;
   if (operation.kind === 'txn') return authorizeTxn(context, caller, operation);
-  if (operation.kind === 'range') return auth.refusalOfAccess(caller, 'read', operation);
+  if (operation.kind === 'range') return auth.checkAccess(caller, 'read', operation);
   const range = { key: operation.key, rangeEnd: operation.kind === 'put' ? nothing : operation.rangeEnd };
   const rejection =
-    auth.refusalOfAccess(caller, 'write', range) ??
-    (operation.prevKv ? auth.refusalOfAccess(caller, 'read', range) : undefined);
+    auth.checkAccess(caller, 'write', range) ??
+    (operation.prevKv ? auth.checkAccess(caller, 'read', range) : undefined);
   if (rejection !== undefined || operation.kind !== 'put' || operation.lease === 0n) return rejection;
-  return refusalOfLease(context, caller, 'write', operation.lease);
+  return authorizeLease(context, caller, 'write', operation.lease);
 }
 
 /** Checks both branches, including the one that will not run. */
-function authorizeTxn(context: AuthContext, caller: Caller, request: TxnRequest): Refusal | undefined {
+function authorizeTxn(context: AuthContext, caller: Caller, request: TxnRequest): Rejection | undefined {
   for (const comparison of request.comparisons) {
-    const rejection = context.auth.refusalOfAccess(caller, 'read', comparison);
+    const rejection = context.auth.checkAccess(caller, 'read', comparison);
     if (rejection !== undefined) return rejection;
   }
   for (const operation of [...request.success, ...request.failure]) {

@@ -1,5 +1,5 @@
 /** Reads the changes to a key range from the store's history, always in whole revisions. */
-import type { KeyValue } from '../answers.ts';
+
 import type { ByteString } from '../byte-string.ts';
 import type { ChangeCursor } from '../change-history.ts';
 import { DiskValues } from '../disk-values.ts';
@@ -7,6 +7,7 @@ import type { KeyVersion } from '../key-record.ts';
 import type { KeyValueStore } from '../key-value-store.ts';
 import { endOf } from '../range-arrangement.ts';
 import type { KeyRange } from '../requests.ts';
+import type { KeyValue } from '../results.ts';
 import { byKey, sortInSlices } from '../sort-in-slices.ts';
 import type { Steps, WorkMeter } from '../work-meter.ts';
 

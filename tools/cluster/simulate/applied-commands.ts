@@ -1,8 +1,8 @@
 /** The sequence of applied commands and their responses, which must be the same on every server. */
 
-import { decodeAnswer } from '../../../runtime/store/answer-encoding.ts';
 import { bytesOf } from '../../../runtime/store/byte-string.ts';
 import { decodeCommand } from '../../../runtime/store/request-encoding.ts';
+import { decodeResult } from '../../../runtime/store/result-encoding.ts';
 import { ExactlyOnce } from './exactly-once.ts';
 import type { TookEffect } from './simulated-machine.ts';
 import { StoreLeaseCheck } from './store-leases/lease-check.ts';
@@ -110,7 +110,7 @@ export class AppliedCommands {
 
   #change(server: string, effect: TookEffect): void {
     const request = decodeCommand(effect.request);
-    const response = decodeAnswer(effect.answer);
+    const response = decodeResult(effect.answer);
     if (request?.kind === 'compact') return;
     if (request !== undefined && response !== undefined && this.leases?.take(request, response) === true)
       return;

@@ -1,11 +1,11 @@
 /** Checks that each call of a session takes effect at most once, in log order. @thesis §6.3 */
 
 import {
-  decodeAnswer,
   decodeCommand,
   decodeNumber,
-  type SessionAnswer,
+  decodeSessionResponse,
   type SessionCommand,
+  type SessionResponse,
 } from '../../../runtime/raft/sessions/envelope.ts';
 import type { Applied } from './applied-commands.ts';
 
@@ -28,7 +28,7 @@ export class ExactlyOnce {
   /** Checks the next command in the log. Returns a description of the violation, or null. */
   check(applied: Applied): string | null {
     const command = decodeCommand(applied.command);
-    const answer = decodeAnswer(applied.answer);
+    const answer = decodeSessionResponse(applied.answer);
     const tookEffect = applied.effect !== null;
     switch (command?.kind) {
       case 'plain':
@@ -45,7 +45,7 @@ export class ExactlyOnce {
     }
   }
 
-  #checkOpen({ payload }: SessionAnswer): string | null {
+  #checkOpen({ payload }: SessionResponse): string | null {
     this.#openedCount += 1;
     this.#sessions.push(this.#openedCount);
     if (this.#sessions.length > this.#maxSessions) this.#sessions.shift();
@@ -53,7 +53,7 @@ export class ExactlyOnce {
     return given === this.#openedCount ? null : `Session ${this.#openedCount} was given the number ${given}.`;
   }
 
-  #checkCall(call: Call, answer: SessionAnswer, tookEffect: boolean): string | null {
+  #checkCall(call: Call, answer: SessionResponse, tookEffect: boolean): string | null {
     const { session, sequence } = call;
     const name = `Call ${sequence} of session ${session}`;
     const known = this.#responses.get(`${session}/${sequence}`);
@@ -68,7 +68,7 @@ export class ExactlyOnce {
   }
 
   /** The status that the response must have, according to the log. */
-  #statusOf({ session, sequence, acknowledged }: Call): SessionAnswer['status'] {
+  #statusOf({ session, sequence, acknowledged }: Call): SessionResponse['status'] {
     const index = this.#sessions.indexOf(session);
     if (index < 0) return 'expired';
     this.#sessions.push(...this.#sessions.splice(index, 1));

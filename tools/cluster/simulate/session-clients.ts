@@ -7,7 +7,7 @@ import {
   type ProposingNode,
   SessionExpiredError,
 } from '../../../runtime/raft/sessions/client-session.ts';
-import { decodeAnswer, encodeCommand } from '../../../runtime/raft/sessions/envelope.ts';
+import { decodeSessionResponse, encodeCommand } from '../../../runtime/raft/sessions/envelope.ts';
 import type { SeededRandom } from '../../explore/seeded-random.ts';
 import type { SessionPlan } from './plan.ts';
 import type { SimulatedServer } from './simulated-server.ts';
@@ -170,7 +170,7 @@ export class SessionClients {
     const own = this.#clients.get(client);
     if (own !== undefined) return own.propose(request);
     const answer = await server.propose(encodeCommand({ kind: 'plain', payload: request }));
-    return decodeAnswer(answer).payload;
+    return decodeSessionResponse(answer).payload;
   }
 
   lose(server: string): void {

@@ -2,11 +2,11 @@
 
 import { RaftError, RequestTooLargeError } from '../../../runtime/raft/errors.ts';
 import type { RaftNode } from '../../../runtime/shared/raft-node.ts';
-import { decodeAnswer } from '../../../runtime/store/answer-encoding.ts';
-import type { KeyValue, KvAnswer } from '../../../runtime/store/answers.ts';
 import type { ByteString } from '../../../runtime/store/byte-string.ts';
 import { encodeRequest } from '../../../runtime/store/request-encoding.ts';
 import type { KvRequest } from '../../../runtime/store/requests.ts';
+import { decodeResult } from '../../../runtime/store/result-encoding.ts';
+import type { KeyValue, KvResult } from '../../../runtime/store/results.ts';
 import type { SeededRandom } from '../../explore/seeded-random.ts';
 import { type AppliedCommands, textOf, valueBytes } from './applied-commands.ts';
 import { History, type Operation } from './history.ts';
@@ -184,7 +184,7 @@ export class SimulatedClients {
 
   #succeed(operation: Operation, result: Uint8Array): void {
     if (operation.outcome !== 'open') return;
-    const answer = decodeAnswer(result);
+    const answer = decodeResult(result);
     if (this.#headroom(operation) < 0)
       this.#world.fail('limit', operation.server, 'A put that exceeds maxRequestBytes has succeeded.');
     if (operation.kind === 'compact') return this.#end(operation, 'ok');
@@ -225,7 +225,7 @@ export class SimulatedClients {
    * older revision than any response received before the call, and a get must return the value at its
    * revision.
    */
-  #check(operation: Operation, answer: Exclude<KvAnswer, { kind: 'refused' }>): void {
+  #check(operation: Operation, answer: Exclude<KvResult, { kind: 'refused' }>): void {
     const floor = this.#minRevisions.get(operation) ?? 0;
     const { server, kind, key } = operation;
     const changes = answer.kind === 'put' || (answer.kind === 'deleteRange' && answer.deleted > 0);

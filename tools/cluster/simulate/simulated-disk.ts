@@ -9,7 +9,7 @@ import type {
   Term,
 } from '../../../generated/vocabulary.ts';
 import { MemoryLog } from '../../../runtime/raft/storage/memory-log.ts';
-import { partOf, type WholeSnapshot } from '../../../runtime/raft/storage/memory-snapshot.ts';
+import { readChunk, type WholeSnapshot } from '../../../runtime/raft/storage/memory-snapshot.ts';
 import type { DiskImage, LogStart, SaveBatch } from '../../../runtime/raft/storage/storage.ts';
 import type { DiskView } from '../../../spec/cluster-view.ts';
 import type { SeededRandom } from '../../explore/seeded-random.ts';
@@ -102,7 +102,7 @@ export class SimulatedDisk implements DiskView {
   }
 
   readSnapshot(offset: number, maxBytes: number): Uint8Array {
-    return partOf(this.#whole, offset, maxBytes);
+    return readChunk(this.#whole, offset, maxBytes);
   }
 
   /** Called after a crash. Any prefix of the current write may remain. */

@@ -188,7 +188,7 @@ export class SimulatedServer extends PausableProcess implements Port {
    */
   judgeDisk(id: NodeId, disk: DiskDescription): DiskLoss | null {
     if (this.disk.isReplaced) return null;
-    return this.disk.identity.memory.judge(id, disk, this.#status);
+    return this.disk.identity.memory.checkAndRecord(id, disk, this.#status);
   }
 
   get #status(): NodeStatus | null {

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { visibleText } from '../../../runtime/raft/trace/visible-text.ts';
 import type { ClientSettings } from '../../../runtime/server/command-line/client/client-settings.ts';
-import { askFirst, ClusterClient } from '../../../runtime/server/command-line/client/cluster-client.ts';
+import { ClusterClient, tryEndpoints } from '../../../runtime/server/command-line/client/cluster-client.ts';
 import { padded } from '../../terminal/text-width.ts';
 import { durationText } from '../top/table.ts';
 
@@ -35,7 +35,7 @@ export type Report = z.infer<typeof report>;
 export async function upgrade({ order, ...settings }: UpgradeSettings): Promise<void> {
   const client = new ClusterClient(settings);
   const body = order === null ? undefined : { order };
-  const response = await askFirst(
+  const response = await tryEndpoints(
     `${order ?? 'show'} the version of the cluster`,
     settings,
     async (endpoint, signal) => report.parse(await client.json(endpoint, '/upgrade', { body, signal })),

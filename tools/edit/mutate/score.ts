@@ -11,7 +11,7 @@ export interface Counts {
 
 export interface LayerCounts {
   readonly killed: number;
-  /** The median duration of the runs in which this layer killed the mutant. */
+  /** The median duration of the runs in which this layer (generator, type check or tests) killed a mutant. */
   readonly medianMs: number;
   /** The total duration of this layer's runs, whether or not they killed the mutant. */
   readonly totalMs: number;
@@ -21,7 +21,7 @@ export interface Score {
   readonly counts: Counts;
   /** killed / (mutants − refused), in percent. Null if this would divide by zero. */
   readonly score: number | null;
-  /** Like `score`, but excludes the mutants that the generator refuses to compile. */
+  /** Like `score`, but also excludes the mutants that the generator killed, which `score` includes. */
   readonly scoreOfCompiled: number | null;
   readonly layers: Readonly<Record<Layer, LayerCounts>>;
   readonly files: Readonly<Record<string, Counts>>;

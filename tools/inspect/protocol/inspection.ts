@@ -6,14 +6,14 @@ import type { StatelyActorEvent, StatelyEventEvent, StatelySnapshotEvent } from 
 import type {
   EndLine,
   GapLine,
-  LifeLine,
+  IncarnationLine,
   LogLine,
   StepLine,
 } from '../../../runtime/raft/trace/trace-lines.ts';
 import type { TraceView } from '../../../runtime/raft/trace/trace-view.ts';
 
 /** A line of `raftchart serve --trace`: tools/trace/README.md describes them. */
-export type TraceLine = LifeLine | LogLine | StepLine | GapLine | EndLine;
+export type TraceLine = IncarnationLine | LogLine | StepLine | GapLine | EndLine;
 
 /** What a trace is converted to. The timeline turns each step and each note into one `Moment`. */
 export type TracedMoment = TracedStep | ClusterNote;

@@ -1,6 +1,6 @@
 /** Replays the trace of one server, across restarts, and computes its state after every step. */
 
-import type { GapLine, LifeLine, StepLine } from '../../../runtime/raft/trace/trace-lines.ts';
+import type { GapLine, IncarnationLine, StepLine } from '../../../runtime/raft/trace/trace-lines.ts';
 import type { TraceView } from '../../../runtime/raft/trace/trace-view.ts';
 import { senderIn } from '../../trace/torn-lines.ts';
 import type { ClusterNote, KnownView, TracedMoment, TracedStep, TraceLine } from './inspection.ts';
@@ -10,7 +10,7 @@ const mainFields = ['role', 'currentTerm', 'commitIndex', 'lastLogIndex', 'logSt
 
 export class ServerTrace {
   #server: string;
-  #life: LifeLine | null = null;
+  #life: IncarnationLine | null = null;
   /** The state after the last step. Null before the first step after a start. */
   #view: TraceView | null = null;
   /**
@@ -79,7 +79,7 @@ export class ServerTrace {
     return true;
   }
 
-  #begin(life: LifeLine): void {
+  #begin(life: IncarnationLine): void {
     this.#life = life;
     this.#server = life.server;
     this.#view = null;
@@ -165,7 +165,7 @@ type GapState = Omit<TraceView, 'pendingProposals' | 'pendingReads' | 'lastLogIn
  * fields (priorities, leases) to keep. If `life` is null, the stream began with the gap, and so comes from a
  * running server, which uses leases.
  */
-function viewAfterGap(line: GapLine, life: LifeLine | null, lastLogTerm: number): TraceView {
+function viewAfterGap(line: GapLine, life: IncarnationLine | null, lastLogTerm: number): TraceView {
   const { pendingProposals, pendingReads, ...state } = line.state as GapState;
   const { nomination, handOverWait, patience, ...withoutPriorities } = state;
   const { promisesAreForgotten, roundBeganMs, leaseIsRevoked, ...always } = withoutPriorities;

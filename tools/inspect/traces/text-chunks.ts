@@ -3,7 +3,7 @@
  */
 
 import { decodeAs, decodeText, encodingOf } from '../../../runtime/node/decode-text.ts';
-import { refusePacked } from '../../../runtime/node/packed-files.ts';
+import { throwIfPacked } from '../../../runtime/node/packed-files.ts';
 
 const LINE_FEED = 0x0a;
 
@@ -16,7 +16,7 @@ export class TextChunks {
   constructor(bytes: Uint8Array, chunkBytes = 1_048_576) {
     if (bytes.length === 0)
       throw new Error('it is empty. Record the run again, or open the other files only');
-    refusePacked(bytes);
+    throwIfPacked(bytes);
     this.#bytes = bytes;
     this.#chunkBytes = chunkBytes;
   }

@@ -1,4 +1,4 @@
-/** The part of an explanation that is displayed: the branches that were tried, with their guards. */
+/** The displayed part of an explanation: the transitions (`Branch`) that were tried, with their guards. */
 
 import type { Branch } from '../../../generated/branch.ts';
 import type { Candidate, Decision, Explanation } from './explain.ts';

@@ -25,7 +25,10 @@ const oneCommand = [new Uint8Array([7])];
 const twoCommands = [new Uint8Array([8, 8]), new Uint8Array([9])];
 const emptyCommand = [new Uint8Array(0)];
 
-/** One command, two commands, and an empty one. Tokens differ from indexes, so that a mix-up is detected. */
+/**
+ * One command, two commands, and an empty one. Request ids (`token`) differ from log indexes, so that a
+ * mix-up is detected.
+ */
 function proposals(state: ServerState): readonly Draft[] {
   const token = 100 + lastLogIndex(state);
   return [oneCommand, twoCommands, emptyCommand].map((commands) => ({

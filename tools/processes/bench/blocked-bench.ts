@@ -80,7 +80,7 @@ function requests(keys: number): Readonly<Record<string, Request>> {
       await caller.call('Lease/LeaseGrant', LeaseGrantRequestSchema, { ID: LEASE, TTL: 600n });
       await fill(caller, keys, LEASE);
     },
-    'end of a lease with all keys': (caller) =>
+    'revoking a lease with all keys': (caller) =>
       caller.call('Lease/LeaseRevoke', LeaseRevokeRequestSchema, { ID: LEASE }),
     'the same puts without a lease': (caller) => fill(caller, keys),
     'deletion of all keys': (caller) =>

@@ -9,7 +9,7 @@ import {
   memberFlags,
   membersFrom,
   serverNames,
-  wordsOf,
+  toArguments,
 } from '../../../runtime/server/command-line/start/members.ts';
 import { metricsIn, numberIn } from '../../members/metrics-text.ts';
 import type { ComparedProgram } from './compared-program.ts';
@@ -66,7 +66,7 @@ export class ComparedCluster {
     this.#endpoints = members.map(({ client }) => urlOf(client));
     this.#processes = members.map((member) => {
       const flags = { ...memberFlags(member, members, this.#folder), 'log-level': 'error' };
-      return spawn(command, [...words, ...wordsOf(flags)], { stdio: ['ignore', 'ignore', 'inherit'] });
+      return spawn(command, [...words, ...toArguments(flags)], { stdio: ['ignore', 'ignore', 'inherit'] });
     });
     await this.leader();
   }

@@ -4,7 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Outcome } from './gateway.ts';
 
 /** How long to retry. Far longer than any recovery takes, because the machine may be busy with other work. */
-export const PATIENCE_MS = 120_000;
+export const RETRY_TIMEOUT_MS = 120_000;
 const RETRY_MS = 200;
 
 /** Thrown when a check fails in a way that makes the remaining checks pointless. */
@@ -15,13 +15,13 @@ export async function eventually<Result>(
   what: string,
   send: () => Promise<Outcome<Result>>,
 ): Promise<Result> {
-  const endMs = performance.now() + PATIENCE_MS;
+  const endMs = performance.now() + RETRY_TIMEOUT_MS;
   for (;;) {
     const outcome = await send();
     if (outcome.kind === 'ok') return outcome.answer;
     if (performance.now() > endMs)
       throw new Violation(
-        `Without faults, ${what} failed for ${PATIENCE_MS} ms (${outcome.kind}): ${outcome.reason}`,
+        `Without faults, ${what} failed for ${RETRY_TIMEOUT_MS} ms (${outcome.kind}): ${outcome.reason}`,
       );
     await pause(RETRY_MS);
   }

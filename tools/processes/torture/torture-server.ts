@@ -7,7 +7,7 @@ import type { DiskFileContent } from '../../../runtime/node/disks/disk-file.ts';
 import { urlOf } from '../../../runtime/node/endpoint.ts';
 import type { ServerReport } from '../../../runtime/server/command-line/serve/parent-reports.ts';
 import { LocalServer } from '../../../runtime/server/command-line/start/local-server.ts';
-import { type Member, memberFlags, wordsOf } from '../../../runtime/server/command-line/start/members.ts';
+import { type Member, memberFlags, toArguments } from '../../../runtime/server/command-line/start/members.ts';
 import { type ServerExit, ServerProcess } from '../../../runtime/server/command-line/start/server-process.ts';
 import { DISK_PRELOAD, LINK_PRELOAD } from '../../build/built-program.ts';
 import {
@@ -209,7 +209,7 @@ export class TortureServer extends LocalServer {
     this.#hadDiskFault = this.#hasDiskFault;
     return new ServerProcess({
       entryPoint: this.#program,
-      flags: wordsOf(flags),
+      flags: toArguments(flags),
       execArgv: [
         '--expose-gc',
         ...[DISK_PRELOAD, LINK_PRELOAD].map((path) => `--import=${pathToFileURL(path)}`),

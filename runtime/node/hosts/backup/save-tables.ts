@@ -15,12 +15,12 @@ import { DamagedStorageError } from '../../../raft/storage/storage-errors.ts';
 import { decode } from '../../../shared/maps/map-values.ts';
 import { NodeMachine } from '../../../shared/node-machine.ts';
 import { keysWith, prefixOf, textOfKey } from '../../../shared/store-keys.ts';
-import { decodeAnswer } from '../../../store/answer-encoding.ts';
-import type { KvAnswer, RangeAnswer } from '../../../store/answers.ts';
 import { range } from '../../../store/build-requests.ts';
 import type { ByteString } from '../../../store/byte-string.ts';
 import { DEFAULT_PAGE_BYTES, encodePage } from '../../../store/page-query.ts';
 import type { RangeRequest } from '../../../store/requests.ts';
+import { decodeResult } from '../../../store/result-encoding.ts';
+import type { KvResult, RangeResult } from '../../../store/results.ts';
 import { SHARD_GROUP_PREFIX } from '../../../tables/host-tables.ts';
 import { DIRECTORY } from '../../../tables/join.ts';
 import { readState, rowsOf, stateIn } from '../../../tables/shard-state.ts';
@@ -89,7 +89,7 @@ interface StoppedHost extends SaveTablesOptions {
 
 /** The state of a replica after the last entry of its log. */
 interface Replica extends Pick<Section, 'term' | 'index'> {
-  readonly read: (request: RangeRequest) => KvAnswer | undefined;
+  readonly read: (request: RangeRequest) => KvResult | undefined;
 }
 
 function replay({ dataDir, identity, log }: StoppedHost, name: string): Promise<Replica> {
@@ -111,14 +111,14 @@ function replay({ dataDir, identity, log }: StoppedHost, name: string): Promise<
       last = entry;
     }
     const read = (request: RangeRequest) =>
-      decodeAnswer(stateMachine.localStore.query(encodePage(request, DEFAULT_PAGE_BYTES)));
+      decodeResult(stateMachine.localStore.query(encodePage(request, DEFAULT_PAGE_BYTES)));
     return { term: last.term, index: last.index, read };
   });
 }
 
 function recordsIn(directory: Replica): readonly (readonly [string, TableRecord])[] {
   const prefix = prefixOf('map', 'tables');
-  const { kvs } = directory.read(range(keysWith(prefix))) as RangeAnswer;
+  const { kvs } = directory.read(range(keysWith(prefix))) as RangeResult;
   return kvs.map(({ key, value }) => [textOfKey(key.slice(prefix.length) as ByteString), decode(value)]);
 }
 
@@ -161,7 +161,7 @@ async function saveReplica(writer: BackupWriter, replica: Replica, outgoing: Mig
       : await saveRange(writer, replica, { ...state.places, epoch: state.handover, revision: 0 });
   if (outgoing?.number !== state.handover) return owned;
   // The source may have begun to delete these rows, so read them as they were when it was sealed.
-  const revision = (response as RangeAnswer).kvs[0]?.modRevision ?? 0;
+  const revision = (response as RangeResult).kvs[0]?.modRevision ?? 0;
   return (
     owned + (await saveRange(writer, replica, { ...outgoing.places, epoch: outgoing.number - 1, revision }))
   );

@@ -2,9 +2,9 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { RequestTooLargeError } from '../../../raft/errors.ts';
-import type { KeyValue, RangeAnswer } from '../../../store/answers.ts';
 import { ifUnchanged, put } from '../../../store/build-requests.ts';
 import type { Operation } from '../../../store/requests.ts';
+import type { KeyValue, RangeResult } from '../../../store/results.ts';
 import { SeparatedKeys, type ShardClient } from '../../../tables/shard-client.ts';
 import { changeIf, readState, rowKey, stateIn } from '../../../tables/shard-state.ts';
 import { includes } from '../../../tables/table-record.ts';
@@ -52,7 +52,7 @@ async function write(table: TableAccess, rows: readonly Row[]): Promise<void> {
 async function writeLargeRow({ store }: ShardClient, { key, value }: Row): Promise<true | undefined> {
   const response = await store.read(readState);
   if (!includes(stateIn(response)?.places ?? null, key)) return undefined;
-  const state = (response as RangeAnswer).kvs[0] as KeyValue;
+  const state = (response as RangeResult).kvs[0] as KeyValue;
   const { comparisons, success } = ifUnchanged(state.key, state.modRevision, put(rowKey(key), value));
   return (await changeIf(store, comparisons, success)).succeeded || undefined;
 }

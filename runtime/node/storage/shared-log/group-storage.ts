@@ -67,14 +67,14 @@ export class GroupStorage implements Storage {
     // the directory, nor a snapshot that a killed process renamed into it without syncing.
     await Promise.all([files.flushDirectory(this.#options.directory), files.flushDirectory(directory)]);
     const health = {
-      refuseIfUnusable: () => void this.#usable(),
+      throwIfUnusable: () => void this.#usable(),
       fail: (cause: unknown) => this.#fail(cause),
     };
     const snapshots = new SnapshotDirectory({ files, directory, identity }, health);
     this.#log = group;
     this.#snapshots = snapshots;
     snapshots.open();
-    snapshots.refuseHole(group.before);
+    snapshots.assertNoGap(group.before);
     snapshots.removeOlder();
     // A crash leaves the snapshot that was being written.
     removeLeftovers({ files, directory });

@@ -28,14 +28,14 @@ export async function readGroup<Result>(
   const snapshots = new SnapshotDirectory(
     { files, directory, identity: options.identity },
     {
-      refuseIfUnusable: () => undefined,
+      throwIfUnusable: () => undefined,
       fail: (cause) => new StorageFailedError(`Cannot write to ${directory}: it is only read.`, { cause }),
     },
   );
   try {
     // The host may have stopped after it logged a new group, but before it created the group's directory.
     if (existsSync(directory)) snapshots.open();
-    snapshots.refuseHole(group.before);
+    snapshots.assertNoGap(group.before);
     const entries = group.open();
     if (entries === undefined) throw missingEntries(directory, group);
     const { metadata: snapshot } = snapshots;

@@ -12,7 +12,7 @@ import { snapshotName, snapshotPositionOf } from './snapshot-format.ts';
 import { SnapshotReader } from './snapshot-reader.ts';
 
 /** Checks and reports failures of the storage. */
-export type StorageHealth = Pick<SnapshotOwner, 'refuseIfUnusable' | 'fail'>;
+export type StorageHealth = Pick<SnapshotOwner, 'throwIfUnusable' | 'fail'>;
 
 export class SnapshotDirectory {
   readonly #location: SnapshotLocation;
@@ -55,7 +55,7 @@ export class SnapshotDirectory {
   }
 
   /** Throws if there is a gap between the snapshot and a log that starts after the index `before`. */
-  refuseHole(before: number): void {
+  assertNoGap(before: number): void {
     const { directory } = this.#location;
     if (before <= (this.metadata?.lastIncludedIndex ?? 0)) return;
     const expected = `a snapshot up to entry ${before} or later, because the log begins after it`;
@@ -72,7 +72,7 @@ export class SnapshotDirectory {
 
   /** `clusterVersion` selects the format, and must already be on disk. It is always 1 for RaftHost groups. */
   create(metadata: Omit<SnapshotMetadata, 'bytes'>, clusterVersion = 1): SnapshotWriter {
-    this.#owner.refuseIfUnusable();
+    this.#owner.throwIfUnusable();
     if (this.#writer !== null)
       throw new BrokenInvariantError(
         `Cannot begin a snapshot up to ${metadata.lastIncludedIndex}: another one is being written. ` +
@@ -89,7 +89,7 @@ export class SnapshotDirectory {
   }
 
   read(offset: number, maxBytes: number): Uint8Array {
-    this.#owner.refuseIfUnusable();
+    this.#owner.throwIfUnusable();
     if (this.#current !== null) return this.#current.read(offset, maxBytes);
     throw new BrokenInvariantError(
       `Cannot read a snapshot in ${this.#location.directory}: there is none. Send the log instead.`,

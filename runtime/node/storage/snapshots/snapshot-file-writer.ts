@@ -32,7 +32,7 @@ export interface SnapshotLocation {
 /** The callbacks into the snapshot directory. */
 export interface SnapshotOwner {
   /** Throws if the storage has failed or is closed. */
-  refuseIfUnusable(): void;
+  throwIfUnusable(): void;
   assertNewerSnapshot(metadata: SnapshotMetadata): void;
   /** Called when the file is durable under this path. */
   accept(path: string): void;
@@ -163,7 +163,7 @@ export class SnapshotFileWriter implements SnapshotWriter {
   }
 
   #assertIdle(): void {
-    this.#owner.refuseIfUnusable();
+    this.#owner.throwIfUnusable();
     if (this.#state === 'idle' && !this.#discarded) return;
     const why = this.#state === 'ended' || this.#discarded ? 'it has ended' : 'another call is in progress';
     throw new BrokenInvariantError(

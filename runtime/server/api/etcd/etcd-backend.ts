@@ -3,10 +3,10 @@
 import type { VersionReport } from '../../../node/machine-versions.ts';
 import type { Cancellation } from '../../../raft/requests/client-request.ts';
 import type { SnapshotSource } from '../../../raft/state-machine.ts';
-import type { Refusal } from '../../../store/answers.ts';
 import type { Access, ReadableAuth } from '../../../store/auth/auth-state.ts';
 import type { Caller } from '../../../store/auth/caller.ts';
 import type { ReadableStore } from '../../../store/key-value-store.ts';
+import type { Rejection } from '../../../store/results.ts';
 import type { Watchers } from '../../../store/watch/watchers.ts';
 
 export interface EtcdBackend {
@@ -74,7 +74,7 @@ export interface EtcdBackend {
    */
   isCorrupt?(): boolean;
   /** Optional: checks the caller's access to a lease against the applied state, and returns any rejection. */
-  refusalOfLease?(caller: Caller, access: Access, lease: bigint): Refusal | undefined;
+  refusalOfLease?(caller: Caller, access: Access, lease: bigint): Rejection | undefined;
   /** Optional: the data directory. */
   readonly dataDir?: string;
   /** Optional: true if this server writes its name and client URLs to the store when it has started. */

@@ -4,7 +4,7 @@
  */
 import { Code, ConnectError } from '@connectrpc/connect';
 import { QueryFailedError, RaftError } from '../../../raft/errors.ts';
-import type { Refusal } from '../../../store/answers.ts';
+import type { Rejection } from '../../../store/results.ts';
 
 const ETCD_ERRORS = {
   emptyKey: [Code.InvalidArgument, 'etcdserver: key is not provided'],
@@ -145,7 +145,7 @@ export function isTemporary(thrown: unknown): boolean {
 }
 
 /** Each reason for which the store rejects a request has an etcd error of the same name. */
-export function toGrpcError(rejection: Refusal): ConnectError {
+export function toGrpcError(rejection: Rejection): ConnectError {
   return etcdError(rejection);
 }
 

@@ -1,7 +1,7 @@
 /** The members of the configuration, with the names and client URLs that they have announced. */
 import { create } from '@bufbuild/protobuf';
-import type { MembersResult } from '../../../store/answers.ts';
 import { type ByteString, byteString, bytesOf } from '../../../store/byte-string.ts';
+import type { MembersResult } from '../../../store/results.ts';
 import type { ServedMember, ServedNodeStatus } from '../etcd/etcd-backend.ts';
 import { type Member, MemberSchema } from '../protocol/rpc_pb.ts';
 

@@ -169,7 +169,7 @@ export function reasonOf(thrown: unknown, timeoutMs?: number): string {
  *
  * @param action Completes the message "Cannot …".
  */
-export async function askFirst<Result>(
+export async function tryEndpoints<Result>(
   action: string,
   { endpoints, timeoutMs }: { readonly endpoints: readonly string[]; readonly timeoutMs: number },
   ask: (endpoint: string, signal: AbortSignal) => Promise<Result>,

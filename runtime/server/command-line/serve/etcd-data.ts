@@ -7,7 +7,7 @@ import { CommandRefusedError } from '../command-errors.ts';
 /**
  * Throws CommandRefusedError, with instructions for moving the data, if the data directory belongs to etcd.
  */
-export function refuseEtcdData(dataDir: string): void {
+export function throwIfEtcdData(dataDir: string): void {
   if (isOfEtcd(dataDir)) throw etcdDataError(dataDir, 'NEW_DIRECTORY');
 }
 
@@ -15,7 +15,7 @@ export function refuseEtcdData(dataDir: string): void {
  * etcd and raftchart have different default data directories. Throws CommandRefusedError if the server would
  * create an empty default directory while etcd's default directory has data.
  */
-export function refuseToReplaceEtcd(name: string, dataDir: string): void {
+export function throwIfReplacingEtcd(name: string, dataDir: string): void {
   const ofEtcd = `${name}.etcd`;
   if (dataDir !== `${name}.raftchart` || existsSync(dataDir) || !isOfEtcd(ofEtcd)) return;
   throw etcdDataError(ofEtcd, dataDir);

@@ -15,7 +15,7 @@ import { notifyServiceManager } from '../notify-systemd.ts';
 import { evenSizeWarning } from '../settings/cluster-list.ts';
 import type { ServeSettings } from '../settings/serve-settings.ts';
 import { openPortsWarning } from '../settings/tls-settings.ts';
-import { refuseEtcdData, refuseToReplaceEtcd } from './etcd-data.ts';
+import { throwIfEtcdData, throwIfReplacingEtcd } from './etcd-data.ts';
 import { serverLog } from './log-output.ts';
 import { membersAt, membershipOf } from './membership.ts';
 import { type OpenServer, openServer } from './open-server.ts';
@@ -32,8 +32,8 @@ const FINISH_CALLS_MS = 2000;
  * process exits with code 1.
  */
 export async function serve(settings: ServeSettings): Promise<void> {
-  refuseEtcdData(settings.dataDir);
-  refuseToReplaceEtcd(settings.name, settings.dataDir);
+  throwIfEtcdData(settings.dataDir);
+  throwIfReplacingEtcd(settings.name, settings.dataDir);
   // Prefer 127.0.0.1 to [::1] for http://localhost:2379, as Go does.
   setDefaultResultOrder('ipv4first');
   const queryTls = credentialsOf(settings);

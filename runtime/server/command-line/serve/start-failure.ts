@@ -56,11 +56,7 @@ function listenStep(cause: unknown): string {
 }
 
 /** The error for a client port that cannot be opened. */
-export function clientPortRefusal(
-  endpoint: Endpoint,
-  cause: unknown,
-  flag = '--listen-client-urls',
-): unknown {
+export function clientPortError(endpoint: Endpoint, cause: unknown, flag = '--listen-client-urls'): unknown {
   if (codeOf(cause) === '') return cause;
   return new CommandRefusedError(
     `Cannot listen for clients on ${hostAndPort(endpoint)}: ${listenReason(cause)}. ` +

@@ -60,7 +60,7 @@ export function evenSizeWarning(size: number): string | null {
   if (size % 2 === 1) return null;
   const survived = size / 2 - 1;
   return (
-    `A cluster of ${size} servers survives the loss of ${survived}, as one of ${size - 1} does, ` +
+    `A cluster of ${size} servers tolerates no more failures (${survived}) than a cluster of ${size - 1}, ` +
     `and waits for one more disk on every write. Use ${size - 1} or ${size + 1} servers.`
   );
 }

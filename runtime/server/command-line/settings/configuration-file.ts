@@ -30,7 +30,7 @@ const sections: readonly string[] = [
  * Returns each key with its value as a string. Empty values are omitted, because they mean the default. Lists
  * are joined with commas, and a key in a section becomes `section.key`. Throws CommandRefusedError.
  */
-export function textsInFile(path: string, text: string): readonly (readonly [string, string])[] {
+export function parseConfigurationFile(path: string, text: string): readonly (readonly [string, string])[] {
   return flattenSettings(parsedFile(path, text), path, '');
 }
 

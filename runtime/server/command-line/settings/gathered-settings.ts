@@ -4,7 +4,7 @@
  */
 
 import { CommandRefusedError } from '../command-errors.ts';
-import { hasUnusedDocuments, readConfiguration, textsInFile } from './configuration-file.ts';
+import { hasUnusedDocuments, parseConfigurationFile, readConfiguration } from './configuration-file.ts';
 import { type Environment, settingsInEnvironment } from './environment-settings.ts';
 import { etcdFlagGroupOf, requestsFeature } from './etcd-flags.ts';
 import { closestSetting, isSettingName, nameOfKey, settingNamed } from './setting-names.ts';
@@ -75,7 +75,7 @@ function notesOnDifferences(
 
 /** Parses the settings in a YAML file's content. Throws CommandRefusedError. */
 export function settingsInFile(path: string, text: string): readonly [string, SettingValue][] {
-  return textsInFile(path, text).map(([key, written]) => {
+  return parseConfigurationFile(path, text).map(([key, written]) => {
     const name = settingNamed(nameOfKey(key));
     if (name !== undefined && name !== 'config-file')
       return [name, { text: written, source: `"${key}" in ${path}` }];

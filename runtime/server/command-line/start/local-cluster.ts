@@ -6,7 +6,7 @@ import { EXIT_REFUSED, EXIT_REMOVED } from '../command-errors.ts';
 import type { ServerReport } from '../serve/parent-reports.ts';
 import type { ClusterEvent } from './cluster-events.ts';
 import { LocalServer } from './local-server.ts';
-import { type Member, wordsOf } from './members.ts';
+import { type Member, toArguments } from './members.ts';
 import { type ServerExit, ServerProcess } from './server-process.ts';
 import { type StartSettings, serverFlags } from './start-settings.ts';
 
@@ -92,7 +92,7 @@ export class LocalCluster {
     const launch = () =>
       new ServerProcess({
         entryPoint,
-        flags: wordsOf(serverFlags(settings, members, member)),
+        flags: toArguments(serverFlags(settings, members, member)),
         logPath: join(settings.dataDir, `${member.name}.log`),
         onReport: (report) => this.#receive(member, report),
       });

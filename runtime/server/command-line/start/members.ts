@@ -40,5 +40,5 @@ export function memberFlags({ name, client, peer }: Member, members: readonly Me
 }
 
 /** Converts flags to command-line arguments. */
-export const wordsOf = (flags: Readonly<Record<string, string>>): readonly string[] =>
+export const toArguments = (flags: Readonly<Record<string, string>>): readonly string[] =>
   Object.entries(flags).flatMap(([flag, value]) => [`--${flag}`, value]);

@@ -8,7 +8,7 @@ import type { User } from '../client/client-settings.ts';
 import { CommandRefusedError, EXIT_REFUSED, say } from '../command-errors.ts';
 import { onHangUp } from '../hang-up.ts';
 import { notifyServiceManager } from '../notify-systemd.ts';
-import { refuseEtcdData } from '../serve/etcd-data.ts';
+import { throwIfEtcdData } from '../serve/etcd-data.ts';
 import { evenSizeWarning } from '../settings/cluster-list.ts';
 import { gatherSettings } from '../settings/gathered-settings.ts';
 import { serveSettings } from '../settings/serve-settings.ts';
@@ -59,7 +59,7 @@ export async function startCluster(
   const { dataDir, nodes } = settings;
   const warning = evenSizeWarning(nodes);
   if (warning !== null) say(warning);
-  refuseEtcdData(dataDir);
+  throwIfEtcdData(dataDir);
   checkClusterSize(settings);
   prepareDirectory(dataDir, '--data-dir');
   if (settings.trace !== undefined) prepareDirectory(settings.trace, '--trace');

@@ -1,10 +1,10 @@
 /** `raftchart snapshot export`: converts a snapshot to a file that etcd can restore. */
 import { create, toBinary } from '@bufbuild/protobuf';
-import type { KeyValue } from '../../../store/answers.ts';
 import { type ByteString, bytesOf } from '../../../store/byte-string.ts';
 import type { KeyVersion } from '../../../store/key-record.ts';
 import type { KeyValueStore } from '../../../store/key-value-store.ts';
 import type { Lease, LeaseTable } from '../../../store/lease-table.ts';
+import type { KeyValue } from '../../../store/results.ts';
 import { keyValueMessage } from '../../api/etcd/watch/watch-translation.ts';
 import { KeyValueSchema } from '../../api/protocol/kv_pb.ts';
 import { StoredLeaseSchema } from '../../api/protocol/storage_pb.ts';

@@ -1,10 +1,10 @@
 /** The encoding of the commands, queries and responses of the key-value store. */
 
-import { decodeAnswer, encodeAnswer } from '../../../../runtime/store/answer-encoding.ts';
-import type { KeyValue, KvAnswer } from '../../../../runtime/store/answers.ts';
 import { KeyValueMachine } from '../../../../runtime/store/key-value-machine.ts';
 import { decodeCommand, decodeQuery, encodeRequest } from '../../../../runtime/store/request-encoding.ts';
 import type { KvRequest } from '../../../../runtime/store/requests.ts';
+import { decodeResult, encodeResult } from '../../../../runtime/store/result-encoding.ts';
+import type { KeyValue, KvResult } from '../../../../runtime/store/results.ts';
 import { deleteRange, keyOf, put, range } from '../key-value-requests.ts';
 import { type FuzzTarget, mustEqualBytes, mustHold, type Verdict } from '../target.ts';
 
@@ -35,7 +35,7 @@ const queries: readonly KvRequest[] = [
 const history = { createRevision: 2, modRevision: 3, version: 2 };
 const pair: KeyValue = { key: keyOf('k\xff'), ...history, value, lease: 7n };
 
-const responses: readonly KvAnswer[] = [
+const responses: readonly KvResult[] = [
   { kind: 'put', revision: 3, prevKv: undefined },
   { kind: 'put', revision: 3, prevKv: pair },
   { kind: 'deleteRange', revision: 9, deleted: 2, prevKvs: [pair, pair] },
@@ -50,7 +50,7 @@ function checkMachine(input: Uint8Array, request: KvRequest | undefined): Verdic
   machine.apply(encodeRequest(put('key', value)));
   const before = input.slice();
   for (const bytes of [machine.apply(input), machine.query(input)])
-    mustHold(decodeAnswer(bytes) !== undefined, 'The response of the state machine cannot be decoded.');
+    mustHold(decodeResult(bytes) !== undefined, 'The response of the state machine cannot be decoded.');
   mustEqualBytes(input, before, 'The state machine modified its input.');
   if (request === undefined) return 'refused';
   mustEqualBytes(encodeRequest(request), input, 'The input does not round-trip.');
@@ -73,11 +73,11 @@ export const targets: readonly FuzzTarget[] = [
   {
     name: 'key-value-answers',
     promise: 'A response round-trips or is rejected.',
-    seeds: () => responses.map(encodeAnswer),
+    seeds: () => responses.map(encodeResult),
     check: (input) => {
-      const response = decodeAnswer(input);
+      const response = decodeResult(input);
       if (response === undefined) return 'refused';
-      mustEqualBytes(encodeAnswer(response), input, 'The input does not round-trip.');
+      mustEqualBytes(encodeResult(response), input, 'The input does not round-trip.');
       return 'accepted';
     },
   },

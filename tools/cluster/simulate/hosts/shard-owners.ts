@@ -6,11 +6,11 @@
 import { absentMachine } from '../../../../runtime/raft/absent-machine.ts';
 import { NodeMachine } from '../../../../runtime/shared/node-machine.ts';
 import { keysWith } from '../../../../runtime/shared/store-keys.ts';
-import { decodeAnswer } from '../../../../runtime/store/answer-encoding.ts';
-import type { KvAnswer } from '../../../../runtime/store/answers.ts';
 import { onlyKey, range } from '../../../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../../../runtime/store/byte-string.ts';
 import { encodeRequest } from '../../../../runtime/store/request-encoding.ts';
+import { decodeResult } from '../../../../runtime/store/result-encoding.ts';
+import type { KvResult } from '../../../../runtime/store/results.ts';
 import { SHARD_GROUP_PREFIX } from '../../../../runtime/tables/host-tables.ts';
 import { holdKey } from '../../../../runtime/tables/scan-holds.ts';
 import {
@@ -43,7 +43,7 @@ export class ShardOwners {
   interruptions = 0;
   readonly #world: World<HostsPlan>;
   /** By group name: a function that queries the shard's committed state. */
-  readonly #readers = new Map<string, (query: Uint8Array) => KvAnswer | undefined>();
+  readonly #readers = new Map<string, (query: Uint8Array) => KvResult | undefined>();
   /** The owned key ranges, by group name. Shards without a range are omitted. */
   readonly #ranges = new Map<string, ShardRange>();
   /** The name of each shard's table, by group name. */
@@ -63,7 +63,7 @@ export class ShardOwners {
       nowMs: () => timeline.tick,
       defer: (task) => timeline.defer(null, task),
     });
-    const read = (query: Uint8Array) => decodeAnswer(machine.localStore.query(query));
+    const read = (query: Uint8Array) => decodeResult(machine.localStore.query(query));
     this.#readers.set(group.name, read);
     this.#tables.set(group.name, this.#tableOf(Number(group.name.slice(SHARD_GROUP_PREFIX.length))));
     let stepRevision = 0;
@@ -121,6 +121,6 @@ export class ShardOwners {
   }
 }
 
-function changedAt(response: KvAnswer | undefined): number {
+function changedAt(response: KvResult | undefined): number {
   return response?.kind === 'range' ? (response.kvs[0]?.modRevision ?? 0) : 0;
 }

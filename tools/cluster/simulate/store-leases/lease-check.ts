@@ -1,7 +1,7 @@
 /** Checks that no store lease expires early, and that it does expire once its client stops renewing it. */
 
-import type { KvAnswer } from '../../../../runtime/store/answers.ts';
 import type { KvRequest } from '../../../../runtime/store/requests.ts';
+import type { KvResult } from '../../../../runtime/store/results.ts';
 import type { World } from '../world.ts';
 
 interface KnownLease {
@@ -60,7 +60,7 @@ export class StoreLeaseCheck {
    * Called when a command is applied for the first time. Returns true if the command concerns leases, even if
    * the store rejected it.
    */
-  take(request: KvRequest, answer: KvAnswer): boolean {
+  take(request: KvRequest, answer: KvResult): boolean {
     if (request.kind === 'put') return request.lease !== 0n;
     if (request.kind === 'takeExpiryToken') return true;
     if (request.kind !== 'grantLease' && request.kind !== 'revokeLease') return false;

@@ -9,7 +9,7 @@ interface ExpiryOptions {
   readonly node: RaftNode;
   readonly machine: KeyValueMachine;
   readonly clock: Clock;
-  /** As in StoreLeasePlan. */
+  /** How many milliseconds of a lease's TTL pass in one simulated tick. */
   readonly msPerTick: number;
 }
 

@@ -20,7 +20,10 @@ export interface StoredSeals {
 
 type SealSource = Uint8Array | StoredSeals;
 
-/** A record that keeps its seal itself. Other records get private fields for it, which need more memory. */
+/**
+ * A record with its own fields for the location of its encoded bytes (its seal). Other records get private
+ * fields from `Seal`, which need more memory.
+ */
 interface SealKeeper {
   /** Null if the record is not sealed. */
   readonly sealSource: SealSource | null;

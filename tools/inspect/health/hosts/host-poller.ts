@@ -3,7 +3,7 @@
 import type { HostHealth } from '../../../../runtime/node/metrics/host-health.ts';
 import { visibleText } from '../../../../runtime/raft/trace/visible-text.ts';
 import { ClusterClient } from '../../../../runtime/server/command-line/client/cluster-client.ts';
-import { askHost, type NoHost } from '../../../members/ask-host.ts';
+import { fetchHostHealth, type NoHost } from '../../../members/ask-host.ts';
 import { POLL_TIMEOUT_MS, type Poller } from '../health-watch.ts';
 import type { HealthSample } from '../sample.ts';
 import { HostSampler } from './host-sampler.ts';
@@ -79,6 +79,6 @@ async function pollAll(
   timeoutMs: number,
 ): Promise<Map<string, HostHealth | NoHost>> {
   return new Map(
-    await Promise.all(urls.map(async (url) => [url, await askHost(client, url, timeoutMs)] as const)),
+    await Promise.all(urls.map(async (url) => [url, await fetchHostHealth(client, url, timeoutMs)] as const)),
   );
 }

@@ -1,4 +1,4 @@
-/** The chart of the selected actor: four roles for a Raft server, nested boxes for another program. */
+/** The chart of the selected actor: four roles for a Raft server, nested boxes for any other XState actor. */
 
 import { useState } from 'preact/hooks';
 import { Button } from '../button.tsx';
@@ -13,7 +13,7 @@ const ShownChart = lazyComponent(async () => (await import('../program/program-v
 export function ChartSection() {
   const [isWhole, setWhole] = useState(false);
   const id = explainedActor.value;
-  // In the Now view, the chart of another program replaces the cluster.
+  // The Now view already shows a non-Raft actor's chart in place of the cluster, so do not repeat it here.
   if (id === null || (isProgram(id) && view.value === 'now')) return null;
   const isKnown = timeline.value.snapshotAt(id, shownMoment.value)?.view != null;
   return (

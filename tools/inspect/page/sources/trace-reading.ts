@@ -1,6 +1,6 @@
 /** Receives the steps of trace files from a worker, in batches. */
 
-import type { TraceBatch } from '../../traces/trace-part.ts';
+import type { TraceBatch } from '../../traces/trace-batch.ts';
 import type { TraceReply, TraceRequest } from './trace-worker.ts';
 
 /** The first batch is small, so that it is shown early. */

@@ -1,7 +1,7 @@
 /** Reads trace files in a worker, so that the main thread stays free to render. */
 
 import { MergedTraces } from '../../traces/merged-traces.ts';
-import type { TraceBatch } from '../../traces/trace-part.ts';
+import type { TraceBatch } from '../../traces/trace-batch.ts';
 
 /** The first request has the files. Each later one asks for a batch of that many steps. */
 export type TraceRequest = readonly File[] | number;

@@ -1,10 +1,10 @@
 /** The phases of a run with tables, and the violations that they find. */
 
 import { setTimeout as pause } from 'node:timers/promises';
-import { PATIENCE_MS, reportedTo } from '../eventually.ts';
+import { RETRY_TIMEOUT_MS, reportedTo } from '../eventually.ts';
 
 /** The timeout of one phase. It exceeds PATIENCE_MS, so that a failing call reports its own error first. */
-const STEP_MS = 3 * PATIENCE_MS;
+const STEP_MS = 3 * RETRY_TIMEOUT_MS;
 
 export class RunSteps {
   readonly violations: string[] = [];

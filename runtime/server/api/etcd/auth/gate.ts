@@ -3,9 +3,9 @@
  * that its data is not marked corrupt. All services, streams, endpoints and the fast path go through it.
  */
 import { Code, type ConnectError } from '@connectrpc/connect';
-import type { Refusal } from '../../../../store/answers.ts';
 import { AuthState, type ReadableAuth } from '../../../../store/auth/auth-state.ts';
 import type { Caller } from '../../../../store/auth/caller.ts';
+import type { Rejection } from '../../../../store/results.ts';
 import type { EtcdBackend } from '../etcd-backend.ts';
 import { connectErrorOf, etcdError, toGrpcError } from '../etcd-errors.ts';
 import type { Identity } from './client.ts';
@@ -24,7 +24,7 @@ export type Freshness = 'ordered' | 'confirmed' | 'local' | 'patient' | 'diagnos
 
 export interface Rule<Subject = unknown> {
   /** Returns the reason for refusing the caller. Not called while authentication is disabled. */
-  readonly needs: (auth: ReadableAuth, caller: Caller, subject: Subject) => Refusal | undefined;
+  readonly needs: (auth: ReadableAuth, caller: Caller, subject: Subject) => Rejection | undefined;
   readonly freshness: Freshness;
   /**
    * Set if the response contains keys or values, which a server must not serve under a CORRUPT alarm.

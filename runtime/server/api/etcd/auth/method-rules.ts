@@ -24,7 +24,7 @@ export const ADMINISTRATION: Rule = { needs: root, freshness: 'confirmed' };
 const LOCAL_MAINTENANCE: Rule = { needs: root, freshness: 'patient' };
 
 export const READ_LOCALLY: Rule<KeyRange> = {
-  needs: (auth, caller, range) => auth.refusalOfAccess(caller, 'read', range),
+  needs: (auth, caller, range) => auth.checkAccess(caller, 'read', range),
   freshness: 'local',
   data: 'shared',
 };

@@ -3,10 +3,10 @@
  * members.
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { decodeAnswer } from '../../../../store/answer-encoding.ts';
-import type { AnnouncedMember } from '../../../../store/answers.ts';
 import { type ByteString, byteString } from '../../../../store/byte-string.ts';
 import { encodeRequest } from '../../../../store/request-encoding.ts';
+import { decodeResult } from '../../../../store/result-encoding.ts';
+import type { AnnouncedMember } from '../../../../store/results.ts';
 import type { EtcdBackend } from '../etcd-backend.ts';
 
 const RETRY_MS = 500;
@@ -42,7 +42,7 @@ export async function announce(
 }
 
 async function announcementOf(id: ByteString, node: EtcdBackend): Promise<AnnouncedMember | undefined> {
-  const result = decodeAnswer(await node.read(encodeRequest({ kind: 'members' })));
+  const result = decodeResult(await node.read(encodeRequest({ kind: 'members' })));
   return result?.kind === 'members' ? result.members.find(({ member }) => member === id) : undefined;
 }
 

@@ -3,8 +3,8 @@
  * compacts.
  */
 import type { Clock, RunningTimer } from '../../../../raft/clock/clock.ts';
-import { decodeAnswer } from '../../../../store/answer-encoding.ts';
 import { encodeRequest } from '../../../../store/request-encoding.ts';
+import { decodeResult } from '../../../../store/result-encoding.ts';
 import type { EtcdBackend } from '../etcd-backend.ts';
 
 /** How much history is kept. */
@@ -57,7 +57,7 @@ export class AutoCompactor {
 
   async #compactIfDue(): Promise<void> {
     const { node, clock } = this.#options;
-    const size = decodeAnswer(await node.readLocal(encodeRequest({ kind: 'size' })));
+    const size = decodeResult(await node.readLocal(encodeRequest({ kind: 'size' })));
     if (size?.kind !== 'size') return;
     const { leaderId, memberId } = node.status();
     const revision = this.#plan.dueRevision(clock.nowMs(), size.revision);
@@ -67,7 +67,7 @@ export class AutoCompactor {
 
   async #compact(revision: number): Promise<void> {
     const { node, clock, onCompacted } = this.#options;
-    const result = decodeAnswer(await node.propose(encodeRequest({ kind: 'compact', revision })));
+    const result = decodeResult(await node.propose(encodeRequest({ kind: 'compact', revision })));
     const isDone = result?.kind === 'done';
     if (isDone) onCompacted?.(revision);
     const wasCompacted = result?.kind === 'refused' && result.refusal === 'compacted';

@@ -1,13 +1,14 @@
 /** Raises this server's NOSPACE alarm when its store reaches the quota. */
-import { decodeAnswer } from '../../../../store/answer-encoding.ts';
+
 import type { KeyValueMachine } from '../../../../store/key-value-machine.ts';
 import { encodeRequest } from '../../../../store/request-encoding.ts';
+import { decodeResult } from '../../../../store/result-encoding.ts';
 import type { EtcdBackend, ServedSpace } from '../etcd-backend.ts';
 
 /** True while any member has a NOSPACE alarm. False after a restart, until the log has been replayed. */
 export async function hasNoSpace(node: EtcdBackend): Promise<boolean> {
   if (node.status().hasRecovered === false) return false;
-  const raised = decodeAnswer(await node.readLocal(encodeRequest({ kind: 'alarms' })));
+  const raised = decodeResult(await node.readLocal(encodeRequest({ kind: 'alarms' })));
   return raised?.kind === 'alarms' && raised.members.length > 0;
 }
 
@@ -54,7 +55,7 @@ export class SpaceAlarm implements ServedSpace {
   async #propose(): Promise<void> {
     const { node, onAlarm } = this.#options;
     const { memberId: member } = node.status();
-    const raised = decodeAnswer(await node.readLocal(encodeRequest({ kind: 'alarms' })));
+    const raised = decodeResult(await node.readLocal(encodeRequest({ kind: 'alarms' })));
     if (raised?.kind === 'alarms' && raised.members.includes(member)) return;
     await node.propose(encodeRequest({ kind: 'alarm', action: 'activate', member }));
     onAlarm?.();

@@ -1,9 +1,9 @@
 /** The wait queue behind the Lock and Election services: each caller waits until its key is the oldest. */
 import { create } from '@bufbuild/protobuf';
-import type { KeyValue, TxnAnswer } from '../../../../store/answers.ts';
 import { deletion, onlyKey, range } from '../../../../store/build-requests.ts';
 import { type ByteString, compareBytes } from '../../../../store/byte-string.ts';
 import type { TxnRequest } from '../../../../store/requests.ts';
+import type { KeyValue, TxnResult } from '../../../../store/results.ts';
 import { LeaseGrantRequestSchema, LeaseRevokeRequestSchema } from '../../protocol/lease_pb.ts';
 import { type BackendClient, type Call, type Sending, unlessAborted } from '../backend-client.ts';
 import { connectErrorOf, isTemporary } from '../etcd-errors.ts';
@@ -170,13 +170,13 @@ export class KeyQueue {
     }
   }
 
-  #txn(request: TxnRequest, sending: Sending): Promise<TxnAnswer> {
+  #txn(request: TxnRequest, sending: Sending): Promise<TxnResult> {
     return this.#backend.ask('txn', request, sending);
   }
 }
 
 /** The key-value pair returned by the range at `position` of a transaction, if any. */
-function pairIn({ answers }: TxnAnswer, position: number): KeyValue | undefined {
+function pairIn({ answers }: TxnResult, position: number): KeyValue | undefined {
   const result = answers[position];
   return result?.kind === 'range' ? result.kvs[0] : undefined;
 }

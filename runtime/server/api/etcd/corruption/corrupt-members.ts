@@ -3,12 +3,13 @@
  * because every store version replicates announcements, whereas the alarm command of early versions supports
  * only NOSPACE.
  */
-import { decodeAnswer } from '../../../../store/answer-encoding.ts';
-import type { MembersResult } from '../../../../store/answers.ts';
+
 import { byteString } from '../../../../store/byte-string.ts';
 import type { KeyValueMachine } from '../../../../store/key-value-machine.ts';
 import { encodeRequest } from '../../../../store/request-encoding.ts';
 import type { AnnounceRequest } from '../../../../store/requests.ts';
+import { decodeResult } from '../../../../store/result-encoding.ts';
+import type { MembersResult } from '../../../../store/results.ts';
 import type { EtcdBackend } from '../etcd-backend.ts';
 
 /** Server names cannot contain `=`, so this cannot collide with a real announcement. */
@@ -40,7 +41,7 @@ export async function corruptMembers(node: EtcdBackend): Promise<readonly bigint
 }
 
 function corruptMembersOf(bytes: Uint8Array): readonly bigint[] {
-  const result = decodeAnswer(bytes);
+  const result = decodeResult(bytes);
   return result?.kind === 'members' ? corruptMembersIn(result) : [];
 }
 

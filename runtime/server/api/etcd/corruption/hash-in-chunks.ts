@@ -1,7 +1,8 @@
 /** Hashes the store in chunks of a few milliseconds each. */
-import type { HashResult } from '../../../../store/answers.ts';
+
 import { byteString } from '../../../../store/byte-string.ts';
 import type { HashRequest } from '../../../../store/requests.ts';
+import type { HashResult } from '../../../../store/results.ts';
 
 const fromTheStart = byteString(new Uint8Array(0));
 

@@ -1,8 +1,9 @@
 /** The response to a range that is too large to be held in memory. */
-import type { RangeAnswer } from '../../../../store/answers.ts';
+
 import { type ByteString, byteString } from '../../../../store/byte-string.ts';
 import { DEFAULT_PAGE_BYTES, encodePage } from '../../../../store/page-query.ts';
 import type { RangeRequest } from '../../../../store/requests.ts';
+import type { RangeResult } from '../../../../store/results.ts';
 import type { ResponseHeader } from '../../protocol/rpc_pb.ts';
 import { etcdError } from '../etcd-errors.ts';
 import { KvResponse } from './kv-response.ts';
@@ -13,7 +14,7 @@ const PAGE_KEYS = 500;
 export interface PagedRangeOptions {
   readonly request: RangeRequest;
   /** The result of the same request with `countOnly`. It fixes the revision of all pages. */
-  readonly counted: RangeAnswer;
+  readonly counted: RangeResult;
   readonly header: ResponseHeader;
   /** Runs a query on this server. Rejects with a ConnectError. */
   readonly read: (query: Uint8Array) => Promise<Uint8Array>;

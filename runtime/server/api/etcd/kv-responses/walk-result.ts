@@ -1,5 +1,5 @@
 /** Walks an encoded store response one key-value pair at a time, without allocating an object per pair. */
-import { RESULT_TAG } from '../../../../store/answer-encoding.ts';
+import { RESULT_TAG } from '../../../../store/result-encoding.ts';
 
 const NOTHING = new Uint8Array(0);
 

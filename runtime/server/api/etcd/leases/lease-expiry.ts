@@ -8,12 +8,12 @@
  *   expiry revocations that an earlier leader proposed.
  */
 import type { Clock } from '../../../../raft/clock/clock.ts';
-import { decodeAnswer } from '../../../../store/answer-encoding.ts';
 import type { ByteString } from '../../../../store/byte-string.ts';
 import type { KeyValueMachine } from '../../../../store/key-value-machine.ts';
 import { leaseName } from '../../../../store/lease-name.ts';
 import type { Lease } from '../../../../store/lease-table.ts';
 import { encodeRequest } from '../../../../store/request-encoding.ts';
+import { decodeResult } from '../../../../store/result-encoding.ts';
 import type { EtcdBackend, ServedLeases, ServedNodeStatus } from '../etcd-backend.ts';
 import { healthQuery } from '../health-read.ts';
 import { LeaseDeadlines } from './lease-deadlines.ts';
@@ -151,7 +151,7 @@ export class LeaseExpiry implements ServedLeases {
 
   async #takeToken(term: number): Promise<void> {
     const { node, clock } = this.#options;
-    const result = decodeAnswer(await node.propose(TAKE_TOKEN));
+    const result = decodeResult(await node.propose(TAKE_TOKEN));
     if (result?.kind !== 'expiryToken' || this.#termAsLeader() !== term) return;
     const deadlines = new LeaseDeadlines(clock.nowMs());
     this.#timed = { term, token: result.token, deadlines, revocations: new Map() };
@@ -226,6 +226,6 @@ export class LeaseExpiry implements ServedLeases {
 }
 
 function hasOutdatedToken(bytes: Uint8Array): boolean {
-  const result = decodeAnswer(bytes);
+  const result = decodeResult(bytes);
   return result?.kind === 'refused' && result.refusal === 'outdatedToken';
 }

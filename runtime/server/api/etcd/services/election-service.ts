@@ -1,9 +1,9 @@
 /** etcd's Election service. */
 import { create } from '@bufbuild/protobuf';
-import type { KeyValue, RangeAnswer } from '../../../../store/answers.ts';
 import { deletion, onlyKey } from '../../../../store/build-requests.ts';
 import { type ByteString, bytesOf } from '../../../../store/byte-string.ts';
 import type { KeyRange } from '../../../../store/requests.ts';
+import type { KeyValue, RangeResult } from '../../../../store/results.ts';
 import * as rpc from '../../protocol/election_pb.ts';
 import { type BackendClient, type Call, unlessAborted } from '../backend-client.ts';
 import type { KeyQueue } from '../coordination/key-queue.ts';
@@ -88,7 +88,7 @@ export class ElectionService {
     }
   }
 
-  #firstIn(name: ByteString, call: Call): Promise<RangeAnswer> {
+  #firstIn(name: ByteString, call: Call): Promise<RangeResult> {
     return this.#backend.ask('range', firstInQueue(name), call).catch(rethrowWithoutCode);
   }
 

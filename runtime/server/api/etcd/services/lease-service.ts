@@ -1,8 +1,8 @@
 /** etcd's Lease service. */
 import { randomInt } from 'node:crypto';
 import { create } from '@bufbuild/protobuf';
-import type { LeaseResult } from '../../../../store/answers.ts';
 import { type ByteString, bytesOf } from '../../../../store/byte-string.ts';
+import type { LeaseResult } from '../../../../store/results.ts';
 import * as rpc from '../../protocol/lease_pb.ts';
 import type { BackendClient, Call } from '../backend-client.ts';
 import { etcdError } from '../etcd-errors.ts';

@@ -3,7 +3,7 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { create } from '@bufbuild/protobuf';
 import type { ConnectError } from '@connectrpc/connect';
 import { NotLeaderError, RequestTimeoutError, TransferRefusedError } from '../../../../raft/errors.ts';
-import type { HashResult, SizeResult } from '../../../../store/answers.ts';
+import type { HashResult, SizeResult } from '../../../../store/results.ts';
 import * as rpc from '../../protocol/rpc_pb.ts';
 import type { BackendClient, Call } from '../backend-client.ts';
 import { corruptMembersIn } from '../corruption/corrupt-members.ts';

@@ -1,10 +1,10 @@
 /** Metrics of the store and the corruption check. */
 
 import { type Metric, metric } from '../../../../node/metrics/metric-text.ts';
-import { decodeAnswer } from '../../../../store/answer-encoding.ts';
 import { range } from '../../../../store/build-requests.ts';
 import { byteString } from '../../../../store/byte-string.ts';
 import { encodeRequest } from '../../../../store/request-encoding.ts';
+import { decodeResult } from '../../../../store/result-encoding.ts';
 import { corruptMembers } from '../../etcd/corruption/corrupt-members.ts';
 import type { EtcdBackend } from '../../etcd/etcd-backend.ts';
 
@@ -23,8 +23,8 @@ export async function storeMetrics(node: EtcdBackend): Promise<readonly Metric[]
 }
 
 async function contentMetrics(node: EtcdBackend): Promise<readonly Metric[]> {
-  const size = decodeAnswer(await node.readLocal(encodeRequest({ kind: 'size' })));
-  const keys = decodeAnswer(await node.readLocal(COUNT_KEYS));
+  const size = decodeResult(await node.readLocal(encodeRequest({ kind: 'size' })));
+  const keys = decodeResult(await node.readLocal(COUNT_KEYS));
   if (size?.kind !== 'size' || keys?.kind !== 'range') return [];
   return [
     metric('etcd_mvcc_db_total_size_in_bytes', 'Memory allocated by the store.', size.bytes),

@@ -18,7 +18,7 @@ export interface KeyValue extends VersionFields {
   readonly value: Uint8Array;
 }
 
-export interface RangeAnswer {
+export interface RangeResult {
   readonly kind: 'range';
   /** The revision of the store at the time of the result. */
   readonly revision: number;
@@ -46,16 +46,16 @@ export interface DeleteRangeResult {
   readonly prevKvs: readonly KeyValue[];
 }
 
-export interface TxnAnswer {
+export interface TxnResult {
   readonly kind: 'txn';
   /** The revision of the store after the request: unchanged if no key was put or deleted. */
   readonly revision: number;
   readonly succeeded: boolean;
   /** One for each executed operation, in order. */
-  readonly answers: readonly OperationAnswer[];
+  readonly answers: readonly OperationResult[];
 }
 
-export type OperationAnswer = RangeAnswer | PutResult | DeleteRangeResult | TxnAnswer;
+export type OperationResult = RangeResult | PutResult | DeleteRangeResult | TxnResult;
 
 /** The result of compactions, announcements, auth changes, and lease grants and revocations. */
 export interface DoneResult {
@@ -177,15 +177,15 @@ export const REJECTIONS = [
   'permissionNotGranted',
 ] as const;
 
-export type Refusal = (typeof REJECTIONS)[number];
+export type Rejection = (typeof REJECTIONS)[number];
 
 export interface RejectedResult {
   readonly kind: 'refused';
-  readonly refusal: Refusal;
+  readonly refusal: Rejection;
 }
 
-export type KvAnswer =
-  | OperationAnswer
+export type KvResult =
+  | OperationResult
   | DoneResult
   | MembersResult
   | AlarmsResult

@@ -1,19 +1,18 @@
 /** Encodes the results that the state machine returns to clients. They are never written to the log. */
 
-import {
-  type AnnouncedMember,
-  type KeyValue,
-  type KvAnswer,
-  type OperationAnswer,
-  REJECTIONS,
-  type TxnAnswer,
-  type VersionFields,
-} from './answers.ts';
-
 import { ByteReader, readItems } from './byte-reader.ts';
 import type { ByteString } from './byte-string.ts';
 import { ByteWriter } from './byte-writer.ts';
 import { LEASE_RESULT_TAG, readLeaseResult, writeLeaseResult } from './lease-encoding.ts';
+import {
+  type AnnouncedMember,
+  type KeyValue,
+  type KvResult,
+  type OperationResult,
+  REJECTIONS,
+  type TxnResult,
+  type VersionFields,
+} from './results.ts';
 
 /** The first byte of a result. */
 export const RESULT_TAG = {
@@ -35,13 +34,13 @@ const MAX_DEPTH = 200;
 
 const reused = new ByteWriter();
 
-export function encodeAnswer(result: KvAnswer): Uint8Array {
+export function encodeResult(result: KvResult): Uint8Array {
   writeResult(reused, result);
   return reused.finish();
 }
 
 /** Decodes a result, or returns undefined if it is malformed. Its values are views of `bytes`. */
-export function decodeAnswer(bytes: Uint8Array): KvAnswer | undefined {
+export function decodeResult(bytes: Uint8Array): KvResult | undefined {
   const reader = new ByteReader(bytes);
   const result = readResult(reader, 0);
   return reader.isFinished ? result : undefined;
@@ -51,7 +50,7 @@ export function decodeAnswer(bytes: Uint8Array): KvAnswer | undefined {
 const SHORT_PUT_BYTES = 10;
 const scratch = new DataView(new ArrayBuffer(8));
 
-/** A fast path of {@link encodeAnswer} for a put without `prevKv`. */
+/** A fast path of {@link encodeResult} for a put without `prevKv`. */
 export function encodePutResult(revision: number): Uint8Array {
   const result = new Uint8Array(SHORT_PUT_BYTES);
   result[0] = RESULT_TAG.put;
@@ -67,7 +66,7 @@ export function revisionOfPut(result: Uint8Array): number | undefined {
   return scratch.getFloat64(0, true);
 }
 
-export function writeResult(writer: ByteWriter, result: KvAnswer): void {
+export function writeResult(writer: ByteWriter, result: KvResult): void {
   switch (result.kind) {
     case 'put':
     case 'deleteRange':
@@ -118,7 +117,7 @@ export function writeResult(writer: ByteWriter, result: KvAnswer): void {
   }
 }
 
-export function writeOperationResult(writer: ByteWriter, result: OperationAnswer): void {
+export function writeOperationResult(writer: ByteWriter, result: OperationResult): void {
   switch (result.kind) {
     case 'put':
       writer.byte(RESULT_TAG.put);
@@ -146,7 +145,7 @@ export function writeOperationResult(writer: ByteWriter, result: OperationAnswer
   }
 }
 
-function readResult(reader: ByteReader, depth: number): KvAnswer | undefined {
+function readResult(reader: ByteReader, depth: number): KvResult | undefined {
   const kind = reader.byte();
   if (kind === RESULT_TAG.refused) {
     const refusal = REJECTIONS[reader.byte()];
@@ -187,17 +186,17 @@ function readResult(reader: ByteReader, depth: number): KvAnswer | undefined {
   }
 }
 
-function readTxnResult(reader: ByteReader, revision: number, depth: number): TxnAnswer | undefined {
+function readTxnResult(reader: ByteReader, revision: number, depth: number): TxnResult | undefined {
   const succeeded = reader.boolean();
   const answers = readItems(reader, () => readResult(reader, depth + 1));
   return answers.every(isOperationResult) ? { kind: 'txn', revision, succeeded, answers } : undefined;
 }
 
-function isOperationResult(result: KvAnswer | undefined): result is OperationAnswer {
+function isOperationResult(result: KvResult | undefined): result is OperationResult {
   return result !== undefined && ['put', 'deleteRange', 'range', 'txn'].includes(result.kind);
 }
 
-function readHashOrSize(reader: ByteReader, kind: number, revision: number): KvAnswer | undefined {
+function readHashOrSize(reader: ByteReader, kind: number, revision: number): KvResult | undefined {
   if (kind === RESULT_TAG.hash) {
     return {
       kind: 'hash',

@@ -126,7 +126,7 @@ interface Restore {
 }
 
 /**
- * The record is marked until the table is full, so that nobody opens half a table, even after a crash. The
+ * The record is marked until the table is full, so that no host opens half a table, even after a crash. The
  * mark is unique, so a restore that a later one has replaced neither publishes nor drops the other's table.
  */
 async function restore(tables: HostTables, { name, header, ranges }: Restore, options: RestoreOptions) {

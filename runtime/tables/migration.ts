@@ -17,6 +17,7 @@ import {
 } from './migration-commands.ts';
 import { type MigratingShards, RowCopy } from './row-copy.ts';
 import { initializeShard } from './shard-state.ts';
+import type { ShardRange } from './table-record.ts';
 
 type MigrationEvent = Parameters<typeof step>[1];
 type MigrationOutcome = Parameters<StepEffects['recordOutcome']>[0];
@@ -24,6 +25,8 @@ type MigrationOutcome = Parameters<StepEffects['recordOutcome']>[0];
 const FAILED = { type: 'StepFailed' } as const;
 
 export interface MigrationRun extends MigratingShards {
+  /** The key range of the target according to the table's record; null unless the migration is a merge. */
+  readonly targetRange: ShardRange | null;
   /** Resolves if the directory asks to cancel the migration. */
   readonly cancellation: Promise<unknown>;
   /** Removes the migration from the table's record. */
@@ -76,18 +79,22 @@ export async function migrate(run: MigrationRun): Promise<boolean> {
 
 /** The effects of the chart, and what each leaves for the next. The chart guarantees their order. */
 class Attempt {
-  readonly #shards: MigratingShards;
+  readonly #shards: MigrationRun;
   #claim!: Fence;
   #copy: RowCopy | undefined;
   #sealedAt = 0;
 
-  constructor(shards: MigratingShards) {
+  constructor(shards: MigrationRun) {
     this.#shards = shards;
   }
 
   async start(): Promise<MigrationEvent> {
-    const { source, target, migration } = this.#shards;
-    const [token, before] = await Promise.all([issueToken(source, migration), initializeShard(target, null)]);
+    const { source, target, targetRange, migration } = this.#shards;
+    const [token, before] = await Promise.all([
+      issueToken(source, migration),
+      // This may overtake the target's first leader. Without the range, no shard would ever own those keys.
+      initializeShard(target, targetRange),
+    ]);
     this.#claim = { token, before };
     return { type: 'AttemptStarted', targetEpoch: before.handover };
   }

@@ -67,6 +67,8 @@ function migrationOf(shard: LocalShard): Migration | undefined {
 
 async function runMigration(shard: LocalShard, migration: Migration): Promise<void> {
   const { name, node, tables } = shard;
+  // From the record that lists the migration. A later one may already give the migrated keys to the target.
+  const targetRange = keyRangeOf(recordOf(shard), migration.to);
   const { store: target } = await tables.shard(migration.to);
   let isRunning = true;
   const awaitRequest = async () => {
@@ -78,6 +80,7 @@ async function runMigration(shard: LocalShard, migration: Migration): Promise<vo
       migration,
       source: node.sharedStore,
       target,
+      targetRange,
       hasLostLeadership: () => !leads(node) || isObsolete(),
       pause: (ms) => tables.changed(ms),
       cancellation: awaitRequest(),

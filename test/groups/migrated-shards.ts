@@ -19,6 +19,7 @@ import { includes, type Migration, type ShardRange } from '../../runtime/tables/
 export const places: ShardRange = { start: 'a' as ByteString, end: null };
 /** A leader that is never deposed or asked to cancel, and has no directory. */
 export const leading = {
+  targetRange: null,
   hasLostLeadership: () => false,
   pause: () => new Promise<void>((resolve) => setImmediate(resolve)),
   cancellation: new Promise<never>(() => undefined),

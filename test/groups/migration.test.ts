@@ -273,6 +273,16 @@ it('needs no extra read if the local replica knows that the target owns the rang
   expect(await answer).toMatchObject({ response: { kind: 'put' }, owned: places });
 });
 
+it('keeps the range of a neighbour that it merges into before that shard has initialized itself', async () => {
+  const [source] = await openParts();
+  const target = (await hosts().group('uninitialized'))[0]?.sharedStore as SharedStore;
+  const targetRange = { start: '' as ByteString, end: places.start };
+
+  expect(await migrate({ ...leading, migration: migrationOf(1), source, target, targetRange })).toBe(true);
+
+  expect((await initializeShard(target, targetRange)).places).toEqual({ start: '', end: null });
+});
+
 describe('a migration that is to be cancelled', () => {
   const rows = ['row 1', 'row 2'];
 

@@ -15,9 +15,9 @@ const row = (key: string) => ({ key: rowKey(key as ByteString), value: Buffer.fr
 function section(
   start: string,
   end: string | null,
-  [epoch = 0, term = 0, index = 0]: number[] = [],
+  [shard = 0, epoch = 0, term = 0, index = 0]: number[] = [],
 ): Section {
-  return { start: start as ByteString, end: end as ByteString | null, epoch, term, index };
+  return { start: start as ByteString, end: end as ByteString | null, shard, epoch, term, index };
 }
 
 async function keysIn(path: string): Promise<readonly string[]> {
@@ -72,10 +72,10 @@ describe('a backup file', () => {
   });
 });
 
-it('a key range comes from the highest epoch, then the latest log, or is missing', () => {
-  const beforeSplit = section('b', 'x', [1, 9, 900]);
-  const [target, laggingTarget] = [section('m', 'q', [2, 2, 5]), section('m', 'q', [2, 1, 7])];
-  const behind = section('b', 'x', [1, 9, 899]);
+it('a key range comes from the latest log of the shard with the highest epoch, or is missing', () => {
+  const beforeSplit = section('b', 'x', [1, 1, 9, 900]);
+  const [target, laggingTarget] = [section('m', 'q', [2, 2, 2, 5]), section('m', 'q', [2, 2, 1, 7])];
+  const behind = section('b', 'x', [1, 1, 9, 899]);
 
   expect(chooseSections([behind, laggingTarget, beforeSplit, target])).toEqual([
     { start: '', end: 'b', source: undefined },
@@ -84,4 +84,12 @@ it('a key range comes from the highest epoch, then the latest log, or is missing
     { start: 'q', end: 'x', source: beforeSplit },
     { start: 'x', end: null, source: undefined },
   ]);
+});
+
+it('a seal that was never committed does not outrank a later log of the same shard', () => {
+  // The deposed leader has logged the seal of migration 5. The shard went on without it, in a later term.
+  const [kept, sealed] = [section('', 'm', [1, 5, 1, 10]), section('m', null, [1, 4, 1, 10])];
+  const latest = section('', null, [1, 2, 2, 90]);
+
+  expect(chooseSections([kept, sealed, latest])).toEqual([{ start: '', end: null, source: latest }]);
 });

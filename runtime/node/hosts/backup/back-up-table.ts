@@ -114,7 +114,7 @@ class Backup {
       signal?.throwIfAborted();
     }
     if (!scan.isComplete) throw revisionLost();
-    await this.#writer.endSection({ start, end: scan.position, epoch: 0, term: 0, index: 0 });
+    await this.#writer.endSection({ start, end: scan.position, epoch: 0, shard: 0, term: 0, index: 0 });
     this.#done = { keys, bytes };
     this.#next = scan.position;
   }

@@ -29,7 +29,8 @@ export interface BackupHeader extends Pick<TableRecord, 'splitBy' | 'keepTogethe
 /** Describes the rows of one key range. Stored as JSON, so the field names are fixed. */
 export interface Section extends ShardRange {
   readonly epoch: number;
-  /** The last entry in the log of the replica. Both are 0 in the backup of a running cluster. */
+  /** The replica's shard, and the last entry in its log. All are 0 in the backup of a running cluster. */
+  readonly shard: number;
   readonly term: number;
   readonly index: number;
 }

@@ -11,13 +11,21 @@ export interface ChosenRange<Source> extends ShardRange {
 
 /** Returns consecutive ranges that cover the whole key space. */
 export function chooseSections<Source extends Section>(sections: readonly Source[]): ChosenRange<Source>[] {
-  const newestFirst = sections.toSorted(
-    (one, other) => other.epoch - one.epoch || other.term - one.term || other.index - one.index,
-  );
   const bounds = sections.flatMap(({ start, end }) => (end === null ? [start] : [start, end]));
   const starts = [...new Set(['' as ByteString, ...bounds])]
     .sort()
-    .map((start) => ({ start, source: newestFirst.find((section) => includes(section, start)) }))
+    .map((start) => ({ start, source: newest(sections.filter((section) => includes(section, start))) }))
     .filter(({ source }, at, all) => at === 0 || source !== all[at - 1]?.source);
   return starts.map((range, at) => ({ ...range, end: starts[at + 1]?.start ?? null }));
+}
+
+/**
+ * Each shard is represented by its latest log before epochs are compared. A deposed leader may have a higher
+ * epoch from a seal that was never committed, and lack the writes that were acknowledged afterwards.
+ */
+function newest<Source extends Section>(sections: readonly Source[]): Source | undefined {
+  const latestFirst = sections.toSorted((one, other) => other.term - one.term || other.index - one.index);
+  return latestFirst
+    .filter((section) => section === latestFirst.find(({ shard }) => shard === section.shard))
+    .sort((one, other) => other.epoch - one.epoch)[0];
 }

@@ -92,6 +92,8 @@ interface Replica extends Pick<Section, 'term' | 'index'> {
   readonly read: (request: RangeRequest) => KvResult | undefined;
 }
 
+type ShardReplica = Replica & Pick<Section, 'shard'>;
+
 function replay({ dataDir, identity, log }: StoppedHost, name: string): Promise<Replica> {
   return readGroup({ directory: dataDir, identity, log, name }, async (storage) => {
     const stateMachine = new NodeMachine(
@@ -139,7 +141,7 @@ async function saveTable(host: StoppedHost, name: string, record: TableRecord): 
       if (replica === undefined) continue;
       const keys = await saveReplica(
         writer,
-        replica,
+        { ...replica, shard: id },
         record.underWay.find(({ from }) => from === id),
       );
       saved.keys += keys;
@@ -151,7 +153,7 @@ async function saveTable(host: StoppedHost, name: string, record: TableRecord): 
 }
 
 /** Saves the range that the replica owns, and the one that `outgoing` has sealed. Returns the key count. */
-async function saveReplica(writer: BackupWriter, replica: Replica, outgoing: Migration | undefined) {
+async function saveReplica(writer: BackupWriter, replica: ShardReplica, outgoing: Migration | undefined) {
   const response = replica.read(readState);
   const state = stateIn(response);
   if (state === undefined) return 0;
@@ -173,7 +175,7 @@ interface SavedRange extends ShardRange {
   readonly revision: number;
 }
 
-async function saveRange(writer: BackupWriter, { read, term, index }: Replica, saved: SavedRange) {
+async function saveRange(writer: BackupWriter, { read, ...origin }: ShardReplica, saved: SavedRange) {
   const { start, end, epoch, revision } = saved;
   const rows = rowsOf(saved);
   let keys = 0;
@@ -185,7 +187,7 @@ async function saveRange(writer: BackupWriter, { read, term, index }: Replica, s
     keys += page.kvs.length;
     key = page.more ? (`${page.kvs.at(-1)?.key}\0` as ByteString) : null;
   }
-  await writer.endSection({ start, end, epoch, term, index });
+  await writer.endSection({ start, end, epoch, ...origin });
   return keys;
 }
 

@@ -6,7 +6,7 @@
 
 import type { NodeId } from '../../generated/vocabulary.ts';
 import type { RaftHost } from '../groups/raft-host.ts';
-import { RaftError } from '../raft/errors.ts';
+import { NotLeaderError, RaftError } from '../raft/errors.ts';
 import { openMap, type SharedMap } from '../shared/maps/shared-map.ts';
 import type { RaftNode } from '../shared/raft-node.ts';
 import { ReplicaSpace } from './replica-space.ts';
@@ -109,6 +109,7 @@ export class HostSpace {
       if (this.#directory.isStopped) return;
       this.#measure();
       this.#freeGarbage();
+      for (const host of this.#flagged) void this.#clearIfAbandoned(host);
       this.#scheduleUpkeep();
     });
   }
@@ -146,6 +147,19 @@ export class HostSpace {
     }
     this.#isFull = this.#usedBytes >= this.quotaBytes * (this.#isFull ? RESUME_SHARE : 1);
     void this.#publish();
+  }
+
+  /**
+   * A host cannot clear its own flag after it was rolled back to the previous release, or restarted without
+   * opening a table. It is reachable then, so the flag would block the writes to its shards for ever.
+   */
+  async #clearIfAbandoned(host: string): Promise<void> {
+    if (host === this.#host.id || !this.isFull(host)) return;
+    const isAbandoned = await this.#host.links.calls.call(host as NodeId, 'report', new Uint8Array(0)).then(
+      () => false,
+      (cause: unknown) => cause instanceof NotLeaderError,
+    );
+    if (isAbandoned) await this.#flags.delete(host).catch(() => undefined);
   }
 
   /** Makes this host's flag match its state. After a failure, the next measurement tries again. */

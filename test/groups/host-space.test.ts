@@ -3,6 +3,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import type { NodeId } from '../../generated/vocabulary.ts';
 import { HostTables } from '../../runtime/tables/host-tables.ts';
 import { openTable, type Table } from '../../runtime/tables/table.ts';
 import { OpenedHosts, whenPossible } from './opened-hosts.ts';
@@ -76,6 +77,17 @@ describe('a host at its quota', () => {
     await hosts.stop('h1');
 
     await whenPossible(() => two.set('b', 'x'));
+  });
+
+  it('does not block the others after a restart without tables, or with the previous release', async () => {
+    const { hosts, tables } = await withSmallHost(3);
+    await fill(tables[1]);
+    await hosts.stop('h1');
+
+    await hosts.start('h1');
+
+    await expect.poll(() => hosts.host('h2').links.isReachable('h1' as NodeId)).toBe(true);
+    await whenPossible(() => tables[1].set('b', 'x'));
   });
 });
 

@@ -261,6 +261,18 @@ describe('the planner', () => {
     expect(cluster.record).toMatchObject({ underWay: [], cancelled: [1], parts: [{ id: 1 }] });
   });
 
+  it('demotes no healthy voter while a host may run the previous release', () => {
+    const cluster = new PlannedCluster(['h1', 'h2', 'h3', 'h4']);
+    cluster.version = 1;
+
+    cluster.settle();
+    expect(cluster.view.voters).toHaveLength(4);
+
+    cluster.version = 2;
+    cluster.settle();
+    expect(cluster.view.voters).toHaveLength(3);
+  });
+
   it('keeps the number of replicas of a table that the previous release has created', () => {
     const cluster = clusterOf('123', ['1', '23']);
     const { copies: _, ...record } = cluster.record;

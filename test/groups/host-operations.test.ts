@@ -1,15 +1,20 @@
 /** What an operator does with hosts and tables, on real files and sockets. */
 
-import { expect, it } from 'vitest';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { expect, it, vi } from 'vitest';
+import type { NodeId } from '../../generated/vocabulary.ts';
 import type { RaftHost } from '../../runtime/groups/raft-host.ts';
 import { hostMetrics } from '../../runtime/node/metrics/host-metrics.ts';
+import type { ByteString } from '../../runtime/store/byte-string.ts';
 import { dropTable, TableDroppedError } from '../../runtime/tables/drop-table.ts';
 import { removeHost, retireHost } from '../../runtime/tables/host-operations.ts';
+import { HostTables } from '../../runtime/tables/host-tables.ts';
 import { MigrationCancelledError } from '../../runtime/tables/manual-migration.ts';
 import { openTable } from '../../runtime/tables/table.ts';
+import { addMigration, planMove } from '../../runtime/tables/table-record.ts';
 import { type TablesStatus, tablesStatus } from '../../runtime/tables/tables-status.ts';
 import { eventually, pollPause } from '../process/eventually.ts';
-import { OpenedHosts } from './opened-hosts.ts';
+import { OpenedHosts, whenPossible } from './opened-hosts.ts';
 
 const options = { splitBy: 'range' } as const;
 
@@ -101,4 +106,39 @@ it('cancels a move, and drops a table for all its handles, even if a shard is go
   expect(await next.get('pear')).toBeUndefined();
   await expect(one.get('apple')).rejects.toThrow(TableDroppedError);
   await expect(two.set('apple', 2)).rejects.toThrow(TableDroppedError);
+});
+
+it('does not take a host for dead because the caller has just started, and is still connecting', async () => {
+  const hosts = await OpenedHosts.open();
+  await hosts.table('orders', options);
+  await hosts.stop('h1');
+  const h1 = await hosts.start('h1');
+  await eventually('h1 connects', () => ['h2', 'h3'].every((host) => h1.links.isReachable(host as NodeId)));
+  const connecting = vi.spyOn(h1.links, 'isReachable').mockImplementation((host) => host !== 'h3');
+
+  const refused = expect(removeHost(h1, 'h3')).rejects.toThrow('it is running');
+  await HostTables.of(h1);
+  await nextTurn();
+  connecting.mockRestore();
+
+  await refused;
+});
+
+it('refuses to drop a table while the target of a migration has no quorum', async () => {
+  // Below table version 2, the planner cannot cancel the migration meanwhile.
+  const hosts = await OpenedHosts.stopped({ machineVersionDelayMs: 2 ** 30 });
+  await hosts.reopen();
+  const [one] = await hosts.table<number>('orders', options);
+  const tables = await HostTables.of(hosts.host('h1'));
+  await one.set('pear', 1);
+  await hosts.stop('h3');
+  await whenPossible(() =>
+    tables.change('orders', (known) => {
+      const plan = known && planMove(known, '' as ByteString, { id: 99, members: ['h3'] });
+      return known && plan && known.underWay.length === 0 ? addMigration(known, plan) : known;
+    }),
+  );
+
+  await expect(dropTable(hosts.host('h1'), 'orders')).rejects.toThrow('its shard on h3 has no quorum');
+  expect(await whenPossible(() => one.get('pear'))).toBe(1);
 });

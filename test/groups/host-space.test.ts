@@ -4,6 +4,7 @@ import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { NodeId } from '../../generated/vocabulary.ts';
+import { openMap } from '../../runtime/shared/maps/shared-map.ts';
 import { HostTables } from '../../runtime/tables/host-tables.ts';
 import { openTable, type Table } from '../../runtime/tables/table.ts';
 import { OpenedHosts, whenPossible } from './opened-hosts.ts';
@@ -81,12 +82,17 @@ describe('a host at its quota', () => {
 
   it('does not block the others after a restart without tables, or with the previous release', async () => {
     const { hosts, tables } = await withSmallHost(3);
-    await fill(tables[1]);
+    const isReachable = () => hosts.host('h2').links.isReachable('h1' as NodeId);
+    const flags = openMap((await HostTables.of(hosts.host('h2'))).directory.node, 'full hosts');
     await hosts.stop('h1');
+    await expect.poll(isReachable).toBe(false);
+    // As if the host had been full when it stopped.
+    await whenPossible(() => flags.set('h1', true));
 
     await hosts.start('h1');
 
-    await expect.poll(() => hosts.host('h2').links.isReachable('h1' as NodeId)).toBe(true);
+    await expect.poll(() => flags.get('h1')).toBeUndefined();
+    await expect.poll(isReachable).toBe(true);
     await whenPossible(() => tables[1].set('b', 'x'));
   });
 });

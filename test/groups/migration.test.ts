@@ -273,7 +273,7 @@ it('needs no extra read if the local replica knows that the target owns the rang
   expect(await answer).toMatchObject({ response: { kind: 'put' }, owned: places });
 });
 
-it('keeps the range of a neighbour that it merges into before that shard has initialized itself', async () => {
+it('keeps the range of a merge target that has not initialized itself yet', async () => {
   const [source] = await openParts();
   const target = (await hosts().group('uninitialized'))[0]?.sharedStore as SharedStore;
   const targetRange = { start: '' as ByteString, end: places.start };

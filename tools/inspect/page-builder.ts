@@ -1,7 +1,7 @@
 /** Builds the inspector as static files. Simulations, tours and traces work on any web server. */
 
 import { join } from 'node:path';
-import { build } from 'vite';
+import { build, type Plugin } from 'vite';
 import { repository } from '../build/repository.ts';
 
 /** Modules that only tours and explanations need, which are loaded lazily. */
@@ -28,6 +28,22 @@ const groups = [
   },
 ];
 
+/** An element of a guarantee's list of lemmas, as the formatter indents it. */
+const LEMMA = /^ {4}\{\n(?: {6}.*\n)+ {4}\},\n/gm;
+
+/**
+ * The playground runs only a lemma's `check`. Leaving out the rest of the proof, which only `verify` needs,
+ * keeps the first download small.
+ */
+const onlyStateChecks: Plugin = {
+  name: 'only-state-checks',
+  enforce: 'pre',
+  transform: {
+    filter: { id: /\/spec\/lemmas\/[\w-]+\.ts$/ },
+    handler: (code) => code.replace(LEMMA, (lemma) => (/^ {6}check:/m.test(lemma) ? lemma : '')),
+  },
+};
+
 /**
  * Empties the folder first. Sets NODE_ENV, because under vitest vite would bundle the larger development
  * builds of packages.
@@ -41,6 +57,7 @@ export async function buildPage(outDir: string): Promise<void> {
     base: './',
     logLevel: 'warn',
     mode: 'production',
+    plugins: [onlyStateChecks],
     // The trace worker imports the reader for each format on demand.
     worker: { format: 'es' },
     oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },

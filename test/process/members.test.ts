@@ -75,6 +75,9 @@ async function startInitialVoters(): Promise<void> {
   await cluster.until('every member has been announced', async () =>
     (await cluster.members('a')).every((member) => 'clientURLs' in member),
   );
+  // A server that was killed before its first write would report that the cluster has not begun. It responds
+  // to a linearizable read only after it has applied entries, which are then durable.
+  await Promise.all(initialVoters.map((name) => cluster.members(name)));
 }
 
 it('an initial voter without its disk is rejected', async () => {

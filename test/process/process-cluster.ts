@@ -209,6 +209,12 @@ export class ProcessCluster {
     const restarted = this.launch(starter, 'new', names, flags);
     await restarted.listening();
     await this.until(`${starter} follows ${leader}`, async () => restarted.leaderId === leader);
+    // With these timeouts a lost vote is never repeated, so the followers must have reconnected as well.
+    for (const name of names)
+      await this.until(`${name} is connected to all others`, async () => {
+        const metrics = await (await fetch(`${this.endpointOf(name)}/metrics`)).text();
+        return metrics.match(/^raftchart_peer_reachable\{.*\} 1$/gm)?.length === names.length - 1;
+      });
   }
 
   /**

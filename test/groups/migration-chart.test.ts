@@ -56,7 +56,10 @@ describe('the model checker finds', () => {
   });
 
   it('that every migration ends, in spite of crashes and requests to cancel it', () => {
-    expect(exploreSystem(withReliableNetwork(2), limits)).toMatchObject({ verdict: 'safe', vacuous: [] });
+    expect(exploreSystem(withReliableNetwork(2), limits)).toMatchObject({
+      verdict: 'safe',
+      coverage: { vacuous: [] },
+    });
   });
 
   it('that a migration may never end if the source refuses to seal twice', () => {

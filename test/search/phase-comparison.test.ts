@@ -32,7 +32,7 @@ it('steps with other effects are found', () => {
   expect(comparison?.differences).toBeGreaterThan(0);
 });
 
-it('a difference is found although later steps hide it', () => {
+it('each difference is found, although later steps hide it or earlier ones differ too', () => {
   const countsOwnVoteEarly: ServerCore = {
     start: generatedCore.start,
     step: (server, event, effects) => {
@@ -46,10 +46,12 @@ it('a difference is found although later steps hide it', () => {
   const after = before.copy();
   after.take({ kind: 'event', server: 0, event: { type: 'ElectionRequested' }, slowness: slowDisk });
   after.take({ kind: 'crash', server: 0, keptCount: 0, keepsSnapshot: false });
+  after.take({ kind: 'event', server: 1, event: { type: 'ElectionRequested' }, slowness: slowDisk });
 
-  const different = new PhaseComparison(generatedCore, countsOwnVoteEarly).firstDifference(before, after);
+  const found = new PhaseComparison(generatedCore, countsOwnVoteEarly).divergences(before, after);
 
-  expect(different?.lastAction?.action).toMatchObject({ event: { type: 'ElectionRequested' } });
+  const request = { event: { type: 'ElectionRequested' } };
+  expect(found.map(({ run }) => run.lastAction?.action)).toMatchObject([request, request]);
 });
 
 it('a new field alone makes no difference', () => {

@@ -8,8 +8,10 @@ export interface ClusterSettings {
   readonly size: number;
   /** The number of voters in the first configuration. */
   readonly voters: number;
+  /** The index of the first of these voters, because a rule may depend on the order of names. Default: 0. */
+  readonly firstVoter?: number;
   /**
-   * If true, the servers beyond `voters` are learners in the first configuration. Otherwise they start with
+   * If true, the other servers are learners in the first configuration. Otherwise they start with
    * an empty configuration.
    */
   readonly hasLearners?: boolean;

@@ -12,8 +12,15 @@ import type { SearchedServer } from './searched-server.ts';
 export interface Comparison {
   /** The number of steps in which both cores behaved the same. */
   readonly steps: number;
-  /** The number of phases in which they diverged. */
+  /** The number of steps in which they diverged. */
   readonly differences: number;
+}
+
+export interface Divergence {
+  /** The edited core's run, up to and including the action in which the cores diverge. */
+  readonly run: Run;
+  /** The transitions that the edited core took in that action. */
+  readonly branches: readonly number[];
 }
 
 export class PhaseComparison implements Comparison {
@@ -23,26 +30,32 @@ export class PhaseComparison implements Comparison {
   readonly #new: RunContext;
 
   constructor(oldCore: ServerCore, newCore: ServerCore) {
-    const effects = new RunEffects();
-    this.#old = { core: oldCore, effects };
-    this.#new = { core: newCore, effects };
+    this.#old = { core: oldCore, effects: new RunEffects() };
+    this.#new = { core: newCore, effects: new RunEffects() };
   }
 
   /**
-   * `after` begins with the actions of `before`. Replays the actions between them on both
-   * cores. Returns the edited core's run up to and including the first action in which the cores diverge, or
-   * null. It stops there because later actions may hide the divergence.
+   * `after` begins with the actions of `before`. Replays the actions between them on both cores. After a
+   * divergence both continue from the edited core's state, so that a frequent one does not hide a rare one.
    */
-  firstDifference(before: Run, after: Run): Run | null {
-    const old = before.copy(this.#old);
-    const now = before.copy(this.#new);
-    const actions = listActions(after.lastAction).slice(listActions(before.lastAction).length);
-    const same = takeInBoth(old, now, actions);
-    this.#new.effects.branches.length = 0;
-    this.steps += same;
-    if (same === actions.length) return null;
-    this.differences += 1;
-    return now.copy(after.context);
+  divergences(before: Run, after: Run): readonly Divergence[] {
+    const found: Divergence[] = [];
+    const { branches } = this.#new.effects;
+    let old = before.copy(this.#old);
+    let now = before.copy(this.#new);
+    for (const action of listActions(after.lastAction).slice(listActions(before.lastAction).length)) {
+      branches.length = 0;
+      if (isSameStep(old, now, action)) {
+        this.steps += 1;
+        continue;
+      }
+      found.push({ run: now, branches: branches.slice() });
+      old = now.copy(this.#old);
+      now = now.copy();
+    }
+    this.#old.effects.branches.length = 0;
+    this.differences += found.length;
+    return found;
   }
 }
 
@@ -51,21 +64,14 @@ export class PhaseComparison implements Comparison {
  * divergence.
  */
 export function takeInBoth(old: Run, now: Run, actions: readonly Action[]): number {
-  const divergence = actions.findIndex((action) => {
-    const sentBefore = now.messages.length;
-    return old.take(action) !== now.take(action) || !isSameAfter(action, { old, now, sentBefore });
-  });
+  const divergence = actions.findIndex((action) => !isSameStep(old, now, action));
   return divergence < 0 ? actions.length : divergence;
 }
 
-interface Compared {
-  readonly old: Run;
-  readonly now: Run;
-  readonly sentBefore: number;
-}
-
-/** The runs were the same before the action, so only its server and the latest messages can differ. */
-function isSameAfter(action: Action, { old, now, sentBefore }: Compared): boolean {
+/** The runs are the same before the action, so only its server and the latest messages can differ. */
+function isSameStep(old: Run, now: Run, action: Action): boolean {
+  const sentBefore = now.messages.length;
+  if (old.take(action) !== now.take(action)) return false;
   if (old.messages.length !== now.messages.length) return false;
   if (old.safety.committed.length !== now.safety.committed.length) return false;
   const sent = Math.max(0, sentBefore - 1);

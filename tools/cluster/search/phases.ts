@@ -25,6 +25,8 @@ export interface EventMix {
   readonly takeovers?: number;
   /** The probability of another invented message after a phase. */
   readonly inventions?: number;
+  /** The receiver of such a message often gets an event just before it, so that other guards hold. */
+  readonly racedType?: string;
 }
 
 /** The maximum number of deliveries in a row, because an edited spec may exchange messages forever. */
@@ -37,6 +39,7 @@ const MAX_ELECTIONS = 3;
 
 interface Delivery {
   readonly random: SeededRandom;
+  readonly mix: EventMix;
   readonly slowness?: Slowness;
   readonly most?: number;
   /**
@@ -53,6 +56,9 @@ type Milestone = 'election' | 'commit' | 'change';
 /** A bit mask of all servers. */
 const everyone = ({ servers }: Run) => (1 << servers.length) - 1;
 
+const leadersOf = ({ servers }: Run) =>
+  servers.reduce((bits, { live }, index) => (leads(live) ? bits | (1 << index) : bits), 0);
+
 const electionTimer = serverTimers.indexOf('electionTimeout');
 const minimumTimer = serverTimers.indexOf('minimumElectionTimeout');
 
@@ -64,9 +70,9 @@ export function takePhase(run: Run, random: SeededRandom, mix: EventMix): void {
     run.take({ kind: 'time', ms: random.pick([0.1, 0.3, 0.6]) * TIMEOUT_MS });
   if (happens(0.3)) repair(run, random);
   const hasLeader = run.servers.some(({ live }) => leads(live) && live.currentTerm === run.safety.ledTerm);
-  if (happens(hasLeader ? takeovers : 0.7)) passTakeover(run, random, kinds);
-  else if (hasLeader && happens(0.1)) passFaultFreePeriod(run, random);
-  else passBusyPeriod(run, random, kinds);
+  if (happens(hasLeader ? takeovers : 0.7)) passTakeover(run, random, mix);
+  else if (hasLeader && happens(0.1)) passFaultFreePeriod(run, random, mix);
+  else passBusyPeriod(run, random, mix);
   while (happens(leaderEvents)) actOn(({ live }) => leads(live), run, random, random.pick(kinds));
   while (happens(0.3)) deliverOld(run, random);
   while (happens(inventions)) run.take({ ...drawInvention(run, random), slowness: drawSlowness(random) });
@@ -74,6 +80,11 @@ export function takePhase(run: Run, random: SeededRandom, mix: EventMix): void {
   const fault = random.pick(['crash', 'disk']);
   if (kinds.includes(fault) && happens(0.25))
     actOn(({ disk }) => disk.orders.length > 0 || disk.snapshot !== null, run, random, fault);
+}
+
+export function restartAll(run: Run, random: SeededRandom): void {
+  for (const { live } of [...run.servers])
+    if (run.safety.violation === null) actOn((one) => one.live.id === live.id, run, random, 'crash');
 }
 
 /** Gives an event of this kind to one of the servers that fit, if there is any. */
@@ -102,7 +113,8 @@ const drawSlowness = (random: SeededRandom): Slowness =>
     ? 0
     : random.pick([slowDisk, slowDisk, slowMachine, slowSnapshot, slowDisk | slowSnapshot]);
 
-function passBusyPeriod(run: Run, random: SeededRandom, kinds: EventMix['kinds']): void {
+function passBusyPeriod(run: Run, random: SeededRandom, mix: EventMix): void {
+  const { kinds } = mix;
   let connected = random.chance(0.6) ? drawConnected(run, random) : everyone(run);
   const slowness = drawSlowness(random);
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
@@ -120,28 +132,20 @@ function passBusyPeriod(run: Run, random: SeededRandom, kinds: EventMix['kinds']
   }
   const most = random.chance(0.8) ? MAX_ARRIVALS : random.below(6);
   const silent = random.chance(0.15) ? 1 << random.below(run.servers.length) : 0;
-  deliverAmong(run, connected, { random, slowness, most, silent, endsWith: drawMilestone(random) });
+  deliverAmong(run, connected, { random, mix, slowness, most, silent, endsWith: drawMilestone(random) });
 }
 
 /**
  * A leader does something of which few servers learn, and another one campaigns without it. Otherwise logs
  * would rarely conflict.
  */
-function passTakeover(run: Run, random: SeededRandom, kinds: EventMix['kinds']): void {
-  const leaders = run.servers.reduce(
-    (bits, { live }, index) => (leads(live) ? bits | (1 << index) : bits),
-    0,
-  );
-  for (let count = leaders === 0 ? 0 : random.below(3); count > 0; count -= 1)
-    actOn(
-      ({ live }) => leads(live),
-      run,
-      random,
-      random.pick(['proposal', kinds.includes('change') ? 'change' : 'proposal', random.pick(kinds)]),
-    );
+function passTakeover(run: Run, random: SeededRandom, mix: EventMix): void {
+  const leaders = leadersOf(run);
+  if (leaders !== 0) keepLeaderBusy(run, random, mix);
   if (random.chance(0.4))
     deliverAmong(run, drawConnected(run, random) | leaders, {
       random,
+      mix,
       most: random.between(1, 4),
       slowness: drawSlowness(random),
     });
@@ -152,7 +156,7 @@ function passTakeover(run: Run, random: SeededRandom, kinds: EventMix['kinds']):
   // Meanwhile the leader may renew its lease with some servers.
   if (run.settings.limits.leaseLimits && random.chance(0.5)) {
     actOn(({ live }) => leads(live), run, random, 'heartbeat');
-    deliverAmong(run, drawConnected(run, random) | leaders, { random });
+    deliverAmong(run, drawConnected(run, random) | leaders, { random, mix });
   }
   const mayLead = ({ live }: SearchedServer) =>
     !leads(live) &&
@@ -163,8 +167,20 @@ function passTakeover(run: Run, random: SeededRandom, kinds: EventMix['kinds']):
   const endsWith = random.chance(0.3) ? 'election' : drawMilestone(random);
   for (let attempt = 0; attempt < MAX_ELECTIONS && run.safety.ledTerm === ledTerm; attempt += 1) {
     actOn(mayLead, run, random, 'election');
-    deliverAmong(run, connected, { random, endsWith });
+    // A rival splits the votes, and may then follow another leader than it has voted for.
+    if (random.chance(0.2)) actOn(mayLead, run, random, 'election');
+    deliverAmong(run, connected, { random, mix, endsWith });
   }
+}
+
+function keepLeaderBusy(run: Run, random: SeededRandom, { kinds }: EventMix): void {
+  for (let count = random.below(3); count > 0; count -= 1)
+    actOn(
+      ({ live }) => leads(live),
+      run,
+      random,
+      random.pick(['proposal', kinds.includes('change') ? 'change' : 'proposal', random.pick(kinds)]),
+    );
 }
 
 function drawConnected({ servers }: Run, random: SeededRandom): number {
@@ -200,19 +216,33 @@ const drawMilestone = (random: SeededRandom): Milestone | null =>
 /** Delivers messages among these servers, mostly in order, until none is left. */
 function deliverAmong(run: Run, connected: number, delivery: Delivery): void {
   const { random, slowness = 0, most = MAX_ARRIVALS, endsWith = null, silent = 0 } = delivery;
-  const isIn = (servers: number, name: string) => (servers & (1 << indexOfServer(name))) !== 0;
-
   for (let count = 0; count < most && run.safety.violation === null; count += 1) {
-    const indexes: number[] = [];
-    for (const [index, { to, message }] of run.messages.entries())
-      if (isIn(connected, to) && isIn(connected & ~silent, message.from)) indexes.push(index);
+    const indexes = messagesAmong(run, connected & ~silent, connected);
     if (indexes.length === 0) return;
     const index = random.chance(0.85) ? (indexes[0] as number) : random.pick(indexes);
-    const receiver = indexOfServer((run.messages[index] as (typeof run.messages)[number]).to);
+    const sending = run.messages[index] as Sending;
+    const receiver = indexOfServer(sending.to);
+    race(run, sending, delivery);
     const before = progressTowards(run, receiver, endsWith);
-    deliver(run, index, slowness);
+    if (run.safety.violation === null) deliver(run, index, slowness);
     if (progressTowards(run, receiver, endsWith) > before) return;
   }
+}
+
+/** The indexes of the messages in flight from these senders to these receivers. */
+function messagesAmong({ messages }: Run, senders: number, receivers: number): readonly number[] {
+  const isIn = (servers: number, name: string) => (servers & (1 << indexOfServer(name))) !== 0;
+  const indexes: number[] = [];
+  for (const [index, { to, message }] of messages.entries())
+    if (isIn(receivers, to) && isIn(senders, message.from)) indexes.push(index);
+  return indexes;
+}
+
+/** May give the receiver an event just before the message arrives. */
+function race(run: Run, { to, message: { type } }: Sending, { random, mix }: Delivery): void {
+  // Replication is most of the traffic, and the cluster must still make progress.
+  if (type === mix.racedType && random.chance(type.startsWith('AppendEntries') ? 0.05 : 0.4))
+    actOn(({ live }) => live.id === to, run, random, random.pick(mix.kinds));
 }
 
 /** A number that increases when the awaited event occurs on the server. */
@@ -244,13 +274,13 @@ function arrivalOf(messages: readonly Sending[], index: number): Extract<Action,
  * Lets a few election timeouts pass without faults, so that learners catch up, membership changes complete,
  * and leaders perform their automatic promotions and transfers.
  */
-function passFaultFreePeriod(run: Run, random: SeededRandom): void {
+function passFaultFreePeriod(run: Run, random: SeededRandom, mix: EventMix): void {
   for (let periods = random.pick([1, 1, 2, 3]); periods > 0; periods -= 1)
     for (const timer of serverTimers.keys())
       for (const server of run.servers.keys()) {
         const { live, timers } = run.servers[server] as (typeof run.servers)[number];
         if (!leads(live) || (timers[timer] as number) < 0) continue;
         run.take({ kind: 'timer', server, timer });
-        deliverAmong(run, everyone(run), { random, endsWith: drawMilestone(random) });
+        deliverAmong(run, everyone(run), { random, mix, endsWith: drawMilestone(random) });
       }
 }

@@ -3,6 +3,7 @@
  * kinds reaches rarer states than all kinds together.
  */
 
+import { eventFields } from '../../../generated/event-fields.ts';
 import type { SeededRandom } from '../../explore/seeded-random.ts';
 import { snapshotBytes } from '../explore/snapshot-writes.ts';
 import { type ClusterSettings, nameOfServer, TIMEOUT_MS } from './cluster-settings.ts';
@@ -34,7 +35,10 @@ const sizes: readonly (readonly [servers: number, voters: number])[] = [
 /** The event kinds that renew a lease or rely on it, or replace a leader that has one. */
 const leaseKinds: ReadonlySet<string> = new Set(['heartbeat', 'read', 'transfer']);
 
-export function drawRound(random: SeededRandom): Round {
+export const messageTypes = Object.keys(eventFields).filter((type) => eventFields[type]?.from !== undefined);
+
+/** `editedTypes` are the message types whose transitions an edit affects. */
+export function drawRound(random: SeededRandom, editedTypes: readonly string[] = []): Round {
   const [size, voters] = random.pick(sizes);
   const hasSpare = voters < size;
   const limits = drawLimits(random, size);
@@ -50,6 +54,7 @@ export function drawRound(random: SeededRandom): Round {
     settings: {
       size,
       voters,
+      firstVoter: random.below(size),
       ...limits,
       hasLearners: hasSpare && random.chance(0.5),
       learnersBecomeVoters: random.chance(0.5),
@@ -60,6 +65,7 @@ export function drawRound(random: SeededRandom): Round {
       loss: random.pick([0.1, 0.5]),
       leaderEvents: random.pick([0, 0.5, 0.7]),
       takeovers: random.pick([0.05, 0.15, 0.3]),
+      racedType: random.pick(editedTypes.length > 0 && random.chance(0.6) ? editedTypes : messageTypes),
     },
   };
 }

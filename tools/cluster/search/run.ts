@@ -415,9 +415,10 @@ export class Run {
 
 /** The configuration that a server is started with. */
 function firstConfiguration(settings: ClusterSettings, index: number): Configuration {
-  const { size, voters, hasLearners, learnersBecomeVoters } = settings;
-  const servers = Array.from({ length: size }, (_, other) => nameOfServer(other));
-  const first = simpleConfiguration(index < voters || hasLearners ? servers.slice(0, voters) : []);
+  const { size, voters, firstVoter = 0, hasLearners, learnersBecomeVoters } = settings;
+  const servers = Array.from({ length: size }, (_, other) => nameOfServer((firstVoter + other) % size));
+  const members = servers.slice(0, voters).sort();
+  const first = simpleConfiguration(hasLearners || members.includes(nameOfServer(index)) ? members : []);
   const kind = learnersBecomeVoters ? 'addFutureVoter' : 'addLearner';
   const learners = servers.slice(voters).map((id): MemberChange => ({ kind, id, address: '' }));
   return (hasLearners && changedConfiguration(first, learners)) || first;

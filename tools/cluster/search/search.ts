@@ -5,16 +5,18 @@
 
 import type { ServerCore } from '../../../runtime/raft/server-core.ts';
 import { SeededRandom } from '../../explore/seeded-random.ts';
-import { type Action, listActions } from './actions.ts';
+import { listActions } from './actions.ts';
 import { checkLiveness, type Finding, findingIn, findingOf, repeat, repeatActions } from './finding.ts';
 import { designInvariants, LemmaChecker } from './lemma-checker.ts';
 import { type ModelFinding, models } from './models.ts';
 import { type Comparison, PhaseComparison } from './phase-comparison.ts';
-import { takePhase } from './phases.ts';
-import { drawLimits, drawRound, type Round } from './rounds.ts';
+import { restartAll, takePhase } from './phases.ts';
+import { type Prefix, PrefixPool } from './prefix-pool.ts';
+import { drawLimits, drawRound, messageTypes, type Round } from './rounds.ts';
 import type { Run, RunContext } from './run.ts';
 import { RunEffects } from './run-effects.ts';
 import { RunPool } from './run-pool.ts';
+import { searchedBranches } from './searched-branches.ts';
 import { shorten } from './shorten.ts';
 import { classOfState } from './state-classes.ts';
 
@@ -50,18 +52,16 @@ export interface SearchResult {
   readonly comparison: Comparison | null;
 }
 
-/** The start of a run, which further phases continue. */
-interface Prefix extends Round {
-  readonly actions: readonly Action[];
-}
-
 /** A round has this many checked runs, and then explores one cluster for EXPLORED_PHASES. */
 const CHECKED_RUNS = 15;
 const RUN_PHASES = 30;
 const EXPLORED_PHASES = 300;
 /** The phases that a checked run adds to a prefix. */
 const CONTINUED_PHASES = 10;
-const MAX_PREFIXES = 300;
+/** Until this many divergences are known, half of the phases with an affected transition are compared. */
+const WANTED_DIVERGENCES = 300;
+/** The first phases that take an affected transition are all compared, up to this many. */
+const RARE_COUNT = 100;
 const PHASES_AFTER_FINDING = 20_000;
 
 /** Deterministic, if `mayContinue` is. */
@@ -74,10 +74,16 @@ class Search {
   readonly #random: SeededRandom;
   readonly #context: RunContext;
   readonly #affected: ReadonlySet<number>;
+  /** The message types of the affected transitions. */
+  readonly #editedTypes: readonly string[];
   readonly #comparison: PhaseComparison | null;
   readonly #taken = new Set<number>();
-  /** Runs up to a step in which the cores diverge, by the coarse class of their state. */
-  readonly #divergences = new Map<number, Prefix>();
+  /** The number of phases that have taken each affected transition. */
+  readonly #affectedPhases = new Map<number, number>();
+  /** Runs up to a step in which the cores diverge. */
+  readonly #divergences: PrefixPool;
+  /** Runs up to an affected transition. A divergence may be only a few steps away from them. */
+  readonly #approaches: PrefixPool;
   /** Runs up to a broken lemma, without invented messages. A safety violation may follow them. */
   readonly #brokenRuns: Prefix[] = [];
   /** How often each coarse state class was new in an exploration. */
@@ -92,7 +98,11 @@ class Search {
     this.#options = options;
     this.#random = new SeededRandom(options.seed, 'search');
     this.#context = { core: options.core, effects: new RunEffects() };
+    this.#divergences = new PrefixPool(this.#random);
+    this.#approaches = new PrefixPool(this.#random);
     this.#affected = options.affectedBranches ?? new Set();
+    const events = [...this.#affected].map((branch) => searchedBranches[branch]?.on);
+    this.#editedTypes = messageTypes.filter((type) => events.includes(type));
     this.#comparison = options.oldCore ? new PhaseComparison(options.oldCore, options.core) : null;
   }
 
@@ -134,18 +144,17 @@ class Search {
     return shorten(finding, (fewer) => repeat(fewer, this.#context));
   }
 
-  /** An empty run, or one that ends at a divergence or a few actions before it. */
+  /** An empty run, or one that ends at a divergence, at an affected transition, or a few actions before. */
   #drawPrefix(mayInvent = this.#findings.lemma === undefined): Prefix {
     const random = this.#random;
-    const known = [...this.#divergences.values()].filter((one) => mayInvent || !hasInventions(one));
-    const isKnown = random.chance(Math.min(0.5, 0.1 * known.length));
-    const { actions, ...round } = isKnown
-      ? this.#remixed(random.pick(known))
-      : { ...drawRound(random), actions: [] };
+    const known = this.#divergences.draw(0.5, mayInvent) ?? this.#approaches.draw(0.3, mayInvent);
+    const { actions, ...round } = known
+      ? this.#remixed(known)
+      : { ...drawRound(random, this.#editedTypes), actions: [] };
     return {
       // The same divergence may matter only with other limits, for example with leases.
       settings:
-        isKnown && random.chance(0.3)
+        known && random.chance(0.3)
           ? { ...round.settings, ...drawLimits(random, round.settings.size) }
           : round.settings,
       eventMix: { ...round.eventMix, inventions: mayInvent ? random.pick([0, 0.3, 0.6]) : 0 },
@@ -155,7 +164,7 @@ class Search {
 
   /** What follows a prefix may need other kinds of events than those that led to it. */
   #remixed(prefix: Prefix): Prefix {
-    const { eventMix } = this.#random.chance(0.3) ? prefix : drawRound(this.#random);
+    const { eventMix } = this.#random.chance(0.3) ? prefix : drawRound(this.#random, this.#editedTypes);
     return { ...prefix, eventMix: { ...eventMix, inventions: 0 } };
   }
 
@@ -172,12 +181,16 @@ class Search {
       this.#phases += 1;
       takePhase(run, random, prefix.eventMix);
     }
-    const isAffected = this.#countBranches();
+    const affected = this.#countBranches();
     const { brokenInvariant } = observer;
     if (brokenInvariant !== null) this.#record(findingIn(run, 'invariant', brokenInvariant), prefix);
     const finding = findingOf(run, observer) ?? (isReal ? checkLiveness(run) : null);
-    if (finding !== null) this.#record(finding, prefix);
-    else if (this.#isCompared(isAffected)) this.#compare(repeatActions(prefix, this.#context), run, prefix);
+    if (finding !== null) return this.#record(finding, prefix);
+    if (this.#isCompared(affected)) this.#compare(repeatActions(prefix, this.#context), run, prefix);
+    // Frequent crashes would keep runs from getting far, but at the end they cost nothing.
+    restartAll(run, random);
+    const afterRestart = findingOf(run, observer);
+    if (afterRestart !== null) this.#record(afterRestart, prefix);
   }
 
   /**
@@ -194,16 +207,21 @@ class Search {
       takePhase(run, random, prefix.eventMix);
       const isRare =
         run.safety.violation === null && pool.add(run, this.#context.effects.branches) && this.#isRare(run);
-      const isAffected = this.#countBranches();
+      const affected = this.#countBranches();
       const finding =
         findingOf(run) ?? (isRare && !run.hasInventions && random.chance(0.5) ? checkLiveness(run) : null);
       if (finding !== null) this.#record(finding, prefix);
       this.#countBranches();
       if (finding !== null || this.#findings.lemma !== undefined) continue;
-      const isNewDivergence = this.#isCompared(isAffected) && this.#compare(before, run, prefix);
+      this.#keepApproaches(run, affected, prefix);
+      const isNewDivergence = this.#isCompared(affected) && this.#compare(before, run, prefix);
       if (isNewDivergence || (isRare && random.chance(0.05)))
         this.#check({ ...prefix, actions: listActions(run.lastAction) });
     }
+  }
+
+  #keepApproaches(run: Run, affected: readonly number[], round: Round): void {
+    for (const branch of affected) this.#approaches.add(run, branch, round);
   }
 
   /** Most classes recur in many rounds, so only their first occurrences and a sample count as rare. */
@@ -214,32 +232,38 @@ class Search {
     return count < 3 || this.#random.chance(0.25);
   }
 
-  /** Once enough divergences are known, comparing is mostly a waste of time. */
-  #isCompared(isAffected: boolean): boolean {
-    const isWanted = isAffected && this.#divergences.size < MAX_PREFIXES;
-    return this.#comparison !== null && this.#random.chance(isWanted ? 0.5 : 0.1);
+  /** `affected` are the transitions of the phase. Once many divergences are known, few phases add one. */
+  #isCompared(affected: readonly number[]): boolean {
+    if (this.#comparison === null) return false;
+    if (affected.some((branch) => (this.#affectedPhases.get(branch) ?? 0) <= RARE_COUNT)) return true;
+    const isWanted = affected.length > 0 && this.#divergences.size < WANTED_DIVERGENCES;
+    return this.#random.chance(isWanted ? 0.5 : 0.1);
   }
 
-  /** Returns true if the cores diverge between the two runs, in a class of states in which they had not. */
+  /** Returns true if the cores diverge between the two runs in a way that is new. */
   #compare(before: Run, after: Run, round: Round): boolean {
-    const diverged = this.#comparison?.firstDifference(before, after);
-    if (!diverged || this.#divergences.size >= MAX_PREFIXES) return false;
-    const { coarse } = classOfState(diverged);
-    if (this.#divergences.has(coarse)) return false;
-    this.#divergences.set(coarse, { ...round, actions: listActions(diverged.lastAction) });
-    return true;
+    let isNew = false;
+    for (const { run, branches } of this.#comparison?.divergences(before, after) ?? []) {
+      const affected = branches.find((branch) => this.#affected.has(branch));
+      if (this.#divergences.add(run, affected ?? branches[0] ?? -1, round)) isNew = true;
+    }
+    return isNew;
   }
 
-  /** Returns true if an affected transition was taken since the last call. */
-  #countBranches(): boolean {
+  /** Returns the affected transitions that were taken since the last call, each once. */
+  #countBranches(): readonly number[] {
     const { branches } = this.#context.effects;
-    const before = this.#affectedCount;
+    const affected: number[] = [];
     for (const branch of branches) {
       this.#taken.add(branch);
-      if (this.#affected.has(branch)) this.#affectedCount += 1;
+      if (!this.#affected.has(branch)) continue;
+      this.#affectedCount += 1;
+      if (affected.includes(branch)) continue;
+      affected.push(branch);
+      this.#affectedPhases.set(branch, (this.#affectedPhases.get(branch) ?? 0) + 1);
     }
     branches.length = 0;
-    return this.#affectedCount > before;
+    return affected;
   }
 
   #record(finding: Finding, round: Round): void {

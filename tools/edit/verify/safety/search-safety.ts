@@ -38,6 +38,13 @@ export interface Safety {
 /** Where traces are written, relative to the root. */
 export const TRACE_FOLDER = '.cache/verify';
 
+/** The search makes much short-lived garbage, and its processes already occupy the cores. */
+export const SEARCH_V8_OPTIONS = [
+  '--min-semi-space-size=32',
+  '--max-semi-space-size=64',
+  '--single-threaded-gc',
+] as const;
+
 type Result = Extract<WorkerReport, { kind: 'result' }>;
 
 /** Deterministic, except that the processes race to report the first violation. */
@@ -91,7 +98,7 @@ function runWorker(
   return new Promise((resolve, reject) => {
     const child = fork(join(root, worker), {
       cwd: root,
-      execArgv: [],
+      execArgv: [...SEARCH_V8_OPTIONS],
       // Bounds may be infinite, which JSON cannot express.
       serialization: 'advanced',
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],

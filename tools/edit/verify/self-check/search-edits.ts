@@ -4,6 +4,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { repository } from '../../../build/repository.ts';
+import { SEARCH_V8_OPTIONS } from '../safety/search-safety.ts';
 import type { EditTask, SearchedEdit } from './edit-worker.ts';
 
 /** The results are in the order of the tasks. `onResult` gets the number of results so far. */
@@ -16,7 +17,7 @@ export async function searchEdits(
   const serve = async () => {
     const worker = fork(join(repository, 'tools/edit/verify/self-check/edit-worker.ts'), {
       cwd: repository,
-      execArgv: ['--import', 'tsx'],
+      execArgv: [...SEARCH_V8_OPTIONS, '--import', 'tsx'],
     });
     try {
       for (const task of left) {

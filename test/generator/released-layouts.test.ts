@@ -39,14 +39,23 @@ beforeAll(() => {
 });
 
 /** The changes that a commit must not have, after the release of `both`. */
-function changesIn(messages: string): readonly string[] {
+function changesIn(messages: string, heading = ''): readonly string[] {
   const workshop = workshopWith(messages);
-  workshop.write({ 'spec/released-layouts.txt': released });
+  workshop.write({ 'spec/released-layouts.txt': heading + released });
   const changes = changedLayouts(workshop.root, readSources(workshop.root), codecOf(workshop));
   return changes.map(({ location, problem, fix }) => `${location} ${problem} ${fix}`);
 }
 
 const count = 'readonly count: number;';
+
+it('the advised version is one that no other feature has taken, but an earlier tag is accepted', () => {
+  const withHops = (tags: string) =>
+    both.replace(count, `${count}\n  /** ${tags} */\n  readonly hops: number;`);
+  const heading = 'versions up to 3 are taken\n';
+
+  expect(changesIn(withHops('New.'), heading)).toEqual([expect.stringContaining('Add @since 4 ')]);
+  expect(changesIn(withHops('@since 2 @default 0'), heading)).toEqual([]);
+});
 
 it.each([
   [

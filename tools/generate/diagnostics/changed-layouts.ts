@@ -24,10 +24,13 @@ export function changedLayouts(
   files: readonly GeneratedFile[],
 ): readonly Refusal[] {
   const made = files.find(({ path }) => path === LAYOUTS_FILE);
-  const released = layoutsIn(releasedText(root));
+  const text = releasedText(root);
+  const released = layoutsIn(text);
   if (made === undefined || released.size === 0) return [];
   const present = layoutsIn(made.text);
-  const next = Math.max(...released.keys()) + 1;
+  // Versions may be taken by features that change no message. A running cluster may already have one of them.
+  const taken = Number(/^versions up to (\d+) are taken$/m.exec(text)?.[1] ?? 0);
+  const next = Math.max(taken, ...released.keys()) + 1;
   const changes = [...released].flatMap(([version, layout]) => {
     // A version that changed no message uses the layout of the latest version before it.
     const own = Math.max(...[...present.keys()].filter((other) => other <= version));

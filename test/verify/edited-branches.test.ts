@@ -1,7 +1,7 @@
 /** Finds the transitions that an edit affects, in repositories that the tests make. */
 
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -10,6 +10,8 @@ import { nameOfBranch, searchedBranches } from '../../tools/cluster/search/searc
 import { compareCharts } from '../../tools/edit/verify/safety/chart-changes.ts';
 import { findEditedBranches } from '../../tools/edit/verify/safety/edited-branches.ts';
 import { rulesOf } from '../../tools/edit/verify/safety/rules-of-branch.ts';
+import { testsOfFunctions } from '../../tools/edit/verify/safety/tests-of-functions.ts';
+import { testsOfUncoveredFiles } from '../../tools/edit/verify/safety/uncovered-files.ts';
 
 const root = join(import.meta.dirname, '../..');
 let folder = '';
@@ -177,13 +179,25 @@ it.each([
 });
 
 it.each([
-  ['log-record.ts', 'this.#start = start;', 'this.#start = 0;', ['LogRecord']],
+  ['log-record.ts', 'this.#start = start;', 'this.#start = 0;', ['spec/log-record.ts']],
+  ['machines/migration.machine.ts', "'sealSource'", "'copyRows'", ['spec/machines/migration.machine.ts']],
+  ['machines/lift-plain-rules.ts', '{ ...context }', 'context', ['spec/machines/lift-plain-rules.ts']],
   ['rules/membership.ts', 'learners.includes(id) ||', '', ['countsAsLearner']],
   ['disks.ts', 'startsSince >= 0 &&', '', []],
-])('an edit of %s names the functions that no run executes', (path, from, to, expected) => {
+])('an edit of %s names the code that no run executes', (path, from, to, expected) => {
   edit(`spec/${path}`, from, to);
 
   expect(findEditedBranches(folder, searchedBranches).unsearched).toEqual(expected);
+});
+
+it('each file that no lemma covers exists, and gets all of its tests', () => {
+  const lifts = readdirSync(join(root, 'spec/machines')).filter((name) => name.startsWith('lift'));
+
+  for (const name of lifts) expect(testsOfUncoveredFiles.has(`spec/machines/${name}`), name).toBe(true);
+  for (const [path, tests] of testsOfUncoveredFiles) {
+    expect(existsSync(join(root, path)), path).toBe(true);
+    expect(testsOfFunctions(root, { unsearched: [path], reached: new Set() })).toEqual(tests.toSorted());
+  }
 });
 
 it('a comment in a chart affects no transition', () => {

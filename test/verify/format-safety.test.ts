@@ -7,8 +7,10 @@ import { beforeAll, expect, it } from 'vitest';
 import { generatedCore, type ServerCore } from '../../runtime/raft/server-core.ts';
 import type { Violation } from '../../spec/invariants.ts';
 import { allBranches } from '../../tools/cluster/all-branches.ts';
-import type { Finding } from '../../tools/cluster/search/finding.ts';
+import type { Action } from '../../tools/cluster/search/actions.ts';
+import { type Finding, repeatActions } from '../../tools/cluster/search/finding.ts';
 import { recordRun } from '../../tools/cluster/search/record-run.ts';
+import { RunEffects } from '../../tools/cluster/search/run-effects.ts';
 import { search } from '../../tools/cluster/search/search.ts';
 import { type FirstEffect, firstEffectOf } from '../../tools/edit/verify/safety/first-effect.ts';
 import { describeCounterexample, describeSafety } from '../../tools/edit/verify/safety/format-safety.ts';
@@ -75,12 +77,22 @@ it('a violation is explained with the property, the run, and the locations of th
 it('a violation is explained with the first step in which the edit matters', async () => {
   const { lines } = await describe();
 
-  const index = lines.findIndex((line) =>
-    /^The edit first takes effect in step \d+\. State of n\d after that step:$/.test(line),
+  // The edit forgets the vote before the request is handled. A candidate with an outdated log is refused, and
+  // then the server has no vote at all.
+  const { step, server } = firstEffectOf(found, generatedCore, forgetsItsVote) as FirstEffect;
+  const request = found.actions[step - 1] as Extract<Action, { kind: 'arrival' }>;
+  const context = { core: forgetsItsVote, effects: new RunEffects() };
+  const run = repeatActions({ ...found, actions: found.actions.slice(0, step) }, context);
+  const vote = run.servers[request.server]?.live.votedFor;
+  const index = lines.indexOf(
+    `The edit first takes effect in step ${step}. State of ${server} after that step:`,
   );
-  expect(
-    lines.slice(index).some((line) => /^ {2}votedFor: (n\d|null); without the edit: n\d$/.test(line)),
-  ).toBe(true);
+  expect(request.type).toBe('RequestVoteRequest');
+  expect([request.from, null]).toContain(vote);
+  expect(index).toBeGreaterThan(0);
+  expect(lines.slice(index)).toContainEqual(
+    expect.stringMatching(new RegExp(`^ {2}votedFor: ${vote}; without the edit: n\\d$`)),
+  );
 });
 
 it('of two long values, the parts with the first difference are shown', async () => {
@@ -103,6 +115,24 @@ it('a broken lemma is explained with its source and its guarantee, and cannot be
   expect(lines[2]).toMatch(/^The guarantee of leader completeness rests on it/);
   expect(lines.join('\n')).toContain('countVote (spec/rules/elections.ts');
   expect(lines.join('\n')).not.toContain('--accept');
+});
+
+it('a run whose last step takes no transition has no heading for its rules', async () => {
+  const finding = {
+    severity: 'safety',
+    violation: found.violation,
+    eventCount: 1,
+    trace: null,
+    fatal: [],
+    affected: [],
+    story: ['n1 starts'],
+    firstEffect: null,
+  } as const;
+
+  const lines = await describeCounterexample(root, finding, { affected: new Set(), functions: new Set() });
+
+  expect(lines).toContain('n1 starts');
+  expect(lines).not.toContain('Rules that ran in the last step:');
 });
 
 it('if a server fails, the edited function is named first', async () => {

@@ -83,7 +83,7 @@ export const simulation: Step = {
 /** Runs these test files. */
 export const testStep = (paths: readonly string[]): Step => ({
   name: `tests (${paths.join(', ')})`,
-  question: 'Do the functions that no lemma covers pass their tests?',
+  question: 'Does the code that no lemma covers pass its tests?',
   command: ['vitest', 'run', '--config=test/vitest.config.ts', '--root=.', '--reporter=dot', ...paths],
 });
 

@@ -5,7 +5,8 @@
 
 import type { Branch } from '../../../../generated/branch.ts';
 import { compareCharts, type Transition } from './chart-changes.ts';
-import { findSpecEdit, protocolFunctions } from './spec-edit.ts';
+import { findSpecEdit, type ProtocolFunction, protocolFunctions } from './spec-edit.ts';
+import { testsOfUncoveredFiles } from './uncovered-files.ts';
 
 /** If an edit affects a larger fraction of the transitions, only those that it affects directly count. */
 const MAX_AFFECTED_FRACTION = 0.4;
@@ -37,9 +38,6 @@ const calledBySearch = [
   'withAcknowledged',
 ];
 
-/** The rules only ask it for the size of a command. The search encodes no entries, so it runs no more. */
-const BARELY_SEARCHED = 'LogRecord';
-
 export interface EditedBranches {
   /**
    * The numbers of the affected branches: those that were edited, run an edited function directly or through
@@ -54,7 +52,10 @@ export interface EditedBranches {
   readonly functions: ReadonlySet<string>;
   /** The edited functions, and all that call them. */
   readonly reached: ReadonlySet<string>;
-  /** Edited functions that only the runtime calls, so the search never exercises them. */
+  /**
+   * What the search never exercises: the paths of edited files that no lemma covers, and the names of other
+   * edited functions that only the runtime calls.
+   */
   readonly unsearched: readonly string[];
   /**
    * True if the search reaches an edited function from outside the core. Comparing the steps of the old and
@@ -69,7 +70,8 @@ export interface EditedBranches {
 
 export function findEditedBranches(root: string, branches: readonly Branch[]): EditedBranches {
   const edit = findSpecEdit(root);
-  const callers = callersIn(root);
+  const functions = protocolFunctions(root);
+  const callers = callersAmong(functions);
   const reached = new Set([...edit.functions].flatMap((name) => [...callers(name)]));
   const { transitions, edited, takingOver } = compareCharts(root, edit, reached);
   const running = (names: ReadonlySet<string>) =>
@@ -80,15 +82,20 @@ export function findEditedBranches(root: string, branches: readonly Branch[]): E
   const numberOf = ({ state, on, position }: Transition) =>
     branches.filter((branch) => branch.state === state && branch.on === on)[position]?.number ?? [];
   const searched = new Set([...calledBySearch, ...transitions.flatMap(functionsOf)]);
-  const isSearched = (name: string) =>
-    !callers(name).has(BARELY_SEARCHED) && [...callers(name)].some((caller) => searched.has(caller));
+  const isSearched = (name: string) => [...callers(name)].some((caller) => searched.has(caller));
+  const uncoveredFiles = [...edit.before.keys()].filter((path) => testsOfUncoveredFiles.has(path));
+  const isInUncoveredFile = (name: string) =>
+    functions.some((one) => one.name === name && uncoveredFiles.includes(one.path));
   return {
     affected: new Set(affected.flatMap(numberOf).sort((one, other) => one - other)),
     paths: [...edit.before.keys()],
     lemmaFiles: edit.lemmaFiles,
     functions: edit.functions,
     reached,
-    unsearched: [...edit.functions].filter((name) => !isSearched(name)),
+    unsearched: [
+      ...uncoveredFiles,
+      ...[...edit.functions].filter((name) => !isSearched(name) && !isInUncoveredFile(name)),
+    ],
     isCalledOutsideCore: calledBySearch.some((name) => reached.has(name)),
     changesPaths:
       [...edit.before.keys()].some((path) => path.startsWith('spec/machines/')) ||
@@ -104,8 +111,8 @@ function functionsOf({ state, on, guards, actions }: Transition): readonly strin
 }
 
 /** Returns a lookup from a function to itself and all its transitive callers. */
-function callersIn(root: string): (name: string) => ReadonlySet<string> {
-  const functions = protocolFunctions(root).map(({ name, code }) => ({
+function callersAmong(all: readonly ProtocolFunction[]): (name: string) => ReadonlySet<string> {
+  const functions = all.map(({ name, code }) => ({
     name,
     words: new Set(code.match(/\w+/g)),
   }));

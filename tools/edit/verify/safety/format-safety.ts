@@ -48,6 +48,7 @@ export async function describeCounterexample(
   const { severity, violation, eventCount, trace, fatal, affected, story, firstEffect } = finding;
   const isStuck = severity === 'liveness';
   const locate = locatorFor(root);
+  const lastRules = new Set(fatal.flatMap((branch) => describeActions(branch, locate)));
   const run =
     trace === null
       ? story
@@ -67,12 +68,9 @@ export async function describeCounterexample(
     ...describeLines(changedLines(root)),
     ...describeFirstEffect(firstEffect),
     ...describeEdit(affected, edited, locate),
-    ...(isStuck || affected.length > 0
+    ...(isStuck || affected.length > 0 || lastRules.size === 0
       ? []
-      : [
-          'Rules that ran in the last step:',
-          ...new Set(fatal.flatMap((branch) => describeActions(branch, locate))),
-        ]),
+      : ['Rules that ran in the last step:', ...lastRules]),
     '',
     ...(severity === 'lemma' ? [...LEMMA_ADVICE, ''] : []),
     ...(trace === null

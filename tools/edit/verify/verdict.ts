@@ -22,7 +22,7 @@ export interface Evidence {
   readonly affected: readonly Branch[];
   /** The affected transitions that no run took. */
   readonly missed: readonly Branch[];
-  /** Edited functions and files that the search never runs, so that no lemma covers them, and their test files. */
+  /** Edited functions and files that no lemma covers, because the search never runs them, and their tests. */
   readonly unsearched: readonly string[];
   readonly ownTests: readonly string[];
   /** The edited files of spec/lemmas. */

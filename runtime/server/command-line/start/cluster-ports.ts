@@ -1,6 +1,7 @@
 /** Finds free ports for servers on this machine. */
 
 import { randomInt } from 'node:crypto';
+import { createSocket, type Socket } from 'node:dgram';
 import { createServer, type Server } from 'node:net';
 import { codeOf, isError } from '../../../raft/value-kinds.ts';
 import { CommandRefusedError } from '../command-errors.ts';
@@ -39,15 +40,32 @@ interface TakenPort {
 
 /** Returns the first of `count` consecutive free ports, one of the `preferred` if possible. */
 export async function freePortRun(count: number, preferred: readonly number[] = []): Promise<number> {
-  const guesses = Array.from({ length: MAX_GUESSES }, () =>
-    randomInt(PORT_RANGE.min, PORT_RANGE.max - count),
-  );
-  let taken: TakenPort | null = null;
-  for (const first of [...preferred, ...guesses]) {
-    taken = await firstTaken(first, count);
+  for (const first of preferred) if ((await firstTaken(first, count)) === null) return first;
+  for (let guess = 1; ; guess += 1) {
+    const first = randomInt(PORT_RANGE.min, PORT_RANGE.max - count);
+    const taken = (await reserve(first, count)) ?? (await firstTaken(first, count));
     if (taken === null) return first;
+    if (guess === MAX_GUESSES) throw taken.cause;
   }
-  throw (taken as TakenPort).cause;
+}
+
+/**
+ * Binds the UDP ports with these numbers until this process exits. A TCP port looks free until its server
+ * listens, and again while that server restarts, so without this mark another process could choose it too.
+ */
+async function reserve(first: number, count: number): Promise<TakenPort | null> {
+  const bound: Socket[] = [];
+  for (let port = first; port < first + count; port += 1) {
+    const socket = createSocket('udp4').unref();
+    bound.push(socket);
+    const cause = await new Promise<Error | undefined>((resolve) => {
+      socket.once('error', resolve).bind(port, '127.0.0.1', () => resolve(undefined));
+    });
+    if (cause === undefined) continue;
+    for (const each of bound) each.close();
+    return { port, cause };
+  }
+  return null;
 }
 
 async function firstTaken(first: number, count: number): Promise<TakenPort | null> {

@@ -3,10 +3,12 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { create, toBinary } from '@bufbuild/protobuf';
 import { createClient } from '@connectrpc/connect';
 import { createGrpcTransport } from '@connectrpc/connect-node';
 import { afterAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { zlibChecksum } from '../../runtime/node/transport/zlib-checksum.ts';
+import { KeyValueSchema } from '../../runtime/server/api/protocol/kv_pb.ts';
 import { Lease } from '../../runtime/server/api/protocol/lease_pb.ts';
 import { Auth, KV } from '../../runtime/server/api/protocol/rpc_pb.ts';
 import { CommandRefusedError } from '../../runtime/server/command-line/command-errors.ts';
@@ -17,9 +19,16 @@ import {
   PAGE,
   PAGE_KIND,
 } from '../../runtime/server/snapshot-files/bolt/bolt-format.ts';
+import { writeBoltFile } from '../../runtime/server/snapshot-files/bolt/bolt-writer.ts';
+import {
+  BUCKET,
+  encodeChangeId,
+  SCHEDULED_COMPACTION,
+} from '../../runtime/server/snapshot-files/etcd/etcd-schema.ts';
 import { exportSnapshot } from '../../runtime/server/snapshot-files/etcd/export-store.ts';
 import { readSnapshotFile } from '../../runtime/server/snapshot-files/snapshot-file.ts';
 import { snapshotStatus } from '../../runtime/server/snapshot-files/snapshot-status.ts';
+import type { ByteString } from '../../runtime/store/byte-string.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { KeyValueSnapshot } from '../../runtime/store/snapshot-source.ts';
 import { openWatch } from '../api/watch-client.ts';
@@ -220,13 +229,31 @@ test('the database of a stopped etcd gives the same data as its snapshot, but ne
   expect(snapshotOf(read(saved.database))).toEqual(snapshotOf(read(readFileSync(ofEtcd), false)));
 });
 
-test('a revision that etcdutl has bumped is kept', async ({ skip }) => {
-  skip(!isInstalled('etcdutl'), 'etcdutl is not installed (it comes with etcd 3.5 and later)');
-  const etcd = await EtcdProcess.start({ path: ofEtcd, words: ['--bump-revision=1000', '--mark-compacted'] });
-  await etcdctl(etcd.url, AS_ROOT, 'snapshot', 'save', file);
+// etcdutl comes with etcd 3.5, which conda-forge lacks, so this writes what its --bump-revision leaves.
+test('a bumped revision, which has an empty record and is marked as compacted, is kept', () => {
+  const idOf = (revision: number) => encodeChangeId({ revision, index: 0, isDeletion: false });
+  const pair = create(KeyValueSchema, {
+    key: Buffer.from('k'),
+    createRevision: 2n,
+    modRevision: 2n,
+    version: 1n,
+  });
+  const content = Buffer.alloc(1 << 20);
+  const length = writeBoltFile(
+    {
+      [BUCKET.changes]: [
+        [idOf(2), toBinary(KeyValueSchema, pair)],
+        [idOf(1002), Buffer.alloc(0)],
+      ],
+      [BUCKET.meta]: [[Buffer.from(SCHEDULED_COMPACTION), idOf(1002)]],
+    },
+    (position, bytes) => void bytes.copy(content, position),
+  );
 
-  const { revision, totalKey } = snapshotStatus(ofEtcd);
-  expect(snapshotStatus(file)).toMatchObject({ revision: revision + 1000, totalKey });
+  const { store } = read(content.subarray(0, length)).state;
+
+  expect([store.revision, store.compactRevision]).toEqual([1002, 1002]);
+  expect(store.keysFrom('' as ByteString, undefined)).toEqual(['k']);
 });
 
 test('a long import reports the progress of each step', () => {

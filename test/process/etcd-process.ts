@@ -44,9 +44,9 @@ export class EtcdProcess {
     this.#closed = once(this.#child, 'close');
   }
 
-  /** Starts with an empty store, or restores a snapshot first. `words` are more flags for the restore. */
+  /** Starts with an empty store, or restores a snapshot first. */
   static async start(
-    snapshot?: { readonly path: string; readonly words?: readonly string[] },
+    snapshot?: { readonly path: string },
     atEnd: AtEnd = onTestFinished,
   ): Promise<EtcdProcess> {
     const members = membersFrom(await freePortRun(2), ['default']);
@@ -58,7 +58,7 @@ export class EtcdProcess {
         'initial-cluster': flags['initial-cluster'],
         'initial-advertise-peer-urls': urlOf(member.peer),
       });
-      await etcdutl('snapshot', 'restore', snapshot.path, ...ofMember, ...(snapshot.words ?? []));
+      await etcdutl('snapshot', 'restore', snapshot.path, ...ofMember);
     }
     const etcd = new EtcdProcess(flags);
     atEnd(() => etcd.stop('SIGKILL'));

@@ -81,20 +81,3 @@ const byName = (one: unknown, other: unknown) => (nameOf(one) < nameOf(other) ? 
 export function namelessForm(value: unknown, self: string, actors: readonly string[]): string {
   return canonicalForm(value, new Map(actors.map((id) => [id, id === self ? 'self' : 'other'])));
 }
-
-/** Deep equality, with a fast path for identical references. */
-export function isSameValue(one: unknown, other: unknown): boolean {
-  if (one === other) return true;
-  if (typeof one !== 'object' || typeof other !== 'object' || one === null || other === null) return false;
-  if (one instanceof Map)
-    return other instanceof Map && one.size === other.size && isSameValue([...one], [...other]);
-  if (one instanceof Set)
-    return other instanceof Set && one.size === other.size && isSameValue([...one], [...other]);
-  const fields = Object.keys(one);
-  if (fields.length !== Object.keys(other).length) return false;
-  for (const field of fields)
-    if (!isSameValue((one as Fields)[field], (other as Fields)[field])) return false;
-  return true;
-}
-
-type Fields = Readonly<Record<string, unknown>>;

@@ -9,7 +9,7 @@ import type { StateSpace } from './state-space.ts';
 
 /**
  * Indexed by message id: a bit set of the local states in which the message is dead. Only messages to the
- * first actor of a symmetry class have an entry.
+ * first actor have an entry.
  */
 type DeadBits = (Uint8Array | undefined)[];
 
@@ -20,10 +20,7 @@ export class DeadMessages {
   readonly #space: StateSpace;
   readonly #actions: AnyActions<unknown>;
   readonly #crash: number;
-  /**
-   * For each actor, a permutation that maps it to the first actor of its symmetry class. Dead messages are
-   * computed only for that first actor.
-   */
+  /** For each actor, a permutation that maps it to the first one, whose dead messages are computed. */
   readonly #toFirst: readonly number[];
   /** Indexed by phase: while a crash is still possible, and afterwards, when more messages are dead. */
   #dead: readonly DeadBits[] = [[], []];
@@ -34,8 +31,8 @@ export class DeadMessages {
     this.#space = space;
     this.#actions = actions;
     this.#crash = space.faults.crash;
-    this.#toFirst = space.firstOfKind.map((first, actor) =>
-      space.permutations.findIndex(({ indexes }) => indexes[actor] === first),
+    this.#toFirst = space.actors.map((_, actor) =>
+      space.permutations.findIndex(({ indexes }) => indexes[actor] === 0),
     );
   }
 
@@ -77,17 +74,16 @@ export class DeadMessages {
   }
 
   #deadIn(actions: readonly Action[]): DeadBits {
-    const { messages, locals, firstOfKind } = this.#space;
-    const graphs = firstOfKind.map((first, actor) =>
-      first === actor ? localGraph(this.#space, actions, actor) : null,
-    );
+    const { messages, locals } = this.#space;
+    const sources = sourcesPerLocal(this.#space, actions);
+    const known = [...sources.keys()];
     const dead: DeadBits = [];
     for (let message = 0; message < messages.size; message += 1) {
-      const graph = graphs[this.#space.receiverOf(message)] ?? null;
-      if (graph === null) continue;
-      const alive = graph.leadingTo((local) => this.#actions.wouldChange(local, message));
+      if (this.#space.receiverOf(message) !== 0) continue;
+      const alive = new Set(known.filter((local) => this.#actions.wouldChange(local, message)));
+      for (const local of alive) for (const source of sources.get(local) ?? []) alive.add(source);
       const bits = new Uint8Array((locals.size >>> 3) + 1);
-      for (const local of graph.locals) {
+      for (const local of known) {
         if (!alive.has(local)) setBit(bits, local);
       }
       dead[message] = bits;
@@ -110,33 +106,10 @@ function isWithin(one: DeadBits, other: DeadBits): boolean {
   });
 }
 
-interface LocalGraph {
-  readonly locals: readonly number[];
-  /** The target states, and all states that can reach one of them. */
-  leadingTo(isWanted: (local: number) => boolean): ReadonlySet<number>;
-}
-
-/** The known transitions between the local states of the first actor of a symmetry class. */
-function localGraph(space: StateSpace, actions: readonly Action[], first: number): LocalGraph {
-  const sources = sourcesPerLocal(space, actions, first);
-  return {
-    locals: [...sources.keys()],
-    leadingTo: (isWanted) => {
-      const found = new Set([...sources.keys()].filter(isWanted));
-      for (const local of found) for (const source of sources.get(local) ?? []) found.add(source);
-      return found;
-    },
-  };
-}
-
-/**
- * The predecessors of each local state of the first actor. Steps of symmetric actors are included, after
- * renaming.
- */
+/** The predecessors of each local state of the first actor. Steps of the others count too, after renaming. */
 function sourcesPerLocal(
   { permutations, locals }: StateSpace,
   actions: readonly Action[],
-  first: number,
 ): ReadonlyMap<number, readonly number[]> {
   const sources = new Map<number, number[]>();
   const sourcesOf = (local: number) => {
@@ -146,7 +119,7 @@ function sourcesPerLocal(
   };
   for (const { actor, before, after } of actions) {
     for (const [permutation, { indexes }] of permutations.entries()) {
-      if (indexes[actor] !== first) continue;
+      if (indexes[actor] !== 0) continue;
       const from = locals.renamed(before, permutation);
       sourcesOf(from);
       if (after !== before) sourcesOf(locals.renamed(after, permutation)).push(from);

@@ -73,9 +73,12 @@ export interface Permutation {
 
 /**
  * All permutations of actors within their symmetry classes, starting with the identity. `kinds` holds each
- * actor's class.
+ * actor's class; by default there is only one.
  */
-export function permutationsOf(actors: readonly string[], kinds: readonly number[]): readonly Permutation[] {
+export function permutationsOf(
+  actors: readonly string[],
+  kinds: readonly number[] = actors.map(() => 0),
+): readonly Permutation[] {
   const orderings = orderingsOf(
     actors.map((_, index) => index),
     kinds,

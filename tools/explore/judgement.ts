@@ -32,20 +32,18 @@ export interface Judge<Step, History, Violation> {
 
 export interface Verdict<History, Violation> {
   readonly violation: Violation | null;
-  /** Null if the state after the step is not to be explored. */
-  readonly history: History | null;
+  readonly history: History;
 }
 
-/** Special results of `historyAfter`: a property is violated, or the next state is not to be explored. */
-export const violates = -2;
-export const notFollowed = -1;
+/** The result of `historyAfter` if a property is violated. */
+export const violates = -1;
 
 /**
  * In the cache, marks a result that depends on other actors, and so is stored in `#byOthers`. All other
- * cached values are results plus `shift`, because a `PairMap` cannot store negative values.
+ * cached values are results plus `shift`.
  */
-const dependsOnOthers = 1;
-const shift = 3;
+const dependsOnOthers = 0;
+const shift = 1;
 
 export class Judgement<Step, History, Violation> {
   /** The last violation that was found. */
@@ -66,7 +64,7 @@ export class Judgement<Step, History, Violation> {
     this.#judge = judge;
   }
 
-  /** Returns the id of the history after the action, or `violates`, or `notFollowed`. */
+  /** Returns the id of the history after the action, or `violates`. */
   historyAfter(action: Action<Step>, state: Int32Array): number {
     const history = state[historyAt] as number;
     const known = this.#byHistory.get(action.number, history);
@@ -76,16 +74,16 @@ export class Judgement<Step, History, Violation> {
     if (result === violates) return result;
     const { hasReadOthers } = this.#judge;
     this.#byHistory.set(action.number, history, hasReadOthers ? dependsOnOthers : result + shift);
-    if (hasReadOthers) this.#byOthers.set(action.number, this.#chainOf(action, state), result + shift);
+    if (hasReadOthers) this.#byOthers.set(action.number, this.#chainOf(action, state), result);
     return result;
   }
 
   #withOthers(action: Action<Step>, state: Int32Array): number {
     const chain = this.#chainOf(action, state);
     const known = this.#byOthers.get(action.number, chain);
-    if (known >= 0) return known - shift;
+    if (known >= 0) return known;
     const result = this.#evaluate(action, state);
-    if (result !== violates) this.#byOthers.set(action.number, chain, result + shift);
+    if (result !== violates) this.#byOthers.set(action.number, chain, result);
     return result;
   }
 
@@ -119,7 +117,6 @@ export class Judgement<Step, History, Violation> {
       this.violation = violation;
       this.violatingStep = index;
       if (violation !== null) return violates;
-      if (history === null) return notFollowed;
       if (history !== past) number = histories.numberOf(history);
     }
     return number;

@@ -139,7 +139,7 @@ export function initialState<Step, Violation>({
   for (const start of starts) {
     const history = judgement.historyAfter(start, state);
     if (history === violates) return { state, violation: judgement.violation };
-    state[historyAt] = Math.max(0, history);
+    state[historyAt] = history;
     state[localsAt + start.actor] = start.after;
   }
   return { state, violation: null };

@@ -22,9 +22,8 @@ export interface Faults {
 }
 
 export interface SpaceOptions<Local, History> {
+  /** All actors are interchangeable. */
   readonly actors: readonly string[];
-  /** The symmetry class of each actor, in ascending order. Actors in one class are interchangeable. */
-  readonly kinds: readonly number[];
   readonly spending: Spending;
   readonly faults: Faults;
   /** The maximum number of equal messages in flight, a small integer. Further ones are lost. */
@@ -35,9 +34,6 @@ export interface SpaceOptions<Local, History> {
   ownerOf(local: Local): string;
 }
 
-/** Exceeds the number of local states that fit in memory, so shapes of different classes never collide. */
-const shapesOfKind = 1 << 24;
-
 export class StateSpace<Local = unknown, Message extends Addressed = Addressed, History = unknown> {
   readonly actors: readonly string[];
   readonly spending: Spending;
@@ -47,27 +43,22 @@ export class StateSpace<Local = unknown, Message extends Addressed = Addressed, 
   readonly locals: InternedValues<Local>;
   readonly messages: InternedValues<Message>;
   readonly histories: InternedValues<History>;
-  /** For each actor, the index of the first actor in its symmetry class. */
-  readonly firstOfKind: readonly number[];
-  readonly #kinds: readonly number[];
   readonly #options: SpaceOptions<Local, History>;
   readonly #shapes: number[] = [];
   readonly #shapeNumbers = new Map<string, number>();
   readonly #receivers: number[] = [];
 
   constructor(options: SpaceOptions<Local, History>) {
-    const { actors, kinds, noHistory } = options;
+    const { actors, noHistory } = options;
     this.actors = actors;
     this.spending = options.spending;
     this.faults = options.faults;
     this.maxCopies = options.maxCopies;
-    this.permutations = permutationsOf(actors, kinds);
+    this.permutations = permutationsOf(actors);
     this.locals = new InternedValues(this.permutations);
     this.messages = new InternedValues(this.permutations);
     this.histories = new InternedValues(this.permutations);
     this.histories.numberOf(noHistory);
-    this.firstOfKind = kinds.map((kind) => kinds.indexOf(kind));
-    this.#kinds = kinds;
     this.#options = options;
   }
 
@@ -103,6 +94,6 @@ export class StateSpace<Local = unknown, Message extends Addressed = Addressed, 
     const form = namelessForm(value, this.#options.ownerOf(value), this.actors);
     const shape = this.#shapeNumbers.get(form) ?? this.#shapeNumbers.size;
     this.#shapeNumbers.set(form, shape);
-    return shapesOfKind * (this.#kinds[this.actorIndexOf(value)] as number) + shape;
+    return shape;
   }
 }

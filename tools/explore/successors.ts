@@ -149,9 +149,8 @@ export class Successors<Step, Violation> {
   #act(kind: Move['kind'], message: number, action: Action<Step>, spent: number): void {
     this.move = { kind, message, action };
     const history = this.#judgement.historyAfter(action, this.#state);
-    if (history < 0) {
-      if (history === violates) this.#visitor?.onViolation(this.#judgement.violation as Violation);
-      else this.#visitor?.onState(this.#state, 0, true);
+    if (history === violates) {
+      this.#visitor?.onViolation(this.#judgement.violation as Violation);
       return;
     }
     if (action.isSelfLoop) {

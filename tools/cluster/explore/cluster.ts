@@ -27,7 +27,6 @@ export class Cluster extends StateSpace<LocalState, Sending, History> {
     const servers = Array.from({ length: bounds.servers }, (_, index) => `n${index + 1}` as NodeId);
     super({
       actors: servers,
-      kinds: servers.map(() => 0),
       spending: new Spending(limitsOf(bounds)),
       faults,
       maxCopies: bounds.duplicates === unlimited ? 1 : maxStateLength,

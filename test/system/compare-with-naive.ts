@@ -3,56 +3,74 @@
 import { SeededRandom } from '../../tools/explore/seeded-random.ts';
 import { isExhaustive, searchSystem } from '../../tools/system/search/search-system.ts';
 import type { System } from '../../tools/system/system.ts';
-import { type Locals, NaiveExplorer, textOfLocals } from './naive-explorer.ts';
+import { type Locals, NaiveExplorer, textOfStep } from './naive-explorer.ts';
 import { randomSystem, values } from './random-system.ts';
 
 export interface Comparison {
   readonly property: 'never' | 'agree' | 'leadsTo';
-  /** 'open' if the naive explorer found no violation, but left states out. */
-  readonly expected: Verdict;
-  readonly actual: Verdict;
+  readonly expected: 'safe' | 'unsafe';
+  /** 'incomplete' means safe, although a step of the naive explorer was never checked. */
+  readonly actual: 'safe' | 'unsafe' | 'open' | 'incomplete';
 }
 
-type Verdict = 'safe' | 'unsafe' | 'open';
-
+/** Leaves out the properties that the naive explorer cannot decide. */
 export function compareWithNaive(seed: number): readonly Comparison[] {
   const random = new SeededRandom(seed, 'system');
   const { given: bare, behaviour } = randomSystem(random);
-  const names = Object.keys(bare.actors);
-  const given = { ...bare, ...randomBounds(random, names) } as System;
+  const given = { ...bare, ...randomBounds(random, Object.keys(bare.actors)) } as System;
   const naive = new NaiveExplorer({ given, behaviour });
-  const compare = (property: Comparison['property'], isViolated: boolean, more: object): Comparison => {
+  const verdictWith = (properties: object): Comparison['actual'] => {
     // The first search would finish most of these systems, and leave the accelerated one untested.
-    const limits = { maxStates: 500, quickStates: random.pick([1, 1, 30]) };
-    const found = searchSystem({ ...given, ...more }, behaviour, limits);
-    const verdictOf = (isUnsafe: boolean, isAll: boolean) => (isUnsafe ? 'unsafe' : isAll ? 'safe' : 'open');
-    const actual = verdictOf(found.counterexample !== null, isExhaustive(found));
-    return { property, expected: verdictOf(isViolated, naive.isComplete), actual };
+    const limits = { maxStates: 400, quickStates: random.pick([1, 1, 30]) };
+    const found = searchSystem({ ...given, ...properties }, behaviour, limits);
+    if (found.counterexample !== null) return 'unsafe';
+    return isExhaustive(found) ? 'safe' : 'open';
   };
-  if (naive.violatesAgreement) return [compare('agree', true, {})];
-  // A random condition rarely lies at the border of what is reachable. These two always do.
+  if (naive.violatesAgreement) return [{ property: 'agree', expected: 'unsafe', actual: verdictWith({}) }];
+  const subject = { given, naive, random, verdictWith };
+  return [...compareSafety(subject), ...compareLiveness(subject)];
+}
+
+interface Subject {
+  readonly given: System;
+  readonly naive: NaiveExplorer;
+  readonly random: SeededRandom;
+  readonly verdictWith: (properties: object) => Comparison['actual'];
+}
+
+/** A random condition rarely lies at the border of what is reachable. These two always do. */
+function compareSafety({ naive, random, verdictWith }: Subject): readonly Comparison[] {
+  const never = (happens: (step: string) => boolean) =>
+    verdictWith({ never: { it: (now: Locals, before: Locals) => happens(textOfStep(now, before)) } });
   const steps = [...naive.steps];
   const late = random.pick(steps.slice(-Math.ceil(steps.length / 3)));
-  const never = (happens: (step: string) => boolean) => ({
-    never: { it: (now: Locals, before: Locals) => happens(`${textOfLocals(before)} → ${textOfLocals(now)}`) },
+  const reachable = {
+    property: 'never',
+    expected: 'unsafe',
+    actual: never((step) => step === late),
+  } as const;
+  if (!naive.isComplete) return [reachable];
+  const unchecked = new Set(steps);
+  const verdict = never((step) => {
+    unchecked.delete(step);
+    return !naive.steps.has(step);
   });
+  const actual = verdict === 'safe' && unchecked.size > 0 ? 'incomplete' : verdict;
+  return [reachable, { property: 'never', expected: 'safe', actual }];
+}
+
+function compareLiveness({ given, naive, random, verdictWith }: Subject): readonly Comparison[] {
+  const names = Object.keys(given.actors);
   const [one, other] = [random.pick(names), random.pick(names)];
   const trigger = randomCondition(random, one, 0.4);
   const goal = randomCondition(random, other, 0.7);
-  const readByBoth = one === other ? [one] : [];
-  return [
-    compare(
-      'never',
-      true,
-      never((step) => step === late),
-    ),
-    compare(
-      'never',
-      false,
-      never((step) => !naive.steps.has(step)),
-    ),
-    compare('leadsTo', naive.violates({ trigger, goal, readByBoth }), { leadsTo: { it: [trigger, goal] } }),
-  ];
+  const property = { trigger, goal, readByBoth: one === other ? [one] : [] };
+  const synchrony = random.pick(['eventual', 'none']);
+  const isViolated = naive.violates({ ...property, isTimely: synchrony === 'eventual' });
+  // The search may do without the assumption of synchrony, so a violation that needs its absence is no error.
+  if (!isViolated && (!naive.isComplete || naive.violates({ ...property, isTimely: false }))) return [];
+  const actual = verdictWith({ synchrony, leadsTo: { it: [trigger, goal] } });
+  return [{ property: 'leadsTo', expected: isViolated ? 'unsafe' : 'safe', actual }];
 }
 
 /** Reads one actor, but may depend on the name of another. */
@@ -74,6 +92,5 @@ function randomBounds(random: SeededRandom, names: readonly string[]): object {
   return { ...(random.chance(0.25) && { agree: { agree } }), ...(random.chance(0.2) && { until }) };
 }
 
-/** Both reached a verdict, and they differ. */
 export const isContradiction = ({ expected, actual }: Comparison): boolean =>
-  expected !== actual && expected !== 'open' && actual !== 'open';
+  actual !== expected && actual !== 'open';

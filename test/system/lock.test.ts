@@ -59,8 +59,8 @@ describe('a lock with leases', () => {
             3  │       │       ■  crashes and restarts  ⇒ idle
             4  ◀───────┼───────┤  Acquire  ⇒ lent, holder bob, token 1
                The cycle starts here.
-            5  ◀───────┤       │  Acquire  (ignored: The client will retry.)
-            6  │       ●       │  retry
+            5  │       ●       │  retry
+            6  ◀───────┤       │  Acquire  (ignored: The client will retry.)
 
       Messages lost: Granted token 1 to bob.
       This cycle can repeat forever. The last states:

@@ -33,6 +33,8 @@ interface Arc {
   readonly target: NaiveNode;
   readonly done: readonly string[];
   readonly isFault: boolean;
+  /** True if a timer fires while a message or a promise is pending. */
+  readonly isPremature?: boolean;
   /** The actor that restarts in this step, if any. */
   readonly restarted?: string | undefined;
 }
@@ -48,33 +50,36 @@ export interface NaiveProperty {
   readonly goal: (now: Locals) => boolean;
   /** The actors that both conditions read. */
   readonly readByBoth: readonly string[];
+  /** True makes premature timeouts faults. */
+  readonly isTimely: boolean;
 }
 
-const maxMessages = 5;
-const maxNodes = 400;
+const maxMessages = 4;
+const maxNodes = 160;
+/** Once a state has been left out, only violations count, and most of them are found early. */
+const maxNodesIfIncomplete = 50;
 
 const nameOf = ({ to, event }: Message) => `${event.from}>${to} ${event.type}`;
 const linkOf = ({ to, event }: Message) => `${event.from}>${to}`;
 
-/** What the properties of a generated system can see. */
-export const textOfLocals = (locals: Locals): string =>
-  Object.values(locals)
-    .map(({ value, status, context }) => `${value} ${status} ${context.peer}`)
-    .join();
+const textOfLocal = ({ value, status, context }: ActorState) => `${value} ${status} ${context.peer},`;
 
-function textOfWorld({
-  locals,
-  messages,
-  deadlines,
-  crashes,
-  duplicates,
-  recovering,
-  agreed,
-}: World): string {
-  const times = deadlines.map((one) => Object.values(one));
-  return [textOfLocals(locals), messages.map(nameOf), times, crashes, duplicates, recovering, agreed].join(
-    '|',
-  );
+function textOfLocals(locals: Locals): string {
+  let text = '';
+  for (const name in locals) text += textOfLocal(locals[name] as ActorState);
+  return text;
+}
+
+/** What the properties of a generated system can see of a step. */
+export const textOfStep = (now: Locals, before: Locals) => `${textOfLocals(before)} to ${textOfLocals(now)}`;
+
+function textOfWorld(world: World): string {
+  let text = `${textOfLocals(world.locals)}${world.crashes} ${world.duplicates} ${world.agreed}`;
+  for (const name of world.recovering) text += `,${name}`;
+  for (const message of world.messages) text += `,${nameOf(message)}`;
+  for (const { actor, id, own, least, most } of world.deadlines)
+    text += `,${actor} ${id} ${own} ${least} ${most}`;
+  return text;
 }
 
 export class NaiveExplorer {
@@ -104,13 +109,13 @@ export class NaiveExplorer {
     });
     this.#judged(initial, initial);
     for (const node of this.#nodes.values()) {
-      if (this.#nodes.size > maxNodes) this.isComplete = false;
+      if (this.#nodes.size > (this.isComplete ? maxNodes : maxNodesIfIncomplete)) this.isComplete = false;
       else this.#explore(node);
     }
   }
 
   /** Emerson and Lei's fixpoint: keeps the pending states from which every task can be served again. */
-  violates({ trigger, goal, readByBoth }: NaiveProperty): boolean {
+  violates({ trigger, goal, readByBoth, isTimely }: NaiveProperty): boolean {
     const waits = ({ world }: NaiveNode) => !goal(world.locals);
     let live = new Set([...this.#nodes.values()].filter((node) => trigger(node.world.locals) && waits(node)));
     for (const { arcs } of live)
@@ -119,7 +124,7 @@ export class NaiveExplorer {
     const tasks = new Set([...live].flatMap((node) => node.tasks));
     for (let size = -1; size !== live.size; ) {
       size = live.size;
-      for (const task of tasks) live = ableToServe(live, task);
+      for (const task of tasks) live = ableToServe(live, task, isTimely);
     }
     return live.size > 0;
   }
@@ -179,12 +184,16 @@ export class NaiveExplorer {
     { done, isFault }: Pick<Arc, 'done' | 'isFault'>,
   ): void {
     const { world, started } = this.#after(from, actor, event);
-    const isSame = textOfWorld({ ...world, recovering: from.recovering }) === textOfWorld(from);
-    const isIgnored = event.kind === 'message' && isSame && started.length === 0;
+    const isIgnored =
+      event.kind === 'message' &&
+      started.length === 0 &&
+      textOfWorld({ ...world, recovering: from.recovering }) === textOfWorld(from);
     const target = isIgnored ? this.#nodeOf(from) : this.#judged(world, from);
     const restarted = event.kind === 'crash' ? actor : undefined;
     const served = [...done, ...started.map((id) => `${actor} ${id}`)];
-    if (target !== null) node.arcs.push({ target, done: served, isFault, restarted });
+    // Every timer is a task, so any further task is a message or a promise.
+    const isPremature = event.kind === 'timer' && node.tasks.length > from.deadlines.length;
+    if (target !== null) node.arcs.push({ target, done: served, isFault, isPremature, restarted });
   }
 
   #after(world: World, actor: string, event: SystemEvent) {
@@ -214,7 +223,7 @@ export class NaiveExplorer {
   /** Null if the run ends here. */
   #judged(world: World, before: World): NaiveNode | null {
     const { agree = {}, until, network: { capacity = maxMessages } = {} } = this.#system.given;
-    this.steps.add(`${textOfLocals(before.locals)} → ${textOfLocals(world.locals)}`);
+    this.steps.add(textOfStep(world.locals, before.locals));
     const now = world.locals as never;
     const all = [world.agreed, ...Object.values(agree).flatMap((valuesIn) => valuesIn(now))];
     const values = new Set(all.filter((value) => value !== undefined));
@@ -248,10 +257,10 @@ export class NaiveExplorer {
 }
 
 /** The nodes that, without a fault and without leaving the set, can complete the task or be rid of it. */
-function ableToServe(nodes: ReadonlySet<NaiveNode>, task: string): Set<NaiveNode> {
+function ableToServe(nodes: ReadonlySet<NaiveNode>, task: string, isTimely: boolean): Set<NaiveNode> {
   const able = new Set<NaiveNode>();
-  const serves = ({ target, done, isFault }: Arc) =>
-    !isFault && nodes.has(target) && (done.includes(task) || able.has(target));
+  const serves = ({ target, done, isFault, isPremature }: Arc) =>
+    !isFault && !(isTimely && isPremature) && nodes.has(target) && (done.includes(task) || able.has(target));
   const backward = [...nodes].reverse();
   for (let size = -1; size !== able.size; ) {
     size = able.size;

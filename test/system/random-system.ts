@@ -37,17 +37,22 @@ export interface RandomSystem {
 
 /** A hub and one or two peers. The peers share a table, and usually nothing tells them apart. */
 export function randomSystem(random: SeededRandom): RandomSystem {
-  const peers = random.chance(0.6) ? ['ann', 'bob'] : ['ann'];
-  const timers = random.pick([[], ['short'], ['short'], ['short', 'long']]);
-  const hub = randomTable(random, timers, [
+  const hasTwins = random.chance(0.55);
+  const peers = hasTwins ? ['ann', 'bob'] : ['ann'];
+  // Three actors must be simpler than two, or the naive explorer would rarely finish.
+  const timers = random.pick(
+    hasTwins ? [[], [], [], ['short']] : [[], ['short'], ['short', 'long'], ['short', 'long']],
+  );
+  const size = { timers, maxStates: hasTwins ? 3 : 4 };
+  const hub = randomTable(random, size, [
     'sender',
     'remembered',
     'all',
-    ...(random.chance(0.3) ? ['ann', 'ann'] : []),
+    ...(random.chance(0.2) ? ['ann', 'ann'] : []),
   ]);
-  const peer = randomTable(random, timers, ['hub', 'hub', 'sender']);
+  const peer = randomTable(random, size, ['hub', 'hub', 'sender']);
   const tables = new Map([['hub', hub], ...peers.map((name) => [name, peer] as const)]);
-  const crashes = random.chance(0.25) ? 1 : 0;
+  const crashes = random.chance(hasTwins ? 0.15 : 0.3) ? 1 : 0;
   const given: System = {
     // The search only compares machines, to guess which actors are interchangeable.
     actors: Object.fromEntries(tables) as unknown as Record<string, AnyStateMachine>,
@@ -67,8 +72,12 @@ function randomNetwork(random: SeededRandom): Network {
   };
 }
 
-function randomTable(random: SeededRandom, timers: readonly string[], receivers: readonly string[]): Table {
-  const states = values.slice(0, random.between(2, values.length));
+function randomTable(
+  random: SeededRandom,
+  { timers, maxStates }: { readonly timers: readonly string[]; readonly maxStates: number },
+  receivers: readonly string[],
+): Table {
+  const states = values.slice(0, random.between(2, maxStates));
   const isAcyclic = random.chance(0.5);
   const ruleIn = (state: number): Rule => ({
     target: random.pick(isAcyclic ? states.slice(Math.min(state + 1, states.length - 1)) : states),
@@ -76,7 +85,7 @@ function randomTable(random: SeededRandom, timers: readonly string[], receivers:
       random.pick(['Ping', 'Pong']),
       random.pick(receivers),
     ]),
-    remembersSender: random.chance(0.2),
+    remembersSender: random.chance(0.3),
     starts: timers.filter(() => random.chance(0.35)),
     cancels: timers.filter(() => random.chance(0.2)),
   });
@@ -87,14 +96,14 @@ function randomTable(random: SeededRandom, timers: readonly string[], receivers:
   for (const [index, state] of states.entries()) {
     if (isAcyclic && index === states.length - 1) break;
     for (const trigger of ['Ping', 'Pong', 'Go', resolved, rejected, ...timers])
-      if (random.chance(trigger === 'Go' ? 0.25 : 0.55)) rules.set(`${state} ${trigger}`, ruleIn(index));
+      if (random.chance(trigger === 'Go' ? 0.2 : 0.65)) rules.set(`${state} ${trigger}`, ruleIn(index));
   }
   return {
     rules,
     // Even durations, so that a drift of one half gives whole milliseconds.
     delays: { short: 2, long: random.pick([2, 4, 6]) },
     calling: random.chance(0.2) ? random.pick(states) : null,
-    named: random.chance(0.15) ? 'ann' : null,
+    named: random.chance(0.08) ? 'ann' : null,
   };
 }
 

@@ -234,6 +234,38 @@ describe('fairness', () => {
     expect(text).toContain('No step handled these events: Type of editor.');
   });
 
+  describe('with a timeout that gives up on the response', () => {
+    const sender = machine({
+      initial: 'asking',
+      states: {
+        asking: { entry: send('First'), on: { Reply: 'served' }, after: { 1000: 'resting' } },
+        resting: { after: { 500: 'asking' } },
+        served: {},
+      },
+    });
+    const receiver = machine({ on: { First: { actions: send('Reply', 'sender') } } });
+    const served = { actors: { sender, receiver }, ...eventually((now) => now.sender?.value === 'served') };
+
+    it.each([{}, { loss: 0 }, { order: 'fifo', capacity: 2 }] as const)(
+      'assumes on links with %j that the response is in time eventually, and says so',
+      (network) => {
+        expect(check({ ...served, network }).text).toMatch(/^SAFE.*faster than timers.*synchrony: 'none'/s);
+        expect(check({ ...served, network, synchrony: 'none' }).verdict).toBe('unsafe');
+      },
+    );
+
+    it('does not assume so if the fastest round trip is too slow', () => {
+      expect(check({ ...served, network: { delayMs: [600, 700] } }).verdict).toBe('unsafe');
+    });
+
+    it('finds a livelock although endless messages leave no time for the timers', () => {
+      const echo = machine({ entry: send('Ping', 'echo'), on: { Ping: { actions: send('Ping', 'echo') } } });
+      const actors = { sender, receiver: counter, echo };
+
+      expect(check({ ...served, actors, network: { loss: 0 } }).verdict).toBe('unsafe');
+    });
+  });
+
   it('gives no verdict if every run reaches `until` first', () => {
     const spinner = machine({
       context: { count: 0 },

@@ -14,6 +14,7 @@ const properties: readonly (keyof System)[] = [
   'staysDown',
   'disk',
   'clocks',
+  'synchrony',
   'outside',
   'excluded',
   'values',
@@ -29,11 +30,13 @@ const maxActors = 8;
 export function checkSystem(given: System): void {
   checkKeys('A system', given, properties);
   checkActors(given.actors);
-  const { network = {}, crashes = 0, clocks } = given;
+  const { network = {}, crashes = 0, clocks, synchrony = 'eventual' } = given;
   checkNetwork(network);
   checkCount('crashes', crashes);
   checkStaysDown(given);
   if (clocks !== undefined) checkNumber('clocks.drift', clocks.drift, 0.5);
+  if (synchrony !== 'eventual' && synchrony !== 'none')
+    throw new SystemMistake(`synchrony is ${String(synchrony)}.`, "Write 'eventual' or 'none'.");
   checkActorNames('input', given.input ?? {}, given.actors);
   checkActorNames('excluded', given.excluded ?? {}, given.actors);
   checkFields(given);

@@ -48,6 +48,11 @@ export interface System<All extends Actors = Actors> {
   readonly disk?: { readonly [Name in keyof All]?: readonly (keyof ContextFrom<All[Name]>)[] };
   /** The maximum clock drift, as a fraction. Without `clocks`, the actors' clocks are unrelated. */
   readonly clocks?: { readonly drift: number };
+  /**
+   * By default, `leadsTo` assumes that messages and promises eventually are faster than timers. With 'none',
+   * a timeout may expire just before the response arrives, forever.
+   */
+  readonly synchrony?: 'eventual' | 'none';
   /** External events, replacing those that are derived from the actor's event types. */
   readonly outside?: { readonly [Name in keyof All]?: readonly EventFromLogic<All[Name]>[] };
   /** The types of the external events that are assumed never to occur. */

@@ -31,23 +31,32 @@ export type Component<Node, Out> = ReadonlyMap<Node, readonly (Out & Edge<Node>)
 export function fairComponents<Node extends FairNode<Node, Out>, Out>(
   nodes: readonly (Node & FairNode<Node, Out>)[],
 ): readonly Component<Node, Out>[] {
-  const fair: Component<Node, Out>[] = [];
-  const open: Component<Node, Out>[] = [
-    new Map(nodes.map((node) => [node, node.edges.filter(({ label }) => !label.isFault)])),
+  return [
+    ...balancedComponents<Node, Out>(
+      new Map(nodes.map((node) => [node, node.edges.filter(({ label }) => !label.isFault)])),
+      // A task that a whole component neglects is also neglected by each part of it.
+      (members, labels) => neglected(members, labels).length === 0,
+    ),
   ];
+}
+
+/** The components that deliver exactly the messages that they send, and that `mayContain` one of interest. */
+export function* balancedComponents<Node, Out>(
+  whole: Component<Node, Out>,
+  mayContain: (nodes: readonly Node[], labels: readonly Label[]) => boolean,
+): Generator<Component<Node, Out>> {
+  const open = [whole];
   for (const graph of open) {
     for (const component of componentsOf(graph)) {
       const labels = [...component.values()].flatMap((edges) => edges.map(({ label }) => label));
-      // A task that a whole component neglects is also neglected by each part of it.
-      if (neglected([...component.keys()], labels).length > 0) continue;
+      if (!mayContain([...component.keys()], labels)) continue;
       const { unsent, undelivered } = unbalanced(labels);
       const recurs = ({ label: { delivered, sent } }: Edge<Node>) =>
         (delivered === null || !unsent.has(delivered)) && !sent.some((message) => undelivered.has(message));
-      if (unsent.size + undelivered.size === 0) fair.push(component);
+      if (unsent.size + undelivered.size === 0) yield component;
       else open.push(new Map([...component].map(([node, edges]) => [node, edges.filter(recurs)])));
     }
   }
-  return fair;
 }
 
 /** Weak fairness: the tasks that are pending in all of the states, and that none of the steps completes. */

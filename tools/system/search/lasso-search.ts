@@ -153,7 +153,11 @@ export class LassoSearch {
     if (zone === null || all === null) return;
     const inFlight = step.sent.length === 0 ? all : this.#saturated(all);
     const target = this.#reach({ node, inFlight, zone, isPending }, { parent: source, move });
-    if (isPending) source.edges.push({ move, label, target });
+    if (!isPending) return;
+    if (!source.isPending || !obligation.synchrony.isPremature(source.node, source.inFlight, step))
+      source.edges.push({ move, label, target });
+    // The timer is not premature in the run in which these messages were lost.
+    else if (this.#losesImplicitly) this.#reach({ ...source, inFlight: [] }, source.origin);
   }
 
   #reach({ node, inFlight, zone, isPending }: Position, origin: LassoNode['origin']): LassoNode {
@@ -175,11 +179,15 @@ export class LassoSearch {
       .reduce((all, entry) => withCount(all, messageIn(entry), Number.POSITIVE_INFINITY), inFlight);
   }
 
-  /** One less than "many" is still many, or exactly the threshold. With implicit loss, more is never worse. */
+  /**
+   * One less than "many" is still many, or exactly the threshold. With implicit loss, more is never worse,
+   * unless a timer waits for the last message.
+   */
   #without(inFlight: InFlight, message: number): readonly InFlight[] {
-    const { model, threshold } = this.#options;
+    const { model, threshold, obligation } = this.#options;
     const rest = model.links.without(inFlight, message);
-    if (this.#losesImplicitly || Number.isFinite(countOf(inFlight, message))) return [rest];
+    const isMoreBetter = this.#losesImplicitly && !obligation.synchrony.holds;
+    if (isMoreBetter || Number.isFinite(countOf(inFlight, message))) return [rest];
     return [withCount(inFlight, message, threshold), rest];
   }
 
@@ -201,7 +209,7 @@ export class LassoSearch {
   }
 
   #replay(component: Component<LassoNode, Taken>, start: LassoNode): Lasso | Obstacle {
-    const { model } = this.#options;
+    const { model, obligation } = this.#options;
     const { graph, links } = model;
     const cycle = fairCycle(component, start).map(({ move }) => move);
     const replay = new Replay(model).follow(this.#movesTo(start, cycle));
@@ -210,6 +218,9 @@ export class LassoSearch {
     if (replay.follow(cycle).obstacle !== null) return replay.obstacle as Obstacle;
     // On FIFO links nothing is approximated, so the cycle has restored the queues.
     const canRepeat = links.isFifo || includesAll(replay.inFlight, inFlight);
+    // Messages that pile up would be overtaken by the timer.
+    const mustDrain = cycle.some(({ step }) => step !== undefined && obligation.synchrony.waits(step));
+    if (mustDrain && String(replay.inFlight) !== String(inFlight)) return 'messages';
     if (!canRepeat || (left.length > 0 && !this.#losesImplicitly)) return 'messages';
     const { steps, lost, control } = replay;
     if (model.timing === 'unordered' && !keepsTime(replay, cycle)) return 'timers';

@@ -49,8 +49,9 @@ export class Budget {
   /** False if the search must stop, which it also does before the process would run out of memory. */
   allows(distinct: number, waiting: number): boolean {
     this.#explored += 1;
+    // While XState still runs for most steps, a few states can take a second.
+    if (this.#explored % 32 === 0) this.#limits.onProgress?.({ distinct, waiting });
     if (this.#explored % 4096 === 0) {
-      this.#limits.onProgress?.({ distinct, waiting });
       const heap = getHeapStatistics();
       if (heap.used_heap_size > 0.8 * heap.heap_size_limit) return false;
     }

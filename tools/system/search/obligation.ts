@@ -3,8 +3,10 @@
  * is pending until one satisfies the second. A violation is a fair run in which it stays pending forever.
  */
 
+import type { ControlGraph } from './control-graph.ts';
 import { fairComponents } from './fair-cycles.ts';
 import type { LeadsTo } from './properties.ts';
+import { Synchrony } from './synchrony.ts';
 import type { ControlEdge, ControlNode, UnfoldedGraph } from './unfolded-graph.ts';
 
 export class Obligation {
@@ -15,16 +17,16 @@ export class Obligation {
   readonly isEverMet: boolean;
   /** The indexes of the actors whose restart has cancelled the pending property. */
   readonly cancelledBy = new Set<number>();
-  /** The control states in which the property may be pending. */
-  readonly pending: ReadonlySet<ControlNode>;
   /**
-   * Those of them from which a fair cycle may be reachable. This ignores how many messages are in flight and
-   * when timers are due, so it includes every real violation: if it is empty, the property holds.
+   * The control states in which the property may be pending, and from which a fair cycle may be reachable.
+   * This ignores how many messages are in flight and when timers are due, so it includes every real
+   * violation: if it is empty, the property holds.
    */
   readonly suspects: ReadonlySet<ControlNode>;
+  readonly synchrony: Synchrony;
   readonly #property: LeadsTo;
 
-  constructor(property: LeadsTo, graph: UnfoldedGraph) {
+  constructor(property: LeadsTo, graph: UnfoldedGraph, controls: ControlGraph) {
     const { trigger, goal } = property;
     this.#property = property;
     this.title = trigger.title;
@@ -46,8 +48,8 @@ export class Obligation {
     for (const node of suspects) for (const source of sources.get(node) ?? []) suspects.add(source);
     this.isTriggered = triggered.length > 0;
     this.isEverMet = isEverMet;
-    this.pending = pending;
     this.suspects = suspects;
+    this.synchrony = new Synchrony(controls, suspects);
   }
 
   becomesPending({ control: { locals } }: ControlNode): boolean {

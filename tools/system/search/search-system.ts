@@ -142,7 +142,7 @@ function searchLiveness(model: Model, searches: readonly SafetyResult[], limits:
     const undecided = leadsTo.map(({ trigger: { title } }) => ({ title, reason: 'limit' }) as const);
     return { counterexample: null, undecided };
   }
-  const obligations = leadsTo.map((property) => new Obligation(property, unfolded));
+  const obligations = leadsTo.map((property) => new Obligation(property, unfolded, model.graph));
   const undecided: SearchResult['undecided'][number][] = [];
   for (const obligation of obligations.filter(({ suspects }) => suspects.size > 0)) {
     const { title } = obligation;

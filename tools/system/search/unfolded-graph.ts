@@ -58,9 +58,12 @@ function tasksOf({ steps }: ControlGraph, input: number): readonly Task[] {
   const actor = steps.actorOf(input);
   if (event.kind === 'timer') return [`${actor} ${event.id}`];
   if (event.kind === 'message') return [input];
-  const isResult = event.kind === 'outside' && isOutcome(event.event) && !isRejection(event);
-  return isResult ? [`${actor} ${event.event.type}`] : [];
+  return event.kind === 'outside' && isResult(event) ? [`${actor} ${event.event.type}`] : [];
 }
+
+/** True if the event resolves a promise. */
+export const isResult = (event: SystemEvent): boolean =>
+  event.kind === 'outside' && isOutcome(event.event) && !isRejection(event);
 
 function labelOf(graph: ControlGraph, { actor, input, sent, result: { event, started } }: Step): Label {
   return {

@@ -1,7 +1,7 @@
 /** The values that are tried for external events and promises, and the verdicts that they justify. */
 
-import { describe, expect, it } from 'vitest';
-import { assign, createMachine, enqueueActions, fromPromise, setup } from 'xstate';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { assign, createMachine, enqueueActions, fromPromise, sendParent, setup } from 'xstate';
 import { exploreSystem } from '../../tools/system/explore-system.ts';
 import { system } from '../../tools/system/index.ts';
 import { outsideEventsOf } from '../../tools/system/outside-events.ts';
@@ -33,6 +33,9 @@ describe('a violation is found that needs', () => {
     expect(exploreSystem(given, { maxStates: 100 }).run.at(-1)?.event).toMatchObject({
       event: { amount: 501 },
     });
+    expect(verdictOf(given)).toMatch(
+      /The run has invented values.*\n {2}values: { large: { 'Withdraw.amount'/,
+    );
   });
 
   it('a limit from the input, and a constant of a property', () => {
@@ -195,7 +198,119 @@ it('a result that is only stored gets a verdict, which names the invented values
   expect(text).toContain('the promise load has no `onError`');
 });
 
+it('a promise without `onError` rejects if its errors are declared, which stops the actor', () => {
+  const careless = createMachine({ invoke: { id: 'save', src: fromPromise(async () => {}) } });
+
+  const given = system({ actors: { careless }, values: { careless: { 'save.error': [new Error('full')] } } });
+
+  expect(verdictOf(given)).toMatch(/^UNSAFE. careless fails: full/);
+});
+
+it('a promise rejects if only a machine further up handles that', () => {
+  const inner = createMachine({ invoke: { src: fromPromise(async () => {}) } });
+  const outer = createMachine({
+    initial: 'waiting',
+    states: { waiting: { invoke: { src: inner, onError: 'failed' } }, failed: {} },
+  });
+
+  const given = system({ actors: { outer }, never: { fails: (now) => now.outer.matches('failed') } });
+
+  expect(verdictOf(given)).toMatch(/^UNSAFE. It happens that fails/);
+});
+
+it('a wildcard gets the undeclared events that a custom action sends', () => {
+  const wild = setup({
+    types: { context: {} as { last: string }, events: {} as { type: 'Go' } },
+  }).createMachine({
+    context: { last: 'Go' },
+    entry: ({ self }) => self.send({ type: 'Abort' } as never),
+    on: { '*': { actions: assign({ last: ({ event }) => event.type }) } },
+  });
+
+  const given = system({ actors: { wild }, never: { other: (now) => now.wild.context.last !== 'Go' } });
+
+  expect(verdictOf(given)).toMatch(/^UNSAFE.*Abort/s);
+});
+
+it('a verdict names a comparison of objects by identity', () => {
+  const plans = [{ price: 1 }];
+  const picking = createMachine({
+    context: { plan: plans[0] },
+    on: { Check: { guard: ({ context }) => plans.includes(context.plan as { price: number }) } },
+  });
+
+  expect(verdictOf(system({ actors: { picking } }))).toMatch(/`plans.includes.* from an equal copy/);
+});
+
+it('a verdict names the events that go to a parent outside the system', () => {
+  const orphan = createMachine({ entry: sendParent({ type: 'Ready' }) });
+
+  expect(verdictOf(system({ actors: { orphan } }))).toContain('orphan: Ready goes to a parent that is not');
+});
+
 describe('there is no verdict', () => {
+  it('if a pattern and another guard test the same value', () => {
+    const twice = setup({ types: { events: {} as { type: 'Name'; text: string } } }).createMachine({
+      type: 'parallel',
+      states: {
+        form: {
+          initial: 'off',
+          states: { off: {}, on: {} },
+          on: {
+            Name: [{ guard: ({ event }) => /^(y|z+)$/.test(event.text), target: '.on' }, { target: '.off' }],
+          },
+        },
+        size: {
+          initial: 'off',
+          states: { off: {}, on: {} },
+          on: { Name: [{ guard: ({ event }) => event.text.length > 3, target: '.on' }, { target: '.off' }] },
+        },
+      },
+    });
+
+    const given = system({
+      actors: { twice },
+      never: { both: (now) => now.twice.matches({ form: 'on', size: 'on' }) },
+    });
+
+    expect(verdictOf(given)).toMatch(/^OPEN.*Only some values of Name.text/s);
+  });
+
+  it('if a count is limited only by the length of the invented lists', () => {
+    const uploader = setup({
+      types: {
+        context: {} as { queue: string[]; sent: number },
+        events: {} as { type: 'Upload'; files: string[] },
+      },
+    }).createMachine({
+      context: { queue: [], sent: 0 },
+      on: { Upload: { actions: assign({ queue: ({ event }) => event.files, sent: 0 }) } },
+      always: {
+        guard: ({ context }) => context.queue.length > 0,
+        actions: assign(({ context }) => ({ queue: context.queue.slice(1), sent: context.sent + 1 })),
+      },
+    });
+
+    const given = system({ actors: { uploader }, never: { many: (now) => now.uploader.context.sent > 5 } });
+
+    expect(verdictOf(given)).toMatch(/^OPEN.*Only some values of Upload.files/s);
+  });
+
+  it('if the chart asks for a browser, until the system provides one', () => {
+    const themed = createMachine({
+      context: () => ({
+        isDark: (globalThis as { document?: { title: string } }).document?.title === 'dark',
+      }),
+    });
+    const verdict = () =>
+      verdictOf(system({ actors: { themed }, never: { dark: (now) => now.themed.context.isDark } }));
+
+    expect(verdict()).toMatch(/^OPEN.*asks for a browser.*Object.assign\(globalThis, { document:/s);
+    vi.stubGlobal('document', { title: 'light' });
+    onTestFinished(() => void vi.unstubAllGlobals());
+    expect(verdict()).toMatch(/^SAFE.*document has the value that it has now/s);
+  });
+
   const tripled = setup({
     types: { context: {} as { total: number }, events: {} as { type: 'Set'; part: number } },
   }).createMachine({

@@ -6,8 +6,11 @@ import { DataFlow } from './data-flow.ts';
 import { type Senders, sendersIn } from './event-use.ts';
 import { type FieldUse, useOf } from './field-use.ts';
 import { rejectImpureSource } from './impure-source.ts';
+import { unwrapped } from './syntax.ts';
 import { codeOfSystem, type SystemCode } from './system-code.ts';
-import { constantTerm } from './terms.ts';
+import { constantTerm, Flow, type Term } from './terms.ts';
+
+const ofBrowser = /^(window|document|location|navigator|(local|session)Storage)$/;
 
 export class SystemAnalysis {
   readonly source: SystemSource;
@@ -34,6 +37,31 @@ export class SystemAnalysis {
   get variables(): readonly string[] {
     const read = [...this.code.step].filter(ts.isPropertyAccessExpression).map((node) => node.getText());
     return [...new Set(read.filter((text) => /^(process|import\.meta)\.env\.\w+$/.test(text)))];
+  }
+
+  /**
+   * The code that asks for a browser's globals without failing in Node.js, by the name of the global. The
+   * model checker would see only the branch for a server.
+   */
+  get browserReads(): ReadonlyMap<string, ts.Node> {
+    const isRead = (name: ts.Identifier) => {
+      const { parent } = name;
+      if (ts.isPropertyAccessExpression(parent) && parent.name === name)
+        return unwrapped(parent.expression).getText() === 'globalThis';
+      const isCaught = ts.isPropertyAccessExpression(parent) && ts.findAncestor(name, ts.isTryStatement);
+      return (isCaught || ts.isTypeOfExpression(parent)) && !this.source.syntax.declarationOf(name);
+    };
+    const names = [...this.code.step].filter(ts.isIdentifier).filter(({ text }) => ofBrowser.test(text));
+    return new Map(names.filter(isRead).map((name) => [name.text, name.parent]));
+  }
+
+  /** The code that may compare objects by identity, which states do not record. */
+  get identityTests(): readonly ts.Node[] {
+    const isObject = (terms: readonly Term[]) =>
+      this.#flow.before(terms).some(({ flow }) => flow === Flow.Inside);
+    return this.#flow.decisions
+      .filter(({ kind, terms, others }) => kind === 'equality' && isObject(others) && isObject(terms))
+      .map(({ node }) => node);
   }
 
   useOf(path: readonly string[]): FieldUse {

@@ -242,6 +242,18 @@ it('a verdict names a comparison of objects by identity', () => {
   expect(verdictOf(system({ actors: { picking } }))).toMatch(/`plans.includes.* from an equal copy/);
 });
 
+it('a custom action whose helper overwrites fields of the context is rejected', () => {
+  const fill = (form: { age: number }) => Object.assign(form, { age: 1 });
+  const filling = createMachine({
+    context: { form: { age: 0 } },
+    entry: ({ context }) => fill(context.form),
+  });
+
+  const given = system({ actors: { filling }, never: { old: (now) => now.filling.context.form.age > 0 } });
+
+  expect(() => verdictOf(given)).toThrow('changes the context in place');
+});
+
 it('a verdict names the events that go to a parent outside the system', () => {
   const orphan = createMachine({ entry: sendParent({ type: 'Ready' }) });
 

@@ -77,7 +77,10 @@ function rejectChangedContext(syntax: Syntax, code: SystemCode, relevant: Readon
     // Assigning to a local variable changes no object.
     if (changed === undefined || (ts.isIdentifier(changed) && !ts.isCallExpression(node))) continue;
     const path = pathOf(changed, 0);
-    if (path === undefined || (path.length > 0 && !relevant.has(path.at(-1) as string))) continue;
+    if (path === undefined) continue;
+    // `Object.assign(form, …)` may change any field of the form, and its own name says nothing about those.
+    const isWhole = path.length === 0 || /^(Object|Reflect)\./.test(node.getText());
+    if (!isWhole && !relevant.has(path.at(-1) as string)) continue;
     throw new SystemMistake(
       `${quote(node)} changes the context in place, in an action that the model checker does not run.`,
       returnNewValues,

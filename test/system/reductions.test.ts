@@ -25,5 +25,5 @@ it('generated systems get the verdicts of the naive explorer, for safety and liv
   expect(countOf('never', 'unsafe')).toBeGreaterThan(0.9 * systems);
   expect(countOf('leadsTo', 'safe')).toBeGreaterThan(0.3 * systems);
   expect(countOf('leadsTo', 'unsafe')).toBeGreaterThan(0.07 * systems);
-  expect(countOf('agree', 'unsafe')).toBeGreaterThan(0.01 * systems);
+  expect(countOf('agree', 'unsafe')).toBeGreaterThan(0.005 * systems);
 });

@@ -69,16 +69,19 @@ class RemoteShard {
     const call = new Uint8Array(HEADER_BYTES + bytes.length);
     new DataView(call.buffer).setFloat64(0, this.#id);
     call.set(bytes, HEADER_BYTES);
-    const untried = this.#members.filter((member) => this.#links.isReachable(member));
+    const untried = new Set(this.#members);
     let inFlight = 0;
     let unknown: OutcomeUnknownError | undefined;
     let overLimit: RaftError | undefined;
     return new Promise((resolve, reject) => {
       const tryNext = () => {
         timer.cancel();
-        const member = untried.shift();
+        // Connections are checked now, not at the start. After a reconnect, the first member to be reachable
+        // may have no connection back yet and lose its response, and the others must then get their turn.
+        const member = [...untried].find((each) => this.#links.isReachable(each));
         // If one member may have applied the command, the outcome is unknown, whatever the others reported.
         if (member === undefined) return inFlight === 0 && reject(unknown ?? overLimit ?? this.#noLeader());
+        untried.delete(member);
         inFlight += 1;
         waitFor(member);
         return this.#links.calls.call(member, kind, call).then(

@@ -18,13 +18,16 @@ const fails: Answer = async () => {
 };
 
 /** The hosts with a replica, by id. */
-function partOn(hosts: Readonly<Record<string, Answer>>) {
+function partOn(hosts: Readonly<Record<string, Answer>>, unreachable = new Set<string>()) {
   const asked: string[] = [];
   const call = (host: string) => {
     asked.push(host);
     return hosts[host]?.();
   };
-  const links = { calls: { call }, isReachable: () => true } as unknown as Links;
+  const links = {
+    calls: { call },
+    isReachable: (host: string) => !unreachable.has(host),
+  } as unknown as Links;
   const clock = new VirtualClock();
   const store = remoteStore(1, Object.keys(hosts), { links, clock });
   return { asked, clock, ask: () => store.relay('command', new Uint8Array(1)) };
@@ -39,6 +42,18 @@ it('tries another host if one does not respond, and then prefers that one', asyn
   expect(await first).toBe(answer);
   expect(await ask()).toBe(answer);
   expect(asked).toEqual(['h1', 'h2', 'h3', 'h3']);
+});
+
+it('tries a host that has become reachable since the request was sent', async () => {
+  const unreachable = new Set(['h2']);
+  const { asked, clock, ask } = partOn({ h1: hangs, h2: answers }, unreachable);
+
+  const response = ask();
+  unreachable.clear();
+  clock.advance(1000);
+
+  expect(asked).toEqual(['h1', 'h2']);
+  expect(await response).toBe(answer);
 });
 
 it('tries no other host while the first one responds to other calls', async () => {

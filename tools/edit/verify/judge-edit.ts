@@ -45,7 +45,12 @@ async function judgeRest(options: VerifyOptions, safety: Safety, edited: EditedB
   // `findDifferences` runs those in test/paper.
   const moreTests = ownTests.filter((path) => !path.startsWith('test/paper/'));
   const tests = moreTests.length === 0 ? null : testStep(moreTests);
-  const others = [...(tests === null ? [] : [tests]), ...qualityChecks(root, edited.changesPaths)];
+  const affected = searchedBranches.filter(({ number }) => edited.affected.has(number));
+  const missed = affected.filter(({ number }) => !safety.branches.has(number));
+  // Deriving all paths takes longer than everything else, and `npm test` does it too. It is worth that time
+  // only if a transition may have become unreachable.
+  const checksPaths = edited.changesPaths && missed.length > 0;
+  const others = [...(tests === null ? [] : [tests]), ...qualityChecks(root, checksPaths)];
   const steps = runSteps([simulation, ...others], stepRunner(root), () => undefined);
   const onProgress = (fraction: number) => printProgress(`running the tests: ${percent(fraction)}`);
   const found = await findDifferences(root, { onProgress });
@@ -65,10 +70,9 @@ async function judgeRest(options: VerifyOptions, safety: Safety, edited: EditedB
   const isAccepted = differences.length > 0 && reportDifferent(options, differences, unsafe);
   const failedChecks = checked.filter(({ isPassed }) => isPassed === false);
   for (const outcome of failedChecks) print(`\nFAILED: ${outcome.name}\n${lastLines(outcome)}`);
-  const affected = searchedBranches.filter(({ number }) => edited.affected.has(number));
   const { verdict, text } = verdictOf({
     affected,
-    missed: affected.filter(({ number }) => !safety.branches.has(number)),
+    missed,
     unsearched: edited.unsearched,
     ownTests,
     lemmaFiles: edited.lemmaFiles,

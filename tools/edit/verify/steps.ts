@@ -107,12 +107,11 @@ const protocolStyle: Step = { ...lint, command: ['biome', 'check', 'spec', 'gene
 
 /**
  * The checks whose failure gives the verdict `untidy`. Style and unused code are not checked in projects
- * created from the Raft template, which have their own conventions. Path coverage is checked only if
- * `changesPaths` is true, because only an edit of a chart, an event or a guard can change it.
+ * created from the Raft template, which have their own conventions.
  */
-export function qualityChecks(root: string, changesPaths: boolean): readonly Step[] {
+export function qualityChecks(root: string, checksPaths: boolean): readonly Step[] {
   const steps = existsSync(join(root, '.biome.json')) ? [types, protocolStyle, unusedCode] : [protocolTypes];
-  return changesPaths ? [coverage, ...steps] : steps;
+  return checksPaths ? [coverage, ...steps] : steps;
 }
 
 /** Returns `environment` with the repository's `node_modules/.bin` prepended to PATH. */

@@ -65,10 +65,17 @@ export class HostedJobs {
     call.outcome = Promise.resolve(noOutcome);
     if (this.#stopReason !== null || threadClock.nowMs() >= times.endMs)
       return { hasFailed: false, isLost: true };
-    const onEnded = () => run.lose(lostError());
+    const onEnded = () => {
+      times.revoke();
+      run.lose(lostError());
+    };
     const run = new JobRun({ clock: threadClock, endMs: () => times.endMs, onEnded }, token);
     const heartbeatMs = Math.min(MAX_HEARTBEAT_MS, maxBlockedMs / HEARTBEATS_PER_LIMIT);
-    const heartbeats = setInterval(() => times.recordHeartbeat(), heartbeatMs).unref();
+    const heartbeats = setInterval(() => {
+      // After this thread was blocked, the heartbeat is due before the run's own timer, and would hide it.
+      run.check();
+      times.recordHeartbeat();
+    }, heartbeatMs).unref();
     call.run = run;
     call.outcome = outcomeOf(() => job(run.leadership));
     const outcome = await call.outcome;

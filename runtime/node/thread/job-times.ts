@@ -3,10 +3,11 @@
 import type { Clock } from '../../raft/clock/clock.ts';
 import { systemClock } from '../system-clock.ts';
 
-/** The array indices of the two timestamps, which are in microseconds of `threadClock`. */
+/** The array indices of two timestamps, which are in microseconds of `threadClock`, and of a flag. */
 const END = 0;
 const LAST_HEARTBEAT = 1;
-const BYTE_LENGTH = 2 * BigInt64Array.BYTES_PER_ELEMENT;
+const IS_REVOKED = 2;
+const BYTE_LENGTH = 3 * BigInt64Array.BYTES_PER_ELEMENT;
 
 export class JobTimes {
   readonly memory: SharedArrayBuffer;
@@ -31,15 +32,22 @@ export class JobTimes {
   }
 
   /**
-   * The time at which the job's thread counts as blocked, unless it records another heartbeat before then.
+   * Called by the thread that first notices that the run has lost its leadership or lock. A late renewal or
+   * heartbeat must not undo that, or the node would go on leading for a job that has been told to end.
    */
-  get blockedEndMs(): number {
+  revoke(): void {
+    Atomics.store(this.#times, IS_REVOKED, 1n);
+  }
+
+  /** The time after which the run is over even if its lease is renewed, unless a heartbeat comes first. */
+  get limitMs(): number {
+    if (Atomics.load(this.#times, IS_REVOKED) === 1n) return Number.NEGATIVE_INFINITY;
     return this.#read(LAST_HEARTBEAT) + this.#maxBlockedMs;
   }
 
   /** The time at which the job loses its leadership or lock. */
   get endMs(): number {
-    return Math.min(this.#read(END), this.blockedEndMs);
+    return Math.min(this.#read(END), this.limitMs);
   }
 
   #read(position: number): number {

@@ -136,14 +136,14 @@ class SharedLease {
     this.#endMs = endMs;
     if (times === null) return endMs;
     if (hasMoved) this.#writeEnd(times);
-    if (threadClock.nowMs() < times.blockedEndMs) return endMs;
-    // Revoke the lease. Otherwise the job, once unblocked, could believe that it still holds the leadership.
-    this.end();
+    if (threadClock.nowMs() < times.limitMs) return endMs;
+    // Otherwise the job, once unblocked, could believe that it still holds the leadership.
+    times.revoke();
     return Number.NEGATIVE_INFINITY;
   }
 
   end(): void {
-    if (this.#times !== null) this.#times.leaseEndMs = 0;
+    this.#times?.revoke();
     this.#times = null;
   }
 

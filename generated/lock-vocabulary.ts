@@ -2,4 +2,10 @@
 // Do not edit: change the source and run `npm run generate`.
 
 export type * from '../spec/locks.ts';
-export { lockEndMs, renewalsAreUnconfirmed, requestHasExpired } from '../spec/rules/locks.ts';
+export {
+  lockEndMs,
+  modesConflict,
+  renewalsAreUnconfirmed,
+  requestHasExpired,
+  requestHasTurn,
+} from '../spec/rules/locks.ts';

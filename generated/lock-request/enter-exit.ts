@@ -30,7 +30,7 @@ export function exitWaitingLeaderless(_lockRequest: LockRequest, effects: StepEf
   effects.cancelTimer('leaderTimeout');
 }
 
-/** The job of the application runs, and no other process has the lock. */
+/** The job of the application runs, and no conflicting request has the lock. */
 export function enterHeld(lockRequest: LockRequest, effects: StepEffects): void {
   startJob(lockRequest, undefined, effects);
 }

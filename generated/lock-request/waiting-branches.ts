@@ -12,7 +12,7 @@ export const waitingBranches: readonly Omit<Branch, 'number'>[] = [
     reenter: false,
     actions: [],
     looksAgain: false,
-    why: 'The request is the oldest one, so it has the lock.',
+    why: 'No older request conflicts with this one, so it has the lock.',
     citation: 'thesis §6.4.1',
   },
   {

@@ -31,7 +31,7 @@ export function waitingOnTurnReached(
   event: TurnReached,
   effects: StepEffects,
 ): boolean {
-  // The request is the oldest one, so it has the lock. (thesis §6.4.1)
+  // No older request conflicts with this one, so it has the lock. (thesis §6.4.1)
   if (requestIsCertain(lockRequest, event)) {
     effects.took(first.waitingOnTurnReached);
     exitInsideWaiting(lockRequest, effects);

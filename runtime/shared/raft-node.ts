@@ -5,14 +5,14 @@ import type { NodeStoppedError } from '../raft/errors.ts';
 import type { RaftNodeOptions } from '../raft/raft-node-options.ts';
 import { RaftServer } from '../raft/raft-server.ts';
 import type { Cancellation, ResponseCallbacks } from '../raft/requests/client-request.ts';
-import { Locks } from './locks/locks.ts';
+import { MemberLocks } from './locks/member-locks.ts';
 import { type CommandSizeCheck, NodeMachine } from './node-machine.ts';
 import { SharedStore } from './shared-store.ts';
 import { forMachine } from './store-prefix.ts';
 
 export class RaftNode extends RaftServer {
   /** Distributed locks, shared by all processes of the cluster. */
-  readonly locks: Locks;
+  readonly locks: MemberLocks;
   /** The store in which `locks` and `openMap` keep their data. */
   readonly sharedStore: SharedStore;
 
@@ -31,7 +31,7 @@ export class RaftNode extends RaftServer {
       read: (query) => this.submit('query', query),
       leads: () => this.running !== null && ledTerm(this.running.server) !== null,
     });
-    this.locks = new Locks({
+    this.locks = new MemberLocks({
       clock,
       id,
       machine,

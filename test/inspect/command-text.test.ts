@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { encodeCommand } from '../../runtime/raft/sessions/envelope.ts';
-import { lockPrefix, writeValue } from '../../runtime/shared/locks/lock-queues.ts';
+import { lockPrefix, writeValue } from '../../runtime/shared/locks/lock-commands.ts';
 import { bytesOfText, keyOfText, prefixOf } from '../../runtime/shared/store-keys.ts';
 import { forMachine, forStore, prefix } from '../../runtime/shared/store-prefix.ts';
 import { deletion, ifUnchanged, put, touch } from '../../runtime/store/build-requests.ts';

@@ -38,7 +38,7 @@ it('removes expired requests one by one if the leader rejects removing them toge
     store,
     entries: () => entries,
     leads: () => true,
-    cannotExpire: () => false,
+    exemptKeys: () => new Set(),
     isStopped: () => false,
   });
 
@@ -65,7 +65,7 @@ it('does not remove a request that was renewed before the removal is retried', a
     store: { attempt },
     entries,
     leads: () => true,
-    cannotExpire: () => false,
+    exemptKeys: () => new Set(),
     isStopped: () => false,
   });
 

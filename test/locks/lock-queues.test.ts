@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { LockQueues, lockPrefix, writeValue } from '../../runtime/shared/locks/lock-queues.ts';
+import { lockPrefix, writeValue } from '../../runtime/shared/locks/lock-commands.ts';
+import { LockQueues } from '../../runtime/shared/locks/lock-queues.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import type { KeyValue } from '../../runtime/store/results.ts';
 
@@ -12,15 +13,16 @@ function request(name: string, token: number): KeyValue {
 }
 
 it('a request does not hold the lock while earlier requests may still be unread', () => {
-  const queues = new LockQueues({ clock: { nowMs: () => 0 }, onChange: () => {} });
+  const turns: string[] = [];
+  const queues = new LockQueues({ clock: { nowMs: () => 0 }, onTurn: (key) => turns.push(key) });
 
   // Requests are read in key order, not in the order of their fencing tokens.
   queues.begin();
   queues.pairs([request('1.1', 9)]);
-  const whileReading = queues.first(lock);
+  const whileReading = [...turns];
   queues.pairs([request('2.1', 5)]);
   queues.end();
 
-  expect(whileReading).toBeUndefined();
-  expect(queues.first(lock)?.token).toBe(5);
+  expect(whileReading).toEqual([]);
+  expect(turns).toEqual([`${lock}2.1`]);
 });

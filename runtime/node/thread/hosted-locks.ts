@@ -4,15 +4,16 @@ import { LockLostError } from '../../raft/errors.ts';
 import { validateSignal } from '../../raft/leadership/job-arguments.ts';
 import type { Leadership } from '../../raft/leadership/job-run.ts';
 import { validateOptions } from '../../raft/option-checks.ts';
-import { type LockOptions, type Locks, lockOptions } from '../../shared/locks/locks.ts';
+import type { LockSnapshot } from '../../shared/locks/lock-query.ts';
+import { type LockOptions, type Locks, lockOptions, validateMode } from '../../shared/locks/locks.ts';
 import { type HostedJobs, resultOf } from './hosted-jobs.ts';
 import type { CallNode } from './thread-calls.ts';
 
 type AnyJob = (lock: unknown) => unknown;
 
-type Call = CallNode<'requestLock' | 'withdrawLock'>;
+type Call = CallNode<'requestLock' | 'withdrawLock' | 'queryLocks'>;
 
-export class HostedLocks implements Pick<Locks, 'request'> {
+export class HostedLocks implements Pick<Locks, 'request' | 'query'> {
   readonly #jobs: HostedJobs;
   readonly #call: Call;
 
@@ -29,19 +30,26 @@ export class HostedLocks implements Pick<Locks, 'request'> {
     this.#call = call;
   }
 
+  /** See `Locks.query`. */
+  query(name?: string): Promise<LockSnapshot> {
+    return this.#call('queryLocks', name);
+  }
+
   async #request(name: string, given: LockOptions, job?: AnyJob): Promise<unknown> {
     // If the job is not a function, that error takes precedence over invalid options. The node's thread
     // reports it.
     if (typeof job === 'function') validateOptions('locks.request', given, lockOptions(0));
-    const { signal, ttlMs, ifAvailable } = given;
+    const { mode = 'exclusive', signal, ttlMs, ifAvailable } = given;
+    validateMode(mode);
     const options = {
+      mode,
       ...(ttlMs === undefined ? {} : { ttlMs }),
       ...(ifAvailable === undefined ? {} : { ifAvailable }),
     };
     validateSignal('locks.request', signal);
     if (signal?.aborted) throw signal.reason;
     const lostError = (cause?: unknown) => new LockLostError(name, cause);
-    const run = (leadership: Leadership) => job?.({ name, ...leadership });
+    const run = (leadership: Leadership) => job?.({ name, mode, ...leadership });
     let withdraw = () => {};
     const request = (id: number) => {
       // This fails after stop(), when there is nothing left to withdraw.

@@ -48,6 +48,7 @@ const calls: NodeThread = {
   whileLeading: (job) => jobs.lead(node(), job),
   requestLock: (lock) => jobs.lock(node(), lock),
   withdrawLock: (id) => jobs.withdrawLock(id),
+  queryLocks: (name) => node().locks.query(name),
   readStore: (query) => readStore(node().sharedStore, query),
   changeStore: (command) => changeStore(node().sharedStore, command),
   nextChange: (range) => watches.next(node().sharedStore, range),

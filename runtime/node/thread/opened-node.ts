@@ -23,7 +23,7 @@ type CommonMethods = Pick<
 
 /** Code that awaits `status()` and `trigger()` works with either kind of node. */
 export interface OpenedNode extends CommonMethods, NodeWithStore {
-  readonly locks: Pick<Locks, 'request'>;
+  readonly locks: Pick<Locks, 'request' | 'query'>;
   /** Throws or rejects with NodeStoppedError after the node has stopped. */
   status(): NodeStatus | Promise<NodeStatus>;
   /** See `RaftNode.trigger`. */

@@ -5,6 +5,7 @@ import type { WhileLeadingOptions } from '../../raft/leadership/leader-jobs.ts';
 import type { NodeStatus } from '../../raft/node-status.ts';
 import type { CloseOptions, NodeTrigger } from '../../raft/raft-node-options.ts';
 import type { RequestedChange } from '../../raft/requests/requested-changes.ts';
+import type { LockSnapshot } from '../../shared/locks/lock-query.ts';
 import type { LockOptions } from '../../shared/locks/locks.ts';
 import type { UnreadChange } from '../../shared/maps/map-changes.ts';
 import type { KeyRange } from '../../store/requests.ts';
@@ -89,6 +90,7 @@ export interface NodeThread {
   whileLeading(job: SentJob): Promise<LeadingCallOutcome>;
   requestLock(lock: SentLock): Promise<LockCallOutcome>;
   withdrawLock(id: number): void;
+  queryLocks(name: string | undefined): Promise<LockSnapshot>;
   /** Requests to the store behind maps, and their responses, use the store's binary encoding. */
   readStore(query: Uint8Array): Promise<Uint8Array>;
   changeStore(command: Uint8Array): Promise<Uint8Array>;

@@ -18,8 +18,8 @@ export interface LockExpiryDependencies {
   readonly entries: () => ReadonlyMap<unknown, LockQueueEntry>;
   /** Whether this server is the leader. Only the leader deletes expired requests. */
   readonly leads: () => boolean;
-  /** Whether the request is exempt from expiry, because its process is known to be alive. */
-  readonly cannotExpire: (key: ByteString) => boolean;
+  /** The requests that are exempt from expiry, because their process is known to be alive. */
+  readonly exemptKeys: () => ReadonlySet<ByteString>;
   readonly isStopped: () => boolean;
 }
 
@@ -55,13 +55,15 @@ export class LockExpiry {
    * renewal, it would delete a lock that is validly held.
    */
   #expired(): readonly ExpiredRequest[] {
-    const { clock, entries, cannotExpire } = this.#dependencies;
+    const { clock, entries, exemptKeys } = this.#dependencies;
     const nowMs = clock.nowMs();
     const expired: ExpiredRequest[] = [];
+    let exempt: ReadonlySet<ByteString> | undefined;
     for (const entry of entries().values()) {
       if (expired.length >= MAX_REMOVALS_PER_CHECK) break;
-      if (requestHasExpired(entry, nowMs) && !cannotExpire(entry.key))
-        expired.push({ key: entry.key, renewal: entry.renewal });
+      if (!requestHasExpired(entry, nowMs)) continue;
+      exempt ??= exemptKeys();
+      if (!exempt.has(entry.key)) expired.push({ key: entry.key, renewal: entry.renewal });
     }
     return expired;
   }

@@ -1,15 +1,19 @@
 /**
- * The local view of the queues of all locks. Each request is a key in the store; the oldest one holds the
- * lock.
+ * The queues of all locks, built from the keys of their requests. The work for a change does not depend on
+ * the length of a queue, only on the number of requests that get their turn.
  */
 
-import type { QueuedRequest } from '../../../generated/lock-vocabulary.ts';
+import {
+  type QueuedRequest,
+  type QueuePosition,
+  requestHasTurn,
+} from '../../../generated/lock-vocabulary.ts';
 import type { Clock } from '../../raft/clock/clock.ts';
 import type { ByteString } from '../../store/byte-string.ts';
 import type { KeyValue } from '../../store/results.ts';
 import type { KeyEvent } from '../../store/watch/change-reader.ts';
 import type { RangeReader } from '../range-follower.ts';
-import { bytesOfText, keysWith, prefixOf, textOfBytes } from '../store-keys.ts';
+import { lockOf, modeOf, readValue } from './lock-commands.ts';
 
 export interface LockQueueEntry extends QueuedRequest {
   readonly key: ByteString;
@@ -19,108 +23,114 @@ export interface LockQueueEntry extends QueuedRequest {
   renewal: number;
 }
 
+/** An element of a queue, which is a doubly linked list in the order of the fencing tokens. */
+interface LinkedEntry extends LockQueueEntry, QueuePosition {
+  /** The id of the member or client that made the request. */
+  readonly clientId: string;
+  /** Once true, it stays true: new requests join behind this one. */
+  hasTurn: boolean;
+  previous: LinkedEntry | null;
+  next: LinkedEntry | null;
+}
+
 export interface LockQueuesDependencies {
   readonly clock: Pick<Clock, 'nowMs'>;
-  /** Called with the key prefix of a lock when the head of its queue may have changed. */
-  readonly onChange: (lock: ByteString) => void;
+  /** Called when a request gets its turn, and again if the requests are listed again. */
+  readonly onTurn?: (key: ByteString) => void;
+  /** Called when requests may have been added. */
+  readonly onChange?: () => void;
 }
 
 export class LockQueues implements RangeReader {
   readonly #dependencies: LockQueuesDependencies;
-  readonly #entries = new Map<ByteString, LockQueueEntry>();
-  /** Keyed by the lock's key prefix. Each queue is sorted by fencing token. */
-  readonly #queues = new Map<ByteString, LockQueueEntry[]>();
-  /**
-   * False while the existing requests are being listed from the store. An older request may still be missing
-   * then, so the head of a queue must not be granted the lock.
-   */
-  #isComplete = false;
+  readonly #entries = new Map<ByteString, LinkedEntry>();
+  /** The newest request of each queue, by the key prefix of its lock. */
+  readonly #tails = new Map<ByteString, LinkedEntry>();
 
   constructor(dependencies: LockQueuesDependencies) {
     this.#dependencies = dependencies;
   }
 
   /** All requests for all locks. */
-  get entries(): ReadonlyMap<ByteString, LockQueueEntry> {
+  get entries(): ReadonlyMap<ByteString, Readonly<LinkedEntry>> {
     return this.#entries;
   }
 
-  /** The request that holds the lock; undefined if there is none, or if the listing is incomplete. */
-  first(lock: ByteString): LockQueueEntry | undefined {
-    return this.#isComplete ? this.#queues.get(lock)?.[0] : undefined;
-  }
-
   begin(): void {
-    this.#isComplete = false;
     this.#entries.clear();
-    this.#queues.clear();
+    this.#tails.clear();
   }
 
+  /** A listing is in key order, so an older request may still follow. No request gets its turn before `end`. */
   pairs(pairs: readonly KeyValue[]): void {
-    for (const pair of pairs) this.#put(pair);
+    for (const pair of pairs) this.#add(pair);
   }
 
   end(): void {
-    this.#isComplete = true;
-    for (const lock of this.#queues.keys()) this.#dependencies.onChange(lock);
+    const oldestFirst = [...this.#entries.values()].sort((one, other) => one.token - other.token);
+    for (const entry of oldestFirst) this.#append(entry);
+    this.#dependencies.onChange?.();
   }
 
   changes(events: readonly KeyEvent[]): void {
-    const changed = new Set<ByteString>();
     for (const { kind, pair } of events) {
-      const isRenewal = kind === 'put' ? this.#put(pair) : this.#delete(pair.key);
-      if (!isRenewal) changed.add(lockOf(pair.key));
+      const known = this.#entries.get(pair.key);
+      if (known === undefined) {
+        if (kind === 'put') this.#append(this.#add(pair));
+      } else if (kind === 'put') this.#renew(known, pair);
+      else this.#remove(known);
     }
-    for (const lock of changed) this.#dependencies.onChange(lock);
+    this.#dependencies.onChange?.();
   }
 
-  /** Returns true for a renewal of a known request. */
-  #put({ key, value, createRevision, modRevision }: KeyValue): boolean {
-    // The TTL counts from when this server sees the renewal, which is always after its holder sent it. A
-    // restart or a new listing can therefore only delay the expiry.
-    const renewalSeenMs = this.#dependencies.clock.nowMs();
-    const known = this.#entries.get(key);
-    if (known !== undefined) {
-      known.renewal = modRevision;
-      known.renewalSeenMs = renewalSeenMs;
-      return true;
-    }
-    const { ttlMs } = readValue(value);
-    const entry = { key, token: createRevision, renewal: modRevision, ttlMs, renewalSeenMs };
+  #add({ key, value, createRevision, modRevision }: KeyValue): LinkedEntry {
+    const { ttlMs, server } = readValue(value);
+    const entry: LinkedEntry = {
+      key,
+      mode: modeOf(key),
+      clientId: server,
+      token: createRevision,
+      ttlMs,
+      renewal: modRevision,
+      // The TTL counts from when this server sees the renewal, which is always after its holder sent it. A
+      // restart or a new listing can therefore only delay the expiry.
+      renewalSeenMs: this.#dependencies.clock.nowMs(),
+      hasTurn: false,
+      previous: null,
+      next: null,
+    };
     this.#entries.set(key, entry);
-    const queue = this.#queues.get(lockOf(key));
-    if (queue === undefined) this.#queues.set(lockOf(key), [entry]);
-    // Changes arrive in token order, but a listing is in key order.
-    else queue.splice(queue.findLastIndex(({ token }) => token < entry.token) + 1, 0, entry);
-    return false;
+    return entry;
   }
 
-  #delete(key: ByteString): false {
+  #renew(entry: LinkedEntry, { modRevision }: KeyValue): void {
+    entry.renewal = modRevision;
+    entry.renewalSeenMs = this.#dependencies.clock.nowMs();
+  }
+
+  #append(entry: LinkedEntry): void {
+    const lock = lockOf(entry.key);
+    entry.previous = this.#tails.get(lock) ?? null;
+    if (entry.previous !== null) entry.previous.next = entry;
+    this.#tails.set(lock, entry);
+    this.#giveTurns(entry);
+  }
+
+  #remove({ key, previous, next }: LinkedEntry): void {
     this.#entries.delete(key);
-    const lock = lockOf(key);
-    const rest = this.#queues.get(lock)?.filter((entry) => entry.key !== key) ?? [];
-    if (rest.length > 0) this.#queues.set(lock, rest);
-    else this.#queues.delete(lock);
-    return false;
+    if (previous !== null) previous.next = next;
+    if (next !== null) next.previous = previous;
+    else if (previous !== null) this.#tails.set(lockOf(key), previous);
+    else this.#tails.delete(lockOf(key));
+    this.#giveTurns(next);
+  }
+
+  /** A turn depends only on the previous request, so the first request that does not change ends the walk. */
+  #giveTurns(first: LinkedEntry | null): void {
+    for (let entry = first; entry !== null; entry = entry.next) {
+      if (entry.hasTurn || !requestHasTurn(entry.mode, entry.previous)) return;
+      entry.hasTurn = true;
+      this.#dependencies.onTurn?.(entry.key);
+    }
   }
 }
-
-interface LockRequestValue {
-  readonly ttlMs: number;
-  /** The id of the server that made the request. Only for debugging. */
-  readonly server: string;
-}
-
-/** The key range of all requests for all locks. */
-export const allLocks = keysWith('lock/');
-
-export const lockPrefix = (name: string): ByteString => prefixOf('lock', name);
-
-/** The key prefix of the lock that a request is for. The rest of the key contains no slash. */
-function lockOf(request: ByteString): ByteString {
-  return request.slice(0, request.lastIndexOf('/') + 1) as ByteString;
-}
-
-export const writeValue = (value: LockRequestValue): Uint8Array => bytesOfText(JSON.stringify(value));
-
-const readValue = (value: Uint8Array): LockRequestValue => JSON.parse(textOfBytes(value));

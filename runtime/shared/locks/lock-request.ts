@@ -19,12 +19,12 @@ import type { Clock, RunningTimer } from '../../raft/clock/clock.ts';
 import { TimersOfChart } from '../../raft/effects/chart-timers.ts';
 import { LockLostError, NodeStoppedError, NoLeaderError, RaftError } from '../../raft/errors.ts';
 import { type JobOutcome, JobRun, outcomeOf } from '../../raft/leadership/job-run.ts';
-import { deletion, ifAbsent, put, touch } from '../../store/build-requests.ts';
+import { deletion, touch } from '../../store/build-requests.ts';
 import type { ByteString } from '../../store/byte-string.ts';
 import { revisionOf, type SharedStore } from '../shared-store.ts';
-import { keysWith } from '../store-keys.ts';
-import type { Lock } from './lock.ts';
-import { lockPrefix, writeValue } from './lock-queues.ts';
+import type { Lock, LockMode } from './lock.ts';
+import { joinCommand, requestKey } from './lock-commands.ts';
+import type { LockTurns } from './lock-turns.ts';
 
 /** The number of renewals per TTL. The lock survives the loss of two in a row. */
 const RENEWALS_PER_TTL = 4;
@@ -36,6 +36,7 @@ const REMOVAL_RETRY_MS = 100;
 
 export interface LockRequestOptions {
   readonly name: string;
+  readonly mode: LockMode;
   readonly ttlMs: number;
   /** If the lock is taken, run the job with null instead of waiting. */
   readonly ifAvailable: boolean;
@@ -44,24 +45,23 @@ export interface LockRequestOptions {
 
 export interface LockRequestDependencies {
   readonly clock: Clock;
-  readonly store: SharedStore;
-  /** The id of this server. */
-  readonly server: string;
+  readonly store: Pick<SharedStore, 'uniqueName' | 'change' | 'attempt' | 'isUpToDate'>;
+  readonly turns: LockTurns;
+  /** The id of this member or client. */
+  readonly id: string;
   readonly clockDrift: number;
-  /** The fencing token at the head of a lock's queue; undefined if this server knows of no request. */
-  readonly firstToken: (lock: ByteString) => number | undefined;
+  /** A waiting request is rejected after this long without a leader. */
   readonly leaderTimeoutMs: number;
+  /** Whether this process is the leader, or can reach it. */
   readonly reachesLeader: () => boolean;
   /**
-   * Whether this server is the leader and no other can be elected without its vote. Such a leader never
-   * expires its own requests, so no other process can get the lock of a running job.
+   * Whether this process is the leader and no other can be elected without its vote. Such a leader never
+   * expires its own requests, so no other process can get the lock of a running job. Default: false.
    */
-  readonly isIrreplaceableLeader: () => boolean;
+  readonly isIrreplaceableLeader?: () => boolean;
 }
 
 export class LockRequest {
-  /** The key prefix of all requests for this lock. */
-  readonly lock: ByteString;
   /** Settles with the result of `locks.request`. */
   readonly result: Promise<unknown>;
   readonly #options: LockRequestOptions;
@@ -74,6 +74,9 @@ export class LockRequest {
   #isStepping = true;
   /** Null until the request is sent. */
   #key: ByteString | null = null;
+  /** True once the turn of `#key` has been reported, which may happen before its write is confirmed. */
+  #hasTurn = false;
+  #cancelTurn: () => void = () => {};
   #nextRenewal: RunningTimer | null = null;
   #run: JobRun | null = null;
   /** The result or error of the job. If the request was refused, the error that refused it. */
@@ -88,8 +91,7 @@ export class LockRequest {
 
   constructor(options: LockRequestOptions, dependencies: LockRequestDependencies) {
     const { clockDrift } = dependencies;
-    const { name, ttlMs } = options;
-    this.lock = lockPrefix(name);
+    const { ttlMs } = options;
     this.#options = options;
     this.#dependencies = dependencies;
     this.result = new Promise((resolve) => {
@@ -119,17 +121,9 @@ export class LockRequest {
     return role.startsWith('waiting') || role === 'held' ? this.#key : null;
   }
 
-  /** Call when this server has lost or found a leader. */
+  /** Call when this process has lost or found a leader. */
   checkLeader(): void {
     this.#send({ type: this.#dependencies.reachesLeader() ? 'LeaderFound' : 'LeaderLost' });
-  }
-
-  /** Call when the head of the queue may have changed. */
-  checkTurn(): void {
-    const { clock, firstToken } = this.#dependencies;
-    const { token } = this.#request;
-    if (token > 0 && firstToken(this.lock) === token)
-      this.#send({ type: 'TurnReached', atMs: clock.nowMs() });
   }
 
   /** Rejects the request with this reason, unless its job has started. */
@@ -145,7 +139,7 @@ export class LockRequest {
 
   /** Call when the server has stopped. The lock can no longer be renewed, so it is lost at once. */
   stop(reason: RaftError): void {
-    this.#nextRenewal?.cancel();
+    this.#stopWaiting();
     this.withdraw(reason);
     this.abortJob(reason);
     this.#send({ type: 'LockTimeEnded' });
@@ -154,11 +148,11 @@ export class LockRequest {
 
   readonly #effects: StepEffects = {
     joinQueue: () => {
-      this.#nextRenewal?.cancel();
+      this.#stopWaiting();
       this.#joining = this.#join();
     },
     leaveQueue: () => {
-      this.#nextRenewal?.cancel();
+      this.#stopWaiting();
       const { clock } = this.#dependencies;
       if (this.#key !== null) this.#leaving = this.#remove(this.#key, clock.nowMs() + this.#options.ttlMs);
     },
@@ -168,6 +162,7 @@ export class LockRequest {
       this.#run?.lose(new LockLostError(this.#options.name));
     },
     settle: (outcome) => {
+      this.#cancelTurn();
       this.#timers.close();
       this.#resolve(this.#resultOf(outcome));
     },
@@ -186,18 +181,19 @@ export class LockRequest {
   }
 
   async #join(): Promise<void> {
-    const { clock, store, server } = this.#dependencies;
-    const { ttlMs, ifAvailable } = this.#options;
+    const { clock, store, id } = this.#dependencies;
+    const { name, mode, ttlMs, ifAvailable } = this.#options;
     try {
-      const key = `${this.lock}${await store.uniqueName()}` as ByteString;
+      const key = requestKey(name, mode, await store.uniqueName());
       // The request was withdrawn while the session was being opened, so there is nothing to write.
       if (this.#request.role === 'withdrawn') return this.#send({ type: 'RequestRefused' });
       this.#key = key;
-      const request = put(key, writeValue({ ttlMs, server }));
+      // Before the write, so that a client gets a free lock in one round trip.
+      this.#waitForTurn(key);
       // The holder counts its TTL from before the write, and the servers from when they apply it. So however
       // long the response is delayed, the holder gives up the lock before any leader can expire it.
       const sentMs = clock.nowMs();
-      const response = await store.change(ifAvailable ? ifAbsent(keysWith(this.lock), request) : request);
+      const response = await store.change(joinCommand(key, { ttlMs, server: id }, ifAvailable));
       this.#lockIsTaken = response.kind === 'txn' && !response.succeeded;
       if (!this.#lockIsTaken) return this.#onQueued(key, { token: revisionOf(response), sentMs });
     } catch (error) {
@@ -212,7 +208,31 @@ export class LockRequest {
     this.#scheduleRenewal(key);
     this.#send({ type: 'RequestQueued', ...queued });
     this.checkLeader();
-    this.checkTurn();
+    this.#checkTurn();
+  }
+
+  #waitForTurn(key: ByteString): void {
+    const onTurn = () => {
+      this.#hasTurn = true;
+      this.#checkTurn();
+    };
+    const cancel = this.#dependencies.turns.waitForTurn(key, onTurn, (error) => this.withdraw(error));
+    this.#cancelTurn = () => {
+      this.#cancelTurn = () => {};
+      cancel();
+    };
+  }
+
+  /** Also called after each renewal, because the chart ignores a turn while the last renewal is too old. */
+  #checkTurn(): void {
+    if (this.#hasTurn) this.#send({ type: 'TurnReached', atMs: this.#dependencies.clock.nowMs() });
+  }
+
+  /** Forgets the turn too: a request that joins the queue again must not use that of its expired key. */
+  #stopWaiting(): void {
+    this.#nextRenewal?.cancel();
+    this.#cancelTurn();
+    this.#hasTurn = false;
   }
 
   /**
@@ -251,16 +271,16 @@ export class LockRequest {
     // The leader has deleted the key. A renewal never recreates it: the lock may have a new holder.
     if (response.kind === 'refused') return this.#send({ type: 'RequestExpired' });
     this.#send({ type: 'RequestRenewed', sentMs });
-    this.checkTurn();
+    this.#checkTurn();
   }
 
   async #runJob(token: number): Promise<void> {
-    const { name, job } = this.#options;
+    const { name, mode, job } = this.#options;
     const run = new JobRun(
       {
         clock: this.#dependencies.clock,
         endMs: () =>
-          this.#dependencies.isIrreplaceableLeader() ? Number.POSITIVE_INFINITY : lockEndMs(this.#request),
+          this.#dependencies.isIrreplaceableLeader?.() ? Number.POSITIVE_INFINITY : lockEndMs(this.#request),
         onEnded: () => this.#send({ type: 'LockTimeEnded' }),
       },
       token,
@@ -268,7 +288,7 @@ export class LockRequest {
     this.#run = run;
     // Application code must not run inside a step of the chart.
     await Promise.resolve();
-    this.#outcome = await outcomeOf(() => job({ name, ...run.leadership }));
+    this.#outcome = await outcomeOf(() => job({ name, mode, ...run.leadership }));
     // If the job blocked the event loop beyond the TTL, the timer has not fired yet. Check the clock, so that
     // a lost lock is not reported as a success.
     run.check();

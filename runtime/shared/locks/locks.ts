@@ -1,20 +1,16 @@
-/** Distributed locks with an interface like the Web Locks API. */
+/** Distributed locks with an interface like the Web Locks API, for members and for clients. */
 
-import type { Server } from '../../../generated/server/role.ts';
-import { cannotBeReplaced, ledTerm } from '../../../generated/vocabulary.ts';
-import type { Clock } from '../../raft/clock/clock.ts';
 import { InvalidOptionsError, type NodeStoppedError, QueueFullError } from '../../raft/errors.ts';
 import { formatValue } from '../../raft/format-value.ts';
 import { validateSignal } from '../../raft/leadership/job-arguments.ts';
-import { type TypesOf, validateOptions } from '../../raft/option-checks.ts';
+import { invalidArgument, type TypesOf, validateOptions } from '../../raft/option-checks.ts';
 import type { ByteString } from '../../store/byte-string.ts';
-import type { NodeMachine } from '../node-machine.ts';
 import type { SharedStore } from '../shared-store.ts';
-import { isName, MAX_NAME_BYTES } from '../store-keys.ts';
-import type { Lock } from './lock.ts';
-import { LockExpiry } from './lock-expiry.ts';
-import { allLocks, LockQueues } from './lock-queues.ts';
-import { LockRequest } from './lock-request.ts';
+import { isName, keysWith, MAX_NAME_BYTES } from '../store-keys.ts';
+import type { Lock, LockMode } from './lock.ts';
+import { allLocks, lockPrefix, MAX_TTL_MS } from './lock-commands.ts';
+import { type LockSnapshot, queryLocks } from './lock-query.ts';
+import { LockRequest, type LockRequestDependencies } from './lock-request.ts';
 
 const DEFAULT_TTL_MS = 10_000;
 /** A lock must outlive an election, during which it cannot be renewed. */
@@ -24,9 +20,13 @@ const MIN_TTL_ELECTION_TIMEOUTS = 3;
  * on the servers.
  */
 const MAX_REQUESTS = 32_768;
-const MAX_TTL_MS = 24 * 60 * 60 * 1000;
 
 export interface LockOptions {
+  /**
+   * Any number of 'shared' requests can hold the lock together, but none together with an 'exclusive' one.
+   * Default: 'exclusive'.
+   */
+  readonly mode?: LockMode;
   /**
    * The time to live in milliseconds: how long after this process fails another one can get the lock. The
    * lock is renewed automatically while the job runs. From three election timeouts to 24 hours. Default:
@@ -36,14 +36,15 @@ export interface LockOptions {
   /** Cancels the request unless its job has started. The call then rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
   /**
-   * If true, the request does not wait: the job is called with null if the lock is held or has waiters.
-   * Default: false.
+   * If true, the request does not wait: the job is called with null if a conflicting request holds the lock
+   * or waits for it. Default: false.
    */
   readonly ifAvailable?: boolean;
 }
 
 /** The valid options. The minimum of `ttlMs` depends on the node's election timeout. */
 export const lockOptions = (minTtlMs: number): TypesOf<LockOptions> => ({
+  mode: 'any',
   ttlMs: { least: minTtlMs, most: MAX_TTL_MS, whole: false },
   signal: 'any',
   ifAvailable: 'flag',
@@ -51,30 +52,13 @@ export const lockOptions = (minTtlMs: number): TypesOf<LockOptions> => ({
 
 export type LockJob<Result> = (lock: Lock) => Result | PromiseLike<Result>;
 
-export interface LocksDependencies {
-  readonly clock: Clock;
-  readonly id: string;
-  readonly clockDrift: number;
+export interface LocksDependencies extends LockRequestDependencies {
+  readonly store: LockRequestDependencies['store'] & Pick<SharedStore, 'readPage'>;
   readonly electionTimeoutMs: number;
-  readonly machine: NodeMachine;
-  readonly store: SharedStore;
-  /** A waiting request is rejected after this long without a leader. */
-  readonly leaderTimeoutMs: number;
-  /** Null while the server is not running. */
-  readonly server: () => Server | null;
-  /** Whether this server is the leader, or is connected to it. */
-  readonly reachesLeader: () => boolean;
-  /**
-   * False before the server has started, unlike `server() === null`. Locks are restored from a snapshot at
-   * that time, and their expiry checks must be scheduled.
-   */
-  readonly isStopped: () => boolean;
 }
 
 export class Locks {
   readonly #dependencies: LocksDependencies;
-  readonly #queues: LockQueues;
-  readonly #expiry: LockExpiry;
   readonly #requests = new Set<LockRequest>();
   /** Null while there are no requests. */
   #reachesLeader: boolean | null = null;
@@ -82,21 +66,7 @@ export class Locks {
   #closing: NodeStoppedError | null = null;
 
   constructor(dependencies: LocksDependencies) {
-    const { clock, machine, store, server, isStopped } = dependencies;
     this.#dependencies = dependencies;
-    this.#queues = new LockQueues({ clock, onChange: (lock) => this.#checkTurns(lock) });
-    this.#expiry = new LockExpiry({
-      clock,
-      store,
-      entries: () => this.#queues.entries,
-      leads: () => {
-        const running = server();
-        return running !== null && ledTerm(running) !== null;
-      },
-      cannotExpire: (key) => this.#isIrreplaceableLeader() && this.#isInQueue(key),
-      isStopped,
-    });
-    machine.whenStoreIsUsed(() => store.follow(allLocks, this.#queues));
   }
 
   /**
@@ -123,7 +93,13 @@ export class Locks {
     const minTtlMs = MIN_TTL_ELECTION_TIMEOUTS * this.#dependencies.electionTimeoutMs;
     checkArguments(name, job);
     validateOptions('locks.request', options, lockOptions(minTtlMs));
-    const { ttlMs = Math.max(DEFAULT_TTL_MS, minTtlMs), signal, ifAvailable = false } = options;
+    const {
+      ttlMs = Math.max(DEFAULT_TTL_MS, minTtlMs),
+      mode = 'exclusive',
+      signal,
+      ifAvailable = false,
+    } = options;
+    validateMode(mode);
     validateSignal('locks.request', signal);
     if (signal?.aborted) throw signal.reason;
     if (this.#closing !== null) throw this.#closing;
@@ -133,13 +109,8 @@ export class Locks {
           'limit. Wait until some have finished, then try again.',
       );
     const request = new LockRequest(
-      { name, ttlMs, ifAvailable, job: job as (lock: Lock | null) => unknown },
-      {
-        ...this.#dependencies,
-        server: this.#dependencies.id,
-        firstToken: (lock) => this.#queues.first(lock)?.token,
-        isIrreplaceableLeader: () => this.#isIrreplaceableLeader(),
-      },
+      { name, mode, ttlMs, ifAvailable, job: job as (lock: Lock | null) => unknown },
+      this.#dependencies,
     );
     const onAbort = () => request.withdraw(signal?.reason);
     signal?.addEventListener('abort', onAbort);
@@ -153,14 +124,27 @@ export class Locks {
   }
 
   /**
-   * @internal True while any process holds or awaits a lock. The group must not be quiesced then, because
+   * Lists the held and the pending requests of all processes: for the lock `name`, or else for all locks. It
+   * is a linearizable read. Rejects with InvalidOptionsError for an invalid name, and like `read`.
+   */
+  async query(name?: string): Promise<LockSnapshot> {
+    if (name !== undefined) checkName('query', name);
+    if (this.#closing !== null) throw this.#closing;
+    return await queryLocks(
+      this.#dependencies.store,
+      name === undefined ? allLocks : keysWith(lockPrefix(name)),
+    );
+  }
+
+  /**
+   * @internal True while this process holds or awaits a lock. The group must not be quiesced then, because
    * renewal and expiry depend on timers.
    */
   get isUsed(): boolean {
-    return this.#requests.size > 0 || this.#queues.entries.size > 0;
+    return this.#requests.size > 0;
   }
 
-  /** Call after each step of the Raft core. */
+  /** Call when `reachesLeader` may have changed. */
   observe(): void {
     const reachesLeader = this.#requests.size === 0 ? null : this.#dependencies.reachesLeader();
     if (reachesLeader === this.#reachesLeader) return;
@@ -187,33 +171,36 @@ export class Locks {
     await Promise.all(ended);
   }
 
-  /** Call when the server has stopped. */
+  /** Call when the server or client has stopped. */
   stop(reason: NodeStoppedError): void {
     this.#closing = reason;
     for (const request of this.#requests) request.stop(reason);
   }
 
-  /** Whether only this server can expire requests, because no other can be elected until it steps down. */
-  #isIrreplaceableLeader(): boolean {
-    const server = this.#dependencies.server();
-    return server !== null && cannotBeReplaced(server);
-  }
-
-  #isInQueue(key: ByteString): boolean {
-    return [...this.#requests].some(({ keyInQueue }) => keyInQueue === key);
-  }
-
-  #checkTurns(lock: ByteString): void {
-    this.#expiry.begin();
-    for (const request of this.#requests) if (request.lock === lock) request.checkTurn();
+  /** The keys of the requests that this process is renewing. */
+  protected renewedKeys(): ReadonlySet<ByteString> {
+    return new Set([...this.#requests].flatMap(({ keyInQueue }) => keyInQueue ?? []));
   }
 }
 
-function checkArguments(name: unknown, job: unknown): void {
+function checkName(verb: 'request' | 'query', name: unknown): void {
   if (!isName(name))
     throw new InvalidOptionsError(
-      `Cannot request the lock ${formatValue(name)}: a name must be a well-formed string of 1 to ${MAX_NAME_BYTES} bytes.`,
+      `Cannot ${verb} the lock ${formatValue(name)}: a name must be a well-formed string of 1 to ${MAX_NAME_BYTES} bytes.`,
     );
+}
+
+/** Throws InvalidOptionsError. */
+export function validateMode(mode: unknown): void {
+  if (mode !== undefined && mode !== 'exclusive' && mode !== 'shared')
+    throw invalidArgument(
+      `Cannot use ${formatValue(mode)} as mode of locks.request: it must be 'exclusive' or 'shared'. Correct ` +
+        'it, or leave it out.',
+    );
+}
+
+function checkArguments(name: unknown, job: unknown): void {
+  checkName('request', name);
   if (typeof job !== 'function')
     throw new InvalidOptionsError(
       `Cannot request the lock "${name}": the job is ${formatValue(job)}. Pass a function as the last argument.`,

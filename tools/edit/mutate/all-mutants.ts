@@ -74,7 +74,6 @@ const adapterFiles = new Set([
   'child-chart.ts',
   'role-path.ts',
   'server-setup.ts',
-  'lift-lock-rules.ts',
   'lift-plain-rules.ts',
 ]);
 const hasChart = (name: string) => name.endsWith('.ts') && !adapterFiles.has(name);

@@ -53,7 +53,13 @@ export type * from '../spec/vocabulary.ts';`);
 function emitLockVocabulary(): GeneratedFile {
   const printer = new Printer('lock-vocabulary.ts', 'spec/');
   printer.print(`export type * from '../spec/locks.ts';
-export { lockEndMs, renewalsAreUnconfirmed, requestHasExpired } from '../spec/rules/locks.ts';`);
+export {
+  lockEndMs,
+  modesConflict,
+  renewalsAreUnconfirmed,
+  requestHasExpired,
+  requestHasTurn,
+} from '../spec/rules/locks.ts';`);
   return printer.file();
 }
 

@@ -18,6 +18,8 @@ export const testsOfUncoveredFiles: ReadonlyMap<string, readonly string[]> = new
   ['spec/machines/child-chart.ts', childChart],
   ['spec/machines/lift.ts', [serverPaths]],
   ['spec/machines/lift-child-rules.ts', childChart],
-  ['spec/machines/lift-lock-rules.ts', ['test/locks/lock-request-paths.test.ts']],
-  ['spec/machines/lift-plain-rules.ts', ['test/groups/migration-chart.test.ts']],
+  [
+    'spec/machines/lift-plain-rules.ts',
+    ['test/groups/migration-chart.test.ts', 'test/locks/lock-request-paths.test.ts'],
+  ],
 ]);

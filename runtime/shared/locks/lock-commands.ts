@@ -1,0 +1,116 @@
+/**
+ * How lock requests are stored, and the commands that change them. A request is a key such as
+ * `lock/3/job/4.23` or `lock/3/job/shared-4.24`: the prefix of its lock, its mode and a unique name.
+ */
+
+import { type LockMode, modesConflict } from '../../../generated/lock-vocabulary.ts';
+import { deletion, ifAbsent, put, touch } from '../../store/build-requests.ts';
+import { type ByteString, compareBytes } from '../../store/byte-string.ts';
+import { encodeRequest } from '../../store/request-encoding.ts';
+import type { KeyRange, KvCommand, PutRequest } from '../../store/requests.ts';
+import { bytesOfText, isName, keysWith, prefixOf, textOfBytes, textOfKey } from '../store-keys.ts';
+
+export const MAX_TTL_MS = 24 * 60 * 60 * 1000;
+
+/**
+ * Sorts after the digits with which the names of exclusive requests begin, so each mode has a key range.
+ *
+ * Shared requests need no cluster version. A release without them makes only exclusive requests, and those
+ * wait for every older key below the prefix of the lock, whatever its mode.
+ */
+const SHARED = 'shared-';
+const REQUEST_NAME = /^(shared-)?\d{1,16}\.\d{1,16}$/;
+
+/** The key range of all requests for all locks. */
+export const allLocks = keysWith('lock/');
+
+export const lockPrefix = (name: string): ByteString => prefixOf('lock', name);
+
+export function requestKey(name: string, mode: LockMode, uniqueName: string): ByteString {
+  return `${lockPrefix(name)}${mode === 'shared' ? SHARED : ''}${uniqueName}` as ByteString;
+}
+
+/** The key prefix of the lock that a request is for. The rest of the key contains no slash. */
+export function lockOf(key: ByteString): ByteString {
+  return key.slice(0, key.lastIndexOf('/') + 1) as ByteString;
+}
+
+export function modeOf(key: ByteString): LockMode {
+  return key.startsWith(SHARED, key.lastIndexOf('/') + 1) ? 'shared' : 'exclusive';
+}
+
+/** The name of the lock that a request is for. */
+export function nameOf(key: ByteString): string {
+  const start = key.indexOf('/', allLocks.key.length) + 1;
+  return textOfKey(key.slice(start, key.lastIndexOf('/')) as ByteString);
+}
+
+/** Whether this is the key of a request, with a valid name. For input from untrusted clients. */
+export function isLockKey(key: unknown): key is ByteString {
+  if (typeof key !== 'string') return false;
+  const [lock, name] = [lockOf(key as ByteString), nameOf(key as ByteString)];
+  return isName(name) && lockPrefix(name) === lock && REQUEST_NAME.test(key.slice(lock.length));
+}
+
+interface LockRequestValue {
+  readonly ttlMs: number;
+  /** The id of the member or client that made the request. */
+  readonly server: string;
+}
+
+export const writeValue = (value: LockRequestValue): Uint8Array => bytesOfText(JSON.stringify(value));
+
+/** No job can rely on a request with an invalid value, so it expires at once. */
+const invalidValue: LockRequestValue = { ttlMs: 0, server: '' };
+
+/** Never throws: every member reads every value, so an error here would stop the whole cluster. */
+export function readValue(bytes: Uint8Array): LockRequestValue {
+  try {
+    const { ttlMs, server } = JSON.parse(textOfBytes(bytes));
+    const isValid = typeof ttlMs === 'number' && ttlMs > 0 && ttlMs <= MAX_TTL_MS;
+    return isValid && typeof server === 'string' ? { ttlMs, server } : invalidValue;
+  } catch {
+    return invalidValue;
+  }
+}
+
+/** Adds a request to its queue; with `ifAvailable`, only if no request in the queue conflicts with it. */
+export function joinCommand(key: ByteString, value: LockRequestValue, ifAvailable: boolean): KvCommand {
+  const request = put(key, writeValue(value));
+  return ifAvailable ? ifAbsent(conflictingKeys(key), request) : request;
+}
+
+function conflictingKeys(key: ByteString): KeyRange {
+  const lock = lockOf(key);
+  if (modesConflict(modeOf(key), 'shared')) return keysWith(lock);
+  return { key: lock, rangeEnd: `${lock}${SHARED}` as ByteString };
+}
+
+export interface LockCommand {
+  readonly action: 'join' | 'renew' | 'leave';
+  readonly key: ByteString;
+}
+
+/**
+ * Validates a command from an untrusted client. Returns null unless `Locks` could have sent it. The command
+ * is built again from its key and value, and compared, so that no field goes unchecked.
+ */
+export function lockCommandOf(command: KvCommand): LockCommand | null {
+  const operation = command.kind === 'txn' ? command.success[0] : command;
+  if (operation?.kind !== 'put' && operation?.kind !== 'deleteRange') return null;
+  const { key } = operation;
+  if (!isLockKey(key)) return null;
+  if (operation.kind === 'deleteRange')
+    return isSame(command, deletion(key)) ? { action: 'leave', key } : null;
+  if (operation.ignoreValue) return isSame(command, touch(key)) ? { action: 'renew', key } : null;
+  return isJoin(command, operation) ? { action: 'join', key } : null;
+}
+
+function isJoin(command: KvCommand, request: PutRequest): boolean {
+  const value = readValue(request.value);
+  return isName(value.server) && isSame(command, joinCommand(request.key, value, command.kind === 'txn'));
+}
+
+function isSame(one: KvCommand, other: KvCommand): boolean {
+  return compareBytes(encodeRequest(one), encodeRequest(other)) === 0;
+}

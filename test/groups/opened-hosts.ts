@@ -4,8 +4,6 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, expect, onTestFinished } from 'vitest';
-import type { NodeId } from '../../generated/vocabulary.ts';
-import { TABLE_VERSION } from '../../runtime/groups/host-versions.ts';
 import type { OpenGroupOptions, RaftHost } from '../../runtime/groups/raft-host.ts';
 import { type OpenHostOptions, openHost } from '../../runtime/node/hosts/open-host.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
@@ -34,7 +32,6 @@ export class OpenedHosts {
   readonly #hosts = new Map<HostName, RaftHost>();
 
   readonly #options: Partial<OpenHostOptions>;
-  #raisesVersion = true;
 
   private constructor(firstPort: number, options: Partial<OpenHostOptions> = {}) {
     this.#options = options;
@@ -88,17 +85,11 @@ export class OpenedHosts {
   /** Opens the table on the first three hosts. */
   async table<Value>(name: string, options: TableOptions) {
     const open = (host: HostName) => openTable<Value>(this.host(host), name, options);
-    const tables = await Promise.all([open('h1'), open('h2'), open('h3')]);
-    if (this.#raisesVersion)
-      await expect.poll(() => NAMES.every((each) => this.#hasReconnected(each))).toBe(true);
-    return tables as [Table<Value>, Table<Value>, Table<Value>];
-  }
-
-  /** Hosts reconnect when the table version rises. Calls may fail meanwhile, as during an election. */
-  #hasReconnected(name: HostName): boolean {
-    const { versions, links } = this.host(name);
-    const others = NAMES.filter((other) => other !== name);
-    return versions.current === TABLE_VERSION && others.every((other) => links.isReachable(other as NodeId));
+    return (await Promise.all([open('h1'), open('h2'), open('h3')])) as [
+      Table<Value>,
+      Table<Value>,
+      Table<Value>,
+    ];
   }
 
   /** Opens a host that the others do not know, and that knows only one of them. */
@@ -116,7 +107,6 @@ export class OpenedHosts {
   }
 
   start(name: HostName, peers = this.#peers, options: Partial<OpenHostOptions> = {}): Promise<RaftHost> {
-    this.#raisesVersion &&= { ...this.#options, ...options }.machineVersionDelayMs === undefined;
     return this.startWith((common) => openHost({ ...common, ...this.#options, ...options }), name, peers);
   }
 

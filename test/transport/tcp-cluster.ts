@@ -3,10 +3,15 @@
  */
 
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
+import type { ClusterVersion } from '../../runtime/node/cluster-version.ts';
 import type { TlsOptions } from '../../runtime/node/tls/tls-options.ts';
 import type { HostLookup } from '../../runtime/node/transport/host-lookup.ts';
 import { TcpTransport } from '../../runtime/node/transport/tcp-transport.ts';
-import type { PeerAddress, TcpTransportLimits } from '../../runtime/node/transport/tcp-transport-options.ts';
+import type {
+  PeerAddress,
+  PeerScreening,
+  TcpTransportLimits,
+} from '../../runtime/node/transport/tcp-transport-options.ts';
 import type { TransportProblem } from '../../runtime/node/transport/transport-problem.ts';
 import type { NodeId } from '../../spec/vocabulary.ts';
 import { TestClock } from './test-clock.ts';
@@ -24,6 +29,8 @@ export interface ServerOptions {
   readonly lookup?: HostLookup;
   readonly onPeerQuery?: (query: Uint8Array) => Promise<Uint8Array>;
   readonly tls?: TlsOptions;
+  readonly clusterVersion?: ClusterVersion;
+  readonly screening?: PeerScreening;
 }
 
 export const hostAndPort = (address: PeerAddress | undefined) => `${address?.host}:${address?.port}`;

@@ -18,11 +18,12 @@ const BACKLOG_FACTOR = 8;
 /** The backlog is written to the socket in chunks of about this size. */
 const CHUNK_BYTES = 256 * 1024;
 
-type Output = Pick<Socket, 'write' | 'writableLength'>;
+type Buffered = Pick<Socket, 'writableLength'>;
+type Output = Buffered & Pick<Socket, 'write'>;
 
 export class SendQueue {
+  readonly encoder: FrameTools['encoder'];
   readonly #maxQueueBytes: number;
-  readonly #encoder: FrameTools['encoder'];
   readonly #frames: FrameBuilder;
   /** Oldest chunk first. */
   readonly #backlog: ByteWriter[] = [];
@@ -32,12 +33,12 @@ export class SendQueue {
 
   constructor(tools: FrameTools, limits: Pick<TcpTransportLimits, 'maxFrameBytes' | 'maxQueueBytes'>) {
     this.#maxQueueBytes = limits.maxQueueBytes;
-    this.#encoder = tools.encoder;
+    this.encoder = tools.encoder;
     this.#frames = new FrameBuilder(new ByteWriter(), tools, limits.maxFrameBytes);
     this.#lastChunk = new FrameBuilder(new ByteWriter(), tools, limits.maxFrameBytes);
   }
 
-  add(message: PeerMessage, output: Output): 'added' | 'full' | 'tooLarge' {
+  add(message: PeerMessage, output: Buffered): 'added' | 'full' | 'tooLarge' {
     const isForwarded = message.type === 'ForwardRequest' || message.type === 'ForwardResponse';
     // A request must not overtake the backlog: the receiver would then discard the overtaken requests, whose
     // ids are lower, as duplicates.
@@ -50,12 +51,20 @@ export class SendQueue {
   /** Writes the new messages with a single write, and then as much of the backlog as fits. */
   flush(output: Output): void {
     if (this.#frames.byteLength > 0) this.#write(output, this.#frames.take());
-    while (this.#hasBacklog && !this.#isForwardShareFull(output)) {
-      if (this.#backlog.length === 0) this.#endChunk();
-      const chunk = this.#backlog.shift() as ByteWriter;
-      this.#backlogBytes -= chunk.length;
-      this.#write(output, chunk);
-    }
+    while (this.#hasBacklog && !this.#isForwardShareFull(output)) this.#writeChunk(output);
+  }
+
+  /** Like `flush`, but writes the whole backlog. For a connection that is about to end. */
+  flushAll(output: Output): void {
+    this.flush(output);
+    while (this.#hasBacklog) this.#writeChunk(output);
+  }
+
+  #writeChunk(output: Output): void {
+    if (this.#backlog.length === 0) this.#endChunk();
+    const chunk = this.#backlog.shift() as ByteWriter;
+    this.#backlogBytes -= chunk.length;
+    this.#write(output, chunk);
   }
 
   get #hasBacklog(): boolean {
@@ -63,7 +72,7 @@ export class SendQueue {
   }
 
   /** Forwarded messages may fill only a quarter of the queue. The rest is reserved for Raft messages. */
-  #isForwardShareFull(output: Output): boolean {
+  #isForwardShareFull(output: Buffered): boolean {
     return this.#frames.byteLength + output.writableLength > this.#maxQueueBytes / 4;
   }
 
@@ -84,7 +93,7 @@ export class SendQueue {
     output.write(buffer.bytes(), (error) => {
       if (error !== null && error !== undefined) return;
       // The kernel has copied the bytes, so the buffer can be reused.
-      this.#encoder.forget();
+      this.encoder.forget();
       this.#frames.giveBack(buffer);
       if (this.#hasBacklog) this.flush(output);
     });

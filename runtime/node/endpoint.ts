@@ -87,3 +87,8 @@ export function addressOf(target: string, text: string): PeerAddress {
       '127.0.0.1:2380 or [::1]:2380.',
   );
 }
+
+/** True for names and addresses of the loopback interface. IPv6 addresses may have brackets. */
+export function isThisMachine(host: string): boolean {
+  return /^(localhost|127(\.\d+){3}|\[::1\]|::1)$/i.test(host);
+}

@@ -27,7 +27,7 @@ import {
   versionRange,
 } from './option-ranges.ts';
 import { type LeaseReads, leaseLimitsOf } from './requests/lease-reads.ts';
-import type { RequestLimits } from './requests/request-limits.ts';
+import { defaultRequestLimits, type RequestLimits } from './requests/request-limits.ts';
 import { generatedCore, type ServerCore } from './server-core.ts';
 import type { StateMachine } from './state-machine.ts';
 import { configurationProblem } from './storage/snapshot-metadata-bytes.ts';
@@ -172,12 +172,6 @@ export const defaultCompactionLimits: CompactionLimits = {
   maxBytes: 256 * MEBIBYTE,
   keptEntries: 5000,
   pieceBytes: 256 * 1024,
-};
-export const defaultRequestLimits: RequestLimits = {
-  maxOpenRequests: 65_536,
-  maxOpenBytes: 64 * MEBIBYTE,
-  maxRequestBytes: 4 * MEBIBYTE,
-  requestTimeoutMs: 5000,
 };
 
 /** Fills in the defaults. Throws InvalidOptionsError. */

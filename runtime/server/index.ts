@@ -31,7 +31,7 @@ export { TcpTransport } from '../node/transport/tcp-transport.ts';
 export type { TcpTransportOptions } from '../node/transport/tcp-transport-options.ts';
 export type { TransportProblem } from '../node/transport/transport-problem.ts';
 export { UnsupportedVersionError } from '../node/version-messages.ts';
-export { dropTable, TableDroppedError } from '../tables/drop-table.ts';
+export { dropTable } from '../tables/drop-table.ts';
 export {
   HostChangeRefusedError,
   type RemoveHostOptions,
@@ -41,14 +41,13 @@ export {
 export { HostRemovedError } from '../tables/host-record.ts';
 export { NoSpaceError } from '../tables/host-space.ts';
 export { type AbortOptions, MigrationCancelledError } from '../tables/manual-migration.ts';
+export { openTable, type Table, type TableOptions } from '../tables/table.ts';
 export {
   DifferentPartsError,
   type EntriesOptions,
-  openTable,
-  type Table,
   type TableChange,
-  type TableOptions,
-} from '../tables/table.ts';
+  TableDroppedError,
+} from '../tables/table-data.ts';
 export {
   type HostStatus,
   type ShardStatus,

@@ -4,7 +4,7 @@
  */
 
 import { QueueFullError, RaftError, RequestTimeoutError, RequestTooLargeError } from '../raft/errors.ts';
-import { defaultRequestLimits } from '../raft/raft-node-options.ts';
+import { defaultRequestLimits } from '../raft/requests/request-limits.ts';
 import { NoSpaceError } from './host-space.ts';
 
 const MAX_IN_FLIGHT = 1024;

@@ -2,9 +2,9 @@
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 import { beforeEach, expect, it, vi } from 'vitest';
+import { OpenFiles } from '../../runtime/node/open-files.ts';
 import { ClientLimit } from '../../runtime/server/api/http/connections/client-limit.ts';
 import { IdleConnections } from '../../runtime/server/api/http/connections/idle-connections.ts';
-import { OpenFiles } from '../../runtime/server/api/http/connections/open-files.ts';
 
 const SOME_TIME_MS = 1000;
 

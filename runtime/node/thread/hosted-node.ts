@@ -9,13 +9,8 @@ import { type KnownLeader, LeaderChanges } from '../../raft/leadership/leader-ch
 import { jobOptions, type LeaderJob, type WhileLeadingOptions } from '../../raft/leadership/leader-jobs.ts';
 import type { NodeStatus } from '../../raft/node-status.ts';
 import { invalidArgument, validateOptions, withDefaults } from '../../raft/option-checks.ts';
-import {
-  type CloseOptions,
-  closeOptions,
-  defaultRequestLimits,
-  type NodeTrigger,
-} from '../../raft/raft-node-options.ts';
-import { checkLimits, type RequestLimits } from '../../raft/requests/request-limits.ts';
+import { type CloseOptions, closeOptions, type NodeTrigger } from '../../raft/raft-node-options.ts';
+import { checkLimits, defaultRequestLimits, type RequestLimits } from '../../raft/requests/request-limits.ts';
 import type { RequestedChange } from '../../raft/requests/requested-changes.ts';
 import type { ApplicationCallbacks } from './application-callbacks.ts';
 import { HostedJobs, resultOf } from './hosted-jobs.ts';

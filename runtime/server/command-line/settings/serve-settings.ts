@@ -1,8 +1,7 @@
 /** The settings of `raftchart serve`, parsed and checked for contradictions. */
 
-import { type Endpoint, urlOf } from '../../../node/endpoint.ts';
+import { type Endpoint, isThisMachine, urlOf } from '../../../node/endpoint.ts';
 import type { AutoCompaction } from '../../api/etcd/background/auto-compactor.ts';
-import { isThisMachine } from '../../api/pages/local-request.ts';
 import { CommandRefusedError } from '../command-errors.ts';
 import type { GatheredSettings } from './gathered-settings.ts';
 import { msOfDuration } from './go-duration.ts';

@@ -7,10 +7,10 @@ import {
   type Endpoint,
   endpointOf,
   hostAndPort,
+  isThisMachine,
   sameEndpoint,
   urlOf,
 } from '../../../node/endpoint.ts';
-import { isThisMachine } from '../../api/pages/local-request.ts';
 import { CommandRefusedError } from '../command-errors.ts';
 import type { ClusterList } from './cluster-list.ts';
 import type { GatheredSettings } from './gathered-settings.ts';

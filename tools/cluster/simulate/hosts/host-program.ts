@@ -4,12 +4,8 @@ import type { RaftHost } from '../../../../runtime/groups/raft-host.ts';
 import { InvalidOptionsError, RaftError, RequestTooLargeError } from '../../../../runtime/raft/errors.ts';
 import type { RaftNode } from '../../../../runtime/shared/raft-node.ts';
 import { tablesOfHosts } from '../../../../runtime/tables/host-tables.ts';
-import {
-  DifferentPartsError,
-  openTable,
-  type Table,
-  type TableOptions,
-} from '../../../../runtime/tables/table.ts';
+import { openTable, type Table, type TableOptions } from '../../../../runtime/tables/table.ts';
+import { DifferentPartsError } from '../../../../runtime/tables/table-data.ts';
 import type { TableRecord } from '../../../../runtime/tables/table-record.ts';
 import type { Life } from '../life.ts';
 import type { World } from '../world.ts';

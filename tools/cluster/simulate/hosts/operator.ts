@@ -1,8 +1,9 @@
 /** The operator of a cluster's whole life. Takes one step after another, with only the documented calls. */
 
-import { dropTable, TableDroppedError } from '../../../../runtime/tables/drop-table.ts';
+import { dropTable } from '../../../../runtime/tables/drop-table.ts';
 import { removeHost, retireHost } from '../../../../runtime/tables/host-operations.ts';
 import { openTable, type Table } from '../../../../runtime/tables/table.ts';
+import { TableDroppedError } from '../../../../runtime/tables/table-data.ts';
 import type { SeededRandom } from '../../../explore/seeded-random.ts';
 import type { HostProgram } from './host-program.ts';
 import type { LifeStep } from './life-plan.ts';

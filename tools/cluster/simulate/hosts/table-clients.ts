@@ -3,7 +3,8 @@
 import { MAX_NAME_BYTES } from '../../../../runtime/shared/store-keys.ts';
 import { DEFAULT_PAGE_BYTES } from '../../../../runtime/store/page-query.ts';
 import { MigrationCancelledError } from '../../../../runtime/tables/manual-migration.ts';
-import type { EntriesOptions, Table, TableChange } from '../../../../runtime/tables/table.ts';
+import type { Table } from '../../../../runtime/tables/table.ts';
+import type { EntriesOptions, TableChange } from '../../../../runtime/tables/table-data.ts';
 import type { SeededRandom } from '../../../explore/seeded-random.ts';
 import { type CasRegisterInput, casRegister, type RegisterOutput } from '../../../judge/models/register.ts';
 import { type Operation, UNKNOWN } from '../../../judge/operation.ts';

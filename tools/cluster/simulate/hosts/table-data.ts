@@ -1,8 +1,8 @@
 /** Edge-case keys, and values of all sizes, for the clients of the table. */
 
-import { defaultRequestLimits } from '../../../../runtime/raft/raft-node-options.ts';
+import { defaultRequestLimits } from '../../../../runtime/raft/requests/request-limits.ts';
 import { MAX_NAME_BYTES } from '../../../../runtime/shared/store-keys.ts';
-import type { TableChange } from '../../../../runtime/tables/table.ts';
+import type { TableChange } from '../../../../runtime/tables/table-data.ts';
 import type { SeededRandom } from '../../../explore/seeded-random.ts';
 import type { TablePlan } from './hosts-plan.ts';
 

@@ -5,29 +5,19 @@ const disturbs =
 const needsFault =
   'The cluster stalls only during a fault. The search checks liveness after all faults have ended.';
 const isNoVoter = 'The new leader has the votes of a majority. Only an internal invariant is violated.';
-const countsLater = 'Its own vote counts only once it is durable. Only an internal invariant is violated.';
 
 export const hiddenBugs: ReadonlyMap<string, string> = new Map([
-  ['B02', countsLater],
-  ['B02b', countsLater],
   ['B07a', needsFault],
-  ['B11a', isNoVoter],
   ['B11b', isNoVoter],
-  ['B11c', isNoVoter],
   ['B15a', disturbs],
   ['B17a', disturbs],
-  ['B17b', disturbs],
   ['B18', 'The transfer does not complete, but the old leader keeps leading.'],
   ['B20', 'The search chooses which timer fires first, and ignores durations.'],
-  ['B23a', disturbs],
   ['B23b', disturbs],
   ['B24a', 'Clients are sent to a leader that does not respond. The search has no such clients.'],
   ['B26', needsFault],
   ['B29', needsFault],
   ['B31', disturbs],
-  ['B40', 'The server must have lost its disk before it was added again. The search never loses a disk.'],
-  ['B43', 'The server cannot lead before its entries are durable. It only applies them too early.'],
-  ['B51', 'In the search, a state machine restarts from its snapshot, so it is never ahead of the log.'],
   ['B56', 'Joint consensus keeps such changes safe. Only a rule of the thesis is violated.'],
   ['B71a', 'Commits only wait until the new voter has caught up.'],
   ['B71b', 'The learner also responds to heartbeats, so its promotion is only delayed.'],

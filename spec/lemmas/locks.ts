@@ -1,8 +1,9 @@
 /**
- * A job runs only for the oldest request of the queue, and only until its deadline. No server removes that
- * request before the deadline, so the next request cannot become the oldest one while the job holds the lock.
+ * A job runs only if no older request in the queue conflicts with its own, and only until its deadline. No
+ * server removes its request before the deadline, so no conflicting request gets its turn while the job runs.
  */
 
+import type { LockMode } from '../locks.ts';
 import type { ModelGuarantee } from './model-lemma.ts';
 
 /** A request after a step. Times are real times, which no process knows, unless a clock is named. */
@@ -14,8 +15,9 @@ export interface LockView {
   readonly event: string | null;
   /** The request in the committed log; null until the process has learned that it is there. */
   readonly queued: { readonly token: number; readonly renewedMs: number } | null;
-  /** The fencing token of the oldest request in the committed queue. */
-  readonly oldestToken: number | null;
+  readonly mode: LockMode;
+  /** The older requests in the committed queue. Null without a job, or if its request is not there. */
+  readonly older: readonly { readonly token: number; readonly mode: LockMode }[] | null;
   /** The job, if it has been started and not been told to end. */
   readonly job: { readonly token: number; readonly isNew: boolean; readonly holdsLock: boolean } | null;
   /** The time until `lockEndMs`, on the clock of the process. Negative once it has passed. */
@@ -35,7 +37,9 @@ const MANY_TTLS = 20;
 
 export const lockSafety: ModelGuarantee<LockView> = {
   name: 'mutual exclusion of locks',
-  meaning: 'At most one job holds a lock, and each job has a greater fencing token than those before it.',
+  meaning:
+    'A lock has one exclusive holder, or only shared ones. Each job has a greater fencing token than those ' +
+    'before it, unless both are shared.',
   lemmas: [
     {
       id: 'I60',
@@ -59,16 +63,12 @@ export const lockSafety: ModelGuarantee<LockView> = {
     },
     {
       id: 'I62',
-      name: 'only the oldest request holds the lock',
+      name: 'no older request conflicts with a holder',
       meaning:
-        'While a job holds the lock, its request is the oldest one in the queue, and is being renewed.',
+        'While a job holds the lock, its request is in the queue and is being renewed. It is the oldest one, ' +
+        'or it and all older ones are shared.',
       paper: 'thesis §6.4.1',
-      checkModel: ({ job, queued, oldestToken, isRenewing }) => {
-        if (job === null || !job.holdsLock) return null;
-        if (queued?.token !== oldestToken)
-          return `Its job holds the lock, but the oldest request in the queue is ${oldestToken ?? 'none'}.`;
-        return isRenewing ? null : 'Its job holds the lock, but it has given up its place in the queue.';
-      },
+      checkModel: holderHasNoConflict,
     },
     {
       id: 'I63',
@@ -102,6 +102,16 @@ function deadlinePrecedesExpiry(view: LockView): string | null {
     `A server with a fast clock has then counted ${Math.round(elapsedMs)} ms since the last renewal, ` +
     'and may have removed it.'
   );
+}
+
+/** Does not use `modesConflict`, because that rule is being checked. */
+function holderHasNoConflict({ job, mode, older, isRenewing }: LockView): string | null {
+  if (job === null || !job.holdsLock) return null;
+  if (older === null) return 'Its job holds the lock, but its request is not in the queue.';
+  const other = older.find((request) => request.mode === 'exclusive' || mode === 'exclusive');
+  if (other !== undefined)
+    return `Its ${mode} job holds the lock, but the older ${other.mode} request ${other.token} is in the queue.`;
+  return isRenewing ? null : 'Its job holds the lock, but it has given up its place in the queue.';
 }
 
 function abandonedRequestLeaves(view: LockView): string | null {

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { StepEffects } from '../../generated/lock-request/role.ts';
 import { start, step } from '../../generated/lock-request/step.ts';
 import type { LockRequestEvent } from '../../spec/locks.ts';
-import { renewalsAreUnconfirmed, requestHasExpired } from '../../spec/rules/locks.ts';
+import { renewalsAreUnconfirmed, requestHasExpired, requestHasTurn } from '../../spec/rules/locks.ts';
 
 /** The request is certain for 800 of these 1200 ms: its clock may be slow, that of the servers fast. */
 const ttlMs = 1200;
@@ -143,4 +143,17 @@ test('a server removes a request when its whole time has passed since it learned
 
   expect(requestHasExpired(request, 1299)).toBe(false);
   expect(requestHasExpired(request, 1300)).toBe(true);
+});
+
+test.each([
+  ['exclusive', null, true],
+  ['shared', null, true],
+  ['shared', { mode: 'shared', hasTurn: true }, true],
+  ['shared', { mode: 'shared', hasTurn: false }, false],
+  ['shared', { mode: 'exclusive', hasTurn: true }, false],
+  ['shared', { mode: 'exclusive', hasTurn: false }, false],
+  ['exclusive', { mode: 'shared', hasTurn: true }, false],
+  ['exclusive', { mode: 'exclusive', hasTurn: true }, false],
+] as const)('a request in %s mode behind %j has its turn: %s (§6.4.1)', (mode, previous, expected) => {
+  expect(requestHasTurn(mode, previous)).toBe(expected);
 });

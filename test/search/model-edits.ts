@@ -18,6 +18,7 @@ const inFile = (path: string, rows: readonly Row[]): ModelEdit[] =>
 const lockEnd = 'renewedMs + leaseLengthMs({ minimumElectionTimeoutMs: ttlMs, clockDrift })';
 const expiry = 'nowMs - renewalSeenMs >= ttlMs';
 const renewal = 'Math.max(request.renewedMs, sentMs)';
+const conflict = "one === 'exclusive' || other === 'exclusive'";
 
 const lockRules = inFile('rules/locks.ts', [
   ['the deadline ignores drift', 'I60', lockEnd, 'renewedMs + ttlMs'],
@@ -26,6 +27,15 @@ const lockRules = inFile('rules/locks.ts', [
   ['servers cap the TTL', 'I60', expiry, 'nowMs - renewalSeenMs >= Math.min(ttlMs, 60_000)'],
   ['a renewal adds an interval', 'I60', renewal, 'request.renewedMs + request.ttlMs / 4'],
   ['a job starts on an old renewal', 'I61', 'atMs < lockEndMs(request)', 'atMs < lockEndMs(request) + 300'],
+  ['a shared request joins an exclusive holder', 'I62', conflict, "one === 'exclusive'"],
+  ['an exclusive request joins a shared holder', 'I62', conflict, "other === 'exclusive'"],
+  ['a shared request joins a waiting one', 'I62', 'previous.hasTurn && ', ''],
+  [
+    'only exclusive requests start a turn',
+    'lockStandstill',
+    'previous === null ||',
+    "previous === null ? mode === 'exclusive' :",
+  ],
   ['all jobs get one token', 'I63', 'startJob(request.token)', 'startJob(1)'],
   ['tokens are shifted', 'I63', 'startJob(request.token)', 'startJob(request.token + 1)'],
   ['a lost lock counts as done', 'lockResult', "settle(effects, 'lost')", "settle(effects, 'done')"],
@@ -41,6 +51,7 @@ const lockRules = inFile('rules/locks.ts', [
   ],
   ['servers wait twice as long', null, expiry, 'nowMs - renewalSeenMs >= 2 * ttlMs'],
   ['the deadline has a margin', null, lockEnd, `${lockEnd} - 50`],
+  ['shared requests take turns', null, conflict, 'true'],
   ['the last response counts', null, renewal, 'sentMs'],
 ]);
 

@@ -73,6 +73,7 @@ it('every lemma is broken by one of the edits', () => {
 it.each([
   ['a blank disk rejoins', 'lostDisk'],
   ['a job is not told to end', 'lock'],
+  ['a shared request joins an exclusive holder', 'lock'],
   ['all jobs get one token', 'fencingToken'],
   ['the log is counted', 'forcedCluster'],
 ])('the search goes on from a broken lemma to a safety violation: %s', async (name, id) => {

@@ -3,10 +3,16 @@
  * current leader removes a request whose TTL has expired by its own clock.
  */
 
-import { requestHasExpired } from '../../../../generated/lock-vocabulary.ts';
+import {
+  type LockMode,
+  type QueuePosition,
+  requestHasExpired,
+  requestHasTurn,
+} from '../../../../generated/lock-vocabulary.ts';
 
 /** A place in the queue, as the committed log has it. */
 export interface QueueEntry {
+  readonly mode: LockMode;
   /** The index of the command that added it; 0 until that is committed. */
   token: number;
   /** The real time at which it was added or last renewed. */
@@ -43,13 +49,22 @@ export class LockCluster {
     return true;
   }
 
-  get oldestToken(): number | null {
-    return this.#queue.keys().next().value?.token ?? null;
+  /** The requests before this one in the committed queue; null if it is not in the queue. */
+  olderThan(entry: QueueEntry): readonly QueueEntry[] | null {
+    const queue = [...this.#queue];
+    const position = queue.indexOf(entry);
+    return position === -1 ? null : queue.slice(0, position);
   }
 
-  /** The oldest request as far as this server has applied the log. */
-  oldestTokenOn(server: number): number | null {
-    return this.#servers[server]?.queue.keys().next().value?.token ?? null;
+  /** The requests whose turn has come, as far as this server has applied the log. */
+  turnsOn(server: number): readonly QueueEntry[] {
+    const turns: QueueEntry[] = [];
+    let previous: QueuePosition | null = null;
+    for (const entry of (this.#servers[server] as LockServer).queue.keys()) {
+      previous = { mode: entry.mode, hasTurn: requestHasTurn(entry.mode, previous) };
+      if (previous.hasTurn) turns.push(entry);
+    }
+    return turns;
   }
 
   /** Applies at most `count` commands. Returns false if there was none. */

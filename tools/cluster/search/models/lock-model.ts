@@ -4,7 +4,7 @@
  */
 
 import { chartEvents } from '../../../../generated/event-fields.ts';
-import type { LockRequestEvent } from '../../../../generated/lock-vocabulary.ts';
+import type { LockMode, LockRequestEvent } from '../../../../generated/lock-vocabulary.ts';
 import { LockCluster } from './lock-cluster.ts';
 import { LockProcess, type LockWorld } from './lock-process.ts';
 import { drawKinds, type Journal, type RandomModel } from './random-runs.ts';
@@ -14,6 +14,8 @@ interface LockSettings {
   readonly clockDrift: number;
   /** How fast the clock of each process runs. */
   readonly clockRates: readonly number[];
+  /** For each process, the modes of its requests, which repeat. */
+  readonly modes: readonly (readonly LockMode[])[];
 }
 
 interface LockAction {
@@ -49,10 +51,10 @@ const ACTIONS = 80;
 /** The fraction of runs that end with a fault-free period, to check liveness. */
 const FAULT_FREE_SHARE = 0.05;
 
-const mutualExclusion = { id: 'lock', name: 'At most one process holds a lock.' };
+const mutualExclusion = { id: 'lock', name: 'A lock has one exclusive holder, or only shared ones.' };
 const fencing = {
   id: 'fencingToken',
-  name: 'Each holder of a lock has a greater fencing token than the last.',
+  name: 'Each holder of a lock has a greater fencing token than those before it, unless both are shared.',
 };
 const liveness = {
   id: 'lockStandstill',
@@ -76,7 +78,11 @@ export const lockModel: RandomModel<LockSettings, LockAction> = {
     }));
     if (random.chance(FAULT_FREE_SHARE))
       actions.push({ kind: 'faultFree', process: 0, position: 0, ttls: 0 });
-    return { settings: { ttlMs: random.pick([1000, 10_000, 600_000]), clockDrift, clockRates }, actions };
+    const ttlMs = random.pick([1000, 10_000, 600_000]);
+    const sharedChance = random.pick([0, 0.4, 0.7]);
+    const drawMode = (): LockMode => (random.chance(sharedChance) ? 'shared' : 'exclusive');
+    const modes = clockRates.map(() => [drawMode(), drawMode()]);
+    return { settings: { ttlMs, clockDrift, clockRates, modes }, actions };
   },
   start: (settings, journal) => new LockRun(settings, journal),
 };
@@ -97,19 +103,22 @@ class LockRun implements LockWorld {
   readonly journal: Journal;
   nowMs = 0;
   readonly #processes: readonly LockProcess[];
-  /** The fencing token of the latest job. */
-  #lastToken = Number.NEGATIVE_INFINITY;
+  /** The highest fencing token that a job of each mode has had. */
+  readonly #highestTokens = { exclusive: Number.NEGATIVE_INFINITY, shared: Number.NEGATIVE_INFINITY };
 
-  constructor({ ttlMs, clockDrift, clockRates }: LockSettings, journal: Journal) {
+  constructor({ ttlMs, clockDrift, clockRates, modes }: LockSettings, journal: Journal) {
     this.ttlMs = ttlMs;
     this.clockDrift = clockDrift;
     this.journal = journal;
     this.cluster = new LockCluster(clockRates.length, ttlMs);
-    this.#processes = clockRates.map((rate, index) => new LockProcess(index, rate, this));
+    this.#processes = clockRates.map(
+      (rate, index) => new LockProcess(index, rate, modes[index] as LockMode[], this),
+    );
     const rates = this.#processes.map(({ name, clockRate }) => `${name} ${clockRate}`);
+    const firstModes = this.#processes.map(({ name, mode }) => `${name} ${mode}`);
     journal.lines?.push(
       `Each process requests the lock at 0 ms, with a TTL of ${ttlMs} ms. Clocks may drift by ${clockDrift}.`,
-      `Times are real times. Clock rates: ${rates.join(', ')}.`,
+      `Times are real times. Clock rates: ${rates.join(', ')}. Modes: ${firstModes.join(', ')}.`,
     );
   }
 
@@ -160,21 +169,23 @@ class LockRun implements LockWorld {
     }
   }
 
+  /** Does not use `modesConflict`, because that rule is being checked. */
   jobStarted(process: LockProcess, token: number): void {
-    const holder = this.#processes.find((other) => other !== process && other.holdsLock);
+    const { mode, name } = process;
+    const holder = this.#processes.find(
+      (other) => other !== process && other.holdsLock && (mode === 'exclusive' || other.mode === 'exclusive'),
+    );
     if (holder !== undefined)
       this.journal.report(
         mutualExclusion,
-        process.name,
-        `Its job starts while ${holder.name} holds the lock.`,
+        name,
+        `Its ${mode} job starts while ${holder.name} holds the lock in ${holder.mode} mode.`,
       );
-    if (!(token > this.#lastToken))
-      this.journal.report(
-        fencing,
-        process.name,
-        `It gets the fencing token ${token} after ${this.#lastToken}.`,
-      );
-    this.#lastToken = token;
+    const { exclusive, shared } = this.#highestTokens;
+    const earlier = mode === 'shared' ? exclusive : Math.max(exclusive, shared);
+    if (!(token > earlier))
+      this.journal.report(fencing, name, `It gets the fencing token ${token} after ${earlier}.`);
+    this.#highestTokens[mode] = Math.max(this.#highestTokens[mode], token);
   }
 
   #pass(ms: number): void {

@@ -13,6 +13,7 @@ import type {
 } from '../../../../generated/lock-request/role.ts';
 import { start, step } from '../../../../generated/lock-request/step.ts';
 import {
+  type LockMode,
   type LockOutcome,
   type LockRequestEvent,
   lockEndMs,
@@ -52,7 +53,7 @@ interface Job {
   /** True in the step that starts it. */
   isNew: boolean;
   isAborted: boolean;
-  /** Null while it runs. Then: whether its request was still the oldest one when it ended. */
+  /** Null while it runs. Then: whether its request was still in the queue when it ended. */
   keptLock: boolean | null;
 }
 
@@ -74,7 +75,11 @@ export class LockProcess implements StepEffects {
   /** The expiry of each running timer. */
   readonly #timers = new Map<TimerName, number>();
   #request: LockRequest;
-  #entry: QueueEntry = { token: 0, renewedMs: 0 };
+  /** The mode of the current request, and then those of the next ones, which repeat. */
+  readonly #modes: LockMode[];
+  #entry: QueueEntry = { mode: 'exclusive', token: 0, renewedMs: 0 };
+  /** True once its server has reported the turn of `#entry`. */
+  #hasTurn = false;
   /** True once the process knows that `#entry` was added to the queue. */
   #isQueued = false;
   #isRenewing = false;
@@ -82,16 +87,21 @@ export class LockProcess implements StepEffects {
   #job: Job | null = null;
   #isSettled = false;
 
-  constructor(index: number, clockRate: number, world: LockWorld) {
+  constructor(index: number, clockRate: number, modes: readonly LockMode[], world: LockWorld) {
     this.name = nameOfServer(index);
     this.clockRate = clockRate;
     this.#index = index;
+    this.#modes = [...modes];
     this.#world = world;
     this.#request = this.#newRequest();
   }
 
   get role(): string {
     return this.#request.role;
+  }
+
+  get mode(): LockMode {
+    return this.#modes[0] as LockMode;
   }
 
   get clockMs(): number {
@@ -120,7 +130,7 @@ export class LockProcess implements StepEffects {
     if (!call.isAwaited) this.#remove(call);
     if (journal.lines === null) return;
     const outcome = call.succeeded ? 'is committed' : 'finds the request gone';
-    this.tell(`its command to ${call.command} ${outcome} (request ${call.entry.token})`);
+    this.tell(`its command to ${call.command} ${outcome} (${call.entry.mode} request ${call.entry.token})`);
   }
 
   receiveResponse(position: number): void {
@@ -170,10 +180,9 @@ export class LockProcess implements StepEffects {
   /** The server of this process applies committed commands. */
   applyLog(count?: number): void {
     const { cluster, journal } = this.#world;
-    if (cluster.apply(this.#index, this.clockMs, count) && journal.lines !== null)
-      this.tell(
-        `its server applies the log; the oldest request is ${cluster.oldestTokenOn(this.#index) ?? 'none'}`,
-      );
+    if (!cluster.apply(this.#index, this.clockMs, count) || journal.lines === null) return;
+    const tokens = cluster.turnsOn(this.#index).map(({ token }) => token);
+    this.tell(`its server applies the log; requests whose turn has come: ${tokens.join(', ') || 'none'}`);
   }
 
   /** The server of this process acts as the leader. */
@@ -189,9 +198,9 @@ export class LockProcess implements StepEffects {
   }
 
   checkTurn(): void {
-    const { token } = this.#request;
-    if (token > 0 && this.#world.cluster.oldestTokenOn(this.#index) === token)
-      this.send({ type: 'TurnReached', atMs: this.clockMs });
+    if (this.#request.role === 'ended') return;
+    this.#hasTurn ||= this.#world.cluster.turnsOn(this.#index).includes(this.#entry);
+    if (this.#hasTurn) this.send({ type: 'TurnReached', atMs: this.clockMs });
   }
 
   checkDeadline(): void {
@@ -208,7 +217,7 @@ export class LockProcess implements StepEffects {
   endJob(): void {
     if (this.#job === null || this.#job.keptLock !== null) return;
     this.checkDeadline();
-    this.#job.keptLock = this.#world.cluster.oldestToken === this.#entry.token;
+    this.#job.keptLock = this.#world.cluster.olderThan(this.#entry) !== null;
     this.send({ type: 'JobEnded' });
   }
 
@@ -219,7 +228,8 @@ export class LockProcess implements StepEffects {
       this.#world.journal.report(trueResult, this.name, 'Its request ends without a result.');
     this.#job = null;
     this.#isSettled = false;
-    if (this.#world.journal.lines !== null) this.tell('it requests the lock again');
+    this.#modes.push(this.#modes.shift() as LockMode);
+    if (this.#world.journal.lines !== null) this.tell(`it requests the lock again, in ${this.mode} mode`);
     this.#request = this.#newRequest();
   }
 
@@ -244,7 +254,8 @@ export class LockProcess implements StepEffects {
       clockDrift,
       event,
       queued: this.#isQueued ? this.#entry : null,
-      oldestToken: cluster.oldestToken,
+      mode: this.mode,
+      older: job && cluster.olderThan(this.#entry),
       job: job && { token: job.token, isNew: job.isNew, holdsLock },
       leftMs: this.leftMs,
       isRenewing: this.#isRenewing,
@@ -262,7 +273,8 @@ export class LockProcess implements StepEffects {
   joinQueue(): void {
     this.#isRenewing = false;
     this.#isQueued = false;
-    this.#entry = { token: 0, renewedMs: 0 };
+    this.#hasTurn = false;
+    this.#entry = { mode: this.mode, token: 0, renewedMs: 0 };
     this.#call('join');
   }
 

@@ -32,6 +32,7 @@ const calledBySearch = [
   'rememberDisk',
   'renewalsAreUnconfirmed',
   'requestHasExpired',
+  'requestHasTurn',
   'roundIsConfirmed',
   'savedConfigurations',
   'timerLengthMs',

@@ -27,7 +27,7 @@ const otherMeanings: Readonly<Record<string, string>> = {
   I15: 'A read must see every write that was committed before it began.',
   answer: 'An acknowledged command is in the log, and a rejected one is not.',
   lease: 'At most one server holds the leader lease. Singleton jobs depend on this.',
-  lock: 'At most one process holds a lock.',
+  lock: 'A lock has one exclusive holder, or only shared ones.',
   lockResult: 'Every lock request gets exactly one result, and that result is correct.',
   lockStandstill: 'Once all faults have ended, every waiting process eventually acquires the lock.',
   halt: 'A server must not throw, and must not halt on a violated invariant.',

@@ -51,6 +51,7 @@ const projects = [
       'test/storage/{log-damage,snapshot-crash,snapshot-damage,torn-write,vote-damage}.test.ts',
       'test/storage/{random-restarts,shared-log}.test.ts',
       'test/kv/{slices,snapshot-damage}.test.ts',
+      'test/locks/{handover-work,shared-locks}.test.ts',
       'test/runtime/packed-files.test.ts',
     ],
     setupFiles: pacedClock,

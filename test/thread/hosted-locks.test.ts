@@ -68,6 +68,25 @@ it('forwards options, errors and the abort reason of a signal', async () => {
   await expect(second.locks.request('invoice/42', 7 as never)).rejects.toThrow(/Pass a function/);
 });
 
+it('shares a lock, and lists its holders', async () => {
+  // The longest TTL, so that no stall of this process can end the locks.
+  const options = { mode: 'shared', ttlMs: 86_400_000 } as const;
+
+  const [modes, snapshot] = await first.locks.request('prices', options, (outer) =>
+    second.locks.request('prices', options, async (inner) => [
+      [outer.mode, inner.mode],
+      await second.locks.query('prices'),
+    ]),
+  );
+
+  expect(modes).toEqual(['shared', 'shared']);
+  expect(snapshot).toMatchObject({
+    held: ['n1', 'n2'].map((clientId) => ({ name: 'prices', mode: 'shared', clientId })),
+    pending: [],
+  });
+  await expect(first.locks.request('a', { mode: 'read' as never }, () => {})).rejects.toThrow(/as mode/);
+});
+
 it('loses a lock that cannot be renewed', async () => {
   const { lock, result, fail } = await hold(first);
   const error = new RangeError('no paper');

@@ -263,6 +263,11 @@ const ofOwners: readonly KnownBug[] = [
     from: 'bytes > maxRequestBytes',
     to: 'false',
   }),
+  bug('shared-lock-beside-exclusive', 'A reader sees the unfinished work of a writer.', {
+    path: 'spec/rules/locks.ts',
+    from: "one === 'exclusive' || other === 'exclusive'",
+    to: "one === 'exclusive'",
+  }),
   bug('lock-trusted-after-pause', 'Another process may have the lock meanwhile.', {
     path: 'tools/cluster/simulate/lock-clients.ts',
     from: 'this.#locks.get(server)?.isHeld() === true',

@@ -1,6 +1,6 @@
 /** Applications that compete for one lock of `node.locks`, one in each server process. */
 
-import type { Lock } from '../../../runtime/index.ts';
+import type { Lock, LockMode } from '../../../runtime/index.ts';
 import { RaftError } from '../../../runtime/raft/errors.ts';
 import { CHECK_INTERVAL_MS } from '../../../runtime/shared/locks/lock-expiry.ts';
 import type { RaftNode } from '../../../runtime/shared/raft-node.ts';
@@ -14,6 +14,8 @@ const TTL_RANGE = [3, 8] as const;
 
 /** Some jobs block their process for so long that another process gets the lock. */
 const BLOCK_CHANCE = 0.1;
+
+const SHARED_CHANCE = 0.4;
 
 /** One incarnation of a server, with the application in its process. */
 interface Application {
@@ -75,6 +77,7 @@ export class LockClients {
     const { server, node, life, random } = application;
     const { timeline, plan } = this.#world;
     const ttlMs = plan.electionTimeoutMs * random.between(...TTL_RANGE);
+    const mode: LockMode = random.chance(SHARED_CHANCE) ? 'shared' : 'exclusive';
     return new Promise((resolve) => {
       const end = () => {
         this.#open.delete(server);
@@ -83,7 +86,9 @@ export class LockClients {
       this.#open.set(server, end);
       timeline.after(1, life, () => {
         timeline.settleLonger();
-        const request = node.locks.request('job', { ttlMs }, (lock) => this.#work(application, lock, ttlMs));
+        const request = node.locks.request('job', { mode, ttlMs }, (lock) =>
+          this.#work(application, lock, ttlMs),
+        );
         request.catch((cause: unknown) => this.#checkError(server, cause)).then(() => life.isAlive && end());
       });
     });
@@ -118,14 +123,16 @@ interface Holder {
   readonly id: string;
 }
 
-type Held = Pick<Lock, 'token' | 'isHeld'>;
+/** A leader's job has no mode, and is exclusive. */
+type Held = Pick<Lock, 'token' | 'isHeld'> & Partial<Pick<Lock, 'mode'>>;
 
-/** Checks that no two processes rely on the same lock at the same time. */
+/** Checks that no two processes rely on the same lock at the same time, unless both share it. */
 export class LockCheck {
   readonly #world: Pick<World, 'fail'>;
   /** The locks of running jobs. */
   readonly #locks = new Map<Holder, Held>();
-  #latestToken = 0;
+  /** The highest fencing token that a job of each mode has had. */
+  readonly #highestTokens = { exclusive: 0, shared: 0 };
 
   constructor(world: Pick<World, 'fail'>) {
     this.#world = world;
@@ -133,22 +140,31 @@ export class LockCheck {
 
   begin(server: Holder, lock: Held): void {
     this.#locks.set(server, lock);
-    if (lock.token <= this.#latestToken)
-      this.#fail(server, `A job began with token ${lock.token}, after one with token ${this.#latestToken}.`);
-    this.#latestToken = Math.max(this.#latestToken, lock.token);
+    const { token, mode = 'exclusive' } = lock;
+    const { exclusive, shared } = this.#highestTokens;
+    const earlier = mode === 'shared' ? exclusive : Math.max(exclusive, shared);
+    if (token <= earlier)
+      this.#fail(server, `A job began with token ${token}, after one with token ${earlier}.`);
+    this.#highestTokens[mode] = Math.max(this.#highestTokens[mode], token);
     this.act(server);
   }
 
   /** Called when a job accesses the protected resource, which it does only if `isHeld()` is true. */
   act(server: Holder): void {
     if (!this.#holdsLock(server)) return;
-    const other = [...this.#locks.keys()].find((one) => one !== server && this.#holdsLock(one));
+    const other = [...this.#locks.keys()].find(
+      (one) => one !== server && this.#holdsLock(one) && !(this.#isShared(server) && this.#isShared(one)),
+    );
     if (other !== undefined) this.#fail(server, `${server.id} and ${other.id} have the same lock.`);
   }
 
   /** Called when a job or its process has ended. */
   end(server: Holder): void {
     this.#locks.delete(server);
+  }
+
+  #isShared(server: Holder): boolean {
+    return this.#locks.get(server)?.mode === 'shared';
   }
 
   #holdsLock(server: Holder): boolean {

@@ -65,8 +65,8 @@ export const lockSafety: ModelGuarantee<LockView> = {
       id: 'I62',
       name: 'no older request conflicts with a holder',
       meaning:
-        'While a job holds the lock, its request is in the queue and is being renewed. It is the oldest one, ' +
-        'or it and all older ones are shared.',
+        'While a job holds the lock, its request is in the queue and is being renewed. It is the oldest ' +
+        'one, or it and all older ones are shared.',
       paper: 'thesis §6.4.1',
       checkModel: holderHasNoConflict,
     },
@@ -110,7 +110,7 @@ function holderHasNoConflict({ job, mode, older, isRenewing }: LockView): string
   if (older === null) return 'Its job holds the lock, but its request is not in the queue.';
   const other = older.find((request) => request.mode === 'exclusive' || mode === 'exclusive');
   if (other !== undefined)
-    return `Its ${mode} job holds the lock, but the older ${other.mode} request ${other.token} is in the queue.`;
+    return `Its ${mode} job holds the lock, behind the ${other.mode} request ${other.token}.`;
   return isRenewing ? null : 'Its job holds the lock, but it has given up its place in the queue.';
 }
 

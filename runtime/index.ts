@@ -42,6 +42,12 @@ export { TransportFailedError } from './raft/transport/transport.ts';
 export type { Lock, LockMode } from './shared/locks/lock.ts';
 export type { LockInfo, LockSnapshot } from './shared/locks/lock-query.ts';
 export type { LockJob, LockOptions, Locks } from './shared/locks/locks.ts';
+export { defineMachine, type Machine, type MachineOptions, map } from './shared/machines/define-machine.ts';
+export type { CallContext, StandardSchema } from './shared/machines/machine-handler.ts';
+export type { MachineDefinition } from './shared/machines/machine-signatures.ts';
+export { type OpenedMachine, openMachine } from './shared/machines/open-machine.ts';
+export type { Json } from './shared/machines/plain-json.ts';
+export type { ReadonlyStateMap, StateMap } from './shared/machines/state-draft.ts';
 export {
   type MapChange,
   type MapUpdate,
@@ -50,4 +56,5 @@ export {
   type SharedMap,
 } from './shared/maps/shared-map.ts';
 export { RaftNode } from './shared/raft-node.ts';
+export type { EntryRange } from './shared/store-keys.ts';
 export { KeyValueMachine, type KeyValueMachineOptions } from './store/key-value-machine.ts';

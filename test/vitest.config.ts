@@ -71,7 +71,7 @@ const projects = [
   {
     name: 'runtime',
     include: [
-      'test/{contracts,groups,kv,locks,maps,runtime,sessions,storage}/**/*.test.ts',
+      'test/{contracts,groups,kv,locks,machines,maps,runtime,sessions,storage}/**/*.test.ts',
       'test/{api,auth,http2,tls,transport}/**/*.test.ts',
     ],
     setupFiles: pacedClock,

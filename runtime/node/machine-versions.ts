@@ -5,9 +5,9 @@
 
 import { membersOf, type NodeId } from '../../generated/vocabulary.ts';
 import type { Clock, RunningTimer } from '../raft/clock/clock.ts';
-import { RequestTimeoutError } from '../raft/errors.ts';
+import { RequestTimeoutError, UnsupportedVersionError } from '../raft/errors.ts';
 import type { NodeStatus } from '../raft/node-status.ts';
-import type { ClusterVersion } from './cluster-version.ts';
+import { type ClusterVersion, LATEST_CLUSTER_VERSION, WITH_TYPED_MACHINES } from './cluster-version.ts';
 import { packageVersion } from './package-version.ts';
 import type { VersionFile } from './version-file.ts';
 import {
@@ -16,7 +16,6 @@ import {
   type MemberVersion,
   type SupportedVersion,
   supportedVersionOf,
-  UnsupportedVersionError,
 } from './version-messages.ts';
 
 /** The minimum interval between attempts to raise the version. */
@@ -39,6 +38,10 @@ export interface MachineVersionsOptions {
   readonly delayMs: number;
   /** Sends a query to a peer. Rejects with TransportFailedError. */
   readonly ask: (peer: NodeId, query: Uint8Array, timeoutMs: number) => Promise<Uint8Array>;
+  /** Whether this server has run since its cluster was created, and has never reached the peer. */
+  readonly hasNeverRun?: (peer: NodeId) => boolean;
+  /** Adds the servers that are no members, but that a later cluster version would lock out too. */
+  readonly withOutsiders?: (members: readonly MemberVersion[]) => Promise<readonly MemberVersion[]>;
   readonly clusterVersion: ClusterVersion;
   readonly clock: Clock;
   readonly file: Pick<VersionFile, 'noteStart' | 'hold' | 'isHeld'>;
@@ -130,6 +133,24 @@ export class MachineVersions {
     );
   }
 
+  /**
+   * Raises the cluster version to WITH_TYPED_MACHINES, on any server. That needs no log entry: a peer learns
+   * the version from the handshake before it receives a message, so no earlier build gets a typed command.
+   * Rejects with UnsupportedVersionError.
+   */
+  async requireTypedMachines(peers: readonly NodeId[], hasAnnounced: (id: NodeId) => boolean): Promise<void> {
+    const { clusterVersion, hasNeverRun } = this.#options;
+    if (clusterVersion.current >= WITH_TYPED_MACHINES) return;
+    // A silent member would be locked out if it returned with an earlier build, so it counts as lacking the
+    // version, unless it is known to have it, or has no data to lose.
+    const lacking = (await this.#poll(peers)).filter(({ id, supported, latestClusterVersion = 1 }) =>
+      supported === 0 ? !hasAnnounced(id) && !hasNeverRun?.(id) : latestClusterVersion < WITH_TYPED_MACHINES,
+    );
+    if (lacking.length > 0) throw new UnsupportedVersionError('a raftchart with typed machines', lacking);
+    // The directory may have been unlocked during the poll.
+    if (!this.#isClosed) clusterVersion.raise(WITH_TYPED_MACHINES);
+  }
+
   /** Queries all members. An unreachable one is reported as supporting version 0. */
   async report(): Promise<VersionReport> {
     const { supported, delayMs } = this.#options;
@@ -154,6 +175,7 @@ export class MachineVersions {
     return {
       supported,
       clusterVersion: this.#options.clusterVersion.wanted,
+      latestClusterVersion: LATEST_CLUSTER_VERSION,
       forMs: clock.nowMs() - this.#sinceMs,
       build: packageVersion(),
       isHeld: file.isHeld,
@@ -206,16 +228,15 @@ export class MachineVersions {
 
   async #membersOf(node: VersionedNode): Promise<readonly MemberVersion[]> {
     const { id: own, configuration } = node.status();
+    const members = membersOf(configuration);
+    const others = await this.#poll(members.filter((id) => id !== own));
+    const all = members.map((id) => others.find((other) => other.id === id) ?? { id, ...this.#own });
+    return (await this.#options.withOutsiders?.(all)) ?? all;
+  }
+
+  #poll(peers: readonly NodeId[]): Promise<readonly MemberVersion[]> {
     const query = encodeVersionMessage({ ask: 'machineVersion' });
-    return await Promise.all(
-      membersOf(configuration).map(async (id) => {
-        return {
-          id,
-          ...(id === own
-            ? this.#own
-            : await supportedVersionOf(this.#options.ask(id, query, QUERY_TIMEOUT_MS))),
-        };
-      }),
-    );
+    const ask = (id: NodeId) => supportedVersionOf(this.#options.ask(id, query, QUERY_TIMEOUT_MS));
+    return Promise.all(peers.map(async (id) => ({ id, ...(await ask(id)) })));
   }
 }

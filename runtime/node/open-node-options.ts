@@ -1,7 +1,7 @@
 /** Runtime type checks for the options of `openNode` and `openNodeInThread`. */
 
 import type { TypesOf } from '../raft/option-checks.ts';
-import { MAX_TIMER_MS, numericOptions, versionRange } from '../raft/option-ranges.ts';
+import { MAX_TIMER_MS, numericOptions, quotaRange, versionRange } from '../raft/option-ranges.ts';
 import { deprecatedNodeOptions } from './deprecated-options.ts';
 import type { OpenNodeOptions } from './open-node.ts';
 import { tlsOptions } from './tls/tls-options.ts';
@@ -19,6 +19,8 @@ export const openNodeOptions: TypesOf<OpenNodeOptions> = {
   listen: 'text',
   tls: { options: tlsOptions },
   stateMachine: 'any',
+  machines: 'list',
+  quotaBytes: quotaRange,
   machineVersion: versionRange,
   machineVersionDelayMs: { least: 0, most: MAX_TIMER_MS, whole: false },
   priorities: 'object',

@@ -4,6 +4,7 @@ import type { Clock, RunningTimer } from '../raft/clock/clock.ts';
 
 export const systemClock: Clock = {
   nowMs: () => performance.now(),
+  unixMs: () => Date.now(),
   startTimer(delayMs: number, fire: () => void): RunningTimer {
     const timer = setTimeout(fire, delayMs);
     return { cancel: () => clearTimeout(timer) };

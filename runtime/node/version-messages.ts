@@ -1,7 +1,6 @@
 /** The JSON queries and responses with which servers agree on the machine version. */
 
 import type { NodeId } from '../../generated/vocabulary.ts';
-import { RaftError } from '../raft/errors.ts';
 import { isError } from '../raft/value-kinds.ts';
 import { QueryRefusedError } from './transport/peer-query.ts';
 
@@ -14,8 +13,10 @@ type VersionQuery =
 export interface SupportedVersion {
   /** The highest machine version; 0 if the server does not respond. */
   readonly supported: number;
-  /** The highest cluster version that its build of raftchart knows. */
+  /** The cluster version that it asks for when the machine version rises. */
   readonly clusterVersion: number;
+  /** The highest cluster version that its build knows. Builds that predate typed machines omit it. */
+  readonly latestClusterVersion?: number;
   /** For how many milliseconds the server has supported that machine version. */
   readonly forMs: number;
   /** The version of raftchart. Null if it is unknown. */
@@ -72,23 +73,5 @@ function parsed(bytes: Uint8Array): unknown {
     return JSON.parse(new TextDecoder().decode(bytes));
   } catch {
     return null;
-  }
-}
-
-/** A member does not support the version of the state machine that a request needs. */
-export class UnsupportedVersionError extends RaftError {
-  override readonly name = 'UnsupportedVersionError';
-
-  constructor(version: number, lacking: readonly MemberVersion[]) {
-    const older = lacking.filter(({ supported }) => supported > 0).map(({ id }) => id);
-    const silent = lacking.filter(({ supported }) => supported === 0).map(({ id }) => id);
-    const steps = [
-      ...(older.length === 0 ? [] : [`replace the binary of ${older.join(', ')} with the latest version`]),
-      ...(silent.length === 0 ? [] : [`start ${silent.join(', ')}, or remove it from the cluster`]),
-    ];
-    super(
-      `This needs version ${version} of the data, which all members must support. First ${steps.join('; ')}.`,
-      { outcome: 'refused' },
-    );
   }
 }

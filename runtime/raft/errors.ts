@@ -276,3 +276,69 @@ export class SnapshotRefusedError extends RaftError {
 export class RestoreFailedError extends RaftError {
   override readonly name = 'RestoreFailedError';
 }
+
+/** A member lacks the version of the state machine, or the command, that a request needs. */
+export class UnsupportedVersionError extends RaftError {
+  override readonly name = 'UnsupportedVersionError';
+
+  /** `needed` is a version or a description. `supported` is 0 for a member that does not respond. */
+  constructor(
+    needed: number | string,
+    lacking: readonly { readonly id: string; readonly supported: number }[],
+  ) {
+    const older = lacking.filter(({ supported }) => supported > 0).map(({ id }) => id);
+    const silent = lacking.filter(({ supported }) => supported === 0).map(({ id }) => id);
+    const steps = [
+      ...(older.length === 0 ? [] : [`replace the binary of ${older.join(', ')} with the latest version`]),
+      ...(silent.length === 0 ? [] : [`start ${silent.join(', ')}, or remove it from the cluster`]),
+    ];
+    const what = typeof needed === 'number' ? `version ${needed} of the data` : needed;
+    super(`This needs ${what}, which all members must support. First ${steps.join('; ')}.`, {
+      outcome: 'refused',
+    });
+  }
+}
+
+/** One reason why a schema has rejected an argument. */
+export interface ArgumentIssue {
+  readonly message: string;
+  /** The keys that lead from the argument to the invalid value. */
+  readonly path: readonly (string | number)[];
+}
+
+export interface RefusalDetails {
+  readonly reason: string;
+  readonly code?: string | undefined;
+  readonly issues?: readonly ArgumentIssue[] | undefined;
+}
+
+/** A command or query of a typed machine has thrown, or its argument is invalid. Nothing was changed. */
+export class CommandRefusedError extends RaftError {
+  override readonly name = 'CommandRefusedError';
+  override readonly outcome = 'refused';
+  /** The message of the error that the function has thrown. */
+  readonly reason: string;
+  /** The `code` of that error, if it is a string. */
+  readonly code: string | undefined;
+  /** Set if a schema has rejected the argument. */
+  readonly issues: readonly ArgumentIssue[] | undefined;
+
+  constructor(fullName: string, { reason, code, issues }: RefusalDetails, cause?: unknown) {
+    super(`${fullName} was refused: ${reason}`, { cause });
+    this.reason = reason;
+    this.code = code;
+    this.issues = issues;
+  }
+}
+
+/** The maps and typed machines have reached the quota of the member that received the request. */
+export class StoreFullError extends RaftError {
+  override readonly name = 'StoreFullError';
+  constructor() {
+    super(
+      'Cannot add data: the maps and typed machines have reached their quota. Delete keys, or give the members ' +
+        'more memory and a larger quotaBytes.',
+      { outcome: 'refused' },
+    );
+  }
+}

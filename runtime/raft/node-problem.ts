@@ -10,6 +10,7 @@ export interface NodeProblem {
    * - `incompleteStateMachine`: the state machine implements only part of an optional feature, such as
    *   snapshot() without restore().
    * - `commandSkipped`: a committed command was written for another kind of state machine.
+   * - `replicasDiverged`: the commands of typed machines have had different effects on two members.
    * - `callbackFailed`: a callback threw, or its promise rejected.
    * - `diskFull`: there is no disk space for entries or a snapshot. `diskHasRoom`: there is space again.
    * - `damagedPart`: a host's replica of a shard is unreadable and will be replaced, or has stopped after a
@@ -20,6 +21,7 @@ export interface NodeProblem {
     | 'snapshotRefused'
     | 'incompleteStateMachine'
     | 'commandSkipped'
+    | 'replicasDiverged'
     | 'callbackFailed'
     | 'diskFull'
     | 'diskHasRoom'

@@ -101,3 +101,5 @@ export function preferredServers(priorities: Readonly<Record<string, number>>): 
   });
   return named.filter(({ priority }) => priority > 0).sort((one, other) => (one.id < other.id ? -1 : 1));
 }
+
+export const quotaRange: Range = { least: 1, most: Number.POSITIVE_INFINITY, whole: false };

@@ -2,6 +2,8 @@
 
 /** The options that `openNode` and `openGroup` pass on to RaftNode. */
 export const commonOptions = [
+  'machines',
+  'quotaBytes',
   'timers',
   'batchLimits',
   'flowLimits',

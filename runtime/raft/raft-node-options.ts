@@ -22,6 +22,7 @@ import {
   MAX_TIMER_MS,
   numericOptions,
   preferredServers,
+  quotaRange,
   validateDrift,
   validateTimers,
   versionRange,
@@ -72,6 +73,12 @@ export const closeOptions: TypesOf<CloseOptions> = {
   timeoutMs: { least: 0, most: MAX_TIMER_MS, whole: false },
 };
 
+/** A result of `defineMachine`. */
+interface DefinedMachine {
+  readonly name: string;
+  readonly commands: object;
+}
+
 export interface RaftNodeOptions {
   /** The name of this server; one of the voters. */
   readonly id: string;
@@ -88,6 +95,13 @@ export interface RaftNodeOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly stateMachine: StateMachine;
+  /** The typed machines, from `defineMachine`. Every server must list the same. Default: none. */
+  readonly machines?: readonly DefinedMachine[];
+  /**
+   * The size, in bytes, that maps and typed machines may reach. Writes that would add to it then reject with
+   * StoreFullError. `openNode` also limits it to 40 % of the process's memory. Default: no other limit.
+   */
+  readonly quotaBytes?: number;
   /**
    * The latest version that `stateMachine` supports. `StateMachine.onVersion` receives the version that is
    * active in the cluster. Increase this option in each release that adds commands or applies them
@@ -137,6 +151,8 @@ const raftNodeOptions: TypesOf<RaftNodeOptions> = {
   clock: 'object',
   random: 'function',
   stateMachine: 'any',
+  machines: 'list',
+  quotaBytes: quotaRange,
   machineVersion: versionRange,
   priorities: 'object',
   onLeader: 'function',

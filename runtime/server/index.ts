@@ -30,7 +30,6 @@ export type { StreamSink } from '../node/trace/trace-stream.ts';
 export { TcpTransport } from '../node/transport/tcp-transport.ts';
 export type { TcpTransportOptions } from '../node/transport/tcp-transport-options.ts';
 export type { TransportProblem } from '../node/transport/transport-problem.ts';
-export { UnsupportedVersionError } from '../node/version-messages.ts';
 export { dropTable } from '../tables/drop-table.ts';
 export {
   HostChangeRefusedError,

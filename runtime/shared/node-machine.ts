@@ -19,7 +19,6 @@ import {
 } from '../raft/state-machine.ts';
 import type { DiskImage } from '../raft/storage/storage.ts';
 import { messageOf } from '../raft/value-kinds.ts';
-import { KeyValueMachine } from '../store/key-value-machine.ts';
 import {
   isLogOfSessions,
   misreadingOf,
@@ -27,18 +26,27 @@ import {
   refuseLogWithoutSessions,
   refuseResponseWithoutSessions,
 } from './machine-checks.ts';
+import type { Handler } from './machines/machine-handler.ts';
+import { MachineStore } from './machines/machine-store.ts';
 import { NodeSnapshotSink, NodeSnapshotSource } from './node-snapshot.ts';
 import { hasPrefix, isForStore, withoutMark } from './store-prefix.ts';
 
 /** Returns the error with which to reject a command of this size, or null. */
 export type CommandSizeCheck = (bytes: number) => RaftError | null;
 
+interface NodeMachineOptions {
+  readonly checkSize?: CommandSizeCheck | undefined;
+  readonly handlers?: ReadonlyMap<string, Handler>;
+}
+
 export class NodeMachine implements StateMachine, VersionedMachine {
   readonly sharesBuffers: boolean;
   readonly snapshot?: () => SnapshotSource;
   readonly restore?: () => SnapshotSink;
-  /** This server's replica of the store, with the keys of all locks and maps. */
-  readonly localStore: KeyValueMachine;
+  /** This server's replica of the store, with the keys of all locks, maps and typed machines. */
+  readonly localStore: MachineStore;
+  /** The commands and queries of the typed machines, by full name. */
+  readonly handlers: ReadonlyMap<string, Handler>;
   /** False if the application has no state machine. */
   readonly hasMachine: boolean;
   /** The total time spent executing requests on `localStore`, in milliseconds. */
@@ -59,6 +67,7 @@ export class NodeMachine implements StateMachine, VersionedMachine {
    * wrapped one, so only the responses can show that it is really missing.
    */
   #requiresSessions = false;
+  #onProblem: ReportProblem = () => undefined;
   #onFirstUse: (() => void) | undefined;
   #onCommand: (command: Uint8Array, response: Uint8Array) => void = () => undefined;
 
@@ -66,14 +75,20 @@ export class NodeMachine implements StateMachine, VersionedMachine {
     machine: StateMachine,
     clock: Pick<Clock, 'defer' | 'nowMs'>,
     supported = 1,
-    checkSize?: CommandSizeCheck,
+    { checkSize, handlers = new Map() }: NodeMachineOptions = {},
   ) {
+    this.handlers = handlers;
     this.#checkSize = checkSize;
     this.hasMachine = machine !== absentMachine;
     this.#machine = machine;
     this.#supported = supported;
     this.#clock = clock;
-    this.localStore = new KeyValueMachine({ later: (work) => clock.defer(work) });
+    this.localStore = new MachineStore({
+      later: (work) => clock.defer(work),
+      handlers,
+      version: () => this.version,
+      onProblem: (problem) => this.#onProblem(problem),
+    });
     this.#store = new SessionMachine(this.localStore) as Required<StateMachine> & SessionMachine;
     this.sharesBuffers = machine.sharesBuffers === true;
     if (machine.snapshot === undefined || machine.restore === undefined) return;
@@ -93,6 +108,7 @@ export class NodeMachine implements StateMachine, VersionedMachine {
   }
 
   checkStart(image: DiskImage, report: ReportProblem): void {
+    this.#onProblem = report;
     if (sessionsOf(this.#machine) === undefined) this.#requiresSessions = isLogOfSessions(image);
     // A snapshot without sessions has already been rejected, when it was restored.
     else if (image.snapshot === null) refuseLogWithoutSessions(image.log);

@@ -1,35 +1,83 @@
-/** A Raft server with locks and maps, whose store it replicates alongside the application's state machine. */
+/** A Raft server with locks, maps and typed machines, whose store it replicates beside `stateMachine`. */
 
 import { ledTerm, type ServerState } from '../../generated/vocabulary.ts';
+import { absentMachine } from '../raft/absent-machine.ts';
+import type { Clock } from '../raft/clock/clock.ts';
 import type { NodeStoppedError } from '../raft/errors.ts';
 import type { RaftNodeOptions } from '../raft/raft-node-options.ts';
 import { RaftServer } from '../raft/raft-server.ts';
 import type { Cancellation, ResponseCallbacks } from '../raft/requests/client-request.ts';
+import type { SpaceLimits } from '../store/key-value-machine.ts';
 import { MemberLocks } from './locks/member-locks.ts';
+import { handlersOf } from './machines/define-machine.ts';
+import { MachineSupport, type VersionNegotiation } from './machines/machine-support.ts';
 import { type CommandSizeCheck, NodeMachine } from './node-machine.ts';
 import { SharedStore } from './shared-store.ts';
+import { StoreAdmission } from './store-admission.ts';
 import { forMachine } from './store-prefix.ts';
+
+const NO_LIMIT = Number.POSITIVE_INFINITY;
+
+/** With typed machines, `stateMachine` may be left out. */
+type TypedNodeOptions = Omit<RaftNodeOptions, 'stateMachine'> & Required<Pick<RaftNodeOptions, 'machines'>>;
+
+/** What `openNode` and hosts add to the options. */
+export interface NodeEnvironment {
+  /** For hosts, whose limit depends on the cluster version. */
+  readonly checkSize?: CommandSizeCheck;
+  readonly versions?: VersionNegotiation;
+  /** What fits into the memory of the process. */
+  readonly space?: SpaceLimits;
+  /** The source of the time of typed commands. Default: the node's clock. */
+  readonly wallClock?: Clock;
+}
 
 export class RaftNode extends RaftServer {
   /** Distributed locks, shared by all processes of the cluster. */
   readonly locks: MemberLocks;
-  /** The store in which `locks` and `openMap` keep their data. */
+  /** The store in which `locks`, `openMap` and `openMachine` keep their data. */
   readonly sharedStore: SharedStore;
+  private readonly support: MachineSupport;
 
   /**
    * Throws InvalidOptionsError if an option is invalid. The node does nothing until `start()` is called.
-   * `checkSize` is for hosts, whose limit depends on the cluster version.
    */
-  constructor(options: RaftNodeOptions, checkSize?: CommandSizeCheck) {
-    super(options, (machine) => new NodeMachine(machine, options.clock, options.machineVersion, checkSize));
+  constructor(options: RaftNodeOptions | TypedNodeOptions, environment: NodeEnvironment = {}) {
+    super(withStateMachine(options), (machine) => {
+      const { clock, machines, machineVersion = 1 } = options;
+      const handlers = handlersOf(machines ?? [], machineVersion);
+      return new NodeMachine(machine, clock, machineVersion, { checkSize: environment.checkSize, handlers });
+    });
     const { clock, timers, leaseLimits, id, requestLimits, stateMachine } = this.settings;
     const machine = stateMachine as NodeMachine;
+    const { versions, space, wallClock = clock } = environment;
+    const admission = new StoreAdmission({
+      machine,
+      versions,
+      quota: {
+        bytes: Math.min(options.quotaBytes ?? NO_LIMIT, space?.bytes ?? NO_LIMIT),
+        indexBytes: space?.indexBytes ?? NO_LIMIT,
+      },
+      requireSupport: (fullName) => this.support.require(fullName),
+      unixMs: () => wallClock.unixMs?.() ?? wallClock.nowMs(),
+      submit: (kind, request) => this.submit(kind, request),
+    });
     this.sharedStore = new SharedStore({
       clock,
       machine,
-      propose: (command) => this.submit('command', command),
-      read: (query) => this.submit('query', query),
+      propose: (command) => admission.propose(command),
+      read: (query) => admission.read(query),
       leads: () => this.running !== null && ledTerm(this.running.server) !== null,
+    });
+    this.support = new MachineSupport({
+      id,
+      clock,
+      versions,
+      handlers: machine.handlers,
+      store: this.sharedStore,
+      localStore: machine.localStore,
+      configuration: () => (this.running?.server ?? this.status()).configuration,
+      isReachable: (peer) => this.isReachable(peer),
     });
     this.locks = new MemberLocks({
       clock,
@@ -52,6 +100,11 @@ export class RaftNode extends RaftServer {
   get unusedState(): ServerState | null {
     if (this.running === null || this.hasLeaderJobs || this.locks.isUsed) return null;
     return this.sharedStore.isWaiting || this.status().openRequests > 0 ? null : this.running.server;
+  }
+
+  override async start(): Promise<void> {
+    await super.start();
+    this.support.announce();
   }
 
   override propose(command: Uint8Array): Promise<Uint8Array> {
@@ -79,10 +132,19 @@ export class RaftNode extends RaftServer {
     super.stopJobs(reason);
     this.locks.stop(reason);
     this.sharedStore.stop();
+    this.support.stop();
   }
 
   protected override observeJobs(): void {
     super.observeJobs();
     this.locks.observe();
   }
+}
+
+/** Without `machines`, a missing state machine is an error, which RaftServer reports. */
+function withStateMachine(options: RaftNodeOptions | TypedNodeOptions): RaftNodeOptions {
+  const { machines, stateMachine }: Partial<RaftNodeOptions> = Object(options);
+  return machines && !stateMachine
+    ? { ...options, stateMachine: absentMachine }
+    : (options as RaftNodeOptions);
 }

@@ -1,7 +1,14 @@
 /** A process's client for the replicated key-value store that holds locks, maps and tables. */
 
 import type { Clock } from '../raft/clock/clock.ts';
-import { AnswerTooLargeError, OutcomeUnknownError, RaftError, RequestTimeoutError } from '../raft/errors.ts';
+import {
+  AnswerTooLargeError,
+  OutcomeUnknownError,
+  RaftError,
+  RequestTimeoutError,
+  StoreFullError,
+} from '../raft/errors.ts';
+import { invalidArgument } from '../raft/option-checks.ts';
 import {
   type ClientSession,
   openSession,
@@ -22,13 +29,15 @@ import { attemptIn, comparedKey, KeyTurns, OwnAttempts } from './key-turns.ts';
 import type { NodeMachine } from './node-machine.ts';
 import { RangeFollower, type RangeReader } from './range-follower.ts';
 import { forStore } from './store-prefix.ts';
+import { isClientRequest } from './untrusted-requests.ts';
 
 /** Opening a session is retried, because the leader may fail before it responds. */
 const OPEN_SESSION_ATTEMPTS = 3;
 
 export interface SharedStoreDependencies {
   readonly clock: Clock;
-  readonly machine: Pick<NodeMachine, 'localStore' | 'watchStore'>;
+  /** The local replica. Without one, the store can be changed and read, but not followed. */
+  readonly machine?: { readonly localStore: KeyValueMachine } & Pick<NodeMachine, 'watchStore'>;
   readonly propose: (command: Uint8Array) => Promise<Uint8Array>;
   readonly read: (query: Uint8Array) => Promise<Uint8Array>;
   /** Whether this server is the leader, which compacts the history. Default: always true. */
@@ -46,7 +55,7 @@ export class SharedStore {
   #sessionCalls = 0;
   readonly #followers = new Set<RangeFollower>();
   #hasStopped = false;
-  readonly #history: HistoryCompactor;
+  readonly #history: HistoryCompactor | undefined;
 
   constructor(dependencies: SharedStoreDependencies) {
     this.#dependencies = dependencies;
@@ -54,6 +63,7 @@ export class SharedStore {
     this.#turns = new KeyTurns(dependencies.clock);
     this.#ownAttempts = new OwnAttempts(dependencies.clock);
     const { clock, machine, leads = () => true } = dependencies;
+    if (machine === undefined) return;
     this.#history = new HistoryCompactor({
       clock,
       localStore: machine.localStore,
@@ -62,7 +72,7 @@ export class SharedStore {
       compact: (revision) => this.attempt({ kind: 'compact', revision }),
     });
     machine.watchStore((command, response) => {
-      this.#history.observe();
+      this.#history?.observe();
       this.onCommand();
       const attempt = attemptIn(command, response);
       if (attempt !== undefined) this.#turns.observe(attempt);
@@ -126,23 +136,33 @@ export class SharedStore {
 
   /** @internal Runs a small query on the local store, which may be stale. */
   readLocal(query: KvQuery): KvResult {
-    return this.#decode(this.#dependencies.machine.localStore.query(encodeRequest(query)));
+    return this.#decode(this.#localStore.query(encodeRequest(query)));
   }
 
   /** @internal The sizes of the local store. */
   get local(): Pick<KeyValueMachine, 'appliedBytes' | 'storeBytes' | 'indexBytes'> {
-    return this.#dependencies.machine.localStore;
+    return this.#localStore;
   }
 
   /** @internal Replaces the limits at which the leader compacts the store. */
   limitHistory(limits: HistoryLimits): void {
-    this.#history.limits = limits;
+    if (this.#history !== undefined) this.#history.limits = limits;
   }
 
   /** Executes an encoded command or query that another process has forwarded. */
   relay(kind: 'command' | 'query', bytes: Uint8Array): Promise<Uint8Array> {
     const { propose, read } = this.#dependencies;
     return kind === 'command' ? propose(bytes) : read(bytes);
+  }
+
+  /**
+   * Like `relay`, for bytes from a client that is not a member. Rejects with InvalidOptionsError unless they
+   * are a request of a session, a lock, a map or a typed machine.
+   */
+  relayChecked(kind: 'command' | 'query', bytes: Uint8Array): Promise<Uint8Array> {
+    if (isClientRequest(kind, bytes)) return this.relay(kind, bytes);
+    const text = `Cannot accept this ${kind} from a client: it is not a request of a lock, a map or a typed machine. Use raftchart/client, in a version that the members support.`;
+    return Promise.reject(invalidArgument(text));
   }
 
   /** True while a change is yielding to other processes that contend for its key. */
@@ -152,17 +172,17 @@ export class SharedStore {
 
   /** The approximate memory usage of the local store, in bytes. */
   get bytes(): number {
-    return this.#dependencies.machine.localStore.storeBytes;
+    return this.#localStore.storeBytes;
   }
 
   /** Like `bytes`, but without the history. */
   get liveBytes(): number {
-    return this.bytes - this.#dependencies.machine.localStore.historyBytes;
+    return this.bytes - this.#localStore.historyBytes;
   }
 
   /** The latest revision that this server has applied. */
   get revision(): number {
-    return this.#dependencies.machine.localStore.watchers.through;
+    return this.#localStore.watchers.through;
   }
 
   /**
@@ -170,7 +190,7 @@ export class SharedStore {
    * Compacted changes are omitted.
    */
   latestKeys(range: KeyRange, count: number): readonly ByteString[] {
-    const { watchers } = this.#dependencies.machine.localStore;
+    const { watchers } = this.#localStore;
     const from = Math.max(watchers.firstWatchable, this.revision - count + 1);
     const watched = { ...range, prevKv: false, withoutPuts: false, withoutDeletions: false };
     const watcher = watchers.open(watched, from, () => undefined);
@@ -194,8 +214,8 @@ export class SharedStore {
 
   /** Lists a key range in the local store, and then reports its changes. */
   follow(range: KeyRange, reader: RangeReader): RangeFollower {
-    const { clock, machine } = this.#dependencies;
-    const { localStore } = machine;
+    const { clock } = this.#dependencies;
+    const localStore = this.#localStore;
     const onClosed = (closed: RangeFollower) => void this.#followers.delete(closed);
     const follower = new RangeFollower({ localStore, clock, range, reader, onClosed });
     this.#followers.add(follower);
@@ -207,8 +227,21 @@ export class SharedStore {
   stop(): void {
     this.#hasStopped = true;
     this.#turns.stop();
-    this.#history.stop();
+    this.#history?.stop();
     for (const follower of this.#followers) follower.stop();
+  }
+
+  /** Closes the session, so that the members can forget it. Never rejects: an open session is evicted. */
+  async close(): Promise<void> {
+    const opening = this.#session;
+    this.#session = null;
+    await opening?.then((session) => session.close()).catch(() => undefined);
+  }
+
+  get #localStore(): KeyValueMachine {
+    const { machine } = this.#dependencies;
+    if (machine === undefined) throw new TypeError('This process has no replica of the store.');
+    return machine.localStore;
   }
 
   #openSession(): Promise<ClientSession> {
@@ -264,11 +297,12 @@ export function revisionOf(response: KvResult): number {
   return response.revision;
 }
 
-/** Throws StoreRefusal or AnswerTooLargeError if the store rejected the request. */
+/** Throws StoreRefusal, StoreFullError or AnswerTooLargeError if the store rejected the request. */
 export function throwIfRejected(
   response: KvResult,
 ): asserts response is Extract<KvResult, { revision: number }> {
   if ('revision' in response) return;
+  if (response.refusal === 'noSpace') throw new StoreFullError();
   if (response.refusal !== 'answerTooLarge') throw new StoreRefusal(response.refusal);
   throw new AnswerTooLargeError('The response of the store is larger than 1 GiB. Read fewer keys at a time.');
 }

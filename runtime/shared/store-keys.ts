@@ -1,6 +1,8 @@
-/** The keys of locks and maps in the shared store. They are human-readable, to help with debugging. */
+/** The keys in the shared store. They are human-readable, to help with debugging. */
 
 import { isWellFormedText, readUtf8, utf8Length, writeUtf8 } from '../../generated/messages/utf8.ts';
+import { formatValue } from '../raft/format-value.ts';
+import { invalidArgument, type TypesOf, validateOptions } from '../raft/option-checks.ts';
 import { type ByteString, byteString, bytesOf } from '../store/byte-string.ts';
 import type { KeyRange } from '../store/requests.ts';
 
@@ -10,6 +12,14 @@ export const MAX_NAME_BYTES = 1024;
 export function isName(value: unknown): value is string {
   if (typeof value !== 'string' || value === '') return false;
   return isWellFormedText(value) && utf8Length(value) <= MAX_NAME_BYTES;
+}
+
+/** Throws InvalidOptionsError. `what` says what the string names. */
+export function checkName(what: string, text: unknown): void {
+  if (isName(text)) return;
+  throw invalidArgument(
+    `Cannot use ${formatValue(text)} as ${what}: it must be a well-formed string of 1 to ${MAX_NAME_BYTES} bytes.`,
+  );
 }
 
 export function bytesOfText(text: string): Uint8Array {
@@ -49,13 +59,51 @@ export function textOfKey(key: ByteString): string {
  * The key prefix of one lock or map. The name is preceded by its length, because it may contain any
  * character, including the separator.
  */
-export function prefixOf(kind: 'lock' | 'map', name: string): ByteString {
+export function prefixOf(kind: 'lock' | 'map' | 'state', name: string): ByteString {
   const bytes = keyOfText(name);
   return `${kind}/${bytes.length}/${bytes}/` as ByteString;
+}
+
+/** The key prefix of one map of a typed machine, whose name contains no dot. */
+export const statePrefix = (machine: string, map: string): ByteString =>
+  prefixOf('state', `${machine}.${map}`);
+
+/** Whether `openMap` could have written this key. */
+export function isMapKey(key: ByteString): boolean {
+  const [head = '', nameLength] = /^map\/([1-9]\d{0,3})\//.exec(key) ?? [];
+  const nameEnd = head.length + Number(nameLength);
+  const isText = (bytes: string) =>
+    isName(textOfKey(bytes as ByteString)) && keyOfText(textOfKey(bytes as ByteString)) === bytes;
+  return key[nameEnd] === '/' && isText(key.slice(head.length, nameEnd)) && isText(key.slice(nameEnd + 1));
 }
 
 /** The range of all keys with this prefix, whose last byte must not be 0xff. */
 export function keysWith(prefix: string): KeyRange {
   const next = String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
   return { key: prefix as ByteString, rangeEnd: (prefix.slice(0, -1) + next) as ByteString };
+}
+
+/** A page of a map's entries. Keys are ordered by their UTF-8 bytes. */
+export interface EntryRange {
+  /** The first key, inclusive. To continue after a key, append '\0' to it. */
+  readonly from?: string | undefined;
+  /** The end, exclusive. */
+  readonly to?: string | undefined;
+  /** The maximum number of entries; at least 1. */
+  readonly limit?: number | undefined;
+}
+
+const entryRangeOptions: TypesOf<EntryRange> = {
+  from: 'text',
+  to: 'text',
+  limit: { least: 1, most: Number.MAX_SAFE_INTEGER, whole: true },
+};
+
+/** The keys of a page of the map with this prefix. Throws InvalidOptionsError. */
+export function keyRangeOf(prefix: ByteString, entries: EntryRange): KeyRange & { readonly limit: number } {
+  validateOptions('entries', entries, entryRangeOptions);
+  const { from, to, limit = Number.POSITIVE_INFINITY } = entries;
+  const key = (prefix + keyOfText(from ?? '')) as ByteString;
+  const end = typeof to === 'string' ? ((prefix + keyOfText(to)) as ByteString) : keysWith(prefix).rangeEnd;
+  return { key, rangeEnd: end < key ? key : end, limit };
 }

@@ -2,6 +2,7 @@
 
 import type { ByteString } from './byte-string.ts';
 import type {
+  CallRequest,
   Comparison,
   DeleteRangeRequest,
   KeyRange,
@@ -48,6 +49,10 @@ export function range(keys: KeyRange, options: Partial<RangeRequest> = {}): Rang
     maxCreateRevision: 0,
     ...options,
   };
+}
+
+export function call(name: ByteString, argument: Uint8Array): CallRequest {
+  return { kind: 'call', name, argument, nowMs: 0, isStoreFull: false, seenCount: 0, seenDigest: 0 };
 }
 
 /** Runs the operation if no key exists in the range. */

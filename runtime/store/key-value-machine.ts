@@ -293,6 +293,20 @@ export class KeyValueMachine implements StateMachine {
     this.#onFull = onFull;
   }
 
+  /**
+   * @internal Lets a subclass execute a request of its own: a command, whose changes all get one revision, or
+   * a query if `command` is null.
+   */
+  protected withStore(command: Uint8Array | null, run: (store: KeyValueStore) => Uint8Array): Uint8Array {
+    this.#unfinished?.finish();
+    if (command === null) return run(this.#state.store);
+    this.#beginCommand(command);
+    this.#state.store.begin();
+    const response = run(this.#state.store);
+    this.#endCommand('call');
+    return response;
+  }
+
   #snapshotOf(state: MachineState): SnapshotSource {
     this.#finishAbandoned();
     const onClose = () => this.#sweepReleased(state.store);

@@ -10,7 +10,7 @@ import { ByteWriter } from './byte-writer.ts';
 import { readLeaseCommand, readLeaseQuery, writeLeaseRequest } from './lease-encoding.ts';
 import { readOperation, writeOperation } from './operation-encoding.ts';
 import { isReadOnly } from './request-checks.ts';
-import type { KvCommand, KvQuery, KvRequest } from './requests.ts';
+import type { AnnounceRequest, CallRequest, KvCommand, KvQuery, KvRequest } from './requests.ts';
 import { SharedBuffer } from './shared-buffer.ts';
 
 const COMPACT = 5;
@@ -21,6 +21,7 @@ const SIZE = 9;
 const ALARM = 10;
 const ALARMS = 11;
 const DEFRAGMENT = 12;
+const CALL = 20;
 
 /** The only kind of alarm. */
 const NO_SPACE = 1;
@@ -45,11 +46,7 @@ function encode(request: KvRequest): Uint8Array {
       writer.integer(request.revision);
       break;
     case 'announce':
-      writer.byte(ANNOUNCE);
-      writer.key(request.member);
-      writer.key(request.name);
-      writer.count(request.clientUrls.length);
-      for (const url of request.clientUrls) writer.key(url);
+      writeAnnouncement(request);
       break;
     case 'members':
       writer.byte(MEMBERS);
@@ -82,6 +79,9 @@ function encode(request: KvRequest): Uint8Array {
     case 'leases':
       writeLeaseRequest(writer, request);
       break;
+    case 'call':
+      writeCall(request);
+      break;
     case 'auth':
       writeAuthRequest(writer, request);
       break;
@@ -89,6 +89,24 @@ function encode(request: KvRequest): Uint8Array {
       writeOperation(writer, request);
   }
   return writer.finishIn(buffer);
+}
+
+function writeAnnouncement({ member, name, clientUrls }: AnnounceRequest): void {
+  writer.byte(ANNOUNCE);
+  writer.key(member);
+  writer.key(name);
+  writer.count(clientUrls.length);
+  for (const url of clientUrls) writer.key(url);
+}
+
+function writeCall(call: CallRequest): void {
+  writer.byte(CALL);
+  writer.key(call.name);
+  writer.value(call.argument);
+  writer.integer(call.nowMs);
+  writer.byte(call.isStoreFull ? 1 : 0);
+  writer.integer(call.seenCount);
+  writer.integer(call.seenDigest);
 }
 
 /** Decodes a command; its values are views of `bytes`. Undefined if the bytes are not a valid command. */
@@ -105,7 +123,25 @@ export function decodeQuery(bytes: Uint8Array): KvQuery | undefined {
   return reader.isFinished ? query : undefined;
 }
 
+/** Decodes the call of a typed machine. Undefined for any other request, after a look at one byte. */
+export function decodeCall(bytes: Uint8Array): CallRequest | undefined {
+  return bytes[0] === CALL ? (decodeCommand(bytes) as CallRequest | undefined) : undefined;
+}
+
+function readCall(reader: ByteReader): CallRequest {
+  return {
+    kind: 'call',
+    name: reader.key(),
+    argument: reader.value(),
+    nowMs: reader.integer(),
+    isStoreFull: reader.boolean(),
+    seenCount: reader.integer(),
+    seenDigest: reader.integer(),
+  };
+}
+
 function readCommand(reader: ByteReader, kind: number): KvCommand | undefined {
+  if (kind === CALL) return readCall(reader);
   if (kind === COMPACT) return { kind: 'compact', revision: reader.integer() };
   if (kind === ANNOUNCE) return readAnnouncement(reader);
   if (kind === ALARM) return readAlarm(reader);
@@ -126,6 +162,7 @@ function readAlarm(reader: ByteReader): KvCommand | undefined {
 }
 
 function readQuery(reader: ByteReader, kind: number): KvQuery | undefined {
+  if (kind === CALL) return readCall(reader);
   if (kind === MEMBERS) return { kind: 'members' };
   if (kind === SIZE) return { kind: 'size' };
   if (kind === ALARMS) return { kind: 'alarms' };

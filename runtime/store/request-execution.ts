@@ -48,6 +48,8 @@ export function execute(
       return changeAuth(store, auth, request);
     case 'members':
       return { kind: 'members', revision: store.readView.revision, members: membersOf(announced) };
+    case 'call':
+      return { kind: 'refused', refusal: 'malformed' };
     default:
       return executeLeaseRequest(store, request);
   }

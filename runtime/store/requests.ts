@@ -200,6 +200,25 @@ export interface LeasesRequest {
   readonly from: ByteString;
 }
 
+/**
+ * Runs a command or query of a typed machine. Only the shared store executes it; a plain KeyValueMachine
+ * rejects it as malformed. The member that receives it sets the fields after `argument`.
+ */
+export interface CallRequest {
+  readonly kind: 'call';
+  /** The machine and its function, as in 'inventory.reserve'. */
+  readonly name: ByteString;
+  /** JSON; empty for undefined. */
+  readonly argument: Uint8Array;
+  /** Unix time. */
+  readonly nowMs: number;
+  /** If true, the command is rejected if it would grow the state. */
+  readonly isStoreFull: boolean;
+  /** How many commands that member had applied, and the digest of their changes. */
+  readonly seenCount: number;
+  readonly seenDigest: number;
+}
+
 export type LeaseCommand = GrantLeaseRequest | RevokeLeaseRequest | TakeExpiryTokenRequest;
 export type LeaseQuery = LeaseRequest | LeasesRequest;
 
@@ -212,6 +231,7 @@ export type KvCommand =
   | AnnounceRequest
   | AlarmRequest
   | LeaseCommand
+  | CallRequest
   | AuthRequest;
 /** Queries only read. A transaction is a query if all operations in both branches are ranges. */
 export type KvQuery =
@@ -222,5 +242,6 @@ export type KvQuery =
   | MembersRequest
   | AlarmsRequest
   | DefragmentRequest
+  | CallRequest
   | LeaseQuery;
 export type KvRequest = KvCommand | KvQuery;

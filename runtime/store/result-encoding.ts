@@ -27,6 +27,7 @@ export const RESULT_TAG = {
   size: 8,
   alarms: 9,
   ...LEASE_RESULT_TAG,
+  call: 13,
 } as const;
 
 /** No result of a valid request is nested more deeply. */
@@ -80,12 +81,7 @@ export function writeResult(writer: ByteWriter, result: KvResult): void {
       writer.byte(RESULT_TAG.members);
       writer.integer(result.revision);
       writer.count(result.members.length);
-      for (const { member, name, clientUrls } of result.members) {
-        writer.key(member);
-        writer.key(name);
-        writer.count(clientUrls.length);
-        for (const url of clientUrls) writer.key(url);
-      }
+      for (const member of result.members) writeMember(writer, member);
       return;
     case 'hash':
       writer.byte(RESULT_TAG.hash);
@@ -111,6 +107,11 @@ export function writeResult(writer: ByteWriter, result: KvResult): void {
     case 'lease':
     case 'leases':
       return writeLeaseResult(writer, result);
+    case 'call':
+      writer.byte(RESULT_TAG.call);
+      writer.integer(result.revision);
+      writer.byte(result.isRefused ? 1 : 0);
+      return writer.value(result.value);
     case 'refused':
       writer.byte(RESULT_TAG.refused);
       return writer.byte(REJECTIONS.indexOf(result.refusal));
@@ -173,6 +174,8 @@ function readResult(reader: ByteReader, depth: number): KvResult | undefined {
       return depth < MAX_DEPTH ? readTxnResult(reader, revision, depth) : undefined;
     case RESULT_TAG.done:
       return { kind: 'done', revision };
+    case RESULT_TAG.call:
+      return { kind: 'call', revision, isRefused: reader.boolean(), value: reader.value() };
     case RESULT_TAG.members:
       return { kind: 'members', revision, members: readItems(reader, () => readMember(reader)) };
     case RESULT_TAG.alarms:
@@ -216,6 +219,13 @@ function readHashOrSize(reader: ByteReader, kind: number, revision: number): KvR
     bytesInUse: reader.integer(),
     isSwept: reader.boolean(),
   };
+}
+
+function writeMember(writer: ByteWriter, { member, name, clientUrls }: AnnouncedMember): void {
+  writer.key(member);
+  writer.key(name);
+  writer.count(clientUrls.length);
+  for (const url of clientUrls) writer.key(url);
 }
 
 function readMember(reader: ByteReader): AnnouncedMember {

@@ -143,6 +143,16 @@ export interface LeasesResult {
   readonly next: ByteString;
 }
 
+export interface CallResult {
+  readonly kind: 'call';
+  /** The revision that the call has read. */
+  readonly revision: number;
+  /** True if the function has thrown. */
+  readonly isRefused: boolean;
+  /** As JSON: the function's result, or the details of the refusal. */
+  readonly value: Uint8Array;
+}
+
 /**
  * The reasons for rejecting a request. A rejected request has no effect, except that after `answerTooLarge` a
  * command may have been applied. A reason is encoded as its index, so only append to this list.
@@ -194,4 +204,5 @@ export type KvResult =
   | ExpiryTokenResult
   | LeaseResult
   | LeasesResult
+  | CallResult
   | RejectedResult;

@@ -17,6 +17,8 @@ import { repository } from '../../tools/build/repository.ts';
 const notOptions: ReadonlySet<string> = new Set([
   'Caller',
   'Cancellation',
+  'DefinedMachine',
+  'NodeEnvironment',
   'NodeWithStore',
   'SaveBatch',
   'ThreadStart',

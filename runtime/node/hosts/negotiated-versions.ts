@@ -1,6 +1,6 @@
 /** Agrees on the table version with the other hosts, as nodes agree on their machine version. */
 
-import type { NodeId } from '../../../generated/vocabulary.ts';
+import { membersOf, type NodeId } from '../../../generated/vocabulary.ts';
 import type { HostTransport } from '../../groups/host-transport.ts';
 import { type HostVersions, TABLE_VERSION } from '../../groups/host-versions.ts';
 import { NotLeaderError } from '../../raft/errors.ts';
@@ -53,6 +53,13 @@ export class NegotiatedVersions implements HostVersions {
 
   require(version: number): Promise<void> {
     return this.#versions.require(version);
+  }
+
+  requireTypedMachines(peers: readonly NodeId[], hasAnnounced: (id: NodeId) => boolean): Promise<void> {
+    const joined =
+      this.#directory?.isRunning === true ? membersOf(this.#directory.status().configuration) : [];
+    const others = joined.filter((id) => id !== this.#directory?.id);
+    return this.#versions.requireTypedMachines([...new Set([...peers, ...others])], hasAnnounced);
   }
 
   close(): void {

@@ -17,7 +17,7 @@ import { clusterIdOf } from '../cluster-id.ts';
 import { ClusterVersion, LATEST_CLUSTER_VERSION } from '../cluster-version.ts';
 import { DiskRegister, type RegisteredProgress } from '../disks/disk-register.ts';
 import { addressOf } from '../endpoint.ts';
-import { settleIdentity } from '../identity-file.ts';
+import { readIdentity, settleIdentity } from '../identity-file.ts';
 import { checkDataDir, type OpenNodeOptions, peersOf } from '../open-node.ts';
 import { timedFileSystem } from '../storage/disk-syncs.ts';
 import { nodeFileSystem } from '../storage/file-system.ts';
@@ -36,7 +36,7 @@ import { refusingRemovedHosts } from './removed-hosts.ts';
 export interface OpenHostOptions
   extends Pick<
     OpenNodeOptions,
-    'id' | 'dataDir' | 'clusterToken' | 'listen' | 'tls' | 'onReachable' | 'onProblem'
+    'id' | 'dataDir' | 'clusterToken' | 'listen' | 'tls' | 'machines' | 'onReachable' | 'onProblem'
   > {
   /**
    * The address of each host, including this one, as 'host:port' by id. These hosts are the default `members`
@@ -71,6 +71,7 @@ const openHostOptions: TypesOf<OpenHostOptions> = {
   clusterToken: 'any',
   peers: 'any',
   joinExisting: 'flag',
+  machines: 'list',
   listen: 'text',
   tls: { options: tlsOptions },
   onReachable: 'function',
@@ -105,7 +106,16 @@ export async function openHost(options: OpenHostOptions): Promise<RaftHost> {
   const register = new DiskRegister({ id: id as NodeId, dataDir, onProblem });
   const clusterVersion = new ClusterVersion(LATEST_CLUSTER_VERSION);
   const onRemoved = () => host.stopWith(new HostRemovedError(id));
-  const transport = createTransport(options, { common, clusterId, register, clusterVersion, onRemoved });
+  const reached = new Set<NodeId>();
+  const transport = createTransport(options, {
+    common,
+    clusterId,
+    register,
+    clusterVersion,
+    onRemoved,
+    reached,
+  });
+  const isFounder = !joinExisting && readIdentity(dataDir) === null;
   const identity = { clusterId, nodeId: id };
   const location = { directory: dataDir, files: timedFileSystem(nodeFileSystem) };
   const log = new SharedLog({
@@ -120,10 +130,11 @@ export async function openHost(options: OpenHostOptions): Promise<RaftHost> {
     clusterVersion,
     clock: backgroundClock,
     file: new VersionFile(dataDir),
+    hasNeverRun: (peer) => isFounder && !reached.has(peer),
   });
   const host: RaftHost = new RaftHost({
     ...common,
-    ...definedOptions(options, ['lostAfterMs']),
+    ...definedOptions(options, ['lostAfterMs', 'machines']),
     id,
     joinExisting,
     peers: options.peers,
@@ -135,7 +146,7 @@ export async function openHost(options: OpenHostOptions): Promise<RaftHost> {
     onFailure: guardedCallback('onFailure', options.onFailure, onProblem),
   });
   optionsOfHosts.set(host, { clusterToken: options.clusterToken, dataDir });
-  await start(host, { dataDir, log, register, clusterVersion, versions });
+  await start(host, { dataDir, log, register, clusterVersion, versions }, Boolean(options.machines));
   return host;
 }
 
@@ -146,10 +157,12 @@ interface TransportDependencies extends Pick<HostDisk, 'register' | 'clusterVers
   readonly clusterId: string;
   /** Called if another host says that this one was removed. */
   readonly onRemoved: () => void;
+  /** Collects the hosts to which this one has been connected. */
+  readonly reached: Set<NodeId>;
 }
 
 function createTransport(options: OpenHostOptions, dependencies: TransportDependencies): HostTransport {
-  const { common, clusterId, register, clusterVersion, onRemoved } = dependencies;
+  const { common, clusterId, register, clusterVersion, onRemoved, reached } = dependencies;
   const id = options.id as NodeId;
   const peers = peersOf(options);
   const onReachable = guardedCallback('onReachable', options.onReachable, common.onProblem);
@@ -175,7 +188,8 @@ function createTransport(options: OpenHostOptions, dependencies: TransportDepend
     labelOf,
     refusedPeers,
     onReachable: (peer, reachable) => {
-      if (!reachable) register.noticeLost(peer);
+      if (reachable) reached.add(peer);
+      else register.noticeLost(peer);
       onReachable(peer, reachable);
     },
   });
@@ -193,7 +207,7 @@ interface HostDisk {
  * Opens the log before connecting, because each new connection reports the state of the disk to the peer.
  * Closes the host on failure.
  */
-async function start(host: RaftHost, disk: HostDisk): Promise<void> {
+async function start(host: RaftHost, disk: HostDisk, hasMachines: boolean): Promise<void> {
   const { dataDir, log, register, clusterVersion, versions } = disk;
   try {
     await log.open();
@@ -206,6 +220,8 @@ async function start(host: RaftHost, disk: HostDisk): Promise<void> {
     // disk before a peer can send data that requires it.
     clusterVersion.onRaise((version) => log.raiseClusterVersion(version));
     await host.connect();
+    // Commands need a majority of replicas, so a host that sends none must open its replica too.
+    if (hasMachines) await host.sharedNode();
   } catch (cause) {
     await host.close();
     throw cause;

@@ -5,6 +5,8 @@ import { InvalidOptionsError, NodeStoppedError } from '../../raft/errors.ts';
 import { formatThrown } from '../../raft/format-value.ts';
 import type { StateMachine } from '../../raft/state-machine.ts';
 import { kindOf } from '../../raft/value-kinds.ts';
+import { isMachine } from '../../shared/machines/define-machine.ts';
+import type { MachineDefinition } from '../../shared/machines/machine-signatures.ts';
 import type { RaftNode } from '../../shared/raft-node.ts';
 import { openNode } from '../open-node.ts';
 import { RemoteJobs } from './remote-jobs.ts';
@@ -21,9 +23,10 @@ function node(): RaftNode {
   return openedNode;
 }
 
-async function open({ options, stateMachine, handlesPeerQueries }: ThreadStart): Promise<void> {
+async function open({ options, stateMachine, machines, handlesPeerQueries }: ThreadStart): Promise<void> {
   openedNode = await openNode({
     ...options,
+    machines: (await Promise.all(machines.map(loadMachines))).flat(),
     ...(stateMachine === null ? {} : { stateMachine: await loadStateMachine(stateMachine) }),
     ...(handlesPeerQueries ? { onPeerQuery: (query) => application.call('onPeerQuery', query) } : {}),
     onLeader: (leaderId) => application.notify('onLeader', leaderId),
@@ -67,14 +70,27 @@ async function loadStateMachine(url: string): Promise<StateMachine> {
   const exported = await importModule(url);
   const { default: machine } = exported as { readonly default?: unknown };
   const { apply, applyInSlices }: Partial<StateMachine> = Object(machine);
-  const isMachine = machine !== null && typeof machine === 'object';
-  if (isMachine && (typeof apply === 'function' || typeof applyInSlices === 'function'))
+  const isObject = machine !== null && typeof machine === 'object';
+  if (isObject && (typeof apply === 'function' || typeof applyInSlices === 'function'))
     return machine as StateMachine;
   const found =
     machine === undefined ? 'it has no default export' : `its default export is ${kindOf(machine)}`;
   throw new InvalidOptionsError(
     `Cannot use ${url} as the state machine: ${found}, not an object with apply() and query(). Write ` +
       '`export default machine;` or `export default new Machine();` in it.',
+  );
+}
+
+/** Rejects with InvalidOptionsError. */
+async function loadMachines(url: string): Promise<readonly MachineDefinition[]> {
+  const exported = Object.values(await importModule(url));
+  // The exports of a CommonJS module may be visible only as properties of its default export.
+  const machines = new Set(
+    exported.flatMap((value) => [value, ...Object.values(Object(value))]).filter(isMachine),
+  );
+  if (machines.size > 0) return [...machines];
+  throw new InvalidOptionsError(
+    `Cannot use ${url} in machines: it exports no result of defineMachine(). Export one.`,
   );
 }
 

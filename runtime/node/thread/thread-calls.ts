@@ -18,6 +18,7 @@ import type { Argument, ResultOf } from './thread-channel.ts';
 type SentOptions = Omit<
   OpenNodeOptions,
   | 'stateMachine'
+  | 'machines'
   | 'core'
   | 'wrapTransport'
   | 'onLeader'
@@ -31,6 +32,8 @@ export interface ThreadStart {
   readonly options: SentOptions;
   /** The URL of the state machine's module; null without a state machine. */
   readonly stateMachine: string | null;
+  /** The URLs of the modules that export typed machines. */
+  readonly machines: readonly string[];
   readonly handlesPeerQueries: boolean;
 }
 

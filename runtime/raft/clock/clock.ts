@@ -8,6 +8,8 @@ export interface RunningTimer {
 export interface Clock {
   /** Milliseconds on a monotonic clock with an arbitrary origin. */
   nowMs(): number;
+  /** Unix time in milliseconds, for the commands of typed machines. Default: `nowMs`. */
+  unixMs?(): number;
   /** Calls `fire` once, after `delayMs` (>= 0) or later, never before this call returns. */
   startTimer(delayMs: number, fire: () => void): RunningTimer;
   /** Runs `task` after the events that are already queued, and before any timer. */

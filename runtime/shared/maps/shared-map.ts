@@ -1,6 +1,5 @@
 /** A map that is replicated to all processes of a cluster. Keys are strings; values are stored as JSON. */
 
-import { formatValue } from '../../raft/format-value.ts';
 import { validateSignal } from '../../raft/leadership/job-arguments.ts';
 import { invalidArgument, type TypesOf, validateOptions } from '../../raft/option-checks.ts';
 import { kindOf } from '../../raft/value-kinds.ts';
@@ -10,7 +9,15 @@ import type { KeyRange } from '../../store/requests.ts';
 import type { KvResult } from '../../store/results.ts';
 import type { RangeFollower, RangeReader } from '../range-follower.ts';
 import { type SharedStore, throwIfRejected } from '../shared-store.ts';
-import { isName, keyOfText, keysWith, MAX_NAME_BYTES, prefixOf, textOfKey } from '../store-keys.ts';
+import {
+  checkName,
+  type EntryRange,
+  keyOfText,
+  keyRangeOf,
+  keysWith,
+  prefixOf,
+  textOfKey,
+} from '../store-keys.ts';
 import { MapChanges } from './map-changes.ts';
 import { MapUpdates } from './map-updates.ts';
 import { decode, encode } from './map-values.ts';
@@ -68,10 +75,10 @@ export class SharedMap<Value> {
   readonly #prefix: ByteString;
   readonly #updates: MapUpdates;
 
-  constructor(store: MapStore, name: string) {
+  constructor(store: MapStore, name: string, prefix = prefixOf('map', name)) {
     this.name = name;
     this.#store = store;
-    this.#prefix = prefixOf('map', name);
+    this.#prefix = prefix;
     this.#updates = MapUpdates.of(store);
   }
 
@@ -81,9 +88,10 @@ export class SharedMap<Value> {
     return this.#entriesIn(response).get(key);
   }
 
-  /** A consistent snapshot of all entries, sorted by key. */
-  async entries(): Promise<Map<string, Value>> {
-    return this.#entriesIn(await this.#store.read(range(keysWith(this.#prefix))));
+  /** A consistent snapshot of all entries, or of one page of them, sorted by key. */
+  async entries(page: EntryRange = {}): Promise<Map<string, Value>> {
+    const request = range(keyRangeOf(this.#prefix, page), { limit: page.limit ?? 0 });
+    return this.#entriesIn(await this.#store.read(request));
   }
 
   /** Creates or overwrites the key. Rejects with InvalidOptionsError if JSON cannot represent the value. */
@@ -173,11 +181,4 @@ export class SharedMap<Value> {
       ]),
     );
   }
-}
-
-function checkName(what: string, text: unknown): void {
-  if (isName(text)) return;
-  throw invalidArgument(
-    `Cannot use ${formatValue(text)} as ${what}: it must be a well-formed string of 1 to ${MAX_NAME_BYTES} bytes.`,
-  );
 }

@@ -49,7 +49,7 @@ function admitted<Request extends KvRequest>(
 ): Request | Rejection {
   const called = splitCaller(bytes);
   const request = decode(called?.request ?? bytes);
-  if (request === undefined) return 'malformed';
+  if (request === undefined || request.kind === 'call') return 'malformed';
   const rejection =
     called === undefined
       ? authorizeAnonymous(context.auth, request)

@@ -1,0 +1,82 @@
+/** The shared store of a test cluster as a client sees it: it survives the loss of any member. */
+
+import type { Clock } from '../../raft/clock/clock.ts';
+import { RaftError } from '../../raft/errors.ts';
+import type { MapStore } from '../../shared/maps/shared-map.ts';
+import type { RaftNode } from '../../shared/raft-node.ts';
+import type { RangeFollower, RangeReader } from '../../shared/range-follower.ts';
+import { SharedStore } from '../../shared/shared-store.ts';
+import type { KeyRange } from '../../store/requests.ts';
+
+interface Watch {
+  readonly range: KeyRange;
+  readonly reader: RangeReader;
+  follower?: RangeFollower;
+}
+
+export class LeaderStore implements MapStore {
+  readonly change: MapStore['change'];
+  readonly read: MapStore['read'];
+  readonly #leader: () => Promise<RaftNode>;
+  readonly #watches = new Set<Watch>();
+
+  constructor(clock: Clock, leader: () => Promise<RaftNode>) {
+    this.#leader = leader;
+    const store = new SharedStore({
+      clock,
+      propose: (command) => this.#relay('command', command),
+      read: (query) => this.#relay('query', query),
+    });
+    this.change = store.change.bind(store);
+    this.read = store.read.bind(store);
+  }
+
+  follow(range: KeyRange, reader: RangeReader): { close(): void } {
+    const watch: Watch = { range, reader };
+    this.#watches.add(watch);
+    void this.#attach(watch);
+    const close = () => {
+      this.#watches.delete(watch);
+      watch.follower?.close();
+    };
+    return { close };
+  }
+
+  /** Call when a member has become the leader. */
+  moveWatches(): void {
+    for (const watch of this.#watches) void this.#attach(watch);
+  }
+
+  stop(): void {
+    for (const { reader } of this.#watches) reader.stopped?.();
+    this.#watches.clear();
+  }
+
+  async #relay(kind: 'command' | 'query', bytes: Uint8Array): Promise<Uint8Array> {
+    const leader = await this.#leader();
+    try {
+      return await leader.sharedStore.relay(kind, bytes);
+    } catch (cause) {
+      // The session retries a command that may have taken effect.
+      const mayRetry = cause instanceof RaftError && (kind === 'query' || cause.outcome === 'refused');
+      if (!mayRetry || (await this.#leader()) === leader) throw cause;
+      return await this.#relay(kind, bytes);
+    }
+  }
+
+  /** After a failure, the next leader gets the watch. */
+  async #attach(watch: Watch): Promise<void> {
+    const { range, reader } = watch;
+    watch.follower?.close();
+    const leader = await this.#leader().catch(() => undefined);
+    // A new leader may not have applied what the reader has already seen.
+    if (!(await leader?.sharedStore.isUpToDate()) || !this.#watches.has(watch)) return;
+    watch.follower?.close();
+    watch.follower = (leader as RaftNode).sharedStore.follow(range, {
+      begin: () => reader.begin(),
+      pairs: (pairs) => reader.pairs(pairs),
+      end: () => reader.end(),
+      changes: (events) => reader.changes(events),
+    });
+  }
+}

@@ -1,0 +1,156 @@
+/** The state that a command or query sees. Changes stay in the draft until the command has returned. */
+
+import type { ByteString } from '../../store/byte-string.ts';
+import type { KeyRange } from '../../store/requests.ts';
+import { checkName, type EntryRange, keyOfText, keyRangeOf, keysWith, textOfKey } from '../store-keys.ts';
+import { decodePlain, deepFreeze, encodePlain } from './plain-json.ts';
+
+/** A map of a machine's state, as a query sees it. It is sorted by the UTF-8 bytes of its keys. */
+export interface ReadonlyStateMap<Value> extends Iterable<[string, Value]> {
+  readonly size: number;
+  /** The value is frozen. To change it, `set` a changed copy. */
+  get(key: string): Value | undefined;
+  has(key: string): boolean;
+  /** All entries, or one page of them. The server does nothing else meanwhile, so page a large map. */
+  entries(range?: EntryRange): [string, Value][];
+  keys(range?: EntryRange): string[];
+  values(range?: EntryRange): Value[];
+}
+
+/** A map of a machine's state, as a command sees it. A key has 1 to 1,024 bytes of UTF-8. */
+export interface StateMap<Value> extends ReadonlyStateMap<Value> {
+  set(key: string, value: Value): void;
+  /** Returns true if the key existed. */
+  delete(key: string): boolean;
+}
+
+/** The state before the command. */
+export interface StoredState {
+  get(key: ByteString): Uint8Array | undefined;
+  /** The first `limit` keys of the range, in order. */
+  keys(range: KeyRange, limit: number): readonly ByteString[];
+  count(range: KeyRange): number;
+}
+
+export class StateDraft {
+  /** The new value of each changed key; undefined for a deletion. */
+  readonly changes = new Map<ByteString, Uint8Array | undefined>();
+  readonly stored: StoredState;
+  access: 'write' | 'read' | 'ended';
+
+  constructor(stored: StoredState, access: 'write' | 'read') {
+    this.stored = stored;
+    this.access = access;
+  }
+
+  /** By how many bytes the changes would grow the keys and values. Negative if they would shrink. */
+  get growthBytes(): number {
+    const sizeOf = (key: ByteString, value: Uint8Array | undefined) =>
+      value ? key.length + value.length : 0;
+    let bytes = 0;
+    for (const [key, value] of this.changes) bytes += sizeOf(key, value) - sizeOf(key, this.stored.get(key));
+    return bytes;
+  }
+}
+
+export class DraftMap implements StateMap<unknown> {
+  readonly #draft: StateDraft;
+  readonly #name: string;
+  readonly #prefix: ByteString;
+
+  constructor(draft: StateDraft, name: string, prefix: ByteString) {
+    this.#draft = draft;
+    this.#name = name;
+    this.#prefix = prefix;
+  }
+
+  get size(): number {
+    const { stored, changes } = this.#open();
+    const range = keysWith(this.#prefix);
+    let size = stored.count(range);
+    for (const key of this.#changedIn(range))
+      size += Number(changes.get(key) !== undefined) - Number(stored.get(key) !== undefined);
+    return size;
+  }
+
+  get(key: string): unknown {
+    return this.#valueAt(this.#keyOf(key));
+  }
+
+  has(key: string): boolean {
+    return this.#bytesAt(this.#keyOf(key)) !== undefined;
+  }
+
+  set(key: string, value: unknown): void {
+    if (value === undefined)
+      throw new TypeError(`Cannot store undefined in ${this.#name}. Call delete() to remove a key.`);
+    this.#change(key, encodePlain(value, `The value for ${this.#name}`));
+  }
+
+  delete(key: string): boolean {
+    const existed = this.has(key);
+    this.#change(key, undefined);
+    return existed;
+  }
+
+  entries(range?: EntryRange): [string, unknown][] {
+    return this.#keysIn(range).map((key) => [this.#textOf(key), this.#valueAt(key)]);
+  }
+
+  keys(range?: EntryRange): string[] {
+    return this.#keysIn(range).map((key) => this.#textOf(key));
+  }
+
+  values(range?: EntryRange): unknown[] {
+    return this.#keysIn(range).map((key) => this.#valueAt(key));
+  }
+
+  [Symbol.iterator](): Iterator<[string, unknown]> {
+    return this.entries().values();
+  }
+
+  /** A callback that outlives its command would see a different state on each server. */
+  #open(): StateDraft {
+    if (this.#draft.access !== 'ended') return this.#draft;
+    throw new TypeError(`Cannot use ${this.#name} after the command or query has returned.`);
+  }
+
+  #change(key: string, value: Uint8Array | undefined): void {
+    const { access, changes } = this.#open();
+    if (access === 'read') throw new TypeError(`Cannot change ${this.#name} in a query. Use a command.`);
+    changes.set(this.#keyOf(key), value);
+  }
+
+  #keysIn(entries: EntryRange = {}): readonly ByteString[] {
+    const { stored, changes } = this.#open();
+    const { limit, ...range } = keyRangeOf(this.#prefix, entries);
+    const changed = this.#changedIn(range);
+    // Each change can hide one stored key, so read that many more.
+    const kept = stored.keys(range, limit + changed.length).filter((key) => !changes.has(key));
+    const written = changed.filter((key) => changes.get(key) !== undefined);
+    return [...kept, ...written].sort().slice(0, limit);
+  }
+
+  #changedIn({ key: start, rangeEnd }: KeyRange): readonly ByteString[] {
+    return [...this.#draft.changes.keys()].filter((key) => key >= start && key < rangeEnd);
+  }
+
+  #bytesAt(key: ByteString): Uint8Array | undefined {
+    const { stored, changes } = this.#open();
+    return changes.has(key) ? changes.get(key) : stored.get(key);
+  }
+
+  #valueAt(key: ByteString): unknown {
+    const bytes = this.#bytesAt(key);
+    return bytes && deepFreeze(decodePlain(bytes));
+  }
+
+  #keyOf(key: string): ByteString {
+    checkName(`a key of ${this.#name}`, key);
+    return (this.#prefix + keyOfText(key)) as ByteString;
+  }
+
+  #textOf(key: ByteString): string {
+    return textOfKey(key.slice(this.#prefix.length) as ByteString);
+  }
+}

@@ -1,0 +1,26 @@
+/** A store that can be used before it is open. */
+
+import type { MapStore } from './shared-map.ts';
+
+/** Each call waits for `opened`, and rejects with its error. A watch ends instead. */
+export function pendingStore(opened: () => Promise<MapStore>): MapStore {
+  return {
+    change: async (command) => (await opened()).change(command),
+    read: async (query) => (await opened()).read(query),
+    follow(range, reader) {
+      let follower: ReturnType<MapStore['follow']> | undefined;
+      let isClosed = false;
+      const begin = (store: MapStore) => {
+        if (!isClosed) follower = store.follow(range, reader);
+      };
+      opened().then(begin, () => reader.stopped?.());
+      return {
+        valueAt: (key, revision) => follower?.valueAt?.(key, revision),
+        close() {
+          isClosed = true;
+          follower?.close();
+        },
+      };
+    },
+  };
+}

@@ -1,0 +1,113 @@
+/** What a client that is not a member may send to the shared store. */
+
+import fc from 'fast-check';
+import { expect, it, onTestFinished } from 'vitest';
+import { testCluster } from '../../runtime/node/testing/test-cluster.ts';
+import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
+import { RaftError } from '../../runtime/raft/errors.ts';
+import { encodeCommand } from '../../runtime/raft/sessions/envelope.ts';
+import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
+import { openMap } from '../../runtime/shared/maps/shared-map.ts';
+import { SharedStore } from '../../runtime/shared/shared-store.ts';
+import { bytesOfText, keyOfText, keysWith, statePrefix } from '../../runtime/shared/store-keys.ts';
+import { forStore } from '../../runtime/shared/store-prefix.ts';
+import { isClientRequest } from '../../runtime/shared/untrusted-requests.ts';
+import { call, deletion, ifAbsent, onlyKey, put, range } from '../../runtime/store/build-requests.ts';
+import { encodeRequest } from '../../runtime/store/request-encoding.ts';
+import type { KvRequest } from '../../runtime/store/requests.ts';
+import { inventory } from './inventory.ts';
+
+const key = keyOfText('map/1/m/k');
+const one = bytesOfText('1');
+const inEnvelope = (request: KvRequest, sequence = 1) =>
+  forStore(
+    encodeCommand({ kind: 'call', session: 1, sequence, acknowledged: 0, payload: encodeRequest(request) }),
+  );
+
+/** A client of a cluster with one member. `sent` collects its commands. */
+async function connect() {
+  const cluster = await testCluster({ size: 1, machines: [inventory] });
+  onTestFinished(() => cluster.close());
+  const member = cluster.node('n1').sharedStore;
+  const sent: Uint8Array[] = [];
+  const sharedStore = new SharedStore({
+    clock: new VirtualClock(),
+    propose: (command) => member.relayChecked('command', sent[sent.push(command) - 1] as Uint8Array),
+    read: (query) => member.relayChecked('query', query),
+  });
+  return { cluster, member, sent, sharedStore };
+}
+
+it.each<[string, KvRequest]>([
+  ['a value that is not JSON', put(key, bytesOfText('{'))],
+  ['a key that is not UTF-8', put(`${key}\xff` as never, one)],
+  ['an empty key', put(keyOfText('map/1/m/'), one)],
+  ['a write to the state of a machine', put(`${statePrefix('inventory', 'stock')}k` as never, one)],
+  ['an announcement of commands', put(keyOfText('machines/members/n1'), bytesOfText('[]'))],
+  ['an invalid lock', put(keyOfText('lock/1/l/1.1'), one)],
+  ['the deletion of a range', { ...deletion(key), ...keysWith('map/') }],
+  ['a previous value', { ...put(key, one), prevKv: true }],
+  ['a read in a transaction', ifAbsent(onlyKey(key), range(keysWith('map/')))],
+  ['a comparison of a range', ifAbsent(keysWith('map/'), put(key, one))],
+  ['a compaction', { kind: 'compact', revision: 1 }],
+  ['an alarm', { kind: 'alarm', action: 'activate', member: 0n }],
+])('a command is rejected: %s', (_, request) => {
+  expect(isClientRequest('command', inEnvelope(request))).toBe(false);
+});
+
+it('a session cannot pile up responses, and maintenance queries are rejected', () => {
+  expect([1, 2 ** 19].map((at) => isClientRequest('command', inEnvelope(put(key, one), at)))).toEqual([
+    true,
+    false,
+  ]);
+  expect(isClientRequest('query', forStore(encodeRequest({ kind: 'defragment' })))).toBe(false);
+  expect(isClientRequest('command', one)).toBe(false);
+});
+
+it('a client cannot choose the time of a command', async () => {
+  const client = await connect();
+
+  await client.sharedStore.change({
+    ...call(keyOfText('inventory.time'), new Uint8Array(0)),
+    nowMs: 2 ** 50,
+  });
+
+  expect(await openMachine(client, inventory).commands.time()).toBeLessThan(2 ** 50);
+});
+
+it('the commands of maps and machines are accepted, and no mutation of them stops a member or a reader', async () => {
+  const client = await connect();
+  const { cluster, member, sent } = client;
+  const prices = openMap<number>(client, 'prices');
+  const { commands, state } = openMachine(client, inventory);
+  await prices.set('pear', 1);
+  await prices.update('pear', () => 2);
+  await prices.compareAndSet('pear', 2, undefined);
+  await prices.delete('pear');
+  await commands.restock({ sku: 'pear', count: 2 });
+  await commands.reserve({ id: 'a', sku: 'pear', count: 1 });
+  // Without its session, a command is not mistaken for a retry.
+  const envelopeBytes = inEnvelope({ kind: 'size' }).length - 1;
+  const payloads = sent.slice(1).map((command) => command.subarray(envelopeBytes));
+
+  const mutation = fc.tuple(fc.nat(200), fc.nat(255));
+  await fc.assert(
+    fc.asyncProperty(
+      fc.constantFrom(...payloads),
+      fc.array(mutation, { maxLength: 2 }),
+      async (valid, changes) => {
+        const payload = valid.slice();
+        for (const [position, byte] of changes) payload[position % payload.length] = byte;
+        const command = forStore(encodeCommand({ kind: 'plain', payload }));
+
+        await member
+          .relayChecked('command', command)
+          .catch((cause) => expect(cause).toBeInstanceOf(RaftError));
+
+        await Promise.all([prices.entries(), state.stock.entries()]);
+        expect(cluster.nodes).toHaveLength(1);
+      },
+    ),
+    { numRuns: 400 },
+  );
+});

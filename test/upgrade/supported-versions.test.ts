@@ -74,3 +74,35 @@ it('with a delay, the version is raised once all members have supported it for t
   expect((await raisedBy(cluster, 49)).raised).toEqual([]);
   expect((await raisedBy(cluster, 52)).raised).toEqual([[4, ['n1', 'n2', 'n3']]]);
 });
+
+const current = { supported: 1, clusterVersion: 2, latestClusterVersion: 4, forMs: 0 };
+const earlier = { supported: 1, clusterVersion: 2, forMs: 0 };
+
+it.each([
+  ['supports them', current, {}, 4],
+  ['has an earlier build', earlier, {}, 1],
+  ['has announced them, but was rolled back', earlier, { hasAnnounced: true }, 1],
+  ['is silent', null, {}, 1],
+  ['is silent, but has announced them', null, { hasAnnounced: true }, 4],
+  ['has never run', null, { hasNeverRun: true }, 4],
+])('typed machines and the cluster version, if a peer %s', async (_, response, known, expected) => {
+  const { hasAnnounced = false, hasNeverRun = false }: Record<string, boolean | undefined> = known;
+  const clusterVersion = new ClusterVersion();
+  const versions = new MachineVersions({
+    supported: 1,
+    delayMs: 0,
+    file: { noteStart: () => 0, hold: () => undefined, isHeld: false },
+    clusterVersion,
+    clock: new VirtualClock(),
+    hasNeverRun: () => hasNeverRun,
+    ask: async () =>
+      response === null ? Promise.reject(new Error()) : Buffer.from(JSON.stringify(response)),
+  });
+
+  const error = await versions
+    .requireTypedMachines(['n2' as NodeId], () => hasAnnounced)
+    .catch(({ name }) => name);
+
+  expect(clusterVersion.current).toBe(expected);
+  expect(error).toBe(expected === 4 ? undefined : 'UnsupportedVersionError');
+});

@@ -54,8 +54,9 @@ export {
   type TablesStatus,
   tablesStatus,
 } from '../tables/tables-status.ts';
-export { ApiServer, type ApiServerOptions } from './api/api-server.ts';
+export type { ApiServerOptions } from './api/api-server.ts';
 export type { EtcdBackend, ServedFollower, ServedMember, ServedNodeStatus } from './api/etcd/etcd-backend.ts';
 export type { ServedTrace } from './api/pages/trace-page.ts';
+export { ApiServer } from './lazy-api-server.ts';
 export { raftBackend, servedTrace } from './raft-backend.ts';
 export * from './released-names.ts';

@@ -5,7 +5,7 @@ import { buffer } from 'node:stream/consumers';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { QueueFullError } from '../../runtime/raft/errors.ts';
 import { ApiServer } from '../../runtime/server/api/api-server.ts';
-import { etcdIdOf } from '../../runtime/server/api/etcd/etcd-id.ts';
+import { etcdIdOf } from '../../runtime/server/backend/etcd-id.ts';
 import { base64, post, type Served, serve } from './served.ts';
 
 let served: Served;

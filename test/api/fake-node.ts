@@ -8,8 +8,8 @@ import type {
   ServedMember,
   ServedMemberChange,
 } from '../../runtime/server/api/etcd/etcd-backend.ts';
-import { LeaseExpiry } from '../../runtime/server/api/etcd/leases/lease-expiry.ts';
 import { countersOf } from '../../runtime/server/api/pages/metrics/server-counters.ts';
+import { LeaseExpiry } from '../../runtime/server/backend/lease-expiry.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { wholeOf, writeAll } from '../contracts/snapshot-pieces.ts';
 

@@ -1,7 +1,7 @@
 /** Lease expiry in a cluster of real nodes, on a virtual clock. */
 import fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
-import { LeaseExpiry } from '../../runtime/server/api/etcd/leases/lease-expiry.ts';
+import { LeaseExpiry } from '../../runtime/server/backend/lease-expiry.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import type { KvRequest } from '../../runtime/store/requests.ts';

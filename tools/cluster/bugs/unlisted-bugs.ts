@@ -11,7 +11,7 @@ const messages = 'tools/cluster/simulate/encoded-messages.ts';
 const elections = 'spec/rules/elections.ts';
 const preVote = 'spec/rules/pre-vote.ts';
 const sessions = 'runtime/raft/sessions/session-machine.ts';
-const expiry = 'runtime/server/api/etcd/leases/lease-expiry.ts';
+const expiry = 'runtime/server/backend/lease-expiry.ts';
 
 function bug(name: string, why: string, ...changes: readonly Replacement[]): KnownBug {
   return { id: name, injectAs: name, name, why, changes };

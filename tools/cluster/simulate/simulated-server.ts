@@ -16,7 +16,7 @@ import {
   LostDataError,
   StorageFailedError,
 } from '../../../runtime/raft/storage/storage-errors.ts';
-import type { LeaseExpiry } from '../../../runtime/server/api/etcd/leases/lease-expiry.ts';
+import type { LeaseExpiry } from '../../../runtime/server/backend/lease-expiry.ts';
 import { RaftNode } from '../../../runtime/shared/raft-node.ts';
 import { isJoint, simpleConfiguration } from '../../../spec/rules/membership.ts';
 import type { SeededRandom } from '../../explore/seeded-random.ts';

@@ -1,9 +1,9 @@
 /** The Kubernetes probes `/livez` and `/readyz`. Each check also has its own subpath. */
 
 import { messageOf } from '../../../raft/value-kinds.ts';
-import { isSuspect } from '../etcd/corruption/corrupt-members.ts';
+import { isSuspect } from '../../backend/corrupt-members.ts';
+import { healthRead } from '../../backend/health-read.ts';
 import type { EtcdBackend } from '../etcd/etcd-backend.ts';
-import { healthRead } from '../etcd/health-read.ts';
 import type { CallResponse } from '../http/call.ts';
 
 /** Rejects with the reason if the check fails. */

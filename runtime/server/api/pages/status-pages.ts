@@ -1,11 +1,11 @@
 /** `/health` and `/version`, for load balancers, probes and clients. */
 
 import { messageOf } from '../../../raft/value-kinds.ts';
+import { isSuspect } from '../../backend/corrupt-members.ts';
+import { healthRead } from '../../backend/health-read.ts';
 import { hasNoSpace } from '../etcd/background/space-alarm.ts';
-import { isSuspect } from '../etcd/corruption/corrupt-members.ts';
 import type { EtcdBackend } from '../etcd/etcd-backend.ts';
 import { ETCD_CLUSTER_VERSION, ETCD_VERSION } from '../etcd/etcd-version.ts';
-import { healthRead } from '../etcd/health-read.ts';
 import type { CallResponse } from '../http/call.ts';
 import { sendJson } from '../http/gateway/json-gateway.ts';
 import { countersOf } from './metrics/server-counters.ts';

@@ -1,10 +1,10 @@
 /** Handles queries on the peer port, from members and joining servers. */
 
 import { backgroundClock } from '../../../node/system-clock.ts';
+import { healthRead } from '../../backend/health-read.ts';
 import { BackendClient } from '../etcd/backend-client.ts';
 import { BackgroundHash } from '../etcd/corruption/background-hash.ts';
 import type { EtcdBackend } from '../etcd/etcd-backend.ts';
-import { healthRead } from '../etcd/health-read.ts';
 import { leaseTimes } from '../etcd/leases/leader-of-leases.ts';
 import { MemberChanges } from './member-changes.ts';
 import type { MemberRules } from './member-rules.ts';

@@ -4,11 +4,11 @@
  */
 import type { Clock, RunningTimer } from '../../../../raft/clock/clock.ts';
 import { encodeRequest } from '../../../../store/request-encoding.ts';
+import { corruptAlarm, corruptMembers, UNKNOWN_MEMBER } from '../../../backend/corrupt-members.ts';
 import { decodeHash, encodePeerQuery } from '../../peers/peer-queries.ts';
 import { BackendClient } from '../backend-client.ts';
 import type { EtcdBackend, ServedComparison, ServedNodeStatus } from '../etcd-backend.ts';
 import { BackgroundHash, type DataHash } from './background-hash.ts';
-import { corruptAlarm, corruptMembers, UNKNOWN_MEMBER } from './corrupt-members.ts';
 
 export interface DataComparisonOptions {
   readonly node: EtcdBackend;

@@ -1,9 +1,9 @@
 /** The fast path for puts without options. */
 import { callerPrefix } from '../../../../store/auth/caller.ts';
 import { PutEncoder } from '../../../../store/plain-put.ts';
+import type { ProposalCallbacks } from '../../../backend/callback-proposals.ts';
 import { USER } from '../auth/method-rules.ts';
 import { type BackendClient, isMissingCaller } from '../backend-client.ts';
-import type { ProposalCallbacks } from '../callback-proposals.ts';
 import type { FastCall } from './fast-call.ts';
 import { onlyPutIn } from './request-fields.ts';
 import { PutMessage } from './response-messages.ts';

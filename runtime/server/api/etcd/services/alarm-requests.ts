@@ -1,7 +1,8 @@
 /** Alarms of etcd's Maintenance service. Servers raise them, and operators disarm them. */
+
+import { corruptAlarm, corruptMembersIn } from '../../../backend/corrupt-members.ts';
 import { type AlarmRequest, AlarmRequest_AlarmAction, AlarmType } from '../../protocol/rpc_pb.ts';
 import type { BackendClient, Call } from '../backend-client.ts';
-import { corruptAlarm, corruptMembersIn } from '../corruption/corrupt-members.ts';
 import { etcdError } from '../etcd-errors.ts';
 
 export interface RaisedAlarm {

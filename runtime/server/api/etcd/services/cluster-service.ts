@@ -1,6 +1,7 @@
 /** etcd's Cluster service: lists and changes the members. */
 import { create } from '@bufbuild/protobuf';
 import { endpointOf, sameUrl, urlOf, urlProblem } from '../../../../node/endpoint.ts';
+import { healthQuery } from '../../../backend/health-read.ts';
 import type { MemberChanges } from '../../peers/member-changes.ts';
 import { type ListedMember, memberMessage } from '../../peers/member-list.ts';
 import {
@@ -12,7 +13,6 @@ import {
 import * as rpc from '../../protocol/rpc_pb.ts';
 import type { BackendClient, Call } from '../backend-client.ts';
 import { etcdError } from '../etcd-errors.ts';
-import { healthQuery } from '../health-read.ts';
 import { pause } from '../pause.ts';
 
 /** Retry interval and timeout for a change that is not possible yet. The timeout is etcd's. */

@@ -5,7 +5,7 @@ import { range } from '../../../../store/build-requests.ts';
 import { byteString } from '../../../../store/byte-string.ts';
 import { encodeRequest } from '../../../../store/request-encoding.ts';
 import { decodeResult } from '../../../../store/result-encoding.ts';
-import { corruptMembers } from '../../etcd/corruption/corrupt-members.ts';
+import { corruptMembers } from '../../../backend/corrupt-members.ts';
 import type { EtcdBackend } from '../../etcd/etcd-backend.ts';
 
 const first = byteString(Buffer.alloc(1));

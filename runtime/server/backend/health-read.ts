@@ -1,9 +1,9 @@
 /** The linearizable read that `/health` and `/readyz` use to check the cluster. */
 
-import { onlyKey, range } from '../../../store/build-requests.ts';
-import { byteString } from '../../../store/byte-string.ts';
-import { encodeRequest } from '../../../store/request-encoding.ts';
-import type { EtcdBackend } from './etcd-backend.ts';
+import { onlyKey, range } from '../../store/build-requests.ts';
+import { byteString } from '../../store/byte-string.ts';
+import { encodeRequest } from '../../store/request-encoding.ts';
+import type { EtcdBackend } from '../api/etcd/etcd-backend.ts';
 
 /**
  * As in etcd: 5 seconds plus two of etcd's default election timeouts, so that a server stays healthy during

@@ -1,6 +1,6 @@
 /** Lease deadlines on the leader's clock, in a timing wheel. */
-import type { ByteString } from '../../../../store/byte-string.ts';
-import { KeyTable } from '../../../../store/key-table.ts';
+import type { ByteString } from '../../store/byte-string.ts';
+import { KeyTable } from '../../store/key-table.ts';
 
 /**
  * The length of a period, which is one slot of the wheel. All deadlines in a period are checked when it has

@@ -1,6 +1,6 @@
 /** Proposals that report to callbacks, because a promise per put costs more than its log entry. */
-import type { Cancellation } from '../../../raft/requests/client-request.ts';
-import type { EtcdBackend } from './etcd-backend.ts';
+import type { Cancellation } from '../../raft/requests/client-request.ts';
+import type { EtcdBackend } from '../api/etcd/etcd-backend.ts';
 
 /** Exactly one of the methods is called, once. */
 export interface ProposalCallbacks {

@@ -4,13 +4,13 @@
  * only NOSPACE.
  */
 
-import { byteString } from '../../../../store/byte-string.ts';
-import type { KeyValueMachine } from '../../../../store/key-value-machine.ts';
-import { encodeRequest } from '../../../../store/request-encoding.ts';
-import type { AnnounceRequest } from '../../../../store/requests.ts';
-import { decodeResult } from '../../../../store/result-encoding.ts';
-import type { MembersResult } from '../../../../store/results.ts';
-import type { EtcdBackend } from '../etcd-backend.ts';
+import { byteString } from '../../store/byte-string.ts';
+import type { KeyValueMachine } from '../../store/key-value-machine.ts';
+import { encodeRequest } from '../../store/request-encoding.ts';
+import type { AnnounceRequest } from '../../store/requests.ts';
+import { decodeResult } from '../../store/result-encoding.ts';
+import type { MembersResult } from '../../store/results.ts';
+import type { EtcdBackend } from '../api/etcd/etcd-backend.ts';
 
 /** Server names cannot contain `=`, so this cannot collide with a real announcement. */
 const PREFIX = 'CORRUPT=';

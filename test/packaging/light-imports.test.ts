@@ -1,0 +1,36 @@
+/** A program that uses the library does not pay for loading the etcd server. */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { build } from 'esbuild';
+import { expect, it } from 'vitest';
+import { repository } from '../../tools/build/repository.ts';
+
+const { exports: entries } = JSON.parse(readFileSync(join(repository, 'package.json'), 'utf8'));
+
+/** The files and packages of the etcd server that Node loads when it imports this file. */
+async function serverModulesOf(file: string): Promise<readonly string[]> {
+  const { metafile } = await build({
+    absWorkingDir: repository,
+    entryPoints: [file],
+    bundle: true,
+    write: false,
+    metafile: true,
+    format: 'esm',
+    platform: 'node',
+    packages: 'external',
+  });
+  const loaded = new Set([file.replace(/^\.\//, '')]);
+  for (const path of loaded)
+    for (const { kind, path: imported } of metafile.inputs[path]?.imports ?? [])
+      if (kind !== 'dynamic-import') loaded.add(imported);
+  return [...loaded].filter((path) => /^(@connectrpc|@bufbuild|zod|pino)|server\/(api|http2)\//.test(path));
+}
+
+it.each(Object.keys(entries))('the entry point %s loads nothing of the etcd API', async (name) => {
+  expect(await serverModulesOf(entries[name].default ?? entries[name])).toEqual([]);
+});
+
+it('a module that does load it is found', async () => {
+  expect(await serverModulesOf('dist/runtime/server/api/api-server.js')).toContain('@connectrpc/connect');
+});

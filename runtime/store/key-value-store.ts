@@ -26,7 +26,7 @@ export const KEY_BYTES = 60;
 const VERSION_BYTES = 120;
 
 /** The subset of the store that single-key reads need. */
-export type ReadableStore = Pick<KeyValueStore, 'revision' | 'latest' | 'valueOf'>;
+export type ReadableStore = Pick<KeyValueStore, 'revision' | 'latest' | 'pair' | 'valueOf'>;
 
 export class KeyValueStore {
   /** The leases. The store itself attaches and detaches keys as they are put and deleted. */

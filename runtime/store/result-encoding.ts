@@ -256,12 +256,23 @@ export function writePair(
   version: VersionFields,
   value: Uint8Array,
 ): void {
+  writePairHead(writer, key, version, value.length);
+  writer.bytes(value);
+}
+
+/** Writes a pair without the bytes of its value, which must follow. */
+export function writePairHead(
+  writer: ByteWriter,
+  key: ByteString,
+  version: VersionFields,
+  valueBytes: number,
+): void {
   writer.key(key);
   writer.integer(version.createRevision);
   writer.integer(version.modRevision);
   writer.integer(version.version);
   writer.int64(version.lease);
-  writer.value(value);
+  writer.count(valueBytes);
 }
 
 function readKeyValue(reader: ByteReader): KeyValue {

@@ -2,11 +2,15 @@
 
 import type { ByteString } from './byte-string.ts';
 import { ByteWriter } from './byte-writer.ts';
-import { writePair } from './result-encoding.ts';
-import type { VersionFields } from './results.ts';
+import { DiskValues } from './disk-values.ts';
+import type { KeyVersion } from './key-record.ts';
+import { writePair, writePairHead } from './result-encoding.ts';
+import { SharedBuffer } from './shared-buffer.ts';
 import type { Steps, WorkMeter } from './work-meter.ts';
 
 const CHUNK_BYTES = 32 * 1024;
+/** Below this size, copying a value twice costs less than two more chunks. */
+const MIN_REFERENCED_BYTES = 512;
 
 /** A field that is backpatched, because its value is known only after later fields are written. */
 interface Patch {
@@ -22,6 +26,7 @@ export class ResultWriter {
   readonly writer = new ByteWriter();
   readonly #meter: WorkMeter;
   readonly #maxBytes: number;
+  readonly #heads = new SharedBuffer();
   #chunks: Uint8Array[] = [];
   #chunkBytes = 0;
   #patches: Patch[] = [];
@@ -37,11 +42,21 @@ export class ResultWriter {
     return this.#isTooLarge;
   }
 
-  pair(key: ByteString, version: VersionFields, value: Uint8Array): void {
+  /**
+   * `value` must be the store's view, which never changes. A long one becomes a chunk itself, so that only
+   * {@link join} copies it. A value from disk is copied at once, because its view retains a whole block.
+   */
+  pair(key: ByteString, version: KeyVersion, value: Uint8Array): void {
     if (this.#isTooLarge) return;
-    writePair(this.writer, key, version, value);
-    this.#meter.countBytes(value.length);
-    this.cut();
+    if (value.length >= MIN_REFERENCED_BYTES && !(version.chunk instanceof DiskValues)) {
+      writePairHead(this.writer, key, version, value.length);
+      this.#add(this.writer.finishIn(this.#heads));
+      this.#add(value);
+    } else {
+      writePair(this.writer, key, version, value);
+      this.#meter.countBytes(value.length);
+      this.cut();
+    }
   }
 
   /** Reserves 8 bytes for an integer, which {@link set} writes later. Returns their offset. */
@@ -65,8 +80,10 @@ export class ResultWriter {
 
   /** Starts a new chunk if the current one is full. Call this after writing to {@link writer} directly. */
   cut(): void {
-    if (this.writer.length < CHUNK_BYTES) return;
-    const chunk = this.writer.finish();
+    if (this.writer.length >= CHUNK_BYTES) this.#add(this.writer.finish());
+  }
+
+  #add(chunk: Uint8Array): void {
     if (this.#isTooLarge) return;
     this.#chunks.push(chunk);
     this.#chunkBytes += chunk.length;

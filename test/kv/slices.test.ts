@@ -84,6 +84,22 @@ describe('in slices, a machine gives the same responses, byte for byte, as witho
     );
   });
 
+  it('to a range of long values, which are overwritten and compacted before they are copied', () => {
+    const [plain, sliced] = [new KeyValueMachine(), new KeyValueMachine({ limits: smallest })];
+    const putAll = (machine: KeyValueMachine, letter: string) => {
+      for (let name = 0; name < 100; name++) answerTo(machine, put(`k${name}`, letter.repeat(30 * name)));
+    };
+    for (const machine of [plain, sliced]) putAll(machine, 'a');
+
+    const work = begin(sliced, everything) as SlicedWork;
+    for (let slice = 0; slice < 110; slice++) expect(work.next()).toBeNull();
+    putAll(sliced, 'b');
+    answerTo(sliced, { kind: 'compact', revision: 201 });
+    putAll(sliced, 'c');
+
+    expect(Buffer.from(finish(work).answer).equals(answerBytes(plain, everything))).toBe(true);
+  });
+
   it('to queries during a command: they see the store before it', () => {
     fc.assert(
       fc.property(requests, anyRequest, (requests, last) => {

@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import type { KvCommand } from '../../runtime/store/requests.ts';
+import type { WatchedRange } from '../../runtime/store/watch/change-reader.ts';
 import type { Watcher } from '../../runtime/store/watch/watchers.ts';
 import { WorkMeter } from '../../runtime/store/work-meter.ts';
 import { answerTo, compact, del, key, put, txn } from './kv-driver.ts';
@@ -116,6 +117,31 @@ describe('a watcher that waits', () => {
     const { events, slices } = readAll(watcher);
     expect(events).toBe(5000);
     expect(slices).toBeGreaterThan(40);
+  });
+
+  it('shares its events with the watchers of the same range, until the store changes', () => {
+    const machine = new KeyValueMachine();
+    for (const command of [put('a'), put('a'), del('a')]) answerTo(machine, command);
+    const eventsOf = (range: Partial<WatchedRange>, from = 2, until?: number) => {
+      const watcher = machine.watchers.open({ ...all, ...range }, from, () => undefined);
+      meter.refill();
+      return watcher.read(meter, until).next().value?.events;
+    };
+    const differences: Parameters<typeof eventsOf>[] = [
+      [{ key: key('b') }],
+      [{ rangeEnd: key('a') }],
+      [{ prevKv: true }],
+      [{ withoutPuts: true }],
+      [{ withoutDeletions: true }],
+      [{}, 3],
+      [{}, 2, 3],
+    ];
+
+    expect(eventsOf({})).toBe(eventsOf({}));
+    for (const difference of differences) expect(eventsOf({})).not.toEqual(eventsOf(...difference));
+    expect(eventsOf({})).toHaveLength(3);
+    answerTo(machine, compact(4));
+    expect(eventsOf({})).toBeUndefined();
   });
 
   it('costs nothing when it is closed', () => {

@@ -2,7 +2,7 @@
 import type { ChangeCursor } from '../change-history.ts';
 import type { KeyValueStore } from '../key-value-store.ts';
 import type { Steps, WorkMeter } from '../work-meter.ts';
-import { type EventBatch, readEvents, type WatchedRange } from './change-reader.ts';
+import { type EventBatch, type NextEvents, readEvents, type WatchedRange } from './change-reader.ts';
 import { type WatcherGroup, WatcherIndex } from './watcher-index.ts';
 
 /** How many changes to dispatch per batch, which takes less than a millisecond. */
@@ -23,6 +23,7 @@ export interface WatchersOptions {
 export class Watchers {
   readonly #options: WatchersOptions;
   readonly #index = new WatcherIndex<Watcher>();
+  readonly #reader = new SharedReader();
   /** The next change to dispatch. Created lazily, and reset when the last watcher is closed. */
   #changes: ChangeCursor | undefined;
   #through: number;
@@ -64,11 +65,12 @@ export class Watchers {
     // Changes are not dispatched while there are no watchers. So when the first watcher opens, the `through`
     // getter skips ahead to the current revision.
     this.#through = this.through;
-    return new Watcher({ ...this.#options, index: this.#index, range, from, onEvents });
+    return new Watcher({ ...this.#options, index: this.#index, reader: this.#reader, range, from, onEvents });
   }
 
   /** Call this after each command. */
   advance(): void {
+    this.#reader.forget();
     if (this.#index.size === 0) this.#changes = undefined;
     else if (!this.#isBehind) this.#dispatch();
   }
@@ -79,6 +81,7 @@ export class Watchers {
    */
   restart(): void {
     const next = this.#through + 1;
+    this.#reader.forget();
     this.#changes = undefined;
     this.#through = this.#options.store().readView.revision;
     this.#index.takeAll((watcher) => watcher.wake(next));
@@ -110,8 +113,54 @@ export class Watchers {
   }
 }
 
+/**
+ * Remembers the last batch, because a change wakes all watchers of a range together. They then share one list
+ * of events, which their transport can also encode once.
+ */
+class SharedReader {
+  #last: { readonly next: NextEvents; readonly batch: EventBatch } | undefined;
+
+  find(next: NextEvents): EventBatch | undefined {
+    return this.#last !== undefined && isSameRead(this.#last.next, next) ? this.#last.batch : undefined;
+  }
+
+  *read(store: KeyValueStore, next: NextEvents, meter: WorkMeter): Steps<EventBatch | undefined> {
+    const steps = readEvents(store, next, meter);
+    const { done, value: batch } = steps.next();
+    if (done !== true) {
+      // A batch of several slices is not shared: a compaction may run in between, and its size is unbounded.
+      yield;
+      return yield* steps;
+    }
+    this.#last = batch && { next, batch };
+    return batch;
+  }
+
+  /** Call this whenever the store changes. */
+  forget(): void {
+    this.#last = undefined;
+  }
+}
+
+function isSameRead(one: NextEvents, other: NextEvents): boolean {
+  const { range } = one;
+  return (
+    one.from === other.from &&
+    one.until === other.until &&
+    one.isStart === other.isStart &&
+    range.key === other.range.key &&
+    range.rangeEnd === other.range.rangeEnd &&
+    range.prevKv === other.range.prevKv &&
+    range.withoutPuts === other.range.withoutPuts &&
+    range.withoutDeletions === other.range.withoutDeletions &&
+    range.mayMissDeletions === other.range.mayMissDeletions &&
+    range.inOperationOrder === other.range.inOperationOrder
+  );
+}
+
 interface WatcherOptions extends WatchersOptions {
   readonly index: WatcherIndex<Watcher>;
+  readonly reader: SharedReader;
   readonly range: WatchedRange;
   readonly from: number;
   readonly onEvents: (watcher: Watcher) => void;
@@ -151,7 +200,8 @@ export class Watcher {
   *read(meter: WorkMeter, until = Number.POSITIVE_INFINITY): Steps<EventBatch | undefined> {
     const store = this.#options.store();
     const next = { range: this.#options.range, from: this.#next, until, isStart: !this.#hasRead };
-    const batch = yield* readEvents(store, next, meter);
+    const { reader } = this.#options;
+    const batch = reader.find(next) ?? (yield* reader.read(store, next, meter));
     this.#hasRead = true;
     if (batch === undefined || this.#isClosed) return batch;
     this.#next = batch.through + 1;

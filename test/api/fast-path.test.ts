@@ -4,11 +4,8 @@ import { buffer } from 'node:stream/consumers';
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import fc from 'fast-check';
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
-import {
-  HeaderWriter,
-  PutMessage,
-  RangeMessage,
-} from '../../runtime/server/api/etcd/fast-path/response-messages.ts';
+import { SingleKeyMessage } from '../../runtime/server/api/etcd/fast-path/response-messages.ts';
+import { HeaderWriter } from '../../runtime/server/api/etcd/kv-responses/protobuf-fields.ts';
 import {
   PutRequestSchema,
   PutResponseSchema,
@@ -59,6 +56,7 @@ const pair = fc.record({
   createRevision: revision,
   modRevision: revision,
   version: revision,
+  lease: fc.oneof(fc.constant(0n), fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n })),
   value: fc.uint8Array({ maxLength: 300 }),
 });
 
@@ -71,8 +69,9 @@ it('the encoded messages match those of the protobuf library', () => {
       const fields = { header: { ...rest, revision: BigInt(revision) } };
       const kvs = [found]
         .flatMap((known) => known ?? [])
-        .map(({ key, value, ...numbers }) => ({
+        .map(({ key, value, lease, ...numbers }) => ({
           key,
+          lease,
           value,
           createRevision: BigInt(numbers.createRevision),
           modRevision: BigInt(numbers.modRevision),
@@ -80,10 +79,10 @@ it('the encoded messages match those of the protobuf library', () => {
         }));
       const response = create(RangeResponseSchema, { ...fields, kvs, count: BigInt(kvs.length) });
       const record = found && { ...found, key: keyOf(Buffer.from(found.key).toString('latin1')) };
-      const message = new RangeMessage(writer, revision, record && { record, value: record.value });
+      const message = new SingleKeyMessage(writer, revision, record);
 
       expect(written(message)).toEqual(enveloped(toBinary(RangeResponseSchema, response)));
-      expect(written(new PutMessage(writer, revision))).toEqual(
+      expect(written(new SingleKeyMessage(writer, revision))).toEqual(
         enveloped(toBinary(PutResponseSchema, create(PutResponseSchema, fields))),
       );
     },

@@ -5,7 +5,7 @@
 import { request as httpRequest } from 'node:http';
 import { connect as http2Connect } from 'node:http2';
 import { isDeepStrictEqual } from 'node:util';
-import { create, toBinary, toJson } from '@bufbuild/protobuf';
+import { toBinary, toJson } from '@bufbuild/protobuf';
 import { type Client, createClient } from '@connectrpc/connect';
 import {
   createConnectTransport,
@@ -15,12 +15,12 @@ import {
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { KvResponse } from '../../runtime/server/api/etcd/kv-responses/kv-response.ts';
+import { HeaderWriter } from '../../runtime/server/api/etcd/kv-responses/protobuf-fields.ts';
 import {
   DeleteRangeResponseSchema,
   KV,
   PutResponseSchema,
   RangeResponseSchema,
-  ResponseHeaderSchema,
   TxnResponseSchema,
 } from '../../runtime/server/api/protocol/rpc_pb.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
@@ -56,20 +56,21 @@ const { answer: anyAnswer } = fc.letrec<{ answer: OperationResult }>((tie) => ({
   ) as fc.Arbitrary<OperationResult>,
 }));
 
-const header = create(ResponseHeaderSchema, { clusterId: 2n ** 64n - 1n, memberId: 7n, raftTerm: 2n });
+const header = new HeaderWriter({ clusterId: 2n ** 64n - 1n, memberId: 7n, raftTerm: 2n });
 
 /** The output of the generic encoders. */
 function written(answer: OperationResult): { binary: Uint8Array; gateway: unknown; connect: unknown } {
+  const message = header.message(answer.revision);
   const both = (schema: Parameters<typeof toJson>[0], message: Parameters<typeof toJson>[1]) => ({
     binary: toBinary(schema, message),
     gateway: toJson(schema, message, { useProtoFieldName: true }),
     connect: toJson(schema, message),
   });
-  if (answer.kind === 'range') return both(RangeResponseSchema, rangeResponse(answer, header));
-  if (answer.kind === 'put') return both(PutResponseSchema, putResponse(answer, header));
+  if (answer.kind === 'range') return both(RangeResponseSchema, rangeResponse(answer, message));
+  if (answer.kind === 'put') return both(PutResponseSchema, putResponse(answer, message));
   if (answer.kind === 'deleteRange')
-    return both(DeleteRangeResponseSchema, deleteRangeResponse(answer, header));
-  return both(TxnResponseSchema, txnResponse(answer, header));
+    return both(DeleteRangeResponseSchema, deleteRangeResponse(answer, message));
+  return both(TxnResponseSchema, txnResponse(answer, message));
 }
 
 async function joined(pieces: AsyncIterable<Uint8Array>): Promise<Buffer> {
@@ -89,7 +90,7 @@ it('a response is byte-identical to that of the generic encoders, whole or in ch
 
       expect(binary.equals(expected.binary)).toBe(true);
       expect(length).toBe(binary.length);
-      expect(binary.equals(response.protobuf())).toBe(true);
+      expect(binary.equals(response.protobuf().subarray(5))).toBe(true);
       for (const [names, json] of [
         ['protobuf', expected.gateway],
         ['camelCase', expected.connect],

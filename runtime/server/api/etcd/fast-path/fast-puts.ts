@@ -6,7 +6,7 @@ import { USER } from '../auth/method-rules.ts';
 import { type BackendClient, isMissingCaller } from '../backend-client.ts';
 import type { FastCall } from './fast-call.ts';
 import { onlyPutIn } from './request-fields.ts';
-import { PutMessage } from './response-messages.ts';
+import { SingleKeyMessage } from './response-messages.ts';
 
 export class FastPuts {
   readonly #backend: BackendClient;
@@ -53,7 +53,7 @@ export class FastPuts {
       // Authentication was enabled while the put was in flight. The general method retries with the caller.
       if (isMissingCaller(answer)) return call.handOver();
       const revision = this.#backend.revisionIn(answer);
-      call.respond(new PutMessage(this.#backend.headerWriter(), revision));
+      call.respond(new SingleKeyMessage(this.#backend.headerWriter(), revision));
     } catch (thrown) {
       call.fail(thrown);
     }

@@ -8,7 +8,7 @@ import { READ_LOCALLY } from '../auth/method-rules.ts';
 import type { BackendClient } from '../backend-client.ts';
 import type { FastCall } from './fast-call.ts';
 import { onlyKeyIn } from './request-fields.ts';
-import { RangeMessage } from './response-messages.ts';
+import { SingleKeyMessage } from './response-messages.ts';
 
 /** Longer values are sent by the general method. */
 const MAX_VALUE_BYTES = 8192;
@@ -62,14 +62,9 @@ export class FastReads {
       const record = store?.latest(key);
       if (rejection !== undefined) call.fail(rejection);
       // The store is unavailable while a long command is partly applied.
-      else if (store === undefined || (record !== undefined && !isShort(record))) call.handOver();
-      else {
-        const pair = record && { record, value: store.valueOf(record) };
-        call.respond(new RangeMessage(header, store.revision, pair));
-      }
+      else if (store === undefined || (record !== undefined && record.length > MAX_VALUE_BYTES))
+        call.handOver();
+      else call.respond(new SingleKeyMessage(header, store.revision, record && store.pair(key, record)));
     }
   }
 }
-
-const isShort = ({ length, lease }: { readonly length: number; readonly lease: bigint }): boolean =>
-  length <= MAX_VALUE_BYTES && lease === 0n;

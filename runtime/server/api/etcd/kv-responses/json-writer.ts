@@ -1,7 +1,7 @@
 /** Writes KV responses as ASCII JSON, directly from the store's encoding. */
 
-import type { ResponseHeader } from '../../protocol/rpc_pb.ts';
 import type { ChunkBuffer } from './chunk-buffer.ts';
+import type { HeaderWriter } from './protobuf-fields.ts';
 import { innerRevision } from './protobuf-sizes.ts';
 import type { PairView, ResultHead, ResultSink } from './walk-result.ts';
 
@@ -17,13 +17,13 @@ const IN_TXN = {
 } as const;
 
 export class JsonWriter implements ResultSink {
-  readonly #header: ResponseHeader;
+  readonly #header: HeaderWriter;
   readonly #nameOf: (name: string) => string;
   readonly #output: ChunkBuffer;
   /** The number of elements written so far in each open response. */
   readonly #written: number[] = [];
 
-  constructor(header: ResponseHeader, names: JsonNames, output: ChunkBuffer) {
+  constructor(header: HeaderWriter, names: JsonNames, output: ChunkBuffer) {
     this.#header = header;
     this.#nameOf = names === 'protobuf' ? (name) => name : camelCase;
     this.#output = output;
@@ -73,7 +73,7 @@ export class JsonWriter implements ResultSink {
 
   #headerText(head: ResultHead): string {
     if (head.depth > 0) return `"header":{${this.#integer('revision', innerRevision(head)).slice(1)}}`;
-    const { clusterId, memberId, revision, raftTerm } = this.#header;
+    const { clusterId, memberId, revision, raftTerm } = this.#header.message(head.revision);
     const fields =
       this.#integer('cluster_id', clusterId) +
       this.#integer('member_id', memberId) +

@@ -4,9 +4,9 @@ import { type ByteString, byteString } from '../../../../store/byte-string.ts';
 import { DEFAULT_PAGE_BYTES, encodePage } from '../../../../store/page-query.ts';
 import type { RangeRequest } from '../../../../store/requests.ts';
 import type { RangeResult } from '../../../../store/results.ts';
-import type { ResponseHeader } from '../../protocol/rpc_pb.ts';
 import { etcdError } from '../etcd-errors.ts';
 import { KvResponse } from './kv-response.ts';
+import type { HeaderWriter } from './protobuf-fields.ts';
 import { type ResultHead, type ResultSink, walkResult } from './walk-result.ts';
 
 const PAGE_KEYS = 500;
@@ -15,7 +15,7 @@ export interface PagedRangeOptions {
   readonly request: RangeRequest;
   /** The result of the same request with `countOnly`. It fixes the revision of all pages. */
   readonly counted: RangeResult;
-  readonly header: ResponseHeader;
+  readonly header: HeaderWriter;
   /** Runs a query on this server. Rejects with a ConnectError. */
   readonly read: (query: Uint8Array) => Promise<Uint8Array>;
 }

@@ -1,15 +1,25 @@
 /** Writes KV responses as protobuf, directly from the store's encoding. */
 
 import type { ChunkBuffer } from './chunk-buffer.ts';
-import { innerRevision, integerBytes, type ProtobufSizes, pairBytes, varintBytes } from './protobuf-sizes.ts';
+import {
+  fieldBytes,
+  type HeaderWriter,
+  integerBytes,
+  integerTag,
+  lengthTag,
+  MAX_HEADER_BYTES,
+  MAX_PAIR_OVERHEAD_BYTES,
+  PairTag,
+  pairBytes,
+  REVISION_TAG,
+  writeInt64,
+  writeInteger,
+  writeLength,
+  writeRevisions,
+} from './protobuf-fields.ts';
+import { innerRevision, type ProtobufSizes } from './protobuf-sizes.ts';
 import type { PairView, ResultHead, ResultSink } from './walk-result.ts';
 
-/** The tags of a length-delimited field and of an integer field. */
-const long = (field: number) => (field << 3) | 2;
-const number = (field: number) => field << 3;
-
-/** The field number of `revision` in ResponseHeader. */
-const REVISION = 3;
 /** The field numbers in each message. */
 const FIELDS = {
   range: { flag: 3, count: 4, elements: 2, inTxn: 1 },
@@ -18,15 +28,21 @@ const FIELDS = {
   txn: { flag: 2, count: 0, elements: 3, inTxn: 4 },
 } as const;
 
+/** An upper bound for the `flag` and `count` fields. */
+const MAX_COUNT_BYTES = 12;
+/** The writer reserves at most this many bytes more than it writes. */
+export const MAX_SPARE_BYTES = MAX_PAIR_OVERHEAD_BYTES;
+
 export class ProtobufWriter implements ResultSink {
-  readonly #header: Uint8Array;
+  readonly #header: HeaderWriter;
   readonly #output: ChunkBuffer;
   readonly #sizes: readonly number[];
   #next = 0;
-  readonly #kinds: ResultHead['kind'][] = [];
+  /** The tag of the pairs in the innermost open response. Transactions have no pairs of their own. */
+  #pairTag = 0;
 
-  /** `header` is the encoded top-level header. `sizes` must already have walked the response. */
-  constructor(header: Uint8Array, { sizes }: ProtobufSizes, output: ChunkBuffer) {
+  /** `sizes` must already have walked the response. */
+  constructor(header: HeaderWriter, { sizes }: ProtobufSizes, output: ChunkBuffer) {
     this.#header = header;
     this.#sizes = sizes;
     this.#output = output;
@@ -38,40 +54,36 @@ export class ProtobufWriter implements ResultSink {
 
   begin(head: ResultHead): void {
     const output = this.#output;
+    const target = output.reserve(MAX_HEADER_BYTES);
     const size = this.#sizes[this.#next++] as number;
-    if (head.depth > 0) {
-      output.byte(long(FIELDS.txn.elements));
-      output.varint(1 + varintBytes(size) + size);
-      output.byte(long(FIELDS[head.kind].inTxn));
-      output.varint(size);
-    }
-    output.byte(long(1));
     if (head.depth === 0) {
-      output.varint(this.#header.length);
-      output.bytes(this.#header);
+      output.position = this.#header.write(target, output.position, head.revision);
     } else {
-      output.varint(integerBytes(innerRevision(head)));
-      this.#integer(REVISION, innerRevision(head));
+      let at = writeLength(target, output.position, lengthTag(FIELDS.txn.elements), fieldBytes(size));
+      at = writeLength(target, at, lengthTag(FIELDS[head.kind].inTxn), size);
+      at = writeLength(target, at, lengthTag(1), integerBytes(innerRevision(head)));
+      output.position = writeInteger(target, at, REVISION_TAG, innerRevision(head));
     }
-    this.#kinds.push(head.kind);
+    this.#pairTag = lengthTag(FIELDS[head.kind].elements);
     if (head.kind !== 'range') this.#writeFlagAndCount(head);
   }
 
   pair(pair: PairView): void {
     const output = this.#output;
-    const kind = this.#kinds.at(-1) as ResultHead['kind'];
-    output.byte(long(FIELDS[kind].elements));
-    output.varint(pairBytes(pair));
-    this.#bytes(1, pair.source, pair.keyStart, pair.keyEnd);
-    this.#integer(2, pair.createRevision);
-    this.#integer(3, pair.modRevision);
-    this.#integer(4, pair.version);
-    this.#bytes(5, pair.source, pair.valueStart, pair.valueEnd);
-    if (pair.lease !== 0n) this.#lease(pair.lease);
+    const { source, keyStart, keyEnd, valueStart, valueEnd } = pair;
+    const keyBytes = keyEnd - keyStart;
+    const valueBytes = valueEnd - valueStart;
+    const target = output.reserve(MAX_PAIR_OVERHEAD_BYTES + keyBytes + valueBytes);
+    let at = writeLength(target, output.position, this.#pairTag, pairBytes(pair, keyBytes, valueBytes));
+    at = writeInteger(target, at, PairTag.key, keyBytes);
+    // For keys of the usual length, a loop is faster than creating a view.
+    for (let from = keyStart; from < keyEnd; from += 1) target[at++] = source[from] as number;
+    at = writeInteger(target, writeRevisions(target, at, pair), PairTag.value, valueBytes);
+    target.set(source.subarray(valueStart, valueEnd), at);
+    output.position = writeInt64(target, at + valueBytes, PairTag.lease, pair.lease);
   }
 
   end(head: ResultHead): void {
-    this.#kinds.pop();
     if (head.kind === 'range') this.#writeFlagAndCount(head);
   }
 
@@ -80,27 +92,9 @@ export class ProtobufWriter implements ResultSink {
    * these two come after the key-value pairs.
    */
   #writeFlagAndCount({ kind, flag, count }: ResultHead): void {
-    if (flag) this.#integer(FIELDS[kind].flag, 1);
-    this.#integer(FIELDS[kind].count, count);
-  }
-
-  #bytes(field: number, source: Uint8Array, start: number, end: number): void {
-    if (start === end) return;
-    this.#output.byte(long(field));
-    this.#output.varint(end - start);
-    this.#output.bytes(source, start, end);
-  }
-
-  #integer(field: number, value: number): void {
-    if (value === 0) return;
-    this.#output.byte(number(field));
-    this.#output.varint(value);
-  }
-
-  #lease(lease: bigint): void {
-    this.#output.byte(number(6));
-    let rest = BigInt.asUintN(64, lease);
-    for (; rest >= 128n; rest >>= 7n) this.#output.byte(Number(rest & 127n) | 128);
-    this.#output.byte(Number(rest));
+    const output = this.#output;
+    const target = output.reserve(MAX_COUNT_BYTES);
+    const at = writeInteger(target, output.position, integerTag(FIELDS[kind].flag), Number(flag));
+    output.position = writeInteger(target, at, integerTag(FIELDS[kind].count), count);
   }
 }

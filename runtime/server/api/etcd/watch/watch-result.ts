@@ -16,6 +16,13 @@ export interface WatchResult {
   readonly events: readonly KeyEvent[];
 }
 
+/** Consecutive responses of a stream. */
+export interface WatchBatch {
+  readonly results: readonly WatchResult[];
+  /** The approximate size of their events. */
+  readonly bytes: number;
+}
+
 /** The watch id of responses that concern no single watcher. */
 export const NO_WATCHER = -1n;
 
@@ -27,13 +34,12 @@ export function watchResult(
   return {
     watchId,
     revision,
-    isCreated: false,
-    isCanceled: false,
-    isFragment: false,
-    compactRevision: 0,
-    cancelReason: '',
-    events: [],
-    ...more,
+    isCreated: more.isCreated ?? false,
+    isCanceled: more.isCanceled ?? false,
+    isFragment: more.isFragment ?? false,
+    compactRevision: more.compactRevision ?? 0,
+    cancelReason: more.cancelReason ?? '',
+    events: more.events ?? [],
   };
 }
 
@@ -64,7 +70,7 @@ export function inFragments(result: WatchResult, maxBytes: number): WatchResult[
 /** Overhead per event, including the integers of both pairs. */
 const EVENT_HEAD_BYTES = 64;
 
-function eventBytes({ pair, previous }: KeyEvent): number {
+export function eventBytes({ pair, previous }: KeyEvent): number {
   const previousBytes = previous === undefined ? 0 : previous.key.length + previous.value.length;
   return EVENT_HEAD_BYTES + pair.key.length + pair.value.length + previousBytes;
 }

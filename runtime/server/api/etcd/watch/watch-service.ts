@@ -1,14 +1,16 @@
 /** etcd's Watch service, independent of the transport. The transport pulls responses one at a time. */
 
+import { setImmediate as turn } from 'node:timers/promises';
 import { Code, ConnectError } from '@connectrpc/connect';
 import type { WatchedRange } from '../../../../store/watch/change-reader.ts';
 import type { Watchers } from '../../../../store/watch/watchers.ts';
-import type { ResponseHeader, WatchCreateRequest, WatchRequest } from '../../protocol/rpc_pb.ts';
+import type { WatchCreateRequest, WatchRequest } from '../../protocol/rpc_pb.ts';
 import { READ_LOCALLY } from '../auth/method-rules.ts';
 import type { BackendClient, Call } from '../backend-client.ts';
 import { connectErrorOf, etcdError, isTemporary, toGrpcError } from '../etcd-errors.ts';
 import type { OpenStreams } from '../open-streams.ts';
 import { pause } from '../pause.ts';
+import { watchResponseChunks } from './watch-protobuf.ts';
 import { cancelReasonOf, type WatchResult } from './watch-result.ts';
 import { WatchStream } from './watch-stream.ts';
 import { type ResultWithHeader, watchOptionsOf } from './watch-translation.ts';
@@ -41,7 +43,6 @@ export class WatchService {
   readonly #turns = new WorkTurns();
   readonly #streams = new Set<WatchStream>();
   readonly #openStreams: OpenStreams;
-  #header: ResponseHeader | undefined;
   #caughtUp: Promise<void> | undefined;
   readonly #ending = new AbortController();
 
@@ -56,13 +57,45 @@ export class WatchService {
    * Yields responses until the client disconnects, even if it has ended its request stream. Requests are read
    * only as fast as the client consumes responses. Rejects with a ConnectError.
    */
-  async *watch(requests: AsyncIterable<WatchRequest>, call: Call): AsyncGenerator<ResultWithHeader> {
+  watch(requests: AsyncIterable<WatchRequest>, call: Call): AsyncGenerator<ResultWithHeader> {
+    return this.#serve(requests, call, async (stream) => this.#withHeader(await stream.next()));
+  }
+
+  /**
+   * Like {@link watch}, for protobuf streams. Yields only the first response, with which the transport starts
+   * its stream. The others are encoded here and passed to `write`, which applies backpressure.
+   */
+  watchEncoded(
+    requests: AsyncIterable<WatchRequest>,
+    call: Call,
+    write: (chunk: Buffer) => Promise<unknown>,
+  ): AsyncGenerator<ResultWithHeader> {
+    let hasBegun = false;
+    return this.#serve(requests, call, async (stream) => {
+      while (hasBegun) {
+        let isFirst = true;
+        for (const chunk of watchResponseChunks(await stream.nextBatch(), this.#backend.headerWriter())) {
+          // One revision can have any number of events.
+          if (!isFirst) await turn();
+          isFirst = false;
+          await write(chunk);
+        }
+      }
+      hasBegun = true;
+      return this.#withHeader(await stream.next());
+    });
+  }
+
+  async *#serve(
+    requests: AsyncIterable<WatchRequest>,
+    call: Call,
+    next: (stream: WatchStream) => Promise<ResultWithHeader>,
+  ): AsyncGenerator<ResultWithHeader> {
     const stream = this.#open(call);
     const progress = this.#reportProgress(stream);
     void this.#receive(requests, stream, call);
     try {
-      for await (const answer of this.#results(stream, call.signal))
-        yield { answer, header: this.#headerAt(answer.revision) };
+      yield* this.#results(stream, call.signal, next);
     } catch (thrown) {
       // The Go client abandons its watches on Unauthenticated. On Unavailable, it reauthenticates and
       // resumes.
@@ -86,16 +119,20 @@ export class WatchService {
     const stream = this.#open({ signal, client });
     for (const range of ranges)
       stream.watch({ range, startRevision, watchId: 0n, allowsFragments: false, wantsProgress: false });
-    yield* this.#results(stream, signal);
+    yield* this.#results(stream, signal, () => stream.next());
   }
 
   /** Yields the stream's responses until `signal` aborts or the stream fails, then closes the stream. */
-  async *#results(stream: WatchStream, signal: AbortSignal): AsyncGenerator<WatchResult> {
+  async *#results<Result>(
+    stream: WatchStream,
+    signal: AbortSignal,
+    next: (stream: WatchStream) => Promise<Result>,
+  ): AsyncGenerator<Result> {
     const end = () => stream.fail(connectErrorOf(signal.reason));
     signal.addEventListener('abort', end, { once: true });
     if (signal.aborted) end();
     try {
-      for (;;) yield await stream.next();
+      for (;;) yield await next(stream);
     } finally {
       signal.removeEventListener('abort', end);
       this.#close(stream);
@@ -202,15 +239,8 @@ export class WatchService {
     return setInterval(() => stream.reportProgress(), intervalMs).unref();
   }
 
-  /** Reads the node's status at most once per event loop iteration. */
-  #headerAt(revision: number): ResponseHeader {
-    if (this.#header === undefined) {
-      this.#header = this.#backend.header(revision);
-      setImmediate(() => {
-        this.#header = undefined;
-      });
-    }
-    return { ...this.#header, revision: BigInt(revision) };
+  #withHeader(answer: WatchResult): ResultWithHeader {
+    return { answer, header: this.#backend.header(answer.revision) };
   }
 }
 

@@ -13,6 +13,7 @@ import type { ClientRequest } from '../../etcd/backend-client.ts';
 import { connectErrorOf } from '../../etcd/etcd-errors.ts';
 import type { FastCall, FastMethod } from '../../etcd/fast-path/fast-call.ts';
 import { KvResponse } from '../../etcd/kv-responses/kv-response.ts';
+import { PREFIX_BYTES, writePrefix } from '../../etcd/kv-responses/protobuf-fields.ts';
 import type { CountedMethod } from '../../pages/metrics/call-counters.ts';
 import type { CallDeadlines, LimitedCall } from './call-deadlines.ts';
 import { LONGEST_TIMER_MS } from './connect-adapter.ts';
@@ -20,8 +21,6 @@ import { sendLargeResponse } from './large-response.ts';
 
 /** Larger messages go to the Connect handler, which yields to the event loop between copying and parsing. */
 const MAX_DIRECT_BYTES = 256 * 1024;
-/** The flags and the length of a gRPC message. */
-const ENVELOPE_BYTES = 5;
 const CONTENT_TYPE = 'application/grpc+proto';
 const OK = '0';
 const OK_TRAILERS = encodeHeaders({ 'grpc-status': OK });
@@ -92,7 +91,7 @@ export class DirectCall implements StreamReceiver, FastCall, LimitedCall {
   onEnd(): void {
     const body = this.#body();
     if (body === undefined) this.#passOnAll();
-    else if (this.#options.fastMethod?.(body, ENVELOPE_BYTES, this) !== true) this.#callMethod(body);
+    else if (this.#options.fastMethod?.(body, PREFIX_BYTES, this) !== true) this.#callMethod(body);
   }
 
   onClose(): void {
@@ -115,14 +114,14 @@ export class DirectCall implements StreamReceiver, FastCall, LimitedCall {
   /** Returns the request body, or undefined unless it is exactly one uncompressed message. */
   #body(): Buffer | undefined {
     const body = this.#others === undefined ? this.#first : Buffer.concat(this.#chunks());
-    if (body === undefined || body.length < ENVELOPE_BYTES || body[0] !== 0) return undefined;
-    return body.readUInt32BE(1) === body.length - ENVELOPE_BYTES ? body : undefined;
+    if (body === undefined || body.length < PREFIX_BYTES || body[0] !== 0) return undefined;
+    return body.readUInt32BE(1) === body.length - PREFIX_BYTES ? body : undefined;
   }
 
   #callMethod(body: Buffer): void {
     let call: ReturnType<DirectMethod>;
     try {
-      call = this.#options.method(body.subarray(ENVELOPE_BYTES));
+      call = this.#options.method(body.subarray(PREFIX_BYTES));
     } catch {
       return this.#passOnAll();
     }
@@ -144,7 +143,9 @@ export class DirectCall implements StreamReceiver, FastCall, LimitedCall {
     this.#status = OK;
     if (this.#stream.respond({ header: responseHead(), message, trailers: OK_TRAILERS })) return;
     const body = Buffer.allocUnsafe(message.mostBytes);
-    this.#sendBody(body.subarray(0, message.write(body, 0)));
+    this.#stream.sendHeaders(responseHead());
+    this.#stream.write(body.subarray(0, message.write(body, 0)));
+    this.#end(OK, OK_TRAILERS);
   }
 
   handOver(): void {
@@ -158,26 +159,12 @@ export class DirectCall implements StreamReceiver, FastCall, LimitedCall {
   async #respond(call: ReturnType<DirectMethod>): Promise<void> {
     try {
       const response = await call({ client: this.client, cancellation: this });
-      if (!(response instanceof KvResponse)) this.#send(response);
+      if (!(response instanceof KvResponse)) this.respond(new EncodedMessage(withPrefix(response)));
       else if (response.isLarge) await this.#sendLarge(response);
-      else this.#send(response.protobuf());
+      else this.respond(new EncodedMessage(response.protobuf()));
     } catch (thrown) {
       this.#fail(connectErrorOf(thrown));
     }
-  }
-
-  #send(message: Uint8Array): void {
-    const body = Buffer.allocUnsafe(ENVELOPE_BYTES + message.length);
-    body[0] = 0;
-    body.writeUInt32BE(message.length, 1);
-    body.set(message, ENVELOPE_BYTES);
-    this.#sendBody(body);
-  }
-
-  #sendBody(body: Buffer): void {
-    this.#stream.sendHeaders(responseHead());
-    this.#stream.write(body);
-    this.#end(OK, OK_TRAILERS);
   }
 
   #fail({ code, rawMessage }: ConnectError): void {
@@ -207,6 +194,27 @@ export class DirectCall implements StreamReceiver, FastCall, LimitedCall {
     if (this.#largeResponse !== undefined) this.#stream.close(ErrorCode.cancel);
     else this.#fail(new ConnectError('the operation timed out', Code.DeadlineExceeded));
   }
+}
+
+class EncodedMessage implements ShortMessage {
+  readonly mostBytes: number;
+  readonly #bytes: Uint8Array;
+
+  constructor(bytes: Uint8Array) {
+    this.mostBytes = bytes.length;
+    this.#bytes = bytes;
+  }
+
+  write(target: Buffer, at: number): number {
+    target.set(this.#bytes, at);
+    return at + this.mostBytes;
+  }
+}
+
+function withPrefix(message: Uint8Array): Buffer {
+  const body = Buffer.allocUnsafe(PREFIX_BYTES + message.length);
+  body.set(message, writePrefix(body, 0, message.length));
+  return body;
 }
 
 let head: Buffer = Buffer.alloc(0);

@@ -14,6 +14,7 @@ import {
 import { Code, ConnectError, createContextKey, type HandlerContext } from '@connectrpc/connect';
 import type { UniversalServerResponse } from '@connectrpc/connect/protocol';
 import type { KvResponse, MessageChunks } from '../../etcd/kv-responses/kv-response.ts';
+import { PREFIX_BYTES, writePrefix } from '../../etcd/kv-responses/protobuf-fields.ts';
 import { type CallResponse, hold } from '../call.ts';
 import { sendRouterStream } from './connect-adapter.ts';
 
@@ -39,7 +40,8 @@ export function libraryResponse<Response extends DescMessage>(
   answer: KvResponse,
   context: HandlerContext,
 ): MessageShape<Response> {
-  if (!answer.isLarge) return fromBinary(output, answer.protobuf(), { recursionLimit: DEEPEST_MESSAGE });
+  if (!answer.isLarge)
+    return fromBinary(output, answer.protobuf().subarray(PREFIX_BYTES), { recursionLimit: DEEPEST_MESSAGE });
   context.values.set(pendingResponse, { answer, timeoutMs: context.timeoutMs() });
   return create(output);
 }
@@ -98,8 +100,8 @@ async function messageOf(
 /** The header of an uncompressed gRPC message. */
 function envelopeHead(length: number): Uint8Array {
   if (length >= 2 ** 32) throw new ConnectError('the message exceeds 4 GiB', Code.ResourceExhausted);
-  const head = Buffer.alloc(5);
-  head.writeUInt32BE(length, 1);
+  const head = Buffer.alloc(PREFIX_BYTES);
+  writePrefix(head, 0, length);
   return head;
 }
 

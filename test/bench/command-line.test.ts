@@ -6,9 +6,9 @@ test.each([
   [['--restart', '--json', '20'], { name: 'restart', count: 20 }, true],
   [['--catch-up', '30'], { name: 'catch-up', count: 30 }, false],
   [['--blocked'], { name: 'blocked', count: 100_000 }, false],
-  [['--etcd', '--quick'], { name: 'etcd', count: 5 }, false],
+  [['--etcd', '--quick'], { name: 'etcd', count: 3 }, false],
   [['--compare', '../other'], { name: 'compare', count: 5 }, false],
-  [['--etcd', '3', '--compare', '../other'], { name: 'etcd', count: 3 }, false],
+  [['--etcd', '4', '--compare', '../other'], { name: 'etcd', count: 4 }, false],
   [['--json'], null, true],
 ])('%j is accepted in any order', (words, single, isJson) => {
   expect(readCommandLine(words)).toMatchObject({ single, isJson });

@@ -3,27 +3,26 @@ import { installedEtcd, otherCheckout } from '../../tools/processes/bench/compar
 import { programFigures } from '../../tools/processes/bench/comparison-bench.ts';
 import { linesOfComparison } from '../../tools/processes/bench/comparison-reports.ts';
 import { measureLoad } from '../../tools/processes/bench/load.ts';
+import { workloadNamed } from '../../tools/processes/bench/workloads.ts';
 import { newDirectory } from '../new-directory.ts';
 
-const figures = (putsPerSecond: number, p99Ms: number, failed = 0) => ({
-  clients: 64,
-  putsPerSecond,
-  p50Ms: 1,
-  p99Ms,
-  leaderMicroseconds: 40,
-  followerMicroseconds: 20,
+const round = (perSecond: number, cpuMicroseconds: number, failed = 0) => ({
+  perSecond,
+  cpuMicroseconds,
+  p99Ms: 8,
   failed,
 });
-const raftchart = [figures(3000, 6, 2), figures(200, 9), figures(5000, 8)];
-const etcd = [figures(1000, 5), figures(100, 9), figures(2000, 4)];
+const raftchart = [round(3000, 50, 2), round(200, 90), round(5000, 40, 1)];
+const etcd = [round(1000, 60), round(100, 90), round(2000, 80)];
 
 test('a ratio compares only figures of the same round', () => {
   const program = programFigures('etcd', etcd, raftchart);
 
   expect(program).toMatchObject({
-    medians: { putsPerSecond: 1000, p99Ms: 5 },
-    ratios: { putsPerSecond: 2.5, p99Ms: 1.2 },
-    failed: 0,
+    perSecond: 1000,
+    cpuMicroseconds: 80,
+    throughputRatio: 2.5,
+    cpuRatio: 1.2,
   });
 });
 
@@ -32,15 +31,20 @@ test('the table has a line for each program, and names failed requests', () => {
     programFigures('raftchart', raftchart, raftchart),
     programFigures('etcd', etcd, raftchart),
   ];
-  const rows = [{ operation: 'put', clients: 64, programs }] as const;
+  const rows = [{ ...workloadNamed('txn:8@200'), programs }];
   const leaderMemoryBytes = { raftchart: 3 * 2 ** 20, etcd: 2 ** 20 };
 
   const lines = linesOfComparison({ rounds: 3, rows, leaderMemoryBytes });
 
   const withSingleSpaces = lines.map((line) => line.trim().replace(/ +/g, ' '));
-  expect(withSingleSpaces).toContain('64 raftchart 3,000 1.00 8.0 40.0 20.0 2 failed');
-  expect(withSingleSpaces).toContain('etcd 1,000 2.50× 1.00 1.00× 5.0 1.20× 40.0 1.00× 20.0 1.00×');
+  expect(withSingleSpaces).toContain('Watched transactions of 2 KB, 8 clients, 200/s (txn:8@200)');
+  expect(withSingleSpaces).toContain('raftchart 3,000 8.0 50 3 failed');
+  expect(withSingleSpaces).toContain('etcd 1,000 8.0 80 2.50 1.20');
   expect(withSingleSpaces.at(-1)).toBe('etcd 1 MiB 3.00×');
+});
+
+test.each(['txm:64', 'txn:0', 'txn@', 'constructor', ''])('the row "%s" is refused', (name) => {
+  expect(() => workloadNamed(name)).toThrow(/has no row.*put, read, txn/);
 });
 
 test('CPU time is that of the measured requests, and of those that end later', async () => {

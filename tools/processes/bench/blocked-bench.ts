@@ -38,7 +38,7 @@ const LEASE = 1n;
 const fill = (caller: GrpcCaller, keys: number, lease = 0n) =>
   putKeys(caller, keys, { nameOf, valueBytes: VALUE_BYTES, lease });
 
-type Request = (caller: GrpcCaller) => Promise<void>;
+type Request = (caller: GrpcCaller) => Promise<unknown>;
 
 function requests(keys: number): Readonly<Record<string, Request>> {
   const range = (more: MessageInitShape<typeof RangeRequestSchema>) => (caller: GrpcCaller) =>

@@ -10,7 +10,7 @@ const defaultCounts = {
   watched: 7,
   page: 100_000,
   blocked: 100_000,
-  etcd: 5,
+  etcd: 3,
   memory: 700_000,
   keys: 1_000_000,
   groups: 1000,
@@ -37,8 +37,9 @@ export function benchCommand(): Command {
       '--blocked',
       'how long each kind of request blocks the event loop of a server with N keys (100000)',
     )
-    .option('--etcd', 'puts and reads of raftchart and an installed etcd side by side, in N rounds (5)')
-    .option('--compare <checkout>', 'the same with another built checkout of raftchart; also with --etcd')
+    .option('--etcd', 'raftchart and an installed etcd side by side, with mutual TLS, in N rounds (3)')
+    .option('--compare <version>', 'puts and reads of a built checkout or a commit; also with --etcd')
+    .option('--rows <names>', 'what --etcd, --compare and --keys measure, such as txn:64,list,starved:20')
     .option('--memory', 'memory of the leader after N puts (700000), compared with etcd; also with --compare')
     .option('--keys', 'puts with N keys (1000000), compared with 10000 keys')
     .option('--groups', 'N groups (1000) in three processes: idle, busy, after a kill and after a restart')
@@ -47,7 +48,7 @@ export function benchCommand(): Command {
       '100 clients write to a table with N keys (10000) while it is split; then the cost of its size',
     )
     .option('--megabytes <count>', 'the size of the large table for --tables', '1000')
-    .option('--clients <counts>', 'numbers of clients for --etcd, --compare and --keys', '1,64,256,1000')
+    .option('--clients <counts>', 'numbers of clients for puts and reads without --rows', '1,64,256,1000')
     .option('--json', 'print one JSON object instead of text');
 }
 
@@ -70,7 +71,9 @@ export function readCommandLine(words: readonly string[], command = benchCommand
     isJson: json === true,
     /** Null for the default: the core, and then a durable cluster of three processes. */
     single: name === undefined ? null : { name, count: countOf(`--${name}`, count, defaultCounts[name]) },
-    /** The directory of another checkout of raftchart to compare with. */
+    /** Null for the default rows of a comparison. */
+    rows: typeof flags.rows === 'string' ? flags.rows.split(',') : null,
+    /** A checkout or a commit of raftchart to compare with. */
     other: compare as string | null,
     megabytes: countOf('--megabytes', String(flags.megabytes)),
     clientCounts: String(flags.clients)

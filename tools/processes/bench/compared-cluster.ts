@@ -1,9 +1,11 @@
-/** A cluster of three etcd or raftchart server processes, started with the same flags. */
+/** A cluster of etcd or raftchart server processes, started with the same flags and with mutual TLS. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
+import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { urlOf } from '../../../runtime/node/endpoint.ts';
+import { KV, Maintenance } from '../../../runtime/server/api/protocol/rpc_pb.ts';
 import { freePortRun } from '../../../runtime/server/command-line/start/cluster-ports.ts';
 import {
   memberFlags,
@@ -12,73 +14,87 @@ import {
   toArguments,
 } from '../../../runtime/server/command-line/start/members.ts';
 import { metricsIn, numberIn } from '../../members/metrics-text.ts';
+import { issueCertificates } from '../torture/certificates.ts';
 import type { ComparedProgram } from './compared-program.ts';
-import { GrpcLoad, type Operation } from './grpc-load.ts';
-import { type LoadOptions, type MeasuredLoad, measureLoad } from './load.ts';
+import { type ClientTls, GrpcCaller } from './grpc-caller.ts';
 import { withServers } from './with-servers.ts';
 
 const POLL_INTERVAL_MS = 50;
 const START_TIMEOUT_MS = 60_000;
 
-interface Status {
-  readonly leader?: string;
-  readonly header: { readonly member_id: string; readonly revision: string };
-}
-
-/** Calls etcd's JSON API. */
-async function post(endpoint: string, path: string, body: object): Promise<unknown> {
-  const response = await fetch(`${endpoint}/v3/${path}`, { method: 'POST', body: JSON.stringify(body) });
-  if (!response.ok) throw new Error(`${endpoint}/v3/${path}: ${response.status} ${await response.text()}`);
-  return response.json();
-}
-
-async function metricOf(endpoint: string, name: string): Promise<number> {
-  const metrics = metricsIn(await (await fetch(`${endpoint}/metrics`)).text());
-  return numberIn(metrics, name) ?? Number.NaN;
-}
-
-const statusOf = (endpoint: string) => post(endpoint, 'maintenance/status', {}) as Promise<Status>;
-
 /** Compacts the store at its current revision, and waits until the compaction has finished. */
-export async function compactStore(endpoint: string): Promise<void> {
-  const { revision } = (await statusOf(endpoint)).header;
-  await post(endpoint, 'kv/compaction', { revision, physical: true });
+export async function compactStore(endpoint: string, tls?: ClientTls): Promise<void> {
+  const caller = new GrpcCaller(endpoint, tls);
+  const { header } = await caller.request(Maintenance.method.status, {});
+  await caller.request(KV.method.compact, { revision: header?.revision ?? 0n, physical: true });
+  caller.close();
+}
+
+interface Server {
+  readonly child: ChildProcess;
+  readonly endpoint: string;
+  /** For status requests. It stays open, because a TLS handshake would add to the measured CPU time. */
+  caller?: GrpcCaller | undefined;
 }
 
 export class ComparedCluster {
-  readonly name: string;
-  readonly #command: ComparedProgram['command'];
+  readonly program: ComparedProgram;
+  readonly tls: ClientTls;
   readonly #folder: string;
-  #processes: readonly ChildProcess[] = [];
-  #endpoints: readonly string[] = [];
+  readonly #size: number;
+  readonly #tlsFlags: Readonly<Record<string, string>>;
+  /** The last known leader is the first. */
+  #servers: readonly Server[] = [];
 
   /** `folder` is for the data of the servers. */
-  constructor({ name, command }: ComparedProgram, folder: string) {
-    this.name = name;
-    this.#command = command;
+  constructor(program: ComparedProgram, folder: string, size = 3) {
+    this.program = program;
     this.#folder = folder;
+    this.#size = size;
+    mkdirSync(folder, { recursive: true });
+    const { flags, tls } = issueCertificates(folder);
+    this.tls = tls;
+    this.#tlsFlags = flags;
+  }
+
+  get name(): string {
+    return this.program.name;
   }
 
   /** Resolves when the cluster has a leader. */
   async start(): Promise<void> {
-    const members = membersFrom(await freePortRun(6), serverNames(3));
-    const [command, ...words] = this.#command;
-    this.#endpoints = members.map(({ client }) => urlOf(client));
-    this.#processes = members.map((member) => {
-      const flags = { ...memberFlags(member, members, this.#folder), 'log-level': 'error' };
-      return spawn(command, [...words, ...toArguments(flags)], { stdio: ['ignore', 'ignore', 'inherit'] });
+    const members = membersFrom(await freePortRun(2 * this.#size), serverNames(this.#size)).map(
+      ({ name, client, peer }) => ({
+        name,
+        client: { ...client, isTls: true as const },
+        peer: { ...peer, isTls: true as const },
+      }),
+    );
+    const [command, ...words] = this.program.command;
+    // etcd accepts the value of a switch only after an equals sign.
+    const tlsWords = Object.entries(this.#tlsFlags).map(
+      ([flag, value]) => `--${flag}=${value === 'yes' ? 'true' : value}`,
+    );
+    this.#servers = members.map((member) => {
+      const flags = toArguments({ ...memberFlags(member, members, this.#folder), 'log-level': 'error' });
+      const child = spawn(command, [...words, ...flags, ...tlsWords], {
+        stdio: ['ignore', 'ignore', 'inherit'],
+      });
+      return { child, endpoint: urlOf(member.client) };
     });
     await this.leader();
   }
 
-  /** Returns the endpoint of the leader, and waits until there is one. */
-  async leader(): Promise<string> {
+  /** Returns the leader with its term and revision, and waits until there is one. */
+  async leader(): Promise<{ endpoint: string; term: number; revision: bigint }> {
     for (const start = performance.now(); performance.now() - start < START_TIMEOUT_MS; ) {
-      if (this.#processes.some(({ exitCode, signalCode }) => exitCode !== null || signalCode !== null))
+      if (this.#servers.some(({ child }) => child.exitCode !== null || child.signalCode !== null))
         throw new Error(`A server of ${this.name} has exited. Its output above says why.`);
-      for (const endpoint of this.#endpoints) {
-        const status = await statusOf(endpoint).catch(() => null);
-        if (status?.leader !== undefined && status.leader === status.header.member_id) return endpoint;
+      for (const server of this.#servers) {
+        const { header, leader, raftTerm } = (await this.#statusOf(server)) ?? {};
+        if (header === undefined || leader !== header.memberId) continue;
+        this.#servers = [server, ...this.#servers.filter((other) => other !== server)];
+        return { endpoint: server.endpoint, term: Number(raftTerm), revision: header.revision };
       }
       await pause(POLL_INTERVAL_MS);
     }
@@ -86,51 +102,71 @@ export class ComparedCluster {
   }
 
   async compact(): Promise<void> {
-    await compactStore(await this.leader());
-  }
-
-  /** Writes every key of the load once, and then runs the load until the servers reach a steady state. */
-  async warmUp(clients: number, durationMs: number): Promise<void> {
-    const load = new GrpcLoad(await this.leader(), clients);
-    await load.send();
-    await load.run({ clients, warmupMs: 0, durationMs });
-    load.close();
-    await this.compact();
+    await compactStore((await this.leader()).endpoint, this.tls);
   }
 
   /** The resident memory of the leader. */
   async leaderMemoryBytes(): Promise<number> {
-    return metricOf(await this.leader(), 'process_resident_memory_bytes');
+    await this.leader();
+    return await this.#metricOf(this.#servers[0] as Server, 'process_resident_memory_bytes');
   }
 
-  /**
-   * Runs the load against the leader. Compacts after puts, so that every measurement starts from the same
-   * data.
-   */
-  async measure(options: LoadOptions, operation: Operation): Promise<MeasuredLoad> {
-    const leader = await this.leader();
-    const servers = [leader, ...this.#endpoints.filter((endpoint) => endpoint !== leader)];
-    const cpuMicroseconds = () =>
-      Promise.all(servers.map(async (server) => 1e6 * (await metricOf(server, 'process_cpu_seconds_total'))));
-    const load = new GrpcLoad(leader, options.clients, operation);
-    const figures = await measureLoad(options, (phase) => load.run(phase), cpuMicroseconds);
-    load.close();
-    if (operation === 'put') await this.compact();
-    return figures;
+  /** The CPU time of each server since its start, the leader first. */
+  cpuMicroseconds(): Promise<number[]> {
+    // The metric has a resolution of 10 ms, and requesting it costs CPU time, so it is only the fallback.
+    const times = this.#servers.map(
+      async (server) =>
+        scheduledMicroseconds(server.child) ??
+        1e6 * (await this.#metricOf(server, 'process_cpu_seconds_total')),
+    );
+    return Promise.all(times);
   }
 
   kill(): void {
-    for (const server of this.#processes) server.kill('SIGKILL');
+    for (const { child, caller } of this.#servers) {
+      caller?.close();
+      child.kill('SIGKILL');
+    }
   }
+
+  #callerOf(server: Server): GrpcCaller {
+    server.caller ??= new GrpcCaller(server.endpoint, this.tls);
+    return server.caller;
+  }
+
+  /** Returns undefined if the server is not listening yet. */
+  async #statusOf(server: Server) {
+    try {
+      return await this.#callerOf(server).request(Maintenance.method.status, {});
+    } catch {
+      server.caller?.close();
+      server.caller = undefined;
+      return undefined;
+    }
+  }
+
+  async #metricOf(server: Server, name: string): Promise<number> {
+    return numberIn(metricsIn(await this.#callerOf(server).get('/metrics')), name) ?? Number.NaN;
+  }
+}
+
+/** The time for which the threads of a process have run. Undefined on systems other than Linux. */
+function scheduledMicroseconds({ pid }: ChildProcess): number | undefined {
+  if (!existsSync(`/proc/${pid}/schedstat`)) return undefined;
+  let nanoseconds = 0;
+  for (const thread of readdirSync(`/proc/${pid}/task`))
+    nanoseconds += Number.parseInt(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8'), 10);
+  return nanoseconds / 1000;
 }
 
 /** Starts a cluster of each program, and removes them afterwards. */
 export function withClusters<Result>(
   programs: readonly ComparedProgram[],
   use: (clusters: readonly ComparedCluster[]) => Promise<Result>,
+  size?: number,
 ): Promise<Result> {
   return withServers(
-    (folder) => programs.map((program, at) => new ComparedCluster(program, join(folder, String(at)))),
+    (folder) => programs.map((program, at) => new ComparedCluster(program, join(folder, String(at)), size)),
     use,
   );
 }

@@ -1,16 +1,18 @@
-/** The programs that a comparison starts: etcd, this checkout of raftchart, and another checkout. */
+/** The programs that a comparison starts: etcd, this checkout of raftchart, and another version. */
 
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join, relative, resolve, sep } from 'node:path';
 import { COMMAND_LINE } from '../../build/built-program.ts';
 import { repository } from '../../build/repository.ts';
+import { buildReleasedProgram } from '../torture/released-program.ts';
 
 export interface ComparedProgram {
   readonly name: string;
   /** The command that starts a server. It accepts etcd's flags. */
   readonly command: readonly [program: string, ...words: string[]];
-  /** The directory of the raftchart checkout. Null for etcd. */
+  /** The directory of the raftchart checkout. Null for etcd and for a commit. */
   readonly checkout: string | null;
 }
 
@@ -20,7 +22,7 @@ export const raftchart: ComparedProgram = {
   checkout: repository,
 };
 
-const etcd = ['etcd', '--logger', 'zap'] as const;
+const etcd = ['etcd', '--logger', 'zap', `--quota-backend-bytes=${8 * 2 ** 30}`] as const;
 
 /** Throws an Error that says what to install if there is no etcd. */
 export function installedEtcd(): ComparedProgram {
@@ -32,6 +34,15 @@ export function installedEtcd(): ComparedProgram {
   throw new Error(
     `Cannot compare with etcd: ${reason}. Install etcd 3.4 or later, on Debian and Ubuntu with \`apt install etcd-server\`, on macOS with \`brew install etcd\`.`,
   );
+}
+
+/** `source` is the folder of a built checkout, or a commit of this repository, which is then bundled. */
+export async function otherVersion(source: string): Promise<ComparedProgram> {
+  if (existsSync(source)) return otherCheckout(source);
+  const folder = mkdtempSync(join(tmpdir(), 'raftchart-bench-'));
+  process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
+  const program = await buildReleasedProgram(source, folder);
+  return { name: source, command: [process.execPath, program, 'serve'], checkout: null };
 }
 
 /** Throws an Error that says what to do if the checkout is not built. */

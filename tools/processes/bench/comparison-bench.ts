@@ -4,33 +4,24 @@ import { join } from 'node:path';
 import { BenchCluster } from './cluster-process.ts';
 import { type ComparedCluster, withClusters } from './compared-cluster.ts';
 import type { ComparedProgram } from './compared-program.ts';
-import type { Operation } from './grpc-load.ts';
-import { type LoadOptions, type MeasuredLoad, median } from './load.ts';
+import { GrpcLoad } from './grpc-load.ts';
+import { median } from './load.ts';
 import { progress } from './progress.ts';
 import { withServers } from './with-servers.ts';
+import { type Measurement, measurementOf, type Timing, type Workload, workloadNamed } from './workloads.ts';
 
-const comparedFigures = [
-  'putsPerSecond',
-  'p50Ms',
-  'p99Ms',
-  'leaderMicroseconds',
-  'followerMicroseconds',
-] as const;
-export type Figures = Readonly<Record<(typeof comparedFigures)[number], number>>;
-
-export interface ProgramFigures {
+/** Medians of the rounds, except that `failed` and `elections` are totals. */
+export interface ProgramFigures extends Measurement {
   readonly name: string;
-  /** Medians of the rounds. */
-  readonly medians: Figures;
-  /** For each metric, the median over the rounds of the first program's result divided by this one's. */
-  readonly ratios: Figures;
-  /** The number of failed requests. The row is valid only if it is 0 for each program. */
-  readonly failed: number;
+  /** This program's CPU time divided by that of the first program: the median over the rounds. */
+  readonly cpuRatio: number;
+  /** The throughput of the first program divided by that of this one, likewise. */
+  readonly throughputRatio?: number;
 }
 
 export interface ComparisonRow {
-  readonly operation: Operation | 'propose';
-  readonly clients: number;
+  readonly name: string;
+  readonly title: string;
   /** The first program is compared with each of the others. */
   readonly programs: readonly ProgramFigures[];
 }
@@ -39,109 +30,115 @@ export type Comparison = Awaited<ReturnType<typeof benchComparison>>;
 
 export interface ComparisonOptions {
   readonly rounds: number;
-  readonly clientCounts: readonly number[];
+  readonly rows: readonly string[];
   readonly isQuick: boolean;
 }
 
-interface Measured {
-  readonly name: string;
-  measure(options: LoadOptions): Promise<MeasuredLoad>;
-}
-
 const CLIENTS_FOR_WARMUP = 64;
+const PROPOSE_ROW = /^propose:([1-9]\d*)$/;
 
-const figuresFrom = (figureOf: (name: keyof Figures) => number) =>
-  Object.fromEntries(comparedFigures.map((name) => [name, figureOf(name)])) as Figures;
+const timingOf = ({ isQuick }: ComparisonOptions): Timing =>
+  isQuick ? { warmupMs: 200, durationMs: 500 } : { warmupMs: 500, durationMs: 2000 };
 
 /** `rounds` holds the results of one program, and `first` those of the first program, the baseline. */
 export function programFigures(
   name: string,
-  rounds: readonly MeasuredLoad[],
-  first: readonly MeasuredLoad[],
+  rounds: readonly Measurement[],
+  first: readonly Measurement[],
 ): ProgramFigures {
+  const figures = (Object.keys(rounds[0] ?? {}) as (keyof Measurement)[]).map((figure) => {
+    const values = rounds.map((round) => round[figure] ?? 0);
+    const isCount = figure === 'failed' || figure === 'elections';
+    return [figure, isCount ? values.reduce((sum, count) => sum + count, 0) : median(values)];
+  });
+  const ratioOf = (figure: keyof Measurement) =>
+    median(rounds.map((round, at) => (round[figure] ?? 0) / (first[at]?.[figure] ?? 0)));
   return {
     name,
-    medians: figuresFrom((figure) => median(rounds.map((round) => round[figure]))),
-    ratios: figuresFrom((figure) =>
-      median(rounds.map((round, at) => (first[at]?.[figure] ?? 0) / round[figure])),
-    ),
-    failed: rounds.reduce((sum, { failed }) => sum + failed, 0),
+    ...(Object.fromEntries(figures) as Measurement),
+    cpuRatio: ratioOf('cpuMicroseconds'),
+    ...(rounds[0]?.perSecond === undefined ? {} : { throughputRatio: 1 / ratioOf('perSecond') }),
   };
 }
 
-async function compare(
-  operation: ComparisonRow['operation'],
-  programs: readonly Measured[],
-  { rounds, clientCounts, isQuick }: ComparisonOptions,
-): Promise<ComparisonRow[]> {
-  const [warmupMs, durationMs] = isQuick ? [200, 500] : [500, 2000];
-  const rows: ComparisonRow[] = [];
-  for (const clients of clientCounts) {
-    const figures = new Map(programs.map((program) => [program, [] as MeasuredLoad[]]));
-    for (let round = 1; round <= rounds; round += 1) {
-      progress(`${operation}, ${clients} clients, round ${round} of ${rounds}`);
-      // The order alternates, because the machine may get slower during a round.
-      for (const program of round % 2 === 1 ? programs : programs.toReversed())
-        figures.get(program)?.push(await program.measure({ clients, warmupMs, durationMs }));
-    }
-    const [first = []] = figures.values();
-    const all = [...figures].map(([{ name }, ofProgram]) => programFigures(name, ofProgram, first));
-    rows.push({ operation, clients, programs: all });
-  }
-  return rows;
-}
-
-/** Compares clusters that are already running, over gRPC. */
-export async function compareClusters(
-  clusters: readonly ComparedCluster[],
-  operations: readonly Operation[],
+/** Compares clusters that are already running. They are given by name. */
+export async function compareClusters<Cluster>(
+  clusters: ReadonlyMap<string, Cluster>,
+  workloads: readonly Workload<Cluster>[],
   options: ComparisonOptions,
-): Promise<readonly ComparisonRow[]> {
+): Promise<ComparisonRow[]> {
   const rows: ComparisonRow[] = [];
-  for (const operation of operations) {
-    const measured = clusters.map((cluster) => ({
-      name: cluster.name,
-      measure: (load: LoadOptions) => cluster.measure(load, operation),
+  for (const workload of workloads) {
+    const { name, title } = workload;
+    const results = [...clusters].map(([program, cluster]) => ({
+      program,
+      cluster,
+      rounds: [] as Measurement[],
     }));
-    rows.push(...(await compare(operation, measured, options)));
+    for (let round = 1; round <= options.rounds; round += 1) {
+      progress(`${name}, round ${round} of ${options.rounds}`);
+      // The order alternates, because the machine may get slower during a round.
+      for (const { cluster, rounds } of round % 2 === 1 ? results : results.toReversed())
+        rounds.push(await workload.measure(cluster, timingOf(options)));
+    }
+    const first = results[0]?.rounds ?? [];
+    rows.push({
+      name,
+      title,
+      programs: results.map(({ program, rounds }) => programFigures(program, rounds, first)),
+    });
   }
   return rows;
 }
 
-/** Compares calls of `propose` in the leader's process. */
+export const byName = (clusters: readonly ComparedCluster[]) =>
+  new Map(clusters.map((cluster) => [cluster.name, cluster]));
+
+/** Writes every key of the small calls once, and runs the workload until V8 has optimized its code. */
+export async function warmUp(cluster: ComparedCluster, row: string, durationMs: number): Promise<void> {
+  const load = new GrpcLoad((await cluster.leader()).endpoint, CLIENTS_FOR_WARMUP, 'put', cluster.tls);
+  await load.send();
+  load.close();
+  await workloadNamed(row).measure(cluster, { warmupMs: 0, durationMs });
+}
+
+const proposing = (clients: number): Workload<BenchCluster> => ({
+  name: `propose:${clients}`,
+  title: `Puts of 256 bytes with propose in the process of the leader, ${clients} in flight`,
+  measure: async (cluster, timing) => measurementOf(await cluster.measure({ ...timing, clients })),
+});
+
+/** Compares calls of `propose` in the leader's process. Only built checkouts take part. */
 async function comparePropose(
   programs: readonly ComparedProgram[],
+  clientCounts: readonly number[],
   options: ComparisonOptions,
 ): Promise<ComparisonRow[]> {
   const checkouts = programs.flatMap(({ name, checkout }) => (checkout === null ? [] : [{ name, checkout }]));
   const create = (folder: string) =>
     checkouts.map(({ name, checkout }) => new BenchCluster(join(folder, name), { checkout }));
   return await withServers(create, async (clusters) => {
-    const measured = checkouts.map(({ name }, at) => ({
-      name,
-      measure: (load: LoadOptions) => (clusters[at] as BenchCluster).measure(load),
-    }));
-    const warmup = { ...options, rounds: 1, clientCounts: [CLIENTS_FOR_WARMUP] };
-    await compare('propose', measured, warmup);
-    return await compare('propose', measured, options);
+    const named = new Map(checkouts.map(({ name }, at) => [name, clusters[at] as BenchCluster]));
+    await compareClusters(named, [proposing(CLIENTS_FOR_WARMUP)], { ...options, rounds: 1 });
+    return await compareClusters(named, clientCounts.map(proposing), options);
   });
 }
 
-/** Compares the first program with the others. */
+/** Compares the first program with the others. Throws before it starts a server if a row is unknown. */
 export async function benchComparison(programs: readonly ComparedProgram[], options: ComparisonOptions) {
-  const { rounds } = options;
+  const workloads = options.rows.filter((name) => !PROPOSE_ROW.test(name)).map(workloadNamed);
+  const proposers = options.rows.flatMap((name) => PROPOSE_ROW.exec(name)?.[1] ?? []).map(Number);
   progress(`starting three servers each of ${programs.map(({ name }) => name).join(', ')}`);
   const { rows, memory } = await withClusters(programs, async (clusters) => {
-    for (const cluster of clusters) await cluster.warmUp(CLIENTS_FOR_WARMUP, options.isQuick ? 1000 : 4000);
+    for (const cluster of clusters)
+      await warmUp(cluster, `txn:${CLIENTS_FOR_WARMUP}`, options.isQuick ? 1000 : 5000);
     return {
-      rows: await compareClusters(clusters, ['put', 'read'], options),
+      rows: await compareClusters(byName(clusters), workloads, options),
       memory: await Promise.all(
         clusters.map(async (cluster) => [cluster.name, await cluster.leaderMemoryBytes()] as const),
       ),
     };
   });
-  // `propose` is compared only between raftchart checkouts, because etcd has no equivalent.
-  const hasOther = programs.filter(({ checkout }) => checkout !== null).length > 1;
-  const all = hasOther ? [...rows, ...(await comparePropose(programs, options))] : rows;
-  return { rounds, rows: all, leaderMemoryBytes: Object.fromEntries(memory) };
+  if (proposers.length > 0) rows.push(...(await comparePropose(programs, proposers, options)));
+  return { rounds: options.rounds, rows, leaderMemoryBytes: Object.fromEntries(memory) };
 }

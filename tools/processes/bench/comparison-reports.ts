@@ -1,13 +1,11 @@
 /** The benchmarks that compare raftchart with etcd, with another version, or with more keys. */
 
 import type { BenchSettings } from './command-line.ts';
-import { installedEtcd, otherCheckout, raftchart } from './compared-program.ts';
+import { type ComparedProgram, installedEtcd, otherVersion, raftchart } from './compared-program.ts';
 import {
   benchComparison,
   type Comparison,
-  type ComparisonOptions,
   type ComparisonRow,
-  type Figures,
   type ProgramFigures,
 } from './comparison-bench.ts';
 import { benchKeys, benchMemory } from './growth-bench.ts';
@@ -20,81 +18,89 @@ export interface Report {
 
 const ROUNDS_OF_KEYS = 5;
 
-const programsWith = (isWithEtcd: boolean, other: string | null) => [
-  raftchart,
-  ...(isWithEtcd ? [installedEtcd()] : []),
-  ...(other === null ? [] : [otherCheckout(other)]),
+/** The rows for the load of Kubernetes. A fixed rate follows the fastest load, so that it runs on warm code. */
+const KUBERNETES_ROWS = [
+  'txn:64',
+  'txn:256',
+  'txn:1',
+  'txn:8@200',
+  'list',
+  'fanout:10@20',
+  'fanout:10',
+  'idle',
+  'start',
 ];
 
-const optionsOf = (rounds: number, { clientCounts, isQuick }: BenchSettings): ComparisonOptions => ({
-  rounds,
-  clientCounts,
-  isQuick,
-});
+const programsWith = async (isWithEtcd: boolean, other: string | null) => [
+  raftchart,
+  ...(isWithEtcd ? [installedEtcd()] : []),
+  ...(other === null ? [] : [await otherVersion(other)]),
+];
+
+const rowsOf = (kinds: readonly string[], { clientCounts }: BenchSettings) =>
+  kinds.flatMap((kind) => clientCounts.map((clients) => `${kind}:${clients}`));
+
+function defaultRows(programs: readonly ComparedProgram[], settings: BenchSettings): string[] {
+  const hasTwoCheckouts = programs.filter(({ checkout }) => checkout !== null).length > 1;
+  const small = rowsOf(hasTwoCheckouts ? ['put', 'read', 'propose'] : ['put', 'read'], settings);
+  return settings.single?.name === 'etcd' ? [...KUBERNETES_ROWS, ...small] : small;
+}
 
 export async function reportComparison(rounds: number, settings: BenchSettings): Promise<Report> {
-  const programs = programsWith(settings.single?.name === 'etcd', settings.other);
-  const figures = await benchComparison(programs, optionsOf(rounds, settings));
+  const programs = await programsWith(settings.single?.name === 'etcd', settings.other);
+  const rows = settings.rows ?? defaultRows(programs, settings);
+  const figures = await benchComparison(programs, { rounds, rows, isQuick: settings.isQuick });
   return { figures, lines: linesOfComparison(figures) };
 }
 
 export async function reportMemory(puts: number, { other }: BenchSettings): Promise<Report> {
-  const figures = await benchMemory(programsWith(true, other), puts);
+  const figures = await benchMemory(await programsWith(true, other), puts);
   const title = `Memory of the leader after ${puts.toLocaleString('en-US')} puts`;
   return { figures, lines: linesOfMemory(title, figures.leaderMemoryBytes) };
 }
 
 export async function reportKeys(keys: number, settings: BenchSettings): Promise<Report> {
-  const figures = await benchKeys(keys, optionsOf(ROUNDS_OF_KEYS, settings));
+  const rows = settings.rows ?? rowsOf(['put'], settings);
+  const figures = await benchKeys(keys, { rounds: ROUNDS_OF_KEYS, rows, isQuick: settings.isQuick });
   return { figures, lines: linesOfRows(ROUNDS_OF_KEYS, figures) };
 }
 
-const number = new Intl.NumberFormat('en-US');
-const titles = {
-  put: 'Durable puts of 256 bytes over gRPC',
-  read: 'Linearizable reads of 256 bytes over gRPC',
-  propose: 'Durable puts of 256 bytes, propose in the process of the leader',
-} as const;
+const [NAME_WIDTH, FIGURE_WIDTH] = [20, 11];
 
-const columns: readonly (readonly [figure: keyof Figures, title: string, decimals: number])[] = [
-  ['putsPerSecond', 'requests/s', 0],
-  ['p50Ms', 'p50 ms', 2],
+const columns: readonly (readonly [
+  figure: Exclude<keyof ProgramFigures, 'name'>,
+  title: string,
+  decimals: number,
+])[] = [
+  ['perSecond', 'requests/s', 0],
   ['p99Ms', 'p99 ms', 1],
-  ['leaderMicroseconds', 'leader µs', 1],
-  ['followerMicroseconds', 'follower µs', 1],
+  ['lagMs', 'lag ms', 0],
+  ['cpuMicroseconds', 'CPU µs', 0],
+  ['throughputRatio', 'rate ×', 2],
+  ['cpuRatio', 'CPU ×', 2],
 ];
-const [NAME_WIDTH, FIGURE_WIDTH, RATIO_WIDTH] = [18, 12, 7];
 
-function lineOf(
-  { name, medians, ratios, failed }: ProgramFigures,
-  clients: string,
-  isFirst: boolean,
-): string {
+function lineOf(program: ProgramFigures, position: number): string {
   const cells = columns.map(([figure, , decimals]) => {
-    const text = decimals === 0 ? number.format(medians[figure]) : medians[figure].toFixed(decimals);
-    const ratio = isFirst ? '' : `${ratios[figure].toFixed(2)}×`;
-    return text.padStart(FIGURE_WIDTH) + ratio.padStart(RATIO_WIDTH);
+    const value = position === 0 && figure.endsWith('Ratio') ? undefined : program[figure];
+    const digits = { minimumFractionDigits: decimals, maximumFractionDigits: decimals };
+    return (value?.toLocaleString('en-US', digits) ?? '').padStart(FIGURE_WIDTH);
   });
-  const failures = failed === 0 ? '' : `   ${failed} failed`;
-  return (clients.padStart(7) + `  ${name}`.padEnd(NAME_WIDTH) + cells.join('') + failures).trimEnd();
+  const { name, failed = 0, elections } = program;
+  const notes =
+    (elections === undefined ? '' : `   ${elections} elections`) +
+    (failed === 0 ? '' : `   ${failed} failed`);
+  return (`  ${name}`.padEnd(NAME_WIDTH) + cells.join('') + notes).trimEnd();
 }
 
-const linesOfRow = ({ clients, programs }: ComparisonRow) =>
-  programs.map((program, at) => lineOf(program, at === 0 ? String(clients) : '', at === 0));
-
 function linesOfRows(rounds: number, rows: readonly ComparisonRow[]): string[] {
-  const heading = columns.map(([, title]) => title.padStart(FIGURE_WIDTH).padEnd(FIGURE_WIDTH + RATIO_WIDTH));
-  const tables = (['put', 'read', 'propose'] as const).flatMap((operation) => {
-    const ofOperation = rows.filter((row) => row.operation === operation);
-    if (ofOperation.length === 0) return [];
-    const head = ('clients'.padEnd(7 + NAME_WIDTH) + heading.join('')).trimEnd();
-    return ['', titles[operation], head, ...ofOperation.flatMap(linesOfRow)];
-  });
   const first = rows[0]?.programs[0]?.name;
   return [
-    `Three servers each, medians of ${rounds} rounds. µs: CPU time of a server per request.`,
-    `×: the result of ${first} divided by that of this row, within the same round.`,
-    ...tables,
+    `Three servers each, medians of ${rounds} rounds. CPU µs: the CPU time of all servers per operation.`,
+    `×: how many times better ${first} is than the program of this line, within the same round.`,
+    '',
+    ' '.repeat(NAME_WIDTH) + columns.map(([, title]) => title.padStart(FIGURE_WIDTH)).join(''),
+    ...rows.flatMap(({ name, title, programs }) => [`${title} (${name})`, ...programs.map(lineOf)]),
   ];
 }
 
@@ -108,6 +114,6 @@ function linesOfMemory(title: string, bytes: Readonly<Record<string, number>>): 
 }
 
 export function linesOfComparison({ rounds, rows, leaderMemoryBytes }: Comparison): string[] {
-  const memory = linesOfMemory('Memory of the leader after the requests over gRPC', leaderMemoryBytes);
+  const memory = linesOfMemory('Memory of the leader after these rows', leaderMemoryBytes);
   return [...linesOfRows(rounds, rows), '', ...memory];
 }

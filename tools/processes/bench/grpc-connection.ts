@@ -4,6 +4,7 @@
  */
 
 import { connect, type Socket } from 'node:net';
+import { connect as connectWithTls } from 'node:tls';
 import { ConnectionError } from '../../../runtime/server/http2/connection-error.ts';
 import { FrameReader } from '../../../runtime/server/http2/frame-reader.ts';
 import {
@@ -22,6 +23,7 @@ import { HeaderDecoder } from '../../../runtime/server/http2/hpack/header-decode
 import { RepeatedBlock } from '../../../runtime/server/http2/hpack/repeated-block.ts';
 import { Output } from '../../../runtime/server/http2/output.ts';
 import { ReceiveWindow } from '../../../runtime/server/http2/receive-window.ts';
+import type { ClientTls } from './grpc-caller.ts';
 
 /** The flow-control window must be large enough for the responses to all calls in flight. */
 const RECEIVE_WINDOW_BYTES = 1024 * 1024;
@@ -79,7 +81,7 @@ export class GrpcConnection {
   #failure: Error | null = null;
 
   /** @param path The method, such as `/etcdserverpb.KV/Put`. */
-  constructor(endpoint: string, path: string) {
+  constructor(endpoint: string, path: string, tls?: ClientTls) {
     const { hostname, port, host } = new URL(endpoint);
     this.#blocks = headerBlocks([
       [':path', path],
@@ -87,7 +89,10 @@ export class GrpcConnection {
       ['content-type', 'application/grpc'],
       ['te', 'trailers'],
     ]);
-    this.#socket = connect({ host: hostname, port: Number(port), noDelay: true });
+    const address = { host: hostname, port: Number(port) };
+    this.#socket =
+      tls === undefined ? connect(address) : connectWithTls({ ...address, ...tls, ALPNProtocols: ['h2'] });
+    this.#socket.setNoDelay(true);
     this.#output = new Output(this.#socket, () => {});
     this.#output.send(PREFACE);
     this.#output.send(frame({ type: FrameType.settings }, Buffer.alloc(0)));

@@ -1,12 +1,13 @@
 /** Clients that put or read over gRPC. Each one waits for the response before its next request. */
 
 import { PutRequestSchema, RangeRequestSchema } from '../../../runtime/server/api/protocol/rpc_pb.ts';
-import { grpcMessage } from './grpc-caller.ts';
+import { type ClientTls, grpcMessage } from './grpc-caller.ts';
 import { GrpcConnection, type OnResponse } from './grpc-connection.ts';
 import { type LoadFigures, type LoadOptions, runLoad } from './load.ts';
 
 export const KEYS = 10_000;
-const MAX_CONNECTIONS = 10;
+export const KEY_RANGE = { key: Buffer.from('bench/'), rangeEnd: Buffer.from('bench0') };
+export const MAX_CONNECTIONS = 10;
 const value = new Uint8Array(256).fill(120);
 
 const keys = Array.from({ length: KEYS }, (_, at) => Buffer.from(`bench/${String(at).padStart(4, '0')}`));
@@ -32,19 +33,19 @@ export class GrpcLoad {
   readonly #clients: number;
   #sent = 0;
 
-  constructor(endpoint: string, clients: number, operation: Operation = 'put') {
+  constructor(endpoint: string, clients: number, operation: Operation = 'put', tls?: ClientTls) {
     this.#clients = clients;
     const { path, messages } = operations[operation];
     this.#messages = messages;
     this.#connections = Array.from(
       { length: Math.min(clients, MAX_CONNECTIONS) },
-      () => new GrpcConnection(endpoint, path),
+      () => new GrpcConnection(endpoint, path, tls),
     );
   }
 
   /** Uses callbacks, because a promise per request would take CPU time away from the servers. */
   run(options: LoadOptions): Promise<LoadFigures> {
-    return runLoad(options, (client, onResponse) => this.#send(client, onResponse));
+    return runLoad(options, this.sendNext);
   }
 
   /** Sends `count` requests. By default, there is one for each key. */
@@ -53,7 +54,7 @@ export class GrpcLoad {
     const loop = async (client: number) => {
       while (this.#sent < end)
         await new Promise<void>((resolve, reject) => {
-          this.#send(client, (failure) => (failure === null ? resolve() : reject(failure)));
+          this.sendNext(client, (failure) => (failure === null ? resolve() : reject(failure)));
         });
     };
     await Promise.all(Array.from({ length: this.#clients }, (_, client) => loop(client)));
@@ -63,9 +64,10 @@ export class GrpcLoad {
     for (const connection of this.#connections) connection.close();
   }
 
-  #send(client: number, onResponse: OnResponse): void {
+  /** Sends the request for the next key. */
+  readonly sendNext = (client: number, onResponse: OnResponse): void => {
     const message = this.#messages[this.#sent % KEYS] as Buffer;
     this.#sent += 1;
     (this.#connections[client % this.#connections.length] as GrpcConnection).send(message, onResponse);
-  }
+  };
 }

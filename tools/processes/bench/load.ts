@@ -13,6 +13,8 @@ export interface LoadOptions {
   readonly clients: number;
   readonly warmupMs: number;
   readonly durationMs: number;
+  /** Limits the rate of all clients together. Default: no limit. */
+  readonly perSecond?: number;
 }
 
 const toHundredths = (number: number) => Math.round(number * 100) / 100;
@@ -22,31 +24,39 @@ function percentile(sorted: Float64Array, share: number): number {
 }
 
 /** Sends a request of a client, and calls `onResponse` once. `failure` is null if the request succeeded. */
-type Send = (client: number, onResponse: (failure: Error | null) => void) => void;
+export type Send = (client: number, onResponse: (failure: Error | null) => void) => void;
 
 /**
  * Each client sends its next request when the previous one completes. A request counts if it completes after
  * the warm-up, even if it started earlier. Otherwise throughput would be short by one request per client.
  */
 export function runLoad(options: LoadOptions, send: Send): Promise<LoadFigures> {
-  const begin = performance.now() + options.warmupMs;
+  const start = performance.now();
+  const spacingMs = 1000 / (options.perSecond ?? Number.POSITIVE_INFINITY);
+  const begin = start + options.warmupMs;
   const end = begin + options.durationMs;
   const latencies: number[] = [];
   let failed = 0;
   let running = options.clients;
   return new Promise((resolve) => {
     const startClient = (client: number) => {
-      let sentMs = performance.now();
+      let sentMs = 0;
+      let dueMs = start + client * spacingMs;
+      const sendNow = () => {
+        sentMs = performance.now();
+        dueMs += options.clients * spacingMs;
+        send(client, onResponse);
+      };
+      const sendWhenDue = (now: number) => (dueMs <= now ? sendNow() : void setTimeout(sendNow, dueMs - now));
       const onResponse = (failure: Error | null) => {
         const now = performance.now();
         if (failure !== null) failed += 1;
         else if (now >= begin && now <= end) latencies.push(now - sentMs);
-        sentMs = now;
-        if (now < end) return send(client, onResponse);
+        if (Math.max(now, dueMs) < end) return sendWhenDue(now);
         running -= 1;
         if (running === 0) resolve(figuresOf(options, latencies, failed));
       };
-      send(client, onResponse);
+      sendWhenDue(start);
     };
     for (let client = 0; client < options.clients; client += 1) startClient(client);
   });
@@ -82,13 +92,14 @@ export async function measureLoad(
   cpuMicroseconds: () => Promise<readonly number[]>,
 ): Promise<MeasuredLoad> {
   const { clients, warmupMs, durationMs } = options;
-  await run({ clients, warmupMs: 0, durationMs: warmupMs });
+  await run({ ...options, warmupMs: 0, durationMs: warmupMs });
   const before = await cpuMicroseconds();
-  const figures = await run({ clients, warmupMs: 0, durationMs });
+  const figures = await run({ ...options, warmupMs: 0 });
   const after = await cpuMicroseconds();
-  // Each client's last request completes after the measured interval. The throughput omits it, but the CPU
-  // time includes it.
-  const requests = (figures.putsPerSecond * durationMs) / 1000 + clients;
+  // Unless the rate is limited, each client's last request completes after the measured interval. The
+  // throughput omits it, but the CPU time includes it.
+  const late = options.perSecond === undefined ? clients : 0;
+  const requests = (figures.putsPerSecond * durationMs) / 1000 + late;
   const [leader = 0, ...followers] = after.map((time, at) => (time - (before[at] ?? 0)) / requests);
   const ofFollowers = followers.reduce((sum, time) => sum + time, 0);
   return { ...figures, leaderMicroseconds: leader, followerMicroseconds: ofFollowers / followers.length };

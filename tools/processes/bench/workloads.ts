@@ -1,0 +1,208 @@
+/** The rows of a comparison. Each is named `kind`, `kind:N` or `kind:N@RATE`. */
+
+import { spawn } from 'node:child_process';
+import { setTimeout as pause } from 'node:timers/promises';
+import { type ComparedCluster, withClusters } from './compared-cluster.ts';
+import { GrpcCaller } from './grpc-caller.ts';
+import { GrpcLoad, KEY_RANGE, MAX_CONNECTIONS, type Operation } from './grpc-load.ts';
+import { Collection, PAGE_KEYS, pages, updates, Watchers } from './kubernetes-load.ts';
+import { type LoadOptions, type MeasuredLoad, measureLoad, runLoad, type Send } from './load.ts';
+
+/** The result of one round. A row has only the figures that make sense for it. */
+export interface Measurement {
+  /** The CPU time of all servers per operation. */
+  readonly cpuMicroseconds: number;
+  readonly perSecond?: number;
+  readonly p99Ms?: number;
+  /** The time from the last response to a write until the last watch event. */
+  readonly lagMs?: number;
+  /** The number of terms that began during the round. */
+  readonly elections?: number;
+  readonly failed?: number;
+}
+
+export interface Workload<Cluster = ComparedCluster> {
+  readonly name: string;
+  readonly title: string;
+  measure(cluster: Cluster, timing: Timing): Promise<Measurement>;
+}
+
+export type Timing = Pick<LoadOptions, 'warmupMs' | 'durationMs'>;
+
+const WATCHERS = 1000;
+/** The load of a small control plane. */
+const LOW_RATE = { clients: 8, perSecond: 200 };
+const pods = new Collection('/registry/pods/', 2000);
+const configMaps = new Collection('/registry/configmaps/', 10_000);
+
+interface Kind {
+  /** `count` is the N of the row's name. */
+  title(count: number): string;
+  measure(cluster: ComparedCluster, options: LoadOptions): Promise<Measurement>;
+}
+
+const clientsText = (count: number) => `${count} ${count === 1 ? 'client' : 'clients'}`;
+
+const kinds: Readonly<Record<string, Kind>> = {
+  put: {
+    title: (count) => `Puts of 256 bytes, ${clientsText(count)}`,
+    measure: (cluster, options) => measureSmallCalls(cluster, options, 'put'),
+  },
+  read: {
+    title: (count) => `Linearizable reads of 256 bytes, ${clientsText(count)}`,
+    measure: (cluster, options) => measureSmallCalls(cluster, options, 'read'),
+  },
+  txn: { title: (count) => `Watched transactions of 2 KB, ${clientsText(count)}`, measure: measureUpdates },
+  list: {
+    title: (count) => `Pages of ${PAGE_KEYS} values of 2 KB, ${clientsText(count)}`,
+    measure: measurePages,
+  },
+  fanout: {
+    title: (count) => `Puts of 256 bytes to ${WATCHERS} watchers, ${clientsText(count)}`,
+    measure: measureFanOut,
+  },
+  idle: { title: () => 'One second without clients', measure: measureIdle },
+  start: { title: () => 'The start of a single server, until it leads', measure: measureStart },
+  starved: {
+    title: (count) => `${LOW_RATE.perSecond} watched transactions/s beside ${count} busy processes`,
+    measure: measureStarved,
+  },
+};
+
+/** Throws an Error that lists the valid names. */
+export function workloadNamed(name: string): Workload {
+  const [, kindName = '', count = '1', rate] = /^([a-z]+)(?::([1-9]\d*))?(?:@([1-9]\d*))?$/.exec(name) ?? [];
+  const kind = Object.hasOwn(kinds, kindName) ? kinds[kindName] : undefined;
+  if (kind === undefined)
+    throw new Error(
+      `--rows has no row "${name}". Write KIND, KIND:CLIENTS or KIND:CLIENTS@RATE, such as txn:8@200. ` +
+        `The kinds are ${Object.keys(kinds).join(', ')}.`,
+    );
+  const clients = Number(count);
+  if (kindName === 'txn' && clients > pods.size)
+    throw new Error(`Cannot measure ${name}: each client needs a key. Use at most ${pods.size} clients.`);
+  const pace = rate === undefined ? {} : { perSecond: Number(rate) };
+  return {
+    name,
+    title: kind.title(clients) + (rate === undefined ? '' : `, ${rate}/s`),
+    measure: (cluster, timing) => kind.measure(cluster, { ...timing, ...pace, clients }),
+  };
+}
+
+/** Converts the figures of a load on three servers. */
+export function measurementOf(load: MeasuredLoad): Measurement {
+  const { putsPerSecond: perSecond, p99Ms, failed, leaderMicroseconds, followerMicroseconds } = load;
+  return { cpuMicroseconds: leaderMicroseconds + 2 * followerMicroseconds, perSecond, p99Ms, failed };
+}
+
+/** With `watchers`, each request is a write, and the CPU time includes the delivery of its events. */
+async function measureRequests(
+  cluster: ComparedCluster,
+  options: LoadOptions,
+  send: Send,
+  watchers?: Watchers,
+): Promise<Measurement> {
+  let [writes, lagMs] = [0, 0];
+  const counted: Send = (client, onResponse) =>
+    send(client, (failure) => {
+      if (failure === null) writes += 1;
+      onResponse(failure);
+    });
+  const run = async (phase: LoadOptions) => {
+    const figures = await runLoad(phase, watchers === undefined ? send : counted);
+    const endMs = performance.now();
+    await watchers?.untilDelivered(writes);
+    lagMs = performance.now() - endMs;
+    return figures;
+  };
+  await watchers?.untilCreated();
+  const measurement = measurementOf(await measureLoad(options, run, () => cluster.cpuMicroseconds()));
+  return watchers === undefined ? measurement : { ...measurement, lagMs };
+}
+
+async function withCallers<Result>(
+  cluster: ComparedCluster,
+  clients: number,
+  use: (callers: readonly GrpcCaller[]) => Promise<Result>,
+): Promise<Result> {
+  const { endpoint } = await cluster.leader();
+  const length = Math.min(clients, MAX_CONNECTIONS);
+  const callers = Array.from({ length }, () => new GrpcCaller(endpoint, cluster.tls));
+  const result = await use(callers);
+  for (const caller of callers) caller.close();
+  return result;
+}
+
+/** Writes are followed by a compaction, so that every round starts from the same amount of data. */
+async function measureSmallCalls(
+  cluster: ComparedCluster,
+  options: LoadOptions,
+  operation: Operation,
+  watchers?: Watchers,
+): Promise<Measurement> {
+  const load = new GrpcLoad((await cluster.leader()).endpoint, options.clients, operation, cluster.tls);
+  const measurement = await measureRequests(cluster, options, load.sendNext, watchers);
+  load.close();
+  if (operation === 'put') await cluster.compact();
+  return measurement;
+}
+
+async function measureUpdates(cluster: ComparedCluster, options: LoadOptions): Promise<Measurement> {
+  const measurement = await withCallers(cluster, options.clients, async (callers) => {
+    const send = await updates(callers, pods, options.clients);
+    return measureRequests(cluster, options, send, new Watchers(callers, 1, { ...pods.range, prevKv: true }));
+  });
+  await cluster.compact();
+  return measurement;
+}
+
+function measurePages(cluster: ComparedCluster, options: LoadOptions): Promise<Measurement> {
+  return withCallers(cluster, 1, async ([caller]) =>
+    measureRequests(cluster, options, await pages(caller as GrpcCaller, configMaps)),
+  );
+}
+
+function measureFanOut(cluster: ComparedCluster, options: LoadOptions): Promise<Measurement> {
+  return withCallers(cluster, MAX_CONNECTIONS, (callers) =>
+    measureSmallCalls(
+      cluster,
+      options,
+      'put',
+      new Watchers(callers, WATCHERS, { ...KEY_RANGE, prevKv: false }),
+    ),
+  );
+}
+
+const totalOf = async (cluster: ComparedCluster) =>
+  (await cluster.cpuMicroseconds()).reduce((sum, time) => sum + time, 0);
+
+async function measureIdle(cluster: ComparedCluster, { warmupMs, durationMs }: Timing): Promise<Measurement> {
+  await pause(warmupMs);
+  const before = await totalOf(cluster);
+  await pause(durationMs);
+  return { cpuMicroseconds: (((await totalOf(cluster)) - before) * 1000) / durationMs };
+}
+
+function measureStart({ program }: ComparedCluster): Promise<Measurement> {
+  return withClusters(
+    [program],
+    async ([single]) => ({ cpuMicroseconds: await totalOf(single as ComparedCluster) }),
+    1,
+  );
+}
+
+/** Each busy process also ends when this process does. */
+const BUSY_LOOP = 'while kill -0 $PPID; do :; done';
+
+async function measureStarved(cluster: ComparedCluster, options: LoadOptions): Promise<Measurement> {
+  const { term } = await cluster.leader();
+  const busy = Array.from({ length: options.clients }, () =>
+    spawn('sh', ['-c', BUSY_LOOP], { stdio: 'ignore' }),
+  );
+  // The scheduler's delays are long, so a short round would complete too few requests.
+  const longer = { ...options, ...LOW_RATE, durationMs: 3 * options.durationMs };
+  const measurement = await measureUpdates(cluster, longer).finally(() => {
+    for (const child of busy) child.kill('SIGKILL');
+  });
+  return { ...measurement, elections: (await cluster.leader()).term - term };
+}

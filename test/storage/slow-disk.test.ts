@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { MemoryFileSystem } from '../../tools/cluster/fuzz/memory-file-system.ts';
 import { entry, saving, vote, voting } from './entries.ts';
 import { imageIn, storageIn } from './storage-directory.ts';
@@ -26,4 +26,34 @@ it('small batches are written in the background while the disk is slow, so that 
   expect(last).toBeGreaterThan(3);
   await storage.close();
   expect((await imageIn('/data', { files: memory, segmentBytes: 1 << 20 })).log).toHaveLength(last);
+});
+
+it('a large batch is written at once and only synced in the background, until writes become slow', async () => {
+  const memory = new MemoryFileSystem('/data');
+  let [nowMs, writeMs, backgroundWrites] = [0, 0, 0];
+  const now = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
+  onTestFinished(() => now.mockRestore());
+  const storage = storageIn('/data', { files: memory, segmentBytes: 1 << 20 });
+  await storage.open();
+  const large = (index: number) => entry(index, 1, new Uint8Array(10_000));
+  await storage.write(voting(vote(1, null), [entry(1, 1)]));
+  const write = memory.write.bind(memory);
+  memory.write = (file, bytes, position) => {
+    // The next segment is being filled with zeros meanwhile.
+    if (bytes.subarray(0, 3).toString() === 'RCB') backgroundWrites += 1;
+    return write(file, bytes, position);
+  };
+  memory.beforeCall = () => {
+    nowMs += writeMs;
+  };
+
+  await storage.write(saving([large(2)]));
+  writeMs = 20;
+  await storage.write(saving([large(3)]));
+  const beforeItNoticed = backgroundWrites;
+  await storage.write(saving([large(4)]));
+
+  expect([beforeItNoticed, backgroundWrites]).toEqual([0, 1]);
+  await storage.close();
+  expect((await imageIn('/data', { files: memory, segmentBytes: 1 << 20 })).log).toHaveLength(4);
 });

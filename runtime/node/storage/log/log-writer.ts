@@ -20,8 +20,14 @@ import { StoredBatch } from './stored-batch.ts';
 
 /** Above this latency, writes go through the thread pool, so that they do not block the event loop. */
 const SLOW_WRITE_MS = 10;
+/** Copying a batch of up to this size into the page cache takes less than a millisecond. */
+const MAX_COPIED_BYTES = 1024 * 1024;
 /** The factor by which the latency estimate decays with each faster write. */
 const SLOWNESS_DECAY = 0.5;
+
+/** Updates a latency estimate, which rises at once and falls gradually. */
+const latencySince = (beganAtMs: number, estimateMs: number) =>
+  Math.max(performance.now() - beganAtMs, estimateMs * SLOWNESS_DECAY);
 
 export interface LogWriterSettings {
   readonly codec: EntryCodec;
@@ -80,6 +86,8 @@ export class LogWriter {
   #restartsAfter: LogPosition | null = null;
   /** The recent latency of a small write, including the fsync. */
   #writeMs = 0;
+  /** The recent latency of a write without its fsync. */
+  #copyMs = 0;
 
   constructor(location: LogDirectory, settings: LogWriterSettings, recovered: RecoveredLog) {
     this.#files = location.files;
@@ -246,20 +254,26 @@ export class LogWriter {
     } catch (cause) {
       throw this.#abandon(pending, cause);
     }
-    this.#measure(beganAtMs);
+    this.#writeMs = latencySince(beganAtMs, this.#writeMs);
     this.#advance(pending);
   }
 
   async #writeInBackground(pending: PendingWrite): Promise<void> {
     const { request } = pending;
     const beganAtMs = performance.now();
-    await writeAll(this.#files, request).catch((cause: unknown) => {
+    try {
+      // Usually only the fsync waits for the disk. Each trip through the thread pool wakes two threads, which
+      // costs more than the copy, and on a busy machine each of them waits for a CPU.
+      if (this.#mayCopyNow(request)) writeAllSync(this.#files, request);
+      else await writeAll(this.#files, request);
+    } catch (cause) {
       throw this.#handleWriteError(pending, cause);
-    });
+    }
+    if (request.to - request.from <= MAX_COPIED_BYTES) this.#copyMs = latencySince(beganAtMs, this.#copyMs);
     await this.#files.flush(request.file).catch((cause: unknown) => {
       throw this.#abandon(pending, cause);
     });
-    if (this.#isSmall(request)) this.#measure(beganAtMs);
+    if (this.#isSmall(request)) this.#writeMs = latencySince(beganAtMs, this.#writeMs);
     this.#advance(pending);
   }
 
@@ -267,8 +281,10 @@ export class LogWriter {
     return to - from <= this.#settings.synchronousBytes;
   }
 
-  #measure(beganAtMs: number): void {
-    this.#writeMs = Math.max(performance.now() - beganAtMs, this.#writeMs * SLOWNESS_DECAY);
+  #mayCopyNow({ from, to }: WriteRequest): boolean {
+    return (
+      this.#settings.synchronousBytes > 0 && to - from <= MAX_COPIED_BYTES && this.#copyMs <= SLOW_WRITE_MS
+    );
   }
 
   /**

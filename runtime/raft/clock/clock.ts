@@ -14,6 +14,11 @@ export interface Clock {
   startTimer(delayMs: number, fire: () => void): RunningTimer;
   /** Runs `task` after the events that are already queued, and before any timer. */
   defer(task: () => void): void;
+  /**
+   * Optional: how late timers have recently fired. On a machine that is short of CPU time, a server then
+   * waits longer before it suspects its peers.
+   */
+  recentDelayMs?(): number;
 }
 
 /** Uniform in [0, 1). */

@@ -16,6 +16,12 @@ export type { TimerLengths };
 /** The event of a timer that has expired. */
 export type TimerEvent = Timeout | FollowerTimeout;
 
+/** The timers after which a follower suspects its leader, and a leader its followers. */
+const FAILURE_DETECTORS: ReadonlySet<TimerName> = new Set(['electionTimeout', 'minimumElectionTimeout']);
+/** Delays up to this share of the election timeout, such as those of garbage collections, do not stretch it. */
+const TOLERATED_DELAY_SHARE = 1 / 10;
+const MAX_STRETCH = 4;
+
 export class ChartTimers {
   readonly #clock: Clock;
   readonly #lengths: TimerLengths;
@@ -30,6 +36,7 @@ export class ChartTimers {
     this.#random = random;
     this.#expire = expire;
     this.#own = this.#timersOf(delays.server, (timer) => ({ type: 'Timeout', timer }));
+    this.#own.stretchOf = (timer) => (FAILURE_DETECTORS.has(timer) ? this.#stretch() : 1);
   }
 
   start(timer: TimerName): void;
@@ -78,6 +85,16 @@ export class ChartTimers {
       (timer) => this.#expire(eventOf(timer)),
     );
   }
+
+  /**
+   * The factor by which election timeouts are longer now. If this server's own timers are late, the silence
+   * of its peers is weak evidence: their messages are probably delayed too. Stretching is safe, because leases
+   * rely only on a lower bound of these timeouts. @paper §5.6
+   */
+  #stretch(): number {
+    const share = (this.#clock.recentDelayMs?.() ?? 0) / this.#lengths.electionTimeoutMs;
+    return Math.min(MAX_STRETCH, Math.max(1, share / TOLERATED_DELAY_SHARE));
+  }
 }
 
 const NOT_RUNNING = Number.POSITIVE_INFINITY;
@@ -89,13 +106,17 @@ const NOT_RUNNING = Number.POSITIVE_INFINITY;
 class ChartTimer {
   readonly #clock: Clock;
   readonly #expire: () => void;
+  readonly #stretch: () => number;
+  #startMs = 0;
+  #lengthMs = 0;
   #deadlineMs = NOT_RUNNING;
   #alarm: RunningTimer | null = null;
   #alarmMs = NOT_RUNNING;
 
-  constructor(clock: Clock, expire: () => void) {
+  constructor(clock: Clock, expire: () => void, stretch: () => number) {
     this.#clock = clock;
     this.#expire = expire;
+    this.#stretch = stretch;
   }
 
   get isRunning(): boolean {
@@ -103,7 +124,9 @@ class ChartTimer {
   }
 
   start(delayMs: number): void {
-    this.#deadlineMs = this.#clock.nowMs() + delayMs;
+    this.#startMs = this.#clock.nowMs();
+    this.#lengthMs = delayMs;
+    this.#deadlineMs = this.#startMs + delayMs;
     if (this.#alarm !== null && this.#alarmMs <= this.#deadlineMs) return;
     this.#alarm?.cancel();
     this.#setAlarm();
@@ -134,6 +157,8 @@ class ChartTimer {
     if (this.#alarm === null) return;
     this.#alarm = null;
     if (this.#deadlineMs === NOT_RUNNING) return;
+    // Stretch only now, so that a delay of this very alarm counts.
+    this.#deadlineMs = this.#startMs + this.#lengthMs * this.#stretch();
     if (this.#deadlineMs > this.#clock.nowMs()) return this.#setAlarm();
     this.#deadlineMs = NOT_RUNNING;
     this.#expire();
@@ -142,6 +167,8 @@ class ChartTimer {
 
 /** All timers of one chart. `delays` come from the chart's setup(); `lengthMs` converts them to ms. */
 export class TimersOfChart<Name extends string> {
+  /** Called when a timer is due. A factor above 1 lengthens it. */
+  stretchOf: (timer: Name) => number = () => 1;
   /**
    * This is a plain object, because with many groups in a process, lookups in a Map would usually miss the
    * CPU cache.
@@ -158,7 +185,12 @@ export class TimersOfChart<Name extends string> {
   ) {
     this.#delays = delays;
     this.#lengthMs = lengthMs;
-    for (const name of this.#names) this.#timers[name] = new ChartTimer(clock, () => expire(name));
+    for (const name of this.#names)
+      this.#timers[name] = new ChartTimer(
+        clock,
+        () => expire(name),
+        () => this.stretchOf(name),
+      );
   }
 
   /** In declaration order. */

@@ -3,9 +3,10 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
+import { heapFlags } from '../../runtime/server/command-line/tune-heap.ts';
 import { COMMAND_LINE } from '../../tools/build/built-program.ts';
 
-const MODULE = pathToFileURL(join(COMMAND_LINE, '../../../runtime/server/command-line/young-space.js')).href;
+const MODULE = pathToFileURL(join(COMMAND_LINE, '../../../runtime/server/command-line/tune-heap.js')).href;
 
 /** Allocates many objects, some of which survive, and prints the size of V8's young generation in MiB. */
 const load = `
@@ -25,8 +26,17 @@ async function youngSpaceAfterLoad(start: string): Promise<number> {
 }
 
 it('V8’s young generation stays small on a server', async () => {
-  const limited = `import { limitYoungSpace } from '${MODULE}';\nlimitYoungSpace();`;
+  const limited = `import { tuneHeap } from '${MODULE}';\ntuneHeap();`;
 
   expect(await youngSpaceAfterLoad(limited)).toBe(16);
   expect(await youngSpaceAfterLoad('')).toBeGreaterThan(16);
+});
+
+it.each([
+  [24, 400],
+  [48, 200],
+  [96, 0],
+  [2000, 0],
+])('an old generation of %i MiB may grow by %i percent, where 0 leaves it to V8', (mebibytes, percent) => {
+  expect(heapFlags(0, mebibytes * 2 ** 20).split(' ')).toContain(`--heap-growing-percent=${percent}`);
 });

@@ -58,6 +58,8 @@ export interface EtcdBackend {
   /** Optional: the traffic with a member since the start. */
   trafficWith?(memberId: bigint): ServedTraffic | undefined;
   status(): ServedNodeStatus;
+  /** Optional: yields whenever the leader changes, until the node stops. Without it, `status` is polled. */
+  leaders?(): AsyncIterable<unknown>;
   /** Optional: the status fields for a response header. Cheaper than `status`. */
   identity?(): MemberIdentity;
   /** Optional: the applied state, for fast single-key reads. Undefined while a command is partly applied. */

@@ -1,9 +1,14 @@
 /** Reads the YAML file of --config-file. Values stay strings, as on a command line. */
 
-import { Document, isScalar, parseAllDocuments } from 'yaml';
+import module from 'node:module';
+import type { Document } from 'yaml';
+import { moduleFile } from '../../../node/module-file.ts';
 import { readTextFile } from '../../../node/read-text-file.ts';
 import { messageOf } from '../../../raft/value-kinds.ts';
 import { CommandRefusedError } from '../command-errors.ts';
+
+/** Loaded on first use, because most servers have no configuration file. */
+const yaml = (): typeof import('yaml') => module.createRequire(moduleFile())('yaml');
 
 /** Throws CommandRefusedError if the file is missing or not text. */
 export function readConfiguration(path: string): string {
@@ -66,13 +71,13 @@ function textOf(value: unknown): string | undefined {
 /** True if there are settings after the first document. They have no effect. */
 export function hasUnusedDocuments(text: string): boolean {
   const [, ...others] = documentsIn(text);
-  return others.some(({ contents }) => !isScalar(contents) || contents.value !== null);
+  return others.some(({ contents }) => !yaml().isScalar(contents) || contents.value !== null);
 }
 
 // The failsafe schema keeps every scalar a string, so that 007 stays 007. The only type that is recognized is
 // null, in all its spellings.
 const documentsIn = (text: string): readonly Document[] =>
-  parseAllDocuments(text, { schema: 'failsafe', customTags: ['null', 'merge'] });
+  text === '' ? [] : yaml().parseAllDocuments(text, { schema: 'failsafe', customTags: ['null', 'merge'] });
 
 function parsedFile(path: string, text: string): object {
   try {
@@ -88,7 +93,8 @@ function parsedFile(path: string, text: string): object {
 
 /** As in etcd, only the first YAML document is used. */
 function settingsIn(text: string): object {
-  const [document = new Document()] = documentsIn(text);
+  const [document] = documentsIn(text);
+  if (document === undefined) return {};
   const [error] = document.errors;
   if (error !== undefined) throw error;
   const content: unknown = document.toJS() ?? {};

@@ -11,6 +11,8 @@ import { ServerHistory } from './server-history.ts';
 
 /** How often the leader is polled. An election timeout is longer than this, so no leader is missed. */
 const POLL_MS = 100;
+/** The interval while there is a leader and the node reports its changes. Polling is a cost of idle servers. */
+const CALM_POLL_MS = 1000;
 
 export class ServerCounters {
   readonly calls = new CallCounters();
@@ -39,8 +41,8 @@ export class ServerCounters {
   }
 
   /** Counts a leader change, including the return of the same leader after a gap. */
-  observeLeader(): void {
-    const leaderId = this.#status()?.leaderId ?? null;
+  observeLeader(status = this.#status()): void {
+    const leaderId = status?.leaderId ?? null;
     if (leaderId !== null && leaderId !== this.#leaderId) this.leaderChanges += 1;
     this.#leaderId = leaderId;
   }
@@ -48,12 +50,27 @@ export class ServerCounters {
   /** Call it when a port of the server has been opened. */
   opened(): void {
     this.#ports += 1;
-    this.#timer ??= setInterval(() => this.#poll(), POLL_MS).unref();
+    if (this.#timer !== undefined) return;
+    this.#pollAfter(POLL_MS);
+    void this.#followLeaders();
+  }
+
+  async #followLeaders(): Promise<void> {
+    for await (const _ of this.#node.leaders?.() ?? []) {
+      if (this.#ports === 0) return;
+      this.#poll();
+    }
+  }
+
+  #pollAfter(delayMs: number): void {
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => this.#poll(), delayMs).unref();
   }
 
   #poll(): void {
-    this.observeLeader();
     const status = this.#status();
+    this.observeLeader(status);
+    this.#pollAfter(this.#leaderId !== null && this.#node.leaders !== undefined ? CALM_POLL_MS : POLL_MS);
     if (status === undefined) return;
     const timeMs = Date.now();
     this.history.noteRole(status, timeMs);
@@ -72,7 +89,7 @@ export class ServerCounters {
   closed(): void {
     this.#ports -= 1;
     if (this.#ports > 0) return;
-    clearInterval(this.#timer);
+    clearTimeout(this.#timer);
     this.#timer = undefined;
     this.probes.stop();
   }

@@ -28,7 +28,7 @@ it('small batches are written in the background while the disk is slow, so that 
   expect((await imageIn('/data', { files: memory, segmentBytes: 1 << 20 })).log).toHaveLength(last);
 });
 
-it('a large batch is written at once and only synced in the background, until writes become slow', async () => {
+it('only the fsync of a large batch runs in the background, until writes become slow', async () => {
   const memory = new MemoryFileSystem('/data');
   let [nowMs, writeMs, backgroundWrites] = [0, 0, 0];
   const now = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);

@@ -18,7 +18,7 @@ export type TimerEvent = Timeout | FollowerTimeout;
 
 /** The timers after which a follower suspects its leader, and a leader its followers. */
 const FAILURE_DETECTORS: ReadonlySet<TimerName> = new Set(['electionTimeout', 'minimumElectionTimeout']);
-/** Delays up to this share of the election timeout, such as those of garbage collections, do not stretch it. */
+/** Delays up to this share of the election timeout, as from garbage collection, do not stretch it. */
 const TOLERATED_DELAY_SHARE = 1 / 10;
 const MAX_STRETCH = 4;
 
@@ -88,8 +88,8 @@ export class ChartTimers {
 
   /**
    * The factor by which election timeouts are longer now. If this server's own timers are late, the silence
-   * of its peers is weak evidence: their messages are probably delayed too. Stretching is safe, because leases
-   * rely only on a lower bound of these timeouts. @paper §5.6
+   * of its peers is weak evidence: their messages are probably delayed too. Stretching is safe, because
+   * leases rely only on a lower bound of these timeouts. @paper §5.6
    */
   #stretch(): number {
     const share = (this.#clock.recentDelayMs?.() ?? 0) / this.#lengths.electionTimeoutMs;

@@ -18,7 +18,7 @@ export interface Report {
 
 const ROUNDS_OF_KEYS = 5;
 
-/** The rows for the load of Kubernetes. A fixed rate follows the fastest load, so that it runs on warm code. */
+/** The load of Kubernetes. The fixed rate follows the fastest loads, so that it runs on warm code. */
 const KUBERNETES_ROWS = [
   'txn:64',
   'txn:256',

@@ -46,8 +46,8 @@ export class GrpcCaller {
   }
 
   /**
-   * Receives the response as fast as possible, and returns only its size. With `expectedBytes`, the call stays
-   * open until it has received that many bytes, and is then cancelled.
+   * Receives the response as fast as possible, and returns only its size. With `expectedBytes`, the call
+   * stays open until it has received that many bytes, and is then cancelled.
    */
   async call<Schema extends DescMessage>(
     path: string,

@@ -11,7 +11,7 @@ import { ServerHistory } from './server-history.ts';
 
 /** How often the leader is polled. An election timeout is longer than this, so no leader is missed. */
 const POLL_MS = 100;
-/** The interval while there is a leader and the node reports its changes. Polling is a cost of idle servers. */
+/** The interval while there is a leader whose loss the node would report. It saves idle CPU time. */
 const CALM_POLL_MS = 1000;
 
 export class ServerCounters {

@@ -45,7 +45,7 @@ it('the example of a test passes without a network', () => {
     },
   );
 
-  expect(stdout).toContain('# pass 1');
+  expect(stdout).toContain('# pass 2');
   expect(status).toBe(0);
 });
 

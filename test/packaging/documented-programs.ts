@@ -22,7 +22,7 @@ export function programsIn({ path: page, text }: SourceFile): readonly SourceFil
 
 /** Compiles the programs in a folder from which `raftchart` resolves. Returns the compiler's errors. */
 export function compilePrograms(folder: string, programs: readonly SourceFile[]): string {
-  for (const name of ['@types/node', '@statelyai/inspect', 'xstate']) linkPackage(folder, name);
+  for (const name of ['@types/node', '@statelyai/inspect', 'xstate', 'zod']) linkPackage(folder, name);
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
   for (const { path, text } of programs) {
     mkdirSync(dirname(join(folder, path)), { recursive: true });

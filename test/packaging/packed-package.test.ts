@@ -77,6 +77,20 @@ it('has CommonJS for loaders that cannot require ES modules, as that of Jest, an
   expect(packed.run(...words)).toBe('true true');
 });
 
+it('has a test cluster, also as CommonJS', () => {
+  const script = `
+    const { defineMachine, openMachine } = require('raftchart');
+    const echo = defineMachine({ name: 'echo', state: {}, commands: { say: (_, text) => text } });
+    require('raftchart/testing').testCluster({ machines: [echo] }).then(async (cluster) => {
+      console.log(await openMachine(cluster, echo).commands.say('hello'));
+      await cluster.close();
+    });`;
+
+  expect(packed.run('--no-experimental-require-module', '--input-type=commonjs', '--eval', script)).toBe(
+    'hello',
+  );
+});
+
 it('has the command line', () => {
   const { version } = JSON.parse(packed.files().find(({ path }) => path === 'package.json')?.text ?? '{}');
 

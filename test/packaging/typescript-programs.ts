@@ -13,6 +13,8 @@ const esModule = `${/```ts\n(import .*?)```/s.exec(readme)?.[1]}
 import * as everything from 'raftchart/node';
 // @ts-expect-error: a role is a string.
 export const role: number = node.status().role;
+// @ts-expect-error: a seat is a string.
+await commands.book({ seat: 7, guest: 'Ann' });
 console.log(typeof everything.openNode);
 `;
 export const commonJs = `import { step } from 'raftchart';

@@ -34,7 +34,7 @@ export interface StoredState {
 
 export class StateDraft {
   /** The new value of each changed key; undefined for a deletion. */
-  readonly changes = new Map<ByteString, Uint8Array | undefined>();
+  readonly changes: Map<ByteString, Uint8Array | undefined> = new Map();
   readonly stored: StoredState;
   access: 'write' | 'read' | 'ended';
 

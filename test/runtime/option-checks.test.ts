@@ -118,7 +118,7 @@ it('rejects where the function returns a promise', async () => {
   const calls = [
     openNode({ electionTimeoutMs: 1000 } as never),
     node.whileLeading(job, { maxBlocked: 900 } as never),
-    node.locks.request('a', { mode: 'shared' } as never, job),
+    node.locks.request('a', { steal: true } as never, job),
     node.close({ timeoutMs: '5' } as never),
     node.reconfigure([{ kind: 'addVoter', id: 'n2', adress: 'n2:1' } as never]),
   ];
@@ -127,7 +127,7 @@ it('rejects where the function returns a promise', async () => {
   expect(messages).toEqual([
     expect.stringContaining('Did you mean timers.electionTimeoutMs?'),
     expect.stringContaining('Did you mean maxBlockedMs?'),
-    expect.stringContaining('The options are ttlMs, signal, ifAvailable.'),
+    expect.stringContaining('The options are mode, ttlMs, signal, ifAvailable.'),
     expect.stringContaining('Cannot use "5" as close.timeoutMs'),
     expect.stringContaining('Did you mean address?'),
   ]);

@@ -232,16 +232,6 @@ it('a wildcard gets the undeclared events that a custom action sends', () => {
   expect(verdictOf(given)).toMatch(/^UNSAFE.*Abort/s);
 });
 
-it('a verdict names a comparison of objects by identity', () => {
-  const plans = [{ price: 1 }];
-  const picking = createMachine({
-    context: { plan: plans[0] },
-    on: { Check: { guard: ({ context }) => plans.includes(context.plan as { price: number }) } },
-  });
-
-  expect(verdictOf(system({ actors: { picking } }))).toMatch(/`plans.includes.* from an equal copy/);
-});
-
 it('a custom action whose helper overwrites fields of the context is rejected', () => {
   const fill = (form: { age: number }) => Object.assign(form, { age: 1 });
   const filling = createMachine({

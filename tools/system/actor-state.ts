@@ -54,6 +54,8 @@ export interface ActorState extends SnapshotData {
   readonly timers: readonly Timer[];
   /** Parents come before their children. */
   readonly children: readonly ChildState[];
+  /** Tells states apart that differ only in the identity of objects, if the system may depend on that. */
+  readonly aliases?: readonly number[];
 }
 
 export const unstarted = (actor: string): ActorState => ({

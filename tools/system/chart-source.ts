@@ -13,6 +13,11 @@ import { keysOfTransition } from './transition-name.ts';
 
 export type { Lines };
 
+export interface Output {
+  readonly type: ts.Type | null;
+  readonly isNeverEmpty: boolean;
+}
+
 export class SystemSource {
   readonly syntax: Syntax;
   /** The calls of `system()` in the file. */
@@ -57,7 +62,7 @@ export class SystemSource {
    * The types with which the promise `src` of a machine may resolve: that in `setup()`, and those in
    * `provide()`. Empty if they are unknown.
    */
-  outputsOf(actor: string, machine: AnyStateMachine, src: string): readonly ts.Type[] {
+  outputsOf(actor: string, machine: AnyStateMachine, src: string): readonly Output[] {
     const { syntax } = this;
     const [, index, id] = /^xstate\.invoke\.(\d+)\.(.*)/.exec(src) ?? [];
     const inline = (state: readonly string[]) =>
@@ -70,19 +75,20 @@ export class SystemSource {
     return written.flatMap((node) => (node && this.#outputOf(node)) ?? []);
   }
 
-  #outputOf(written: ts.Node): ts.Type | undefined {
+  #outputOf(written: ts.Node): Output | undefined {
     const { checker } = this.syntax;
     const call = [...this.syntax.reachableFrom(written)].find((node) => asyncLogic.includes(calleeOf(node)));
     if (call === undefined || !ts.isCallExpression(call)) return undefined;
     const [declared] = call.typeArguments ?? [];
-    if (declared !== undefined) return checker.getTypeFromTypeNode(declared);
+    const isNeverEmpty = returnsFilledLiteral(call.arguments[0]);
+    if (declared !== undefined) return { type: checker.getTypeFromTypeNode(declared), isNeverEmpty };
     if (calleeOf(call) !== 'fromPromise') return undefined;
     const [signature] = call.arguments[0]
       ? checker.getTypeAtLocation(call.arguments[0]).getCallSignatures()
       : [];
     const type = signature && checker.getAwaitedType(signature.getReturnType());
     // A placeholder that only throws says nothing about the promise that replaces it.
-    return type && type.flags & ts.TypeFlags.Never ? undefined : type;
+    return type === undefined || type.flags & ts.TypeFlags.Never ? undefined : { type, isNeverEmpty };
   }
 
   /**
@@ -165,5 +171,14 @@ export class SystemSource {
 
 const isCallOf = (node: ts.Node, name: string): node is ts.CallExpression =>
   ts.isCallExpression(node) && calleeOf(node) === name;
+
+/** True for `async () => ({ name: 'ann' })`, which names no variable and has no empty string. */
+function returnsFilledLiteral(code: ts.Node | undefined): boolean {
+  const mayBeEmpty = (node: ts.Node) =>
+    ts.isIdentifier(node)
+      ? !(ts.isPropertyAssignment(node.parent) && node.parent.name === node)
+      : /^(''|""|``|null)$/.test(node.getText());
+  return code !== undefined && ts.isArrowFunction(code) && !descendantsOf(code.body).some(mayBeEmpty);
+}
 
 const statesAt = (path: readonly string[]) => path.flatMap((name) => ['states', name]);

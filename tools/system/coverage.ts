@@ -1,6 +1,6 @@
 /** Finds the parts of the charts, and the properties, that a search never exercised. */
 
-import type { AnyStateMachine, AnyTransitionDefinition } from 'xstate';
+import type { AnyStateMachine, AnyStateNode, AnyTransitionDefinition, StateValue } from 'xstate';
 import { nodesOf } from './machine-nodes.ts';
 import type { InputBounds } from './outside-events.ts';
 import type { SearchResult } from './search/search-system.ts';
@@ -17,6 +17,8 @@ export interface Coverage {
   readonly untaken: readonly UntakenTransition[];
   /** The event types that a chart handles, but on which it never took a transition. */
   readonly unusedEvents: readonly { readonly actor: string; readonly type: string }[];
+  /** The states that were entered, but always left within the same step. */
+  readonly transient: readonly AnyStateNode[];
   /** The titles of the `leadsTo` properties whose first condition never held. */
   readonly vacuous: readonly string[];
 }
@@ -29,7 +31,13 @@ export function coverageOf({ model: { graph }, obligations }: SearchResult, inpu
   for (const [actor, machines] of inputs.machines)
     for (const machine of machines) owners.set(machine, owners.get(machine) ?? actor);
   const charts = [...owners].map(([machine, actor]) => ({ actor, all: transitionsOf(machine) }));
+  const locals = [...steps].flatMap(({ result: { after } }) => [after, ...after.children]);
+  const stable = new Set(locals.flatMap(({ value }) => keysIn(value ?? {})));
+  const entered = new Set([...taken].flatMap(({ target = [] }) => target.flatMap(withInitial)));
   return {
+    transient: [...entered].filter(
+      ({ key, parent, type }) => parent && type !== 'history' && !stable.has(key),
+    ),
     transitions: charts.reduce((sum, { all }) => sum + all.length, 0),
     untaken: charts.flatMap(({ actor, all }) =>
       all.filter((transition) => !taken.has(transition)).map((transition) => ({ actor, transition })),
@@ -42,6 +50,17 @@ export function coverageOf({ model: { graph }, obligations }: SearchResult, inpu
     ),
     vacuous: obligations.filter(({ isTriggered }) => !isTriggered).map(({ title }) => title),
   };
+}
+
+const keysIn = (value: StateValue): readonly string[] =>
+  typeof value === 'string'
+    ? [value]
+    : Object.entries(value).flatMap(([key, inner = {}]) => [key, ...keysIn(inner)]);
+
+/** The states that a transition to this one enters. */
+function withInitial(node: AnyStateNode): readonly AnyStateNode[] {
+  const entered = node.type === 'compound' ? node.initial.target : Object.values(node.states);
+  return [node, ...entered.flatMap(withInitial)];
 }
 
 const transitionsOf = ({ root }: AnyStateMachine): readonly AnyTransitionDefinition[] =>

@@ -18,7 +18,8 @@ function formOf(value: unknown, arranged: (parts: string[]) => readonly string[]
   if (value instanceof Set) return `Set(${arranged([...value].map(inner)).join()})`;
   if (value instanceof Map) return `Map(${arranged([...value].map(inner)).join()})`;
   const fields = Object.entries(value).map(([key, part]) => `${JSON.stringify(key)}:${inner(part)}`);
-  const kind = value instanceof Error ? inner([value.name, value.message, value.cause]) : '';
+  const kind =
+    value instanceof Error ? inner([value.constructor.name, value.name, value.message, value.cause]) : '';
   return `${value instanceof Uint8Array ? 'Bytes' : kind}{${arranged(fields).join()}}`;
 }
 

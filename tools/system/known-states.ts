@@ -13,7 +13,8 @@ export class UnknownState extends Error {
 
   constructor(asked: string, known: readonly string[]) {
     super(`the state '${asked}', which the chart does not have`);
-    this.fix = adviceFor(asked, known);
+    const nested = known.find((path) => path.endsWith(`.${asked}`));
+    this.fix = adviceFor(nested ?? asked, known);
   }
 }
 

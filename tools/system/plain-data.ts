@@ -24,7 +24,6 @@ const plain = new WeakSet<object>();
 export function toData<Value>(value: Value, placeholderOf: (actor: object) => ActorPlaceholder): Value {
   const ancestors = new Set<object>();
   const convert = (part: unknown): unknown => {
-    if (typeof part === 'symbol') return opaquePlaceholder('a symbol');
     if (!isObject(part) || plain.has(part)) return part;
     const origin = originOf(part);
     if (origin !== undefined) return opaquePlaceholder(origin);

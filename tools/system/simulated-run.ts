@@ -28,6 +28,9 @@ const runLengthFactor = 20;
 /** Ends a run in which short timers repeat beside a long one, or in which no time passes. */
 const maxEvents = 10_000;
 
+/** Ends a run in which timers pile up, because each of its steps is new and slower than the last. */
+const maxTimers = 16;
+
 export class SimulatedRun {
   readonly steps: RunStep[] = [];
   readonly random: SeededRandom;
@@ -113,7 +116,7 @@ export class SimulatedRun {
     if (target !== control || emitted.length > 0 || event.kind !== 'outside')
       this.steps.push({ ...runStepOf(step.result), timeMs: Math.round(this.#nowMs) });
     this.violation = finding?.violation ?? null;
-    this.#control = target;
+    this.#control = step.result.after.timers.length > maxTimers ? null : target;
     this.#follow(step);
   }
 

@@ -5,8 +5,9 @@ import { inputAfterCrash, inputOf } from './actor-input.ts';
 import { ActorRunner, type ActorStep, type Emitted } from './actor-runner.ts';
 import type { ActorState } from './actor-state.ts';
 import { snapshotOf } from './actor-tree.ts';
+import { Aliases } from './aliases.ts';
 import { exactForm } from './exact-form.ts';
-import { externalEventsIn, outsideEventsOf } from './outside-events.ts';
+import { analysisOf, externalEventsIn } from './outside-events.ts';
 import type { System } from './system.ts';
 import type { Message, SystemEvent } from './system-event.ts';
 import { adviceFor, SystemMistake } from './system-mistake.ts';
@@ -31,10 +32,11 @@ export interface Behaviour {
 export class SystemBehaviour implements Behaviour {
   readonly #given: System;
   readonly #runners: ReadonlyMap<string, ActorRunner>;
+  readonly #aliases: Aliases | null;
 
   /** Throws a `SystemMistake` if the external events are unknown, or if the charts are impure. */
   constructor(given: System) {
-    outsideEventsOf(given);
+    this.#aliases = analysisOf(given).comparesObjects ? new Aliases() : null;
     this.#given = given;
     this.#runners = new Map(
       Object.entries(given.actors).map(([name, machine]) => [name, new ActorRunner(name, machine)]),
@@ -44,7 +46,8 @@ export class SystemBehaviour implements Behaviour {
   /** Runs the step twice, because the search caches its result. */
   step(before: ActorState, event: SystemEvent): SystemStep {
     const step = this.#take(before, event);
-    if (formOf(this.#take(before, event)) !== formOf(step)) {
+    const again = this.#take(before, event);
+    if (formOf(again) !== formOf(step)) {
       const type = 'event' in event ? event.event.type : event.kind;
       throw new SystemMistake(
         `'${before.actor}' is not deterministic on '${type}': it depends on state outside its context, ` +
@@ -53,7 +56,8 @@ export class SystemBehaviour implements Behaviour {
       );
     }
     const sent = step.emitted.filter(({ to }) => to !== undefined).map((one) => this.#messageOf(before, one));
-    return { ...step, before, event, sent };
+    const aliases = this.#aliases?.of(step.after, again.after);
+    return { ...step, before, event, sent, ...(aliases && { after: { ...step.after, aliases } }) };
   }
 
   eventsIn(local: ActorState): readonly SystemEvent[] {

@@ -48,7 +48,7 @@ export class Properties {
     this.#until = new Condition('until', (now) => Boolean(until(now)), snapshots);
     this.leadsTo = Object.entries(leadsTo).map(([title, [trigger, goal]]) => ({
       trigger: predicate(title, trigger),
-      goal: predicate(title, goal),
+      goal: predicate(`${title} (its second condition)`, goal),
     }));
   }
 

@@ -31,10 +31,13 @@ export function rejectImpureSource(syntax: Syntax, code: SystemCode, flow: DataF
       .before([...flow.observed, ...flow.decisions.flatMap(({ terms }) => terms)])
       .map(({ location }) => location),
   );
-  rejectChangedContext(syntax, code, relevant);
+  rejectChangedContext(syntax, code, new Set([...relevant, ...flow.accesses.map(({ name }) => name)]));
   rejectSharedState(syntax, code);
-  for (const node of [...code.step, ...code.property])
-    if (isNondeterministic(node) && relevant.has(node)) rejectCompared(flow, node);
+  for (const node of [...code.step, ...code.property].filter((each) => relevant.has(each))) {
+    if (isNondeterministic(node)) rejectCompared(flow, node);
+    else if (flow.terms.readsForeignState(node))
+      throw new SystemMistake(`${quote(node)} reads state outside the context.`, passAsEventField);
+  }
 }
 
 const mutators =
@@ -67,7 +70,8 @@ function rejectChangedContext(syntax: Syntax, code: SystemCode, relevant: Readon
     if (written === undefined || depth > 20) return undefined;
     const node = ts.isVariableDeclaration(written) || ts.isParameter(written) ? written : unwrapped(written);
     const name = fieldNameOf(node);
-    if (name === 'context' && isArgumentOfAction(syntax, node)) return [];
+    // The `input` of a promise is usually a part of the context.
+    if ((name === 'context' || name === 'input') && isArgumentOfAction(syntax, node)) return [];
     const paths = originsOf(syntax, node, calls).map((origin) => pathOf(origin, depth + 1));
     const path = paths.find((each) => each !== undefined);
     return path && (name === undefined ? path : [...path, name]);

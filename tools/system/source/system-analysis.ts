@@ -4,11 +4,11 @@ import { ts } from 'ts-morph';
 import { SystemSource } from '../chart-source.ts';
 import { DataFlow } from './data-flow.ts';
 import { type Senders, sendersIn } from './event-use.ts';
-import { type FieldUse, useOf } from './field-use.ts';
+import { type FieldUse, isRelation, useOf } from './field-use.ts';
 import { rejectImpureSource } from './impure-source.ts';
-import { unwrapped } from './syntax.ts';
+import { isMember, unwrapped } from './syntax.ts';
 import { codeOfSystem, type SystemCode } from './system-code.ts';
-import { constantTerm, Flow, type Term } from './terms.ts';
+import { constantTerm, Flow, isConstant, isLiteral, type Term } from './terms.ts';
 
 const ofBrowser = /^(window|document|location|navigator|(local|session)Storage)$/;
 
@@ -35,8 +35,12 @@ export class SystemAnalysis {
 
   /** The environment variables that the machines read. A verdict holds only for their present values. */
   get variables(): readonly string[] {
-    const read = [...this.code.step].filter(ts.isPropertyAccessExpression).map((node) => node.getText());
-    return [...new Set(read.filter((text) => /^(process|import\.meta)\.env\.\w+$/.test(text)))];
+    const read = [...this.code.step]
+      .filter(
+        (node) => ts.isPropertyAccessExpression(node) && /^(process|import\.meta)\.env$/.test(node.getText()),
+      )
+      .map((node) => (ts.isVariableDeclaration(node.parent) ? node : node.parent).getText());
+    return [...new Set(read)];
   }
 
   /**
@@ -55,13 +59,41 @@ export class SystemAnalysis {
     return new Map(names.filter(isRead).map((name) => [name.text, name.parent]));
   }
 
-  /** The code that may compare objects by identity, which states do not record. */
-  get identityTests(): readonly ts.Node[] {
-    const isObject = (terms: readonly Term[]) =>
-      this.#flow.before(terms).some(({ flow }) => flow === Flow.Inside);
+  /** True if the code may tell an object from an equal copy. */
+  get comparesObjects(): boolean {
+    const isObject = ({ location, flow }: Term) =>
+      flow === Flow.Inside ||
+      (flow === 0 &&
+        [ts.isObjectLiteralExpression, ts.isArrayLiteralExpression].some((kind) =>
+          isLiteral(location, kind),
+        ));
     return this.#flow.decisions
-      .filter(({ kind, terms, others }) => kind === 'equality' && isObject(others) && isObject(terms))
-      .map(({ node }) => node);
+      .filter((decision) => decision.kind === 'equality' && isRelation(decision))
+      .some(({ terms, others }) => [terms, others].every((side) => this.#flow.before(side).some(isObject)));
+  }
+
+  /** For each name of a field, code that tests if its value equals something other than null. */
+  get equalityTests(): ReadonlyMap<unknown, ts.Node> {
+    const isPresence = ({ location }: Term) => isConstant(location) && !location.constant;
+    return new Map(
+      this.#flow.decisions
+        .filter(({ kind, others }) => kind === 'equality' && !others.every(isPresence))
+        .flatMap(({ terms, node }) =>
+          this.#flow
+            .before(terms)
+            .flatMap(({ location, flow }) => (flow === 0 ? [[location, node] as const] : [])),
+        ),
+    );
+  }
+
+  /** The words with which the properties may name states, as in `matches({ form: 'editing.dirty' })`. */
+  get namesInProperties(): ReadonlySet<string> {
+    const words = [...this.code.property].filter(ts.isStringLiteralLike);
+    return new Set(
+      words
+        .filter((word) => !(isMember(word.parent) && word.parent.name === word))
+        .flatMap(({ text }) => text.split('.')),
+    );
   }
 
   useOf(path: readonly string[]): FieldUse {
@@ -72,7 +104,7 @@ export class SystemAnalysis {
 
   #addConstants(field: string, value: unknown): void {
     if (typeof value !== 'object' || value === null) this.#flow.add(field, [constantTerm(value)]);
-    else if (Array.isArray(value) || value instanceof Set)
+    else if (Array.isArray(value) || value instanceof Set || value instanceof Map)
       for (const item of value) this.#addConstants(field, item);
     else for (const [name, part] of Object.entries(value)) this.#addConstants(name, part);
   }

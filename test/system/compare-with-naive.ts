@@ -19,9 +19,9 @@ export function compareWithNaive(seed: number): readonly Comparison[] {
   const { given: bare, behaviour } = randomSystem(random);
   const given = { ...bare, ...randomBounds(random, Object.keys(bare.actors)) } as System;
   const naive = new NaiveExplorer({ given, behaviour });
-  const verdictWith = (properties: object): Comparison['actual'] => {
+  const verdictWith = (properties: object, maxStates = 400): Comparison['actual'] => {
     // The first search would finish most of these systems, and leave the accelerated one untested.
-    const limits = { maxStates: 400, quickStates: random.pick([1, 1, 30]) };
+    const limits = { maxStates, quickStates: random.pick([1, 1, 30]) };
     const found = searchSystem({ ...given, ...properties }, behaviour, limits);
     if (found.counterexample !== null) return 'unsafe';
     return isExhaustive(found) ? 'safe' : 'open';
@@ -35,13 +35,16 @@ interface Subject {
   readonly given: System;
   readonly naive: NaiveExplorer;
   readonly random: SeededRandom;
-  readonly verdictWith: (properties: object) => Comparison['actual'];
+  readonly verdictWith: (properties: object, maxStates?: number) => Comparison['actual'];
 }
 
 /** A random condition rarely lies at the border of what is reachable. These two always do. */
-function compareSafety({ naive, random, verdictWith }: Subject): readonly Comparison[] {
-  const never = (happens: (step: string) => boolean) =>
-    verdictWith({ never: { it: (now: Locals, before: Locals) => happens(textOfStep(now, before)) } });
+function compareSafety({ given, naive, random, verdictWith }: Subject): readonly Comparison[] {
+  const never = (happens: (step: string) => boolean, maxStates?: number) =>
+    verdictWith(
+      { never: { it: (now: Locals, before: Locals) => happens(textOfStep(now, before)) } },
+      maxStates,
+    );
   const steps = [...naive.steps];
   const late = random.pick(steps.slice(-Math.ceil(steps.length / 3)));
   const reachable = {
@@ -56,14 +59,20 @@ function compareSafety({ naive, random, verdictWith }: Subject): readonly Compar
     return !naive.steps.has(step);
   });
   const actual = verdict === 'safe' && unchecked.size > 0 ? 'incomplete' : verdict;
-  return [reachable, { property: 'never', expected: 'safe', actual }];
+  const all = [reachable, { property: 'never', expected: 'safe', actual } as const];
+  // A search of FIFO links that reaches its limit falls back on unordered ones, whose violations prove nothing.
+  const isFifo = given.network?.order === 'fifo';
+  const isRefuted = isFifo && never((step) => !naive.steps.has(step), random.between(3, 12)) === 'unsafe';
+  return isRefuted ? [{ property: 'never', expected: 'safe', actual: 'unsafe' }] : all;
 }
 
 function compareLiveness({ given, naive, random, verdictWith }: Subject): readonly Comparison[] {
   const names = Object.keys(given.actors);
-  const [one, other] = [random.pick(names), random.pick(names)];
+  const awaitsTimers = random.chance(0.3);
+  const [one, other] = [random.pick(names), awaitsTimers ? 'ann' : random.pick(names)];
   const trigger = randomCondition(random, one, 0.4);
-  const goal = randomCondition(random, other, 0.7);
+  const hasFinished = ({ [other]: local }: Locals) => local?.timers.length === 0;
+  const goal = awaitsTimers ? hasFinished : randomCondition(random, other, 0.7);
   const property = { trigger, goal, readByBoth: one === other ? [one] : [] };
   const synchrony = random.pick(['eventual', 'none']);
   const isViolated = naive.violates({ ...property, isTimely: synchrony === 'eventual' });

@@ -62,7 +62,8 @@ const maxNodesIfIncomplete = 50;
 const nameOf = ({ to, event }: Message) => `${event.from}>${to} ${event.type}`;
 const linkOf = ({ to, event }: Message) => `${event.from}>${to}`;
 
-const textOfLocal = ({ value, status, context }: ActorState) => `${value} ${status} ${context.peer},`;
+const textOfLocal = ({ value, status, context, timers }: ActorState) =>
+  `${value} ${status} ${context.peer} ${timers.map(({ id }) => id)},`;
 
 function textOfLocals(locals: Locals): string {
   let text = '';

@@ -35,31 +35,102 @@ export interface RandomSystem {
   readonly behaviour: Behaviour;
 }
 
+/**
+ * What all tables of a system have in common. Rules that are drawn independently hardly ever add up to a
+ * counter or a heartbeat, on which some reductions depend (swarm testing: Groce et al. 2012).
+ */
+interface Style {
+  readonly timers: readonly string[];
+  readonly maxStates: number;
+  readonly types: readonly string[];
+  /** How many messages a rule may send. */
+  readonly counts: readonly number[];
+  /** A chain counts its inputs, and a ring does so without end. */
+  readonly shapes: readonly ('any' | 'acyclic' | 'chain' | 'ring')[];
+  /**
+   * A heartbeat restarts itself. A watchdog is restarted by each message, and leads to the last state. In a
+   * race, timers start often and are never cancelled.
+   */
+  readonly timing: 'random' | 'heartbeat' | 'watchdog' | 'race';
+  readonly crashes: number;
+  /** The probability that a state handles the external event. */
+  readonly external: number;
+  readonly drift: number | null;
+  readonly network: Network;
+  /** In what the hub differs. The naive explorer would not finish if all actors were complex. */
+  readonly hub?: Partial<Style>;
+}
+
+function randomStyle(random: SeededRandom, hasTwins: boolean): Style {
+  const plain: Style = {
+    // Three actors must be simpler than two, or the naive explorer would rarely finish.
+    timers: random.pick(
+      hasTwins ? [[], [], [], ['short']] : [[], ['short'], ['short', 'long'], ['short', 'long']],
+    ),
+    maxStates: hasTwins ? 3 : 4,
+    types: ['Ping', 'Pong'],
+    counts: [0, 0, 0, 1, 1, 2],
+    shapes: ['any', 'acyclic'],
+    timing: 'random',
+    crashes: random.chance(hasTwins ? 0.15 : 0.3) ? 1 : 0,
+    external: 0.2,
+    drift: random.chance(0.1) ? random.pick([0, 0.5]) : null,
+    network: randomNetwork(random),
+  };
+  const quiet = {
+    ...plain,
+    timers: [],
+    crashes: 0,
+    drift: null,
+    network: random.pick([{}, {}, { loss: 0 }]),
+  };
+  const chains = { ...quiet, shapes: ['chain'], counts: [0, 1, 1], external: 0.5 } as const;
+  if (hasTwins) return random.pick<Style>([plain, chains]);
+  const hub = { timers: [], maxStates: 2, external: 0 };
+  const timed = { ...quiet, timers: ['short'], types: ['Ping'], counts: [0], external: 0, hub };
+  const race = { ...timed, timing: 'race', shapes: ['chain'], network: { loss: 0 } } as const;
+  return random.pick<Style>([
+    plain,
+    plain,
+    { ...chains, shapes: ['acyclic'], counts: [1, 2], external: 0, network: { order: 'fifo', loss: 0 } },
+    { ...chains, types: ['Ping'], counts: [0, 1, 2] },
+    {
+      ...quiet,
+      counts: [0, 1, 2],
+      shapes: ['acyclic'],
+      maxStates: 3,
+      crashes: 1,
+      external: 0,
+      hub: { counts: [2], maxStates: 2 },
+    },
+    { ...timed, timing: 'heartbeat', counts: [0, 0, 1] },
+    { ...timed, timing: 'watchdog', counts: [0, 1], shapes: ['ring'], hub: { ...hub, counts: [1] } },
+    { ...race, timers: ['short', 'long'], maxStates: 3, external: 1, drift: 0 },
+    { ...race, timers: ['long'], maxStates: 2, drift: 0.5, hub: { timers: ['short'] } },
+  ]);
+}
+
 /** A hub and one or two peers. The peers share a table, and usually nothing tells them apart. */
 export function randomSystem(random: SeededRandom): RandomSystem {
-  const hasTwins = random.chance(0.55);
+  const hasTwins = random.chance(0.4);
   const peers = hasTwins ? ['ann', 'bob'] : ['ann'];
-  // Three actors must be simpler than two, or the naive explorer would rarely finish.
-  const timers = random.pick(
-    hasTwins ? [[], [], [], ['short']] : [[], ['short'], ['short', 'long'], ['short', 'long']],
-  );
-  const size = { timers, maxStates: hasTwins ? 3 : 4 };
-  const hub = randomTable(random, size, [
+  const style = randomStyle(random, hasTwins);
+  const hub = randomTable(random, { ...style, ...style.hub }, [
     'sender',
     'remembered',
     'all',
     ...(random.chance(0.2) ? ['ann', 'ann'] : []),
   ]);
-  const peer = randomTable(random, size, ['hub', 'hub', 'sender']);
+  const peer = randomTable(random, style, ['hub', 'hub', 'sender']);
   const tables = new Map([['hub', hub], ...peers.map((name) => [name, peer] as const)]);
-  const crashes = random.chance(hasTwins ? 0.15 : 0.3) ? 1 : 0;
+  const { crashes, drift, network } = style;
   const given: System = {
     // The search only compares machines, to guess which actors are interchangeable.
     actors: Object.fromEntries(tables) as unknown as Record<string, AnyStateMachine>,
-    network: randomNetwork(random),
+    network,
     crashes,
     staysDown: crashes === 0 ? [] : random.pick([[], ['hub'], ['ann'], peers]),
-    ...(random.chance(0.2) && { clocks: { drift: random.pick([0, 0.5]) } }),
+    ...(drift !== null && { clocks: { drift } }),
   };
   return { given, behaviour: new TableBehaviour(given, tables) };
 }
@@ -72,36 +143,62 @@ function randomNetwork(random: SeededRandom): Network {
   };
 }
 
-function randomTable(
-  random: SeededRandom,
-  { timers, maxStates }: { readonly timers: readonly string[]; readonly maxStates: number },
-  receivers: readonly string[],
-): Table {
-  const states = values.slice(0, random.between(2, maxStates));
-  const isAcyclic = random.chance(0.5);
-  const ruleIn = (state: number): Rule => ({
-    target: random.pick(isAcyclic ? states.slice(Math.min(state + 1, states.length - 1)) : states),
-    sends: Array.from({ length: random.pick([0, 0, 0, 1, 1, 2]) }, () => [
-      random.pick(['Ping', 'Pong']),
+function randomTable(random: SeededRandom, style: Style, receivers: readonly string[]): Table {
+  const { timers, timing, types } = style;
+  const shape = random.pick(style.shapes);
+  const minStates = shape === 'chain' || shape === 'ring' ? Math.min(3, style.maxStates) : 2;
+  const states = values.slice(0, random.between(minStates, style.maxStates));
+  const last = states.length - 1;
+  const targetsOf = (state: number, trigger: string) => {
+    if (timing === 'watchdog' && trigger === 'short') return [states[last] as string];
+    if (shape === 'ring') return [states[(state + 1) % last] as string];
+    return shape === 'any'
+      ? states
+      : states.slice(Math.min(state + 1, last), shape === 'chain' ? state + 2 : undefined);
+  };
+  const startsOf = (trigger: string) => {
+    if (timing === 'heartbeat') return trigger === 'start' || trigger === 'short' ? timers : [];
+    if (timing === 'watchdog') return trigger === 'short' ? [] : timers;
+    return timers.filter(() => random.chance(timing === 'race' ? 0.65 : 0.35));
+  };
+  const ruleFor = (state: number, trigger: string): Rule => ({
+    target: random.pick(targetsOf(state, trigger)),
+    sends: Array.from({ length: random.pick(style.counts) }, () => [
+      random.pick(types),
       random.pick(receivers),
     ]),
     remembersSender: random.chance(0.3),
-    starts: timers.filter(() => random.chance(0.35)),
-    cancels: timers.filter(() => random.chance(0.2)),
+    starts: startsOf(trigger),
+    cancels: timers.filter(() => timing === 'random' && random.chance(0.2)),
   });
   // The hub always starts with a message, or many systems would do nothing.
-  const first = ruleIn(0);
-  const sends = receivers.includes('all') ? [['Ping', receivers.at(-1) as string] as const] : first.sends;
-  const rules = new Map<string, Rule>([['s0 start', { ...first, sends, target: 's0' }]]);
+  const first = ruleFor(0, 'start');
+  const opening = receivers.includes('all') ? [['Ping', receivers.at(-1) as string] as const] : [];
+  const rules = new Map<string, Rule>([
+    [
+      's0 start',
+      {
+        ...first,
+        sends: [...opening, ...first.sends.slice(timing === 'watchdog' ? 0 : opening.length)],
+        target: 's0',
+      },
+    ],
+  ]);
+  const chanceOf = (trigger: string) => {
+    if (trigger === 'Go') return style.external;
+    return types.length === 1 || (timing !== 'random' && timers.includes(trigger)) ? 1 : 0.65;
+  };
+  const lasting = timing === 'heartbeat' ? timers : [];
   for (const [index, state] of states.entries()) {
-    if (isAcyclic && index === states.length - 1) break;
-    for (const trigger of ['Ping', 'Pong', 'Go', resolved, rejected, ...timers])
-      if (random.chance(trigger === 'Go' ? 0.2 : 0.65)) rules.set(`${state} ${trigger}`, ruleIn(index));
+    const triggers =
+      shape === 'any' || index < last ? [...types, 'Go', resolved, rejected, ...timers] : lasting;
+    for (const trigger of triggers)
+      if (random.chance(chanceOf(trigger))) rules.set(`${state} ${trigger}`, ruleFor(index, trigger));
   }
   return {
     rules,
     // Even durations, so that a drift of one half gives whole milliseconds.
-    delays: { short: 2, long: random.pick([2, 4, 6]) },
+    delays: { short: 2, long: timing === 'race' ? 4 : random.pick([2, 4, 6]) },
     calling: random.chance(0.2) ? random.pick(states) : null,
     named: random.chance(0.08) ? 'ann' : null,
   };

@@ -60,7 +60,7 @@ function compareSafety({ given, naive, random, verdictWith }: Subject): readonly
   });
   const actual = verdict === 'safe' && unchecked.size > 0 ? 'incomplete' : verdict;
   const all = [reachable, { property: 'never', expected: 'safe', actual } as const];
-  // A search of FIFO links that reaches its limit falls back on unordered ones, whose violations prove nothing.
+  // At its limit, a search of FIFO links falls back on unordered ones, whose violations prove nothing.
   const isFifo = given.network?.order === 'fifo';
   const isRefuted = isFifo && never((step) => !naive.steps.has(step), random.between(3, 12)) === 'unsafe';
   return isRefuted ? [{ property: 'never', expected: 'safe', actual: 'unsafe' }] : all;

@@ -20,6 +20,9 @@ import {
   snapshotName,
 } from './snapshot-format.ts';
 
+/** Reads are synchronous, so all readers share this. A buffer per block would cause many collections. */
+const blockBuffer = Buffer.allocUnsafe(BLOCK_BYTES + CHECKSUM_BYTES);
+
 export class SnapshotReader {
   readonly path: string;
   readonly #files: FileSystem;
@@ -67,8 +70,7 @@ export class SnapshotReader {
         actual: `${fileBytes - offset} bytes more`,
       });
     }
-    for (let offset = 0; offset < header.metadata.bytes; )
-      offset += this.read(offset, MAX_SNAPSHOT_READ_BYTES).length;
+    for (let block = 0; block * BLOCK_BYTES < header.metadata.bytes; block += 1) this.#block(block);
   }
 
   /** Returns at most 1 MiB. */
@@ -96,12 +98,13 @@ export class SnapshotReader {
     this.#files.close(this.#file);
   }
 
+  /** The result is valid until the next call, on any reader. */
   #block(block: number): Buffer {
     const { path } = this;
     const { metadata, headerBytes } = this.#header;
     const offset = blockOffset(headerBytes, block);
     const dataBytes = Math.min(BLOCK_BYTES, metadata.bytes - block * BLOCK_BYTES);
-    const bytes = Buffer.allocUnsafe(dataBytes + CHECKSUM_BYTES);
+    const bytes = blockBuffer.subarray(0, dataBytes + CHECKSUM_BYTES);
     const read = this.#readAt(bytes, offset);
     const whole = `block ${block} of ${Math.ceil(metadata.bytes / BLOCK_BYTES)}`;
     if (read < bytes.length) {

@@ -10,12 +10,13 @@ import { SharedStore, StoreRefusal } from '../../runtime/shared/shared-store.ts'
 import { createTable } from '../../runtime/tables/create-table.ts';
 import { dropTable } from '../../runtime/tables/drop-table.ts';
 import { HostTables } from '../../runtime/tables/host-tables.ts';
+import { DIRECTORY } from '../../runtime/tables/join.ts';
 import { changeIf, putState } from '../../runtime/tables/shard-state.ts';
 import { openTable, type Table } from '../../runtime/tables/table.ts';
 import { addMigration, planMove, type TableRecord } from '../../runtime/tables/table-record.ts';
 import { tablesStatus } from '../../runtime/tables/tables-status.ts';
 import { newDirectory } from '../new-directory.ts';
-import { OpenedHosts } from './opened-hosts.ts';
+import { OpenedHosts, whenPossible } from './opened-hosts.ts';
 
 const sharedHosts = OpenedHosts.forFile();
 const byRange = { splitBy: 'range', keepTogether: '/' } as const;
@@ -167,6 +168,27 @@ describe('the tables of stopped hosts', () => {
     expect(await contentOf(await openTable(host, 'recovered', byRange))).toEqual(before);
     expect(partial).toEqual({ keys: 199, missing: [{ from: 'c', to: null }] });
     expect(listing()).toEqual(untouched);
+  });
+
+  it('are saved from a host whose directory is damaged, and assigned by the files of another', async () => {
+    const hosts = await OpenedHosts.open();
+    const [[shop], [other]] = [await hosts.table('shop', byRange), await hosts.table('toys', byRange)];
+    await whenPossible(() => shop.split('b'));
+    for (const table of [shop, other]) await whenPossible(() => table.move('b', ['h1']));
+    await Promise.all([fill(shop, [...'ab']), fill(other, [...'bc'], 'other')]);
+    const [before, directory] = [await contentOf(shop), hosts.host('h1').openNodes.get(DIRECTORY)];
+    directory?.trigger({ type: 'CompactionRequested' });
+    await expect.poll(() => directory?.status().snapshotIndex).toBeGreaterThan(0);
+    await hosts.close();
+    const snapshots = join(hosts.dataDirOf('h1'), 'group-1');
+    for (const name of readdirSync(snapshots))
+      if (name.endsWith('.snapshot')) writeFileSync(join(snapshots, name), 'damaged');
+    const [one, two, host] = [await saved(hosts, 'h1'), await saved(hosts, 'h2'), sharedHosts().host('h1')];
+
+    await expect(restoreTable(host, 'assigned', [one])).rejects.toThrow('had lost the directory');
+    await restoreTable(host, 'assigned', [one, two, await saved(hosts, 'h3')]);
+
+    expect(await contentOf(await openTable(host, 'assigned', byRange))).toEqual(before);
   });
 
   it('include a key range that was sealed, and that no target has taken over', async () => {

@@ -10,7 +10,7 @@ import { ByteReader } from '../../../store/byte-reader.ts';
 import type { ByteString } from '../../../store/byte-string.ts';
 import { ByteWriter } from '../../../store/byte-writer.ts';
 import { shardKeyOfRow } from '../../../tables/shard-state.ts';
-import { copiesOf, type ShardRange, type TableRecord } from '../../../tables/table-record.ts';
+import { copiesOfTable, type ShardRange, type TableRecord } from '../../../tables/table-record.ts';
 import { nodeFileSystem } from '../../storage/file-system.ts';
 
 /** A backup file cannot be written or read, or is damaged. */
@@ -24,6 +24,14 @@ export interface BackupHeader extends Pick<TableRecord, 'splitBy' | 'keepTogethe
   readonly copies: number;
   /** Only in a file saved from a stopped host. Files can be combined if they have the same value. */
   readonly origin?: string;
+  /** Only with `origin`: the id of the cluster, and the shards that the host knew to be the table's. */
+  readonly cluster?: string;
+  readonly shards?: readonly number[];
+}
+
+/** The header of a file with the shards of all tables, from a host that has lost its directory. */
+export interface ShardsHeader {
+  readonly cluster: string;
 }
 
 /** Describes the rows of one key range. Stored as JSON, so the field names are fixed. */
@@ -58,9 +66,8 @@ const CHECKSUM_BYTES = 4;
 const MAX_CONTENT_BYTES = 16 * 1024 * 1024;
 
 export function headerOf(name: string, record: TableRecord): BackupHeader {
-  const { splitBy, keepTogether, partBytes, parts } = record;
-  const copies = Math.max(...parts.map((shard) => copiesOf(record, shard)));
-  return { name, splitBy, keepTogether, partBytes, copies };
+  const { splitBy, keepTogether, partBytes } = record;
+  return { name, splitBy, keepTogether, partBytes, copies: copiesOfTable(record) };
 }
 
 /** The checksum depends on the offset, so that a frame that was lost, repeated or moved is noticed. */
@@ -74,7 +81,7 @@ function checksumOf(bytes: Uint8Array, offset: number): number {
  */
 export async function writeBackup<Result>(
   path: string,
-  header: BackupHeader,
+  header: BackupHeader | ShardsHeader,
   fill: (writer: BackupWriter) => Promise<Result>,
 ): Promise<Result> {
   const temporary = `${path}.${randomBytes(4).toString('hex')}.part`;
@@ -109,7 +116,7 @@ export class BackupWriter {
     this.#failed = failed;
   }
 
-  async begin(header: BackupHeader): Promise<void> {
+  async begin(header: BackupHeader | ShardsHeader): Promise<void> {
     await this.#append(PREFACE);
     await this.#appendFrame('header', Buffer.from(JSON.stringify(header)));
     this.#sectionOffset = this.#offset;
@@ -193,7 +200,7 @@ export class BackupReader {
     await this.#checkPreface();
     let frame = await this.#frameAt(PREFACE.length);
     if (frame.kind !== 'header') throw this.#damaged(PREFACE.length, 'the header is missing');
-    const header: BackupHeader = JSON.parse(frame.content.toString());
+    const header: BackupHeader | ShardsHeader = JSON.parse(frame.content.toString());
     const sections: StoredSection[] = [];
     for (let offset = frame.next; frame.kind !== 'end'; ) {
       const at = frame.next;

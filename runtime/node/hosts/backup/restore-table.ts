@@ -15,7 +15,7 @@ import { HostTables } from '../../../tables/host-tables.ts';
 import { Table } from '../../../tables/table.ts';
 import { checkTableName } from '../../../tables/table-data.ts';
 import { includes, type ShardRange, type TableRecord } from '../../../tables/table-record.ts';
-import { type BackupHeader, BackupReader, type StoredSection } from './backup-file.ts';
+import { type BackupHeader, BackupReader, type ShardsHeader, type StoredSection } from './backup-file.ts';
 import { type ChosenRange, chooseSections } from './choose-sections.ts';
 import { writeRows } from './write-rows.ts';
 
@@ -98,26 +98,48 @@ function validateArguments(host: unknown, name: string, files: unknown, options:
 async function checkFiles(readers: readonly BackupReader[], { signal, onProgress }: RestoreOptions) {
   const totalBytes = readers.reduce((sum, { size }) => sum + size, 0);
   let bytes = 0;
-  const files = [];
+  const files: CheckedFile[] = [];
   for (const reader of readers) {
     const file = await reader.verify((offset) => {
       onProgress?.({ phase: 'checking', bytes: bytes + offset, totalBytes });
       signal?.throwIfAborted();
     });
-    files.push(file);
+    files.push({ ...file, path: reader.path });
     bytes += reader.size;
   }
-  const { header } = files[0] as (typeof files)[number];
-  // Epochs order the rows only within one table of one cluster, and backups have none.
-  const other = files.findIndex(
-    (file, at) => at > 0 && (header.origin === undefined || file.header.origin !== header.origin),
-  );
-  if (other >= 0)
+  return combine(files);
+}
+
+interface CheckedFile {
+  readonly path: string;
+  readonly header: BackupHeader | ShardsHeader;
+  readonly sections: readonly StoredSection[];
+}
+
+function combine(files: readonly CheckedFile[]) {
+  const named = files.flatMap(({ path, header }) => ('name' in header ? [{ path, header }] : []));
+  const [first] = named;
+  if (first === undefined)
     throw invalidArgument(
-      `Cannot restore from both ${readers[0]?.path} and ${readers[other]?.path}: they were not saved from the ` +
+      `Cannot restore from ${files[0]?.path} alone: its host had lost the directory, which says to which table ` +
+        'each shard belongs. Add the files that raftchart tables save has written for the table on other hosts.',
+    );
+  const { origin, cluster } = first.header;
+  // Epochs order the rows only within one table of one cluster, and backups have none.
+  const fits = ({ header }: CheckedFile) =>
+    header === first.header ||
+    (origin !== undefined && ('name' in header ? header.origin === origin : header.cluster === cluster));
+  const other = files.find((file) => !fits(file));
+  if (other !== undefined)
+    throw invalidArgument(
+      `Cannot restore from both ${first.path} and ${other.path}: they were not saved from the ` +
         'same table. Pass one backup, or the files that raftchart tables save has written for one table.',
     );
-  return { header, ranges: chooseSections(files.flatMap(({ sections }) => sections)) };
+  const shards = new Set(named.flatMap(({ header }) => header.shards ?? []));
+  const own = files.flatMap(({ header, sections }) =>
+    sections.filter(({ shard }) => 'name' in header || shards.has(shard)),
+  );
+  return { header: first.header, ranges: chooseSections(own) };
 }
 
 interface Restore {

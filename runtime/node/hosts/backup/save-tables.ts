@@ -18,7 +18,7 @@ import { keysWith, prefixOf, textOfKey } from '../../../shared/store-keys.ts';
 import { range } from '../../../store/build-requests.ts';
 import type { ByteString } from '../../../store/byte-string.ts';
 import { DEFAULT_PAGE_BYTES, encodePage } from '../../../store/page-query.ts';
-import type { RangeRequest } from '../../../store/requests.ts';
+import type { KeyRange, RangeRequest } from '../../../store/requests.ts';
 import { decodeResult } from '../../../store/result-encoding.ts';
 import type { KvResult, RangeResult } from '../../../store/results.ts';
 import { SHARD_GROUP_PREFIX } from '../../../tables/host-tables.ts';
@@ -40,7 +40,8 @@ import { zlibChecksum } from '../../transport/zlib-checksum.ts';
 import { type BackupWriter, headerOf, type Section, writeBackup } from './backup-file.ts';
 
 export interface SavedTable {
-  readonly name: string;
+  /** Null if the host's replica of the directory is damaged. The file then has the shards of all tables. */
+  readonly name: string | null;
   readonly file: string;
   readonly keys: number;
   /** The number of replicas that were saved, and of shards that the table has. */
@@ -72,8 +73,11 @@ export async function saveTables(options: SaveTablesOptions): Promise<readonly S
     const host = { ...options, identity: { clusterId, nodeId }, log };
     log.load(data);
     if (!log.groups.has(DIRECTORY)) throw noTables(options.dataDir);
+    makeDirectory(options.outputDir);
+    const directory = await replayIfIntact(host, DIRECTORY);
+    if (directory === undefined) return [await saveWithoutDirectory(host)];
     const saved: SavedTable[] = [];
-    for (const [name, record] of recordsIn(await replay(host, DIRECTORY)))
+    for (const [name, record] of recordsIn(directory))
       if (record.isDropped !== true && record.restoring === undefined)
         saved.push(await saveTable(host, name, record));
     return saved;
@@ -118,38 +122,81 @@ function replay({ dataDir, identity, log }: StoppedHost, name: string): Promise<
   });
 }
 
+/** Resolves with undefined if the replica is damaged. */
+function replayIfIntact(host: StoppedHost, name: string): Promise<Replica | undefined> {
+  return replay(host, name).catch((cause: unknown) => {
+    if (cause instanceof DamagedStorageError || cause instanceof DamagedSnapshotError) return undefined;
+    throw cause;
+  });
+}
+
+/** Yields nothing if the revision was compacted. Revision 0 is the latest one. */
+function* pagesOf({ read }: Pick<Replica, 'read'>, keys: KeyRange, revision = 0) {
+  for (let key: ByteString | null = keys.key; key !== null; ) {
+    const page = read(range({ ...keys, key }, { revision, limit: ROWS_PER_PAGE }));
+    if (page?.kind !== 'range') return;
+    yield page.kvs;
+    key = page.more ? (`${page.kvs.at(-1)?.key}\0` as ByteString) : null;
+  }
+}
+
 function recordsIn(directory: Replica): readonly (readonly [string, TableRecord])[] {
   const prefix = prefixOf('map', 'tables');
-  const { kvs } = directory.read(range(keysWith(prefix))) as RangeResult;
-  return kvs.map(({ key, value }) => [textOfKey(key.slice(prefix.length) as ByteString), decode(value)]);
+  const pairs = [...pagesOf(directory, keysWith(prefix))].flat();
+  return pairs.map(({ key, value }) => [textOfKey(key.slice(prefix.length) as ByteString), decode(value)]);
 }
 
 async function saveTable(host: StoppedHost, name: string, record: TableRecord): Promise<SavedTable> {
-  const { identity, log, outputDir, onProgress } = host;
-  const origin = JSON.stringify([identity.clusterId, name, record.firstVersion ?? 0]);
-  const file = join(outputDir, `${fileNameOf(name)}.${fileNameOf(identity.nodeId)}.table`);
-  const local = activeShards(record).filter(({ id }) => log.groups.has(SHARD_GROUP_PREFIX + id));
-  const saved = { name, file, keys: 0, replicas: 0, shards: record.parts.length };
-  makeDirectory(outputDir);
-  return await writeBackup(file, { ...headerOf(name, record), origin }, async (writer) => {
-    for (const [at, { id }] of local.entries()) {
-      const title = `${name}: replica ${at + 1} of ${local.length}`;
-      const replica = await replay(host, SHARD_GROUP_PREFIX + id).catch((cause) => {
-        if (!(cause instanceof DamagedStorageError || cause instanceof DamagedSnapshotError)) throw cause;
-        onProgress(`${title} is damaged and was skipped. Another host may have this shard.`);
-      });
-      if (replica === undefined) continue;
-      const keys = await saveReplica(
-        writer,
-        { ...replica, shard: id },
-        record.underWay.find(({ from }) => from === id),
-      );
-      saved.keys += keys;
-      saved.replicas += 1;
-      onProgress(`${title} has ${keys} keys.`);
+  const { clusterId: cluster, nodeId } = host.identity;
+  const origin = JSON.stringify([cluster, name, record.firstVersion ?? 0]);
+  const file = join(host.outputDir, `${fileNameOf(name)}.${fileNameOf(nodeId)}.table`);
+  const shards = activeShards(record).map(({ id }) => id);
+  const counts = await writeBackup(file, { ...headerOf(name, record), origin, cluster, shards }, (writer) =>
+    saveShards(host, writer, { label: name, shards, migrations: record.underWay }),
+  );
+  return { name, file, ...counts, shards: record.parts.length };
+}
+
+/** A shard does not know its table. The restore learns that from the files of the other hosts. */
+async function saveWithoutDirectory(host: StoppedHost): Promise<SavedTable> {
+  const { clusterId: cluster, nodeId } = host.identity;
+  const file = join(host.outputDir, `${fileNameOf(nodeId)}.shards`);
+  const groups = [...host.log.groups.keys()].filter((name) => name.startsWith(SHARD_GROUP_PREFIX));
+  const shards = groups.map((name) => Number(name.slice(SHARD_GROUP_PREFIX.length)));
+  const counts = await writeBackup(file, { cluster }, (writer) =>
+    saveShards(host, writer, { label: 'unknown table', shards, migrations: [] }),
+  );
+  return { name: null, file, ...counts, shards: shards.length };
+}
+
+interface ShardsToSave {
+  /** For the lines of progress. */
+  readonly label: string;
+  readonly shards: readonly number[];
+  readonly migrations: readonly Migration[];
+}
+
+async function saveShards(
+  host: StoppedHost,
+  writer: BackupWriter,
+  { label, shards, migrations }: ShardsToSave,
+) {
+  const local = shards.filter((id) => host.log.groups.has(SHARD_GROUP_PREFIX + id));
+  const counts = { keys: 0, replicas: 0 };
+  for (const [at, shard] of local.entries()) {
+    const title = `${label}: replica ${at + 1} of ${local.length}`;
+    const replica = await replayIfIntact(host, SHARD_GROUP_PREFIX + shard);
+    if (replica === undefined) {
+      host.onProgress(`${title} is damaged and was skipped. Another host may have this shard.`);
+      continue;
     }
-    return saved;
-  });
+    const outgoing = migrations.find(({ from }) => from === shard);
+    const keys = await saveReplica(writer, { ...replica, shard }, outgoing);
+    counts.keys += keys;
+    counts.replicas += 1;
+    host.onProgress(`${title} has ${keys} keys.`);
+  }
+  return counts;
 }
 
 /** Saves the range that the replica owns, and the one that `outgoing` has sealed. Returns the key count. */
@@ -177,17 +224,14 @@ interface SavedRange extends ShardRange {
 
 async function saveRange(writer: BackupWriter, { read, ...origin }: ShardReplica, saved: SavedRange) {
   const { start, end, epoch, revision } = saved;
-  const rows = rowsOf(saved);
-  let keys = 0;
-  for (let key: ByteString | null = rows.key; key !== null; ) {
-    const page = read(range({ ...rows, key }, { revision, limit: ROWS_PER_PAGE }));
-    // The revision was compacted, so this replica cannot vouch for the range.
-    if (page?.kind !== 'range') return 0;
-    await writer.addRows(page.kvs);
-    keys += page.kvs.length;
-    key = page.more ? (`${page.kvs.at(-1)?.key}\0` as ByteString) : null;
+  let [keys, pages] = [0, 0];
+  for (const rows of pagesOf({ read }, rowsOf(saved), revision)) {
+    await writer.addRows(rows);
+    keys += rows.length;
+    pages += 1;
   }
-  await writer.endSection({ start, end, epoch, ...origin });
+  // Without a page, the revision was compacted, and this replica cannot vouch for the range.
+  if (pages > 0) await writer.endSection({ start, end, epoch, ...origin });
   return keys;
 }
 

@@ -117,13 +117,21 @@ class TableLife {
     const { forMs, random } = this.#options;
     const endMs = performance.now() + forMs / STAGES;
     await work();
+    // On a slow machine the work takes up the whole stage, and no host would ever crash.
+    if (hasCrashes && forMs / STAGES >= CRASH_INTERVAL_MS) await this.#crash();
     while (this.#steps.violations.length === 0 && performance.now() < endMs) {
       await pause(Math.min(endMs - performance.now(), CRASH_INTERVAL_MS * random.fraction()));
-      if (!hasCrashes || performance.now() >= endMs) continue;
-      const worker = this.#anyWorker();
-      await this.#step(`Killing and starting ${worker.name}`, () => worker.kill().then(() => worker.start()));
-      this.#counts.crashes += 1;
+      if (hasCrashes && performance.now() < endMs) await this.#crash();
     }
+  }
+
+  #crash(): Promise<void> {
+    const worker = this.#anyWorker();
+    return this.#step(`Killing and starting ${worker.name}`, async () => {
+      await worker.kill();
+      await worker.start();
+      this.#counts.crashes += 1;
+    });
   }
 
   async #found(names: readonly string[], options: Partial<TableWorkerOptions> = {}): Promise<void> {

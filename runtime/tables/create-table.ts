@@ -7,7 +7,7 @@ import { Placement } from './planner/placement.ts';
 import { minShards, withEqualRanges } from './shard-keys.ts';
 import { readState } from './shard-state.ts';
 import type { TableOptions } from './table.ts';
-import type { NewShard, TableRecord } from './table-record.ts';
+import { copiesOfTable, type NewShard, type TableRecord } from './table-record.ts';
 
 const DEFAULT_REPLICAS = 3;
 const DEFAULT_SHARD_BYTES = 64 * 1024 * 1024;
@@ -88,13 +88,10 @@ function countersAfter(dropped: TableRecord | undefined) {
  * Raises the table's `copies` to those that `openTable` was called with. It never lowers them, so hosts with
  * different options cannot undo each other's change.
  */
-export async function raiseCopies(tables: HostTables, name: string, options: TableOptions): Promise<void> {
-  const raised = (known: TableRecord | undefined) => {
-    if (known === undefined || known.isDropped) return known;
-    // The previous release did not store the option, and capped it at the number of hosts for good.
-    const current = known.copies ?? Math.max(...known.parts.map(({ members }) => members.length));
-    const copies = Math.max(current, options.copies ?? known.copies ?? DEFAULT_REPLICAS);
-    return copies === known.copies ? known : { ...known, version: known.version + 1, copies };
-  };
+export async function raiseCopies(tables: HostTables, name: string, copies: number): Promise<void> {
+  const raised = (known: TableRecord | undefined) =>
+    known === undefined || known.isDropped || copies <= copiesOfTable(known)
+      ? known
+      : { ...known, version: known.version + 1, copies };
   if (raised(tables.record(name)) !== tables.record(name)) await tables.change(name, raised);
 }

@@ -6,7 +6,7 @@ import { DamagedStorageError } from '../raft/storage/storage-errors.ts';
 import type { RaftNode } from '../shared/raft-node.ts';
 import { HostRemovedError } from './host-record.ts';
 import type { HostTables, OpenShard } from './host-tables.ts';
-import type { ReplicaReport } from './planner/cluster-view.ts';
+import { isQuorum, type ReplicaReport } from './planner/cluster-view.ts';
 import { shardCompactionLimits } from './replica-space.ts';
 import { ShardAdvisor } from './shard-advice.ts';
 import { runShard } from './shard-leader.ts';
@@ -126,10 +126,10 @@ export class LocalReplicas {
   }
 
   #describeDamage({ name, members }: Replica, { path, expected, actual }: DamagedStorageError): string {
-    const advice =
-      members.length - 1 > members.length / 2
-        ? `The replica is out of service, and will be replaced once a majority of ${members.join(', ')} is reachable. Make sure that the other hosts are running.`
-        : 'The other replicas are not a majority, so the keys of this shard stay unavailable. Create tables with at least three replicas (the option copies).';
+    const others = members.filter((member) => member !== this.#host.id);
+    const advice = isQuorum(members, others)
+      ? `The replica is out of service, and will be replaced once a majority of ${members.join(', ')} is reachable. Make sure that the other hosts are running.`
+      : 'The other replicas are not a majority, so the keys of this shard stay unavailable. Create tables with at least three replicas (the option copies).';
     return (
       `${this.#host.id} has a damaged replica of a shard of the table "${name}": ${path} should hold ${expected}, but it holds ` +
       `${actual}. ${advice}`

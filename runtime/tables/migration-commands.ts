@@ -4,6 +4,7 @@
  */
 
 import type { SharedStore } from '../shared/shared-store.ts';
+import { bytesOfText, textOfBytes } from '../shared/store-keys.ts';
 import { onlyKey, put, range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import type { Comparison, DeleteRangeRequest, Operation } from '../store/requests.ts';
@@ -33,11 +34,26 @@ export interface Fence {
   readonly before: StoredState;
 }
 
-/** Resolves with a fencing token that is higher than those of all earlier attempts and migrations. */
-export async function issueToken(source: SharedStore, { number }: Migration): Promise<Uint8Array> {
-  // This empty write only serves to obtain a new revision.
-  const { revision } = await changeIf(source, [], [put(OUTGOING, new Uint8Array(0))]);
+/**
+ * Resolves with a fencing token that is higher than those of all earlier attempts and migrations. Records
+ * which host makes the attempt.
+ */
+export async function issueToken(
+  source: SharedStore,
+  { number }: Migration,
+  host: string,
+): Promise<Uint8Array> {
+  const { revision } = await changeIf(source, [], [put(OUTGOING, bytesOfText(`${number} ${host}`))]);
   return fencingTokenOf(number, revision);
+}
+
+/** The host that made the latest attempt, according to the local replica. Undefined if there was none. */
+export function latestAttemptOf(source: SharedStore, { number }: Migration): string | undefined {
+  const found = source.readLocal(range(onlyKey(OUTGOING)));
+  const [pair] = found.kind === 'range' ? found.kvs : [];
+  // The previous release stores an empty value.
+  const [note, prefix] = [pair === undefined ? '' : textOfBytes(pair.value), `${number} `];
+  return note.startsWith(prefix) ? note.slice(prefix.length) : undefined;
 }
 
 /**

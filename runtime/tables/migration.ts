@@ -1,6 +1,6 @@
 /**
  * Runs the chart `migration.machine.ts` and performs its effects, to migrate a key range from a source shard
- * to a target shard while clients use both. The source's leader runs it; after a failure, it starts over.
+ * to a target shard while clients use both. The source's leader starts it, and again after a failure.
  */
 
 import type { StepEffects } from '../../generated/migration/role.ts';
@@ -25,6 +25,8 @@ type MigrationOutcome = Parameters<StepEffects['recordOutcome']>[0];
 const FAILED = { type: 'StepFailed' } as const;
 
 export interface MigrationRun extends MigratingShards {
+  /** The id of this host. */
+  readonly host: string;
   /** The key range of the target according to the table's record; null unless the migration is a merge. */
   readonly targetRange: ShardRange | null;
   /** Resolves if the directory asks to cancel the migration. */
@@ -89,9 +91,9 @@ class Attempt {
   }
 
   async start(): Promise<MigrationEvent> {
-    const { source, target, targetRange, migration } = this.#shards;
+    const { source, target, targetRange, migration, host } = this.#shards;
     const [token, before] = await Promise.all([
-      issueToken(source, migration),
+      issueToken(source, migration, host),
       // This may overtake the target's first leader. Without the range, no shard would ever own those keys.
       initializeShard(target, targetRange),
     ]);

@@ -1,6 +1,6 @@
 /** Copies the rows of a key range from one shard to another, and then the changes to them. */
 
-import { MapChanges } from '../shared/maps/map-changes.ts';
+import { MapChanges, type UnreadChange } from '../shared/maps/map-changes.ts';
 import type { RangeFollower } from '../shared/range-follower.ts';
 import type { SharedStore } from '../shared/shared-store.ts';
 import { deletion, put } from '../store/build-requests.ts';
@@ -33,15 +33,18 @@ export interface MigratingShards {
   readonly migration: Migration;
   readonly source: SharedStore;
   readonly target: SharedStore;
-  /** True once this host no longer leads the source. The next leader then resumes the migration. */
-  readonly hasLostLeadership: () => boolean;
+  /** True if an earlier attempt has failed. It may have sealed the range, so that clients are waiting. */
+  readonly isRetry: boolean;
+  /** True once the local replica has stopped, or another attempt has ended the migration. */
+  readonly isAbandoned: () => boolean;
   readonly pause: (ms: number) => Promise<void>;
 }
 
 export class RowCopy {
   readonly #shards: MigratingShards;
   readonly #isOurs: Comparison;
-  readonly #changes = new MapChanges();
+  /** Reads the values of a large range only when it is their turn, or the host would hold them twice. */
+  readonly #changes: MapChanges = new MapChanges((key, revision) => this.#follower.valueAt(key, revision));
   readonly #follower: RangeFollower;
   #isClosed = false;
 
@@ -55,7 +58,7 @@ export class RowCopy {
   /** Copies until the source should be sealed. Resolves with false if another leader has taken over. */
   async catchUp(): Promise<boolean> {
     const changes = this.#changes;
-    const pace = new CopyPace();
+    const pace = new CopyPace(this.#shards.isRetry ? MAX_WRITES_PER_ROUND : 1);
     while (this.#isWanted) {
       const { hasReadPairs } = this.#follower;
       const before = changes.count;
@@ -91,7 +94,7 @@ export class RowCopy {
   }
 
   get #isWanted(): boolean {
-    return !this.#isClosed && !this.#shards.hasLostLeadership();
+    return !this.#isClosed && !this.#shards.isAbandoned();
   }
 
   async #send(writes: readonly Write[]): Promise<boolean> {
@@ -120,19 +123,19 @@ function takeWrites(changes: MapChanges, maxWrites: number): readonly Write[] {
 function takeWrite(changes: MapChanges): Write {
   const operations: Operation[] = [];
   let bytes = 0;
-  for (
-    let { next } = changes;
-    next !== undefined && operations.length < CHANGES_PER_WRITE;
-    { next } = changes
-  ) {
-    const { key, value } = next;
-    const size = key.length + (value?.length ?? 0);
-    if (operations.length > 0 && bytes + size > BYTES_PER_WRITE) break;
-    changes.take();
-    bytes += size;
+  const fits = (change: UnreadChange) => operations.length === 0 || bytes + sizeOf(change) <= BYTES_PER_WRITE;
+  while (operations.length < CHANGES_PER_WRITE) {
+    const change = changes.take(fits);
+    if (change === undefined) break;
+    const { key, value } = change;
+    bytes += sizeOf(change);
     operations.push(value === null ? deletion(key) : put(key, value));
   }
   return { operations, bytes };
+}
+
+function sizeOf({ key, value }: UnreadChange): number {
+  return key.length + (value?.length ?? 0);
 }
 
 function bytesOf(writes: readonly Write[]): number {
@@ -159,9 +162,13 @@ interface CopyRound {
  */
 class CopyPace {
   /** The maximum number of writes to the target in the next round. */
-  writes = 1;
+  writes: number;
   /** True once the backlog is small, or further rounds would not shrink it. */
   shouldSeal = false;
+
+  constructor(writes: number) {
+    this.writes = writes;
+  }
 
   /** Call after each round that started after the initial scan of the rows had finished. */
   recordRound({ before, left, after }: CopyRound): void {

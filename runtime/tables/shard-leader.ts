@@ -4,7 +4,7 @@ import { NodeStoppedError } from '../raft/errors.ts';
 import type { RaftNode } from '../shared/raft-node.ts';
 import type { HostTables } from './host-tables.ts';
 import { migrate } from './migration.ts';
-import { deleteStrayRows } from './migration-commands.ts';
+import { deleteStrayRows, latestAttemptOf } from './migration-commands.ts';
 import type { ShardAdvisor } from './shard-advice.ts';
 import { initializeShard } from './shard-state.ts';
 import { endMigration, isBusy, keyRangeOf, type Migration, type TableRecord } from './table-record.ts';
@@ -66,22 +66,28 @@ function migrationOf(shard: LocalShard): Migration | undefined {
 }
 
 async function runMigration(shard: LocalShard, migration: Migration): Promise<void> {
-  const { name, node, tables } = shard;
+  const { name, id, node, tables } = shard;
   // From the record that lists the migration. A later one may already give the migrated keys to the target.
   const targetRange = keyRangeOf(recordOf(shard), migration.to);
+  const earlier = latestAttemptOf(node.sharedStore, migration);
+  if (earlier !== undefined && (await tables.attempts.runsOn(earlier, id))) return;
   const { store: target } = await tables.shard(migration.to);
   let isRunning = true;
   const awaitRequest = async () => {
     while (isRunning && !migrationOf(shard)?.isCancelRequested) await tables.changed(POLL_INTERVAL_MS);
   };
   const isObsolete = () => migrationOf(shard)?.number !== migration.number;
+  tables.attempts.running.add(id);
   try {
     await migrate({
       migration,
+      host: node.id,
+      isRetry: earlier !== undefined,
       source: node.sharedStore,
       target,
       targetRange,
-      hasLostLeadership: () => !leads(node) || isObsolete(),
+      // The attempt outlasts this host's leadership. The fencing token keeps it apart from any later one.
+      isAbandoned: () => node.isStopped || isObsolete(),
       pause: (ms) => tables.changed(ms),
       cancellation: awaitRequest(),
       record: (outcome) =>
@@ -89,6 +95,7 @@ async function runMigration(shard: LocalShard, migration: Migration): Promise<vo
     });
   } finally {
     isRunning = false;
+    tables.attempts.running.delete(id);
   }
 }
 

@@ -68,11 +68,7 @@ export async function openTable<Value>(
       'Cannot use an empty string as keepTogether. Pass a delimiter, or omit the option.',
     );
   const tables = await HostTables.of(host);
-  // The known record may be that of a dropped table. But shards can serve without the directory.
-  await tables.directory.refresh(name).catch((cause: unknown) => {
-    if (tables.record(name) === undefined) throw cause;
-  });
-  const known = tables.record(name);
+  const known = await tables.latestRecord(name);
   const record = known === undefined || known.isDropped ? await createTable(tables, name, options) : known;
   if (record.restoring !== undefined)
     throw invalidArgument(
@@ -85,7 +81,7 @@ export async function openTable<Value>(
       `Cannot open the table "${name}" with these options: it has ${found}. Use the same options on every host.`,
     );
   }
-  await raiseCopies(tables, name, options);
+  if (options.copies !== undefined) await raiseCopies(tables, name, options.copies);
   return new Table(tables, name);
 }
 

@@ -1,15 +1,18 @@
 /** What an operator does with hosts and tables, on real files and sockets. */
 
+import { EventEmitter, once } from 'node:events';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import type { NodeId } from '../../generated/vocabulary.ts';
 import type { RaftHost } from '../../runtime/groups/raft-host.ts';
 import { hostMetrics } from '../../runtime/node/metrics/host-metrics.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import { dropTable } from '../../runtime/tables/drop-table.ts';
 import { removeHost, retireHost } from '../../runtime/tables/host-operations.ts';
-import { HostTables } from '../../runtime/tables/host-tables.ts';
+import { HostTables, SHARD_GROUP_PREFIX } from '../../runtime/tables/host-tables.ts';
 import { MigrationCancelledError } from '../../runtime/tables/manual-migration.ts';
+import { RowCopy } from '../../runtime/tables/row-copy.ts';
+import { RunningAttempts } from '../../runtime/tables/running-attempts.ts';
 import { openTable } from '../../runtime/tables/table.ts';
 import { TableDroppedError } from '../../runtime/tables/table-data.ts';
 import { addMigration, planMove } from '../../runtime/tables/table-record.ts';
@@ -142,4 +145,50 @@ it('refuses to drop a table while the target of a migration has no quorum', asyn
 
   await expect(dropTable(hosts.host('h1'), 'orders')).rejects.toThrow('its shard on h3 has no quorum');
   expect(await whenPossible(() => one.get('pear'))).toBe(1);
+});
+
+it('a known table opens without a read of the directory if that has no quorum', async () => {
+  const hosts = await OpenedHosts.open();
+  const [table] = await hosts.table('shop', { splitBy: 'range', copies: 1 });
+  await whenPossible(() => table.move('a', ['h1']));
+  const tables = await HostTables.of(hosts.host('h1'));
+  await hosts.stop('h2');
+  await hosts.stop('h3');
+  await expect.poll(() => tables.view().isLive('h2') || tables.view().isLive('h3')).toBe(false);
+  const refresh = vi.spyOn(tables.directory, 'refresh');
+
+  const opened = await openTable(hosts.host('h1'), 'shop', { splitBy: 'range', copies: 1 });
+
+  expect(refresh).not.toHaveBeenCalledWith('shop');
+  await whenPossible(() => opened.set('a', 1));
+});
+
+it('a migration does not start over if its source elects another leader', async () => {
+  const hosts = await OpenedHosts.open();
+  const [table] = await hosts.table('shop', { splitBy: 'range' });
+  await whenPossible(() => table.set('b', 1));
+  const source = `${SHARD_GROUP_PREFIX}${(await HostTables.of(hosts.host('h1'))).record('shop')?.parts[0]?.id}`;
+  const replicas = (['h1', 'h2', 'h3'] as const).map((name) => hosts.host(name).openNodes.get(source));
+  const { catchUp } = RowCopy.prototype;
+  const gate = new EventEmitter();
+  const released = once(gate, 'open');
+  const copies = vi.spyOn(RowCopy.prototype, 'catchUp').mockImplementation(async function (this: RowCopy) {
+    await released;
+    return await catchUp.call(this);
+  });
+  const queries = vi.spyOn(RunningAttempts.prototype, 'runsOn');
+  onTestFinished(() => void vi.restoreAllMocks());
+  const split = table.split('b');
+  await expect.poll(() => copies).toHaveBeenCalled();
+
+  // The preferred leader takes over again at once, possibly before the other one has seen the migration.
+  const hasDeferred = async () => {
+    await Promise.allSettled(replicas.map((node) => node?.transferLeadership(null)));
+    return queries.mock.settledResults.some(({ value }) => value === true);
+  };
+  await expect.poll(hasDeferred).toBe(true);
+  gate.emit('open');
+
+  expect(await split).toBe(true);
+  expect(await whenPossible(() => table.get('b'))).toBe(1);
 });

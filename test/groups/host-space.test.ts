@@ -7,6 +7,7 @@ import type { NodeId } from '../../generated/vocabulary.ts';
 import { openMap } from '../../runtime/shared/maps/shared-map.ts';
 import { HostTables } from '../../runtime/tables/host-tables.ts';
 import { openTable, type Table } from '../../runtime/tables/table.ts';
+import { tablesStatus } from '../../runtime/tables/tables-status.ts';
 import { OpenedHosts, whenPossible } from './opened-hosts.ts';
 
 const MEBIBYTE = 2 ** 20;
@@ -95,6 +96,14 @@ describe('a host at its quota', () => {
     await expect.poll(isReachable).toBe(true);
     await whenPossible(() => tables[1].set('b', 'x'));
   });
+});
+
+it('a host uses the quota that it was given, even above the default', async () => {
+  const hosts = await OpenedHosts.stopped({ quotaBytes: 2 ** 50 });
+
+  const status = await tablesStatus(await hosts.start('h1', hosts.peersOf('h1')));
+
+  expect(status.hosts).toMatchObject([{ quotaBytes: 2 ** 50 }]);
 });
 
 it('a shard takes snapshots by size, and its deleted rows leave memory and snapshots', async () => {

@@ -20,7 +20,9 @@ export const places: ShardRange = { start: 'a' as ByteString, end: null };
 /** A leader that is never deposed or asked to cancel, and has no directory. */
 export const leading = {
   targetRange: null,
-  hasLostLeadership: () => false,
+  host: 'h1',
+  isRetry: false,
+  isAbandoned: () => false,
   pause: () => new Promise<void>((resolve) => setImmediate(resolve)),
   cancellation: new Promise<never>(() => undefined),
   record: async () => undefined,

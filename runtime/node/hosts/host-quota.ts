@@ -3,10 +3,11 @@
 import type { SpaceLimits } from '../../store/key-value-machine.ts';
 import { processMemory, spaceLimits } from '../space-limits.ts';
 
-/** The limits never exceed what fits into the process, whatever `quotaBytes` says. */
+/** The default is what safely fits into the process. An operator who knows better may exceed it. */
 export function hostQuota(quotaBytes: number | undefined): SpaceLimits {
   const memory = processMemory();
-  return spaceLimits(quotaBytes ?? null, { ...memory, heapBytes: oldSpaceBytes() ?? memory.heapBytes });
+  const limits = spaceLimits(null, { ...memory, heapBytes: oldSpaceBytes() ?? memory.heapBytes });
+  return { ...limits, bytes: quotaBytes ?? limits.bytes };
 }
 
 /**

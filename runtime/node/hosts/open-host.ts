@@ -50,8 +50,8 @@ export interface OpenHostOptions
   readonly joinExisting?: boolean;
   /**
    * The memory, in bytes, that all replicas of tables on this host may use; at least 1 MiB. At the quota,
-   * writes to its shards reject with NoSpaceError. Default and maximum: 40 % of the process's memory limit,
-   * and less on machines with under 2.5 GiB.
+   * writes to its shards reject with NoSpaceError. Default: 40 % of the process's memory limit, and
+   * less on machines with under 2.5 GiB.
    */
   readonly quotaBytes?: number;
   /** The replicas of a host that is silent for this long are replaced; at least 1,000. Default: 300,000. */

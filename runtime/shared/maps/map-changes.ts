@@ -91,8 +91,15 @@ export class MapChanges implements RangeReader, AsyncIterable<UnreadChange> {
     return this.#unread.size;
   }
 
-  /** The change that `take` returns next. */
-  get next(): UnreadChange | undefined {
+  /** Removes and returns the next change, if there is one and it `fits`. */
+  take(fits: (change: UnreadChange) => boolean = () => true): UnreadChange | undefined {
+    const change = this.#next();
+    if (change === undefined || !fits(change)) return undefined;
+    this.#forget(change.key);
+    return change;
+  }
+
+  #next(): UnreadChange | undefined {
     for (const { key, value } of this.#unread.values()) {
       const found = value === undefined ? this.#readValue?.(key, this.#revisions.get(key) ?? 0) : value;
       if (found !== undefined) return { key, value: found };
@@ -100,13 +107,6 @@ export class MapChanges implements RangeReader, AsyncIterable<UnreadChange> {
       this.#forget(key);
     }
     return undefined;
-  }
-
-  /** Removes and returns the next change, if there is one. */
-  take(): UnreadChange | undefined {
-    const change = this.next;
-    if (change !== undefined) this.#forget(change.key);
-    return change;
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<UnreadChange, void, undefined> {

@@ -45,6 +45,7 @@ export class HostTransport {
   /** The addresses of all members of the groups. */
   #members = new Map<NodeId, string>();
   readonly #refused: Set<string>;
+  readonly #reachable = new Set<NodeId>();
   #isFlushScheduled = false;
 
   constructor(options: HostTransportOptions) {
@@ -69,6 +70,8 @@ export class HostTransport {
     await this.#link.start({
       onMessage: (message) => this.#receive(message),
       onReachable: (peer, reachable) => {
+        if (reachable) this.#reachable.add(peer);
+        else this.#reachable.delete(peer);
         onConnection();
         this.#options.onReachable(peer, reachable);
         if (!reachable) this.calls.onLost(peer);
@@ -104,6 +107,17 @@ export class HostTransport {
 
   isReachable(host: NodeId): boolean {
     return this.#link.isReachable(host);
+  }
+
+  /** The hosts that are connected to this one, or share an open group with it. */
+  get neighbours(): readonly NodeId[] {
+    const members = [...this.#groups.values()].flatMap(({ members }) => members.map(({ id }) => id));
+    return [...new Set([...this.#reachable, ...members])];
+  }
+
+  /** The hosts that `refuse` was called with. */
+  get refused(): readonly string[] {
+    return [...this.#refused];
   }
 
   /** Stops dialling these hosts, and refuses new connections from them. */

@@ -93,8 +93,9 @@ export class OpenedHosts {
   }
 
   /** Opens a host that the others do not know, and that knows only one of them. */
-  join(known: HostName): Promise<RaftHost> {
-    return this.start(JOINING, { [known]: this.#peers[known] ?? '', [JOINING]: this.#joiningAddress });
+  join(known: HostName, open?: typeof openHost): Promise<RaftHost> {
+    const peers = { [known]: this.#peers[known] ?? '', [JOINING]: this.#joiningAddress };
+    return open === undefined ? this.start(JOINING, peers) : this.startWith(open, JOINING, peers);
   }
 
   /** The `peers` of a cluster with only this host. */

@@ -1,9 +1,11 @@
 /** Hosts of the previous release are replaced one by one, and back until the table version has risen. */
 
 import { expect, it } from 'vitest';
+import type { NodeId } from '../../generated/vocabulary.ts';
 import type { openHost } from '../../runtime/node/hosts/open-host.ts';
 import { dropTable } from '../../runtime/tables/drop-table.ts';
 import { openTable } from '../../runtime/tables/table.ts';
+import { tablesStatus } from '../../runtime/tables/tables-status.ts';
 import { buildReleasedProgram } from '../../tools/processes/torture/released-program.ts';
 import { OpenedHosts, whenPossible } from '../groups/opened-hosts.ts';
 import { newDirectory } from '../new-directory.ts';
@@ -18,8 +20,11 @@ interface Library {
 const MEBIBYTE = 2 ** 20;
 const NAMES = ['h1', 'h2', 'h3'] as const;
 
+let library: Library | undefined;
+
 async function releasedLibrary(): Promise<Library> {
-  return await import(await buildReleasedProgram(releasedHostSource, newDirectory(), 'hosts.ts'));
+  library ??= await import(await buildReleasedProgram(releasedHostSource, newDirectory(), 'hosts.ts'));
+  return library as Library;
 }
 
 it('hosts go back to the previous release until a call needs the new version, which locks it out', async () => {
@@ -71,3 +76,36 @@ it('a host accepts no command that the previous release could not read, until th
   await expect.poll(() => host.versions.current).toBe(2);
   await (await host.openGroup('large', { stateMachine: new Journal() })).propose(largest);
 });
+
+it('a table of the previous release keeps its replicas if it is opened without copies', async () => {
+  const released = await releasedLibrary();
+  const hosts = await OpenedHosts.stopped();
+  const peers = hosts.peersOf('h1');
+  const old = await hosts.startWith(released.openHost, 'h1', peers);
+  await whenPossible(() => released.openTable(old, 'shop', { splitBy: 'range', copies: 1 }));
+  await hosts.stop('h1');
+  const host = await hosts.start('h1', peers);
+
+  await whenPossible(() => openTable(host, 'shop', { splitBy: 'range' }));
+
+  expect((await tablesStatus(host)).tables).toMatchObject([{ copies: 1 }]);
+});
+
+it.each(['h1', 'h3'] as const)(
+  'a host of the previous release that has no table and knows only %s keeps the version from rising',
+  async (known) => {
+    const released = await releasedLibrary();
+    const hosts = await OpenedHosts.stopped({ machineVersionDelayMs: 2 ** 30 });
+    await hosts.reopen();
+    await whenPossible(() => hosts.table('shop', { splitBy: 'range' }));
+    await hosts.join(known, released.openHost);
+    await expect.poll(() => hosts.host(known).links.isReachable('h4' as NodeId)).toBe(true);
+    const drop = () => dropTable(hosts.host('h1'), 'other');
+
+    await expect.poll(() => drop().catch(String)).toContain('replace the binary of h4');
+    await hosts.stop('h4');
+    await hosts.join(known);
+
+    await whenPossible(drop);
+  },
+);

@@ -6,11 +6,12 @@ import { type HostVersions, TABLE_VERSION } from '../../groups/host-versions.ts'
 import { NotLeaderError } from '../../raft/errors.ts';
 import { TransportFailedError } from '../../raft/transport/transport.ts';
 import type { RaftNode } from '../../shared/raft-node.ts';
+import { bytesOfText, textOfBytes } from '../../shared/store-keys.ts';
 import { type ClusterVersion, WITH_TABLE_VERSIONS } from '../cluster-version.ts';
 import { MachineVersions, type MachineVersionsOptions } from '../machine-versions.ts';
-import { encodeVersionMessage, type SupportedVersion } from '../version-messages.ts';
+import { encodeVersionMessage, type MemberVersion, type SupportedVersion, supportedVersionOf } from '../version-messages.ts';
 
-type Links = Pick<HostTransport, 'calls' | 'isReachable'>;
+type Links = Pick<HostTransport, 'calls' | 'isReachable' | 'neighbours' | 'refused'>;
 
 /** What a host supports that does not know the version call. */
 const WITHOUT_VERSIONS: SupportedVersion = {
@@ -26,11 +27,15 @@ export class NegotiatedVersions implements HostVersions {
   readonly #clusterVersion: ClusterVersion;
   #directory: RaftNode | null = null;
 
-  constructor(links: Links, options: Omit<MachineVersionsOptions, 'supported' | 'ask'>) {
+  constructor(id: NodeId, links: Links, options: Omit<MachineVersionsOptions, 'supported' | 'ask'>) {
     const ask = (peer: NodeId, query: Uint8Array) => queryHost(links, peer, query);
-    this.#versions = new MachineVersions({ ...options, supported: TABLE_VERSION, ask });
+    this.#versions = new MachineVersions({
+ ...options, supported: TABLE_VERSION, ask, withOutsiders: (members) => withOutsiders(id, links, members) });
     this.#clusterVersion = options.clusterVersion;
     links.calls.handle('version', async (query) => (await this.#versions.answer(query)) ?? new Uint8Array(0));
+    links.calls.handle('outsiders', async (known) =>
+      bytesOfText(JSON.stringify(await queryOutsiders(links, JSON.parse(textOfBytes(known))))),
+    );
   }
 
   get current(): number {
@@ -65,6 +70,35 @@ export class NegotiatedVersions implements HostVersions {
   close(): void {
     this.#versions.close();
   }
+}
+
+/**
+ * A host that has joined for its own groups and has never opened a table is no member of the directory. The
+ * leader may not even be connected to it, so each member queries the hosts that it knows.
+ */
+async function withOutsiders(self: NodeId, links: Links, members: readonly MemberVersion[]) {
+  // An old or silent member blocks the rise anyway.
+  if (members.some(({ supported }) => supported <= WITHOUT_VERSIONS.supported)) return members;
+  const known = [...members.map(({ id }) => id), ...links.refused];
+  const outsidersOf = async (member: MemberVersion): Promise<readonly MemberVersion[]> => {
+    if (member.id === self) return await queryOutsiders(links, known);
+    return await links.calls.call(member.id, 'outsiders', bytesOfText(JSON.stringify(known))).then(
+      (response) => JSON.parse(textOfBytes(response)),
+      // The member counts as silent, because it may know an old host.
+      () => [{ ...member, supported: 0 }],
+    );
+  };
+  const all = [...members, ...(await Promise.all(members.map(outsidersOf))).flat()];
+  const worstLast = all.toSorted((one, other) => other.supported - one.supported);
+  return [...new Map(worstLast.map((host) => [host.id, host])).values()];
+}
+
+function queryOutsiders(links: Links, known: readonly string[]): Promise<readonly MemberVersion[]> {
+  const query = encodeVersionMessage({ ask: 'machineVersion' });
+  const outsiders = links.neighbours.filter((id) => !known.includes(id));
+  return Promise.all(
+    outsiders.map(async (id) => ({ id, ...(await supportedVersionOf(queryHost(links, id, query))) })),
+  );
 }
 
 async function queryHost(links: Links, peer: NodeId, query: Uint8Array): Promise<Uint8Array> {

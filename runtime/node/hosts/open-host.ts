@@ -125,7 +125,7 @@ export async function openHost(options: OpenHostOptions): Promise<RaftHost> {
     segmentBytes: SEGMENT_BYTES,
     clock: clock.turnEnd,
   });
-  const versions = new NegotiatedVersions(transport, {
+  const versions = new NegotiatedVersions(id as NodeId, transport, {
     delayMs: options.machineVersionDelayMs ?? 0,
     clusterVersion,
     clock: backgroundClock,

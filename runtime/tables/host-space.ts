@@ -19,8 +19,8 @@ export class NoSpaceError extends RaftError {
   constructor(host: string) {
     super(
       `Cannot write to the table: the host ${host} stores the key's shard and has reached its quota. Delete ` +
-        'keys, add a host, or give the host more memory and a larger quotaBytes. If tablesStatus shows a lower ' +
-        'quota than you have set, the keys have filled the heap: raise --max-old-space-size.',
+        'keys, add a host, or give the host more memory and a larger quotaBytes. If tablesStatus shows ' +
+        'a lower quota than you have set, the keys have filled the heap: raise --max-old-space-size.',
     );
   }
 }

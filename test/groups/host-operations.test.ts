@@ -167,7 +167,8 @@ it('a migration does not start over if its source elects another leader', async 
   const hosts = await OpenedHosts.open();
   const [table] = await hosts.table('shop', { splitBy: 'range' });
   await whenPossible(() => table.set('b', 1));
-  const source = `${SHARD_GROUP_PREFIX}${(await HostTables.of(hosts.host('h1'))).record('shop')?.parts[0]?.id}`;
+  const record = (await HostTables.of(hosts.host('h1'))).record('shop');
+  const source = `${SHARD_GROUP_PREFIX}${record?.parts[0]?.id}`;
   const replicas = (['h1', 'h2', 'h3'] as const).map((name) => hosts.host(name).openNodes.get(source));
   const { catchUp } = RowCopy.prototype;
   const gate = new EventEmitter();

@@ -9,7 +9,12 @@ import type { RaftNode } from '../../shared/raft-node.ts';
 import { bytesOfText, textOfBytes } from '../../shared/store-keys.ts';
 import { type ClusterVersion, WITH_TABLE_VERSIONS } from '../cluster-version.ts';
 import { MachineVersions, type MachineVersionsOptions } from '../machine-versions.ts';
-import { encodeVersionMessage, type MemberVersion, type SupportedVersion, supportedVersionOf } from '../version-messages.ts';
+import {
+  encodeVersionMessage,
+  type MemberVersion,
+  type SupportedVersion,
+  supportedVersionOf,
+} from '../version-messages.ts';
 
 type Links = Pick<HostTransport, 'calls' | 'isReachable' | 'neighbours' | 'refused'>;
 
@@ -30,7 +35,11 @@ export class NegotiatedVersions implements HostVersions {
   constructor(id: NodeId, links: Links, options: Omit<MachineVersionsOptions, 'supported' | 'ask'>) {
     const ask = (peer: NodeId, query: Uint8Array) => queryHost(links, peer, query);
     this.#versions = new MachineVersions({
- ...options, supported: TABLE_VERSION, ask, withOutsiders: (members) => withOutsiders(id, links, members) });
+      ...options,
+      supported: TABLE_VERSION,
+      ask,
+      withOutsiders: (members) => withOutsiders(id, links, members),
+    });
     this.#clusterVersion = options.clusterVersion;
     links.calls.handle('version', async (query) => (await this.#versions.answer(query)) ?? new Uint8Array(0));
     links.calls.handle('outsiders', async (known) =>

@@ -27,7 +27,8 @@ function saveCommand(): Command {
       });
       const lines = tables.map(({ name, file, keys, replicas, shards }) =>
         name === null
-          ? `The directory of tables is damaged on this host. Saved the shards of all tables to ${file}: ${keys} keys in ${replicas} replicas. Add this file to those of each table.`
+          ? `The directory of tables is damaged on this host. Saved the shards of all tables to ${file}: ` +
+            `${keys} keys in ${replicas} replicas. Add this file to those of each table.`
           : `Saved "${name}" to ${file}: ${keys} keys in ${replicas} replicas. The table has ${shards} shards.`,
       );
       const next = 'Save every other host that is left, then pass all files of a table to restoreTable.';

@@ -121,8 +121,8 @@ function combine(files: readonly CheckedFile[]) {
   const [first] = named;
   if (first === undefined)
     throw invalidArgument(
-      `Cannot restore from ${files[0]?.path} alone: its host had lost the directory, which says to which table ` +
-        'each shard belongs. Add the files that raftchart tables save has written for the table on other hosts.',
+      `Cannot restore from ${files[0]?.path} alone: its host had lost the directory, which says to which ` +
+        "table each shard belongs. Add the table's files that raftchart tables save wrote on other hosts.",
     );
   const { origin, cluster } = first.header;
   // Epochs order the rows only within one table of one cluster, and backups have none.

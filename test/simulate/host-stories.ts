@@ -119,9 +119,10 @@ export const stories: readonly Story[] = [
     ...{ bug: 'former-stamp-accepted', check: 'I15', firstSeed: 25 },
     planOf: (seed) =>
       story(seed, {
-        ...table(4000, { families: 4, mostOperatorTicks: 1500 }),
+        ...table(6000, { families: 4, mostOperatorTicks: 1500 }),
         eagerTurns: true,
-        schedule: [{ ...fault('pause', 1200, 1400), sides: 1 }],
+        // The next leader waits two seconds for the paused one, before it makes its own attempt.
+        schedule: [{ ...fault('pause', 1200, 3400), sides: 1 }],
       }),
   },
   {

@@ -228,7 +228,7 @@ describe('there is no verdict', () => {
     expectOpen(given, "'charging' is entered and left within one step");
   });
 
-  it('if nobody sends a handled event, whether its key is quoted or its chart has no types', () => {
+  it('if no actor sends a handled event, whether its key is quoted or its chart has no types', () => {
     const idle = createMachine({ entry: emit({ type: 'Log' }) });
     const quoted = setup({ types: { events: {} as { type: 'money.move'; from: string } } }).createMachine({
       on: { 'money.move': { actions: assign({ isHit: true }) } },

@@ -55,6 +55,7 @@ export {
   openMap,
   type SharedMap,
 } from './shared/maps/shared-map.ts';
+export type { NamedJobOptions } from './shared/named-job.ts';
 export { RaftNode } from './shared/raft-node.ts';
 export type { EntryRange } from './shared/store-keys.ts';
 export { KeyValueMachine, type KeyValueMachineOptions } from './store/key-value-machine.ts';

@@ -41,6 +41,7 @@ const projects = [
     name: 'system:runtime',
     include: [
       'test/fuzz/**/*.test.ts',
+      'test/clients/{client-tables,fuzzed-port,sockets}.test.ts',
       'test/api/{etcd-fixes,paged-range}.test.ts',
       'test/auth/{new-passwords,signing-key}.test.ts',
       'test/groups/{hosts,migration,quiescer,snapshot-throttle,table-limits,tables}.test.ts',
@@ -71,7 +72,7 @@ const projects = [
   {
     name: 'runtime',
     include: [
-      'test/{contracts,groups,kv,locks,machines,maps,runtime,sessions,storage}/**/*.test.ts',
+      'test/{clients,contracts,groups,kv,locks,machines,maps,runtime,sessions,storage}/**/*.test.ts',
       'test/{api,auth,http2,tls,transport}/**/*.test.ts',
     ],
     setupFiles: pacedClock,

@@ -2,6 +2,7 @@
 
 import type { TypesOf } from '../raft/option-checks.ts';
 import { MAX_TIMER_MS, numericOptions, quotaRange, versionRange } from '../raft/option-ranges.ts';
+import { clientPortOptions } from './clients/open-client-port.ts';
 import { deprecatedNodeOptions } from './deprecated-options.ts';
 import type { OpenNodeOptions } from './open-node.ts';
 import { tlsOptions } from './tls/tls-options.ts';
@@ -18,6 +19,7 @@ export const openNodeOptions: TypesOf<OpenNodeOptions> = {
   forceNewCluster: 'flag',
   listen: 'text',
   tls: { options: tlsOptions },
+  clients: { options: clientPortOptions },
   stateMachine: 'any',
   machines: 'list',
   quotaBytes: quotaRange,

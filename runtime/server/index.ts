@@ -3,6 +3,8 @@
 
 export type { OpenGroupOptions, RaftHost } from '../groups/raft-host.ts';
 export * from '../index.ts';
+export type { ClientLimits } from '../node/clients/client-calls.ts';
+export type { ClientPortOptions } from '../node/clients/open-client-port.ts';
 export type { ServedFaults } from '../node/faults.ts';
 export { type BackupOptions, type BackupProgress, backUpTable } from '../node/hosts/backup/back-up-table.ts';
 export { BackupFileError } from '../node/hosts/backup/backup-file.ts';
@@ -41,12 +43,8 @@ export { HostRemovedError } from '../tables/host-record.ts';
 export { NoSpaceError } from '../tables/host-space.ts';
 export { type AbortOptions, MigrationCancelledError } from '../tables/manual-migration.ts';
 export { openTable, type Table, type TableOptions } from '../tables/table.ts';
-export {
-  DifferentPartsError,
-  type EntriesOptions,
-  type TableChange,
-  TableDroppedError,
-} from '../tables/table-data.ts';
+export type { EntriesOptions, TableChange } from '../tables/table-data.ts';
+export { DifferentPartsError, TableDroppedError } from '../tables/table-errors.ts';
 export {
   type HostStatus,
   type ShardStatus,

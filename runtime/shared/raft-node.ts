@@ -4,6 +4,7 @@ import { ledTerm, type ServerState } from '../../generated/vocabulary.ts';
 import { absentMachine } from '../raft/absent-machine.ts';
 import type { Clock } from '../raft/clock/clock.ts';
 import type { NodeStoppedError } from '../raft/errors.ts';
+import type { LeaderJob, WhileLeadingOptions } from '../raft/leadership/leader-jobs.ts';
 import type { RaftNodeOptions } from '../raft/raft-node-options.ts';
 import { RaftServer } from '../raft/raft-server.ts';
 import type { Cancellation, ResponseCallbacks } from '../raft/requests/client-request.ts';
@@ -11,6 +12,7 @@ import type { SpaceLimits } from '../store/key-value-machine.ts';
 import { MemberLocks } from './locks/member-locks.ts';
 import { handlersOf } from './machines/define-machine.ts';
 import { MachineSupport, type VersionNegotiation } from './machines/machine-support.ts';
+import { isNamedJob, type NamedJobOptions, runNamedJob } from './named-job.ts';
 import { type CommandSizeCheck, NodeMachine } from './node-machine.ts';
 import { SharedStore } from './shared-store.ts';
 import { StoreAdmission } from './store-admission.ts';
@@ -48,7 +50,7 @@ export class RaftNode extends RaftServer {
       const handlers = handlersOf(machines ?? [], machineVersion);
       return new NodeMachine(machine, clock, machineVersion, { checkSize: environment.checkSize, handlers });
     });
-    const { clock, timers, leaseLimits, id, requestLimits, stateMachine } = this.settings;
+    const { clock, timers, id, requestLimits, stateMachine } = this.settings;
     const machine = stateMachine as NodeMachine;
     const { versions, space, wallClock = clock } = environment;
     const admission = new StoreAdmission({
@@ -83,8 +85,7 @@ export class RaftNode extends RaftServer {
       clock,
       id,
       machine,
-      clockDrift: leaseLimits.clockDrift,
-      electionTimeoutMs: timers.electionTimeoutMs,
+      ...this.lockTiming,
       leaderTimeoutMs: requestLimits.requestTimeoutMs + 2 * timers.electionTimeoutMs,
       store: this.sharedStore,
       server: () => this.running?.server ?? null,
@@ -105,6 +106,26 @@ export class RaftNode extends RaftServer {
   override async start(): Promise<void> {
     await super.start();
     this.support.announce();
+  }
+
+  /** @internal What a client needs to know to time its locks as the members do. */
+  get lockTiming(): { readonly electionTimeoutMs: number; readonly clockDrift: number } {
+    const { timers, leaseLimits } = this.settings;
+    return { electionTimeoutMs: timers.electionTimeoutMs, clockDrift: leaseLimits.clockDrift };
+  }
+
+  /**
+   * Without a name, runs the job while this server is the leader: see `RaftServer.whileLeading`. With a name,
+   * runs it while this server holds the lock of that name, for which clients can compete too.
+   */
+  override whileLeading<Result>(
+    job: LeaderJob<Result>,
+    options: WhileLeadingOptions | NamedJobOptions = {},
+  ): Promise<Result | undefined> {
+    if (!isNamedJob(options)) return super.whileLeading(job, options);
+    // A node that is not running rejects both kinds of jobs alike.
+    if (this.running === null) return super.whileLeading(job);
+    return runNamedJob(job, options, { locks: this.locks, clock: this.settings.clock });
   }
 
   override propose(command: Uint8Array): Promise<Uint8Array> {

@@ -24,8 +24,8 @@ export interface RangeReader {
   changes(events: readonly KeyEvent[]): void;
   /** Backpressure: resolves when the reader can take more. A source in another thread waits for it. */
   room?(): Promise<void>;
-  /** The node has stopped, so no further calls follow. */
-  stopped?(): void;
+  /** No further calls follow: the node or client has stopped, or a member has rejected it with `error`. */
+  stopped?(error?: unknown): void;
 }
 
 export interface RangeFollowerDependencies {

@@ -23,6 +23,7 @@ import { encodeRequest } from '../store/request-encoding.ts';
 import type { KeyRange, KvCommand, KvQuery } from '../store/requests.ts';
 import { decodeResult } from '../store/result-encoding.ts';
 import type { KvResult, Rejection } from '../store/results.ts';
+import type { Watcher } from '../store/watch/watchers.ts';
 import { WorkMeter } from '../store/work-meter.ts';
 import { HistoryCompactor, type HistoryLimits } from './history-compactor.ts';
 import { attemptIn, comparedKey, KeyTurns, OwnAttempts } from './key-turns.ts';
@@ -192,8 +193,7 @@ export class SharedStore {
   latestKeys(range: KeyRange, count: number): readonly ByteString[] {
     const { watchers } = this.#localStore;
     const from = Math.max(watchers.firstWatchable, this.revision - count + 1);
-    const watched = { ...range, prevKv: false, withoutPuts: false, withoutDeletions: false };
-    const watcher = watchers.open(watched, from, () => undefined);
+    const watcher = this.watch(range, from, () => undefined);
     const reading = watcher.read(new WorkMeter(Number.POSITIVE_INFINITY));
     let step = reading.next();
     while (step.done !== true) step = reading.next();
@@ -221,6 +221,12 @@ export class SharedStore {
     this.#followers.add(follower);
     if (this.#hasStopped) follower.stop();
     return follower;
+  }
+
+  /** @internal Watches the local store from a revision on: see `Watchers.open`. */
+  watch({ key, rangeEnd }: KeyRange, from: number, onEvents: () => void): Watcher {
+    const watched = { key, rangeEnd, prevKv: false, withoutPuts: false, withoutDeletions: false };
+    return this.#localStore.watchers.open(watched, from, onEvents);
   }
 
   /** Call when the node has stopped. */

@@ -17,8 +17,15 @@ const MAX_UNACKNOWLEDGED_CALLS = 2 ** 18;
 /** Each range of a transaction can return the whole store. */
 const MAX_QUERY_OPERATIONS = 4;
 
-/** Whether a client may send these bytes, which start with the store's prefix. Never throws. */
-export function isClientRequest(kind: 'command' | 'query', bytes: Uint8Array): boolean {
+/**
+ * Whether a client may send these bytes, which start with the store's prefix. Never throws. The shard of a
+ * table allows other commands than the shared store, and passes its own `isAllowed`.
+ */
+export function isClientRequest(
+  kind: 'command' | 'query',
+  bytes: Uint8Array,
+  isAllowed = isSharedCommand,
+): boolean {
   if (!hasPrefix(bytes) || !isForStore(bytes)) return false;
   const request = withoutMark(bytes);
   if (kind === 'query') {
@@ -31,7 +38,10 @@ export function isClientRequest(kind: 'command' | 'query', bytes: Uint8Array): b
   if (envelope.kind === 'call' && envelope.sequence - envelope.acknowledged > MAX_UNACKNOWLEDGED_CALLS)
     return false;
   const command = decodeCommand(envelope.payload);
-  if (command === undefined) return false;
+  return command !== undefined && isAllowed(command);
+}
+
+function isSharedCommand(command: KvCommand): boolean {
   return command.kind === 'call' || lockCommandOf(command) !== null || isMapCommand(command);
 }
 
@@ -51,7 +61,7 @@ function isMapWrite(write: KvCommand | Operation): boolean {
 const isOneMapKey = ({ key, rangeEnd }: KeyRange) => rangeEnd === '' && isMapKey(key);
 
 /** Anything else would throw in every process that reads or watches the map. */
-function isJson(value: Uint8Array): boolean {
+export function isJson(value: Uint8Array): boolean {
   try {
     decode(value);
     return true;

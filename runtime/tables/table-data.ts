@@ -14,6 +14,7 @@ import type { TxnResult } from '../store/results.ts';
 import { SeparatedKeys, type ShardClient, type ShardResponse } from './shard-client.ts';
 import { keyAt, keyPrefix, shardKeyOf } from './shard-keys.ts';
 import { rowKey, shardKeyOfRow } from './shard-state.ts';
+import { DifferentPartsError, TableDroppedError } from './table-errors.ts';
 import { includes, type NewShard, shardAt, type TableRecord } from './table-record.ts';
 import { scanTable, type TableAccess } from './table-scan.ts';
 
@@ -51,22 +52,6 @@ export interface TableChange<Value> {
 }
 
 const changeOptions: TypesOf<TableChange<unknown>> = { key: 'any', value: 'any', expected: 'any' };
-
-/** The keys are not guaranteed to be in one shard, so they cannot be changed atomically. Nothing changed. */
-export class DifferentPartsError extends RaftError {
-  override readonly name = 'DifferentPartsError';
-  override readonly outcome = 'refused';
-}
-
-/** The table was dropped. A new table of the same name needs a new call of `openTable`. */
-export class TableDroppedError extends RaftError {
-  override readonly name = 'TableDroppedError';
-  override readonly outcome = 'refused';
-
-  constructor(table: string) {
-    super(`The table "${table}" was dropped. Call openTable to create it again, or to use its successor.`);
-  }
-}
 
 /** How long a call waits for a connection to a host, which may have just started or joined. */
 export const CONNECT_WAIT_MS = 2000;

@@ -156,6 +156,20 @@ describe('a setting', () => {
     expect(elsewhere.listenPeers).toEqual({ host: '0.0.0.0', port: 2480 });
   });
 
+  it('opens a port for raftchart/client only on request, and on other addresses only with secrets', () => {
+    const file = join(newDirectory(), 'secrets');
+    writeFileSync(file, 'old\r\n\nnew\n');
+    const open = { 'listen-library-url': 'http://0.0.0.0:2400' };
+
+    expect(settingsFrom({}).libraryPort).toBeNull();
+    expect(() => settingsFrom(open)).toThrow('without authentication');
+    expect(() => settingsFrom({ 'library-secrets-file': file })).toThrow('Add --listen-library-url');
+    expect(settingsFrom({ ...open, 'library-secrets-file': file }).libraryPort).toEqual({
+      listen: '0.0.0.0:2400',
+      secrets: ['old', 'new'],
+    });
+  });
+
   it('lists leadership priorities', () => {
     const settings = settingsFrom({ priorities: 'n1=2, n3=1' });
 

@@ -12,6 +12,8 @@ const settings: ServeSettings = {
   name: 'n1',
   dataDir: '/data/n1',
   listenClients: [endpoint],
+  listenLibrary: [],
+  libraryPort: null,
   advertisedUrls: null,
   clientTls: null,
   peerTls: null,

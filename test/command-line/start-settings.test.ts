@@ -108,6 +108,17 @@ describe('the output', () => {
     expect(lines).toContain(`curl -s http://127.0.0.1:2381/v3/kv/range -d '{"key":"aGVsbG8="}'`);
   });
 
+  it('for humans, with a program that connects', () => {
+    const withPorts = members.map((member, at) => ({
+      ...member,
+      library: { host: '127.0.0.1', port: 2400 + at },
+    }));
+
+    expect(humanText({ event: 'ready', members: withPorts, dataDir: 'data' })).toContain(
+      "connect({ endpoints: ['127.0.0.1:2400', '127.0.0.1:2401', '127.0.0.1:2402'] })",
+    );
+  });
+
   it('in JSON has only the documented events', () => {
     const exit = { event: 'exit', name: 'n2', pid: 7, code: null, signal: 'SIGKILL' } as const;
 

@@ -4,6 +4,8 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { connect, openMap } from '../../runtime/node/clients/index.ts';
+import { whenPossible } from '../groups/opened-hosts.ts';
 import { newDirectory } from '../new-directory.ts';
 import { RaftchartProcess } from './raftchart-process.ts';
 
@@ -21,7 +23,12 @@ describe('a cluster', () => {
     const other = nodes.find(({ name }) => name !== leaderId);
 
     const put = await post(`${other?.endpoint}/v3/kv/put`, { key: 'aGVsbG8=', value: 'd29ybGQ=' });
+    const client = connect({ endpoints: nodes.map(({ libraryEndpoint }) => String(libraryEndpoint)) });
+    onTestFinished(() => client.close());
+    const greetings = openMap<string>(client, 'greetings');
+    await whenPossible(() => greetings.set('hello', 'world'));
     process.kill(Number(leader?.pid), 'SIGKILL');
+    const greeting = await whenPossible(() => greetings.get('hello'));
     await cluster.until(() => eventsOf(cluster, 'leader').length >= 2);
     await cluster.until(() => eventsOf(cluster, 'node').length >= 4);
     cluster.child.kill('SIGINT');
@@ -32,6 +39,7 @@ describe('a cluster', () => {
     again.child.kill('SIGTERM');
     const secondEnding = await again.ended;
 
+    expect(greeting).toBe('world');
     expect(put).toMatchObject({ header: { revision: '2' } });
     expect(eventsOf(cluster, 'exit')).toEqual([
       { event: 'exit', name: leaderId, pid: leader?.pid, code: null, signal: 'SIGKILL' },

@@ -14,7 +14,7 @@ import { MigrationCancelledError } from '../../runtime/tables/manual-migration.t
 import { RowCopy } from '../../runtime/tables/row-copy.ts';
 import { RunningAttempts } from '../../runtime/tables/running-attempts.ts';
 import { openTable } from '../../runtime/tables/table.ts';
-import { TableDroppedError } from '../../runtime/tables/table-data.ts';
+import { TableDroppedError } from '../../runtime/tables/table-errors.ts';
 import { addMigration, planMove } from '../../runtime/tables/table-record.ts';
 import { type TablesStatus, tablesStatus } from '../../runtime/tables/tables-status.ts';
 import { eventually, pollPause } from '../process/eventually.ts';

@@ -5,7 +5,7 @@ import { type LogIndex, type NodeId, simpleConfiguration, type Term } from '../.
 import { LabelledCodec } from '../../groups/group-messages.ts';
 import { HostClock } from '../../groups/host-clock.ts';
 import { HostTransport } from '../../groups/host-transport.ts';
-import { RaftHost, type RaftHostDependencies } from '../../groups/raft-host.ts';
+import { RaftHost, type RaftHostDependencies, SHARED_GROUP } from '../../groups/raft-host.ts';
 import type { NodeStoppedError } from '../../raft/errors.ts';
 import { guardedCallback } from '../../raft/node-problem.ts';
 import { type TypesOf, validateOptions } from '../../raft/option-checks.ts';
@@ -13,6 +13,10 @@ import { MAX_TIMER_MS } from '../../raft/option-ranges.ts';
 import { definedOptions } from '../../raft/passed-options.ts';
 import { sealedEntryCodec } from '../../raft/storage/entry-codec.ts';
 import { HostRemovedError } from '../../tables/host-record.ts';
+import { HostTables } from '../../tables/host-tables.ts';
+import { followDirectoryMembers } from '../../tables/shared-members.ts';
+import { HostedTables } from '../clients/hosted-tables.ts';
+import { ClientListener, clientPortOptions } from '../clients/open-client-port.ts';
 import { clusterIdOf } from '../cluster-id.ts';
 import { ClusterVersion, LATEST_CLUSTER_VERSION } from '../cluster-version.ts';
 import { DiskRegister, type RegisteredProgress } from '../disks/disk-register.ts';
@@ -36,7 +40,15 @@ import { refusingRemovedHosts } from './removed-hosts.ts';
 export interface OpenHostOptions
   extends Pick<
     OpenNodeOptions,
-    'id' | 'dataDir' | 'clusterToken' | 'listen' | 'tls' | 'machines' | 'onReachable' | 'onProblem'
+    | 'id'
+    | 'dataDir'
+    | 'clusterToken'
+    | 'listen'
+    | 'tls'
+    | 'machines'
+    | 'clients'
+    | 'onReachable'
+    | 'onProblem'
   > {
   /**
    * The address of each host, including this one, as 'host:port' by id. These hosts are the default `members`
@@ -74,6 +86,7 @@ const openHostOptions: TypesOf<OpenHostOptions> = {
   machines: 'list',
   listen: 'text',
   tls: { options: tlsOptions },
+  clients: { options: clientPortOptions },
   onReachable: 'function',
   onProblem: 'function',
   onFailure: 'function',
@@ -101,20 +114,15 @@ export async function openHost(options: OpenHostOptions): Promise<RaftHost> {
   checkDataDir(dataDir);
   const clusterId = clusterIdOf(`${clusterIdOf(options.clusterToken)}${CLUSTER_SUFFIX}`);
   const onProblem = guardedCallback('onProblem', options.onProblem);
+  const clients = options.clients == null ? null : new ClientListener(options.clients, onProblem);
   const clock = new HostClock(systemClock);
   const common = { clock, random: Math.random, onProblem };
   const register = new DiskRegister({ id: id as NodeId, dataDir, onProblem });
   const clusterVersion = new ClusterVersion(LATEST_CLUSTER_VERSION);
   const onRemoved = () => host.stopWith(new HostRemovedError(id));
   const reached = new Set<NodeId>();
-  const transport = createTransport(options, {
-    common,
-    clusterId,
-    register,
-    clusterVersion,
-    onRemoved,
-    reached,
-  });
+  const linking = { common, clusterId, register, clusterVersion, onRemoved, reached };
+  const transport = createTransport(options, linking);
   const isFounder = !joinExisting && readIdentity(dataDir) === null;
   const identity = { clusterId, nodeId: id };
   const location = { directory: dataDir, files: timedFileSystem(nodeFileSystem) };
@@ -144,10 +152,26 @@ export async function openHost(options: OpenHostOptions): Promise<RaftHost> {
     storage: new HostFiles({ ...location, identity, log }, register),
     quota: hostQuota(options.quotaBytes),
     onFailure: guardedCallback('onFailure', options.onFailure, onProblem),
+    onSharedNode: (node) => void followDirectoryMembers(host, node),
+    onClose: () => clients?.close(),
   });
   optionsOfHosts.set(host, { clusterToken: options.clusterToken, dataDir });
-  await start(host, { dataDir, log, register, clusterVersion, versions }, Boolean(options.machines));
+  await start(host, { dataDir, log, register, clusterVersion, versions }, () =>
+    openShared(host, options, clients, clusterId),
+  );
   return host;
+}
+
+/** Commands need a majority of replicas, so a host that sends none itself must open the shared group too. */
+async function openShared(
+  host: RaftHost,
+  { machines }: OpenHostOptions,
+  clients: ClientListener | null,
+  cluster: string,
+) {
+  if (machines == null && clients === null && !host.groupNames.includes(SHARED_GROUP)) return;
+  const node = await host.sharedNode();
+  await clients?.listen(host, { node, cluster, tables: new HostedTables(() => HostTables.of(host)) });
 }
 
 interface TransportDependencies extends Pick<HostDisk, 'register' | 'clusterVersion'> {
@@ -207,7 +231,7 @@ interface HostDisk {
  * Opens the log before connecting, because each new connection reports the state of the disk to the peer.
  * Closes the host on failure.
  */
-async function start(host: RaftHost, disk: HostDisk, hasMachines: boolean): Promise<void> {
+async function start(host: RaftHost, disk: HostDisk, onConnected: () => Promise<void>): Promise<void> {
   const { dataDir, log, register, clusterVersion, versions } = disk;
   try {
     await log.open();
@@ -220,8 +244,7 @@ async function start(host: RaftHost, disk: HostDisk, hasMachines: boolean): Prom
     // disk before a peer can send data that requires it.
     clusterVersion.onRaise((version) => log.raiseClusterVersion(version));
     await host.connect();
-    // Commands need a majority of replicas, so a host that sends none must open its replica too.
-    if (hasMachines) await host.sharedNode();
+    await onConnected();
   } catch (cause) {
     await host.close();
     throw cause;

@@ -6,6 +6,7 @@ import type { RaftNode } from '../../shared/raft-node.ts';
 import { tablesOfHosts } from '../../tables/host-tables.ts';
 import { isUnderReplicated } from '../../tables/planner/problems.ts';
 import type { TableRecord } from '../../tables/table-record.ts';
+import { clientPortMetrics } from './client-metrics.ts';
 import { type Metric, metricsText } from './metric-text.ts';
 import { diskMetrics, metricsOf } from './node-metrics.ts';
 
@@ -50,7 +51,8 @@ export async function hostMetrics(host: RaftHost, options: HostMetricsOptions = 
   const metrics = await Promise.all(
     shown.map(async ({ name, node }) => labelled(name, await metricsOf(node))),
   );
-  return metricsText([count, ...tableMetrics(host), diskMetrics(), ...joined(metrics.flat())]);
+  const clients = await clientPortMetrics(host);
+  return metricsText([count, ...tableMetrics(host), ...clients, diskMetrics(), ...joined(metrics.flat())]);
 }
 
 /** The whole cluster as this host sees it. It sends no request, so it works during an outage. */

@@ -4,6 +4,7 @@ import { statfs } from 'node:fs/promises';
 import { countsAsLearner } from '../../../generated/vocabulary.ts';
 import { diskSyncs } from '../storage/disk-syncs.ts';
 import type { OpenedNode } from '../thread/opened-node.ts';
+import { clientPortMetrics } from './client-metrics.ts';
 import { histogramSamples, type Metric, metric, metricsText } from './metric-text.ts';
 
 type LogFigure = 'firstLogIndex' | 'lastLogIndex' | 'durableIndex' | 'snapshotIndex';
@@ -145,7 +146,7 @@ export async function diskSpaceMetrics(dataDir: string | undefined): Promise<rea
  * `member` is a server id. Rejects with NodeStoppedError after the node has stopped.
  */
 export async function nodeMetrics(node: OpenedNode): Promise<string> {
-  return metricsText([...(await metricsOf(node)), diskMetrics()]);
+  return metricsText([...(await metricsOf(node)), ...(await clientPortMetrics(node)), diskMetrics()]);
 }
 
 /** All metrics of a node except those of the disk, which it may share with others. */

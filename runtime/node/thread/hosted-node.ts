@@ -12,6 +12,9 @@ import { invalidArgument, validateOptions, withDefaults } from '../../raft/optio
 import { type CloseOptions, closeOptions, type NodeTrigger } from '../../raft/raft-node-options.ts';
 import { checkLimits, defaultRequestLimits, type RequestLimits } from '../../raft/requests/request-limits.ts';
 import type { RequestedChange } from '../../raft/requests/requested-changes.ts';
+import { isNamedJob, type NamedJobOptions, runNamedJob } from '../../shared/named-job.ts';
+import { clientPorts } from '../clients/open-client-port.ts';
+import { systemClock } from '../system-clock.ts';
 import type { ApplicationCallbacks } from './application-callbacks.ts';
 import { HostedJobs, resultOf } from './hosted-jobs.ts';
 import { HostedLocks } from './hosted-locks.ts';
@@ -55,6 +58,7 @@ export class HostedNode implements OpenedNode {
     this.#worker = worker;
     this.locks = new HostedLocks(this.#jobs, (name, argument) => this.#call(name, argument));
     this.#thread = new ThreadChannel(worker as unknown as ThreadPort, this.#functions());
+    if (options.clients != null) clientPorts.set(this, () => this.#call('clientPortStatus', undefined));
     worker.on('error', (cause) => this.#failThread(formatThrown(cause), cause));
     worker.on('exit', () => this.#failThread('process.exit() was called there'));
   }
@@ -102,8 +106,12 @@ export class HostedNode implements OpenedNode {
    */
   async whileLeading<Result>(
     job: LeaderJob<Result>,
-    options: WhileLeadingOptions = {},
+    options: WhileLeadingOptions | NamedJobOptions = {},
   ): Promise<Result | undefined> {
+    if (isNamedJob(options)) {
+      if (this.#stopReason !== null) throw this.#stopped();
+      return await runNamedJob(job, options, { locks: this.locks, clock: systemClock });
+    }
     validateJob('whileLeading', job);
     validateOptions('whileLeading', options, jobOptions);
     const { maxBlockedMs = Number.POSITIVE_INFINITY } = options;

@@ -8,6 +8,7 @@ import { kindOf } from '../../raft/value-kinds.ts';
 import { isMachine } from '../../shared/machines/define-machine.ts';
 import type { MachineDefinition } from '../../shared/machines/machine-signatures.ts';
 import type { RaftNode } from '../../shared/raft-node.ts';
+import { clientPorts } from '../clients/open-client-port.ts';
 import { openNode } from '../open-node.ts';
 import { RemoteJobs } from './remote-jobs.ts';
 import { changeStore, RangeWatches, readStore } from './remote-store.ts';
@@ -57,6 +58,7 @@ const calls: NodeThread = {
   nextChange: (range) => watches.next(node().sharedStore, range),
   endChanges: (id) => watches.close(id),
   status: () => node().status(),
+  clientPortStatus: async () => await clientPorts.get(node())?.(),
   trigger: (event) => node().trigger(event),
   stop: () => node().stop(),
   close: (options) => node().close(options),

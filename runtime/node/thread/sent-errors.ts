@@ -1,4 +1,4 @@
-/** Passes errors between threads, preserving their class and fields. */
+/** Passes errors between threads and to clients, preserving their class and fields. */
 
 import * as errors from '../../raft/errors.ts';
 import { formatThrown } from '../../raft/format-value.ts';
@@ -6,6 +6,7 @@ import { NoSessionsError, SessionExpiredError } from '../../raft/sessions/client
 import * as storageErrors from '../../raft/storage/storage-errors.ts';
 import { TransportFailedError } from '../../raft/transport/transport.ts';
 import { isBytes, isError } from '../../raft/value-kinds.ts';
+import { NoSpaceError } from '../../tables/host-space.ts';
 
 export type SentError = SentInstance | { readonly value: unknown };
 
@@ -25,6 +26,7 @@ const knownClasses = new Map<string, Error>(
     ...errors,
     ...storageErrors,
     NoSessionsError,
+    NoSpaceError,
     SessionExpiredError,
     TransportFailedError,
     TypeError,

@@ -9,6 +9,7 @@ import type { LockSnapshot } from '../../shared/locks/lock-query.ts';
 import type { LockOptions } from '../../shared/locks/locks.ts';
 import type { UnreadChange } from '../../shared/maps/map-changes.ts';
 import type { KeyRange } from '../../store/requests.ts';
+import type { ClientPortStatus } from '../clients/client-port.ts';
 import type { OpenNodeOptions } from '../open-node.ts';
 import type { TransportProblem } from '../transport/transport-problem.ts';
 import type { SentError } from './sent-errors.ts';
@@ -101,6 +102,7 @@ export interface NodeThread {
   nextChange(range: FollowedRange): Promise<UnreadChange | null>;
   endChanges(id: number): void;
   status(): NodeStatus;
+  clientPortStatus(): Promise<ClientPortStatus | undefined>;
   trigger(event: NodeTrigger): void;
   stop(): Promise<void>;
   close(options: CloseOptions): Promise<void>;

@@ -23,7 +23,7 @@ export interface TlsAcceptorOptions {
    * Called if the client has no acceptable certificate. The callback must close the connection.
    * Default: the handshake fails.
    */
-  readonly onUntrusted?: (socket: TLSSocket, failure: TlsFailure) => void;
+  readonly onUntrusted?: (socket: TLSSocket, failure: TlsFailure, accepted: Socket) => void;
 }
 
 export class TlsAcceptor {
@@ -104,7 +104,7 @@ export class TlsAcceptor {
         ? explainTlsFailure(null, socket)
         : credentials.check(() => socket.getPeerCertificate(true));
     if (failure === null) return onSecure(socket, accepted);
-    if (onUntrusted !== undefined) return onUntrusted(socket, failure);
+    if (onUntrusted !== undefined) return onUntrusted(socket, failure, accepted);
     onFailure?.(failure, socket.remoteAddress);
     socket.destroy();
   }

@@ -9,7 +9,8 @@ import {
   type TimerLengths,
   timerLengthMs,
 } from '../../../generated/vocabulary.ts';
-import type { Clock, Random, RunningTimer } from '../clock/clock.ts';
+import type { Clock, Random } from '../clock/clock.ts';
+import { TimersOfChart } from './timers-of-chart.ts';
 
 export type { TimerLengths };
 
@@ -94,124 +95,5 @@ export class ChartTimers {
   #stretch(): number {
     const share = (this.#clock.recentDelayMs?.() ?? 0) / this.#lengths.electionTimeoutMs;
     return Math.min(MAX_STRETCH, Math.max(1, share / TOLERATED_DELAY_SHARE));
-  }
-}
-
-const NOT_RUNNING = Number.POSITIVE_INFINITY;
-
-/**
- * One timer of a chart. Restarting it only moves the deadline. The underlying clock timer keeps running, and
- * is re-armed if it fires before the deadline.
- */
-class ChartTimer {
-  readonly #clock: Clock;
-  readonly #expire: () => void;
-  readonly #stretch: () => number;
-  #startMs = 0;
-  #lengthMs = 0;
-  #deadlineMs = NOT_RUNNING;
-  #alarm: RunningTimer | null = null;
-  #alarmMs = NOT_RUNNING;
-
-  constructor(clock: Clock, expire: () => void, stretch: () => number) {
-    this.#clock = clock;
-    this.#expire = expire;
-    this.#stretch = stretch;
-  }
-
-  get isRunning(): boolean {
-    return this.#deadlineMs !== NOT_RUNNING;
-  }
-
-  start(delayMs: number): void {
-    this.#startMs = this.#clock.nowMs();
-    this.#lengthMs = delayMs;
-    this.#deadlineMs = this.#startMs + delayMs;
-    if (this.#alarm !== null && this.#alarmMs <= this.#deadlineMs) return;
-    this.#alarm?.cancel();
-    this.#setAlarm();
-  }
-
-  cancel(): void {
-    this.#deadlineMs = NOT_RUNNING;
-  }
-
-  /** Like `cancel`, but also cancels the underlying clock timer. Do not call `start` afterwards. */
-  close(): void {
-    this.cancel();
-    this.#alarm?.cancel();
-    this.#alarm = null;
-  }
-
-  #setAlarm(): void {
-    this.#alarmMs = this.#deadlineMs;
-    const delayMs = Math.max(0, this.#deadlineMs - this.#clock.nowMs());
-    this.#alarm = this.#clock.startTimer(delayMs, () => {
-      // After a process pause, handle the queued heartbeats first. They may restart this timer, which avoids
-      // a needless election.
-      this.#clock.defer(() => this.#ring());
-    });
-  }
-
-  #ring(): void {
-    if (this.#alarm === null) return;
-    this.#alarm = null;
-    if (this.#deadlineMs === NOT_RUNNING) return;
-    // Stretch only now, so that a delay of this very alarm counts.
-    this.#deadlineMs = this.#startMs + this.#lengthMs * this.#stretch();
-    if (this.#deadlineMs > this.#clock.nowMs()) return this.#setAlarm();
-    this.#deadlineMs = NOT_RUNNING;
-    this.#expire();
-  }
-}
-
-/** All timers of one chart. `delays` come from the chart's setup(); `lengthMs` converts them to ms. */
-export class TimersOfChart<Name extends string> {
-  /** Called when a timer is due. A factor above 1 lengthens it. */
-  stretchOf: (timer: Name) => number = () => 1;
-  /**
-   * This is a plain object, because with many groups in a process, lookups in a Map would usually miss the
-   * CPU cache.
-   */
-  readonly #timers: Partial<Record<Name, ChartTimer>> = {};
-  readonly #delays: Readonly<Record<Name, number>>;
-  readonly #lengthMs: (delay: number, timer: Name) => number;
-
-  constructor(
-    clock: Clock,
-    delays: Readonly<Record<Name, number>>,
-    lengthMs: (delay: number, timer: Name) => number,
-    expire: (timer: Name) => void,
-  ) {
-    this.#delays = delays;
-    this.#lengthMs = lengthMs;
-    for (const name of this.#names)
-      this.#timers[name] = new ChartTimer(
-        clock,
-        () => expire(name),
-        () => this.stretchOf(name),
-      );
-  }
-
-  /** In declaration order. */
-  get running(): readonly Name[] {
-    return this.#names.filter((name) => this.#timers[name]?.isRunning);
-  }
-
-  start(timer: Name): void {
-    this.#timers[timer]?.start(this.#lengthMs(this.#delays[timer], timer));
-  }
-
-  cancel(timer: Name): void {
-    this.#timers[timer]?.cancel();
-  }
-
-  /** Cancels all timers. Do not start them again. */
-  close(): void {
-    for (const name of this.#names) this.#timers[name]?.close();
-  }
-
-  get #names(): readonly Name[] {
-    return Object.keys(this.#delays) as Name[];
   }
 }

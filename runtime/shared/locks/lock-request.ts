@@ -16,7 +16,7 @@ import {
   renewalsAreUnconfirmed,
 } from '../../../generated/lock-vocabulary.ts';
 import type { Clock, RunningTimer } from '../../raft/clock/clock.ts';
-import { TimersOfChart } from '../../raft/effects/chart-timers.ts';
+import { TimersOfChart } from '../../raft/effects/timers-of-chart.ts';
 import { LockLostError, NodeStoppedError, NoLeaderError, RaftError } from '../../raft/errors.ts';
 import { type JobOutcome, JobRun, outcomeOf } from '../../raft/leadership/job-run.ts';
 import { deletion, touch } from '../../store/build-requests.ts';

@@ -41,6 +41,7 @@ export class MapChanges implements RangeReader, AsyncIterable<UnreadChange> {
    */
   #missing = new Set<ByteString>();
   #hasStopped = false;
+  #error: unknown;
   #wake: () => void = () => {};
   #onRoom: () => void = () => {};
 
@@ -74,7 +75,8 @@ export class MapChanges implements RangeReader, AsyncIterable<UnreadChange> {
     this.#wake();
   }
 
-  stopped(): void {
+  stopped(error?: unknown): void {
+    this.#error ??= error;
     this.#hasStopped = true;
     this.#wake();
   }
@@ -118,6 +120,7 @@ export class MapChanges implements RangeReader, AsyncIterable<UnreadChange> {
           this.#wake = resolve;
         });
     }
+    if (this.#error !== undefined) throw this.#error;
   }
 
   get #isFull(): boolean {

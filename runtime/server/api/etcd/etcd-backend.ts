@@ -1,6 +1,7 @@
 /** What the API server needs from a node. `raftBackend` implements it; the command line adds `space`. */
 
 import type { VersionReport } from '../../../node/machine-versions.ts';
+import type { Metric } from '../../../node/metrics/metric-text.ts';
 import type { Cancellation } from '../../../raft/requests/client-request.ts';
 import type { SnapshotSource } from '../../../raft/state-machine.ts';
 import type { Access, ReadableAuth } from '../../../store/auth/auth-state.ts';
@@ -77,6 +78,8 @@ export interface EtcdBackend {
   isCorrupt?(): boolean;
   /** Optional: checks the caller's access to a lease against the applied state, and returns any rejection. */
   refusalOfLease?(caller: Caller, access: Access, lease: bigint): Rejection | undefined;
+  /** Optional: further metrics for `/metrics`. */
+  metrics?(): Promise<readonly Metric[]>;
   /** Optional: the data directory. */
   readonly dataDir?: string;
   /** Optional: true if this server writes its name and client URLs to the store when it has started. */

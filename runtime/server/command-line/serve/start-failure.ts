@@ -1,5 +1,6 @@
 /** Explains why a server could not start, and names the setting to change. */
 
+import { ClientPortError } from '../../../node/clients/open-client-port.ts';
 import { type Endpoint, hostAndPort } from '../../../node/endpoint.ts';
 import type { NodeStoppedError, RaftError } from '../../../raft/errors.ts';
 import {
@@ -67,6 +68,9 @@ export function clientPortError(endpoint: Endpoint, cause: unknown, flag = '--li
 
 /** Rewords storage and peer port errors to name the flag to change. Returns other errors unchanged. */
 export function startFailure(thrown: unknown, settings: ServeSettings): unknown {
+  const [library] = settings.listenLibrary;
+  if (thrown instanceof ClientPortError && library !== undefined)
+    return clientPortError(library, thrown.cause, '--listen-library-url');
   if (thrown instanceof TransportFailedError) return peerPortError(thrown, settings);
   if (thrown instanceof ForeignStorageError) return foreignDataError(thrown, settings);
   if (thrown instanceof StorageFailedError && codeOf(thrown.cause) !== 'ENOSPC') {

@@ -5,6 +5,7 @@ import type { AutoCompaction } from '../../api/etcd/background/auto-compactor.ts
 import { CommandRefusedError } from '../command-errors.ts';
 import type { GatheredSettings } from './gathered-settings.ts';
 import { msOfDuration } from './go-duration.ts';
+import { libraryPortOf } from './library-port.ts';
 import { addressesOf, isEveryAddress } from './server-addresses.ts';
 import { type ParsedSettings, type Setting, settingNames, settingTable } from './setting-table.ts';
 import { readSetting } from './setting-type.ts';
@@ -29,6 +30,7 @@ export function serveSettings(gathered: GatheredSettings) {
   return {
     ...addresses,
     ...tls,
+    libraryPort: libraryPortOf(parsed, tls.clientTls),
     ...timersOf(gathered, parsed),
     ...othersOf(gathered, parsed),
     /** Messages to log at startup. */

@@ -36,10 +36,13 @@ export function addressesOf(gathered: GatheredSettings, parsed: ParsedSettings) 
   const listenPeers = listens ?? ownAddress;
   const listenClients = [...parsed['listen-client-urls'], ...(parsed['listen-client-http-urls'] ?? [])];
   const listenMetrics = parsed['listen-metrics-urls'] ?? [];
-  checkDistinctAddresses([listenPeers, ...listenClients, ...listenMetrics]);
+  const listenLibrary = parsed['listen-library-url'] === undefined ? [] : [parsed['listen-library-url']];
+  checkDistinctAddresses([listenPeers, ...listenClients, ...listenMetrics, ...listenLibrary]);
   return {
     listenClients,
     listenMetrics,
+    /** Empty, or the one address for `raftchart/client`. */
+    listenLibrary,
     listenPeers,
     cluster: cluster ?? new Map([[name, ownAddress]]),
     /** The address of this server for other servers. */

@@ -22,6 +22,7 @@ import {
   type SettingType,
   text,
   tlsVersion,
+  url,
   urls,
   wholeNumber,
   yesOrNo,
@@ -64,6 +65,14 @@ export const settingTable = {
   'listen-metrics-urls': {
     type: optionalUrls,
     text: 'additional addresses for /metrics, /health, /livez and /readyz only',
+  },
+  'listen-library-url': {
+    type: { ...url, placeholder: 'url' },
+    text: 'an address for programs that use connect() of raftchart/client (default: none)',
+  },
+  'library-secrets-file': {
+    type: optionalPath,
+    text: 'a file with one secret per line; a client of --listen-library-url must present one of them',
   },
   'advertise-client-urls': {
     type: urls,

@@ -23,12 +23,12 @@ const restrictionSettings = {
 export function tlsSettings(
   gathered: GatheredSettings,
   parsed: ParsedSettings,
-  { listenClients, listenMetrics, listenPeers, cluster, ownAddress }: ServerAddresses,
+  { listenClients, listenMetrics, listenLibrary, listenPeers, cluster, ownAddress }: ServerAddresses,
 ) {
   checkPeerSchemes(listenPeers, new Map([...cluster, [parsed.name, ownAddress]]));
   return {
     /** The TLS options of the client ports with an https:// URL, or null if there is no such port. */
-    clientTls: tlsOf('', gathered, parsed, [...listenClients, ...listenMetrics]),
+    clientTls: tlsOf('', gathered, parsed, [...listenClients, ...listenMetrics, ...listenLibrary]),
     /** Null if the servers connect to each other without TLS. */
     peerTls: tlsOf('peer-', gathered, parsed, [listenPeers]),
   };

@@ -1,5 +1,6 @@
 /** The events of a local cluster, as human-readable text and as JSON. */
 
+import { hostAndPort } from '../../../node/endpoint.ts';
 import type { Member } from './members.ts';
 
 export type ClusterEvent =
@@ -7,7 +8,14 @@ export type ClusterEvent =
   /** The inspector can be opened in a browser. */
   | { readonly event: 'inspector'; readonly url: string }
   /** A server accepts clients. */
-  | { readonly event: 'node'; readonly name: string; readonly pid: number; readonly endpoint: string }
+  | {
+      readonly event: 'node';
+      readonly name: string;
+      readonly pid: number;
+      readonly endpoint: string;
+      /** For `connect` of `raftchart/client`, as host:port. */
+      readonly libraryEndpoint?: string;
+    }
   | { readonly event: 'leader'; readonly leaderId: string; readonly isFirst: boolean }
   /** All servers accept clients, and there is a leader. Emitted once. */
   | { readonly event: 'ready'; readonly members: readonly Member[]; readonly dataDir: string }
@@ -82,7 +90,24 @@ function readyText(members: readonly Member[]): string {
     'etcdctl put hello world',
     'etcdctl get hello',
     '',
+    ...connectLines(members),
     'Kill the leader (kill -9 and its pid), and another server takes over. Ctrl-C stops all servers.',
     '',
   ].join('\n');
+}
+
+function connectLines(members: readonly Member[]): readonly string[] {
+  const endpoints = members.flatMap(({ library }) =>
+    library === undefined ? [] : `'${hostAndPort(library)}'`,
+  );
+  if (endpoints.length === 0) return [];
+  return [
+    'For locks, jobs and maps in a Node.js program:',
+    '',
+    "import { connect } from 'raftchart/client';",
+    `const client = connect({ endpoints: [${endpoints.join(', ')}] });`,
+    "await client.locks.request('hello', ({ token }) => console.log(token));",
+    'await client.close();',
+    '',
+  ];
 }

@@ -33,6 +33,21 @@ export async function firstPort({
   throw portInUseError(taken, await freePortRun(count, SUGGESTED_BASES));
 }
 
+/** Past the ports of nine servers and the inspector. With the default base port, the first is 2400. */
+const LIBRARY_OFFSET = 21;
+
+/**
+ * Returns the first of the consecutive ports for `raftchart/client`, one per server. If one of the usual ports
+ * is in use, others are taken, because most users of the cluster do not need them.
+ */
+export function firstLibraryPort({
+  basePort,
+  nodes,
+}: Pick<StartSettings, 'basePort' | 'nodes'>): Promise<number> {
+  const usual = basePort + LIBRARY_OFFSET;
+  return freePortRun(nodes, basePort !== 0 && usual + nodes <= 65_536 ? [usual] : []);
+}
+
 interface TakenPort {
   readonly port: number;
   readonly cause: Error;

@@ -1,7 +1,7 @@
 /** Supervises the servers of a local cluster, and restarts those that exit. */
 
 import { join } from 'node:path';
-import { urlOf } from '../../../node/endpoint.ts';
+import { hostAndPort, urlOf } from '../../../node/endpoint.ts';
 import { EXIT_REFUSED, EXIT_REMOVED } from '../command-errors.ts';
 import type { ServerReport } from '../serve/parent-reports.ts';
 import type { ClusterEvent } from './cluster-events.ts';
@@ -107,10 +107,11 @@ export class LocalCluster {
    * Handles a server's report. A new leader is announced only when it reports itself, because other servers
    * may have outdated information.
    */
-  #receive({ name, client }: Member, report: ServerReport): void {
+  #receive({ name, client, library }: Member, report: ServerReport): void {
     if (report.kind === 'listening') {
       const pid = this.#servers.get(name)?.process?.pid ?? 0;
-      this.#options.onEvent({ event: 'node', name, pid, endpoint: urlOf(client) });
+      const forLibrary = library === undefined ? {} : { libraryEndpoint: hostAndPort(library) };
+      this.#options.onEvent({ event: 'node', name, pid, endpoint: urlOf(client), ...forLibrary });
       this.#haveListened.add(name);
     } else if (report.leaderId === name && this.#leaderId !== name) {
       this.#options.onEvent({ event: 'leader', leaderId: name, isFirst: !this.#hasHadLeader });

@@ -8,6 +8,8 @@ export interface Member {
   readonly name: string;
   readonly client: Endpoint;
   readonly peer: Endpoint;
+  /** The port for `raftchart/client`, if the server has one. */
+  readonly library?: Endpoint;
 }
 
 /** Returns n1, n2 and so on. */

@@ -13,7 +13,7 @@ import { evenSizeWarning } from '../settings/cluster-list.ts';
 import { gatherSettings } from '../settings/gathered-settings.ts';
 import { serveSettings } from '../settings/serve-settings.ts';
 import { type ClusterEvent, humanText, jsonLine } from './cluster-events.ts';
-import { firstPort } from './cluster-ports.ts';
+import { firstLibraryPort, firstPort } from './cluster-ports.ts';
 import { LocalCluster, type ProcessFaults } from './local-cluster.ts';
 import { type Member, membersFrom, serverNames } from './members.ts';
 import { serverEnvironment } from './server-process.ts';
@@ -63,7 +63,7 @@ export async function startCluster(
   checkClusterSize(settings);
   prepareDirectory(dataDir, '--data-dir');
   if (settings.trace !== undefined) prepareDirectory(settings.trace, '--trace');
-  const members = membersFrom(await firstPort(settings), serverNames(nodes));
+  const members = await membersOnFreePorts(settings);
   checkServerSettings(settings, members);
   const report = (clusterEvent: ClusterEvent) => {
     const text = settings.json ? jsonLine(clusterEvent) : humanText(clusterEvent);
@@ -114,6 +114,15 @@ export async function startCluster(
   // The process exits when stdout has drained, or after this delay.
   setTimeout(() => process.exit(exitCode), UNREAD_MS).unref();
   return exitCode;
+}
+
+async function membersOnFreePorts(settings: StartSettings): Promise<readonly Member[]> {
+  const servers = membersFrom(await firstPort(settings), serverNames(settings.nodes));
+  const libraryPort = await firstLibraryPort(settings);
+  return servers.map((member, at) => ({
+    ...member,
+    library: { ...member.client, port: libraryPort + at },
+  }));
 }
 
 /** Throws CommandRefusedError if the data belongs to a cluster of another size. */

@@ -1,6 +1,7 @@
 /** The settings of `raftchart start`, and the flags of its servers. */
 
 import { join } from 'node:path';
+import { urlOf } from '../../../node/endpoint.ts';
 import { type UserFlags, userOf } from '../client/client-settings.ts';
 import { CommandRefusedError } from '../command-errors.ts';
 import { settingTable } from '../settings/setting-table.ts';
@@ -67,6 +68,7 @@ export function serverFlags(
     'election-timeout': String(electionTimeoutMs),
     'heartbeat-interval': String(heartbeatIntervalMs),
     watchable: 'yes',
+    ...(member.library === undefined ? {} : { 'listen-library-url': urlOf(member.library) }),
     ...(allowFaults ? { 'allow-faults': 'yes' } : {}),
     ...(trace === undefined ? {} : { trace: join(trace, `${member.name}.ndjson`) }),
   };

@@ -5,7 +5,7 @@ import { InvalidOptionsError, RaftError, RequestTooLargeError } from '../../../.
 import type { RaftNode } from '../../../../runtime/shared/raft-node.ts';
 import { tablesOfHosts } from '../../../../runtime/tables/host-tables.ts';
 import { openTable, type Table, type TableOptions } from '../../../../runtime/tables/table.ts';
-import { DifferentPartsError } from '../../../../runtime/tables/table-data.ts';
+import { DifferentPartsError } from '../../../../runtime/tables/table-errors.ts';
 import type { TableRecord } from '../../../../runtime/tables/table-record.ts';
 import type { Life } from '../life.ts';
 import type { World } from '../world.ts';

@@ -3,7 +3,7 @@
 import { dropTable } from '../../../../runtime/tables/drop-table.ts';
 import { removeHost, retireHost } from '../../../../runtime/tables/host-operations.ts';
 import { openTable, type Table } from '../../../../runtime/tables/table.ts';
-import { TableDroppedError } from '../../../../runtime/tables/table-data.ts';
+import { TableDroppedError } from '../../../../runtime/tables/table-errors.ts';
 import type { SeededRandom } from '../../../explore/seeded-random.ts';
 import type { HostProgram } from './host-program.ts';
 import type { LifeStep } from './life-plan.ts';

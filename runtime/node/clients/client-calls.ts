@@ -1,0 +1,250 @@
+/** The calls of one admitted client. The member keeps nothing else for it, so any member can take over. */
+
+import type { Clock } from '../../raft/clock/clock.ts';
+import { OutcomeUnknownError, QueueFullError, RaftError } from '../../raft/errors.ts';
+import { invalidArgument } from '../../raft/option-checks.ts';
+import { checkLimits, defaultRequestLimits, type RequestLimits } from '../../raft/requests/request-limits.ts';
+import { messageOf } from '../../raft/value-kinds.ts';
+import { isLockKey } from '../../shared/locks/lock-commands.ts';
+import type { RaftNode } from '../../shared/raft-node.ts';
+import { byteString } from '../../store/byte-string.ts';
+import { decodeQuery } from '../../store/request-encoding.ts';
+import { encodeResult } from '../../store/result-encoding.ts';
+import type { Watcher } from '../../store/watch/watchers.ts';
+import { WorkMeter } from '../../store/work-meter.ts';
+import { errorToSend } from '../thread/sent-errors.ts';
+import type { HostedTables } from './hosted-tables.ts';
+import { LockRequestLimit, tooManyLockRequests } from './lock-request-limit.ts';
+import { type Frame, type FrameStream, NO_CALL, SHARED_STORE, toJson } from './protocol.ts';
+
+export interface ClientLimits extends Omit<RequestLimits, 'requestTimeoutMs'> {
+  /** The maximum number of locks that the client holds or awaits. */
+  readonly maxLockRequests: number;
+  /** The maximum number of open watches. */
+  readonly maxWatches: number;
+}
+
+/** Half of what a member accepts, so that one client cannot take all of it. */
+export const defaultClientLimits: ClientLimits = {
+  maxOpenRequests: defaultRequestLimits.maxOpenRequests / 2,
+  maxOpenBytes: defaultRequestLimits.maxOpenBytes / 2,
+  maxRequestBytes: defaultRequestLimits.maxRequestBytes,
+  maxLockRequests: 16_384,
+  maxWatches: 1024,
+};
+
+export interface ClientCallsDependencies {
+  readonly clock: Clock;
+  readonly node: RaftNode;
+  readonly tables: HostedTables | null;
+  readonly limits: ClientLimits;
+  /** Shared by all clients of the port. */
+  readonly totals: { calls: number; failedCalls: number };
+}
+
+/**
+ * A small query can have a large response. So only this many run at a time, and none starts while the client
+ * has this many bytes of responses to read. Nothing more is read from it then either.
+ */
+const MAX_RUNNING_READS = 64;
+const MAX_UNSENT_BYTES = 8 * 1024 * 1024;
+/** The two keys of a range with the longest names fit. */
+const MAX_WAIT_BYTES = 8192;
+
+/**
+ * Calls that wait have limits of their own. If they counted as requests, they could crowd out the renewals of
+ * the client's locks.
+ */
+type Budget = 'request' | 'turn' | 'changes';
+
+interface OpenCall {
+  readonly budget: Budget;
+  readonly bytes: number;
+  /** Ends the wait. Undefined for a request, which counts against the limits until it has completed. */
+  cancel?: () => void;
+}
+
+export class ClientCalls {
+  readonly #stream: FrameStream;
+  readonly #dependencies: ClientCallsDependencies;
+  readonly #lockRequests: LockRequestLimit;
+  readonly #open = new Map<number, OpenCall>();
+  readonly #counts: Record<Budget, number> = { request: 0, turn: 0, changes: 0 };
+  #requestBytes = 0;
+  /** A FIFO queue. */
+  readonly #waitingReads = new Set<() => Promise<void> | void>();
+  #runningReads = 0;
+  #isBackedUp = false;
+
+  constructor(stream: FrameStream, dependencies: ClientCallsDependencies) {
+    const { clock, node, limits } = dependencies;
+    this.#stream = stream;
+    this.#dependencies = dependencies;
+    this.#lockRequests = new LockRequestLimit(node.sharedStore, clock, limits.maxLockRequests);
+  }
+
+  get count(): number {
+    return this.#open.size;
+  }
+
+  /** Returns false if the frame violates the protocol. Never throws. */
+  receive(frame: Frame): boolean {
+    const { kind, id, payload } = frame;
+    if (kind === 'cancel') {
+      if (this.#open.get(id)?.cancel !== undefined) this.#end(id);
+      return true;
+    }
+    const isWait = kind === 'turn' || kind === 'changes';
+    const isCall = isWait || kind === 'command' || kind === 'query' || kind === 'table';
+    if (!isCall || id === NO_CALL || this.#open.has(id)) return false;
+    this.#dependencies.totals.calls += 1;
+    const call: OpenCall = { budget: isWait ? kind : 'request', bytes: isWait ? 0 : payload.length };
+    const rejection = this.#checkLimits(call.budget, frame);
+    this.#open.set(id, call);
+    this.#counts[call.budget] += 1;
+    this.#requestBytes += call.bytes;
+    if (rejection !== null) this.#fail(id, rejection);
+    else if (kind === 'turn') this.#waitForTurn(id, call, payload);
+    else if (kind === 'changes') this.#waitForChanges(id, call, payload);
+    else if (kind === 'command') void this.#execute(frame);
+    else this.#queueRead(() => this.#execute(frame));
+    return true;
+  }
+
+  /** Call when the number of unsent bytes has changed. */
+  onUnsent(): void {
+    const isBackedUp = this.#stream.unsentBytes > MAX_UNSENT_BYTES;
+    if (isBackedUp === this.#isBackedUp) return;
+    this.#isBackedUp = isBackedUp;
+    this.#stream.setPaused(isBackedUp);
+    this.#startReads();
+  }
+
+  /** Locks are not released: their holder may be alive, and continue through another member. */
+  close(): void {
+    this.#waitingReads.clear();
+    for (const id of this.#open.keys()) this.#end(id);
+  }
+
+  #checkLimits(budget: Budget, { kind, payload }: Frame): RaftError | null {
+    const { limits } = this.#dependencies;
+    const count = this.#counts[budget];
+    if (budget === 'request') {
+      const request = { kind: kind === 'command' ? kind : 'query', payload } as const;
+      return checkLimits(request, limits, { requestCount: count, byteCount: this.#requestBytes });
+    }
+    if (payload.length > MAX_WAIT_BYTES) return invalidCall(kind);
+    if (budget === 'turn') return count < limits.maxLockRequests ? null : tooManyLockRequests(count);
+    if (count < limits.maxWatches) return null;
+    return new QueueFullError(
+      `Cannot start another watch: this client has ${count}, which is the limit. End one, or raise ` +
+        'clients.limitsPerClient.maxWatches on the members.',
+    );
+  }
+
+  async #execute(frame: Frame): Promise<void> {
+    try {
+      this.#respond(frame.id, await this.#relay(frame));
+    } catch (error) {
+      this.#fail(frame.id, error);
+    }
+  }
+
+  #relay({ kind, shard, payload }: Frame): Promise<Uint8Array> {
+    const { node, tables } = this.#dependencies;
+    if (kind === 'table' || shard !== SHARED_STORE) {
+      if (tables === null)
+        throw invalidArgument(`Cannot use a table through ${node.id}: it is not a host. Use openHost there.`);
+      return kind === 'table' ? tables.record(payload) : tables.relay(kind as 'command', shard, payload);
+    }
+    if (kind === 'query') return node.sharedStore.relayChecked(kind, payload);
+    return this.#lockRequests.run(payload, () => node.sharedStore.relayChecked('command', payload));
+  }
+
+  #waitForTurn(id: number, call: OpenCall, payload: Uint8Array): void {
+    const key = byteString(payload);
+    if (!isLockKey(key)) return this.#fail(id, invalidCall('turn'));
+    call.cancel = this.#dependencies.node.locks.waitForTurn(key, () => this.#respond(id));
+  }
+
+  /** Responds with the next batch of changes after a revision. Until then, the member buffers nothing. */
+  #waitForChanges(id: number, call: OpenCall, payload: Uint8Array): void {
+    const { node, clock } = this.#dependencies;
+    const request = decodeQuery(payload);
+    if (request?.kind !== 'range' || request.key === '' || request.revision < 0)
+      return this.#fail(id, invalidCall('changes'));
+    const read = () => {
+      if (this.#open.get(id) !== call) return;
+      const response = nextChanges(watcher);
+      if (response !== null) this.#respond(id, response);
+      else if (!watcher.isWaiting) schedule();
+    };
+    // The store reports events while it applies a command, and must not be read then.
+    const schedule = () => clock.defer(() => this.#open.get(id) === call && this.#queueRead(read));
+    const watcher = node.sharedStore.watch(request, request.revision + 1, schedule);
+    call.cancel = () => {
+      watcher.close();
+      this.#waitingReads.delete(read);
+    };
+    this.#queueRead(read);
+  }
+
+  #queueRead(read: () => Promise<void> | void): void {
+    this.#waitingReads.add(read);
+    this.#startReads();
+  }
+
+  #startReads(): void {
+    for (const read of this.#waitingReads) {
+      if (this.#runningReads >= MAX_RUNNING_READS || this.#isBackedUp) return;
+      this.#waitingReads.delete(read);
+      this.#runningReads += 1;
+      // The slot is freed in a later turn, so that reads that complete at once cannot block the event loop.
+      void Promise.resolve(read()).then(() => this.#dependencies.clock.defer(() => this.#endRead()));
+    }
+  }
+
+  #endRead(): void {
+    this.#runningReads -= 1;
+    this.#startReads();
+  }
+
+  #respond(id: number, response?: Uint8Array): void {
+    this.#end(id);
+    this.#stream.send('result', id, response);
+  }
+
+  /** The stack and the cause describe this process, and are not for clients. */
+  #fail(id: number, thrown: unknown): void {
+    const error =
+      thrown instanceof RaftError
+        ? thrown
+        : new OutcomeUnknownError(`The member has failed to execute the call: ${messageOf(thrown)}`);
+    this.#dependencies.totals.failedCalls += 1;
+    this.#end(id);
+    this.#stream.send('error', id, toJson({ ...errorToSend(error), stack: undefined, cause: undefined }));
+  }
+
+  #end(id: number): void {
+    const call = this.#open.get(id);
+    if (call === undefined) return;
+    this.#open.delete(id);
+    this.#counts[call.budget] -= 1;
+    this.#requestBytes -= call.bytes;
+    call.cancel?.();
+  }
+}
+
+/** The changes as the result of a range, in which a deleted key has the version 0. Null if there are none. */
+function nextChanges(watcher: Watcher): Uint8Array | null {
+  const reading = watcher.read(new WorkMeter(Number.POSITIVE_INFINITY));
+  let step = reading.next();
+  while (step.done !== true) step = reading.next();
+  if (step.value === undefined) return encodeResult({ kind: 'refused', refusal: 'compacted' });
+  const kvs = step.value.events.map(({ pair }) => pair);
+  if (kvs.length === 0) return null;
+  return encodeResult({ kind: 'range', revision: step.value.through, kvs, more: false, count: kvs.length });
+}
+
+const invalidCall = (kind: string) =>
+  invalidArgument(`Cannot accept the call "${kind}": its argument is malformed. Use raftchart/client.`);

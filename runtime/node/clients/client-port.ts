@@ -1,0 +1,211 @@
+/** The client port of a member: admits clients, limits their number, and tells them about the leader. */
+
+import { createHash, timingSafeEqual } from 'node:crypto';
+import type { Clock, RunningTimer } from '../../raft/clock/clock.ts';
+import type { RaftNode } from '../../shared/raft-node.ts';
+import { ClientCalls, type ClientLimits } from './client-calls.ts';
+import type { HostedTables } from './hosted-tables.ts';
+import {
+  type Frame,
+  FrameStream,
+  fromJson,
+  type Greeting,
+  MAX_HELLO_BYTES,
+  MAX_REQUEST_BYTES,
+  NO_CALL,
+  type OpenConnection,
+  PROTOCOL_VERSION,
+  toJson,
+} from './protocol.ts';
+
+export interface ClientPortDependencies {
+  readonly clock: Clock;
+  /** Its store has the locks, maps and typed machines. */
+  readonly node: RaftNode;
+  /** Null if the member is not a host. */
+  readonly tables: HostedTables | null;
+  readonly cluster: string;
+  /** Null if no secret is required. */
+  readonly secrets: readonly string[] | null;
+  readonly maxConnections: number;
+  readonly limits: ClientLimits;
+}
+
+/** Why the port has closed a connection. */
+type DisconnectReason = 'denied' | 'full' | 'protocol' | 'silent' | 'slow';
+
+export interface ClientPortStatus {
+  readonly connections: number;
+  readonly openCalls: number;
+  readonly unsentBytes: number;
+  /** The following are totals since the port was opened. */
+  readonly calls: number;
+  readonly failedCalls: number;
+  readonly disconnects: Readonly<Record<DisconnectReason, number>>;
+}
+
+/** Time is counted in sweeps, so that a member that was paused does not blame its clients. */
+const SWEEP_MS = 5000;
+const MAX_SWEEPS_BEFORE_HELLO = 2;
+/** A client pings every two seconds. One that was paused for longer than this just connects again. */
+const MAX_SILENT_SWEEPS = 12;
+/** For all clients together. Above it, the client with the most unread responses is disconnected. */
+const MAX_UNSENT_BYTES = 512 * 1024 * 1024;
+
+interface Client {
+  readonly stream: FrameStream;
+  /** Null until the client is admitted. */
+  calls: ClientCalls | null;
+  /** The reason to reject the client whatever it sends, or null. */
+  readonly denial: () => string | null;
+  isDenied: boolean;
+  silentSweeps: number;
+}
+
+export class ClientPort {
+  readonly #dependencies: ClientPortDependencies;
+  readonly #digests: readonly Uint8Array[] | null;
+  readonly #clients = new Set<Client>();
+  /** The clients that have not been admitted, oldest first. */
+  readonly #pending = new Set<Client>();
+  readonly #totals = { calls: 0, failedCalls: 0 };
+  readonly #disconnects = { denied: 0, full: 0, protocol: 0, silent: 0, slow: 0 };
+  #unsentBytes = 0;
+  #greeting: Uint8Array;
+  #sweep: RunningTimer;
+
+  constructor(dependencies: ClientPortDependencies) {
+    this.#dependencies = dependencies;
+    this.#digests = dependencies.secrets?.map(digestOf) ?? null;
+    this.#greeting = this.#greetingFor(null);
+    this.#sweep = dependencies.clock.startTimer(SWEEP_MS, () => this.#closeSilent());
+    void this.#announceLeaders();
+  }
+
+  get status(): ClientPortStatus {
+    return {
+      ...this.#totals,
+      connections: this.#clients.size,
+      openCalls: [...this.#clients].reduce((sum, { calls }) => sum + (calls?.count ?? 0), 0),
+      unsentBytes: this.#unsentBytes,
+      disconnects: { ...this.#disconnects },
+    };
+  }
+
+  /** `hasFiles` is false if the process is short of file descriptors. `denial` is asked at the `hello`. */
+  accept(open: OpenConnection, { hasFiles = true, denial = (): string | null => null } = {}): void {
+    const stream = new FrameStream(open, this.#dependencies.clock, {
+      // Before `hello`, bytes do not count: trickling them must not keep a connection open.
+      onData: () => {
+        if (client.calls !== null) client.silentSweeps = 0;
+      },
+      onFrame: (frame) => this.#receive(client, frame),
+      onUnsent: (bytes) => this.#onUnsent(client, bytes),
+      onClose: () => this.#forget(client),
+    });
+    stream.limitPayloads(MAX_HELLO_BYTES);
+    const client: Client = { stream, calls: null, denial, isDenied: false, silentSweeps: 0 };
+    this.#clients.add(client);
+    this.#pending.add(client);
+    if (hasFiles && this.#clients.size <= this.#dependencies.maxConnections) return;
+    // Connections that never authenticate must not keep real clients out. The oldest is the new one itself
+    // if all others are admitted.
+    const [oldest = client] = this.#pending;
+    this.#disconnect(oldest, 'full');
+  }
+
+  close(): void {
+    this.#sweep.cancel();
+    for (const { stream } of this.#clients) stream.close('');
+  }
+
+  #receive(client: Client, frame: Frame): void {
+    const { calls, stream, isDenied } = client;
+    if (calls === null && frame.kind === 'hello' && !isDenied) this.#greet(client, frame.payload);
+    else if (calls !== null && frame.kind === 'ping') stream.send('greeting', NO_CALL, this.#greeting);
+    else if (calls?.receive(frame) !== true) this.#disconnect(client, 'protocol');
+  }
+
+  #greet(client: Client, hello: Uint8Array): void {
+    const { stream } = client;
+    const reason = client.denial() ?? this.#checkHello(hello);
+    if (reason !== null) {
+      // The connection is closed once this has been written, so each guess of the secret costs a connection.
+      client.isDenied = true;
+      return stream.send('error', NO_CALL, toJson({ reason }));
+    }
+    this.#pending.delete(client);
+    client.calls = new ClientCalls(stream, { ...this.#dependencies, totals: this.#totals });
+    stream.limitPayloads(MAX_REQUEST_BYTES);
+    stream.send('greeting', NO_CALL, this.#greeting);
+  }
+
+  /** Returns the reason to reject the client, or null. */
+  #checkHello(hello: Uint8Array): string | null {
+    const { protocol, secret } = Object(fromJson(hello));
+    if (protocol !== PROTOCOL_VERSION) return `it supports only version ${PROTOCOL_VERSION} of the protocol`;
+    if (this.#digests === null) return null;
+    if (typeof secret !== 'string') return 'it requires a secret';
+    // Digests have equal lengths, and all are compared, so the time reveals nothing about any secret.
+    const given = digestOf(secret);
+    return this.#digests.filter((known) => timingSafeEqual(known, given)).length > 0
+      ? null
+      : 'the secret is wrong';
+  }
+
+  #onUnsent(client: Client, bytes: number): void {
+    this.#unsentBytes += bytes;
+    client.calls?.onUnsent();
+    if (client.isDenied && client.stream.unsentBytes === 0) this.#disconnect(client, 'denied');
+    // The new response does not count, so one that exceeds the limit by itself can still be delivered.
+    else if (bytes > 0 && this.#unsentBytes - bytes > MAX_UNSENT_BYTES) {
+      const slowest = [...this.#clients].reduce((one, other) =>
+        other.stream.unsentBytes > one.stream.unsentBytes ? other : one,
+      );
+      this.#disconnect(slowest, 'slow');
+    }
+  }
+
+  #disconnect({ stream }: Client, reason: DisconnectReason): void {
+    this.#disconnects[reason] += 1;
+    stream.close('');
+  }
+
+  #forget(client: Client): void {
+    this.#clients.delete(client);
+    this.#pending.delete(client);
+    this.#unsentBytes -= client.stream.unsentBytes;
+    client.calls?.close();
+  }
+
+  #closeSilent(): void {
+    this.#sweep = this.#dependencies.clock.startTimer(SWEEP_MS, () => this.#closeSilent());
+    for (const client of this.#clients) {
+      client.silentSweeps += 1;
+      const limit = client.calls === null ? MAX_SWEEPS_BEFORE_HELLO : MAX_SILENT_SWEEPS;
+      if (client.silentSweeps >= limit) this.#disconnect(client, 'silent');
+    }
+  }
+
+  /** Clients need not poll during an election, which thousands of them would only prolong. */
+  async #announceLeaders(): Promise<void> {
+    for await (const { leaderId } of this.#dependencies.node.leaders()) this.#announce(leaderId);
+    // The node has stopped.
+    this.#announce(null);
+  }
+
+  #announce(leaderId: string | null): void {
+    this.#greeting = this.#greetingFor(leaderId);
+    for (const { stream, calls } of this.#clients)
+      if (calls !== null) stream.send('greeting', NO_CALL, this.#greeting);
+  }
+
+  #greetingFor(leaderId: string | null): Uint8Array {
+    const { node, cluster } = this.#dependencies;
+    const known = leaderId === node.id ? 'leader' : 'follower';
+    const role = leaderId === null ? 'leaderless' : known;
+    return toJson({ cluster, role, ...node.lockTiming } satisfies Greeting);
+  }
+}
+
+const digestOf = (secret: string) => createHash('sha256').update(secret).digest();

@@ -1,0 +1,255 @@
+/**
+ * Sends a client's calls to one member at a time, preferably the leader. While it is not connected to the
+ * leader, it keeps a connection to every endpoint, so that a dead one does not delay the failover.
+ */
+
+import type { Clock, Random, RunningTimer } from '../../raft/clock/clock.ts';
+import { NodeStoppedError, NoLeaderError, OutcomeUnknownError, type RaftError } from '../../raft/errors.ts';
+import { checkLimits, defaultRequestLimits } from '../../raft/requests/request-limits.ts';
+import { receivedError, type SentError } from '../thread/sent-errors.ts';
+import { AccessDeniedError } from './access-denied.ts';
+import { MemberLink, TICK_MS } from './member-link.ts';
+import {
+  type CallKind,
+  type Frame,
+  fromJson,
+  type Greeting,
+  type Hello,
+  type OpenConnection,
+  PROTOCOL_VERSION,
+  SHARED_STORE,
+  toJson,
+} from './protocol.ts';
+
+export interface ClusterLinkDependencies {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly endpoints: ReadonlyMap<string, OpenConnection>;
+  readonly secret: string | undefined;
+  /** How long a call waits for a member that has a leader. */
+  readonly requestTimeoutMs: number;
+  /** Called when `reachesLeader` may have changed. */
+  readonly onChange: () => void;
+}
+
+interface Callbacks {
+  readonly resolve: (response: Uint8Array) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+interface Call extends Callbacks {
+  readonly kind: CallKind;
+  readonly shard: number;
+  readonly payload: Uint8Array;
+  /** The tick at which the call fails if it is waiting for a member. Infinity for `turn` and `changes`. */
+  readonly dueTick: number;
+  /** True while the current member has the call. */
+  isSent: boolean;
+}
+
+const RANKS = { unreachable: 0, leaderless: 0, follower: 1, leader: 2 } as const;
+const MAX_ID = 2 ** 32 - 1;
+
+export class ClusterLink {
+  readonly #dependencies: ClusterLinkDependencies;
+  readonly #members: readonly MemberLink[];
+  readonly #calls = new Map<number, Call>();
+  #current: MemberLink | null = null;
+  #greeting: Greeting | null = null;
+  #lastId = 0;
+  #tick = 0;
+  #timer: RunningTimer;
+  #closing: NodeStoppedError | null = null;
+
+  constructor(dependencies: ClusterLinkDependencies) {
+    const { clock, random, endpoints, secret } = dependencies;
+    this.#dependencies = dependencies;
+    const common = {
+      clock,
+      random,
+      hello: toJson({ protocol: PROTOCOL_VERSION, secret } satisfies Hello),
+      checkGreeting: (greeting: Greeting) => this.#checkGreeting(greeting),
+      onResponse: (member: MemberLink, frame: Frame) => this.#receive(member, frame),
+      onChange: (member: MemberLink) => this.#onChange(member),
+    };
+    this.#members = [...endpoints].map(([endpoint, open]) => new MemberLink(endpoint, { ...common, open }));
+    for (const member of this.#members) member.dial();
+    this.#timer = clock.startTimer(TICK_MS, () => this.#onTick());
+  }
+
+  /** Whether the client is connected to a member that responds and knows a leader. */
+  get reachesLeader(): boolean {
+    return this.#rank > 0;
+  }
+
+  /** The latest greeting of any member. Null until one has admitted the client. */
+  get greeting(): Greeting | null {
+    return this.#greeting;
+  }
+
+  /**
+   * Rejects with the member's error, with NoLeaderError if the call could not be sent in time, and with
+   * OutcomeUnknownError if the connection is lost during a command. Other calls go to the next member.
+   */
+  call(kind: 'command' | 'query' | 'table', payload: Uint8Array, shard = SHARED_STORE): Promise<Uint8Array> {
+    return new Promise((resolve, reject) => {
+      // A member would close the connection on a larger frame, and so fail all other calls too.
+      const request = { kind: kind === 'command' ? kind : 'query', payload } as const;
+      const tooLarge = checkLimits(request, defaultRequestLimits, { requestCount: 0, byteCount: 0 });
+      if (tooLarge !== null) return reject(tooLarge);
+      const dueTick = this.#tick + Math.ceil(this.#dependencies.requestTimeoutMs / TICK_MS);
+      this.#add({ kind, shard, payload, dueTick, isSent: false, resolve, reject });
+    });
+  }
+
+  /** A call without a timeout, which follows the client from member to member. Returns its cancellation. */
+  wait(kind: 'turn' | 'changes', payload: Uint8Array, callbacks: Callbacks): () => void {
+    const dueTick = Number.POSITIVE_INFINITY;
+    const call = { kind, shard: SHARED_STORE, payload, dueTick, isSent: false, ...callbacks };
+    const id = this.#add(call);
+    return () => {
+      if (this.#calls.get(id) !== call) return;
+      this.#calls.delete(id);
+      if (call.isSent) this.#current?.stream?.send('cancel', id);
+    };
+  }
+
+  close(reason: NodeStoppedError): void {
+    this.#closing ??= reason;
+    this.#timer.cancel();
+    for (const member of this.#members) member.stream?.close('');
+    this.#recallAll();
+    this.#failUnsent(() => reason);
+  }
+
+  get #rank(): number {
+    return RANKS[this.#current?.role ?? 'unreachable'];
+  }
+
+  #add(call: Call): number {
+    // Ids wrap around, and a `turn` or `changes` may be open for long enough to see that.
+    do this.#lastId = (this.#lastId % MAX_ID) + 1;
+    while (this.#calls.has(this.#lastId));
+    const id = this.#lastId;
+    if (this.#closing !== null) call.reject(this.#closing);
+    else this.#calls.set(id, call);
+    if (this.reachesLeader) this.#send(id, call);
+    return id;
+  }
+
+  #send(id: number, call: Call): void {
+    call.isSent = true;
+    this.#current?.stream?.send(call.kind, id, call.payload, call.shard);
+  }
+
+  #receive(member: MemberLink, { kind, id, payload }: Frame): void {
+    const call = member === this.#current ? this.#calls.get(id) : undefined;
+    if (call === undefined) return;
+    const error = kind === 'result' ? null : receivedError(fromJson(payload) as SentError);
+    if (error instanceof NodeStoppedError) {
+      // That concerns only this member. To the caller it would mean that the client was closed.
+      call.isSent = error.outcome !== 'refused';
+      return member.stream?.close('it has stopped');
+    }
+    this.#calls.delete(id);
+    if (error === null) call.resolve(payload);
+    else call.reject(error);
+  }
+
+  /** Session ids and revisions mean something else in another cluster, so the first one is binding. */
+  #checkGreeting(greeting: Greeting): string | null {
+    if (this.#greeting !== null && this.#greeting.cluster !== greeting.cluster)
+      return 'it belongs to another cluster than the member that responded first';
+    this.#greeting = greeting;
+    return null;
+  }
+
+  #onChange(member: MemberLink): void {
+    if (this.#closing !== null) return;
+    if (member === this.#current && member.stream === null) this.#recallAll();
+    // A follower is chosen only at the next tick, so that the leader has time to respond.
+    if (member.role === 'leader' && this.#rank < RANKS.leader) this.#switchTo(member);
+    if (this.#members.every(({ isDenied }) => isDenied)) this.#failUnsent(() => this.#denied());
+    this.#settle();
+  }
+
+  #switchTo(member: MemberLink): void {
+    const previous = this.#current;
+    this.#recallAll();
+    this.#current = member;
+    // Closing the connection ends the calls that wait there.
+    previous?.stream?.close('');
+  }
+
+  /** Sends the calls that were waiting for a member, and opens or closes the other connections. */
+  #settle(): void {
+    if (this.reachesLeader) for (const [id, call] of this.#calls) if (!call.isSent) this.#send(id, call);
+    for (const member of this.#members) {
+      if (this.#rank < RANKS.leader) member.dial();
+      else if (member !== this.#current) member.stream?.close('');
+    }
+    this.#dependencies.onChange();
+  }
+
+  /**
+   * Takes all calls back from the current member. A command is not simply sent again: its session must learn
+   * that an attempt may have taken effect, or it would treat a later rejection as proof that none has.
+   */
+  #recallAll(): void {
+    this.#current = null;
+    for (const [id, call] of this.#calls) {
+      if (call.isSent && call.kind === 'command') {
+        this.#calls.delete(id);
+        call.reject(connectionLost());
+      }
+      call.isSent = false;
+    }
+  }
+
+  #onTick(): void {
+    this.#tick += 1;
+    this.#timer = this.#dependencies.clock.startTimer(TICK_MS, () => this.#onTick());
+    let dueBytes: number | null = null;
+    for (const { isSent, dueTick, payload } of this.#calls.values())
+      if (isSent && Number.isFinite(dueTick)) dueBytes = Math.max(dueBytes ?? 0, payload.length);
+    for (const member of this.#members) member.tick(member === this.#current ? dueBytes : null);
+    if (this.#rank === RANKS.leader) return;
+    const best = this.#members.reduce((one, other) => (RANKS[other.role] > RANKS[one.role] ? other : one));
+    if (RANKS[best.role] > this.#rank) this.#switchTo(best);
+    this.#settle();
+    this.#failUnsent(({ dueTick }) => (dueTick < this.#tick ? this.#unreachable() : null));
+  }
+
+  #failUnsent(errorFor: (call: Call) => RaftError | null): void {
+    for (const [id, call] of this.#calls) {
+      const error = call.isSent ? null : errorFor(call);
+      if (error === null) continue;
+      this.#calls.delete(id);
+      call.reject(error);
+    }
+  }
+
+  #problems(): string {
+    return this.#members.map(({ endpoint, problem }) => `${endpoint}: ${problem}`).join('; ');
+  }
+
+  #unreachable(): NoLeaderError {
+    return new NoLeaderError(
+      `Cannot reach a member that has a leader within ${this.#dependencies.requestTimeoutMs} ms ` +
+        `(${this.#problems()}). Check that a majority of the members is running, and that the endpoints ` +
+        'are their client ports, then try again.',
+    );
+  }
+
+  #denied(): AccessDeniedError {
+    return new AccessDeniedError(
+      `Every member has rejected this client (${this.#problems()}). Correct the options of connect().`,
+    );
+  }
+}
+
+const connectionLost = () =>
+  new OutcomeUnknownError(
+    'The connection to the member was lost before the command completed, so it may still take effect. ' +
+      'Check whether it did before you try again.',
+  );

@@ -1,0 +1,165 @@
+/** A client's connection to one endpoint: dials it, dials again after a failure, and detects silence. */
+
+import type { Clock, Random } from '../../raft/clock/clock.ts';
+import {
+  type Frame,
+  FrameStream,
+  fromJson,
+  type Greeting,
+  NO_CALL,
+  type OpenConnection,
+} from './protocol.ts';
+
+/**
+ * Time is counted in ticks, not read from a clock. A client that was paused or blocked sees only one tick,
+ * and so does not blame a member whose responses are waiting in the socket.
+ */
+export const TICK_MS = 100;
+/** After this much silence a ping is sent: early if a response is due, and otherwise as a keep-alive. */
+const PING_TICKS = { busy: 2, idle: 20 };
+/** If a ping is unanswered for this long, the client looks for another member. */
+const SUSPECT_TICKS = 10;
+/** If a ping or the first `hello` is unanswered for this long, the connection is closed. */
+const DEAD_TICKS = 50;
+const MAX_BACKOFF_TICKS = 10;
+/** A ping waits behind the request that is being sent. This allows for a connection with 1 MB/s. */
+const BYTES_PER_TICK = 100_000;
+/** The store's limit for a response, and some room for its envelope. */
+const MAX_RESPONSE_BYTES = 2 ** 30 + 1024;
+/** Until the greeting, the other side may be any kind of server, whose first bytes are not a length. */
+const MAX_GREETING_BYTES = 16 * 1024;
+
+export interface MemberLinkDependencies {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly open: OpenConnection;
+  readonly hello: Uint8Array;
+  /** Returns the reason to reject the member, or null. */
+  readonly checkGreeting: (greeting: Greeting) => string | null;
+  readonly onResponse: (member: MemberLink, frame: Frame) => void;
+  /** Called when `role` may have changed, and when the connection is closed. */
+  readonly onChange: (member: MemberLink) => void;
+}
+
+export class MemberLink {
+  readonly endpoint: string;
+  readonly #dependencies: MemberLinkDependencies;
+  #stream: FrameStream | null = null;
+  #greeting: Greeting | null = null;
+  #failure = 'it has not responded';
+  #isDenied = false;
+  #failures = 0;
+  #backoffTicks = 0;
+  #silentTicks = 0;
+  #awaitsGreeting = false;
+  #isSuspected = false;
+
+  constructor(endpoint: string, dependencies: MemberLinkDependencies) {
+    this.endpoint = endpoint;
+    this.#dependencies = dependencies;
+  }
+
+  /** Null while there is no connection. */
+  get stream(): FrameStream | null {
+    return this.#stream;
+  }
+
+  /** 'unreachable' unless the member has admitted the client and responds in time. */
+  get role(): Greeting['role'] | 'unreachable' {
+    return this.#greeting === null || this.#isSuspected ? 'unreachable' : this.#greeting.role;
+  }
+
+  /** True if the member has rejected the client at the latest attempt. */
+  get isDenied(): boolean {
+    return this.#isDenied;
+  }
+
+  /** Why the member cannot be used, for error messages. */
+  get problem(): string {
+    if (this.#greeting === null) return this.#failure;
+    return this.#isSuspected ? 'it does not respond' : 'it knows no leader';
+  }
+
+  /** Dials, unless there is a connection or the backoff after a failure has not passed. */
+  dial(): void {
+    if (this.#stream !== null || this.#backoffTicks > 0) return;
+    const { open, clock, hello } = this.#dependencies;
+    this.#silentTicks = 0;
+    this.#awaitsGreeting = true;
+    this.#stream = new FrameStream(open, clock, {
+      onOpen: () => this.#stream?.send('hello', NO_CALL, hello),
+      onData: () => this.#onData(),
+      onFrame: (frame) => this.#receive(frame),
+      onClose: (reason) => this.#onClose(reason),
+    });
+    this.#stream.limitPayloads(MAX_GREETING_BYTES);
+  }
+
+  /** `dueBytes` is the size of the largest request whose response is due, or null if none is. */
+  tick(dueBytes: number | null): void {
+    if (this.#backoffTicks > 0) this.#backoffTicks -= 1;
+    if (this.#stream === null) return;
+    this.#silentTicks += 1;
+    const lateTicks = this.#silentTicks - (dueBytes ?? 0) / BYTES_PER_TICK;
+    if (!this.#awaitsGreeting) this.#pingAfter(dueBytes === null ? PING_TICKS.idle : PING_TICKS.busy);
+    else if (lateTicks >= DEAD_TICKS) this.#stream.close('it does not respond');
+    else if (lateTicks >= SUSPECT_TICKS) this.#setSuspected(true);
+  }
+
+  #pingAfter(ticks: number): void {
+    if (this.#silentTicks < ticks) return;
+    this.#silentTicks = 0;
+    this.#awaitsGreeting = true;
+    this.#stream?.send('ping', NO_CALL);
+  }
+
+  /** Any byte shows that the member is alive, even in the middle of a large response. */
+  #onData(): void {
+    this.#silentTicks = 0;
+  }
+
+  #setSuspected(isSuspected: boolean): void {
+    if (this.#isSuspected === isSuspected) return;
+    this.#isSuspected = isSuspected;
+    this.#dependencies.onChange(this);
+  }
+
+  #receive(frame: Frame): void {
+    if (frame.id !== NO_CALL) return this.#dependencies.onResponse(this, frame);
+    const content = Object(fromJson(frame.payload));
+    if (frame.kind === 'greeting' && typeof content.cluster === 'string') return this.#onGreeting(content);
+    const isDenial = frame.kind === 'error' && typeof content.reason === 'string';
+    this.#isDenied = isDenial;
+    this.#failure = isDenial ? content.reason : 'it speaks another protocol';
+    this.#stream?.close('');
+  }
+
+  #onGreeting(greeting: Greeting): void {
+    const rejection = this.#dependencies.checkGreeting(greeting);
+    if (rejection !== null) return this.#stream?.close(rejection);
+    this.#stream?.limitPayloads(MAX_RESPONSE_BYTES);
+    this.#greeting = greeting;
+    this.#awaitsGreeting = false;
+    this.#isSuspected = false;
+    this.#isDenied = false;
+    this.#failures = 0;
+    this.#failure = 'it has not responded';
+    this.#dependencies.onChange(this);
+  }
+
+  /** An empty reason means that the client has closed the connection, and keeps the reason that it has. */
+  #onClose(reason: string): void {
+    const { random, onChange } = this.#dependencies;
+    if (reason !== '') {
+      this.#failure = reason;
+      this.#isDenied = false;
+    }
+    // The jitter keeps the clients of a failed member from all returning at the same time.
+    this.#backoffTicks = Math.ceil(random() * Math.min(2 ** this.#failures, MAX_BACKOFF_TICKS));
+    this.#failures += 1;
+    this.#stream = null;
+    this.#greeting = null;
+    this.#isSuspected = false;
+    onChange(this);
+  }
+}

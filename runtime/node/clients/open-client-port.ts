@@ -1,0 +1,175 @@
+/** The option `clients` of a member: listens for clients on a TCP port, with or without TLS. */
+
+import { once } from 'node:events';
+import { createServer, type Server, type Socket } from 'node:net';
+import { invalidArgument, type TypesOf, withDefaults } from '../../raft/option-checks.ts';
+import { TransportFailedError } from '../../raft/transport/transport.ts';
+import { messageOf } from '../../raft/value-kinds.ts';
+import { addressOf, hostAndPort, isThisMachine } from '../endpoint.ts';
+import { openFiles } from '../open-files.ts';
+import { backgroundClock } from '../system-clock.ts';
+import { TlsCredentials } from '../tls/credentials.ts';
+import { TlsAcceptor } from '../tls/tls-acceptor.ts';
+import { isSelfSigned, type TlsOptions, tlsOptions } from '../tls/tls-options.ts';
+import type { PeerAddress } from '../transport/tcp-transport-options.ts';
+import type { TransportProblem } from '../transport/transport-problem.ts';
+import { type ClientLimits, defaultClientLimits } from './client-calls.ts';
+import { ClientPort, type ClientPortDependencies, type ClientPortStatus } from './client-port.ts';
+import { type Connection, type ConnectionEvents, checkSecret, MAX_REQUEST_BYTES } from './protocol.ts';
+import { socketConnection } from './socket-connection.ts';
+
+/** Unless it listens on loopback, the port needs `secrets`, or `tls` with a `trustedCaFile`. */
+export interface ClientPortOptions {
+  /** The address to listen on for clients, as 'host:port'. */
+  readonly listen: string;
+  /**
+   * The certificate of this member. With `trustedCaFile`, clients need a certificate from that CA. Do not use
+   * the CA of the peers, or any client could act as a peer. Default: no TLS.
+   */
+  readonly tls?: TlsOptions;
+  /**
+   * A client must present one of these; each has 1 to 256 characters. List several to replace a secret
+   * without downtime. Without `tls`, the secret crosses the network in the clear. Default: none is required.
+   */
+  readonly secrets?: readonly string[];
+  /** Default: 10,000, or fewer if the process may not open that many files. */
+  readonly maxConnections?: number;
+  /** The limits for each connection. See docs/library/clients.md. */
+  readonly limitsPerClient?: Partial<ClientLimits>;
+}
+
+const count = { least: 1, most: Number.MAX_SAFE_INTEGER, whole: true };
+
+const limitOptions: TypesOf<ClientLimits> = {
+  maxOpenRequests: count,
+  maxOpenBytes: count,
+  maxRequestBytes: { ...count, most: MAX_REQUEST_BYTES },
+  maxLockRequests: count,
+  maxWatches: count,
+};
+
+export const clientPortOptions: TypesOf<ClientPortOptions> = {
+  listen: 'text',
+  tls: { options: tlsOptions },
+  secrets: 'any',
+  maxConnections: count,
+  limitsPerClient: { options: limitOptions },
+};
+
+const DEFAULT_MAX_CONNECTIONS = 10_000;
+const HANDSHAKE_MS = 5000;
+/** After a failover, all clients connect at once. */
+const BACKLOG = 4096;
+
+type Member = Pick<ClientPortDependencies, 'node' | 'tables' | 'cluster'>;
+
+/** How to get the status of the client port of a node or host, if it has one. */
+export const clientPorts = new WeakMap<
+  object,
+  () => ClientPortStatus | Promise<ClientPortStatus | undefined>
+>();
+
+export class ClientListener {
+  readonly #options: ClientPortOptions;
+  readonly #onProblem: (problem: TransportProblem) => void;
+  readonly #address: PeerAddress;
+  readonly #acceptor: TlsAcceptor | null;
+  /** Called with the socket that carries the frames, and with the reason to reject the client, if any. */
+  readonly #onHandshake = new WeakMap<Socket, (socket: Socket, denial: string | null) => void>();
+  #server: Server | null = null;
+  #port: ClientPort | null = null;
+
+  /** Only checks the options, so call it before anything is opened. Throws InvalidOptionsError. */
+  constructor(options: ClientPortOptions, onProblem: (problem: TransportProblem) => void) {
+    this.#options = options;
+    this.#onProblem = onProblem;
+    this.#address = addressOf('the client port (clients.listen)', options.listen ?? '');
+    checkAuthentication(options, this.#address);
+    this.#acceptor = options.tls == null ? null : this.#acceptorFor(options.tls);
+  }
+
+  /** `owner` is what the application has opened. Rejects with TransportFailedError. */
+  async listen(owner: object, member: Member): Promise<void> {
+    const { secrets, maxConnections = DEFAULT_MAX_CONNECTIONS, limitsPerClient } = this.#options;
+    const limits = withDefaults(defaultClientLimits, limitsPerClient);
+    const settings = { clock: backgroundClock, secrets: secrets ?? null, maxConnections, limits };
+    const port = new ClientPort({ ...member, ...settings });
+    const server = createServer({ noDelay: true }, (socket) => this.#accept(port, socket));
+    this.#port = port;
+    this.#server = server;
+    clientPorts.set(owner, () => port.status);
+    await once(server.listen({ ...this.#address, backlog: BACKLOG }), 'listening').catch((cause: unknown) => {
+      throw new ClientPortError(
+        `Cannot listen for clients on ${hostAndPort(this.#address)}: ${messageOf(cause)}. Choose another ` +
+          'address in clients.listen, or stop the process that uses it.',
+        { cause },
+      );
+    });
+    server.on('error', ({ message }) => {
+      const detail = `Cannot accept a client: ${message}. Raise the limit on open files (ulimit -n).`;
+      this.#onProblem({ kind: 'acceptFailed', peer: null, detail });
+    });
+  }
+
+  /** Resolves when the address is free again. */
+  async close(): Promise<void> {
+    const server = this.#server;
+    this.#port?.close();
+    if (server !== null) await new Promise((resolve) => server.close(resolve));
+  }
+
+  #accept(port: ClientPort, socket: Socket): void {
+    const files = openFiles();
+    socket.once('close', () => files.closed());
+    let denial: string | null = null;
+    const open = (events: ConnectionEvents): Connection => {
+      if (this.#acceptor === null) return socketConnection(socket, events, '');
+      // The port counts the connection from now on, so that unfinished handshakes are limited too.
+      let secure: Connection | undefined;
+      this.#onHandshake.set(socket, (carrier, reason) => {
+        denial = reason;
+        secure = socketConnection(carrier, events, '');
+        carrier.resume();
+      });
+      socket.once('close', () => events.onClose(''));
+      this.#acceptor.accept(socket);
+      return {
+        write: (bytes, onWritten) => secure?.write(bytes, onWritten),
+        setPaused: (isPaused) => secure?.setPaused(isPaused),
+        close: () => (secure === undefined ? socket.destroy() : secure.close()),
+      };
+    };
+    port.accept(open, { hasFiles: files.opened(), denial: () => denial });
+  }
+
+  #acceptorFor(tls: TlsOptions): TlsAcceptor {
+    const onProblem = (detail: string) => this.#onProblem({ kind: 'certificateRefused', peer: null, detail });
+    return new TlsAcceptor({
+      credentials: new TlsCredentials(tls, onProblem),
+      handshakeMs: HANDSHAKE_MS,
+      onSecure: (socket, accepted) => this.#onHandshake.get(accepted)?.(socket, null),
+      onPlain: (socket) => this.#onHandshake.get(socket)?.(socket, 'it requires TLS'),
+      onUntrusted: (socket, { reason }, accepted) =>
+        this.#onHandshake.get(accepted)?.(socket, `it does not accept the client's certificate: ${reason}`),
+    });
+  }
+}
+
+/** Lets `raftchart serve` tell this port from the peer port, and name the right flag. */
+export class ClientPortError extends TransportFailedError {}
+
+function checkAuthentication({ secrets, tls }: ClientPortOptions, address: PeerAddress): void {
+  if (secrets != null) {
+    if (!Array.isArray(secrets) || secrets.length === 0)
+      throw invalidArgument(
+        'Cannot use clients.secrets: it must be a list of at least one secret. Correct it.',
+      );
+    for (const secret of secrets) checkSecret('clients.secrets', secret);
+  }
+  const hasCertificates = tls != null && !isSelfSigned(tls) && tls.trustedCaFile != null;
+  if (secrets != null || hasCertificates || isThisMachine(address.host)) return;
+  throw invalidArgument(
+    `Cannot listen for clients on ${hostAndPort(address)} without authentication: any machine that reaches it ` +
+      'could read and change all data. Set clients.secrets or clients.tls.trustedCaFile, or listen on 127.0.0.1.',
+  );
+}

@@ -1,0 +1,165 @@
+/// <reference lib="esnext.disposable" preserve="true" />
+/** A process that uses a cluster without being a member. It runs the same store, locks and tables as one. */
+
+import { type Clock, settledWithin } from '../../raft/clock/clock.ts';
+import { NodeStoppedError } from '../../raft/errors.ts';
+import type { LeaderJob } from '../../raft/leadership/leader-jobs.ts';
+import { invalidArgument, type TypesOf, validateOptions } from '../../raft/option-checks.ts';
+import { MAX_TIMER_MS } from '../../raft/option-ranges.ts';
+import { kindOf } from '../../raft/value-kinds.ts';
+import type { LockTurns } from '../../shared/locks/lock-turns.ts';
+import { Locks } from '../../shared/locks/locks.ts';
+import type { MapStore } from '../../shared/maps/shared-map.ts';
+import { type NamedJobOptions, runNamedJob } from '../../shared/named-job.ts';
+import { SharedStore } from '../../shared/shared-store.ts';
+import { bytesOf } from '../../store/byte-string.ts';
+import type { TableData } from '../../tables/table-data.ts';
+import { ClusterLink, type ClusterLinkDependencies } from './cluster-link.ts';
+import { RemoteFollower } from './remote-follower.ts';
+import type { RemoteTable } from './remote-table.ts';
+
+export interface RaftClientDependencies extends Omit<ClusterLinkDependencies, 'onChange'> {
+  readonly id: string;
+}
+
+export interface CloseClientOptions {
+  /** How long to wait for running jobs to end and for their locks to be released. Default: 5,000. */
+  readonly timeoutMs?: number;
+}
+
+const closeOptions: TypesOf<CloseClientOptions> = {
+  timeoutMs: { least: 0, most: MAX_TIMER_MS, whole: false },
+};
+
+const CLOSE_MS = 5000;
+/** The defaults of a member. They apply to a lock that is requested before the first greeting. */
+const assumed = { electionTimeoutMs: 400, clockDrift: 0.05 };
+
+export class RaftClient {
+  /** Distributed locks, shared with all members and clients of the cluster. */
+  readonly locks: Pick<Locks, 'request' | 'query'>;
+  /** The store in which `openMap` and `openMachine` keep their data. */
+  readonly sharedStore: MapStore;
+  readonly #clock: Clock;
+  readonly #link: ClusterLink;
+  readonly #store: SharedStore;
+  readonly #locks: Locks;
+  readonly #followers = new Set<RemoteFollower>();
+  readonly #tables = new Map<string, RemoteTable>();
+  #closing: Promise<void> | null = null;
+
+  /** @internal Use `connect`. */
+  constructor(dependencies: RaftClientDependencies) {
+    const { clock } = dependencies;
+    const link = new ClusterLink({ ...dependencies, onChange: () => this.#locks.observe() });
+    const store = new SharedStore({
+      clock,
+      propose: (command) => link.call('command', command),
+      read: (query) => link.call('query', query),
+    });
+    const onClosed = (follower: RemoteFollower) => void this.#followers.delete(follower);
+    this.#clock = clock;
+    this.#link = link;
+    this.#store = store;
+    this.#locks = locksOn(link, store, dependencies);
+    this.locks = this.#locks;
+    this.sharedStore = {
+      read: (query) => store.read(query),
+      change: (command) => store.change(command),
+      follow: (keys, reader) => {
+        const follower = new RemoteFollower(keys, reader, { clock, link, store, onClosed });
+        this.#followers.add(follower);
+        return follower;
+      },
+    };
+  }
+
+  /**
+   * Runs the job while this client holds the lock `name`. If several processes call this with one name, the
+   * job runs in one of them at a time. Resolves with the job's result, and rejects with its error. If the
+   * lock is lost, the job's signal is aborted, and the job runs again when this client regains the lock.
+   * Resolves with undefined if the client is closed. See docs/library/clients.md.
+   */
+  whileLeading<Result>(job: LeaderJob<Result>, options: NamedJobOptions): Promise<Result | undefined> {
+    return runNamedJob(job, options, { locks: this.#locks, clock: this.#clock });
+  }
+
+  /**
+   * Aborts the signals of running jobs and waits for them, releases the locks, ends the watches, and
+   * disconnects. Calls that are still pending then reject. An open client keeps its process alive.
+   */
+  async close(options: CloseClientOptions = {}): Promise<void> {
+    validateOptions('close', options, closeOptions);
+    this.#closing ??= this.#close(options.timeoutMs ?? CLOSE_MS);
+    await this.#closing;
+  }
+
+  /** The same as close(), for `await using`. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  /** @internal Use `openTable`. */
+  async openTable<Value>(name: string): Promise<TableData<Value>> {
+    // Loaded on demand, because short-lived clients pay for every module, and most use no tables.
+    const { RemoteTable } = await import('./remote-table.ts');
+    const table = this.#tables.get(name) ?? new RemoteTable(name, this.#link, this.#clock);
+    this.#tables.set(name, table);
+    return await table.open();
+  }
+
+  async #close(timeoutMs: number): Promise<void> {
+    const reason = new NodeStoppedError('The client was closed. Call connect() for a new one.', {
+      outcome: 'refused',
+    });
+    for (const follower of this.#followers) follower.stop();
+    const left = this.#locks.close(reason).then(() => this.#closeSessions());
+    await settledWithin(this.#clock, timeoutMs, left);
+    this.#locks.stop(reason);
+    this.#link.close(reason);
+  }
+
+  /** A store keeps a limited number of sessions, and an abandoned one could evict one that is in use. */
+  async #closeSessions(): Promise<void> {
+    if (!this.#link.reachesLeader) return;
+    const stores = [this.#store, ...[...this.#tables.values()].flatMap((table) => table.stores)];
+    await Promise.allSettled(stores.map((store) => store.close()));
+  }
+}
+
+/** The chart of each request runs in the client, on its clock, and the client sends its own renewals. */
+function locksOn(link: ClusterLink, store: SharedStore, dependencies: RaftClientDependencies): Locks {
+  const { clock, id, requestTimeoutMs } = dependencies;
+  const turns: LockTurns = {
+    waitForTurn: (key, resolve, reject) => link.wait('turn', bytesOf(key), { resolve, reject }),
+  };
+  const cluster = () => link.greeting ?? assumed;
+  return new Locks({
+    clock,
+    id,
+    store,
+    turns,
+    reachesLeader: () => link.reachesLeader,
+    get electionTimeoutMs() {
+      return cluster().electionTimeoutMs;
+    },
+    get clockDrift() {
+      return cluster().clockDrift;
+    },
+    get leaderTimeoutMs() {
+      return requestTimeoutMs + 2 * cluster().electionTimeoutMs;
+    },
+  });
+}
+
+/**
+ * Opens a table that a host has created. It has the methods of a host's table that read and change entries.
+ * Rejects with InvalidOptionsError if there is no such table, or if the members are not hosts.
+ */
+export async function openTable<Value>(client: RaftClient, name: string): Promise<TableData<Value>> {
+  if (client instanceof RaftClient) return await client.openTable(name);
+  throw invalidArgument(
+    `Cannot open a table on ${kindOf(client)}. Pass the result of connect(). For a host, import openTable ` +
+      "from 'raftchart/node'.",
+  );
+}

@@ -1,0 +1,97 @@
+/** Tables in a client. It routes each request as a host does, and a host relays it to the shard. */
+
+import type { Clock } from '../../raft/clock/clock.ts';
+import { NoLeaderError } from '../../raft/errors.ts';
+import { invalidArgument } from '../../raft/option-checks.ts';
+import { SharedStore } from '../../shared/shared-store.ts';
+import { ShardClient } from '../../tables/shard-client.ts';
+import { checkTableName, TableData, type TableRouting } from '../../tables/table-data.ts';
+import { activeShards, type NewShard, type TableRecord } from '../../tables/table-record.ts';
+import type { ClusterLink } from './cluster-link.ts';
+import { fromJson, type TableRequest, toJson } from './protocol.ts';
+
+/** Routes the requests for one table name. */
+export class RemoteTable implements TableRouting {
+  readonly #name: string;
+  readonly #link: ClusterLink;
+  readonly #clock: Clock;
+  /** Each has its own session, because a session belongs to one Raft group. */
+  readonly #shards = new Map<number, ShardClient>();
+  #record: TableRecord | undefined;
+  #refreshing: Promise<void> | undefined;
+
+  constructor(name: string, link: ClusterLink, clock: Clock) {
+    checkTableName(name);
+    this.#name = name;
+    this.#link = link;
+    this.#clock = clock;
+  }
+
+  get stores(): readonly SharedStore[] {
+    return [...this.#shards.values()].map(({ store }) => store);
+  }
+
+  async open<Value>(): Promise<TableData<Value>> {
+    await this.#fetch(true);
+    const record = this.#record;
+    if (record !== undefined && !record.isDropped && record.restoring === undefined)
+      return new TableData(this, this.#name);
+    throw invalidArgument(
+      `Cannot open the table "${this.#name}": it does not exist, or is being restored. A client cannot ` +
+        'create tables: call openTable on a host first.',
+    );
+  }
+
+  record(): TableRecord | undefined {
+    return this.#record;
+  }
+
+  activeShard(id: number): NewShard | undefined {
+    return this.#record && activeShards(this.#record).find((shard) => shard.id === id);
+  }
+
+  async shard(id: number): Promise<{ readonly client: ShardClient }> {
+    const client = this.#shards.get(id) ?? this.#clientOf(id);
+    this.#shards.set(id, client);
+    return { client };
+  }
+
+  async changed(ms: number): Promise<void> {
+    await new Promise<void>((resolve) => this.#clock.startTimer(ms, resolve));
+    await this.#refresh();
+  }
+
+  nowMs(): number {
+    return this.#clock.nowMs();
+  }
+
+  #clientOf(id: number): ShardClient {
+    const send = (kind: 'command' | 'query') => (bytes: Uint8Array) =>
+      this.#link.call(kind, bytes, id).catch(async (error: unknown) => {
+        // The shard may have been replaced. `TableData` routes again if the record no longer lists it.
+        if (error instanceof NoLeaderError && this.#link.reachesLeader) await this.#refresh();
+        throw error;
+      });
+    const store = new SharedStore({ clock: this.#clock, propose: send('command'), read: send('query') });
+    // The host that relays a write checks the quota.
+    return new ShardClient(store, { id, checkSpace: () => {} });
+  }
+
+  /** Concurrent callers share one request. If it fails, the record stays as it is. */
+  #refresh(): Promise<void> {
+    const end = () => {
+      this.#refreshing = undefined;
+    };
+    this.#refreshing ??= this.#fetch(false).then(end, end);
+    return this.#refreshing;
+  }
+
+  async #fetch(isFresh: boolean): Promise<void> {
+    const request: TableRequest = { name: this.#name, isFresh };
+    const record = fromJson(await this.#link.call('table', toJson(request))) as TableRecord | null;
+    // After a failover, the next host may have an older record.
+    if (record === null || record.version <= (this.#record?.version ?? 0)) return;
+    this.#record = record;
+    for (const id of this.#shards.keys()) if (this.activeShard(id) === undefined) this.#shards.delete(id);
+  }
+}

@@ -1,0 +1,49 @@
+/** --listen-library-url: the port for `raftchart/client`. It serves locks and maps, not etcd's keys. */
+
+import type { ClientPortOptions } from '../../../node/clients/open-client-port.ts';
+import { hostAndPort, isThisMachine, urlOf } from '../../../node/endpoint.ts';
+import { readTextFile } from '../../../node/read-text-file.ts';
+import { isSelfSigned, type TlsOptions } from '../../../node/tls/tls-options.ts';
+import { messageOf } from '../../../raft/value-kinds.ts';
+import { CommandRefusedError } from '../command-errors.ts';
+import type { ParsedSettings } from './setting-table.ts';
+
+/** Null if there is no such port. Throws CommandRefusedError. */
+export function libraryPortOf(
+  parsed: ParsedSettings,
+  clientTls: TlsOptions | null,
+): ClientPortOptions | null {
+  const { 'listen-library-url': endpoint, 'library-secrets-file': secretsFile } = parsed;
+  if (endpoint === undefined) {
+    if (secretsFile === undefined) return null;
+    throw new CommandRefusedError(
+      'Cannot use --library-secrets-file: no port asks for these secrets. Add --listen-library-url.',
+    );
+  }
+  const tls = endpoint.isTls === true ? clientTls : null;
+  const hasCertificates = tls !== null && !isSelfSigned(tls) && tls.trustedCaFile !== undefined;
+  if (secretsFile === undefined && !hasCertificates && !isThisMachine(endpoint.host))
+    throw new CommandRefusedError(
+      `Cannot listen on ${urlOf(endpoint)} without authentication: any machine that reaches it could change ` +
+        'all locks and maps. Add --library-secrets-file, or use https:// with --trusted-ca-file.',
+    );
+  return {
+    listen: hostAndPort(endpoint),
+    ...(tls !== null && { tls }),
+    ...(secretsFile !== undefined && { secrets: secretsIn(secretsFile) }),
+  };
+}
+
+function secretsIn(path: string): readonly string[] {
+  try {
+    const lines = readTextFile(path).split('\n');
+    const secrets = lines.map((line) => line.trim()).filter((line) => line !== '');
+    if (secrets.length === 0) throw new Error('it is empty');
+    return secrets;
+  } catch (cause) {
+    throw new CommandRefusedError(
+      `Cannot use --library-secrets-file ${path}: ${messageOf(cause)}. Name a readable file with one secret per line.`,
+      { cause },
+    );
+  }
+}

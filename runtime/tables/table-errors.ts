@@ -1,0 +1,19 @@
+/** The errors of a table's entries. A client exports them, and loads the rest of tables only on demand. */
+
+import { RaftError } from '../raft/errors.ts';
+
+/** The keys are not guaranteed to be in one shard, so they cannot be changed atomically. Nothing changed. */
+export class DifferentPartsError extends RaftError {
+  override readonly name = 'DifferentPartsError';
+  override readonly outcome = 'refused';
+}
+
+/** The table was dropped. A new table of the same name needs a new call of `openTable`. */
+export class TableDroppedError extends RaftError {
+  override readonly name = 'TableDroppedError';
+  override readonly outcome = 'refused';
+
+  constructor(table: string) {
+    super(`The table "${table}" was dropped. Call openTable to create it again, or to use its successor.`);
+  }
+}

@@ -23,6 +23,10 @@ export const LEADER_JOB_WORKER = join(built, 'tools/processes/torture/leadership
 export const TABLES_HOST = join(built, 'tools/processes/bench/tables-host.js');
 /** A host with a table, in `npm run torture -- --tables`. */
 export const TABLE_WORKER = join(built, 'tools/processes/torture/tables/worker.js');
+/** A member with a client port, in `npm run torture -- --connect` and `npm run bench -- --locks`. */
+export const CONNECT_MEMBER = join(built, 'tools/processes/torture/connect/member.js');
+/** A client, in `npm run torture -- --connect`. */
+export const CONNECT_CLIENT = join(built, 'tools/processes/torture/connect/client.js');
 /** A state machine for tests of `openNodeInThread`. */
 export const JOURNAL_MACHINE = join(built, 'test/thread/journal-machine.js');
 /** A program whose job blocks its thread, for tests of `openNodeInThread`. */

@@ -39,6 +39,10 @@ export function tortureCommand(): Command {
       '--life',
       'with --tables: grow, lose and retire hosts, upgrade (with --from), and restore into a new cluster',
     )
+    .option(
+      '--connect',
+      'instead, kill, pause and cut off programs that use raftchart/client, and members too',
+    )
     .option('--json', 'print one JSON object instead of text')
     .option('--keep', 'keep the directory even if no violation is found')
     .addOption(new Option('--plant <name>', 'the old name of --inject-bug').hideHelp());
@@ -58,6 +62,7 @@ export function readCommandLine(given: readonly string[], randomSeed: number, co
     keep = false,
     tables = false,
     life = false,
+    connect = false,
   } = command.opts<Readonly<Partial<Record<string, boolean>>>>();
   const minutes = Number(length);
   if (!(minutes > 0)) throw new Error(`--minutes takes a number above 0, and not "${length}".`);
@@ -88,6 +93,7 @@ export function readCommandLine(given: readonly string[], randomSeed: number, co
     usesAuth: auth,
     json,
     keep,
+    connect,
     tables: tables || life,
     /** `--tables --from` implies it, because only this run can change versions. */
     life: life || (tables && from !== null),

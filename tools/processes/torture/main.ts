@@ -9,6 +9,7 @@ import { CommanderError } from 'commander';
 import { reportFailure } from '../../build/script-command.ts';
 import { SeededRandom } from '../../explore/seeded-random.ts';
 import { readCommandLine, repeatLine, type Settings, tortureCommand } from './command-line.ts';
+import { textOfClients, tortureClients } from './connect/torture-clients.ts';
 import { tortureLeaderJobs } from './leadership/leader-jobs.ts';
 import {
   reportOf,
@@ -75,6 +76,22 @@ async function runTables(settings: Settings): Promise<void> {
   conclude(settings, directory, result.violations, result.data.undecided);
 }
 
+async function runClients(settings: Settings): Promise<void> {
+  const { minutes, seed, clientCount } = settings;
+  const directory = mkdtempSync(join(tmpdir(), 'raftchart-connect-'));
+  const random = new SeededRandom(seed, 'connect');
+  printProgress(`seed ${seed}, in ${directory}`);
+  const result = await tortureClients({
+    directory,
+    forMs: minutes * 60_000,
+    clientCount,
+    random,
+    printProgress,
+  });
+  console.log(settings.json ? JSON.stringify(result) : textOfClients(result));
+  conclude(settings, directory, result.violations, 0);
+}
+
 /**
  * Sets the exit code, and removes the directory unless `--keep` was given or the run found a violation or was
  * undecided. Returns true if the directory was kept.
@@ -98,6 +115,7 @@ async function main(given: readonly string[]): Promise<void> {
   const settings = readCommandLine(given, Math.floor(Math.random() * 2 ** 31), command);
   if (settings.leaderJobRounds !== null) return runLeaderJobs(settings, settings.leaderJobRounds);
   if (settings.tables) return runTables(settings);
+  if (settings.connect) return runClients(settings);
   const interrupt = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
     process.on(signal, () => {

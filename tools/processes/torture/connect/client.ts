@@ -1,0 +1,118 @@
+/** A client that uses locks, a named job, typed commands, a map and watches, and reports what it sees. */
+
+import { setTimeout as pause } from 'node:timers/promises';
+import {
+  connect,
+  type Leadership,
+  LockLostError,
+  type MapChange,
+  openMachine,
+  openMap,
+  RaftError,
+} from '../../../../runtime/node/clients/index.ts';
+import { isTransient } from '../../../../runtime/shared/named-job.ts';
+import type { ClientReport } from './client-history.ts';
+import type { ledger } from './ledger.ts';
+
+export interface ClientOptions {
+  readonly endpoints: readonly string[];
+  readonly secret: string;
+}
+
+const options: ClientOptions = JSON.parse(process.argv[2] ?? '');
+/** Unique even if the system reuses the process id. */
+const id = `${process.pid}.${process.hrtime.bigint()}`;
+/** The shortest that is allowed, so that most faults outlast it. */
+const TTL_MS = 1200;
+const REPORT_MS = 100;
+
+/** All processes of a machine share this clock. */
+const nowMs = () => Number(process.hrtime.bigint()) / 1e6;
+const pauseUpTo = (ms: number) => pause(Math.random() * ms);
+
+const reports: ClientReport[] = [];
+setInterval(() => reports.length > 0 && process.send?.(reports.splice(0)), REPORT_MS);
+
+let isWriting = true;
+process.on('message', () => {
+  isWriting = false;
+});
+/** Exit with the parent process, so that no orphan remains. */
+process.on('disconnect', () => process.exit());
+if (!process.connected) process.exit();
+
+const client = connect({ ...options, id });
+const { commands, state } = openMachine<typeof ledger>(client, 'ledger');
+const counters = openMap<number>(client, 'counters');
+
+/**
+ * Reports the span in which `isHeld()` was true. The time is read before each check, so a pause between the
+ * two cannot make the span look longer than it was.
+ */
+async function hold(
+  name: string,
+  { token, isHeld }: Leadership,
+  mode: 'shared' | 'exclusive',
+  forMs: number,
+) {
+  const fromMs = nowMs();
+  for (let untilMs = fromMs; isHeld(); untilMs = nowMs()) {
+    reports.push({ kind: 'held', name, token, mode, fromMs, untilMs });
+    if (untilMs > fromMs + forMs) return;
+    await pause(REPORT_MS / 2);
+  }
+}
+
+async function useLock(): Promise<void> {
+  const mode = Math.random() < 0.3 ? 'shared' : 'exclusive';
+  const name = `lock ${Math.floor(Math.random() * 2)}`;
+  await client.locks.request(name, { ttlMs: TTL_MS, mode }, (lock) =>
+    hold(name, lock, mode, Math.random() * 300),
+  );
+}
+
+const runJob = () =>
+  client.whileLeading((lock) => hold('job', lock, 'exclusive', Math.random() * 6000), {
+    name: 'job',
+    ttlMs: TTL_MS,
+  });
+
+let sequence = 0;
+
+async function append(): Promise<void> {
+  sequence += 1;
+  const command = `${id}/${sequence}`;
+  try {
+    reports.push({ kind: 'acknowledged', command, position: await commands.append(command) });
+  } catch (error) {
+    if (error instanceof RaftError && error.outcome === 'refused') reports.push({ kind: 'refused', command });
+    throw error;
+  }
+}
+
+/** Any error that an outage does not explain ends the process, which is a violation. */
+async function repeat(work: () => Promise<unknown>, pauseMs: number): Promise<void> {
+  while (isWriting) {
+    await work().catch((error: unknown) => {
+      if (!(error instanceof LockLostError || isTransient(error))) throw error;
+      reports.push({ kind: 'failed', error: (error as Error).name });
+    });
+    await pauseUpTo(pauseMs);
+  }
+}
+
+async function watch(changes: AsyncIterable<MapChange<number>>): Promise<void> {
+  for await (const { key, value } of changes)
+    reports.push({ kind: 'watched', client: id, key, value: value ?? 0 });
+  throw new Error('A watch has ended, although its client is open.');
+}
+
+void watch(state.totals.watch());
+void watch(counters.watch());
+void repeat(useLock, 400);
+void repeat(runJob, 400);
+await Promise.all([
+  repeat(append, 500),
+  repeat(() => counters.update('updates', (count = 0) => count + 1), 2000),
+]);
+reports.push({ kind: 'finished', client: id });

@@ -1,0 +1,316 @@
+/**
+ * Processes that are not members use a cluster through `connect`. Clients and members are killed, paused and
+ * cut off, independently of each other, so their faults overlap.
+ */
+
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { connect, openMachine, openMap } from '../../../../runtime/node/clients/index.ts';
+import { freePortRun } from '../../../../runtime/server/command-line/start/cluster-ports.ts';
+import { isTransient } from '../../../../runtime/shared/named-job.ts';
+import { CONNECT_CLIENT, CONNECT_MEMBER } from '../../../build/built-program.ts';
+import type { SeededRandom } from '../../../explore/seeded-random.ts';
+import { eventually } from '../eventually.ts';
+import { LinkProxy } from '../link-proxy.ts';
+import { Network } from '../network.ts';
+import { ProxiedProcess, type ProxiedProgram } from '../proxied-process.ts';
+import { RunSteps } from '../tables/run-steps.ts';
+import type { ClientOptions } from './client.ts';
+import { ClientHistory, type ClientReport } from './client-history.ts';
+import type { ledger } from './ledger.ts';
+import type { MemberOptions, MemberReport } from './member.ts';
+
+export interface TortureClientsOptions {
+  /** For the data of the members. It is created if necessary. */
+  readonly directory: string;
+  /** How long to inject faults. Extended until each kind of fault has been injected. */
+  readonly forMs: number;
+  readonly clientCount: number;
+  readonly random: SeededRandom;
+  readonly printProgress: (line: string) => void;
+}
+
+export type TortureClientsResult = Awaited<ReturnType<typeof tortureClients>>;
+
+const memberFaults = ['kill', 'pause', 'cut'] as const;
+/** `deafen` lets requests through and holds the responses, so commands are applied and then sent again. */
+const clientFaults = ['kill', 'pause', 'cut', 'deafen', 'reset'] as const;
+
+const NAMES = ['n1', 'n2', 'n3'] as const;
+const SECRET = 'torture';
+/** The longest time between two faults of one side, and the longest duration of a fault. */
+const PAUSE_MS = 2000;
+const FAULT_MS = 4000;
+const POLL_MS = 50;
+
+class ReportingProcess<Report> extends ProxiedProcess {
+  readonly name: string;
+  readonly #onReport: (report: Report) => void;
+  readonly #violate: (message: string) => void;
+
+  constructor(
+    name: string,
+    program: ProxiedProgram,
+    events: { onReport: (report: Report) => void; violate: (message: string) => void },
+  ) {
+    super(program);
+    this.name = name;
+    this.#onReport = events.onReport;
+    this.#violate = events.violate;
+  }
+
+  start(): void {
+    const child = this.fork();
+    child.on('message', (report) => this.#onReport(report as Report));
+    child.on('exit', () => this.child === child && this.#violate(`${this.name} has exited by itself.`));
+  }
+
+  finish(): void {
+    this.child?.send('finish', () => {});
+  }
+}
+
+interface Client {
+  readonly process: ReportingProcess<readonly ClientReport[]>;
+  /** One for each member. */
+  readonly proxies: readonly LinkProxy[];
+}
+
+export async function tortureClients(options: TortureClientsOptions) {
+  mkdirSync(options.directory, { recursive: true });
+  const { network, peers } = await Network.between(NAMES);
+  const firstPort = await freePortRun(NAMES.length * (1 + options.clientCount));
+  const run = new ClientsRun(options, { network, peers, firstPort });
+  try {
+    return await run.run();
+  } finally {
+    await run.end();
+    await network.close();
+  }
+}
+
+interface Addresses {
+  readonly network: Network;
+  readonly peers: Readonly<Record<string, string>>;
+  /** The client ports of the members start here. The proxies of each client follow. */
+  readonly firstPort: number;
+}
+
+class ClientsRun {
+  readonly #options: TortureClientsOptions;
+  readonly #addresses: Addresses;
+  readonly #steps: RunSteps;
+  readonly #history: ClientHistory;
+  readonly #members: readonly ReportingProcess<MemberReport>[];
+  readonly #clients: readonly Client[];
+  readonly #faults: Record<string, number> = {};
+  #leader: string | null = null;
+  #jobHolder: Client | undefined;
+  #isOver = false;
+
+  constructor(options: TortureClientsOptions, addresses: Addresses) {
+    this.#options = options;
+    this.#addresses = addresses;
+    this.#steps = new RunSteps(options.printProgress);
+    this.#history = new ClientHistory(this.#steps.violate);
+    this.#members = NAMES.map((id, at) => this.#member(id, at));
+    this.#clients = Array.from({ length: options.clientCount }, (_, at) => this.#client(at + 1));
+  }
+
+  async run() {
+    const { random, forMs } = this.#options;
+    for (const [at, { proxies }] of this.#clients.entries())
+      for (const [member, proxy] of proxies.entries()) await proxy.listen(this.#portOf(at + 1, member));
+    for (const each of this.#processes) each.start();
+    await this.#steps.step('Starting members and clients', () => this.#progress());
+    const endMs = performance.now() + forMs;
+    await Promise.all([
+      this.#injectFaults(memberFaults, random.fork('members'), endMs, (...given) =>
+        this.#hitMember(...given),
+      ),
+      this.#injectFaults(clientFaults, random.fork('clients'), endMs, (...given) =>
+        this.#hitClient(...given),
+      ),
+    ]);
+    await this.#steps.step('Comparing the ledger with the reports', () => this.#checkFinalState());
+    this.#history.checkLocks();
+    return { ...this.#history.counts, faults: this.#faults, violations: [...this.#steps.violations] };
+  }
+
+  async end(): Promise<void> {
+    this.#isOver = true;
+    await Promise.all(this.#processes.map((each) => each.kill()));
+    await Promise.all(this.#clients.flatMap(({ proxies }) => proxies.map((proxy) => proxy.close())));
+  }
+
+  get #processes() {
+    return [...this.#members, ...this.#clients.map((client) => client.process)];
+  }
+
+  /** Client 0 stands for the ports of the members themselves. */
+  #portOf(client: number, member: number): number {
+    return this.#addresses.firstPort + client * NAMES.length + member;
+  }
+
+  #endpointsOf(client: number): string[] {
+    return NAMES.map((_, member) => `127.0.0.1:${this.#portOf(client, member)}`);
+  }
+
+  #member(id: string, at: number): ReportingProcess<MemberReport> {
+    const { network, peers } = this.#addresses;
+    const options: MemberOptions = {
+      id,
+      peers,
+      dataDir: join(this.#options.directory, id),
+      clients: { listen: this.#endpointsOf(0)[at] as string, secrets: [SECRET] },
+      // A member that was down then often needs a snapshot, which replaces the store under its watches.
+      compactionLimits: { maxEntries: 2000, keptEntries: 10 },
+    };
+    const onReport = (report: MemberReport) => {
+      if (report.kind === 'leader' && report.leaderId === id) this.#leader = id;
+    };
+    const program = { path: CONNECT_MEMBER, options, proxyPorts: network.proxyPortsFor(id) };
+    return new ReportingProcess(id, program, { onReport, violate: this.#steps.violate });
+  }
+
+  #client(number: number): Client {
+    const options: ClientOptions = { endpoints: this.#endpointsOf(number), secret: SECRET };
+    const onReport = (reports: readonly ClientReport[]) => {
+      for (const report of reports) this.#history.add(report);
+      if (reports.some((report) => report.kind === 'held' && report.name === 'job')) this.#jobHolder = client;
+    };
+    const program = { path: CONNECT_CLIENT, options, proxyPorts: {} };
+    const client: Client = {
+      process: new ReportingProcess(`client ${number}`, program, { onReport, violate: this.#steps.violate }),
+      proxies: NAMES.map((_, member) => new LinkProxy(this.#portOf(0, member))),
+    };
+    return client;
+  }
+
+  /** Injects each fault once, and then random ones. The clients must make progress after each. */
+  async #injectFaults<Fault extends string>(
+    faults: readonly Fault[],
+    random: SeededRandom,
+    endMs: number,
+    hit: (fault: Fault, random: SeededRandom) => Promise<void>,
+  ): Promise<void> {
+    for (let round = 0; round < faults.length || performance.now() < endMs; round += 1) {
+      if (this.#steps.violations.length > 0) return;
+      await pause(PAUSE_MS * random.fraction());
+      await hit(faults[round] ?? random.pick(faults), random);
+    }
+  }
+
+  async #hitMember(fault: (typeof memberFaults)[number], random: SeededRandom): Promise<void> {
+    const { network } = this.#addresses;
+    const any = random.pick(this.#members);
+    const member = (random.chance(0.7) && this.#members.find(({ name }) => name === this.#leader)) || any;
+    await this.#inject(`${fault} member`, member, random, async (wait) => {
+      if (fault !== 'cut') return await interrupt(fault, member, wait);
+      // Its clients still reach it, and must notice that it has no leader.
+      network.isolate(member.name);
+      await wait();
+      network.restore();
+    });
+  }
+
+  async #hitClient(fault: (typeof clientFaults)[number], random: SeededRandom): Promise<void> {
+    const any = random.pick(this.#clients);
+    const { process: client, proxies } = (random.chance(0.7) && this.#jobHolder) || any;
+    await this.#inject(`${fault} client`, client, random, async (wait) => {
+      if (fault === 'kill' || fault === 'pause') return await interrupt(fault, client, wait);
+      for (const proxy of proxies) proxy.cut('inbound');
+      if (fault === 'cut') for (const proxy of proxies) proxy.cut('outbound');
+      await wait();
+      // The responses that were held are lost.
+      if (fault === 'reset') for (const proxy of proxies) proxy.reset();
+      for (const proxy of proxies) proxy.restore();
+    });
+  }
+
+  #inject(
+    kind: string,
+    { name }: { readonly name: string },
+    random: SeededRandom,
+    act: (wait: () => Promise<void>) => Promise<void>,
+  ): Promise<void> {
+    const forMs = Math.round(FAULT_MS * random.fraction());
+    const { acknowledged, locks } = this.#history.counts;
+    this.#faults[kind] = (this.#faults[kind] ?? 0) + 1;
+    const title = `After ${acknowledged} commands and ${locks} locks: ${kind} (${name}) for ${forMs} ms`;
+    return this.#steps.step(title, () => act(() => pause(forMs)).then(() => this.#progress()));
+  }
+
+  /** Resolves when a further command has been acknowledged, and a further lock has been granted. */
+  #progress(): Promise<void> {
+    const before = this.#history.counts;
+    return this.#until(() => {
+      const { acknowledged, locks } = this.#history.counts;
+      return acknowledged > before.acknowledged && locks > before.locks;
+    });
+  }
+
+  async #until(isDone: () => boolean): Promise<void> {
+    while (!isDone() && !this.#isOver && this.#steps.violations.length === 0) await pause(POLL_MS);
+  }
+
+  async #checkFinalState(): Promise<void> {
+    const history = this.#history;
+    // Repeated, because a client that has just been started may not listen yet.
+    await this.#until(() => {
+      for (const client of this.#clients) client.process.finish();
+      return history.finished.size === this.#clients.length;
+    });
+    const client = connect({ endpoints: this.#endpointsOf(0), secret: SECRET });
+    try {
+      const { state } = openMachine<typeof ledger>(client, 'ledger');
+      const entries = await finalRead(() => state.entries.entries());
+      const updates = await finalRead(() => openMap<number>(client, 'counters').get('updates'));
+      history.checkCommands(entries);
+      await this.#until(
+        () => history.haveWatched('commands', entries.size) && history.haveWatched('updates', updates ?? 0),
+      );
+    } finally {
+      await client.close();
+    }
+  }
+}
+
+async function interrupt(
+  fault: 'kill' | 'pause',
+  target: Pick<ReportingProcess<unknown>, 'kill' | 'signal' | 'start'>,
+  wait: () => Promise<void>,
+): Promise<void> {
+  if (fault === 'kill') await target.kill();
+  else target.signal('SIGSTOP');
+  await wait();
+  if (fault === 'kill') target.start();
+  else target.signal('SIGCONT');
+}
+
+function finalRead<Result>(read: () => Promise<Result>): Promise<Result> {
+  return eventually<Result>('reading the final state', () =>
+    read().then(
+      (answer) => ({ kind: 'ok', answer }),
+      (error: unknown) =>
+        isTransient(error) ? { kind: 'unknown', reason: String(error) } : Promise.reject(error),
+    ),
+  );
+}
+
+export function textOfClients(result: TortureClientsResult): string {
+  const { locks, acknowledged, refused, watchEvents, errors, faults, violations } = result;
+  const listed = (counts: Readonly<Record<string, number>>) =>
+    Object.entries(counts)
+      .map(([name, count]) => `${name} ${count}`)
+      .join(', ') || 'none';
+  return [
+    `faults: ${listed(faults)}`,
+    `${locks} locks held, ${acknowledged} commands acknowledged and ${refused} refused, ${watchEvents} watch events`,
+    `errors that clients got: ${listed(errors)}`,
+    ...(violations.length === 0
+      ? ['No violation was found.']
+      : violations.map((text) => `VIOLATION: ${text}`)),
+  ].join('\n');
+}

@@ -15,6 +15,7 @@ const defaultCounts = {
   keys: 1_000_000,
   groups: 1000,
   tables: 10_000,
+  locks: 5,
   compare: 5,
 } as const;
 
@@ -47,6 +48,8 @@ export function benchCommand(): Command {
       '--tables',
       '100 clients write to a table with N keys (10000) while it is split; then the cost of its size',
     )
+    .option('--locks', 'locks of raftchart/client, etcd3 and redlock side by side, in N rounds (5)')
+    .option('--redlock <folder>', 'for --locks: a folder in which ioredis and redlock are installed')
     .option('--megabytes <count>', 'the size of the large table for --tables', '1000')
     .option('--clients <counts>', 'numbers of clients for puts and reads without --rows', '1,64,256,1000')
     .option('--json', 'print one JSON object instead of text');
@@ -75,6 +78,7 @@ export function readCommandLine(words: readonly string[], command = benchCommand
     rows: typeof flags.rows === 'string' ? flags.rows.split(',') : null,
     /** A checkout or a commit of raftchart to compare with. */
     other: compare as string | null,
+    redlock: (flags.redlock ?? null) as string | null,
     megabytes: countOf('--megabytes', String(flags.megabytes)),
     clientCounts: String(flags.clients)
       .split(',')

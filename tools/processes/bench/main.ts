@@ -10,6 +10,7 @@ import { type Report, reportComparison, reportKeys, reportMemory } from './compa
 import { benchCore } from './core-bench.ts';
 import { benchGroups, linesOfGroups } from './groups-bench.ts';
 import type { LoadFigures } from './load.ts';
+import { reportLocks } from './locks-bench.ts';
 import { blockedMs } from './loop-monitor.ts';
 import { benchPage, type Frames } from './page-bench.ts';
 import { benchRestart } from './restart-bench.ts';
@@ -135,6 +136,7 @@ const reports: Readonly<
   keys: reportKeys,
   groups: reportGroups,
   tables: reportTables,
+  locks: reportLocks,
 };
 
 async function reportAll(isQuick: boolean): Promise<Report> {

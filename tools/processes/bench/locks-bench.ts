@@ -1,0 +1,125 @@
+/** Lock and unlock through `connect`, side by side with etcd3 and redlock, and the cost of a handover. */
+
+import { setMaxListeners } from 'node:events';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { RaftClient } from '../../../runtime/node/clients/raft-client.ts';
+import type { BenchSettings } from './command-line.ts';
+import type { Report } from './comparison-reports.ts';
+import { type LockSystem, RaftchartLocks, rivalsOf } from './lock-systems.ts';
+import { progress } from './progress.ts';
+import { withServers } from './with-servers.ts';
+
+/** Each caller has a name of its own, so no lock is contended. */
+const NAME_COUNTS = [1, 64];
+const WAITER_COUNTS = [300, 10_000];
+
+const median = (values: readonly number[]) =>
+  values.toSorted((one, other) => one - other)[Math.floor(values.length / 2)] as number;
+
+export async function reportLocks(rounds: number, { isQuick, redlock }: BenchSettings): Promise<Report> {
+  const durationMs = isQuick ? 500 : 2000;
+  const { create, missing } = rivalsOf(redlock);
+  for (const reason of missing) progress(reason);
+  const figures = await withServers(
+    (folder) => [new RaftchartLocks(folder), ...create(folder)] as const,
+    async (systems) => ({
+      throughput: await measureThroughput(systems, rounds, durationMs),
+      handovers: await measureHandovers(systems[0], rounds, durationMs),
+    }),
+  );
+  const cells = (...texts: readonly (string | number)[]) =>
+    texts.map((text) => `${text}`.padStart(14)).join('');
+  const lines = [
+    `Lock and unlock, median of ${rounds} rounds`.padEnd(40) + cells('names', 'per second', 'raftchart ×'),
+    ...figures.throughput.map(
+      ({ system, names, perSecond, ratio }) =>
+        system.padEnd(40) + cells(names, Math.round(perSecond), ratio.toFixed(2)),
+    ),
+    '',
+    'Handover of one lock'.padEnd(40) + cells('waiters', 'ms', 'CPU ms'),
+    ...figures.handovers.map(
+      ({ waiters, ms, cpuMs }) => 'raftchart'.padEnd(40) + cells(waiters, ms.toFixed(2), cpuMs.toFixed(2)),
+    ),
+    ...missing,
+  ];
+  return { figures, lines };
+}
+
+/** The systems take turns, so that a slow period affects all of them. Ratios compare within one round. */
+async function measureThroughput(systems: readonly LockSystem[], rounds: number, durationMs: number) {
+  progress('warm-up');
+  for (const system of systems) await cyclesPerSecond(system, 64, 2 * durationMs);
+  const rows = [];
+  for (const names of NAME_COUNTS) {
+    const rates = systems.map((): number[] => []);
+    for (let round = 1; round <= rounds; round += 1) {
+      progress(`${names} names, round ${round} of ${rounds}`);
+      for (const [at, system] of systems.entries())
+        rates[at]?.push(await cyclesPerSecond(system, names, durationMs));
+    }
+    const [own = []] = rates;
+    for (const [at, each] of rates.entries()) {
+      const ratio = median(each.map((rate, round) => (own[round] as number) / rate));
+      rows.push({ system: systems[at]?.name ?? '', names, perSecond: median(each), ratio });
+    }
+  }
+  return rows;
+}
+
+async function cyclesPerSecond(system: LockSystem, names: number, durationMs: number): Promise<number> {
+  const startMs = performance.now();
+  let cycles = 0;
+  const caller = async (name: string) => {
+    for (; performance.now() - startMs < durationMs; cycles += 1) await system.lockAndUnlock(name);
+  };
+  await Promise.all(Array.from({ length: names }, (_, at) => caller(`name-${at}`)));
+  return (1000 * cycles) / (performance.now() - startMs);
+}
+
+async function measureHandovers(system: RaftchartLocks, rounds: number, durationMs: number) {
+  const samples = WAITER_COUNTS.map((): { ms: number; cpuMs: number }[] => []);
+  for (let round = 1; round <= rounds; round += 1)
+    for (const [at, waiters] of WAITER_COUNTS.entries()) {
+      progress(`handovers with ${waiters} waiters, round ${round} of ${rounds}`);
+      samples[at]?.push(await measureHandover(system, waiters, durationMs));
+    }
+  return samples.map((each, at) => ({
+    waiters: WAITER_COUNTS[at] as number,
+    ms: median(each.map(({ ms }) => ms)),
+    cpuMs: median(each.map(({ cpuMs }) => cpuMs)),
+  }));
+}
+
+/** The CPU time is that of the client and all members, and includes the renewals of the waiters. */
+async function measureHandover(system: RaftchartLocks, waiters: number, durationMs: number) {
+  const { client } = system;
+  const stop = new AbortController();
+  setMaxListeners(0, stop.signal);
+  let handovers = 0;
+  const count = () => {
+    handovers += 1;
+  };
+  // Each waiter queues again at once, so the queue keeps its length.
+  const waiter = async () => {
+    while (!stop.signal.aborted)
+      await client.locks.request('queue', { signal: stop.signal }, count).catch((error: unknown) => {
+        if (error !== stop.signal.reason) throw error;
+      });
+  };
+  const waiting = Promise.all(Array.from({ length: waiters }, waiter));
+  await untilQueued(client, (length) => length >= 0.95 * waiters);
+  const sample = async () => ({ cpuMs: await system.cpuMs(), ms: performance.now(), handovers });
+  const before = await sample();
+  await Promise.race([pause(2 * durationMs), waiting]);
+  const after = await sample();
+  stop.abort();
+  await waiting;
+  await untilQueued(client, (length) => length === 0);
+  const done = after.handovers - before.handovers;
+  return { ms: (after.ms - before.ms) / done, cpuMs: (after.cpuMs - before.cpuMs) / done };
+}
+
+async function untilQueued(client: RaftClient, isEnough: (length: number) => boolean): Promise<void> {
+  do await pause(500);
+  while (!isEnough((await client.locks.query('queue')).pending.length));
+}

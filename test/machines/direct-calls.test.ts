@@ -95,6 +95,12 @@ it('a map cannot be used after its command, or changed by a query', () => {
   expect(() => queries.clear(state)).toThrow(/Cannot change items in a query/);
 });
 
+it('a page is full even if the command has deleted the keys at its start', () => {
+  const items = new Map(Object.entries({ a: 1, b: 2, c: 3 }));
+
+  expect(runOn(items, (draft) => draft.delete('a') && draft.keys({ limit: 2 }))).toEqual(['b', 'c']);
+});
+
 it('pages and sizes include the changes that the command has made so far', () => {
   const key = fc.constantFrom('a', 'a\0', 'ab', 'b', 'c', '\uffff', '😀');
   const value = fc.option(fc.nat(9), { nil: undefined });

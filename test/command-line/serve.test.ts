@@ -40,11 +40,15 @@ async function takenPort(): Promise<number> {
   return (holder.address() as { port: number }).port;
 }
 
-/** Arguments for `sh`, which sets the limit and then execs the server. */
+/**
+ * Arguments for `sh`, which sets the limit and then execs the server. With source maps, it starts from the
+ * separate modules even if there is a bundle. They need more open files.
+ */
 const withFileLimit = (limit: number, words: readonly string[]) => [
   '-c',
   `ulimit -n ${limit} && exec "$0" "$@"`,
   process.execPath,
+  '--enable-source-maps',
   COMMAND_LINE,
   ...words,
 ];

@@ -3,11 +3,20 @@
  * if the compiler checks the types of all dependencies.
  */
 
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
+import {
+  type Member,
+  memberFlags,
+  membersFrom,
+  toArguments,
+} from '../../runtime/server/command-line/start/members.ts';
+import { ServerProcess } from '../../runtime/server/command-line/start/server-process.ts';
+import { currentServeBundle } from '../../tools/command-line/serve-bundle.ts';
 import { brokenLinksIn, fileTreeOf } from '../tidy/documents.ts';
 import { compilePrograms, programsIn } from './documented-programs.ts';
 import { installedNodes, PackedPackage } from './packed-package.ts';
@@ -97,6 +106,21 @@ it('has the command line', () => {
   const printed = packed.run('node_modules/raftchart/dist/tools/command-line/main.js', '--version');
 
   expect(printed).toBe(version);
+});
+
+it('has a bundle of `serve` that runs a server, and the licenses of the packages in it', async () => {
+  const [member] = membersFrom(await freePortRun(2), ['n1']) as [Member];
+  const folder = join(packed.project, 'node_modules/raftchart/dist/tools/command-line');
+  const server: ServerProcess = new ServerProcess({
+    entryPoint: join(folder, 'main.js'),
+    flags: toArguments(memberFlags(member, [member], packed.project)),
+    logPath: join(packed.project, 'serve.log'),
+    onReport: ({ kind }) => kind === 'leader' && server.signal('SIGTERM'),
+  });
+
+  expect(currentServeBundle(pathToFileURL(join(folder, 'main.js')).href)).not.toBeNull();
+  expect((await server.ended).code, server.output).toBe(0);
+  expect(readFileSync(join(folder, 'serve.bundle.licenses.txt'), 'utf8')).toMatch(/^pino .*: MIT$/m);
 });
 
 it('has the manual, with no broken link or image', () => {

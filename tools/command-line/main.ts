@@ -2,11 +2,17 @@
 /** The entry point of `raftchart`. The server commands are in runtime/server/, the others in tools/. */
 
 import { fileURLToPath } from 'node:url';
-import { exitOnBugs, reportFailure } from '../../runtime/server/command-line/command-errors.ts';
-import { runCommandLine } from './program.ts';
+import { reportFailure } from '../../runtime/server/command-line/command-errors.ts';
+import { loadForCommand } from '../../runtime/server/command-line/load-command.ts';
+import { currentServeBundle } from './serve-bundle.ts';
 
-exitOnBugs();
-const entryPoint = fileURLToPath(import.meta.url);
-const exitCode = await runCommandLine({ entryPoint, words: process.argv.slice(2) }).catch(reportFailure);
-// Exits even if a timer or socket is still open, but only after all output was written.
-process.stdout.write('', () => process.exit(exitCode));
+const words = process.argv.slice(2);
+// The bundle has no source map, so `node --enable-source-maps` runs the separate modules.
+const bundle =
+  words[0] === 'serve' && !process.sourceMapsEnabled ? currentServeBundle(import.meta.url) : null;
+const load = (): Promise<typeof import('./run.ts')> =>
+  bundle === null ? import('./run.ts') : import(bundle);
+const { runAndExit } = await loadForCommand(load).catch((thrown: unknown) =>
+  process.exit(reportFailure(thrown)),
+);
+await runAndExit({ entryPoint: fileURLToPath(import.meta.url), words });

@@ -2,7 +2,7 @@
 FROM node:22-slim AS build
 WORKDIR /build
 COPY . .
-RUN npm ci && npx tsc -b tools && npm prune --omit=dev
+RUN npm ci && npx tsc -b tools && node tools/build/bundle-serve.mjs && npm prune --omit=dev
 
 FROM node:22-slim AS program
 WORKDIR /opt/raftchart

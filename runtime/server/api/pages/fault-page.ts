@@ -1,7 +1,7 @@
 /** The `/faults` endpoint injects faults into this server, for demos and tests. */
 
 import { Code } from '@connectrpc/connect';
-import { z } from 'zod';
+import * as z from 'zod';
 import type { FaultRequest, ServedFaults } from '../../../node/faults.ts';
 import { RaftError } from '../../../raft/errors.ts';
 import type { CallRequest, CallResponse } from '../http/call.ts';

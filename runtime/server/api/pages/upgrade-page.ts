@@ -4,7 +4,7 @@
  */
 
 import { Code, ConnectError } from '@connectrpc/connect';
-import { z } from 'zod';
+import * as z from 'zod';
 import { RaftError } from '../../../raft/errors.ts';
 import type { EtcdBackend } from '../etcd/etcd-backend.ts';
 import { connectErrorOf } from '../etcd/etcd-errors.ts';

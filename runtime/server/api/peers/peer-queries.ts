@@ -4,7 +4,7 @@
  */
 
 import { Code, ConnectError } from '@connectrpc/connect';
-import { z } from 'zod';
+import * as z from 'zod';
 import type { DataHash } from '../etcd/corruption/background-hash.ts';
 
 const membersSchema = z.array(

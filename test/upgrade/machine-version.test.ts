@@ -9,7 +9,7 @@ import type { StateMachine } from '../../runtime/raft/state-machine.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { buildReleasedProgram } from '../../tools/processes/torture/released-program.ts';
 import { eventually } from '../process/eventually.ts';
-import { OpenedNodes, proposeText, readText } from '../process/opened-nodes.ts';
+import { OpenedNodes, proposeText, readText, withoutTimeouts } from '../process/opened-nodes.ts';
 import { releasedSource } from './released-source.ts';
 
 const bytesOf = (text: string) => new TextEncoder().encode(text);
@@ -50,8 +50,10 @@ class Journal implements StateMachine {
   }
 }
 
-const first = () => ({ stateMachine: new Journal() });
-const second = () => ({ stateMachine: new Journal(), machineVersion: 2 });
+/** The first election can take longer than the default timeout of a request. */
+const { requestLimits } = withoutTimeouts;
+const first = () => ({ stateMachine: new Journal(), requestLimits });
+const second = () => ({ ...first(), machineVersion: 2 });
 const hasVersion = (version: number) => (node: RaftNode) => node.status().machineVersion === version;
 
 /** Long enough that the leader keeps its leadership on a busy machine. */

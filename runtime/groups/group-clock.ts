@@ -24,6 +24,10 @@ export class GroupClock implements Clock {
     return this.#clock.nowMs();
   }
 
+  recentDelayMs(): number {
+    return this.#clock.recentDelayMs?.() ?? 0;
+  }
+
   startTimer(delayMs: number, fire: () => void): RunningTimer {
     this.wake();
     const timer = new PausableTimer(this.#timers, this.nowMs() + delayMs, fire);

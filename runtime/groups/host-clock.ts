@@ -39,6 +39,10 @@ export class HostClock implements Clock {
     return this.#clock.nowMs();
   }
 
+  recentDelayMs(): number {
+    return this.#clock.recentDelayMs?.() ?? 0;
+  }
+
   startTimer(delayMs: number, fire: Task): RunningTimer {
     const at = Math.ceil((this.#clock.nowMs() + delayMs) / TICK_MS);
     let tick = this.#ticks.get(at);

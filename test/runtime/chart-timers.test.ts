@@ -2,19 +2,22 @@
 
 import { expect, test } from 'vitest';
 import type { TimerName } from '../../generated/server/role.ts';
+import { GroupClock } from '../../runtime/groups/group-clock.ts';
+import { HostClock } from '../../runtime/groups/host-clock.ts';
 import { RecentDelay } from '../../runtime/node/recent-delay.ts';
+import type { Clock } from '../../runtime/raft/clock/clock.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import { ChartTimers } from '../../runtime/raft/effects/chart-timers.ts';
 
 /** The time after which the timer expires. The delay becomes known only after the timer has started. */
-function expiryMs(timer: TimerName, delayMs: number): number | undefined {
+function expiryMs(timer: TimerName, delayMs: number, wrap = (clock: Clock) => clock) {
   const clock = Object.assign(new VirtualClock(), { recentDelayMs: () => (clock.nowMs() > 0 ? delayMs : 0) });
   let expiredMs: number | undefined;
   const lengths = { electionTimeoutMs: 400, heartbeatIntervalMs: 50 };
   const expire = () => {
     expiredMs = clock.nowMs();
   };
-  new ChartTimers(clock, () => 0.5, lengths, expire).start(timer);
+  new ChartTimers(wrap(clock), () => 0.5, lengths, expire).start(timer);
   for (let step = 0; step < 500; step += 1) clock.advance(10);
   return expiredMs;
 }
@@ -29,6 +32,10 @@ test.each([
   ['heartbeatInterval', 1000, 50],
 ] as const)('%s, while timers are %i ms late, expires after %i ms', (timer, delayMs, expected) => {
   expect(expiryMs(timer, delayMs)).toBe(expected);
+});
+
+test('the timers of a group stretch like those of a node', () => {
+  expect(expiryMs('electionTimeout', 80, (clock) => new GroupClock(new HostClock(clock)))).toBe(1200);
 });
 
 test('a late timer is remembered although the next ones are on time, and forgotten within seconds', () => {

@@ -11,6 +11,7 @@ import { SeededRandom } from '../../tools/explore/seeded-random.ts';
 import { doublyOwnedKey } from '../../tools/processes/torture/tables/shard-owners.ts';
 import { tortureTables } from '../../tools/processes/torture/tables/torture-tables.ts';
 import { OpenedHosts } from '../groups/opened-hosts.ts';
+import { HUNG_MS } from '../process/eventually.ts';
 
 it('every key of a table has a linearizable history, whichever shards it was in', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'raftchart-tables-'));
@@ -32,7 +33,8 @@ it('every key of a table has a linearizable history, whichever shards it was in'
 
 it('detects two shards that serve the same key', async () => {
   const hosts = await OpenedHosts.open();
-  const groups = await Promise.all(['first', 'second', 'third'].map((name) => hosts.group(name)));
+  const open = (name: string) => hosts.group(name, { requestLimits: { requestTimeoutMs: HUNG_MS } });
+  const groups = await Promise.all(['first', 'second', 'third'].map(open));
   const [first, second, third] = groups.map(([node]) => node?.sharedStore as SharedStore);
   const places = (start: string, end: string | null) => ({ start, end }) as ShardRange;
   await initializeShard(first as SharedStore, places('a', 'k'));

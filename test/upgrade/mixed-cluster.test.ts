@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import type { ScheduledFault } from '../../tools/processes/torture/schedule.ts';
 import { torture } from '../../tools/processes/torture/torture.ts';
+import { HUNG_MS } from '../process/eventually.ts';
 import { PROGRAM } from '../process/server-process.ts';
 import { releasedSource } from './released-source.ts';
 
@@ -24,6 +25,7 @@ it('a cluster of commit 81d82b8 is upgraded server by server, and loses no write
     schedule: [changes('other-version', 0, 1), changes('hand-over', 0, 1), changes('hand-over', 500, 2)],
     forMs: 0,
     minCalls: 50,
+    longTimeoutMs: HUNG_MS,
     memoryCheckMs: 0,
     injectedBug: null,
     traces: false,

@@ -45,8 +45,9 @@ export interface TortureOptions {
    */
   readonly inRounds?: boolean;
   /**
-   * A longer timeout, for machines that may be slow. Overrides the deadline for recovering from a fault, and
-   * the timeout of expensive calls, which would otherwise be aborted and retried forever.
+   * A longer timeout, for machines that may be slow. Overrides the deadlines for recovering from a fault and
+   * for electing a leader during an upgrade, and the timeout of expensive calls, which would otherwise be
+   * aborted and retried forever.
    */
   readonly longTimeoutMs?: number;
   /** The number of successful calls before the first fault, and again after the last one. */
@@ -308,7 +309,7 @@ class Run {
       longestMs = gap.end();
       await this.#clients.stop();
     }
-    if (longestMs > LONGEST_ELECTION_MS)
+    if (longestMs > (this.#options.longTimeoutMs ?? LONGEST_ELECTION_MS))
       this.#onViolation(`There was no leader for ${Math.round(longestMs)} ms while servers were replaced.`);
     await this.#compareServers();
     return longestMs;

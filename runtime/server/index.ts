@@ -40,11 +40,10 @@ export {
   retireHost,
 } from '../tables/host-operations.ts';
 export { HostRemovedError } from '../tables/host-record.ts';
-export { NoSpaceError } from '../tables/host-space.ts';
 export { type AbortOptions, MigrationCancelledError } from '../tables/manual-migration.ts';
 export { openTable, type Table, type TableOptions } from '../tables/table.ts';
 export type { EntriesOptions, TableChange } from '../tables/table-data.ts';
-export { DifferentPartsError, TableDroppedError } from '../tables/table-errors.ts';
+export { DifferentPartsError, NoSpaceError, TableDroppedError } from '../tables/table-errors.ts';
 export {
   type HostStatus,
   type ShardStatus,

@@ -6,24 +6,11 @@
 
 import type { NodeId } from '../../generated/vocabulary.ts';
 import type { RaftHost } from '../groups/raft-host.ts';
-import { NotLeaderError, RaftError } from '../raft/errors.ts';
+import { NotLeaderError } from '../raft/errors.ts';
 import { openMap, type SharedMap } from '../shared/maps/shared-map.ts';
 import type { RaftNode } from '../shared/raft-node.ts';
 import { ReplicaSpace } from './replica-space.ts';
-
-/** A host that stores the shard has reached its quota. Nothing was changed. */
-export class NoSpaceError extends RaftError {
-  override readonly name = 'NoSpaceError';
-  override readonly outcome = 'refused';
-
-  constructor(host: string) {
-    super(
-      `Cannot write to the table: the host ${host} stores the key's shard and has reached its quota. Delete ` +
-        'keys, add a host, or give the host more memory and a larger quotaBytes. If tablesStatus shows ' +
-        'a lower quota than you have set, the keys have filled the heap: raise --max-old-space-size.',
-    );
-  }
-}
+import { NoSpaceError } from './table-errors.ts';
 
 /** A full host accepts writes again below this share of its quota, so that the flag does not flap. */
 const RESUME_SHARE = 0.9;

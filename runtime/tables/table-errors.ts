@@ -17,3 +17,17 @@ export class TableDroppedError extends RaftError {
     super(`The table "${table}" was dropped. Call openTable to create it again, or to use its successor.`);
   }
 }
+
+/** A host that stores the shard has reached its quota. Nothing was changed. */
+export class NoSpaceError extends RaftError {
+  override readonly name = 'NoSpaceError';
+  override readonly outcome = 'refused';
+
+  constructor(host: string) {
+    super(
+      `Cannot write to the table: the host ${host} stores the key's shard and has reached its quota. Delete ` +
+        'keys, add a host, or give the host more memory and a larger quotaBytes. If tablesStatus shows ' +
+        'a lower quota than you have set, the keys have filled the heap: raise --max-old-space-size.',
+    );
+  }
+}

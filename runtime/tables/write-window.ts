@@ -5,7 +5,7 @@
 
 import { QueueFullError, RaftError, RequestTimeoutError, RequestTooLargeError } from '../raft/errors.ts';
 import { defaultRequestLimits } from '../raft/requests/request-limits.ts';
-import { NoSpaceError } from './host-space.ts';
+import { NoSpaceError } from './table-errors.ts';
 
 const MAX_IN_FLIGHT = 1024;
 /** No further change is sent while this many bytes are in flight. */

@@ -19,9 +19,8 @@ export {
   type SharedMap,
 } from '../../shared/maps/shared-map.ts';
 export type { NamedJobOptions } from '../../shared/named-job.ts';
-export { NoSpaceError } from '../../tables/host-space.ts';
 export type { EntriesOptions, TableChange, TableData } from '../../tables/table-data.ts';
-export { DifferentPartsError, TableDroppedError } from '../../tables/table-errors.ts';
+export { DifferentPartsError, NoSpaceError, TableDroppedError } from '../../tables/table-errors.ts';
 export { AccessDeniedError } from './access-denied.ts';
 export { type ConnectOptions, connect } from './connect.ts';
 export { type CloseClientOptions, openTable, type RaftClient } from './raft-client.ts';

@@ -6,7 +6,7 @@ import { NoSessionsError, SessionExpiredError } from '../../raft/sessions/client
 import * as storageErrors from '../../raft/storage/storage-errors.ts';
 import { TransportFailedError } from '../../raft/transport/transport.ts';
 import { isBytes, isError } from '../../raft/value-kinds.ts';
-import { NoSpaceError } from '../../tables/host-space.ts';
+import { NoSpaceError } from '../../tables/table-errors.ts';
 
 export type SentError = SentInstance | { readonly value: unknown };
 

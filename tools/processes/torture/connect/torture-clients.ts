@@ -39,8 +39,9 @@ const clientFaults = ['kill', 'pause', 'cut', 'deafen', 'reset'] as const;
 
 const NAMES = ['n1', 'n2', 'n3'] as const;
 const SECRET = 'torture';
-/** The longest time between two faults of one side, and the longest duration of a fault. */
-const PAUSE_MS = 2000;
+/** The longest time between two faults. Most faults of clients should meet a cluster that works. */
+const PAUSE_MS = { members: 12_000, clients: 3000 };
+/** The longest duration of a fault. */
 const FAULT_MS = 4000;
 const POLL_MS = 50;
 
@@ -119,19 +120,15 @@ class ClientsRun {
   }
 
   async run() {
-    const { random, forMs } = this.#options;
+    const { forMs } = this.#options;
     for (const [at, { proxies }] of this.#clients.entries())
       for (const [member, proxy] of proxies.entries()) await proxy.listen(this.#portOf(at + 1, member));
     for (const each of this.#processes) each.start();
     await this.#steps.step('Starting members and clients', () => this.#progress());
     const endMs = performance.now() + forMs;
     await Promise.all([
-      this.#injectFaults(memberFaults, random.fork('members'), endMs, (...given) =>
-        this.#hitMember(...given),
-      ),
-      this.#injectFaults(clientFaults, random.fork('clients'), endMs, (...given) =>
-        this.#hitClient(...given),
-      ),
+      this.#injectFaults(memberFaults, 'members', endMs, (...given) => this.#hitMember(...given)),
+      this.#injectFaults(clientFaults, 'clients', endMs, (...given) => this.#hitClient(...given)),
     ]);
     await this.#steps.step('Comparing the ledger with the reports', () => this.#checkFinalState());
     this.#history.checkLocks();
@@ -191,13 +188,14 @@ class ClientsRun {
   /** Injects each fault once, and then random ones. The clients must make progress after each. */
   async #injectFaults<Fault extends string>(
     faults: readonly Fault[],
-    random: SeededRandom,
+    side: keyof typeof PAUSE_MS,
     endMs: number,
     hit: (fault: Fault, random: SeededRandom) => Promise<void>,
   ): Promise<void> {
+    const random = this.#options.random.fork(side);
     for (let round = 0; round < faults.length || performance.now() < endMs; round += 1) {
       if (this.#steps.violations.length > 0) return;
-      await pause(PAUSE_MS * random.fraction());
+      await pause(PAUSE_MS[side] * random.fraction());
       await hit(faults[round] ?? random.pick(faults), random);
     }
   }

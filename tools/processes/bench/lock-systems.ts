@@ -4,14 +4,21 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import type { Etcd3 } from 'etcd3';
 import { connect } from '../../../runtime/node/clients/connect.ts';
 import type { RaftClient } from '../../../runtime/node/clients/raft-client.ts';
+import { urlOf } from '../../../runtime/node/endpoint.ts';
 import { messageOf } from '../../../runtime/raft/value-kinds.ts';
 import { freePortRun } from '../../../runtime/server/command-line/start/cluster-ports.ts';
+import {
+  memberFlags,
+  membersFrom,
+  serverNames,
+  toArguments,
+} from '../../../runtime/server/command-line/start/members.ts';
 import { CONNECT_MEMBER } from '../../build/built-program.ts';
 import type { MemberOptions, MemberReport } from '../torture/connect/member.ts';
-import { ComparedCluster } from './compared-cluster.ts';
 import { type ComparedProgram, installedEtcd } from './compared-program.ts';
 import { ForkedHost } from './forked-host.ts';
 
@@ -69,25 +76,43 @@ export class RaftchartLocks implements LockSystem {
   }
 }
 
+/** Not a `ComparedCluster`, which uses TLS: the other systems here do not. */
 class EtcdLocks implements LockSystem {
   readonly name: string;
-  readonly #cluster: ComparedCluster;
+  readonly #program: ComparedProgram;
+  readonly #folder: string;
+  #servers: readonly ChildProcess[] = [];
   #client: Etcd3 | undefined;
 
   constructor(program: ComparedProgram, folder: string) {
     this.name = `etcd3 on ${program.name}`;
-    this.#cluster = new ComparedCluster(program, join(folder, 'etcd'));
+    this.#program = program;
+    this.#folder = join(folder, 'etcd');
   }
 
+  /** Connects to the leader, as `connect` does. */
   async start(): Promise<void> {
-    await this.#cluster.start();
+    const members = membersFrom(await freePortRun(2 * SERVERS.length), serverNames(SERVERS.length));
+    const [command, ...words] = this.#program.command;
+    this.#servers = members.map((member) => {
+      const flags = toArguments({ ...memberFlags(member, members, this.#folder), 'log-level': 'error' });
+      return spawn(command, [...words, ...flags], { stdio: ['ignore', 'ignore', 'inherit'] });
+    });
     const { Etcd3 } = await import('etcd3');
-    this.#client = new Etcd3({ hosts: (await this.#cluster.leader()).endpoint });
+    while (this.#servers.every(({ exitCode }) => exitCode === null))
+      for (const { client } of members) {
+        await pause(100);
+        this.#client?.close();
+        this.#client = new Etcd3({ hosts: urlOf(client) });
+        const status = await this.#client.maintenance.status().catch(() => null);
+        if (status !== null && status.leader === status.header.member_id) return;
+      }
+    throw new Error('A server of etcd has exited. Its output above says why.');
   }
 
   kill(): void {
     this.#client?.close();
-    this.#cluster.kill();
+    for (const server of this.#servers) server.kill('SIGKILL');
   }
 
   lockAndUnlock(name: string): Promise<void> {

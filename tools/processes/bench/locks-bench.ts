@@ -1,8 +1,6 @@
 /** Lock and unlock through `connect`, side by side with etcd3 and redlock, and the cost of a handover. */
 
-import { setMaxListeners } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { RaftClient } from '../../../runtime/node/clients/raft-client.ts';
 import type { BenchSettings } from './command-line.ts';
 import type { Report } from './comparison-reports.ts';
 import { type LockSystem, RaftchartLocks, rivalsOf } from './lock-systems.ts';
@@ -12,6 +10,9 @@ import { withServers } from './with-servers.ts';
 /** Each caller has a name of its own, so no lock is contended. */
 const NAME_COUNTS = [1, 64];
 const WAITER_COUNTS = [300, 10_000];
+/** A waiter renews its request four times per TTL. A long TTL keeps that out of the cost of a handover. */
+const QUEUE_TTL_MS = 600_000;
+const BATCH = 500;
 
 const median = (values: readonly number[]) =>
   values.toSorted((one, other) => one - other)[Math.floor(values.length / 2)] as number;
@@ -69,8 +70,11 @@ async function measureThroughput(systems: readonly LockSystem[], rounds: number,
 async function cyclesPerSecond(system: LockSystem, names: number, durationMs: number): Promise<number> {
   const startMs = performance.now();
   let cycles = 0;
+  const count = () => {
+    cycles += 1;
+  };
   const caller = async (name: string) => {
-    for (; performance.now() - startMs < durationMs; cycles += 1) await system.lockAndUnlock(name);
+    while (performance.now() - startMs < durationMs) await system.lockAndUnlock(name).then(count, backOff);
   };
   await Promise.all(Array.from({ length: names }, (_, at) => caller(`name-${at}`)));
   return (1000 * cycles) / (performance.now() - startMs);
@@ -90,36 +94,48 @@ async function measureHandovers(system: RaftchartLocks, rounds: number, duration
   }));
 }
 
-/** The CPU time is that of the client and all members, and includes the renewals of the waiters. */
+/** The CPU time is that of the client and all members. */
 async function measureHandover(system: RaftchartLocks, waiters: number, durationMs: number) {
-  const { client } = system;
-  const stop = new AbortController();
-  setMaxListeners(0, stop.signal);
+  const { locks } = system.client;
   let handovers = 0;
   const count = () => {
     handovers += 1;
   };
   // Each waiter queues again at once, so the queue keeps its length.
-  const waiter = async () => {
-    while (!stop.signal.aborted)
-      await client.locks.request('queue', { signal: stop.signal }, count).catch((error: unknown) => {
-        if (error !== stop.signal.reason) throw error;
-      });
+  const waiter = async ({ signal }: AbortController) => {
+    while (!signal.aborted)
+      await locks
+        .request('queue', { signal, ttlMs: QUEUE_TTL_MS }, count)
+        .catch((error) => signal.aborted || backOff(error));
   };
-  const waiting = Promise.all(Array.from({ length: waiters }, waiter));
-  await untilQueued(client, (length) => length >= 0.95 * waiters);
+  const stops = Array.from({ length: waiters }, () => new AbortController());
+  const waiting: Promise<void>[] = [];
+  const fill = () => inBatches(system, stops, (stop) => waiting.push(waiter(stop)));
+  await locks.request('queue', { ttlMs: QUEUE_TTL_MS }, fill);
   const sample = async () => ({ cpuMs: await system.cpuMs(), ms: performance.now(), handovers });
   const before = await sample();
-  await Promise.race([pause(2 * durationMs), waiting]);
+  await pause(2 * durationMs);
   const after = await sample();
-  stop.abort();
-  await waiting;
-  await untilQueued(client, (length) => length === 0);
+  await inBatches(system, stops, (stop) => stop.abort());
+  await Promise.all(waiting);
   const done = after.handovers - before.handovers;
   return { ms: (after.ms - before.ms) / done, cpuMs: (after.cpuMs - before.cpuMs) / done };
 }
 
-async function untilQueued(client: RaftClient, isEnough: (length: number) => boolean): Promise<void> {
-  do await pause(500);
-  while (!isEnough((await client.locks.query('queue')).pending.length));
+/** Waits for the cluster after each batch. On a slow machine, 10,000 commands at once would time out. */
+async function inBatches<Item>(system: LockSystem, items: readonly Item[], act: (item: Item) => unknown) {
+  for (let start = 0; start < items.length; start += BATCH) {
+    for (const item of items.slice(start, start + BATCH)) act(item);
+    await system.lockAndUnlock('barrier').catch(backOff);
+  }
+}
+
+const reportedErrors = new Set<string>();
+
+/** On a busy machine, every system has elections and timeouts. A call that fails just does not count. */
+function backOff(error: unknown): Promise<undefined> {
+  const { name, message } = error as Error;
+  if (!reportedErrors.has(name)) progress(`a call has failed with ${name}: ${message}`);
+  reportedErrors.add(name);
+  return pause(100, undefined);
 }

@@ -131,3 +131,16 @@ it('the watches of a stream have a size limit in bytes, and canceling one frees 
 
   expect(await create()).toBe('');
 });
+
+it('a batch has the responses of all ready watchers, which share their events', async () => {
+  const client = new Client();
+  for (let count = 0; count < 50; count += 1) client.watch('a', undefined);
+  await client.stream.nextBatch();
+  client.put('a');
+
+  const { results } = await client.stream.nextBatch();
+
+  expect(new Set(results.map(({ watchId }) => watchId)).size).toBe(50);
+  expect(new Set(results.map(({ events }) => events)).size).toBe(1);
+  expect(results[0]?.events).toHaveLength(1);
+});

@@ -3,6 +3,9 @@ const CHUNK_BYTES = 64 * 1024;
 /** A chunk ends after the pair that fills it, so it can be slightly larger. */
 export const CHUNK_CAPACITY = CHUNK_BYTES + 8 * 1024;
 
+/** After so many chunks, a long response yields to the event loop. Until then, they share a socket write. */
+export const CHUNKS_PER_TURN = 4;
+
 const NOTHING = Buffer.alloc(0);
 
 /** The buffer for one chunk of a response. It grows to fit a large value. */

@@ -8,6 +8,7 @@ import type { WatchCreateRequest, WatchRequest } from '../../protocol/rpc_pb.ts'
 import { READ_LOCALLY } from '../auth/method-rules.ts';
 import type { BackendClient, Call } from '../backend-client.ts';
 import { connectErrorOf, etcdError, isTemporary, toGrpcError } from '../etcd-errors.ts';
+import { CHUNKS_PER_TURN } from '../kv-responses/chunk-buffer.ts';
 import type { OpenStreams } from '../open-streams.ts';
 import { pause } from '../pause.ts';
 import { watchResponseChunks } from './watch-protobuf.ts';
@@ -73,11 +74,11 @@ export class WatchService {
     let hasBegun = false;
     return this.#serve(requests, call, async (stream) => {
       while (hasBegun) {
-        let isFirst = true;
+        let count = 0;
         for (const chunk of watchResponseChunks(await stream.nextBatch(), this.#backend.headerWriter())) {
           // One revision can have any number of events.
-          if (!isFirst) await turn();
-          isFirst = false;
+          if (count > 0 && count % CHUNKS_PER_TURN === 0) await turn();
+          count += 1;
           await write(chunk);
         }
       }

@@ -14,6 +14,7 @@ import { MemoryStorage } from '../../raft/storage/memory-storage.ts';
 import { MemoryNetwork } from '../../raft/transport/memory-transport.ts';
 import type { MapStore } from '../../shared/maps/shared-map.ts';
 import { RaftNode } from '../../shared/raft-node.ts';
+import { warnOfFailure, warnOfProblem } from '../default-callbacks.ts';
 import { LeaderStore } from './leader-store.ts';
 import { RunningClock } from './running-clock.ts';
 
@@ -132,6 +133,8 @@ export class TestCluster {
     const merged = { ...(before?.options ?? this.#options), ...options };
     const storage = new MemoryStorage(before === undefined ? {} : { image: before.storage.crash() });
     const node = new RaftNode({
+      onFailure: warnOfFailure,
+      onProblem: warnOfProblem,
       ...definedOptions(merged, passedOptions),
       id,
       voters: this.ids,

@@ -2,6 +2,7 @@
 
 import { guardedCallback } from '../../raft/node-problem.ts';
 import { isBytes, kindOf } from '../../raft/value-kinds.ts';
+import { warnOfFailure, warnOfProblem } from '../default-callbacks.ts';
 import type { OpenNodeOptions } from '../open-node.ts';
 
 export type ApplicationCallbacks = Required<
@@ -10,12 +11,12 @@ export type ApplicationCallbacks = Required<
 
 /** Errors thrown by the callbacks are reported to `onProblem`, as with `openNode`. */
 export function applicationCallbacks(options: Partial<ApplicationCallbacks>): ApplicationCallbacks {
-  const onProblem = guardedCallback('onProblem', options.onProblem);
+  const onProblem = guardedCallback('onProblem', options.onProblem ?? warnOfProblem);
   return {
     onProblem,
     onLeader: guardedCallback('onLeader', options.onLeader, onProblem),
     onReachable: guardedCallback('onReachable', options.onReachable, onProblem),
-    onFailure: guardedCallback('onFailure', options.onFailure, onProblem),
+    onFailure: guardedCallback('onFailure', options.onFailure ?? warnOfFailure, onProblem),
     async onPeerQuery(query) {
       const response = await options.onPeerQuery?.(query.slice());
       if (isBytes(response)) return response;

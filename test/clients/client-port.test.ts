@@ -50,6 +50,32 @@ describe('a port with secrets', () => {
     expect(cluster.clock.nowMs()).toBeLessThan(1000);
   });
 
+  it('reports a wrong secret to calls, watches and jobs even if an endpoint is down', async () => {
+    const cluster = await ClientCluster.open({ secrets });
+    await cluster.kill('n3');
+    const client = cluster.connect('a', { secret: 'wrong', requestTimeoutMs: 500 });
+    const prices = openMap(client, 'prices');
+
+    const calls = [
+      prices.set('pear', 1),
+      collect(prices.watch()).ended,
+      client.whileLeading(() => {}, { name: 'job' }),
+    ];
+
+    for (const outcome of await cluster.until(Promise.allSettled(calls)))
+      expect(outcome).toEqual({ status: 'rejected', reason: expect.any(AccessDeniedError) });
+  });
+
+  it('does not give up an accepted secret because the only member that responds lacks it', async () => {
+    const cluster = await ClientCluster.open({ secrets });
+    cluster.openPort('n3', { secrets: ['old'] });
+    const prices = openMap(cluster.connect('a', { secret: 'new', requestTimeoutMs: 500 }), 'prices');
+    await cluster.until(prices.set('pear', 1));
+    for (const id of ['n1', 'n2']) await cluster.kill(id);
+
+    await expect(cluster.until(prices.get('pear'))).rejects.toMatchObject({ name: 'NoLeaderError' });
+  });
+
   it('still serves a client whose secret only some members know', async () => {
     const cluster = await ClientCluster.open({ secrets: ['old'] });
     cluster.openPort('n2', { secrets });

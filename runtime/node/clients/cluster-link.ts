@@ -217,7 +217,19 @@ export class ClusterLink {
     const best = this.#members.reduce((one, other) => (RANKS[other.role] > RANKS[one.role] ? other : one));
     if (RANKS[best.role] > this.#rank) this.#switchTo(best);
     this.#settle();
-    this.#failUnsent(({ dueTick }) => (dueTick < this.#tick ? this.#unreachable() : null));
+    this.#failUnsent(({ dueTick }) => (dueTick < this.#tick ? this.#timeoutError() : null));
+  }
+
+  /**
+   * An endpoint that is down must not hide a wrong secret. But once the client has been admitted, a minority
+   * that rejects it may only lack a new secret, and its jobs and watches must outlast the others' outage.
+   */
+  #timeoutError(): RaftError {
+    const denials = this.#members.filter(({ isDenied }) => isDenied).length;
+    const isDenied = this.#greeting === null ? denials > 0 : denials > this.#members.length / 2;
+    return isDenied && this.#members.every(({ role }) => role === 'unreachable')
+      ? this.#denied()
+      : this.#unreachable();
   }
 
   #failUnsent(errorFor: (call: Call) => RaftError | null): void {
@@ -243,7 +255,7 @@ export class ClusterLink {
 
   #denied(): AccessDeniedError {
     return new AccessDeniedError(
-      `Every member has rejected this client (${this.#problems()}). Correct the options of connect().`,
+      `Every member that responds has rejected this client (${this.#problems()}). Correct the options of connect().`,
     );
   }
 }

@@ -281,15 +281,19 @@ export class RestoreFailedError extends RaftError {
 export class UnsupportedVersionError extends RaftError {
   override readonly name = 'UnsupportedVersionError';
 
-  /** `needed` is a version or a description. `supported` is 0 for a member that does not respond. */
+  /**
+   * `needed` is a version or a description. `supported` is 0 for a member that does not respond. `upgrade`
+   * says what to do with the others.
+   */
   constructor(
     needed: number | string,
     lacking: readonly { readonly id: string; readonly supported: number }[],
+    upgrade = (ids: string) => `replace the binary of ${ids} with the latest version`,
   ) {
     const older = lacking.filter(({ supported }) => supported > 0).map(({ id }) => id);
     const silent = lacking.filter(({ supported }) => supported === 0).map(({ id }) => id);
     const steps = [
-      ...(older.length === 0 ? [] : [`replace the binary of ${older.join(', ')} with the latest version`]),
+      ...(older.length === 0 ? [] : [upgrade(older.join(', '))]),
       ...(silent.length === 0 ? [] : [`start ${silent.join(', ')}, or remove it from the cluster`]),
     ];
     const what = typeof needed === 'number' ? `version ${needed} of the data` : needed;

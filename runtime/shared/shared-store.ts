@@ -38,7 +38,8 @@ const OPEN_SESSION_ATTEMPTS = 3;
 export interface SharedStoreDependencies {
   readonly clock: Clock;
   /** The local replica. Without one, the store can be changed and read, but not followed. */
-  readonly machine?: { readonly localStore: KeyValueMachine } & Pick<NodeMachine, 'watchStore'>;
+  readonly machine?: { readonly localStore: KeyValueMachine } & Pick<NodeMachine, 'watchStore'> &
+    Partial<Pick<NodeMachine, 'handlers'>>;
   readonly propose: (command: Uint8Array) => Promise<Uint8Array>;
   readonly read: (query: Uint8Array) => Promise<Uint8Array>;
   /** Whether this server is the leader, which compacts the history. Default: always true. */
@@ -235,6 +236,12 @@ export class SharedStore {
     this.#turns.stop();
     this.#history?.stop();
     for (const follower of this.#followers) follower.stop();
+  }
+
+  /** The maps of a typed machine: none if this server does not run it, and undefined without a replica. */
+  mapsOf(name: string): readonly string[] | undefined {
+    const handlers = this.#dependencies.machine?.handlers;
+    return handlers && ([...handlers.values()].find(({ machine }) => machine === name)?.maps ?? []);
   }
 
   /** Closes the session, so that the members can forget it. Never rejects: an open session is evicted. */

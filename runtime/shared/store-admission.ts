@@ -65,9 +65,12 @@ export class StoreAdmission {
   /** Overwrites every field that a client must not choose. */
   async #admitCall(kind: Handler['kind'], call: CallRequest): Promise<Uint8Array> {
     const { machine, requireSupport, versions, unixMs } = this.#dependencies;
-    const handler = this.#handlerOf(kind, textOfKey(call.name));
+    const fullName = textOfKey(call.name);
+    // During an upgrade, other members may already have a command that this one lacks.
+    if (kind === 'command' && !machine.handlers.has(fullName)) await requireSupport(fullName);
+    const handler = this.#handlerOf(kind, fullName);
     const argument = await validArgument(handler, call.argument);
-    if (kind === 'command') await requireSupport(handler.fullName);
+    if (kind === 'command') await requireSupport(fullName);
     if (handler.since > machine.version) await versions?.require?.(handler.since);
     const [, seenCount, seenDigest] = machine.localStore.progress;
     const nowMs = Math.floor(unixMs());

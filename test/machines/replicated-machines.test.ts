@@ -66,6 +66,31 @@ it('an invalid argument or an unknown command does not enter the log', async () 
   expect(sharedStore.revision).toBe(before);
 });
 
+it('printing, serializing or comparing an opened machine sends nothing', async () => {
+  const send = vi.fn();
+  const opened = openMachine({ sharedStore: { read: send, change: send, follow: send } }, inventory);
+
+  expect(JSON.stringify(opened)).toBe('{"commands":{},"queries":{},"state":{}}');
+  for (const part of Object.values(opened)) {
+    expect(`${await part}`).toBe('[object Object]');
+    expect(() => expect(part).toEqual({ other: 1 })).toThrow(/to deeply equal/);
+    expect(() => expect(1).toEqual(part)).toThrow(/to deeply equal/);
+  }
+
+  expect(send).not.toHaveBeenCalled();
+});
+
+it('a map that the definition or the node does not know cannot be read', async () => {
+  const { cluster, state } = await start({ size: 1 });
+  const named = (name: string) =>
+    openMachine<typeof inventory>(cluster.node('n1'), name as 'inventory').state;
+
+  for (const maps of [state, named('inventory')])
+    await expect(maps['stok' as 'stock'].get('pear')).rejects.toThrow(/Its maps are stock, holds/);
+  await expect(named('nope').stock.entries()).rejects.toThrow(/Check the machine's name/);
+  expect(await named('inventory').stock.get('pear')).toBeUndefined();
+});
+
 it('a schema runs once, on the receiving member, so it may be asynchronous or random', async () => {
   const ids = defineMachine({
     name: 'ids',
@@ -154,9 +179,13 @@ it('a command is refused until every member has it, and no member stops', async 
   const { cluster } = await start({ machines: [] });
   const add = () => openMachine(cluster.node('n1'), counter).commands.add();
   for (const id of ['n1', 'n2']) await cluster.restart(id, { machines: [counter] });
-  await expect(add()).rejects.toThrow(/needs typed machines .* replace the binary of n3/);
+  await expect(add()).rejects.toThrow(/needs typed machines .* restart the member n3/);
   await cluster.restart('n3', { machines: [inventory] });
-  await expect(add()).rejects.toThrow(/needs the command counter.add.* replace the binary of n3/);
+  await expect(add()).rejects.toThrow(/needs the command counter.add.* restart the member n3/);
+  await expect(openMachine(cluster.node('n3'), counter).commands.add()).rejects.toMatchObject({
+    name: 'UnsupportedVersionError',
+    message: expect.stringContaining('restart the member n3 with that command'),
+  });
   expect(cluster.nodes).toHaveLength(3);
 
   await cluster.restart('n3', { machines: [counter] });
@@ -208,6 +237,21 @@ it.each([
   await cluster.advance(200);
 
   expect(problems).toEqual(expected);
+});
+
+it('without callbacks, a divergence and a failure are warnings', async () => {
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  const counter = counterWith(Math.random);
+  const { cluster } = await start({ machines: [counter] });
+
+  for (let count = 0; count < 3; count += 1) await openMachine(cluster, counter).commands.add();
+  await cluster.restart('n2', { machines: [] });
+  await cluster.advance(5000);
+
+  const warnings = warn.mock.calls.join('\n');
+  expect(warnings).toContain('A command is not deterministic');
+  expect(warnings).toContain('n2 has stopped itself');
 });
 
 it('at the quota, only locks and writes that free space are accepted', async () => {

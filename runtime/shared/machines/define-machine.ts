@@ -19,6 +19,7 @@ import type {
   WithJsonResults,
 } from './machine-signatures.ts';
 import type { Json } from './plain-json.ts';
+import { isReservedName } from './reserved-names.ts';
 
 export interface MachineOptions<Name, State, AllSchemas, Commands, Queries> {
   /** Identifies the machine's data in the cluster: 1 to 64 letters, digits, '_' or '-'. */
@@ -134,6 +135,9 @@ function handlersFrom(options: UncheckedOptions): readonly Handler[] {
     ...Object.entries(options.queries ?? {}).map((entry) => ['query', ...entry] as const),
   ];
   const names = functions.map(([, name]) => name);
+  const reserved = [...names, ...Object.keys(state)].find(isReservedName);
+  if (reserved !== undefined)
+    throw refuse(`JavaScript or test frameworks look up the name ${reserved} on any object. Rename it.`);
   const stray = [...schemas.keys(), ...since.keys()].find((name) => !names.includes(name));
   if (stray !== undefined)
     throw refuse(`\`schemas\` or \`since\` names ${stray}, which is no command or query.`);
@@ -141,7 +145,6 @@ function handlersFrom(options: UncheckedOptions): readonly Handler[] {
   return functions.map(([kind, name, run], position) => {
     const schema = schemas.get(name);
     if (names.indexOf(name) !== position) throw refuse(`${name} is both a command and a query. Rename one.`);
-    if (name === 'then') throw refuse(`a ${kind} named then would be mistaken for a promise. Rename it.`);
     if (kindOf(run) !== 'Function')
       throw refuse(`the ${kind} ${name} is ${kindOf(run)}. It must be a synchronous function.`);
     if (schemas.has(name) && typeof schema?.['~standard']?.validate !== 'function')

@@ -68,8 +68,12 @@ export class MachineSupport {
     this.#retry?.cancel();
   }
 
-  /** Resolves if the command may enter the log. Rejects with a RaftError whose outcome is 'refused'. */
+  /**
+   * Resolves if the command may enter the log, or if no member is known to have it. Rejects with a RaftError
+   * whose outcome is 'refused'.
+   */
   async require(fullName: string): Promise<void> {
+    if (!this.#dependencies.handlers.has(fullName)) return this.#throwIfOthersHave(fullName);
     this.#enabling ??= this.#enable().catch((cause) => {
       this.#enabling = null;
       // The command has not been sent, whatever has become of the read.
@@ -83,11 +87,15 @@ export class MachineSupport {
       );
     if (lacking().length === 0) return;
     // A member that has just restarted with the command may not have announced it yet.
-    if (!(await this.#waitUntil(() => lacking().length === 0)))
-      throw new UnsupportedVersionError(
-        `the command ${fullName}`,
-        lacking().map((id) => ({ id, supported: 1 })),
-      );
+    if (!(await this.#waitUntil(() => lacking().length === 0))) throw missingCommand(fullName, lacking());
+  }
+
+  /** Tells an upgrade that has not reached this member from a misspelled name. */
+  #throwIfOthersHave(fullName: string): void {
+    const { id: ownId, configuration } = this.#dependencies;
+    const members = membersOf(configuration());
+    const lacking = members.filter((id) => id === ownId || !this.#commandsOf(id)?.includes(fullName));
+    if (lacking.length < members.length) throw missingCommand(fullName, lacking);
   }
 
   async #enable(): Promise<void> {
@@ -105,6 +113,7 @@ export class MachineSupport {
       throw new UnsupportedVersionError(
         'typed machines (the option machines)',
         awaited().map((id) => ({ id, supported: Number(isReachable(id)) })),
+        (ids) => `restart the member ${ids} with that option`,
       );
     const peers = membersOf(configuration()).filter((id) => id !== ownId);
     await versions?.requireTypedMachines(peers, hasAnnounced);
@@ -135,5 +144,12 @@ export class MachineSupport {
     return this.#announced.get(id)?.names;
   }
 }
+
+const missingCommand = (fullName: string, lacking: readonly NodeId[]) =>
+  new UnsupportedVersionError(
+    `the command ${fullName}`,
+    lacking.map((id) => ({ id, supported: 1 })),
+    (ids) => `restart the member ${ids} with that command in the option machines`,
+  );
 
 const announcementKey = (id: NodeId) => keyOfText(`machines/members/${id}`);

@@ -11,6 +11,7 @@ import { throwIfRejected } from '../shared-store.ts';
 import { isName, keyOfText, statePrefix } from '../store-keys.ts';
 import type { MachineDefinition, RemoteCalls, ValueIn } from './machine-signatures.ts';
 import { decodePlain, encodePlain } from './plain-json.ts';
+import { isReservedName } from './reserved-names.ts';
 
 export interface OpenedMachine<Definition extends MachineDefinition> {
   /**
@@ -50,18 +51,40 @@ export function openMachine<Definition extends MachineDefinition>(
     );
   const callsOf = (send: 'change' | 'read') =>
     byName((member) => (argument: unknown) => callMachine(store, send, `${name}.${member}`, argument));
-  const state = byName((member): Pick<SharedMap<unknown>, 'get' | 'entries' | 'watch'> => {
-    const map = new SharedMap(store, member, statePrefix(name, member));
-    return { get: map.get.bind(map), entries: map.entries.bind(map), watch: map.watch.bind(map) };
-  });
+  const openStateMap = (member: string) => {
+    checkMapName(
+      name,
+      member,
+      typeof machine === 'string' ? store.mapsOf?.(name) : Object.keys(machine.state),
+    );
+    return new SharedMap(store, member, statePrefix(name, member));
+  };
+  const state = byName(
+    (member): Pick<SharedMap<unknown>, 'get' | 'entries' | 'watch'> => ({
+      get: async (key) => await openStateMap(member).get(key),
+      entries: async (page) => await openStateMap(member).entries(page),
+      watch: (options) => openStateMap(member).watch(options),
+    }),
+  );
   return { commands: callsOf('change'), queries: callsOf('read'), state } as OpenedMachine<Definition>;
 }
 
-/** An object with a property for every name. It has no `then`, so that an async function can return it. */
+/** An object with a property for every name, except that it is an ordinary object for reserved names. */
 function byName(create: (name: string) => unknown): object {
-  return new Proxy(
-    {},
-    { get: (_, name) => (typeof name === 'symbol' || name === 'then' ? undefined : create(name)) },
+  const get = (target: object, name: string | symbol) =>
+    typeof name === 'symbol' || isReservedName(name) ? Reflect.get(target, name) : create(name);
+  return new Proxy({}, { get });
+}
+
+/** A misspelled map would look empty. `known` is undefined if this process does not have the definition. */
+function checkMapName(machine: string, name: string, known: readonly string[] | undefined): void {
+  if (known === undefined || known.includes(name)) return;
+  const advice =
+    known.length > 0
+      ? `Its maps are ${known.join(', ')}.`
+      : "Check the machine's name, and the option machines.";
+  throw invalidArgument(
+    `Cannot read state.${name}: the machine "${machine}" has no such map here. ${advice}`,
   );
 }
 

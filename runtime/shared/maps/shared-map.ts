@@ -23,7 +23,7 @@ import { MapUpdates } from './map-updates.ts';
 import { decode, encode } from './map-values.ts';
 
 /** The subset of SharedStore that maps use. A node in a worker thread provides it, too. */
-export interface MapStore extends Pick<SharedStore, 'read' | 'change'> {
+export interface MapStore extends Pick<SharedStore, 'read' | 'change'>, Partial<Pick<SharedStore, 'mapsOf'>> {
   follow(range: KeyRange, reader: RangeReader): { close(): void; valueAt?: RangeFollower['valueAt'] };
 }
 

@@ -16,7 +16,8 @@ export interface Comparison {
 /** Leaves out the properties that the naive explorer cannot decide. */
 export function compareWithNaive(seed: number): readonly Comparison[] {
   const random = new SeededRandom(seed, 'system');
-  const { given: bare, behaviour } = randomSystem(random);
+  const isSparse = seed % 10 === 9;
+  const { given: bare, behaviour } = randomSystem(random, isSparse);
   const given = { ...bare, ...randomBounds(random, Object.keys(bare.actors)) } as System;
   const naive = new NaiveExplorer({ given, behaviour });
   const verdictWith = (properties: object, maxStates = 400): Comparison['actual'] => {
@@ -27,7 +28,7 @@ export function compareWithNaive(seed: number): readonly Comparison[] {
     return isExhaustive(found) ? 'safe' : 'open';
   };
   if (naive.violatesAgreement) return [{ property: 'agree', expected: 'unsafe', actual: verdictWith({}) }];
-  const subject = { given, naive, random, verdictWith };
+  const subject = { given, naive, random, isSparse, verdictWith };
   return [...compareSafety(subject), ...compareLiveness(subject)];
 }
 
@@ -35,6 +36,7 @@ interface Subject {
   readonly given: System;
   readonly naive: NaiveExplorer;
   readonly random: SeededRandom;
+  readonly isSparse: boolean;
   readonly verdictWith: (properties: object, maxStates?: number) => Comparison['actual'];
 }
 
@@ -66,9 +68,9 @@ function compareSafety({ given, naive, random, verdictWith }: Subject): readonly
   return isRefuted ? [{ property: 'never', expected: 'safe', actual: 'unsafe' }] : all;
 }
 
-function compareLiveness({ given, naive, random, verdictWith }: Subject): readonly Comparison[] {
+function compareLiveness({ given, naive, random, isSparse, verdictWith }: Subject): readonly Comparison[] {
   const names = Object.keys(given.actors);
-  const awaitsTimers = random.chance(0.3);
+  const awaitsTimers = isSparse || random.chance(0.3);
   const [one, other] = [random.pick(names), awaitsTimers ? 'ann' : random.pick(names)];
   const trigger = randomCondition(random, one, 0.4);
   const hasFinished = ({ [other]: local }: Locals) => local?.timers.length === 0;

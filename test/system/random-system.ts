@@ -49,9 +49,11 @@ interface Style {
   readonly shapes: readonly ('any' | 'acyclic' | 'chain' | 'ring')[];
   /**
    * A heartbeat restarts itself. A watchdog is restarted by each message, and leads to the last state. In a
-   * race, timers start often and are never cancelled.
+   * race, timers start often and are never cancelled. A poll is a heartbeat that changes nothing.
    */
-  readonly timing: 'random' | 'heartbeat' | 'watchdog' | 'race';
+  readonly timing: 'random' | 'heartbeat' | 'watchdog' | 'race' | 'poll';
+  /** If set, the start sends exactly this many messages. */
+  readonly opening?: number;
   readonly crashes: number;
   /** The probability that a state handles the external event. */
   readonly external: number;
@@ -110,11 +112,34 @@ function randomStyle(random: SeededRandom, hasTwins: boolean): Style {
   ]);
 }
 
+/** Styles in which one late or lost message decides everything. Hardly any random style is like that. */
+function sparseStyle(random: SeededRandom): Style {
+  const peer: Style = {
+    timers: [],
+    maxStates: 2,
+    types: ['Ping'],
+    counts: [1],
+    shapes: ['chain'],
+    timing: 'random',
+    opening: 0,
+    crashes: 0,
+    external: 0,
+    drift: null,
+    network: {},
+  };
+  return random.pick<Style>([
+    // Only a restarted peer responds to the second request.
+    { ...peer, crashes: 1, hub: { opening: 2, counts: [0], maxStates: 3 } },
+    // The peer polls forever only if the request is lost.
+    { ...peer, timers: ['short'], timing: 'poll', counts: [0], hub: { opening: 1, timers: [] } },
+  ]);
+}
+
 /** A hub and one or two peers. The peers share a table, and usually nothing tells them apart. */
-export function randomSystem(random: SeededRandom): RandomSystem {
-  const hasTwins = random.chance(0.4);
+export function randomSystem(random: SeededRandom, isSparse: boolean): RandomSystem {
+  const hasTwins = !isSparse && random.chance(0.4);
   const peers = hasTwins ? ['ann', 'bob'] : ['ann'];
-  const style = randomStyle(random, hasTwins);
+  const style = isSparse ? sparseStyle(random) : randomStyle(random, hasTwins);
   const hub = randomTable(random, { ...style, ...style.hub }, [
     'sender',
     'remembered',
@@ -143,6 +168,13 @@ function randomNetwork(random: SeededRandom): Network {
   };
 }
 
+/** The hub always starts with a message, or many systems would do nothing. */
+function openingOf({ opening, timing }: Style, { sends }: Rule, receivers: readonly string[]): Rule['sends'] {
+  const ping = receivers.includes('all') ? [['Ping', receivers.at(-1) as string] as const] : [];
+  if (opening !== undefined) return Array.from({ length: opening }, () => ping).flat();
+  return [...ping, ...sends.slice(timing === 'watchdog' ? 0 : ping.length)];
+}
+
 function randomTable(random: SeededRandom, style: Style, receivers: readonly string[]): Table {
   const { timers, timing, types } = style;
   const shape = random.pick(style.shapes);
@@ -151,13 +183,15 @@ function randomTable(random: SeededRandom, style: Style, receivers: readonly str
   const last = states.length - 1;
   const targetsOf = (state: number, trigger: string) => {
     if (timing === 'watchdog' && trigger === 'short') return [states[last] as string];
+    if (timing === 'poll' && trigger === 'short') return [states[state] as string];
     if (shape === 'ring') return [states[(state + 1) % last] as string];
     return shape === 'any'
       ? states
       : states.slice(Math.min(state + 1, last), shape === 'chain' ? state + 2 : undefined);
   };
   const startsOf = (trigger: string) => {
-    if (timing === 'heartbeat') return trigger === 'start' || trigger === 'short' ? timers : [];
+    if (timing === 'heartbeat' || timing === 'poll')
+      return trigger === 'start' || trigger === 'short' ? timers : [];
     if (timing === 'watchdog') return trigger === 'short' ? [] : timers;
     return timers.filter(() => random.chance(timing === 'race' ? 0.65 : 0.35));
   };
@@ -171,19 +205,9 @@ function randomTable(random: SeededRandom, style: Style, receivers: readonly str
     starts: startsOf(trigger),
     cancels: timers.filter(() => timing === 'random' && random.chance(0.2)),
   });
-  // The hub always starts with a message, or many systems would do nothing.
   const first = ruleFor(0, 'start');
-  const opening = receivers.includes('all') ? [['Ping', receivers.at(-1) as string] as const] : [];
-  const rules = new Map<string, Rule>([
-    [
-      's0 start',
-      {
-        ...first,
-        sends: [...opening, ...first.sends.slice(timing === 'watchdog' ? 0 : opening.length)],
-        target: 's0',
-      },
-    ],
-  ]);
+  const sends = openingOf(style, first, receivers);
+  const rules = new Map<string, Rule>([['s0 start', { ...first, sends, target: 's0' }]]);
   const chanceOf = (trigger: string) => {
     if (trigger === 'Go') return style.external;
     return types.length === 1 || (timing !== 'random' && timers.includes(trigger)) ? 1 : 0.65;

@@ -5,6 +5,7 @@ import { assign, createMachine, enqueueActions, fromPromise, sendParent, setup }
 import { exploreSystem } from '../../tools/system/explore-system.ts';
 import { system } from '../../tools/system/index.ts';
 import { outsideEventsOf } from '../../tools/system/outside-events.ts';
+import { sourceOfValue } from '../../tools/system/plain-data.ts';
 import type { System } from '../../tools/system/system.ts';
 import { verdictOf } from './verdict.ts';
 
@@ -81,6 +82,28 @@ describe('a violation is found that needs', () => {
     });
 
     expect(verdictOf(given)).toMatch(/^UNSAFE/);
+  });
+
+  it('a key of a table', () => {
+    const prices = { basic: 1, pro: 2 };
+    const planned = setup({
+      types: { events: {} as { type: 'Pick'; plan: string; from: 'web' } },
+    }).createMachine({
+      context: { plan: '' },
+      on: {
+        Pick: {
+          guard: ({ event }) => event.plan in prices,
+          actions: assign({ plan: ({ event }) => event.plan }),
+        },
+      },
+    });
+
+    const given = system({
+      actors: { planned },
+      never: { long: (now) => now.planned.context.plan.length === 3 },
+    });
+
+    expect(verdictOf(given)).toMatch(/^UNSAFE.*Pick plan pro from web/s);
   });
 
   it('two different strings', () => {
@@ -166,6 +189,21 @@ it('values cover optional fields, unions, lists, maps, sets, dates and bigints',
       { type: 'Transfer', from: 'savings' },
     ]),
   );
+});
+
+it('suggested values are source code', () => {
+  const values = [
+    new Date(0),
+    new Set([1n]),
+    new Map([["it's", { 'a-b': [] }]]),
+    new Error('full'),
+    Uint8Array.of(1),
+  ];
+
+  expect(new Function(`return ${sourceOfValue([...values, 'x'.repeat(99)])}`)()).toEqual([
+    ...values,
+    'x'.repeat(99),
+  ]);
 });
 
 it('a result that is only stored gets a verdict, which names the invented values', () => {

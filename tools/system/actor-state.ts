@@ -56,6 +56,8 @@ export interface ActorState extends SnapshotData {
   readonly children: readonly ChildState[];
   /** Tells states apart that differ only in the identity of objects, if the system may depend on that. */
   readonly aliases?: readonly number[];
+  /** Set between a crash and the restart, if the time in between matters. */
+  readonly restart?: { readonly input: object };
 }
 
 export const unstarted = (actor: string): ActorState => ({

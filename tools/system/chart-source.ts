@@ -63,6 +63,21 @@ export class SystemSource {
    * `provide()`. Empty if they are unknown.
    */
   outputsOf(actor: string, machine: AnyStateMachine, src: string): readonly Output[] {
+    return this.#logicOf(actor, machine, src).flatMap((node) => this.#outputOf(node) ?? []);
+  }
+
+  /** The calls of `fromTransition` that may have made a child. All of the actor's, if it has no name. */
+  reducersOf(actor: string, machine: AnyStateMachine, src: string | number): readonly ts.CallExpression[] {
+    const written = typeof src === 'string' ? this.#logicOf(actor, machine, src) : [];
+    const code =
+      written.length > 0
+        ? written.flatMap((node) => [...this.syntax.reachableFrom(node)])
+        : this.#codeOf(actor);
+    return [...new Set(code)].filter((node) => isCallOf(node, 'fromTransition'));
+  }
+
+  /** Where the logic `src` of a machine is written. */
+  #logicOf(actor: string, machine: AnyStateMachine, src: string): readonly ts.Node[] {
     const { syntax } = this;
     const [, index, id] = /^xstate\.invoke\.(\d+)\.(.*)/.exec(src) ?? [];
     const inline = (state: readonly string[]) =>
@@ -72,7 +87,7 @@ export class SystemSource {
         .filter((node) => isMember(node) && syntax.nameOf(node) === 'actors')
         .map((actors) => syntax.partOf(actors, src));
     const written = id === undefined ? named() : [inline(statesAt(machine.getStateNodeById(id).path))];
-    return written.flatMap((node) => (node && this.#outputOf(node)) ?? []);
+    return written.filter((node) => node !== undefined);
   }
 
   #outputOf(written: ts.Node): Output | undefined {

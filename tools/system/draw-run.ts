@@ -62,6 +62,9 @@ function laneRow(lanes: Lanes, names: readonly string[], step: RunStep): string 
  */
 function textOfStep(step: RunStep): string {
   const { event, before, after, mayRepeat, taken } = step;
+  if (after.restart !== undefined)
+    return event.kind === 'crash' ? 'crashes' : `${textOfEvent(event)}  (lost)`;
+  if (before.restart !== undefined) return `restarts  ⇒ ${textOfActor(after)}`;
   if (isIgnored(step)) {
     const { description = '' } = taken.find((transition) => transition.description !== undefined) ?? {};
     const [reason = ''] = description.split(/(?<=\.)\s/);
@@ -80,15 +83,10 @@ export function textOfEvent(event: SystemEvent): string {
       .replace(/^after (?=\D)/, '')
       .replace(/(?<=^after \d+)$/, ' ms');
   if (!('event' in event)) return event.kind;
-  const {
-    type,
-    from: _,
-    actorId: __,
-    error: ___,
-    ...fields
-  } = event.event as Readonly<Record<string, unknown>>;
+  const { type, actorId: __, error: ___, ...fields } = event.event as Readonly<Record<string, unknown>>;
   const given = Object.entries(fields).filter(
-    ([name, value]) => value !== undefined && !name.startsWith('$'),
+    ([name, value]) =>
+      value !== undefined && !name.startsWith('$') && (name !== 'from' || event.kind !== 'message'),
   );
   return [triggerOf(String(type)), ...given.map(([name, value]) => `${name} ${textOfValue(value)}`)].join(
     ' ',

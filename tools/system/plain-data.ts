@@ -105,5 +105,18 @@ function freeze(value: object): object {
 }
 
 /** Formats a value as source code, on one line. */
-export const sourceOfValue = (value: unknown): string =>
-  inspect(value, { breakLength: Number.POSITIVE_INFINITY, compact: true, depth: 4, maxStringLength: 40 });
+export function sourceOfValue(value: unknown): string {
+  if (typeof value === 'string' && /^x{20,}$/.test(value)) return `'x'.repeat(${value.length})`;
+  if (!isObject(value)) return inspect(value, { breakLength: Number.POSITIVE_INFINITY });
+  if (Array.isArray(value)) return value.length === 0 ? '[]' : `[ ${value.map(sourceOfValue).join(', ')} ]`;
+  if (types.isDate(value)) return `new Date(${sourceOfValue(value.toJSON())})`;
+  if (types.isMap(value) || types.isSet(value) || types.isUint8Array(value))
+    return `new ${value.constructor.name}(${sourceOfValue([...value])})`;
+  const fields = Object.entries(value).map(
+    ([key, part]) => `${/^[a-z_$][\w$]*$/i.test(key) ? key : sourceOfValue(key)}: ${sourceOfValue(part)}`,
+  );
+  const object = fields.length === 0 ? '{}' : `{ ${fields.join(', ')} }`;
+  if (!(value instanceof Error)) return object;
+  const error = `new Error(${sourceOfValue(value.message)})`;
+  return fields.length === 0 ? error : `Object.assign(${error}, ${object})`;
+}

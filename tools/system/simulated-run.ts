@@ -12,7 +12,7 @@ import type { SystemViolation } from './violation.ts';
 type Planned =
   | { readonly kind: 'message'; readonly message: number }
   | { readonly kind: 'timer'; readonly id: string }
-  | { readonly kind: 'outside' | 'crash' };
+  | { readonly kind: 'outside' | 'crash' | 'start' };
 
 interface PlannedEvent {
   readonly atMs: number;
@@ -121,7 +121,7 @@ export class SimulatedRun {
   }
 
   /** Schedules the deliveries and timers that result from a step. */
-  #follow({ actor, sent, result: { after, started } }: Step): void {
+  #follow({ actor, sent, result: { event, after, started } }: Step): void {
     for (const one of this.#planned) {
       if (one.actor !== actor || one.planned.kind !== 'timer') continue;
       const { id } = one.planned;
@@ -130,6 +130,8 @@ export class SimulatedRun {
     for (const { id, delayMs } of after.timers.filter((timer) => started.includes(timer.id)))
       this.#plan(actor, delayMs * (this.#rates[actor] as number), { kind: 'timer', id });
     for (const message of sent) this.#send(message);
+    if (after.restart !== undefined && event.kind === 'crash')
+      this.#plan(actor, this.random.fraction() * this.#paceMs, { kind: 'start' });
   }
 
   #send(message: number): void {

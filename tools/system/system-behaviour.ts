@@ -8,6 +8,7 @@ import { snapshotOf } from './actor-tree.ts';
 import { Aliases } from './aliases.ts';
 import { exactForm } from './exact-form.ts';
 import { analysisOf, externalEventsIn } from './outside-events.ts';
+import { sourceOfValue } from './plain-data.ts';
 import type { System } from './system.ts';
 import type { Message, SystemEvent } from './system-event.ts';
 import { adviceFor, SystemMistake } from './system-mistake.ts';
@@ -29,13 +30,22 @@ export interface Behaviour {
   snapshotOf(local: ActorState): AnyMachineSnapshot;
 }
 
+export interface BehaviourOptions {
+  /** True makes a crash and its restart one step, even with `clocks`. */
+  readonly restartsAtOnce?: boolean;
+  /** True offers extreme values instead of the usual invented ones. */
+  readonly isExtreme?: boolean;
+}
+
 export class SystemBehaviour implements Behaviour {
   readonly #given: System;
   readonly #runners: ReadonlyMap<string, ActorRunner>;
   readonly #aliases: Aliases | null;
+  readonly #options: BehaviourOptions;
 
   /** Throws a `SystemMistake` if the external events are unknown, or if the charts are impure. */
-  constructor(given: System) {
+  constructor(given: System, options: BehaviourOptions = {}) {
+    this.#options = options;
     this.#aliases = analysisOf(given).comparesObjects ? new Aliases() : null;
     this.#given = given;
     this.#runners = new Map(
@@ -62,8 +72,10 @@ export class SystemBehaviour implements Behaviour {
 
   eventsIn(local: ActorState): readonly SystemEvent[] {
     if (local.status === 'stopped') return [];
+    if (local.restart !== undefined) return [{ kind: 'start' }];
     const { crashes = 0, staysDown = [] } = this.#given;
-    const external = local.status === 'active' ? externalEventsIn(this.#given, local) : [];
+    const { isExtreme } = this.#options;
+    const external = local.status === 'active' ? externalEventsIn(this.#given, local, isExtreme) : [];
     return [
       ...local.timers.map(({ id }) => ({ kind: 'timer', id }) as const),
       ...external.map((event) => ({ kind: 'outside', event }) as const),
@@ -80,18 +92,27 @@ export class SystemBehaviour implements Behaviour {
     const runner = this.#runners.get(before.actor) as ActorRunner;
     switch (event.kind) {
       case 'start':
-        return started(runner, inputOf(this.#given, before.actor));
+        return started(runner, before.restart?.input ?? inputOf(this.#given, before.actor));
       case 'crash':
-        return started(runner, inputAfterCrash(this.#given, before.actor, before.context));
-      case 'stop': {
-        const after = { ...before, status: 'stopped', timers: [] } as const;
-        return { after, emitted: [], started: [], taken: [], error: null };
-      }
+        return this.#crash(runner, inputAfterCrash(this.#given, before.actor, before.context));
+      case 'stop':
+        return silentStepTo({ ...before, status: 'stopped', timers: [] });
       case 'timer':
         return runner.expire(before, event.id);
       default:
-        return runner.step(before, event.event);
+        return before.restart === undefined ? runner.step(before, event.event) : silentStepTo(before);
     }
+  }
+
+  /**
+   * Downtime shows only in the timers that a restart starts, since messages may be late or lost anyway. Until
+   * then, the actor has its new state, but neither runs timers nor sends or receives.
+   */
+  #crash(runner: ActorRunner, input: object): ActorStep {
+    const step = started(runner, input);
+    const isTimed = this.#given.clocks !== undefined && step.after.timers.length > 0;
+    if (!isTimed || this.#options.restartsAtOnce) return step;
+    return silentStepTo({ ...step.after, timers: [], restart: { input } });
   }
 
   #messageOf({ actor }: ActorState, { to, ...event }: Emitted): Message {
@@ -99,7 +120,10 @@ export class SystemBehaviour implements Behaviour {
     if (typeof to === 'string' && names.includes(to)) return { to, event: { ...event, from: actor } };
     throw new SystemMistake(
       `'${actor}' sends '${event.type}' to '${String(to)}', but the system has no such actor.`,
-      adviceFor(String(to), names),
+      /^(x*|y|z)$/.test(String(to))
+        ? 'If an external event names the receiver, list the actors: ' +
+            `values: { ${actor}: { 'EVENT.FIELD': ${sourceOfValue(names)} } }`
+        : adviceFor(String(to), names),
     );
   }
 }
@@ -112,5 +136,13 @@ function started(runner: ActorRunner, input: object): ActorStep {
     `Provide what it needs in \`input: { ${runner.name}: { … } }\`, and what survives a crash in \`disk\`.`,
   );
 }
+
+const silentStepTo = (after: ActorState): ActorStep => ({
+  after,
+  emitted: [],
+  started: [],
+  taken: [],
+  error: null,
+});
 
 const formOf = ({ after, emitted }: ActorStep) => exactForm([after, emitted]);

@@ -11,7 +11,7 @@ export interface Message {
 
 export type SystemEvent =
   | { readonly kind: 'start' }
-  /** The actor loses everything but its `disk` fields, and restarts immediately. */
+  /** The actor loses everything but its `disk` fields, and restarts: at once, or in a later 'start'. */
   | { readonly kind: 'crash' }
   /** The actor crashes and stays down. */
   | { readonly kind: 'stop' }

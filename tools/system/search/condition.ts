@@ -24,6 +24,8 @@ export class Condition<Result> {
   readonly title: string;
   /** The indexes of the actors that any evaluation has read. */
   readonly read = new Set<number>();
+  /** True if an evaluation has read two snapshots: of different actors, or before and after a step. */
+  readsSeveral = false;
   readonly #compute: (now: AnyNow, before: AnyNow) => Result;
   readonly #snapshots: Snapshots;
   readonly #root: Decision<Result> = {};
@@ -58,6 +60,7 @@ export class Condition<Result> {
       return view;
     };
     const result = withTitle(this.title, () => this.#compute(viewAt(0), viewAt(actors.length)));
+    this.readsSeveral ||= order.size > 1;
     let decision = this.#root;
     for (const slot of order) {
       decision.next ??= { slot, branches: new Map() };

@@ -58,14 +58,15 @@ export class Obligation {
 
   /**
    * As usual, liveness is owed only to an actor that does not crash: a client that restarts has forgotten its
-   * request. So the restart of an actor that both conditions read cancels the property, unless the first
-   * condition holds afterward.
+   * request. So a restart cancels a property that reads only that actor, unless the first condition holds
+   * afterward. Any other actor that it reads may still be waiting.
    */
   staysPending({ step, target }: ControlEdge): boolean {
     const { trigger, goal } = this.#property;
     if (goal.in(target.control.locals)) return false;
     const isRestart = step.result.event.kind === 'crash';
-    if (!isRestart || !trigger.read.has(step.actor) || !goal.read.has(step.actor)) return true;
+    const isOwn = ({ read }: LeadsTo['goal']) => read.size === 1 && read.has(step.actor);
+    if (!isRestart || !isOwn(trigger) || !isOwn(goal)) return true;
     if (trigger.in(target.control.locals)) return true;
     this.cancelledBy.add(step.actor);
     return false;

@@ -52,6 +52,11 @@ export class Properties {
     }));
   }
 
+  get readSeveralSnapshots(): boolean {
+    const live = this.leadsTo.flatMap(({ trigger, goal }) => [trigger, goal]);
+    return [...this.#never, ...this.#agree, ...live].some(({ readsSeveral }) => readsSeveral);
+  }
+
   /** `slots` has the local states after a step, followed by those before it. */
   judge(slots: readonly number[], past: readonly number[]): Judgement {
     const violated = (kind: 'never' | 'agree', title: string, values: readonly unknown[]) => ({

@@ -16,7 +16,7 @@ export interface ControlEdge extends Move, Edge<ControlNode> {
 export interface ControlNode {
   readonly control: Control;
   readonly edges: ControlEdge[];
-  /** The running timers and the pending promises. */
+  /** The running timers, the pending promises and the pending restarts. */
   readonly tasks: readonly Task[];
 }
 
@@ -57,6 +57,7 @@ function tasksOf({ steps }: ControlGraph, input: number): readonly Task[] {
   const event = steps.eventOf(input);
   const actor = steps.actorOf(input);
   if (event.kind === 'timer') return [`${actor} ${event.id}`];
+  if (event.kind === 'start') return [`${actor} restart`];
   if (event.kind === 'message') return [input];
   return event.kind === 'outside' && isResult(event) ? [`${actor} ${event.event.type}`] : [];
 }

@@ -7,6 +7,7 @@ import { ts } from 'ts-morph';
 import { returnNewValues } from '../plain-data.ts';
 import { passAsEventField } from '../sandbox.ts';
 import { SystemMistake } from '../system-mistake.ts';
+import { ContextParts } from './context-parts.ts';
 import { DataFlow } from './data-flow.ts';
 import { quote } from './program.ts';
 import {
@@ -22,7 +23,7 @@ import {
   unwrapped,
 } from './syntax.ts';
 import type { SystemCode } from './system-code.ts';
-import { Flow, isConstant, isNondeterministic, type Location } from './terms.ts';
+import { Flow, isConstant, isNondeterministic } from './terms.ts';
 
 /** Throws a `SystemMistake` at the first such code on which a branch or a property may depend. */
 export function rejectImpureSource(syntax: Syntax, code: SystemCode, flow: DataFlow): void {
@@ -31,8 +32,15 @@ export function rejectImpureSource(syntax: Syntax, code: SystemCode, flow: DataF
       .before([...flow.observed, ...flow.decisions.flatMap(({ terms }) => terms)])
       .map(({ location }) => location),
   );
-  rejectChangedContext(syntax, code, new Set([...relevant, ...flow.accesses.map(({ name }) => name)]));
+  const read = new Set([...relevant, ...flow.accesses.map(({ name }) => name)]);
+  // `params` and `input` may hold a part of the context under another name.
+  const isRead = (name: string) =>
+    flow
+      .before([{ location: name, flow: 0 }])
+      .some((term) => term.flow === 0 && typeof term.location === 'string' && read.has(term.location));
+  rejectChangedContext(syntax, code, isRead);
   rejectSharedState(syntax, code);
+  rejectSharedPackage(syntax, code);
   for (const node of [...code.step, ...code.property].filter((each) => relevant.has(each))) {
     if (isNondeterministic(node)) rejectCompared(flow, node);
     else if (flow.terms.readsForeignState(node))
@@ -63,59 +71,23 @@ function ownerOf(written: ts.Node): ts.Node | undefined {
     : undefined;
 }
 
-function rejectChangedContext(syntax: Syntax, code: SystemCode, relevant: ReadonlySet<Location>): void {
-  const calls = [...code.effect].filter(ts.isCallExpression);
-  /** The names on the way from a context to the expression. Undefined if it is no part of a context. */
-  function pathOf(written: ts.Node | undefined, depth: number): readonly string[] | undefined {
-    if (written === undefined || depth > 20) return undefined;
-    const node = ts.isVariableDeclaration(written) || ts.isParameter(written) ? written : unwrapped(written);
-    const name = fieldNameOf(node);
-    // The `input` of a promise is usually a part of the context.
-    if ((name === 'context' || name === 'input') && isArgumentOfAction(syntax, node)) return [];
-    const paths = originsOf(syntax, node, calls).map((origin) => pathOf(origin, depth + 1));
-    const path = paths.find((each) => each !== undefined);
-    return path && (name === undefined ? path : [...path, name]);
-  }
+function rejectChangedContext(syntax: Syntax, code: SystemCode, isRead: (name: string) => boolean): void {
+  const parts = new ContextParts(syntax, code);
   for (const node of code.effect) {
     const changed = changedBy(node);
     // Assigning to a local variable changes no object.
     if (changed === undefined || (ts.isIdentifier(changed) && !ts.isCallExpression(node))) continue;
-    const path = pathOf(changed, 0);
+    // An assignment changes the object around its target.
+    const path = parts.pathOf(changed, ts.isCallExpression(node) ? 0 : -1);
     if (path === undefined) continue;
     // `Object.assign(form, …)` may change any field of the form, and its own name says nothing about those.
     const isWhole = path.length === 0 || /^(Object|Reflect)\./.test(node.getText());
-    if (!isWhole && !relevant.has(path.at(-1) as string)) continue;
+    if (!isWhole && !isRead(path.at(-1) as string)) continue;
     throw new SystemMistake(
-      `${quote(node)} changes the context in place, in an action that the model checker does not run.`,
+      `${quote(node)} changes the context in place, in an action or a promise that is not run.`,
       returnNewValues,
     );
   }
-}
-
-function fieldNameOf(node: ts.Node): string | undefined {
-  if (ts.isPropertyAccessExpression(node)) return node.name.text;
-  const isField = ts.isBindingElement(node) && ts.isObjectBindingPattern(node.parent);
-  return isField ? (node.propertyName ?? node.name).getText() : undefined;
-}
-
-/** True for the `context` of `({ context }) => …` and of `(args) => args.context`. */
-function isArgumentOfAction(syntax: Syntax, node: ts.Node): boolean {
-  const owner = ts.isBindingElement(node) ? node.parent.parent : syntax.resolve(ownerOf(node) ?? node);
-  return ts.isParameter(owner) || ts.isParameter(syntax.resolve(owner)) || calleeOf(owner) === 'getSnapshot';
-}
-
-/** The expressions and declarations from which the node may have its object. */
-function originsOf(syntax: Syntax, node: ts.Node, calls: readonly ts.CallExpression[]) {
-  if (ts.isIdentifier(node)) return [syntax.declarationOf(node)];
-  if (ts.isBindingElement(node)) return [node.parent.parent];
-  if (ts.isVariableDeclaration(node))
-    return [ts.isForOfStatement(node.parent.parent) ? node.parent.parent.expression : node.initializer];
-  if (ts.isBinaryExpression(node)) return [node.left, node.right];
-  if (!ts.isParameter(node)) return [ownerOf(node)];
-  const { parent: owner } = node;
-  if (ts.isCallExpression(owner.parent)) return [receiverOf(owner.parent)];
-  const own = calls.filter((call) => syntax.resolve(call.expression) === owner);
-  return own.map((call) => call.arguments[owner.parameters.indexOf(node)]);
 }
 
 /** Rejects a variable that a step reads, and that a function other than its own changes. */
@@ -132,12 +104,34 @@ function rejectSharedState(syntax: Syntax, code: SystemCode): void {
     const variable = changed && variableOf(syntax, changed);
     const read = variable && reads.get(variable);
     if (variable === undefined || read === undefined || scopeOf(node) === scopeOf(variable)) continue;
-    throw new SystemMistake(
-      `${quote(read)} is state outside the context: ${quote(node)} may change it.`,
-      'Keep it in the context, and change it with assign(), or pass it in a field of an event.',
-    );
+    throw changedOutside(read, node);
   }
 }
+
+/** Rejects a package that an action commands, as in `setFlag('a');`, and a step asks: `flag('a')`. */
+function rejectSharedPackage(syntax: Syntax, code: SystemCode): void {
+  const isKeyed = (call: ts.CallExpression) =>
+    call.arguments.every((key) => syntax.stringOf(key) !== undefined);
+  const reads = packageCallsIn(syntax, code).filter(isKeyed);
+  for (const node of reads.length > 0 ? code.effect : []) {
+    const name = ts.isCallExpression(node) && isCommand(node) ? syntax.packageOf(node) : undefined;
+    const read = reads.find((call) => syntax.packageOf(call) === name);
+    if (read !== undefined) throw changedOutside(read, node);
+  }
+}
+
+/** The calls into packages whose results the guards, assignments and conditions use. */
+export const packageCallsIn = (syntax: Syntax, code: SystemCode): readonly ts.CallExpression[] =>
+  [...code.step, ...code.property]
+    .filter(ts.isCallExpression)
+    .filter((call) => functionAround(call) !== undefined && !ts.isExpressionStatement(call.parent))
+    .filter((call) => syntax.packageOf(call) !== undefined);
+
+const changedOutside = (read: ts.Node, change: ts.Node) =>
+  new SystemMistake(
+    `${quote(read)} is state outside the context: ${quote(change)} may change it.`,
+    'Keep it in the context, and change it with assign(), or pass it in a field of an event.',
+  );
 
 /** The `store` of a statement such as `store.increment();`, which is there only for its effect. */
 const commandedBy = (node: ts.Node) =>

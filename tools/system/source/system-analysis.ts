@@ -2,15 +2,31 @@
 
 import { ts } from 'ts-morph';
 import { SystemSource } from '../chart-source.ts';
-import { DataFlow } from './data-flow.ts';
+import { DataFlow, type Decision } from './data-flow.ts';
 import { type Senders, sendersIn } from './event-use.ts';
 import { type FieldUse, isRelation, useOf } from './field-use.ts';
-import { rejectImpureSource } from './impure-source.ts';
+import { packageCallsIn, rejectImpureSource } from './impure-source.ts';
 import { isMember, unwrapped } from './syntax.ts';
 import { codeOfSystem, type SystemCode } from './system-code.ts';
 import { constantTerm, Flow, isConstant, isLiteral, type Term } from './terms.ts';
 
 const ofBrowser = /^(window|document|location|navigator|(local|session)Storage)$/;
+
+export interface ComparedField {
+  readonly name: string;
+  /** Whether the test is of the value of the field, or of what that contains. */
+  readonly compares: 'whole' | 'items' | 'either';
+}
+
+export interface IdentityTest {
+  readonly node: ts.Node;
+  /** The fields from which one side, and the other, may have its value. */
+  readonly fields: readonly ComparedField[];
+  readonly others: readonly ComparedField[];
+  /** True if the other side may be an object that is written in the code. */
+  readonly isWithLiteral: boolean;
+  readonly isInProperty: boolean;
+}
 
 export class SystemAnalysis {
   readonly source: SystemSource;
@@ -59,17 +75,60 @@ export class SystemAnalysis {
     return new Map(names.filter(isRead).map((name) => [name.text, name.parent]));
   }
 
+  /** The packages whose functions the steps and the conditions call. */
+  get packages(): ReadonlySet<string | undefined> {
+    const { syntax } = this.source;
+    return new Set(packageCallsIn(syntax, this.code).map((call) => syntax.packageOf(call)));
+  }
+
+  /** An integer that is greater than any that the code writes. */
+  get extremeNumber(): number {
+    const literals = [...this.code.step, ...this.code.property].filter(ts.isNumericLiteral);
+    return literals.reduce((most, { text }) => Math.max(most, Math.ceil(Number(text)) + 1), 1001);
+  }
+
   /** True if the code may tell an object from an equal copy. */
   get comparesObjects(): boolean {
-    const isObject = ({ location, flow }: Term) =>
-      flow === Flow.Inside ||
-      (flow === 0 &&
-        [ts.isObjectLiteralExpression, ts.isArrayLiteralExpression].some((kind) =>
-          isLiteral(location, kind),
-        ));
-    return this.#flow.decisions
-      .filter((decision) => decision.kind === 'equality' && isRelation(decision))
-      .some(({ terms, others }) => [terms, others].every((side) => this.#flow.before(side).some(isObject)));
+    return this.#equalities.some(({ terms, others }) => this.#isObject(terms) && this.#isObject(others));
+  }
+
+  /** The tests of equality between two variables, once in each direction. */
+  get identityTests(): readonly IdentityTest[] {
+    return this.#equalities.map(({ node, terms, others }) => ({
+      node,
+      fields: this.#fieldsIn(node, terms),
+      others: this.#fieldsIn(node, others),
+      isWithLiteral: this.#isObject(others),
+      isInProperty: !this.code.step.has(node),
+    }));
+  }
+
+  get #equalities(): readonly Decision[] {
+    return this.#flow.decisions.filter((decision) => decision.kind === 'equality' && isRelation(decision));
+  }
+
+  #isObject(terms: readonly Term[]): boolean {
+    const isCollection = (node: ts.Node) =>
+      ts.isObjectLiteralExpression(node) || ts.isArrayLiteralExpression(node);
+    return this.#flow
+      .before(terms)
+      .some(
+        ({ location, flow }) => flow === Flow.Inside || (flow === 0 && isLiteral(location, isCollection)),
+      );
+  }
+
+  /** The data flow does not tell a collection from its items, but the text of the test often does. */
+  #fieldsIn(test: ts.Node, terms: readonly Term[]): readonly ComparedField[] {
+    const sides = ts.isBinaryExpression(test) ? [test.left, test.right].map(unwrapped) : [];
+    const texts = sides.map((side) =>
+      (ts.isIdentifier(side) ? this.source.syntax.resolve(side) : side).getText(),
+    );
+    return this.#flow.before(terms).flatMap(({ location: name, flow }): readonly ComparedField[] => {
+      if (flow !== 0 || typeof name !== 'string') return [];
+      if (texts.some((text) => text.split('.').at(-1) === name)) return [{ name, compares: 'whole' }];
+      const isIndexed = texts.some((text) => text.replaceAll(/\?\.|!/g, '').includes(`${name}[`));
+      return [{ name, compares: isIndexed ? 'items' : 'either' }];
+    });
   }
 
   /** For each name of a field, code that tests if its value equals something other than null. */

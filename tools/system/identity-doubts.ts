@@ -1,0 +1,69 @@
+/**
+ * Finds the uses of `===` whose outcome the search cannot know. It compares states and events as data, and
+ * keeps the identity of objects only within the state of one actor.
+ */
+
+import type { Doubt } from './doubts.ts';
+import { analysisOf } from './outside-events.ts';
+import type { SearchResult } from './search/search-system.ts';
+import { quote } from './source/program.ts';
+import type { ComparedField } from './source/system-analysis.ts';
+
+/** The objects that are stored under each name. The items of a list have the name of the list. */
+type Fields = Map<string, Set<object>>;
+
+export function doubtsAboutIdentity({ model: { graph } }: SearchResult): readonly Doubt[] {
+  const { equalityTests, identityTests } = analysisOf(graph.given);
+  const results = graph.steps.list.map(({ result }) => result);
+  const stored = fieldsIn(
+    results.flatMap(({ after }) => [after, ...after.children].map(({ context }) => context)),
+  );
+  // An external event may carry the very object that the context holds, or an equal copy.
+  const received = fieldsIn(results.flatMap(({ event }) => ('event' in event ? [event.event] : [])));
+  const fixes = new Map<string, string>();
+  for (const [field, node] of equalityTests) {
+    const opaque = [...(stored.get(String(field)) ?? [])].find((value) => '$opaque' in value);
+    if (opaque === undefined) continue;
+    const problem = `${quote(node)} may compare ${opaque.$opaque}, which is not modelled.`;
+    fixes.set(problem, 'Store a name or a number beside it, and compare that.');
+  }
+  const { readSeveralSnapshots } = graph.properties;
+  for (const { node, fields, others, isWithLiteral, isInProperty } of identityTests) {
+    const isWithStored = hasObject(others, stored);
+    const isAcross = readSeveralSnapshots && isInProperty && isWithStored && hasObject(fields, stored);
+    const isWithObject = isWithLiteral || isWithStored || hasObject(others, received);
+    if (!isAcross && !(isWithObject && hasObject(fields, received))) continue;
+    const objects = isAcross ? 'objects of two snapshots' : 'an object from an event';
+    const problem = `${quote(node)} may compare ${objects} by identity, which is not modelled.`;
+    fixes.set(problem, 'Compare ids, or the contents, as in JSON.stringify(one) === JSON.stringify(other).');
+  }
+  return [...fixes].map(([problem, fix]) => ({ problem, fix }));
+}
+
+function hasObject(compared: readonly ComparedField[], fields: Fields): boolean {
+  return compared.some(({ name, compares }) =>
+    [...(fields.get(name) ?? [])].some((value) => {
+      const isOfItems = compares === 'items' || (compares === 'either' && isCollection(value));
+      return !isOfItems || partsOf(value).some(isObject);
+    }),
+  );
+}
+
+function fieldsIn(values: readonly unknown[]): Fields {
+  const fields: Fields = new Map();
+  const add = (field: string, value: unknown) => {
+    if (!isObject(value) || fields.get(field)?.has(value)) return;
+    fields.set(field, (fields.get(field) ?? new Set()).add(value));
+    if (isCollection(value)) for (const item of partsOf(value)) add(field, item);
+    else for (const [name, part] of Object.entries(value)) add(name, part);
+  };
+  for (const value of values) add('', value);
+  return fields;
+}
+
+const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
+
+const isCollection = (value: object) => Array.isArray(value) || value instanceof Set || value instanceof Map;
+
+const partsOf = (value: object): readonly unknown[] =>
+  value instanceof Map || value instanceof Set ? [...value.keys(), ...value.values()] : Object.values(value);

@@ -1,0 +1,42 @@
+/** Finds the custom actions that throw on purpose, themselves or in a helper. */
+
+import { ts } from 'ts-morph';
+import { calleeOf, childrenOf, isFunction, isInProject, type Syntax } from './syntax.ts';
+import type { SystemCode } from './system-code.ts';
+
+export interface Throw {
+  /** A `throw` statement or an assertion. */
+  readonly node: ts.Node;
+  /** The running action has one of these words in its text: 'throw', or the name of what it calls. */
+  readonly names: readonly string[];
+}
+
+export function throwsOfActions(syntax: Syntax, { actions }: SystemCode): readonly Throw[] {
+  function throwsIn(node: ts.Node, callers: readonly ts.Node[]): readonly Throw[] {
+    if (ts.isThrowStatement(node)) return [{ node, names: ['throw'] }];
+    if (isFunction(node) && !/^(forEach|map|flatMap|filter|reduce)$/.test(calleeOf(node.parent))) return [];
+    const isCaught = (part: ts.Node) => ts.isTryStatement(node) && node.catchClause && part === node.tryBlock;
+    const inner = childrenOf(node).flatMap((part) => (isCaught(part) ? [] : throwsIn(part, callers)));
+    return ts.isCallExpression(node) ? [...inner, ...throwsOfCall(node, callers)] : inner;
+  }
+  function throwsOfCall(call: ts.CallExpression, callers: readonly ts.Node[]): readonly Throw[] {
+    const called = syntax.resolve(call.expression);
+    // A bundler may replace the name of an import with that of its declaration.
+    const declared = ts.getNameOfDeclaration(called as ts.Declaration)?.getText() ?? 'default';
+    if (isFunction(called) && isInProject(called))
+      return throwsOf(called, callers).map(({ node }) => ({ node, names: [calleeOf(call), declared] }));
+    const isAssertion = /^(assert|invariant)(\.\w+)?$/.test(call.expression.getText());
+    return isAssertion ? [{ node: call, names: [calleeOf(call), 'default'] }] : [];
+  }
+  /** An asynchronous function rejects instead, which the actor does not notice. */
+  function throwsOf(code: ts.Node, callers: readonly ts.Node[]): readonly Throw[] {
+    if (!isFunction(code) || code.body === undefined || callers.includes(code)) return [];
+    const isAsync = ts.getCombinedModifierFlags(code) & ts.ModifierFlags.Async;
+    // One throw of a helper is enough, and keeps the walk from listing every path to it.
+    const found = known.get(code) ?? (isAsync ? [] : throwsIn(code.body, [...callers, code]).slice(0, 1));
+    known.set(code, found);
+    return found;
+  }
+  const known = new Map<ts.Node, readonly Throw[]>();
+  return [...actions].flatMap((action) => throwsOf(action, []));
+}

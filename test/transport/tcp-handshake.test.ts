@@ -3,6 +3,7 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
+import { ClusterVersion } from '../../runtime/node/cluster-version.ts';
 import { encodeHello, encodeReply } from '../../runtime/node/transport/handshake.ts';
 import type { PeerAddress } from '../../runtime/node/transport/tcp-transport-options.ts';
 import { Listener, n1, n2, n3 } from './messages.ts';
@@ -148,6 +149,25 @@ describe('a server that accepts a connection', () => {
       Buffer.from(encodeReply({ refusal: 'wrongVersion', clusterId: 'test', from: n1 }).subarray(4)),
     );
     expect((await first.problem('wrongVersion')).detail).toContain('another version');
+  });
+
+  it('tells a peer the cluster version again after it has started over, and reports nothing', async () => {
+    const clusterVersion = new ClusterVersion();
+    clusterVersion.raise(2);
+    const first = await serve({ id: n1, clusterVersion, limits: { handshakeMs: 2 ** 30 } });
+    const fields = { clusterId: 'test', from: n2, to: n1, asMember: false, address: '', initialVotersId: '' };
+    const outdated = () => first.problems.filter(({ kind }) => kind === 'wrongVersion');
+
+    await sendBytes(at(first), encodeHello(fields));
+    const socket = connect({ ...at(first) });
+    const closed = received(socket);
+    socket.end(encodeHello({ ...fields, clusterVersion: 2 }));
+    await closed;
+    await sendBytes(at(first), encodeHello(fields));
+    expect(outdated()).toEqual([]);
+
+    await sendBytes(at(first), encodeHello(fields));
+    expect(outdated()).toHaveLength(1);
   });
 
   it('survives a wrong byte anywhere in a hello', async () => {

@@ -153,8 +153,9 @@ export class HostTransport {
 
   #reportOtherVoters(peer: NodeId): void {
     const detail =
-      `${peer} has opened a group of the same name with other members, so its messages for that group are ignored. Open each group with the ` +
-      'same members on all hosts.';
+      `${peer} has opened a group of the same name with other members, so its messages for that group are ` +
+      'ignored. Open each group with the same members on all hosts. To add a host to a running cluster, ' +
+      'open it with joinExisting: true, a new id and an empty dataDir.';
     this.#options.onProblem({ kind: 'otherFounders', peer, detail });
   }
 

@@ -58,7 +58,11 @@ export async function openTable<Value>(
   name: string,
   options: TableOptions,
 ): Promise<Table<Value>> {
-  validateOptions('openTable', options, tableOptions);
+  validateOptions('openTable', options === undefined ? {} : options, tableOptions);
+  if (options?.splitBy === undefined)
+    throw invalidArgument(
+      "Cannot open a table without the option splitBy. Pass { splitBy: 'range' } or { splitBy: 'hash' }.",
+    );
   const { splitBy, keepTogether = null } = options;
   checkTableName(name);
   if (splitBy !== 'range' && splitBy !== 'hash')

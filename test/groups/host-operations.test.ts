@@ -6,6 +6,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import type { NodeId } from '../../generated/vocabulary.ts';
 import type { RaftHost } from '../../runtime/groups/raft-host.ts';
 import { hostMetrics } from '../../runtime/node/metrics/host-metrics.ts';
+import { NoLeaderError } from '../../runtime/raft/errors.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import { dropTable } from '../../runtime/tables/drop-table.ts';
 import { removeHost, retireHost } from '../../runtime/tables/host-operations.ts';
@@ -59,6 +60,25 @@ it('replaces a dead host, and keeps it out if it returns', async () => {
   await expect(openTable(await hosts.start('h3'), 'orders', options)).rejects.toThrow('h3 was removed');
   await hosts.stop('h2');
   expect(await one.get('pear')).toBe(1);
+});
+
+it('names joinExisting on a host whose new cluster gets no leader', async () => {
+  const host = await (await OpenedHosts.stopped()).start('h1');
+  const { directory } = await HostTables.of(host);
+  // The real read would take its whole timeout to fail like this.
+  vi.spyOn(directory, 'refresh').mockRejectedValue(new NoLeaderError('No leader.'));
+  const advice = expect.stringContaining('joinExisting: true');
+
+  await expect(openTable(host, 'orders', options)).rejects.toMatchObject({
+    name: 'NoLeaderError',
+    message: advice,
+  });
+  expect((await tablesStatus(host)).problems[0]).toEqual(advice);
+});
+
+it('names the argument that is missing', async () => {
+  await expect(tablesStatus(undefined as never)).rejects.toThrow('Cannot use undefined as a host');
+  await expect(openTable(await OpenedHosts.alone(), 'orders', undefined as never)).rejects.toThrow('splitBy');
 });
 
 it('follows copies, and retires a host once enough others remain and it runs no other group', async () => {

@@ -4,6 +4,7 @@ import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { NodeId } from '../../generated/vocabulary.ts';
+import { hostMetrics } from '../../runtime/node/metrics/host-metrics.ts';
 import { openMap } from '../../runtime/shared/maps/shared-map.ts';
 import { HostTables } from '../../runtime/tables/host-tables.ts';
 import { openTable, type Table } from '../../runtime/tables/table.ts';
@@ -54,6 +55,23 @@ describe('a host at its quota', () => {
     const deleted = keys.filter((_, at) => keptBefore(at) === keptBefore(at + 1));
     expect(await Promise.all(deleted.map((key) => two.delete(key)))).not.toContain(false);
     await whenPossible(() => two.set('b', 'x'));
+  });
+
+  it('says so in its status and its metrics', async () => {
+    const hosts = await OpenedHosts.stopped({ quotaBytes: MEBIBYTE });
+    const host = await hosts.start('h1', hosts.peersOf('h1'));
+    const table = await openTable<string>(host, 'full', { splitBy: 'range' });
+    expect(await hostMetrics(host)).toContain('raftchart_table_host_full 0');
+
+    // The row alone exceeds the quota, so the host stays full when it compacts its log.
+    await whenPossible(() => table.set('a', 'x'.repeat(2 * MEBIBYTE)));
+
+    const problems = async () => (await tablesStatus(host)).problems.join();
+    await expect.poll(problems).toMatch(/writes to its shards are refused: it uses \d{7,} of 1048576 bytes/);
+    const metrics = await hostMetrics(host);
+    expect(metrics).toContain('raftchart_table_host_full 1');
+    expect(metrics).toContain('raftchart_table_host_quota_bytes 1048576');
+    expect(metrics).toMatch(/raftchart_table_host_used_bytes \d{7}/);
   });
 
   it('gives a shard away, and then accepts writes again', async () => {

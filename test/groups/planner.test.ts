@@ -167,6 +167,24 @@ describe('the planner', () => {
     ]);
   });
 
+  it('recommends no call that needs the directory while that has no quorum', () => {
+    const cluster = clusterOf('123', ['123']);
+    cluster.silentMs.set('h2', LOST_AFTER_MS).set('h3', 1);
+
+    const problems = problemsOf(cluster.view).join();
+
+    expect(problems).toContain('Recover without a majority');
+    expect(problems).not.toMatch(/removeHost|drop the table/);
+  });
+
+  it('reports an unfinished restore until its table is dropped', () => {
+    const problems = (fields: Partial<TableRecord>) =>
+      problemsOf(clusterOf('123', ['123'], { restoring: 'crashed', ...fields }).view);
+
+    expect(problems({})).toEqual([expect.stringMatching(/"orders" cannot be opened.* call it again/)]);
+    expect(problems({ isDropped: true })).toEqual([]);
+  });
+
   it('repairs the most endangered shard first', () => {
     const cluster = clusterOf('12345', ['12345', '12345', '125'], { copies: 5 });
     cluster.join('h6');

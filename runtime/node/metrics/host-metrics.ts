@@ -66,6 +66,12 @@ function tableMetrics(host: RaftHost): readonly Metric[] {
     help,
     samples: records.map(([table, record]) => [{ table }, count(record)]),
   });
+  const ofHost = (name: string, help: string, value: number): Metric => ({
+    name: `raftchart_table_host_${name}`,
+    help,
+    samples: [[{}, value]],
+  });
+  const { space } = tables;
   const hosts = view.hosts.filter((name) => view.stateOf(name) !== 'removed');
   return [
     perTable('shards', 'The shards of the table.', ({ parts }) => parts.length),
@@ -88,6 +94,9 @@ function tableMetrics(host: RaftHost): readonly Metric[] {
         hosts.filter((name) => view.healthOf(name) === health).length,
       ]),
     },
+    ofHost('used_bytes', 'The memory of all replicas on this host.', space.usedBytes),
+    ofHost('quota_bytes', 'The memory at which this host is full.', space.quotaBytes),
+    ofHost('full', '1 while writes to the shards of this host are refused.', Number(space.isFull(host.id))),
   ];
 }
 

@@ -78,8 +78,8 @@ export class LostDataError extends RaftError {
     const { id, dataDir, peer, loss } = report;
     super(
       `Cannot run ${id} with ${dataDir}: according to ${peer}, ${id} ${lossDescriptions[loss]}. Start ${id} with its latest ` +
-        `directory. If that is lost, remove ${id} from the cluster, and add this server under a new id, with ` +
-        'an empty directory.',
+        `directory. If that is lost, remove ${id} from the cluster if it is a member, and add this server ` +
+        'under a new id, with an empty directory (in the library, with joinExisting: true).',
     );
     this.loss = loss;
   }

@@ -139,12 +139,16 @@ export class MachineVersions {
    * Rejects with UnsupportedVersionError.
    */
   async requireTypedMachines(peers: readonly NodeId[], hasAnnounced: (id: NodeId) => boolean): Promise<void> {
-    const { clusterVersion, hasNeverRun } = this.#options;
+    const { clusterVersion, hasNeverRun, withOutsiders } = this.#options;
     if (clusterVersion.current >= WITH_TYPED_MACHINES) return;
+    const polled = await this.#poll(peers);
+    const all = (await withOutsiders?.(polled)) ?? polled;
+    // An outsider may have run without this server ever having reached it.
+    const hasNoData = (id: NodeId) => peers.includes(id) && hasNeverRun?.(id);
     // A silent member would be locked out if it returned with an earlier build, so it counts as lacking the
     // version, unless it is known to have it, or has no data to lose.
-    const lacking = (await this.#poll(peers)).filter(({ id, supported, latestClusterVersion = 1 }) =>
-      supported === 0 ? !hasAnnounced(id) && !hasNeverRun?.(id) : latestClusterVersion < WITH_TYPED_MACHINES,
+    const lacking = all.filter(({ id, supported, latestClusterVersion = 1 }) =>
+      supported === 0 ? !hasAnnounced(id) && !hasNoData(id) : latestClusterVersion < WITH_TYPED_MACHINES,
     );
     if (lacking.length > 0) throw new UnsupportedVersionError('a raftchart with typed machines', lacking);
     // The directory may have been unlocked during the poll.

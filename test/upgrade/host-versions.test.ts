@@ -3,11 +3,13 @@
 import { expect, it } from 'vitest';
 import type { NodeId } from '../../generated/vocabulary.ts';
 import type { openHost } from '../../runtime/node/hosts/open-host.ts';
+import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
 import { dropTable } from '../../runtime/tables/drop-table.ts';
 import { openTable } from '../../runtime/tables/table.ts';
 import { tablesStatus } from '../../runtime/tables/tables-status.ts';
 import { buildReleasedProgram } from '../../tools/processes/torture/released-program.ts';
 import { OpenedHosts, whenPossible } from '../groups/opened-hosts.ts';
+import { inventory } from '../machines/inventory.ts';
 import { newDirectory } from '../new-directory.ts';
 import { Journal } from '../process/opened-nodes.ts';
 import { releasedHostSource } from './released-source.ts';
@@ -109,3 +111,18 @@ it.each(['h1', 'h3'] as const)(
     await whenPossible(drop);
   },
 );
+
+it('a host of the previous release that has only groups blocks typed commands', async () => {
+  const released = await releasedLibrary();
+  const hosts = await OpenedHosts.stopped({ machines: [inventory], machineVersionDelayMs: 2 ** 30 });
+  await hosts.reopen();
+  await hosts.join('h1', released.openHost);
+  await expect.poll(() => hosts.host('h1').links.isReachable('h4' as NodeId)).toBe(true);
+  const discard = () => openMachine(hosts.host('h1'), inventory).commands.discard('pear');
+
+  await expect.poll(() => discard().catch(String)).toContain('replace the binary of h4');
+  await hosts.stop('h4');
+  await hosts.join('h1');
+
+  await whenPossible(discard);
+});

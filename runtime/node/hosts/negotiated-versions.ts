@@ -86,18 +86,18 @@ export class NegotiatedVersions implements HostVersions {
  * leader may not even be connected to it, so each member queries the hosts that it knows.
  */
 async function withOutsiders(self: NodeId, links: Links, members: readonly MemberVersion[]) {
-  // An old or silent member blocks the rise anyway.
-  if (members.some(({ supported }) => supported <= WITHOUT_VERSIONS.supported)) return members;
-  const known = [...members.map(({ id }) => id), ...links.refused];
+  const known = [self, ...members.map(({ id }) => id), ...links.refused];
   const outsidersOf = async (member: MemberVersion): Promise<readonly MemberVersion[]> => {
-    if (member.id === self) return await queryOutsiders(links, known);
+    // An old or silent member cannot tell.
+    if (member.id === self || member.supported <= WITHOUT_VERSIONS.supported) return [];
     return await links.calls.call(member.id, 'outsiders', bytesOfText(JSON.stringify(known))).then(
       (response) => JSON.parse(textOfBytes(response)),
       // The member counts as silent, because it may know an old host.
       () => [{ ...member, supported: 0 }],
     );
   };
-  const all = [...members, ...(await Promise.all(members.map(outsidersOf))).flat()];
+  const outsiders = await Promise.all([queryOutsiders(links, known), ...members.map(outsidersOf)]);
+  const all = [...members, ...outsiders.flat()];
   const worstLast = all.toSorted((one, other) => other.supported - one.supported);
   return [...new Map(worstLast.map((host) => [host.id, host])).values()];
 }

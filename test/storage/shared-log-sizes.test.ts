@@ -5,13 +5,14 @@ import { createPeerCodec } from '../../generated/messages/peer-codec.ts';
 import { type LogEntry, LogRecord } from '../../generated/vocabulary.ts';
 import { FileStorage } from '../../runtime/node/storage/file-storage.ts';
 import { GroupStorage } from '../../runtime/node/storage/shared-log/group-storage.ts';
+import { storedBytesOf } from '../../runtime/node/storage/shared-log/log-size.ts';
 import { withoutSizeLimit } from '../../runtime/node/storage/shared-log/record-size.ts';
-import { SharedLog } from '../../runtime/node/storage/shared-log/shared-log.ts';
+import { SharedLog, type SharedLogOptions } from '../../runtime/node/storage/shared-log/shared-log.ts';
 import { systemClock } from '../../runtime/node/system-clock.ts';
 import { zlibChecksum } from '../../runtime/node/transport/zlib-checksum.ts';
 import { sealedEntryCodec } from '../../runtime/raft/storage/entry-codec.ts';
 import { DiskFullError } from '../../runtime/raft/storage/storage-errors.ts';
-import { entry, saving, vote, voting } from './entries.ts';
+import { entry, mark, saving, starting, takeSnapshot, vote, voting } from './entries.ts';
 import { MemoryDisk } from './memory-disk.ts';
 
 const MEBIBYTE = 2 ** 20;
@@ -22,11 +23,14 @@ const place = { ...identity, directory: '/data', segmentBytes: 2 ** 16, codec };
 const groupIn = (log: SharedLog, files: MemoryDisk) =>
   new GroupStorage({ directory: '/data', files, identity, log, name: 'a', initialVoters: [] });
 
-async function openGroup(files: MemoryDisk, limits: { readonly recordBytes?: number } = {}) {
+async function openGroup(
+  files: MemoryDisk,
+  limits: Pick<SharedLogOptions, 'recordBytes' | 'spareBytes'> = {},
+) {
   const log = new SharedLog({ ...place, ...limits, files, clock: systemClock });
   await log.open();
   const group = groupIn(log, files);
-  return { group, image: await group.open() };
+  return { log, group, image: await group.open() };
 }
 
 const copyOf = (disk: MemoryDisk) => new MemoryDisk('/data', disk.files());
@@ -70,6 +74,40 @@ describe('a shared log', () => {
     const [oldest = []] = writes;
     expect(oldest[0]).toHaveProperty('isOnDisk', true);
     expect(intactIndexes(oldest, 10_000)).toHaveLength(600);
+  });
+
+  it('keeps a recent entry in memory, but not its record', async () => {
+    const { log, group } = await openGroup(new MemoryDisk('/data'));
+    const first = entriesOf(1, 1, 100);
+
+    await group.write(voting(vote(1, null), first));
+    await group.write(saving(entriesOf(2, 1, 100)));
+
+    expect(first[0]).toHaveProperty('isOnDisk', false);
+    expect(log.groups.get('a')?.extentsUpTo(log.lastRecord)[0]?.record).toHaveProperty('isOnDisk', true);
+  });
+
+  it('knows the size of the live records, while entries are replaced, dropped and copied', async () => {
+    const disk = new MemoryDisk('/data');
+    const { log, group } = await openGroup(disk, { spareBytes: 20_000 });
+    const miscounted = ({ groups, lastRecord }: SharedLog) =>
+      [...groups.values()].map((each) =>
+        each
+          .extentsUpTo(lastRecord)
+          .reduce((rest, { record }) => rest - storedBytesOf(record), each.liveBytes),
+      );
+    await group.write(voting(vote(1, null)));
+
+    for (let index = 1; index <= 100; index += 2) {
+      await group.write(saving(entriesOf(index, 4, 100)));
+      if (index === 21) {
+        await takeSnapshot(group, mark(11, 1), new Uint8Array(10));
+        await group.write(starting(11, 1, { keepsRest: true }));
+      }
+      expect(miscounted(log)).toEqual([0]);
+    }
+
+    expect(miscounted((await openGroup(copyOf(disk))).log)).toEqual([0]);
   });
 
   it('reads only the records of a group that shares its batches with many others', async () => {

@@ -58,6 +58,8 @@ export interface FileStorageOptions extends StorageIdentity {
    * overwritten, such as the shared log.
    */
   readonly onLostEntries?: (damage: DamagedStorageError) => void;
+  /** @internal How many bytes of the latest batches stay in memory. Default: `segmentBytes`. */
+  readonly recentBytes?: number;
 }
 
 const fileStorageOptions: TypesOf<FileStorageOptions> = {
@@ -69,6 +71,7 @@ const fileStorageOptions: TypesOf<FileStorageOptions> = {
   synchronousBytes: atLeast(0),
   files: 'object',
   onLostEntries: 'unlisted',
+  recentBytes: 'unlisted',
 };
 
 const DEFAULT_SEGMENT_BYTES = 16 * 1024 * 1024;
@@ -306,7 +309,8 @@ export class FileStorage implements Storage {
       onLostEntries,
       syncs,
     });
-    const writer = new LogWriter(location, { codec, synchronousBytes }, recovered);
+    const { recentBytes = location.segmentBytes } = this.#options;
+    const writer = new LogWriter(location, { codec, synchronousBytes, recentBytes }, recovered);
     try {
       await writer.start(recovered, firstSegment);
       syncs.begin(await repeatLastBatch(recovered, writer, syncs));

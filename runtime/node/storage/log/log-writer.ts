@@ -33,6 +33,8 @@ export interface LogWriterSettings {
   readonly codec: EntryCodec;
   /** A batch of up to this size is written synchronously while the disk is fast. */
   readonly synchronousBytes: number;
+  /** The entries of the latest batches stay in memory, up to this size. */
+  readonly recentBytes: number;
 }
 
 /** A segment that contains batches. Only the last one is written to. */
@@ -100,7 +102,7 @@ export class LogWriter {
     this.#recent =
       sealedLength === undefined
         ? null
-        : new RecentEntries(location.segmentBytes, ({ entries, stored }) =>
+        : new RecentEntries(settings.recentBytes, ({ entries, stored }) =>
             stored.keep(entries, sealedLength),
           );
     this.#nextSequence = recovered.replay.nextSequence;

@@ -35,6 +35,8 @@ export class GroupLog {
   isDamaged: boolean;
   /** Where the entries are stored. Sorted by index, without overlaps. */
   #extents: Extent[] = [];
+  /** Kept up to date, because a log can have 100,000 extents and is asked after every few megabytes. */
+  #liveBytes = 0;
 
   constructor(summary: GroupSummary) {
     this.group = summary.group;
@@ -83,8 +85,8 @@ export class GroupLog {
     if (extent === null) return;
     if (extent.first <= this.lastIndex) this.#truncate(extent.first);
     this.lastIndex = extent.last;
-    if (extent.first > this.before) this.#extents.push(extent);
-    else if (extent.last > this.before) this.#extents.push(extent.within(this.before + 1, extent.last));
+    if (extent.first > this.before) this.#insert(extent);
+    else if (extent.last > this.before) this.#insert(extent.within(this.before + 1, extent.last));
   }
 
   /**
@@ -97,7 +99,7 @@ export class GroupLog {
     for (let at = this.#positionOf(next); next <= last; at += 1) {
       const present = this.#extents[at];
       if (present === undefined || next < present.first)
-        this.#extents.splice(at, 0, copied.within(next, Math.min(last, (present?.first ?? last + 1) - 1)));
+        this.#insert(copied.within(next, Math.min(last, (present?.first ?? last + 1) - 1)), at);
       next = (this.#extents[at] as Extent).last + 1;
     }
   }
@@ -116,12 +118,14 @@ export class GroupLog {
   /** Points the entries of an extent at their copy. */
   move(original: Extent, copy: Extent): void {
     const extent = this.remainderOf(original);
-    if (extent !== undefined) this.#extents[this.#positionOf(extent.first)] = extent.movedTo(copy);
+    if (extent === undefined) return;
+    this.#extents[this.#positionOf(extent.first)] = extent.movedTo(copy);
+    this.#liveBytes += storedBytesOf(copy.record) - storedBytesOf(extent.record);
   }
 
   /** The total size of the records that hold entries of this log. */
   get liveBytes(): number {
-    return this.#extents.reduce((sum, { record }) => sum + storedBytesOf(record), 0);
+    return this.#liveBytes;
   }
 
   /** Loads all entries. Returns undefined if some are missing. */
@@ -141,6 +145,12 @@ export class GroupLog {
     return low;
   }
 
+  #insert(extent: Extent, at = this.#extents.length): void {
+    if (at === this.#extents.length) this.#extents.push(extent);
+    else this.#extents.splice(at, 0, extent);
+    this.#liveBytes += storedBytesOf(extent.record);
+  }
+
   /** Removes the entries from `first` on. Works backwards, because only the last few extents are affected. */
   #truncate(first: number): void {
     for (
@@ -149,7 +159,8 @@ export class GroupLog {
       extent = this.#extents.at(-1)
     ) {
       this.#extents.pop();
-      if (extent.first < first) this.#extents.push(extent.within(extent.first, first - 1));
+      this.#liveBytes -= storedBytesOf(extent.record);
+      if (extent.first < first) this.#insert(extent.within(extent.first, first - 1));
     }
   }
 
@@ -164,6 +175,7 @@ export class GroupLog {
       this.lastIndex = index;
       this.#extents = [];
     }
+    this.#liveBytes = this.#extents.reduce((sum, { record }) => sum + storedBytesOf(record), 0);
   }
 
   #broken(attempt: string): BrokenInvariantError {

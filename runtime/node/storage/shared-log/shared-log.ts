@@ -125,6 +125,8 @@ export class SharedLog {
     this.#disk = new FileStorage({
       ...storage,
       codec: withoutSizeLimit(options.codec),
+      // `#recent` has the groups' entries. To keep their records too would hold each command twice.
+      recentBytes: 0,
       onLostEntries: (damage) => {
         this.#damage ??= damage;
       },

@@ -59,9 +59,14 @@ export class RangeFollower {
 
   /** The local value of a key, or undefined if the key has changed since `revision`. */
   valueAt(key: ByteString, revision: number): Uint8Array | undefined {
-    const response = decodeResult(
-      this.#dependencies.localStore.query(encodeRequest(readRange(onlyKey(key)))),
-    );
+    const { localStore } = this.#dependencies;
+    const { readable } = localStore;
+    // A migration reads every row here, so avoid the cost of a query unless a command is partly applied.
+    if (readable !== undefined) {
+      const latest = readable.latest(key);
+      return latest?.modRevision === revision ? readable.valueOf(latest).slice() : undefined;
+    }
+    const response = decodeResult(localStore.query(encodeRequest(readRange(onlyKey(key)))));
     const pair = response?.kind === 'range' ? response.kvs[0] : undefined;
     return pair?.modRevision === revision ? pair.value : undefined;
   }

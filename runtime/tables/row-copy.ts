@@ -124,12 +124,11 @@ function takeWrite(changes: MapChanges): Write {
   const operations: Operation[] = [];
   let bytes = 0;
   const fits = (change: UnreadChange) => operations.length === 0 || bytes + sizeOf(change) <= BYTES_PER_WRITE;
-  while (operations.length < CHANGES_PER_WRITE) {
-    const change = changes.take(fits);
-    if (change === undefined) break;
+  for (const change of changes.takeWhile(fits)) {
     const { key, value } = change;
     bytes += sizeOf(change);
     operations.push(value === null ? deletion(key) : put(key, value));
+    if (operations.length === CHANGES_PER_WRITE) break;
   }
   return { operations, bytes };
 }

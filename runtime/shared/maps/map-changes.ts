@@ -93,22 +93,25 @@ export class MapChanges implements RangeReader, AsyncIterable<UnreadChange> {
     return this.#unread.size;
   }
 
-  /** Removes and returns the next change, if there is one and it `fits`. */
-  take(fits: (change: UnreadChange) => boolean = () => true): UnreadChange | undefined {
-    const change = this.#next();
-    if (change === undefined || !fits(change)) return undefined;
-    this.#forget(change.key);
+  /** Removes and returns the next change, if there is one. */
+  take(): UnreadChange | undefined {
+    const [change] = this.takeWhile(() => true);
     return change;
   }
 
-  #next(): UnreadChange | undefined {
+  /**
+   * Removes and yields changes as long as they fit. That is much faster than repeated calls of `take`,
+   * because each new iterator of a Map first skips the slots of the deleted keys.
+   */
+  *takeWhile(fits: (change: UnreadChange) => boolean): Generator<UnreadChange, void, undefined> {
     for (const { key, value } of this.#unread.values()) {
       const found = value === undefined ? this.#readValue?.(key, this.#revisions.get(key) ?? 0) : value;
-      if (found !== undefined) return { key, value: found };
-      // The key has changed again, and that change is reported next.
+      // Without a value, the key has changed again, and that change is reported next.
+      const change = found === undefined ? undefined : { key, value: found };
+      if (change !== undefined && !fits(change)) return;
       this.#forget(key);
+      if (change !== undefined) yield change;
     }
-    return undefined;
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<UnreadChange, void, undefined> {

@@ -3,6 +3,7 @@
  * Neither sees the other's commands, queries or snapshots.
  */
 
+import type { Checksum } from '../../generated/messages/byte-reader.ts';
 import { absentMachine } from '../raft/absent-machine.ts';
 import type { Clock } from '../raft/clock/clock.ts';
 import { RaftError } from '../raft/errors.ts';
@@ -36,6 +37,7 @@ export type CommandSizeCheck = (bytes: number) => RaftError | null;
 
 interface NodeMachineOptions {
   readonly checkSize?: CommandSizeCheck | undefined;
+  readonly checksum?: Checksum | undefined;
   readonly handlers?: ReadonlyMap<string, Handler>;
 }
 
@@ -75,7 +77,7 @@ export class NodeMachine implements StateMachine, VersionedMachine {
     machine: StateMachine,
     clock: Pick<Clock, 'defer' | 'nowMs'>,
     supported = 1,
-    { checkSize, handlers = new Map() }: NodeMachineOptions = {},
+    { checkSize, checksum, handlers = new Map() }: NodeMachineOptions = {},
   ) {
     this.handlers = handlers;
     this.#checkSize = checkSize;
@@ -85,6 +87,7 @@ export class NodeMachine implements StateMachine, VersionedMachine {
     this.#clock = clock;
     this.localStore = new MachineStore({
       later: (work) => clock.defer(work),
+      checksum,
       handlers,
       version: () => this.version,
       onProblem: (problem) => this.#onProblem(problem),

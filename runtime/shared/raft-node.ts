@@ -1,5 +1,6 @@
 /** A Raft server with locks, maps and typed machines, whose store it replicates beside `stateMachine`. */
 
+import type { Checksum } from '../../generated/messages/byte-reader.ts';
 import { ledTerm, type ServerState } from '../../generated/vocabulary.ts';
 import { absentMachine } from '../raft/absent-machine.ts';
 import type { Clock } from '../raft/clock/clock.ts';
@@ -27,6 +28,8 @@ type TypedNodeOptions = Omit<RaftNodeOptions, 'stateMachine'> & Required<Pick<Ra
 export interface NodeEnvironment {
   /** For hosts, whose limit depends on the cluster version. */
   readonly checkSize?: CommandSizeCheck;
+  /** A faster CRC-32 for the store's snapshots. Default: the portable one. */
+  readonly checksum?: Checksum | undefined;
   readonly versions?: VersionNegotiation;
   /** What fits into the memory of the process. */
   readonly space?: SpaceLimits;
@@ -48,7 +51,8 @@ export class RaftNode extends RaftServer {
     super(withStateMachine(options), (machine) => {
       const { clock, machines, machineVersion = 1 } = options;
       const handlers = handlersOf(machines ?? [], machineVersion);
-      return new NodeMachine(machine, clock, machineVersion, { checkSize: environment.checkSize, handlers });
+      const { checkSize, checksum } = environment;
+      return new NodeMachine(machine, clock, machineVersion, { checkSize, checksum, handlers });
     });
     const { clock, timers, id, requestLimits, stateMachine } = this.settings;
     const machine = stateMachine as NodeMachine;

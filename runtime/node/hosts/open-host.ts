@@ -149,6 +149,7 @@ export async function openHost(options: OpenHostOptions): Promise<RaftHost> {
     backgroundClock,
     transport,
     versions,
+    checksum: zlibChecksum,
     storage: new HostFiles({ ...location, identity, log }, register),
     quota: hostQuota(options.quotaBytes),
     onFailure: guardedCallback('onFailure', options.onFailure, onProblem),

@@ -3,6 +3,7 @@
  * so it needs no snapshots, sessions or watches of its own.
  */
 
+import type { Checksum } from '../../../generated/messages/byte-reader.ts';
 import { crc32 } from '../../raft/checksum.ts';
 import { CommandRefusedError } from '../../raft/errors.ts';
 import type { ReportProblem } from '../../raft/node-problem.ts';
@@ -29,6 +30,7 @@ const KEPT_DIGESTS = 1024;
 
 export interface MachineStoreDependencies {
   readonly later: (work: () => void) => void;
+  readonly checksum?: Checksum | undefined;
   readonly handlers: ReadonlyMap<string, Handler>;
   /** The active machine version. */
   readonly version: () => number;
@@ -42,7 +44,7 @@ export class MachineStore extends KeyValueMachine {
   #hasDiverged = false;
 
   constructor(dependencies: MachineStoreDependencies) {
-    super({ later: dependencies.later });
+    super({ later: dependencies.later, checksum: dependencies.checksum ?? crc32 });
     this.#dependencies = dependencies;
   }
 

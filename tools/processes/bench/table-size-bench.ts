@@ -50,12 +50,13 @@ async function benchOneHost(megabytes: number) {
     progress(`loading ${megabytes} MB into one host`);
     const empty = await host.settle();
     const loaded = await host.load(megabytes);
-    progress(`restarting with ${megabytes} MB`);
+    const { residentBytes, peakBytes, shards } = loaded;
+    const loadCpuMs = loaded.cpuMs - empty.cpuMs;
+    const cost = `${seconds(loadCpuMs)} of CPU time, ${memory(residentBytes, megabytes)} resident`;
+    progress(`restarting with ${megabytes} MB, which took ${cost}`);
     await host.kill();
     await host.start();
     const restarted = await host.settle();
-    const { residentBytes, peakBytes, shards } = loaded;
-    const loadCpuMs = loaded.cpuMs - empty.cpuMs;
     return { megabytes, shards, loadCpuMs, residentBytes, peakBytes, restartCpuMs: restarted.cpuMs };
   });
 }
@@ -91,10 +92,11 @@ async function benchSpreading(megabytes: number) {
   });
 }
 
+const seconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`;
+const memory = (bytes: number, megabytes: number) =>
+  `${Math.round(bytes / 1e6)} MB (${(bytes / 1e6 / megabytes).toFixed(2)} times the data)`;
+
 export function linesOfTableSize({ small, large, spread }: TableSizeFigures): readonly string[] {
-  const seconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`;
-  const memory = (bytes: number, megabytes: number) =>
-    `${Math.round(bytes / 1e6)} MB (${(bytes / 1e6 / megabytes).toFixed(2)} times the data)`;
   const line = ({ megabytes, shards, loadCpuMs, residentBytes, peakBytes, restartCpuMs }: typeof small) =>
     `${megabytes} MB in ${shards} shards: loading ${seconds(loadCpuMs)} of CPU time, restart ${seconds(restartCpuMs)}; ` +
     `resident memory ${memory(residentBytes, megabytes)}, peak ${memory(peakBytes, megabytes)}`;

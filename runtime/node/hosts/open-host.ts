@@ -19,6 +19,7 @@ import { HostedTables } from '../clients/hosted-tables.ts';
 import { ClientListener, clientPortOptions } from '../clients/open-client-port.ts';
 import { clusterIdOf } from '../cluster-id.ts';
 import { ClusterVersion, LATEST_CLUSTER_VERSION } from '../cluster-version.ts';
+import { warnOfFailure, warnOfProblem } from '../default-callbacks.ts';
 import { DiskRegister, type RegisteredProgress } from '../disks/disk-register.ts';
 import { addressOf } from '../endpoint.ts';
 import { readIdentity, settleIdentity } from '../identity-file.ts';
@@ -113,7 +114,7 @@ export async function openHost(options: OpenHostOptions): Promise<RaftHost> {
   const { id, dataDir, joinExisting = false } = options;
   checkDataDir(dataDir);
   const clusterId = clusterIdOf(`${clusterIdOf(options.clusterToken)}${CLUSTER_SUFFIX}`);
-  const onProblem = guardedCallback('onProblem', options.onProblem);
+  const onProblem = guardedCallback('onProblem', options.onProblem ?? warnOfProblem);
   const clients = options.clients == null ? null : new ClientListener(options.clients, onProblem);
   const clock = new HostClock(systemClock);
   const common = { clock, random: Math.random, onProblem };
@@ -152,7 +153,8 @@ export async function openHost(options: OpenHostOptions): Promise<RaftHost> {
     checksum: zlibChecksum,
     storage: new HostFiles({ ...location, identity, log }, register),
     quota: hostQuota(options.quotaBytes),
-    onFailure: guardedCallback('onFailure', options.onFailure, onProblem),
+    onFailure: guardedCallback('onFailure', options.onFailure ?? warnOfFailure, onProblem),
+    onGroupFailure: warnOfFailure,
     onSharedNode: (node) => void followDirectoryMembers(host, node),
     onClose: () => clients?.close(),
   });

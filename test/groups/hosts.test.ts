@@ -33,13 +33,9 @@ describe('three hosts', () => {
       ['a', 'b', 'c', 'd'].map((name) => hosts.group(name, { priorities: { h3: 1 } })),
     );
     for (const nodes of groups) await proposeText(first(nodes), 'before');
-    // An idle group can be quiesced before its leader has transferred to the preferred host by itself.
-    const leaderAfterTransfer = async (nodes: readonly RaftNode[]) => {
-      const leaders = nodes.filter((node) => node.id !== 'h3' && node.status().leaderId === node.id);
-      await Promise.allSettled(leaders.map((node) => node.transferLeadership('h3')));
-      return first(nodes).status().leaderId;
-    };
-    await expect.poll(() => Promise.all(groups.map(leaderAfterTransfer))).toEqual(groups.map(() => 'h3'));
+    await eventually('h3 leads all groups', () =>
+      groups.every((nodes) => first(nodes).status().leaderId === 'h3'),
+    );
 
     await hosts.stop('h3');
 

@@ -8,6 +8,7 @@ import type { ByteString } from '../../runtime/store/byte-string.ts';
 import { migrate } from '../../runtime/tables/migration.ts';
 import { ShardClient } from '../../runtime/tables/shard-client.ts';
 import { initializeShard, rowKey } from '../../runtime/tables/shard-state.ts';
+import { eventually } from '../process/eventually.ts';
 import { Journal } from '../process/opened-nodes.ts';
 import { leading, migrationOf, places, rowsIn, write } from './migrated-shards.ts';
 import { OpenedHosts } from './opened-hosts.ts';
@@ -33,17 +34,11 @@ async function openParts() {
     const stateMachine = name === 'h3' ? late : new Journal();
     return hosts.host(name).openGroup('first', { priorities: { h1: 1 }, stateMachine });
   };
-  const [leader, other, behind] = await Promise.all([open('h1'), open('h2'), open('h3')]);
+  const [leader, , behind] = await Promise.all([open('h1'), open('h2'), open('h3')]);
   const [second] = await hosts.group('second');
   if (second === undefined) throw new Error('h1 has not opened the second group.');
   await initializeShard(leader.sharedStore, places);
-  // An idle group can be quiesced before its leader has transferred to the preferred host by itself.
-  const leaderAfterTransfer = async () => {
-    const leaders = [other, behind].filter((node) => node.status().leaderId === node.id);
-    await Promise.allSettled(leaders.map((node) => node.transferLeadership('h1')));
-    return leader.status().leaderId;
-  };
-  await expect.poll(leaderAfterTransfer).toBe('h1');
+  await eventually('h1 leads', () => leader.status().leaderId === 'h1');
   return { leader, late, source: leader.sharedStore, behind: behind.sharedStore, target: second.sharedStore };
 }
 

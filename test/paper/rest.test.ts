@@ -28,6 +28,12 @@ describe('a leader', () => {
     expect(leaderMayRest(settled().step(transferTo('n2')).server, ids('n2', 'n3'))).toBe(false);
   });
 
+  test('does not rest while a voter of higher priority is connected (thesis §3.10)', () => {
+    const { server } = settled(undefined, { priorities: { n1: 1, n2: 1, n3: 2 } });
+
+    expect([leaderMayRest(server, ids('n2', 'n3')), leaderMayRest(server, ids('n2'))]).toEqual([false, true]);
+  });
+
   test('does not rest before it has applied its log (§5.3)', () => {
     expect(leaderMayRest(settled(undefined, { machineLags: true }).server, ids('n2', 'n3'))).toBe(false);
   });

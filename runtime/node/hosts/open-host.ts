@@ -74,7 +74,10 @@ export interface OpenHostOptions
    * call needs it. Until then, hosts can be rolled back to the previous release. Default: 0.
    */
   readonly machineVersionDelayMs?: number;
-  /** Called once if the host stops all its groups. The process should then exit with a non-zero code. */
+  /**
+   * Called once if the host stops all its groups. The process should then exit: with a non-zero code, unless
+   * the cause is a HostRemovedError.
+   */
   readonly onFailure?: (error: NodeStoppedError) => void;
 }
 

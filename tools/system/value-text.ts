@@ -1,5 +1,7 @@
 /** Formats plain data for reports and traces. JSON alone rejects a bigint, and empties maps and sets. */
 
+import { sourceOfValue } from './plain-data.ts';
+
 export function toJson(value: unknown): string {
   return JSON.stringify(value, (_key, part: unknown) => {
     if (typeof part === 'bigint') return `${part}n`;
@@ -11,5 +13,8 @@ export function toJson(value: unknown): string {
 export function textOfValue(value: unknown): string {
   if (typeof value !== 'object' || value === null) return String(value);
   if ('$opaque' in value) return `<${value.$opaque}>`;
-  return '$actor' in value ? `<actor ${value.$actor}>` : toJson(value);
+  if ('$actor' in value) return `<actor ${value.$actor}>`;
+  // JSON omits a field that is `undefined`, which may be the very cause of a violation.
+  const source = sourceOfValue(value);
+  return source.includes(': undefined') ? source : toJson(value);
 }

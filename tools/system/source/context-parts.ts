@@ -1,4 +1,4 @@
-/** Decides whether an object in a custom action or a promise may be a part of a context. */
+/** Decides whether an object in a custom action or a promise may be a part of a context or an event. */
 
 import { ts } from 'ts-morph';
 import {
@@ -27,11 +27,11 @@ export class ContextParts {
   readonly #syntax: Syntax;
   readonly #code: SystemCode;
   readonly #calls: readonly ts.CallExpression[];
-  /** True if any `params` are computed from the context. */
+  /** True if any `params` are computed from the context or the event. */
   readonly #isInParams: boolean;
 
   constructor(syntax: Syntax, code: SystemCode) {
-    const isContext = (node: ts.Node) => ts.isIdentifier(node) && node.text === 'context';
+    const isContext = (node: ts.Node) => ts.isIdentifier(node) && /^(context|event)$/.test(node.text);
     this.#syntax = syntax;
     this.#code = code;
     this.#calls = [...code.effect].filter(ts.isCallExpression);
@@ -41,15 +41,15 @@ export class ContextParts {
     );
   }
 
-  /** The names on the way from a context to the expression. Undefined if it leads to no part of a context. */
+  /** The names on the way to the expression, such as ['context', 'user']. Undefined for any other object. */
   pathOf(start: ts.Node, startDepth: number): readonly string[] | undefined {
     const seen = new Map<ts.Node, Set<number>>();
     const follow = ([written, depth]: Origin): readonly string[] | undefined => {
       if (written === undefined || seen.get(written)?.has(depth)) return undefined;
       seen.set(written, (seen.get(written) ?? new Set()).add(depth));
       const node = unwrapped(written);
-      if (this.#isRoot(node)) return [];
       const name = fieldNameOf(node);
+      if (this.#isRoot(node)) return [name ?? 'params'];
       const paths = this.#originsOf(node, Math.min(depth, maxDepth)).map(follow);
       const path = paths.find((each) => each !== undefined);
       return path && (name === undefined ? path : [...path, name]);
@@ -62,8 +62,8 @@ export class ContextParts {
     const syntax = this.#syntax;
     if (ts.isParameter(node))
       return this.#isInParams && this.#code.actions.has(node.parent) && node.parent.parameters[1] === node;
-    // The `input` of a promise is usually a part of the context.
-    if (!/^(context|input)$/.test(fieldNameOf(node) ?? '')) return false;
+    // The `input` of a promise is usually a part of the context, and `assign` may store a part of an event.
+    if (!/^(context|input|event)$/.test(fieldNameOf(node) ?? '')) return false;
     const owner = syntax.resolve(ts.isPropertyAccessExpression(node) ? node.expression : node.parent.parent);
     return ts.isParameter(owner) || calleeOf(owner) === 'getSnapshot';
   }

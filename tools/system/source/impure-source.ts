@@ -62,6 +62,20 @@ function changedBy(node: ts.Node): ts.Node | undefined {
   return mutators.test(calleeOf(node)) ? receiverOf(node) : undefined;
 }
 
+/** Unlike `set` and `remove`, which clients of databases have too, these are rarely anything but mutators. */
+const mergers = /^(merge|assign|extend|defaults)(In|Deep)?(With)?$/;
+const lodashMutators = /^((set|update)(With)?|unset|pull\w*|remove|fill|reverse)$/;
+
+/** The `target` of `merge(target, …);` and of other functions of packages that are known to change it. */
+function changedByPackage(syntax: Syntax, node: ts.Node): ts.Node | undefined {
+  if (!ts.isCallExpression(node)) return undefined;
+  const [name, origin] = [calleeOf(node), syntax.packageOf(node)];
+  if (origin === undefined) return undefined;
+  const isLodash = /^(lodash|underscore|es-toolkit)(?!\/fp)/.test(origin);
+  const isMutator = mergers.test(name) ? isLodash || isCommand(node) : isLodash && lodashMutators.test(name);
+  return isMutator ? node.arguments[0] : undefined;
+}
+
 /** The object that an expression is a part of: `a.b` for `a.b[0]` and for `a.b.find(…)`. */
 function ownerOf(written: ts.Node): ts.Node | undefined {
   const node = unwrapped(written);
@@ -74,17 +88,19 @@ function ownerOf(written: ts.Node): ts.Node | undefined {
 function rejectChangedContext(syntax: Syntax, code: SystemCode, isRead: (name: string) => boolean): void {
   const parts = new ContextParts(syntax, code);
   for (const node of code.effect) {
-    const changed = changedBy(node);
+    const merged = changedByPackage(syntax, node);
+    const changed = merged ?? changedBy(node);
     // Assigning to a local variable changes no object.
     if (changed === undefined || (ts.isIdentifier(changed) && !ts.isCallExpression(node))) continue;
     // An assignment changes the object around its target.
     const path = parts.pathOf(changed, ts.isCallExpression(node) ? 0 : -1);
     if (path === undefined) continue;
     // `Object.assign(form, …)` may change any field of the form, and its own name says nothing about those.
-    const isWhole = path.length === 0 || /^(Object|Reflect)\./.test(node.getText());
+    const isWhole = path.length === 1 || merged !== undefined || /^(Object|Reflect)\./.test(node.getText());
     if (!isWhole && !isRead(path.at(-1) as string)) continue;
+    const object = path[0] === 'event' ? 'an event, which a context may share,' : 'the context';
     throw new SystemMistake(
-      `${quote(node)} changes the context in place, in an action or a promise that is not run.`,
+      `${quote(node)} changes ${object} in place, in an action or a promise that is not run.`,
       returnNewValues,
     );
   }

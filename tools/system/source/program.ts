@@ -49,8 +49,10 @@ function createProject(own: ts.CompilerOptions): Project {
     if (found === undefined || isOfKit(found.resolvedFileName)) return undefined;
     return systemFiles.has(file) && found.resolvedFileName.includes('/node_modules/') ? undefined : found;
   };
+  // This option decides whether an optional field may be an explicit `undefined`.
+  const { exactOptionalPropertyTypes = false } = own;
   return new Project({
-    compilerOptions,
+    compilerOptions: { ...compilerOptions, exactOptionalPropertyTypes },
     skipAddingFilesFromTsConfig: true,
     resolutionHost: () => ({ resolveModuleNames: (names, file) => names.map((name) => resolve(name, file)) }),
   });

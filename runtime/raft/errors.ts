@@ -292,10 +292,9 @@ export class UnsupportedVersionError extends RaftError {
   ) {
     const older = lacking.filter(({ supported }) => supported > 0).map(({ id }) => id);
     const silent = lacking.filter(({ supported }) => supported === 0).map(({ id }) => id);
-    const steps = [
-      ...(older.length === 0 ? [] : [upgrade(older.join(', '))]),
-      ...(silent.length === 0 ? [] : [`start ${silent.join(', ')}, or remove it from the cluster`]),
-    ];
+    const steps: string[] = [];
+    if (older.length > 0) steps.push(upgrade(older.join(', ')));
+    if (silent.length > 0) steps.push(`start ${silent.join(', ')}, or remove it from the cluster`);
     const what = typeof needed === 'number' ? `version ${needed} of the data` : needed;
     super(`This needs ${what}, which all members must support. First ${steps.join('; ')}.`, {
       outcome: 'refused',

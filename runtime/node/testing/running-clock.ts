@@ -1,5 +1,5 @@
 /**
- * A virtual clock that runs by itself, up to ten times as fast as real time. It stands still while the
+ * A virtual clock that runs by itself, up to ten times as fast as real time. It pauses while the
  * process stalls, so a busy machine causes no elections and no timeouts.
  */
 

@@ -14,12 +14,13 @@ import {
   type Term,
 } from '../../generated/vocabulary.ts';
 import { type EffectHandlers, OrderedEffects } from '../../runtime/raft/effects/ordered-effects.ts';
+import { OrderedSaves } from '../../runtime/raft/effects/ordered-saves.ts';
 import { MemoryStorage } from '../../runtime/raft/storage/memory-storage.ts';
 import type { DiskImage } from '../../runtime/raft/storage/storage.ts';
-import { ownSnapshot } from '../../tools/cluster/explore/snapshot-writes.ts';
 import { type EffectReceiver, RunEffects } from '../../tools/cluster/search/run-effects.ts';
 import { SearchedDisk } from '../../tools/cluster/search/searched-disk.ts';
 import type { SearchedServer } from '../../tools/cluster/search/searched-server.ts';
+import { ownSnapshot } from '../../tools/cluster/search/snapshot-writes.ts';
 
 const peer = 'n2' as NodeId;
 const configuration = simpleConfiguration([peer]);
@@ -254,4 +255,27 @@ it('on a full disk, writes the same, and sends and drops the same messages', asy
   });
 
   await fc.assert(property, { numRuns: 300, seed: 12 });
+});
+
+it('first writes the term that only the snapshot remembers, as the runtime does (§7)', () => {
+  const model = new ModelDisk();
+  model.saveSnapshot(entryAt(4, 3 as Term));
+  const { batch, saved } = new OrderedSaves(model.disk.contents).next();
+
+  model.disk.crash(0, false);
+
+  expect(model.disk.orders).toEqual([{ kind: 'ballot', ballot: batch.termAndVote }]);
+  model.drain(false);
+  expect(model.output).toEqual([{ ...saved, currentTerm: 3 }]);
+});
+
+it('rejects a log start at an entry that it does not have', () => {
+  const model = new ModelDisk();
+
+  model.effects.saveLogStart(entryAt(3, 1 as Term), true);
+  model.drain(false);
+
+  expect(model.output).toEqual([
+    'It orders its disk to keep the entries after 3@1, an entry that the disk does not have.',
+  ]);
 });

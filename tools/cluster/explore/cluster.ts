@@ -1,17 +1,17 @@
 /** The servers of an exploration. */
 
 import type { LogEntry, LogIndex, NodeId, Term } from '../../../generated/vocabulary.ts';
-import type { DiskView } from '../../../spec/cluster-view.ts';
 import { simpleConfiguration } from '../../../spec/rules/membership.ts';
 import { maxStateLength } from '../../explore/packed-state.ts';
 import { Spending, unlimited } from '../../explore/spending.ts';
 import { StateSpace } from '../../explore/state-space.ts';
+import type { Sending } from '../search/run.ts';
+import { SearchedDisk } from '../search/searched-disk.ts';
+import { snapshotBytes } from '../search/snapshot-writes.ts';
 import { allowances, type Bounds, limitsOf } from './bounds.ts';
 import { type History, noHistory } from './history.ts';
 import type { LocalState } from './local-state.ts';
 import { unstarted } from './local-step.ts';
-import { emptyLogStart, type Sending } from './ordered-writes.ts';
-import { snapshotBytes } from './snapshot-writes.ts';
 
 const faults = {
   drop: allowances.indexOf('drops'),
@@ -54,7 +54,7 @@ export class Cluster extends StateSpace<LocalState, Sending, History> {
     const images = diskImages(this.servers, disks);
     return this.servers.map((id, index) => {
       const configuration = index < voters ? first : none;
-      return unstarted(id, { configuration, ...limits }, images[index] as DiskView);
+      return unstarted(id, { configuration, ...limits }, images[index] as SearchedDisk);
     });
   }
 }
@@ -65,17 +65,19 @@ const smallWindow = { maxInFlightMessages: 2, maxInFlightBytes: 1024, maxUncommi
 /** High limits, so that snapshots are only taken on request. */
 const noAutomaticCompaction = { maxEntries: 1000, maxBytes: 1_000_000 };
 
-function diskImages(servers: readonly NodeId[], disks: readonly (readonly number[])[]): readonly DiskView[] {
+function diskImages(
+  servers: readonly NodeId[],
+  disks: readonly (readonly number[])[],
+): readonly SearchedDisk[] {
   const currentTerm = Math.max(0, ...disks.flat()) as Term;
   const leader =
     currentTerm === 0 ? undefined : servers[disks.findIndex((terms) => terms.includes(currentTerm))];
-  return servers.map((_, index) => ({
-    currentTerm,
-    votedFor: leader ?? null,
-    snapshot: null,
-    logStart: emptyLogStart,
-    log: (disks[index] ?? []).map((term, before) => noop(before + 1, term)),
-  }));
+  return servers.map((_, index) => {
+    const disk = new SearchedDisk();
+    disk.logAtCrash = (disks[index] ?? []).map((term, before) => noop(before + 1, term));
+    disk.contents = { ...disk.contents, currentTerm, votedFor: leader ?? null, log: disk.logAtCrash };
+    return disk;
+  });
 }
 
 const noop = (index: number, term: number): LogEntry => ({

@@ -25,7 +25,6 @@ import {
   type LocalEvent,
   type LocalState,
 } from './local-state.ts';
-import { unsyncedCount } from './ordered-writes.ts';
 
 export interface EnabledEvent {
   readonly localEvent: LocalEvent;
@@ -160,7 +159,7 @@ function enabledTimeouts({ timers, server }: LocalState, bounds: Bounds): readon
  */
 function enabledCrashes(local: LocalState): readonly EnabledEvent[] {
   const snapshots = hasSnapshotUnderWay(local) ? [false, true] : [false];
-  return Array.from({ length: unsyncedCount(local.writes) + 1 }, (_, keptCount) =>
+  return Array.from({ length: local.disk.underWay + 1 }, (_, keptCount) =>
     snapshots.map((hasSnapshot) => enabled({ type: 'Crashed', keptCount, hasSnapshot }, 'restarts')),
   ).flat();
 }

@@ -8,11 +8,11 @@ import { type ExploreOptions, explore as exploreSystem } from '../../explore/exp
 import { Judgement } from '../../explore/judgement.ts';
 import type { SearchModel } from '../../explore/successors.ts';
 import { collisionProbability } from '../../explore/visited-states.ts';
+import type { Sending } from '../search/run.ts';
 import { type Bounds, checkBounds } from './bounds.ts';
 import { Cluster } from './cluster.ts';
 import type { TakenStep } from './history.ts';
 import type { LocalEvent, LocalState } from './local-state.ts';
-import type { Sending } from './ordered-writes.ts';
 import { ServerBehaviour } from './server-behaviour.ts';
 import { ServerJudge } from './server-judge.ts';
 import { counterexampleOf, linesOfTrace } from './trace.ts';

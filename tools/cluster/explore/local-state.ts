@@ -2,16 +2,18 @@
 
 import type { Server, Timeout, TimerName } from '../../../generated/server/role.ts';
 import type { Answer, Configuration, LogEntry, ServerEvent } from '../../../generated/vocabulary.ts';
-import { isWriting, type OrderedWrites, type Sending } from './ordered-writes.ts';
-import type { SnapshotWrite } from './snapshot-writes.ts';
+import type { Sending } from '../search/run.ts';
+import type { SearchedDisk } from '../search/searched-disk.ts';
+
+/** A disk as plain data, which can be compared and renamed. `underWay` counts only records, not messages. */
+export type LocalDisk = Readonly<Pick<SearchedDisk, 'contents' | 'orders' | 'underWay' | 'snapshot'>>;
 
 /** Immutable. */
 export interface LocalState {
   readonly running: boolean;
   /** The server's state. While it is down, this is the state that it would restart with. */
   readonly server: Readonly<Server>;
-  readonly writes: OrderedWrites;
-  readonly snapshotWrite: SnapshotWrite | null;
+  readonly disk: LocalDisk;
   /** Sorted. */
   readonly timers: readonly TimerName[];
   /** The configuration that the server gets at each start. */
@@ -60,11 +62,11 @@ export interface LocalStep {
 }
 
 /** True if a write is in progress. */
-export const hasWriteUnderWay = ({ writes }: LocalState) => isWriting(writes);
+export const hasWriteUnderWay = ({ disk }: LocalState) => disk.underWay > 0;
 
 /** True if the state machine has entries to apply. */
 export const isApplying = ({ running, server }: LocalState) =>
   running && server.lastApplied < server.applyingIndex;
 
 /** True if a snapshot is complete, but not yet durable. */
-export const hasSnapshotUnderWay = ({ snapshotWrite }: LocalState) => snapshotWrite?.isWhole === true;
+export const hasSnapshotUnderWay = ({ disk }: LocalState) => disk.snapshot?.isWhole === true;

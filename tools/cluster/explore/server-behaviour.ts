@@ -4,6 +4,7 @@ import type { ServerCore } from '../../../runtime/raft/server-core.ts';
 import type { Behaviour, EnabledEvent, Pace, SlowerPace } from '../../explore/behaviour.ts';
 import { canonicalForm } from '../../explore/canonical-form.ts';
 import { unlimited } from '../../explore/spending.ts';
+import type { Sending } from '../search/run.ts';
 import { quick, slowDisk, slowMachine, stepsOf } from './action-steps.ts';
 import { type Allowance, allowances, type Bounds } from './bounds.ts';
 import type { Cluster } from './cluster.ts';
@@ -11,7 +12,6 @@ import { enabledEventsOf } from './enabled-events.ts';
 import type { TakenStep } from './history.ts';
 import type { LocalEvent, LocalState, LocalStep } from './local-state.ts';
 import { localStep } from './local-step.ts';
-import type { Sending } from './ordered-writes.ts';
 
 const slowWrite = allowances.indexOf('slowWrites');
 const slowApply = allowances.indexOf('slowApplies');

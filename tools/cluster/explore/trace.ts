@@ -8,12 +8,12 @@ import type { Counterexample as FoundRun } from '../../explore/retrace.ts';
 import type { Move } from '../../explore/successors.ts';
 import { toBase64 } from '../../trace/base64.ts';
 import { formatConfiguration, formatEvent, formatMessage } from '../../trace/format-message.ts';
+import type { Sending } from '../search/run.ts';
 import type { Bounds } from './bounds.ts';
 import { Cluster } from './cluster.ts';
 import type { TakenStep } from './history.ts';
 import type { LocalEvent, LocalState, LocalStep } from './local-state.ts';
 import { localStep } from './local-step.ts';
-import type { Sending } from './ordered-writes.ts';
 
 /** One action of a run. */
 export interface TraceStep {

@@ -19,14 +19,14 @@ import type { Cluster } from './cluster.ts';
 import type { TakenStep } from './history.ts';
 import type { LocalState } from './local-state.ts';
 
-export function viewOf({ running, server, writes }: LocalState): ServerView {
-  return { running, role: server.role, state: server, disk: writes.disk };
+export function viewOf({ running, server, disk }: LocalState): ServerView {
+  return { running, role: server.role, state: server, disk: disk.contents };
 }
 
-export function previousViewOf({ running, server, writes }: LocalState): PreviousView {
+export function previousViewOf({ running, server, disk }: LocalState): PreviousView {
   const { role, currentTerm, votedFor, leaderId, commitIndex, lastApplied, applyingIndex, logStart, log } =
     server;
-  const { currentTerm: diskTerm, votedFor: diskVote } = writes.disk;
+  const { currentTerm: diskTerm, votedFor: diskVote } = disk.contents;
   return {
     running,
     role,
@@ -112,13 +112,13 @@ export function votesIn(
  * The fields of other servers that an invariant may read when it checks a step. Invariant results are cached
  * by the values of these fields.
  */
-function comparedPart({ running, server, writes }: LocalState): ServerView {
+function comparedPart({ running, server, disk }: LocalState): ServerView {
   const { id, currentTerm, logStart, log, configuration, configurations } = server;
   const followers = new Map(
     [...server.followers].map(([other, { matchIndex }]) => [other, guarded({ matchIndex })]),
   );
   const state = guarded({ id, currentTerm, logStart, log, configuration, configurations, followers });
-  return { running, role: server.role, state: state as ServerView['state'], disk: writes.disk };
+  return { running, role: server.role, state: state as ServerView['state'], disk: disk.contents };
 }
 
 function guarded(part: object): object {

@@ -14,12 +14,12 @@ import type {
 } from '../../../generated/vocabulary.ts';
 import { lastIndexOf } from '../../../spec/cluster-view.ts';
 import type { SeededRandom } from '../../explore/seeded-random.ts';
-import { ownSnapshot, snapshotBytes } from '../explore/snapshot-writes.ts';
 import type { Invention, RejectionType, ServerAction } from './actions.ts';
 import { indexOfServer } from './cluster-settings.ts';
 import type { Run, Sending } from './run.ts';
 import { leads } from './safety-checker.ts';
 import type { SearchedServer } from './searched-server.ts';
+import { ownSnapshot, snapshotBytes } from './snapshot-writes.ts';
 
 const rejectionTypes: readonly RejectionType[] = [
   'PreVoteResponse',

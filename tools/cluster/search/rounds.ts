@@ -5,10 +5,10 @@
 
 import { eventFields } from '../../../generated/event-fields.ts';
 import type { SeededRandom } from '../../explore/seeded-random.ts';
-import { snapshotBytes } from '../explore/snapshot-writes.ts';
 import { type ClusterSettings, nameOfServer, TIMEOUT_MS } from './cluster-settings.ts';
 import { optionalKinds, usualKinds } from './drawn-events.ts';
 import type { EventMix } from './phases.ts';
+import { snapshotBytes } from './snapshot-writes.ts';
 
 export interface Round {
   readonly settings: ClusterSettings;

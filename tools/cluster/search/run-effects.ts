@@ -9,18 +9,17 @@ import type {
   SnapshotMetadata,
 } from '../../../generated/vocabulary.ts';
 import { numberInAll } from '../all-branches.ts';
-import { reasonsToHalt } from '../explore/local-step.ts';
-import {
-  filledPiece,
-  ownSnapshot,
-  type SnapshotWrite,
-  wholeSnapshot,
-  withPiece,
-} from '../explore/snapshot-writes.ts';
 import { serverTimers } from './cluster-settings.ts';
 import type { SearchedServer } from './searched-server.ts';
+import { filledPiece, ownSnapshot, type SnapshotWrite, wholeSnapshot, withPiece } from './snapshot-writes.ts';
 
 const timerIndexes: ReadonlyMap<string, number> = new Map(serverTimers.map((name, index) => [name, index]));
+
+/** Halt reasons without an entry here are reported by name. */
+const reasonsToHalt: Readonly<Partial<Record<Parameters<StepEffects['halt']>[0], string>>> = {
+  TwoLeadersInOneTerm: 'It halts, because it hears of two leaders in one term.',
+  CommittedEntryContradicted: 'It halts, because a leader sends another entry than the one committed here.',
+};
 
 /** The run in which a server steps. */
 export interface EffectReceiver {

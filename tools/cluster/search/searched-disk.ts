@@ -1,6 +1,6 @@
 /**
- * The disk model of the search, with its queued writes and the messages that wait for them. The ordering is
- * that of runtime/raft/effects/ordered-effects.ts.
+ * The disk model of the search and the explorer, with its queued writes and the messages that wait for them.
+ * The ordering is that of runtime/raft/effects/ordered-effects.ts.
  */
 
 import {
@@ -15,7 +15,7 @@ import {
 } from '../../../generated/vocabulary.ts';
 import { type DiskView, survivingLog, termIn } from '../../../spec/cluster-view.ts';
 import type { QueuedEffect } from '../../../spec/lemmas/step.ts';
-import { type SnapshotWrite, withSnapshot } from '../explore/snapshot-writes.ts';
+import { type SnapshotWrite, withSnapshot } from './snapshot-writes.ts';
 
 const emptyDisk: DiskView = {
   currentTerm: 0 as Term,

@@ -1,4 +1,5 @@
 /** The history of which keys changed at which revision, used by compactions and watchers. */
+import type { ByteString } from './byte-string.ts';
 import type { KeyRecord } from './key-record.ts';
 import type { ListedChange } from './listed-revisions.ts';
 
@@ -13,8 +14,7 @@ const START_CHANGES = 4;
 export interface ChangeBlock {
   /** No change in this block is earlier. */
   readonly firstRevision: number;
-  /** The keys of the changes. */
-  records: KeyRecord[];
+  keys: ByteString[];
   /** Two numbers per change, in a growing typed array that the garbage collector need not scan. */
   numbers: Float64Array;
   /** True if the revisions are in ascending order. Otherwise the block is sorted when it is first read. */
@@ -24,20 +24,24 @@ export interface ChangeBlock {
 
 export function newChangeBlock(firstRevision: number, isOrdered: boolean): ChangeBlock {
   const numbers = new Float64Array(CHANGE_NUMBERS * START_CHANGES);
-  return { firstRevision, records: [], numbers, isOrdered, next: undefined };
+  return { firstRevision, keys: [], numbers, isOrdered, next: undefined };
 }
 
 /** @param revision Negative for a deletion. */
-export function addChange(block: ChangeBlock, record: KeyRecord, revision: number): void {
-  const at = block.records.length * CHANGE_NUMBERS;
+export function addChange(
+  block: ChangeBlock,
+  { key, older }: Pick<KeyRecord, 'key' | 'older'>,
+  revision: number,
+): void {
+  const at = block.keys.length * CHANGE_NUMBERS;
   if (at === block.numbers.length) {
     const full = block.numbers;
     block.numbers = new Float64Array(4 * full.length);
     block.numbers.set(full);
   }
   block.numbers[at] = revision;
-  block.numbers[at + 1] = record.older;
-  block.records.push(record);
+  block.numbers[at + 1] = older;
+  block.keys.push(key);
 }
 
 /**
@@ -57,7 +61,7 @@ export class ChangeHistory {
    * @param compacted The changes of the compacted revision, which precede the others.
    */
   constructor(blocks: ChangeBlock[] = [], compacted = newChangeBlock(0, true)) {
-    const { length } = compacted.records;
+    const { length } = compacted.keys;
     if (blocks.length === 0 || length > 0) blocks.unshift(compacted);
     this.#blocks = blocks;
     for (const [at, block] of blocks.entries()) block.next = blocks[at + 1];
@@ -67,7 +71,7 @@ export class ChangeHistory {
   /** Records a change. The version that it replaces, if any, must already be `record.older`. */
   add(record: KeyRecord, revision: number, isDeletion: boolean): void {
     let block = this.#blocks.at(-1) as ChangeBlock;
-    if (block.records.length >= BLOCK_CHANGES) {
+    if (block.keys.length >= BLOCK_CHANGES) {
       block.next = newChangeBlock(revision, true);
       block = block.next;
       this.#blocks.push(block);
@@ -101,7 +105,7 @@ export class ChangeHistory {
 
   #dropBefore(revision: number): void {
     for (let first = this.#blocks[0]; first !== undefined && first !== this.#next.block; ) {
-      if (revisionAt(first, first.records.length - 1) >= revision) return;
+      if (revisionAt(first, first.keys.length - 1) >= revision) return;
       this.#blocks.shift();
       first = this.#blocks[0];
     }
@@ -125,18 +129,18 @@ export class ChangeCursor {
   /** The revision of the current change, or Infinity if there is none yet. */
   get revision(): number {
     const { next } = this.#block;
-    if (this.#at === this.#block.records.length && next !== undefined) {
+    if (this.#at === this.#block.keys.length && next !== undefined) {
       this.#block = next;
       this.#at = 0;
     }
-    if (this.#at === this.#block.records.length) return Number.POSITIVE_INFINITY;
+    if (this.#at === this.#block.keys.length) return Number.POSITIVE_INFINITY;
     ensureSorted(this.#block);
     return revisionAt(this.#block, this.#at);
   }
 
   /** The key of the current change. Read `revision` first, which must be finite. */
-  get record(): KeyRecord {
-    return this.#block.records[this.#at] as KeyRecord;
+  get key(): ByteString {
+    return this.#block.keys[this.#at] as ByteString;
   }
 
   /** The row of the version that the current change replaced, or 0 if the key was new. */
@@ -156,7 +160,7 @@ export class ChangeCursor {
   skipBefore(revision: number): number {
     ensureSorted(this.#block);
     this.#at = 0;
-    for (let high = this.#block.records.length; this.#at < high; ) {
+    for (let high = this.#block.keys.length; this.#at < high; ) {
       const middle = (this.#at + high) >>> 1;
       if (revisionAt(this.#block, middle) < revision) this.#at = middle + 1;
       else high = middle;
@@ -173,7 +177,7 @@ export function reorderChanges(block: ChangeBlock, revision: number, list: reado
   const cursor = new ChangeCursor(block);
   const start = cursor.skipBefore(revision);
   if (cursor.skipBefore(revision + 1) !== start + list.length) return false;
-  const records = block.records.slice(start, start + list.length);
+  const keys = block.keys.slice(start, start + list.length);
   const numbers = block.numbers.slice(CHANGE_NUMBERS * start, CHANGE_NUMBERS * (start + list.length));
   // The sort is stable, so several changes of one key keep their order, as they do in the block.
   const inKeyOrder = list.map((change, at) => ({ change, to: start + at }));
@@ -181,10 +185,10 @@ export function reorderChanges(block: ChangeBlock, revision: number, list: reado
     one.key < other.key ? -1 : +(one.key > other.key),
   );
   for (const [from, { change, to }] of inKeyOrder.entries()) {
-    const record = records[from] as KeyRecord;
+    const key = keys[from] as ByteString;
     const moved = numbers.subarray(CHANGE_NUMBERS * from, CHANGE_NUMBERS * (from + 1));
-    if (record.key !== change.key || moved[0] !== (change.isDeletion ? -revision : revision)) return false;
-    block.records[to] = record;
+    if (key !== change.key || moved[0] !== (change.isDeletion ? -revision : revision)) return false;
+    block.keys[to] = key;
     block.numbers.set(moved, CHANGE_NUMBERS * to);
   }
   return true;
@@ -195,10 +199,10 @@ const revisionAt = (block: ChangeBlock, at: number) => Math.abs(block.numbers[CH
 /** Sorts a block by revision. Changes of the same revision stay in key order. */
 function ensureSorted(block: ChangeBlock): void {
   if (block.isOrdered) return;
-  const { records, numbers } = block;
-  const order = records.map((_, at) => at);
+  const { keys, numbers } = block;
+  const order = keys.map((_, at) => at);
   order.sort((one, other) => revisionAt(block, one) - revisionAt(block, other));
-  block.records = order.map((at) => records[at] as KeyRecord);
+  block.keys = order.map((at) => keys[at] as ByteString);
   block.numbers = new Float64Array(numbers.length);
   for (const [to, at] of order.entries()) {
     block.numbers[CHANGE_NUMBERS * to] = numbers[CHANGE_NUMBERS * at] as number;

@@ -5,8 +5,7 @@
 
 import type { ByteString } from './byte-string.ts';
 import type { ChangeCursor, ChangeHistory } from './change-history.ts';
-import { type KeyRecord, type KeyVersion, newRecord } from './key-record.ts';
-import type { KeyTable } from './key-table.ts';
+import type { KeyRecord, KeyRecords, KeyVersion } from './key-record.ts';
 import type { LeaseTable } from './lease-table.ts';
 import type { ListedRevisions } from './listed-revisions.ts';
 import type { OlderValues } from './older-value-mover.ts';
@@ -42,7 +41,7 @@ export class KeyValueStore {
   #keyBytes: number;
   /** The memory of deleted keys, excluding those from a restored snapshot. */
   #deletedKeyBytes = 0;
-  readonly #records: KeyTable<KeyRecord>;
+  readonly #records: KeyRecords;
   readonly #live: OrderedKeys;
   readonly #deleted: OrderedKeys;
   readonly #changes: ChangeHistory;
@@ -298,8 +297,9 @@ export class KeyValueStore {
   }
 
   /** The version of a key that was put at exactly this revision; undefined if it has been compacted. */
-  putAt(record: KeyRecord, revision: number): KeyVersion | undefined {
-    return putAt(this.#older, record, revision);
+  putAt(key: ByteString, revision: number): KeyVersion | undefined {
+    const record = this.#records.get(key);
+    return record === undefined ? undefined : putAt(this.#older, record, revision);
   }
 
   /** The versions of a key that are readable between the compacted and the latest revision of `readView`. */
@@ -333,33 +333,28 @@ export class KeyValueStore {
     const known = this.#records.get(key);
     const record = known ?? this.#addKey(key);
     if (known !== undefined) this.#supersede(record);
-    if (record.version === 0) {
+    const { createRevision, version } = record;
+    if (version === 0) {
       if (known !== undefined) this.#forgetDeletion(key);
-      this.#live.insert(key);
-      record.createRevision = revision;
+      this.#live.insert(record.key);
     }
     this.#changes.add(record, revision, false);
     this.listed.onChange(key, revision);
-    record.modRevision = revision;
-    record.version += 1;
+    record.setVersion(revision, version === 0 ? revision : createRevision, version + 1);
     return record;
   }
 
   #addKey(key: ByteString): KeyRecord {
-    const record = newRecord(key);
-    this.#records.set(key, record);
     this.#versionCount += 1;
     this.#keyBytes += key.length + KEY_BYTES;
-    return record;
+    return this.#records.add(key);
   }
 
   #markDeleted(record: KeyRecord, revision: number): void {
     this.#supersede(record);
     this.#changes.add(record, revision, true);
     this.listed.onChange(record.key, revision);
-    record.modRevision = revision;
-    record.createRevision = 0;
-    record.version = 0;
+    record.setVersion(revision, 0, 0);
     this.#setLease(record, 0n);
     this.#deleted.insert(record.key);
     this.#deletedKeyBytes += record.key.length + KEY_BYTES + VERSION_BYTES;
@@ -374,13 +369,13 @@ export class KeyValueStore {
     if (record.lease === lease) return;
     if (record.lease !== 0n) this.leases.detach(record.key, record.lease);
     if (lease !== 0n) this.leases.attach(record.key, lease);
-    record.lease = lease;
+    record.setLease(lease);
   }
 
   /** Moves the latest version, with its value, to the old versions. */
   #supersede(record: KeyRecord): void {
     this.#older.add(record);
-    this.#arena.handOver(record, record.older);
+    this.#arena.handOver(record);
     this.#versionCount += 1;
   }
 
@@ -392,14 +387,16 @@ export class KeyValueStore {
   }
 
   /** Frees a compacted tombstone, and the key too unless it has been put again. */
-  #freeDeletion({ record, revision }: ChangeCursor): void {
+  #freeDeletion({ key, revision }: ChangeCursor): void {
+    const record = this.#records.get(key);
+    if (record === undefined) return;
     if (record.modRevision > revision) {
       const row = this.#older.lastUpTo(record, revision);
       if (this.#older.read(row)?.version === 0) this.#free(row);
-    } else if (record.version === 0 && this.#records.get(record.key) === record) {
-      this.#records.delete(record.key);
-      this.#forgetDeletion(record.key);
-      this.#keyBytes -= record.key.length + KEY_BYTES;
+    } else if (record.version === 0) {
+      this.#records.remove(record);
+      this.#forgetDeletion(key);
+      this.#keyBytes -= key.length + KEY_BYTES;
       this.#versionCount -= 1;
     }
   }

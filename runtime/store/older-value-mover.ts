@@ -5,7 +5,6 @@
  */
 import type { ByteString } from './byte-string.ts';
 import type { ChangeCursor } from './change-history.ts';
-import type { KeyRecord } from './key-record.ts';
 import { OlderValueWriter, type ValueDisk, type VersionValues } from './older-value-writer.ts';
 import { byKey, sortInSlices } from './sort-in-slices.ts';
 import { type Steps, WorkMeter } from './work-meter.ts';
@@ -104,7 +103,7 @@ export class OlderValueMover {
     const { older, changesAfter, lastRevision } = this.#values;
     const keys: ByteString[] = [];
     const rows: number[][] = [];
-    const groups = new Map<KeyRecord, number[]>();
+    const groups = new Map<ByteString, number[]>();
     const last = lastRevision();
     let through = this.#movedThrough;
     let bytes = 0;
@@ -116,16 +115,16 @@ export class OlderValueMover {
       const length = older.memoryOf(change.row);
       if (length === 0) continue;
       bytes += length;
-      const group = groups.get(change.record);
+      const group = groups.get(change.key);
       if (group !== undefined) {
         group.push(change.row);
         continue;
       }
       if (groups.size === GROUPED_KEYS) groups.clear();
       const started = [change.row];
-      groups.set(change.record, started);
+      groups.set(change.key, started);
       rows.push(started);
-      keys.push(change.record.key);
+      keys.push(change.key);
     }
     return { keys, rows, through };
   }

@@ -4,7 +4,7 @@
  */
 import { DiskValues } from './disk-values.ts';
 import type { KeyRecord, KeyVersion } from './key-record.ts';
-import type { ValueLocation, ValueOwner } from './value-arena.ts';
+import type { StoredValue, ValueLocation } from './value-arena.ts';
 
 const BLOCK_ROWS = 1024;
 
@@ -79,8 +79,7 @@ export class OlderVersions {
     }
     block.used += 1;
     this.#count += 1;
-    record.older = row;
-    record.olderCount = (record.olderCount + 1) | 0;
+    record.addOlder(row);
   }
 
   /** A copy of the version in a row; undefined if it was freed, or if the row is 0. */
@@ -93,7 +92,6 @@ export class OlderVersions {
     const { doubles, integers, chunks, leases } = block;
     return {
       chunk: chunks[at],
-      slot: 0,
       offset: integers[2 * (start + VALUE_SPAN)] as number,
       length: integers[2 * (start + VALUE_SPAN) + 1] as number,
       modRevision,
@@ -128,7 +126,7 @@ export class OlderVersions {
   }
 
   /** Records the new location of a value. */
-  move(row: number, { chunk, offset }: Pick<ValueOwner, 'chunk' | 'offset'>): void {
+  move(row: number, { chunk, offset }: Pick<StoredValue, 'chunk' | 'offset'>): void {
     const block = this.#blockOf(row) as Block;
     const at = row % BLOCK_ROWS;
     block.chunks[at] = chunk;

@@ -171,7 +171,7 @@ function* writeChanges({ sections, store }: SnapshotState, revision: number): Ge
   sections.integer(revision);
   for (const changes = store.changesFrom(revision); changes.revision === revision; changes.advance()) {
     sections.byte(changes.isDeletion ? ITEM.listedDeletion : ITEM.listedPut);
-    sections.key(changes.record.key);
+    sections.key(changes.key);
     while (sections.isFull) yield;
   }
 }

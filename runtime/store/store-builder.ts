@@ -7,7 +7,7 @@ import {
   newChangeBlock,
   reorderChanges,
 } from './change-history.ts';
-import { type KeyRecord, newRecord } from './key-record.ts';
+import type { KeyRecord } from './key-record.ts';
 import { KEY_BYTES, KeyValueStore } from './key-value-store.ts';
 import type { LeaseTable } from './lease-table.ts';
 import { type ListedChange, ListedRevisions } from './listed-revisions.ts';
@@ -58,25 +58,22 @@ export class StoreBuilder {
   /** Begins a key, which must come after all others. At least one version must follow, oldest first. */
   key(key: ByteString): void {
     this.#endKey();
-    this.#record = newRecord(key);
-    this.#contents.records.set(key, this.#record);
+    this.#record = this.#contents.records.add(key);
     this.#contents.keyBytes += key.length + KEY_BYTES;
   }
 
   /** @param value Copied. */
   version(version: Version, lease: bigint, value: Uint8Array): void {
     const record = this.#next(version.modRevision, false);
-    record.lease = lease;
-    record.createRevision = version.createRevision;
-    record.version = version.version;
+    record.setVersion(version.modRevision, version.createRevision, version.version);
+    record.setLease(lease);
     this.#contents.arena.assign(record, value);
   }
 
   deletion(modRevision: number): void {
     const record = this.#next(modRevision, true);
-    record.createRevision = 0;
-    record.version = 0;
-    record.lease = 0n;
+    record.setVersion(modRevision, 0, 0);
+    record.setLease(0n);
   }
 
   /**
@@ -88,13 +85,12 @@ export class StoreBuilder {
     this.#listed.push(revision);
     if (revision > this.#contents.compactRevision)
       return reorderChanges(this.#blockOf(revision), revision, changes);
-    const unlisted = new Set(this.#compacted.records);
+    const unlisted = new Set(this.#compacted.keys);
     this.#compacted = newChangeBlock(revision, true);
     for (const { key, isDeletion } of changes) {
-      // A key that this revision deleted is gone from the store. Its event needs only the key.
-      const record = this.#contents.records.get(key) ?? newRecord(key);
-      if (!isDeletion) unlisted.delete(record);
-      addChange(this.#compacted, record, isDeletion ? -revision : revision);
+      if (!isDeletion) unlisted.delete(key);
+      // The versions that the compacted revision replaced are not in a snapshot.
+      addChange(this.#compacted, { key, older: 0 }, isDeletion ? -revision : revision);
     }
     return unlisted.size === 0;
   }
@@ -119,11 +115,10 @@ export class StoreBuilder {
     const record = this.#record as KeyRecord;
     if (record.modRevision > 0) {
       this.#contents.older.add(record);
-      this.#contents.arena.handOver(record, record.older);
+      this.#contents.arena.handOver(record);
       this.#mover?.advance();
     }
     if (modRevision >= this.#contents.compactRevision) this.#addChange(record, modRevision, isDeletion);
-    record.modRevision = modRevision;
     this.#contents.versionCount += 1;
     return record;
   }

@@ -1,7 +1,6 @@
 /** The contents of a store: empty, or from a snapshot. */
 import { ChangeHistory } from './change-history.ts';
-import type { KeyRecord } from './key-record.ts';
-import { KeyTable } from './key-table.ts';
+import { KeyRecords } from './key-record.ts';
 import { LeaseTable } from './lease-table.ts';
 import { ListedRevisions } from './listed-revisions.ts';
 import { OlderVersions } from './older-versions.ts';
@@ -15,7 +14,7 @@ export interface StoreContents {
   compactRevision: number;
   versionCount: number;
   keyBytes: number;
-  readonly records: KeyTable<KeyRecord>;
+  readonly records: KeyRecords;
   readonly live: OrderedKeys;
   /** Deleted keys that still have versions. */
   readonly deleted: OrderedKeys;
@@ -32,20 +31,21 @@ export interface StoreContents {
 }
 
 export function emptyContents(): StoreContents {
+  const records = new KeyRecords();
   const older = new OlderVersions();
   return {
     revision: 1,
     compactRevision: -1,
     versionCount: 0,
     keyBytes: 0,
-    records: new KeyTable<KeyRecord>(),
+    records,
     live: new OrderedKeys(),
     deleted: new OrderedKeys(),
     changes: new ChangeHistory(),
     listed: new ListedRevisions(),
     hasCompactedChanges: true,
     older,
-    arena: new ValueArena(older),
+    arena: new ValueArena(records, older),
     leases: new LeaseTable(),
   };
 }

@@ -1,6 +1,7 @@
 /** The arena that stores values. Those of old versions may be spilled to disk. */
 import { BrokenInvariantError } from '../raft/errors.ts';
 import { DiskValues } from './disk-values.ts';
+import type { KeyRecord, KeyRecords } from './key-record.ts';
 import type { OlderVersions } from './older-versions.ts';
 
 const CHUNK_BYTES = 32 * 1024;
@@ -28,10 +29,10 @@ export interface Chunk {
   /** The number of bytes that have an owner. Invariant: 0 <= live <= used. */
   live: number;
   /**
-   * The owner of each value: an object, or the row of an old version. Some values may since have been moved
-   * or freed.
+   * The owner of each value: a row of OlderVersions, or the complement (`~row`) of a row of KeyRecords. Some
+   * values may since have been moved or freed, and their rows reused.
    */
-  readonly owners: (ValueOwner | number)[];
+  readonly owners: number[];
   /** How many owners the evacuation has processed, or undefined if the chunk is not being evacuated. */
   evacuated: number | undefined;
   /** Whether views of the bytes may exist. They must never change, so such a chunk is not recycled. */
@@ -40,13 +41,11 @@ export interface Chunk {
 
 export type ValueLocation = Chunk | DiskValues;
 
-/** The owner of a value in the arena. Only the arena changes these fields. */
-export interface ValueOwner {
-  chunk: ValueLocation | undefined;
-  /** The index in the chunk's `owners`. */
-  slot: number;
-  offset: number;
-  length: number;
+/** Where a value is. An empty value has no chunk. */
+export interface StoredValue {
+  readonly chunk: ValueLocation | undefined;
+  readonly offset: number;
+  readonly length: number;
 }
 
 /**
@@ -55,6 +54,7 @@ export interface ValueOwner {
  * evacuated incrementally, so the arena uses at most about twice the size of the values.
  */
 export class ValueArena {
+  readonly #records: KeyRecords;
   readonly #older: OlderVersions;
   #heldBytes = 0;
   #liveBytes = 0;
@@ -74,7 +74,8 @@ export class ValueArena {
    */
   isMovingToDisk = false;
 
-  constructor(older: OlderVersions) {
+  constructor(records: KeyRecords, older: OlderVersions) {
+    this.#records = records;
     this.#older = older;
   }
 
@@ -98,33 +99,32 @@ export class ValueArena {
     return this.#diskBytes;
   }
 
-  /** Copies `value` into the arena as the value of `owner`, which loses its previous value. */
-  assign(owner: ValueOwner, value: Uint8Array): void {
-    this.release(owner);
-    if (value.length > 0) this.#allocate(owner, value);
+  /** Copies `value` into the arena as the latest value of a key, which loses its previous value. */
+  assign(record: KeyRecord, value: Uint8Array): void {
+    const { chunk: before, length } = record;
+    record.setValue(undefined, 0, 0, 0);
+    this.#release(before, length);
+    if (value.length > 0) this.#store(record, value);
   }
 
-  /**
-   * Transfers the value of `owner` to a row in OlderVersions. The row must already have the value's location.
-   */
-  handOver(owner: ValueOwner, row: number): void {
-    if (owner.chunk === undefined || owner.chunk instanceof DiskValues) return;
-    owner.chunk.owners[owner.slot] = row;
-    this.#olderBytes += owner.length;
-    owner.chunk = undefined;
-    owner.length = 0;
+  /** Transfers the value of a key to `record.older`. That row must already have the value's location. */
+  handOver(record: KeyRecord): void {
+    const { chunk } = record;
+    if (chunk === undefined || chunk instanceof DiskValues) return;
+    chunk.owners[record.slot] = record.older;
+    this.#olderBytes += record.length;
+    record.setValue(undefined, 0, 0, 0);
   }
 
   /** Releases the value of an old version whose row has been freed. */
-  releaseOlder(version: ValueOwner): void {
-    const { chunk, length } = version;
+  releaseOlder({ chunk, length }: StoredValue): void {
     if (chunk instanceof DiskValues) {
       this.#diskBytes -= length;
       chunk.release(length);
       return;
     }
     this.#olderBytes -= length;
-    this.release(version);
+    this.#release(chunk, length);
   }
 
   /** Points a row at its copy on disk and frees the memory. Has no effect if the row was freed meanwhile. */
@@ -139,29 +139,21 @@ export class ValueArena {
   }
 
   /**
-   * Returns a view of the value of `owner`. The view never changes, because its chunk is no longer recycled.
+   * Returns a view of a value. The view never changes, because its chunk is no longer recycled.
    */
-  valueOf(owner: ValueOwner): Uint8Array {
-    const { chunk } = owner;
+  valueOf({ chunk, offset, length }: StoredValue): Uint8Array {
     if (chunk === undefined) return NOTHING;
-    if (chunk instanceof DiskValues) return chunk.read(owner.offset, owner.length);
+    if (chunk instanceof DiskValues) return chunk.read(offset, length);
     if (chunk.bytes === NOTHING)
       throw new BrokenInvariantError('Cannot read a value: its version was freed.');
     chunk.isRead = true;
-    return chunk.bytes.subarray(owner.offset, owner.offset + owner.length);
+    return chunk.bytes.subarray(offset, offset + length);
   }
 
   /** Copies a value that is in memory to `target`. */
-  copy({ chunk, offset, length }: ValueOwner, target: Uint8Array, start: number): void {
+  copy({ chunk, offset, length }: StoredValue, target: Uint8Array, start: number): void {
     if (chunk !== undefined && !(chunk instanceof DiskValues))
       target.set(chunk.bytes.subarray(offset, offset + length), start);
-  }
-
-  /** Deletes the value of `owner`. */
-  release(owner: ValueOwner): void {
-    const { chunk } = owner;
-    if (chunk !== undefined && !(chunk instanceof DiskValues)) this.#deallocate(owner, chunk);
-    if (this.#sparse.length > 0 && !this.isMovingToDisk) this.evacuate(EVACUATION_BATCH);
   }
 
   /** True if some chunks are still to be evacuated. */
@@ -176,23 +168,30 @@ export class ValueArena {
     }
   }
 
-  #allocate(owner: ValueOwner, value: Uint8Array): void {
+  #store(record: KeyRecord, value: Uint8Array): void {
+    const chunk = this.#allocate(~record.row, value);
+    record.setValue(chunk, chunk.owners.length - 1, chunk.used - value.length, value.length);
+  }
+
+  /** Returns the chunk, whose used bytes now end with the value. */
+  #allocate(owner: number, value: Uint8Array): Chunk {
     const chunk = this.#chunkFor(value.length);
-    owner.chunk = chunk;
-    owner.offset = chunk.used;
-    owner.length = value.length;
     chunk.bytes.set(value, chunk.used);
     chunk.used += value.length;
     chunk.live += value.length;
+    chunk.owners.push(owner);
     this.#liveBytes += value.length;
-    owner.slot = chunk.owners.push(owner) - 1;
+    return chunk;
   }
 
-  #deallocate(owner: ValueOwner, chunk: Chunk): void {
-    chunk.live -= owner.length;
-    this.#liveBytes -= owner.length;
-    owner.chunk = undefined;
-    owner.length = 0;
+  #release(chunk: ValueLocation | undefined, length: number): void {
+    if (chunk !== undefined && !(chunk instanceof DiskValues)) this.#deallocate(chunk, length);
+    if (this.#sparse.length > 0 && !this.isMovingToDisk) this.evacuate(EVACUATION_BATCH);
+  }
+
+  #deallocate(chunk: Chunk, length: number): void {
+    chunk.live -= length;
+    this.#liveBytes -= length;
     if (chunk !== this.#current) this.#freeIfSparse(chunk);
   }
 
@@ -241,25 +240,24 @@ export class ValueArena {
         continue;
       }
       chunk.evacuated = (chunk.evacuated as number) + 1;
-      if (typeof owner === 'number') this.#moveOlder(owner, chunk);
-      else if (owner.chunk === chunk) this.#move(owner, chunk);
+      this.#move(owner, chunk);
     }
     return this.#sparse.length === 0;
   }
 
-  #moveOlder(row: number, chunk: Chunk): void {
-    const version = this.#older.read(row);
-    if (version?.chunk !== chunk) return;
-    this.#olderBytes -= version.length;
-    this.#move(version, chunk);
-    this.#older.move(row, version);
-    this.handOver(version, row);
-  }
-
-  #move(owner: ValueOwner, chunk: Chunk): void {
-    const value = chunk.bytes.subarray(owner.offset, owner.offset + owner.length);
-    this.#deallocate(owner, chunk);
-    this.#allocate(owner, value);
+  /** Moves the owner's value to the current chunk, if it is still in `from`. */
+  #move(owner: number, from: Chunk): void {
+    const stored = owner < 0 ? this.#records.at(~owner) : this.#older.read(owner);
+    if (stored?.chunk !== from) return;
+    const { offset, length } = stored;
+    const value = from.bytes.subarray(offset, offset + length);
+    this.#deallocate(from, length);
+    if (owner < 0) {
+      this.#store(stored as KeyRecord, value);
+    } else {
+      const chunk = this.#allocate(owner, value);
+      this.#older.move(owner, { chunk, offset: chunk.used - length });
+    }
   }
 
   #newChunk(bytes: number): Chunk {

@@ -31,7 +31,7 @@ function historyOf(machine: KeyValueMachine): string[] {
   const history: string[] = [];
   const changes = store.changesFrom(store.compactRevision);
   for (; changes.revision <= store.revision; changes.advance())
-    history.push(`${changes.isDeletion ? 'delete' : 'put'} ${changes.record.key} @${changes.revision}`);
+    history.push(`${changes.isDeletion ? 'delete' : 'put'} ${changes.key} @${changes.revision}`);
   return history;
 }
 

@@ -1,15 +1,15 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { DiskValues } from '../../runtime/store/disk-values.ts';
-import { type KeyRecord, newRecord } from '../../runtime/store/key-record.ts';
+import { type KeyRecord, KeyRecords } from '../../runtime/store/key-record.ts';
 import { OlderVersions } from '../../runtime/store/older-versions.ts';
-import { ValueArena, type ValueOwner } from '../../runtime/store/value-arena.ts';
+import { type StoredValue, ValueArena } from '../../runtime/store/value-arena.ts';
 import { key } from './kv-driver.ts';
 
 const OWNERS = 300;
 const change = fc.record({
   owner: fc.nat(OWNERS - 1),
-  length: fc.constantFrom(0, 1, 100, 1000, 1000, 9000, -1),
+  length: fc.constantFrom(0, 1, 100, 1000, 1000, 9000, 0),
   /** Whether the value before becomes that of an earlier version. */
   isKept: fc.boolean(),
 });
@@ -17,29 +17,28 @@ const change = fc.record({
 it('values are correct after any sequence of writes, and need at most about twice their size', () => {
   fc.assert(
     fc.property(fc.array(change, { minLength: 500, maxLength: 2000, size: 'max' }), (changes) => {
-      const { arena, older } = emptyArena();
+      const { arena, older, anOwner } = emptyArena();
       const owners = Array.from({ length: OWNERS }, anOwner);
       const expected = new Map<KeyRecord, Uint8Array>();
       const kept = new Map<number, Uint8Array>();
 
       changes.forEach(({ owner: at, length, isKept }, step) => {
         const owner = owners[at] as KeyRecord;
-        const value = new Uint8Array(Math.max(0, length)).fill(step);
+        const value = new Uint8Array(length).fill(step);
         if (isKept) {
           older.add(owner);
-          arena.handOver(owner, owner.older);
+          arena.handOver(owner);
           kept.set(owner.older, expected.get(owner) ?? new Uint8Array(0));
         }
-        if (length < 0) arena.release(owner);
-        else arena.assign(owner, value);
+        arena.assign(owner, value);
         expected.set(owner, value);
         if (step % 5 > 0) freeOne(kept, at, { arena, older });
       });
 
-      const versions = [...kept.keys()].map((row) => older.read(row) as ValueOwner);
+      const versions = [...kept.keys()].map((row) => older.read(row) as StoredValue);
       for (const [owner, value] of expected) expect(Buffer.compare(arena.valueOf(owner), value)).toBe(0);
       [...kept.values()].forEach((value, at) => {
-        expect(Buffer.compare(arena.valueOf(versions[at] as ValueOwner), value)).toBe(0);
+        expect(Buffer.compare(arena.valueOf(versions[at] as StoredValue), value)).toBe(0);
       });
       const all = [...owners, ...versions];
       expect(arena.liveBytes).toBe(liveBytes(all));
@@ -51,7 +50,7 @@ it('values are correct after any sequence of writes, and need at most about twic
 });
 
 it('a value that was read never changes, although the memory of others is used again', () => {
-  const { arena } = emptyArena();
+  const { arena, anOwner } = emptyArena();
   const owner = anOwner();
   const read: { readonly view: Uint8Array; readonly step: number }[] = [];
 
@@ -65,9 +64,9 @@ it('a value that was read never changes, although the memory of others is used a
 });
 
 it('a key that never changes does not keep the memory of other keys', () => {
-  const { arena } = emptyArena();
+  const { arena, anOwner } = emptyArena();
   const hot = anOwner();
-  const cold: ValueOwner[] = [];
+  const cold: StoredValue[] = [];
 
   for (let i = 0; i < 200; i++) {
     const owner = anOwner();
@@ -84,27 +83,33 @@ interface ArenaWithRows {
   readonly older: OlderVersions;
 }
 
-function emptyArena(): ArenaWithRows {
+function emptyArena() {
+  const records = new KeyRecords();
   const older = new OlderVersions();
-  return { older, arena: new ValueArena(older) };
+  let count = 0;
+  const anOwner = () => {
+    count += 1;
+    const record = records.add(key(`k${count}`));
+    record.setVersion(2, 2, 1);
+    return record;
+  };
+  return { older, arena: new ValueArena(records, older), anOwner };
 }
-
-const anOwner = (): KeyRecord => ({ ...newRecord(key('a')), modRevision: 2 });
 
 function freeOne(kept: Map<number, Uint8Array>, at: number, { arena, older }: ArenaWithRows): void {
   const row = [...kept.keys()][at];
   if (row === undefined) return;
-  arena.releaseOlder(older.remove(row) as ValueOwner);
+  arena.releaseOlder(older.remove(row) as StoredValue);
   kept.delete(row);
 }
 
-function heldBytes(owners: readonly ValueOwner[]): number {
+function heldBytes(owners: readonly StoredValue[]): number {
   const chunks = new Set(
     owners.flatMap(({ chunk }) => (chunk === undefined || chunk instanceof DiskValues ? [] : [chunk])),
   );
   return [...chunks].reduce((sum, { bytes }) => sum + bytes.length, 0);
 }
 
-function liveBytes(owners: readonly ValueOwner[]): number {
+function liveBytes(owners: readonly StoredValue[]): number {
   return owners.reduce((sum, { chunk, length }) => sum + (chunk === undefined ? 0 : length), 0);
 }

@@ -140,11 +140,10 @@ class BatchBuilder {
   }
 
   add(changes: ChangeCursor, meter: WorkMeter): void {
-    const { record, revision, isDeletion } = changes;
-    const { key } = record;
+    const { key, revision, isDeletion } = changes;
     if (key < this.#range.key || (this.#end !== undefined && key >= this.#end)) return;
     if (isDeletion ? this.#range.withoutDeletions : this.#range.withoutPuts) return;
-    const version = isDeletion ? undefined : this.#store.putAt(record, revision);
+    const version = isDeletion ? undefined : this.#store.putAt(key, revision);
     if (version === undefined && !isDeletion) return;
     const pair = version === undefined ? deletedPair(key, revision) : this.#pair(key, version, meter);
     const previous =

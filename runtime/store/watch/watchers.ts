@@ -102,7 +102,7 @@ export class Watchers {
         this.#isBehind = true;
         return later(() => this.#continue());
       }
-      this.#index.take(changes.record.key, (watcher) => watcher.wake(revision));
+      this.#index.take(changes.key, (watcher) => watcher.wake(revision));
     }
     this.#through = now;
   }

@@ -105,10 +105,10 @@ function* changesOf(store: KeyValueStore): Generator<Change> {
     changes.revision <= store.revision;
     changes.advance()
   ) {
-    const { revision, record, isDeletion } = changes;
-    const version = isDeletion ? undefined : store.putAt(record, revision);
+    const { revision, key, isDeletion } = changes;
+    const version = isDeletion ? undefined : store.putAt(key, revision);
     // A put is gone if the compacted revision has also deleted its key.
     if (isDeletion || version !== undefined)
-      yield { key: record.key, revision, pair: version && store.pair(record.key, version) };
+      yield { key, revision, pair: version && store.pair(key, version) };
   }
 }

@@ -1,6 +1,7 @@
 /** Runs many seeds on several processes. The number of processes does not change the results. */
 
 import { type ChildProcess, fork } from 'node:child_process';
+import { runTasks } from '../../build/worker-pool.ts';
 import { injectableBugs, injectableHostBugs } from '../bugs/all-bugs.ts';
 import type { EditedHostSimulator, EditedSimulator } from '../bugs/edited-simulator.ts';
 import type { KnownBug } from '../bugs/known-bug.ts';
@@ -99,21 +100,19 @@ export async function runTask(
   };
 }
 
-/** The results are in the order of completion, which differs from run to run. */
+/** The results are in the order of the tasks. `onResult` gets the number of results so far. */
 export async function runBatch(
   tasks: readonly Task[],
   settings: Settings,
-  onResult: (result: SeedResult) => void,
+  onResult: (done: number) => void,
 ): Promise<readonly SeedResult[]> {
-  const results: SeedResult[] = [];
-  const take = (result: SeedResult) => {
-    results.push(result);
-    onResult(result);
-  };
-  const left = tasks.slice();
   const workers = Math.min(settings.workers, Math.ceil(tasks.length / 4));
-  if (workers <= 1) for (const task of left) take(await runTask(task, settings));
-  else await Promise.all(Array.from({ length: workers }, () => runWorker(settings.given, left, take)));
+  if (workers > 1) return runTasks(tasks, { workers, startWorker: () => startWorker(settings), onResult });
+  const results: SeedResult[] = [];
+  for (const task of tasks) {
+    results.push(await runTask(task, settings));
+    onResult(results.length);
+  }
   return results;
 }
 
@@ -138,37 +137,7 @@ const watched = '--no-lazy-feedback-allocation';
  */
 const noStackTraces = '--stack-trace-limit=0';
 
-/** Starts a process that runs one task after the other until none is left. */
-function runWorker(
-  given: readonly string[],
-  tasks: Task[],
-  take: (result: SeedResult) => void,
-): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const execArgv = [...process.execArgv, largeYoungGeneration, lessInlining, watched, noStackTraces];
-    const worker = fork(process.argv[1] as string, [...given, '--worker'], { execArgv });
-    const next = () => {
-      const task = tasks.shift();
-      if (task === undefined) worker.disconnect();
-      else worker.send(task);
-    };
-    worker.on('message', (result) => {
-      take(result as SeedResult);
-      next();
-    });
-    worker.on('exit', (code) => end(worker, code, resolve, reject));
-    next();
-  });
-}
-
-function end(worker: ChildProcess, code: number | null, resolve: () => void, reject: (cause: Error) => void) {
-  if (code === 0) resolve();
-  else reject(new Error(`The worker ${worker.pid} ended with ${code ?? 'a signal'}.`));
-}
-
-/** The worker's side: runs each task that it receives and sends back the result. */
-export function serveTasks(settings: Settings): void {
-  process.on('message', (task) => {
-    runTask(task as Task, settings).then((result) => process.send?.(result));
-  });
+function startWorker({ given }: Settings): ChildProcess {
+  const execArgv = [...process.execArgv, largeYoungGeneration, lessInlining, watched, noStackTraces];
+  return fork(process.argv[1] as string, [...given, '--worker'], { execArgv });
 }

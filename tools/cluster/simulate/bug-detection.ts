@@ -26,16 +26,12 @@ export async function measureInjectedBugs(settings: Settings): Promise<readonly 
   const tasks: Task[] = chosen.flatMap((injectedBug) =>
     Array.from({ length: settings.runs }, (_, offset) => ({ seed: settings.seed + offset, injectedBug })),
   );
-  let done = 0;
-  const results = await runBatch(tasks, settings, () => {
-    done += 1;
+  const results = await runBatch(tasks, settings, (done) => {
     if (done % settings.runs === 0)
       process.stderr.write(`${done / settings.runs} of ${chosen.length} bugs\n`);
   });
   return chosen.map((name) => {
-    const own = results
-      .filter(({ injectedBug }) => injectedBug === name)
-      .sort((one, other) => one.seed - other.seed);
+    const own = results.filter(({ injectedBug }) => injectedBug === name);
     return { name, bug: numberOf(name), ...measureOf(own) };
   });
 }

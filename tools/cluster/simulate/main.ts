@@ -5,7 +5,8 @@
 
 import { writeFileSync } from 'node:fs';
 import { reportFailure } from '../../build/script-command.ts';
-import { runBatch, runTask, type SeedResult, serveTasks, simulatorWith } from './batch.ts';
+import { serveTasks } from '../../build/worker-pool.ts';
+import { runBatch, runTask, type SeedResult, simulatorWith, type Task } from './batch.ts';
 import { measureInjectedBugs, textOfDetections } from './bug-detection.ts';
 import { readCommandLine, type Settings, simulateCommand } from './command-line.ts';
 import { reportOf, textOfReport } from './report.ts';
@@ -18,15 +19,12 @@ async function traced(settings: Settings, path: string): Promise<readonly SeedRe
   return [result];
 }
 
-async function seeds(settings: Settings): Promise<readonly SeedResult[]> {
+function seeds(settings: Settings): Promise<readonly SeedResult[]> {
   const { runs, seed, injectedBug, json } = settings;
   const tasks = Array.from({ length: runs }, (_, offset) => ({ seed: seed + offset, injectedBug }));
-  let done = 0;
-  const results = await runBatch(tasks, settings, () => {
-    done += 1;
+  return runBatch(tasks, settings, (done) => {
     if (done % 100 === 0 && !json) process.stderr.write(`${done} of ${runs} seeds\n`);
   });
-  return results.toSorted((one, other) => one.seed - other.seed);
 }
 
 async function shrunk(settings: Settings, results: readonly SeedResult[]): Promise<SmallRun | null> {
@@ -41,7 +39,7 @@ const command = simulateCommand();
 
 async function main(given: readonly string[]): Promise<void> {
   const settings = readCommandLine(given, command);
-  if (settings.isWorker) return serveTasks(settings);
+  if (settings.isWorker) return serveTasks((task: Task) => runTask(task, settings));
   if (settings.measureInjectedBugs) {
     const measures = await measureInjectedBugs(settings);
     console.log(settings.json ? JSON.stringify(measures) : textOfDetections(measures));

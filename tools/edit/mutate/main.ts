@@ -1,48 +1,52 @@
 /** `npm run mutate`: runs the protocol tests on mutants of the specification, and reports the survivors. */
 
+import { fork } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { reportFailure } from '../../build/script-command.ts';
+import { runTasks, serveTasks } from '../../build/worker-pool.ts';
+import type { Overlay } from '../../cluster/bugs/bundle.ts';
 import { allMutants } from './all-mutants.ts';
 import { mutateCommand, readCommandLine, type Settings } from './command-line.ts';
-import { type Judged, judged, titleOf } from './layer.ts';
+import { type Judged, judged, type LayerVerdict, titleOf } from './layer.ts';
+import { LayerRunner } from './layer-runner.ts';
 import type { Mutant } from './mutant.ts';
 import { jsonOf, tableOfNamed, textOf, textOfNamed } from './report.ts';
 import { scoreOf } from './score.ts';
 import { selected } from './select-mutants.ts';
-import { serveTasks, WorkerPool, workerFlag } from './worker-pool.ts';
 
 const root = resolve(import.meta.dirname, '../../..');
 const command = mutateCommand();
 const program = fileURLToPath(import.meta.url);
 const read = (path: string) => readFileSync(join(root, path), 'utf8');
 
+/** The argument that makes this program a worker. */
+const workerFlag = '--worker';
+const startWorker = () => fork(program, [workerFlag]);
+/** A worker is replaced after this many tasks, because the charts that it imports are never unloaded. */
+const MAX_TASKS_PER_WORKER = 200;
+
 /** The unchanged specification must pass the tests. Otherwise a kill would mean nothing. */
-async function checkOriginal(workers: WorkerPool): Promise<void> {
-  const failed = (await workers.judge({})).find(({ outcome }) => outcome !== 'passed');
+async function checkOriginal(): Promise<void> {
+  const verdicts = await runTasks<LayerVerdict[]>([{}], { workers: 1, startWorker });
+  const failed = verdicts.flat().find(({ outcome }) => outcome !== 'passed');
   if (failed === undefined) return;
   throw new Error(`The tests fail without any mutant. Fix this failure first:\n${failed.message}`);
 }
 
-async function judgeAll(settings: Settings, mutants: readonly Mutant[]): Promise<readonly Judged[]> {
-  const workers = new WorkerPool(program, Math.min(settings.workers, mutants.length));
-  try {
-    await checkOriginal(workers);
-    let done = 0;
-    return await Promise.all(
-      mutants.map(async (mutant) => {
-        const result = judged(mutant, await workers.judge(mutant.texts));
-        done += 1;
-        const { killer, isRefused } = result;
-        const outcome = isRefused ? 'does not compile' : killer === null ? 'SURVIVED' : titleOf(killer.layer);
-        process.stderr.write(`${done}/${mutants.length} ${outcome}: ${mutant.id}\n`);
-        return result;
-      }),
-    );
-  } finally {
-    workers.close();
-  }
+async function judgeAll({ workers }: Settings, mutants: readonly Mutant[]): Promise<readonly Judged[]> {
+  await checkOriginal();
+  const all: Judged[] = [];
+  const onResult = (done: number, verdicts: readonly LayerVerdict[], index: number) => {
+    all[index] = judged(mutants[index] as Mutant, verdicts);
+    const { mutant, killer, isRefused } = all[index];
+    const outcome = isRefused ? 'does not compile' : killer === null ? 'SURVIVED' : titleOf(killer.layer);
+    process.stderr.write(`${done}/${mutants.length} ${outcome}: ${mutant.id}\n`);
+  };
+  const tasks = mutants.map(({ texts }) => texts);
+  await runTasks(tasks, { workers, startWorker, maxTasksPerWorker: MAX_TASKS_PER_WORKER, onResult });
+  return all;
 }
 
 async function main(words: readonly string[]): Promise<void> {
@@ -66,7 +70,12 @@ async function main(words: readonly string[]): Promise<void> {
   if (score.survivors.length > 0) process.exitCode = 1;
 }
 
-if (process.argv.includes(workerFlag)) serveTasks(root);
-else {
+if (process.argv.includes(workerFlag)) {
+  const runner = new LayerRunner(root, join(root, '.cache', 'mutate', `worker-${process.pid}`));
+  serveTasks(
+    (texts: Overlay) => runner.judge(texts),
+    () => runner.close(),
+  );
+} else {
   main(process.argv.slice(2)).catch((cause: unknown) => reportFailure(command, cause));
 }

@@ -1,5 +1,6 @@
 /** A worker process that plants one edit at a time and searches for a violation. */
 
+import { serveTasks } from '../../../build/worker-pool.ts';
 import { cpuClock, VERDICT_PHASES, within } from '../../../cluster/search/cpu-budget.ts';
 import { type Severity, severityOf } from '../../../cluster/search/finding.ts';
 import { plantedEdits } from './planted-edits.ts';
@@ -55,10 +56,4 @@ async function searchEdit({ index, seeds, seconds }: EditTask): Promise<Searched
   return last as SearchedEdit;
 }
 
-process.on('message', async (task: EditTask) => {
-  process.send?.(await searchEdit(task));
-});
-process.on('disconnect', () => {
-  planter.close();
-  process.exit();
-});
+serveTasks(searchEdit, () => planter.close());

@@ -1,11 +1,16 @@
 /** `npm run verify -- --self-check`: plants edits with known verdicts and reports which the search finds. */
 
+import { fork } from 'node:child_process';
+import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
+import { repository } from '../../../build/repository.ts';
+import { runTasks } from '../../../build/worker-pool.ts';
 import { StatusLine } from '../../../terminal/status-line.ts';
 import { SEARCH_SECONDS } from '../judge-edit.ts';
-import type { SearchedEdit } from './edit-worker.ts';
+import { SEARCH_V8_OPTIONS } from '../safety/search-safety.ts';
+import type { EditTask, SearchedEdit } from './edit-worker.ts';
 import { hiddenBugs } from './hidden-bugs.ts';
 import { isExpected, otherBugs, type PlantedEdit, plantedEdits } from './planted-edits.ts';
-import { searchEdits } from './search-edits.ts';
 
 /** The seeds that `npm run verify` uses. */
 const SEEDS = [1, 2];
@@ -18,11 +23,25 @@ export interface JudgedEdit extends Omit<PlantedEdit, 'plant'>, SearchedEdit {
   readonly reason: string | null;
 }
 
+const startWorker = () =>
+  fork(join(repository, 'tools/edit/verify/self-check/edit-worker.ts'), {
+    cwd: repository,
+    execArgv: [...SEARCH_V8_OPTIONS, '--import', 'tsx'],
+  });
+
 /** Returns true if the search finds every bug that it should, and reports nothing for safe edits. */
 export async function selfCheck(json: boolean): Promise<boolean> {
-  const tasks = plantedEdits.map((_, index) => ({ index, seeds: SEEDS, seconds: SEARCH_SECONDS }));
+  const tasks: EditTask[] = plantedEdits.map((_, index) => ({
+    index,
+    seeds: SEEDS,
+    seconds: SEARCH_SECONDS,
+  }));
   const status = new StatusLine();
-  const found = await searchEdits(tasks, (done) => status.show(`${done} of ${tasks.length} edits searched`));
+  const found = await runTasks<SearchedEdit>(tasks, {
+    workers: availableParallelism(),
+    startWorker,
+    onResult: (done) => status.show(`${done} of ${tasks.length} edits searched`),
+  });
   status.clear();
   const edits = plantedEdits.map((edit, index) => judged(edit, found[index] as SearchedEdit));
   const isPassed = edits.every(({ judgement }) => judgement !== 'missed' && judgement !== 'false alarm');

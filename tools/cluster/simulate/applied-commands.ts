@@ -56,13 +56,13 @@ export class AppliedCommands {
     const known = this.#sequence[position];
     if (position === this.#sequence.length) return this.#extend(server, applied);
     if (known === undefined) return this.#failBeyond(server, position + 1);
-    if (!isSame(known.command, command))
+    if (Buffer.compare(known.command, command) !== 0)
       this.#world.fail(
         'commands differ',
         server,
         `Its command ${position + 1} differs from that of other servers.`,
       );
-    else if (!isSame(known.answer, answer))
+    else if (Buffer.compare(known.answer, answer) !== 0)
       this.#world.fail(
         'answers differ',
         server,
@@ -149,10 +149,3 @@ export class AppliedCommands {
 const decoder = new TextDecoder();
 export const textOf = (bytes: Uint8Array): string => decoder.decode(bytes);
 export const valueBytes = (text: string): Uint8Array => bytesOf(text as Parameters<typeof bytesOf>[0]);
-
-function isSame(one: Uint8Array, other: Uint8Array): boolean {
-  if (one === other) return true;
-  if (one.length !== other.length) return false;
-  for (let index = 0; index < one.length; index += 1) if (one[index] !== other[index]) return false;
-  return true;
-}

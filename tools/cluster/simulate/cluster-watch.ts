@@ -20,7 +20,7 @@ import { InvariantChecker } from '../../../spec/invariant-checker.ts';
 import { invariants } from '../../../spec/invariants.ts';
 import type { PlacedConfiguration } from '../../../spec/state.ts';
 import { allBranches } from '../all-branches.ts';
-import { ConfigurationCheck } from './configuration-check.ts';
+import { checkConfiguration } from './configuration-check.ts';
 import { LeaseCheck, type LeasingServer } from './lease-check.ts';
 import { Stickiness } from './stickiness.ts';
 import type { BasicPlan, World } from './world.ts';
@@ -55,7 +55,6 @@ export class ClusterWatch {
   readonly #watch: InvariantChecker;
   readonly #stickiness = new Stickiness();
   readonly #leaseCheck = new LeaseCheck();
-  readonly #configurationCheck = new ConfigurationCheck();
   readonly #servers = new Map<NodeId, WatchedServer>();
   readonly #configurations: PlacedConfiguration[] = [];
   #seenCommitted = 0;
@@ -142,7 +141,8 @@ export class ClusterWatch {
   #checkInternalInvariants(server: WatchedServer, event: ServerEvent | Timeout | null): void {
     const stickinessViolation = this.#stickiness.check(server, event);
     if (stickinessViolation !== null) this.#world.fail('stickiness', server.id, stickinessViolation);
-    const configurationViolation = this.#configurationCheck.check(server, this.committedConfigurations);
+    if (!server.running) return;
+    const configurationViolation = checkConfiguration(server.state, this.committedConfigurations);
     if (configurationViolation !== null) this.#world.fail('configuration', server.id, configurationViolation);
   }
 

@@ -1,40 +1,5 @@
 /** The faults of the simulator. */
 
-/** Each class is disabled in some seeds, because one fault often masks a bug that another would expose. */
-export const faultClasses = [
-  'drop',
-  'duplicate',
-  'reorder',
-  'stale',
-  'slowNetwork',
-  'slowDisk',
-  'lostWrites',
-  'lateTimers',
-  'drift',
-  'crash',
-  'crashAll',
-  'crashInRecovery',
-  'pause',
-  'partition',
-  'clog',
-  'stall',
-  'failedSync',
-  'fullDisk',
-  'clockJump',
-  'damage',
-  'trigger',
-  'reconfigure',
-  'transfer',
-  'compact',
-  'compaction',
-  'broken',
-  'slowMachine',
-  'otherEvent',
-  'lostDisk',
-] as const;
-
-export type FaultClass = (typeof faultClasses)[number];
-
 /**
  * Faults that are injected at a scheduled tick. The other classes apply at random to each packet, write or
  * timer.
@@ -55,7 +20,28 @@ export const scheduledFaults = [
   'reconfigure',
   'transfer',
   'compact',
-] as const satisfies readonly FaultClass[];
+] as const;
+
+/** Each class is disabled in some seeds, because one fault often masks a bug that another would expose. */
+export const faultClasses = [
+  'drop',
+  'duplicate',
+  'reorder',
+  'stale',
+  'slowNetwork',
+  'slowDisk',
+  'lostWrites',
+  'lateTimers',
+  'drift',
+  ...scheduledFaults,
+  'compaction',
+  'broken',
+  'slowMachine',
+  'otherEvent',
+  'lostDisk',
+] as const;
+
+export type FaultClass = (typeof faultClasses)[number];
 
 /** The sets of links that a partition can cut: see `isCut`. */
 export const partitionShapes = ['split', 'isolate', 'deaf', 'mute', 'oneWay', 'ring', 'bridge'] as const;

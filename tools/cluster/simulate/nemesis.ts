@@ -115,7 +115,7 @@ export class Nemesis {
     if (this.#failureMode === 'stalled') server.disk.stalledUntilTick = Number.POSITIVE_INFINITY;
     else if (this.#failureMode === 'deaf')
       this.#network.cuts.change({ shape: 'deaf', server: number, other: number, sides: 0 }, 1);
-    else this.#network.cuts.addAll(number, 1);
+    else this.#network.cuts.change({ shape: 'isolate', server: number, other: number, sides: 0 }, 1);
   }
 
   /**

@@ -57,15 +57,6 @@ export class Cuts {
     this.#counts[link] = (this.#counts[link] as number) + by;
   }
 
-  /** Cuts all links of one server, in both directions, or restores them. */
-  addAll(server: number, by: 1 | -1): void {
-    for (let other = 0; other < this.#servers; other += 1) {
-      if (other === server) continue;
-      this.add(server, other, by);
-      this.add(other, server, by);
-    }
-  }
-
   restoreAll(): void {
     this.#counts.fill(0);
   }

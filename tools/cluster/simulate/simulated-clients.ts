@@ -2,6 +2,7 @@
 
 import { RaftError, RequestTooLargeError } from '../../../runtime/raft/errors.ts';
 import type { RaftNode } from '../../../runtime/shared/raft-node.ts';
+import { deletion, onlyKey, put, range } from '../../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../../runtime/store/byte-string.ts';
 import { encodeRequest } from '../../../runtime/store/request-encoding.ts';
 import type { KvRequest } from '../../../runtime/store/requests.ts';
@@ -15,22 +16,6 @@ import { SessionClients } from './session-clients.ts';
 import type { SimulatedServer } from './simulated-server.ts';
 import { LeaseClients } from './store-leases/lease-clients.ts';
 import type { World } from './world.ts';
-
-const empty = '' as ByteString;
-
-const wholeRange = {
-  limit: 0,
-  revision: 0,
-  sortOrder: 'none',
-  sortTarget: 'key',
-  serializable: false,
-  keysOnly: false,
-  countOnly: false,
-  minModRevision: 0,
-  maxModRevision: 0,
-  minCreateRevision: 0,
-  maxCreateRevision: 0,
-} as const;
 
 /** An upper bound on the bytes that a put adds to its value, including the session envelope. */
 const ENVELOPE_BYTES = 100;
@@ -256,11 +241,9 @@ export class SimulatedClients {
 
 function requestOf({ kind, key, value }: Operation, knownRevision: number): KvRequest {
   if (kind === 'compact') return { kind, revision: knownRevision };
-  const whole = { key: key as ByteString, rangeEnd: empty };
-  if (kind === 'delete') return { kind: 'deleteRange', ...whole, prevKv: true };
-  if (kind === 'get') return { kind: 'range', ...whole, ...wholeRange };
-  const plain = { lease: 0n, prevKv: true, ignoreValue: false, ignoreLease: false };
-  return { kind: 'put', key: whole.key, value: valueBytes(String(value)), ...plain };
+  if (kind === 'delete') return { ...deletion(key as ByteString), prevKv: true };
+  if (kind === 'get') return range(onlyKey(key as ByteString));
+  return { ...put(key as ByteString, valueBytes(String(value))), prevKv: true };
 }
 
 function valueIn(pair: KeyValue | undefined): string | null {

@@ -2,7 +2,11 @@
 
 import type { SnapshotMetadata } from '../../../generated/vocabulary.ts';
 import { BrokenInvariantError } from '../../../runtime/raft/errors.ts';
-import type { WholeSnapshot } from '../../../runtime/raft/storage/memory-snapshot.ts';
+import {
+  MemorySnapshotWriter,
+  type SnapshotDisk,
+  type WholeSnapshot,
+} from '../../../runtime/raft/storage/memory-snapshot.ts';
 import type { DiskImage, SaveBatch, SnapshotWriter, Storage } from '../../../runtime/raft/storage/storage.ts';
 import {
   DamagedStorageError,
@@ -25,7 +29,7 @@ export class SimulatedStorage implements Storage {
   readonly #disk: SimulatedDisk;
   readonly #life: Life;
   readonly #world: World<BasicPlan>;
-  #writer: SnapshotWriter | null = null;
+  #isWritingSnapshot = false;
 
   constructor(disk: SimulatedDisk, life: Life, world: World<BasicPlan>) {
     this.#disk = disk;
@@ -62,17 +66,39 @@ export class SimulatedStorage implements Storage {
     return this.#disk.hasRoom;
   }
 
+  /** A crash before the commit leaves nothing of the snapshot. */
   createSnapshot(mark: Omit<SnapshotMetadata, 'bytes'>): SnapshotWriter {
-    if (this.#writer !== null)
-      throw new BrokenInvariantError(`Two snapshots at once: the second up to ${mark.lastIncludedIndex}.`);
-    this.#writer = new SimulatedSnapshotWriter(mark, {
-      append: () => this.#append(),
+    const { lastIncludedIndex } = mark;
+    if (this.#isWritingSnapshot)
+      throw new BrokenInvariantError(`Two snapshots at once: the second up to ${lastIncludedIndex}.`);
+    this.#isWritingSnapshot = true;
+    let isBusy = false;
+    const disk: SnapshotDisk = {
+      assertWritable: () => {
+        if (!isBusy) return;
+        throw new BrokenInvariantError(
+          `The snapshot up to ${lastIncludedIndex} got a call while a write was pending.`,
+        );
+      },
       commit: (whole) => this.#commit(whole),
       onEnd: () => {
-        this.#writer = null;
+        this.#isWritingSnapshot = false;
       },
-    });
-    return this.#writer;
+    };
+    const writer = new MemorySnapshotWriter(disk, mark);
+    return {
+      append: (chunk) => {
+        writer.append(chunk);
+        const written = this.#append(writer);
+        if (written === undefined) return;
+        isBusy = true;
+        return written.then(() => {
+          isBusy = false;
+        });
+      },
+      commit: () => writer.commit(),
+      discard: () => writer.discard(),
+    };
   }
 
   readSnapshot(offset: number, maxBytes: number): Uint8Array {
@@ -90,9 +116,13 @@ export class SimulatedStorage implements Storage {
     if (!fits) throw full('entries');
   }
 
-  #append(): Promise<void> | void {
+  /** Waits as long as a chunk takes to write. If the disk is full, discards the snapshot and throws. */
+  #append(writer: SnapshotWriter): Promise<void> | void {
     if (!this.#life.survives()) return never();
-    if (!this.#disk.hasRoom) throw full('a snapshot');
+    if (!this.#disk.hasRoom) {
+      writer.discard();
+      throw full('a snapshot');
+    }
     const ticks = this.#disk.latency();
     return ticks > 0 ? this.#later(ticks, () => undefined) : undefined;
   }
@@ -123,74 +153,5 @@ export class SimulatedStorage implements Storage {
         }
       });
     });
-  }
-}
-
-/** The operations of the disk. */
-interface SnapshotDisk {
-  /** Waits as long as a chunk takes to write. Throws if the disk is full. */
-  append(): Promise<void> | void;
-  /** Makes the whole snapshot durable. Rejects if the disk is full. */
-  commit(snapshot: WholeSnapshot): Promise<void>;
-  /** Called when the writer has committed or been discarded, so that another snapshot may begin. */
-  onEnd(): void;
-}
-
-/** Writes a snapshot to the disk. A crash before the commit leaves nothing of it. */
-class SimulatedSnapshotWriter implements SnapshotWriter {
-  readonly #mark: Omit<SnapshotMetadata, 'bytes'>;
-  readonly #disk: SnapshotDisk;
-  #chunks: Uint8Array[] = [];
-  #isBusy = false;
-  #hasEnded = false;
-
-  constructor(mark: Omit<SnapshotMetadata, 'bytes'>, disk: SnapshotDisk) {
-    this.#mark = mark;
-    this.#disk = disk;
-  }
-
-  append(chunk: Uint8Array): Promise<void> | void {
-    this.#assertWritable();
-    this.#chunks.push(chunk.slice());
-    let written: Promise<void> | void;
-    try {
-      written = this.#disk.append();
-    } catch (cause) {
-      this.discard();
-      throw cause;
-    }
-    if (written === undefined) return;
-    this.#isBusy = true;
-    return written.then(() => {
-      this.#isBusy = false;
-    });
-  }
-
-  async commit(): Promise<SnapshotMetadata> {
-    this.#assertWritable();
-    this.#hasEnded = true;
-    const data = Buffer.concat(this.#chunks);
-    const mark = { ...this.#mark, bytes: data.length };
-    try {
-      await this.#disk.commit({ metadata: mark, data: new Uint8Array(data) });
-    } finally {
-      this.#disk.onEnd();
-    }
-    return mark;
-  }
-
-  discard(): void {
-    if (this.#hasEnded) return;
-    this.#hasEnded = true;
-    this.#disk.onEnd();
-  }
-
-  #assertWritable(): void {
-    const { lastIncludedIndex } = this.#mark;
-    if (this.#hasEnded) throw new BrokenInvariantError(`The snapshot up to ${lastIncludedIndex} has ended.`);
-    if (this.#isBusy)
-      throw new BrokenInvariantError(
-        `The snapshot up to ${lastIncludedIndex} got a call while a write was pending.`,
-      );
   }
 }

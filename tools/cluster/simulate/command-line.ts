@@ -2,9 +2,9 @@
 
 import { availableParallelism } from 'node:os';
 import { type Command, Option } from 'commander';
-import { scriptCommand } from '../../build/script-command.ts';
+import { listOf, oneOf, scriptCommand, wholeNumber } from '../../build/script-command.ts';
 import { injectableBugs, injectableHostBugs } from '../bugs/all-bugs.ts';
-import { type FaultClass, faultClasses } from './faults.ts';
+import { faultClasses } from './faults.ts';
 import type { PlanLimits } from './plan.ts';
 
 export interface Settings {
@@ -30,76 +30,78 @@ export interface Settings {
 
 const bugNames = [...injectableBugs.keys(), ...injectableHostBugs.keys()];
 const notWithHosts = ['shrink', 'without'];
+const count = wholeNumber(0);
 
 export function simulateCommand(): Command {
   return scriptCommand('simulate')
     .description('Runs whole clusters in simulated time, injects faults, and checks all invariants.')
-    .option('--seed <N>', 'the first seed (1)')
-    .option('--runs <N>', 'the number of seeds (100; 1 with --trace)')
-    .option('--ticks <N>', 'duration of fault injection, in simulated ms (10000; 30000 with hosts)')
+    .option('--seed <N>', 'the first seed (1)', count)
+    .option('--runs <N>', 'the number of seeds (100; 1 with --trace)', count)
+    .option('--ticks <N>', 'duration of fault injection, in simulated ms (10000; 30000 with hosts)', count)
     .addOption(new Option('--groups', 'run hosts with many groups').conflicts(notWithHosts))
     .addOption(new Option('--tables', 'run hosts with many groups and a table').conflicts(notWithHosts))
     .option('--json', 'print one JSON object instead of text')
     .option('--shrink', 'shrink the first failing run')
     .option('--trace <file>', 'write a trace of one seed')
     .option('--trace-group <name>', 'with hosts, the group to trace (raftchart/tables, or the first one)')
-    .option('--workers <N>', 'the number of processes (one per core)')
+    .option('--workers <N>', 'the number of processes (one per core)', count)
     .option('--inject-bug <name>', `run with a known bug: ${bugNames.join(', ')}`)
     .option('--measure-injected-bugs', 'count the seeds that find each of these bugs')
-    .option('--only <N,N>', 'inject only these scheduled faults, numbered as in the trace')
-    .option('--without <A,B>', `disable these fault classes: ${faultClasses.join(', ')}`)
-    .option('--clients <N>', 'at most this many clients')
+    .option('--only <N,N>', 'inject only these scheduled faults, numbered as in the trace', listOf(count))
+    .option(
+      '--without <A,B>',
+      `disable these fault classes: ${faultClasses.join(', ')}`,
+      listOf(oneOf(faultClasses)),
+    )
+    .option('--clients <N>', 'at most this many clients', count)
     .option('--only-harm', 'check only safety and liveness, not internal invariants')
-    .option('--servers <N>', 'the number of servers (by default derived from the seed)')
+    .option('--servers <N>', 'the number of servers (by default derived from the seed)', wholeNumber(1, 31))
     .addOption(new Option('--plant <name>', 'the old name of --inject-bug').hideHelp())
     .addOption(new Option('--measure-plants', 'the old name of --measure-injected-bugs').hideHelp())
     .addOption(new Option('--worker').hideHelp());
 }
 
-type Flags = Readonly<Partial<Record<string, string>>>;
-type Switches = Readonly<Partial<Record<string, boolean>>>;
+/** The flags that have the name and the type of a setting. */
+type PlainFlags = Pick<Settings, 'seed' | 'runs' | 'ticks' | 'workers' | 'json' | 'shrink' | 'trace'>;
+type Flags = Partial<PlainFlags> &
+  PlanLimits &
+  Partial<Record<'injectBug' | 'plant' | 'traceGroup', string>> &
+  Partial<Record<'tables' | 'groups' | 'worker' | 'measureInjectedBugs' | 'measurePlants', boolean>>;
 
 /** Throws an Error that names the invalid flag. */
 export function readCommandLine(given: readonly string[], command = simulateCommand()): Settings {
-  command.parse(given, { from: 'user' });
-  const flags = command.opts<Flags>();
-  const switches = command.opts<Switches>();
-  const number = (name: string, standard: number) =>
-    flags[name] === undefined ? standard : wholeNumber(`--${name}`, flags[name]);
+  const flags = command.parse(given, { from: 'user' }).opts<Flags>();
   const injectedBug = flags.injectBug ?? flags.plant ?? null;
   if (injectedBug !== null && !bugNames.includes(injectedBug))
     throw new Error(`--inject-bug has no bug "${injectedBug}". Choose one from the list below.`);
-  const hosts = (['tables', 'groups'] as const).find((name) => switches[name] === true);
+  const limits = limitsOf(flags);
+  const { hosts } = limits;
   if (hosts === undefined && injectableHostBugs.has(injectedBug ?? ''))
     throw new Error(`${injectedBug} is a bug of hosts. Add --tables.`);
   return {
-    seed: number('seed', 1),
-    runs: number('runs', flags.trace === undefined ? 100 : 1),
-    ticks: number('ticks', hosts === undefined ? 10_000 : 30_000),
-    limits: { ...limitsOf(flags, switches), ...(hosts === undefined ? {} : { hosts }) },
+    seed: flags.seed ?? 1,
+    runs: flags.runs ?? (flags.trace === undefined ? 100 : 1),
+    ticks: flags.ticks ?? (hosts === undefined ? 10_000 : 30_000),
+    limits,
     injectedBug,
-    json: switches.json ?? false,
-    shrink: switches.shrink ?? false,
+    json: flags.json ?? false,
+    shrink: flags.shrink ?? false,
     trace: flags.trace ?? null,
     tracedGroup: flags.traceGroup ?? null,
-    workers: number('workers', availableParallelism()),
-    isWorker: switches.worker ?? false,
-    measureInjectedBugs: switches.measureInjectedBugs ?? switches.measurePlants ?? false,
+    workers: flags.workers ?? availableParallelism(),
+    isWorker: flags.worker ?? false,
+    measureInjectedBugs: flags.measureInjectedBugs ?? flags.measurePlants ?? false,
     given,
   };
 }
 
-function limitsOf({ only, without, clients, servers }: Flags, switches: Switches): PlanLimits {
-  const leastServers = switches.tables === true || switches.groups === true ? 3 : 1;
-  return {
-    ...(only === undefined ? {} : { only: listOf(only).map((one) => wholeNumber('--only', one)) }),
-    ...(without === undefined ? {} : { without: listOf(without).map(faultClass) }),
-    ...(clients === undefined ? {} : { clients: wholeNumber('--clients', clients) }),
-    ...(servers === undefined
-      ? {}
-      : { servers: serverCount(wholeNumber('--servers', servers), leastServers) }),
-    ...(switches.onlyHarm === true ? { onlyHarm: true } : {}),
-  };
+function limitsOf(flags: Flags): PlanLimits {
+  const { only, without, clients, servers, onlyHarm } = flags;
+  const hosts = (['tables', 'groups'] as const).find((name) => flags[name] === true);
+  if (hosts !== undefined && servers !== undefined && servers < 3)
+    throw new Error(`With --${hosts}, --servers takes a number from 3 to 31, not ${servers}.`);
+  const limits = Object.entries({ only, without, clients, servers, onlyHarm, hosts });
+  return Object.fromEntries(limits.filter(([, value]) => value !== undefined));
 }
 
 /** The command that replays one seed. */
@@ -119,23 +121,4 @@ export function replayLine(
   if (limits.onlyHarm === true) parts.push('--only-harm');
   if (injectedBug !== null) parts.push(`--inject-bug ${injectedBug}`);
   return parts.join(' ');
-}
-
-const listOf = (text: string) => text.split(',').filter((one) => one !== '');
-
-function wholeNumber(name: string, text: string): number {
-  const number = Number(text);
-  if (text !== '' && Number.isSafeInteger(number) && number >= 0) return number;
-  throw new Error(`${name} takes a whole number, not "${text}".`);
-}
-
-function serverCount(count: number, least: number): number {
-  if (count >= least && count <= 31) return count;
-  throw new Error(`--servers takes a number from ${least} to 31, not ${count}.`);
-}
-
-function faultClass(text: string): FaultClass {
-  const found = faultClasses.find((name) => name === text);
-  if (found === undefined) throw new Error(`--without has no fault class "${text}".`);
-  return found;
 }

@@ -2,7 +2,7 @@
 
 import { availableParallelism } from 'node:os';
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { scriptCommand } from '../../build/script-command.ts';
+import { scriptCommand, wholeNumber } from '../../build/script-command.ts';
 
 export interface Settings {
   /** Selects the mutants whose id contains this string. */
@@ -32,7 +32,7 @@ const ignoredFlags = {
 
 export function mutateCommand(): Command {
   const number = (flag: string, description: string) =>
-    new Option(`${flag} <n>`, description).argParser(wholeNumber);
+    new Option(`${flag} <n>`, description).argParser(wholeNumber(1));
   const text = (flags: string, description: string) => new Option(flags, description).argParser(notAFlag);
   return scriptCommand('mutate')
     .description('Runs the protocol tests on mutants of the specification, and reports the survivors.')
@@ -72,12 +72,6 @@ export function readCommandLine(words: readonly string[], command = mutateComman
     ...(given as Pick<Settings, 'seed' | 'workers'>),
     warnings,
   };
-}
-
-function wholeNumber(text: string): number {
-  const number = Number(text);
-  if (text !== '' && Number.isSafeInteger(number) && number >= 1) return number;
-  throw new InvalidArgumentError('It takes a whole number of at least 1.');
 }
 
 /** Rejects a flag in place of a value, as in `--json --list`, where the file name is missing. */

@@ -1,7 +1,7 @@
 /** The command line of `npm run torture`. */
 
 import { type Command, Option } from 'commander';
-import { scriptCommand } from '../../build/script-command.ts';
+import { listOf, oneOf, scriptCommand, wholeNumber } from '../../build/script-command.ts';
 import { type FaultClass, faultClasses } from './schedule.ts';
 import { injectedBugs } from './torture.ts';
 
@@ -13,11 +13,15 @@ export function tortureCommand(): Command {
   return scriptCommand('torture')
     .description('Injects faults into real server processes, and checks the responses that clients get.')
     .option('--minutes <N>', 'how long faults are injected; the memory check adds a tenth of that', '1')
-    .option('--seed <N>', 'the seed of the fault schedule (default: random, and printed)')
-    .option('--servers <N>', '3 or 5', '3')
-    .option('--clients <N>', 'the number of concurrent clients', '8')
-    .option('--faults <A,B>', `inject only these faults: ${faultClasses.join(', ')}`)
-    .option('--inject-bug <name>', `run with a known bug: ${injectedBugs.join(', ')}`)
+    .option('--seed <N>', 'the seed of the fault schedule (default: random, and printed)', wholeNumber(0))
+    .option('--servers <N>', '3 or 5', oneOf([3, 5]), 3)
+    .option('--clients <N>', 'the number of concurrent clients', wholeNumber(1), 8)
+    .option(
+      '--faults <A,B>',
+      `inject only these faults: ${faultClasses.join(', ')}`,
+      listOf(oneOf(faultClasses)),
+    )
+    .option('--inject-bug <name>', `run with a known bug: ${injectedBugs.join(', ')}`, oneOf(injectedBugs))
     .option(
       '--from <commit>',
       'start all servers with the version of a commit, and change versions while faults are injected',
@@ -33,6 +37,7 @@ export function tortureCommand(): Command {
     .option(
       '--leader-jobs <N>',
       'instead, inject each fault N times into the leader and a lock holder while they run jobs',
+      wholeNumber(1),
     )
     .option('--tables', 'instead, split, merge and move the shards of a table while clients use it')
     .option(
@@ -45,32 +50,32 @@ export function tortureCommand(): Command {
     )
     .option('--json', 'print one JSON object instead of text')
     .option('--keep', 'keep the directory even if no violation is found')
-    .addOption(new Option('--plant <name>', 'the old name of --inject-bug').hideHelp());
+    .addOption(
+      new Option('--plant <name>', 'the old name of --inject-bug').argParser(oneOf(injectedBugs)).hideHelp(),
+    );
 }
 
-type Flags = Readonly<Partial<Record<string, string>>>;
+type Switch = 'traces' | 'tls' | 'auth' | 'json' | 'keep' | 'tables' | 'life' | 'connect';
+
+interface Flags extends Partial<Record<Switch, boolean>> {
+  readonly minutes: string;
+  readonly largeMb: string;
+  readonly seed?: number;
+  readonly servers: 3 | 5;
+  readonly clients: number;
+  readonly faults?: readonly FaultClass[];
+  readonly injectBug?: (typeof injectedBugs)[number];
+  readonly plant?: (typeof injectedBugs)[number];
+  readonly from?: string;
+  readonly leaderJobs?: number;
+}
 
 /** `randomSeed` is used if the command line has no seed. Throws an Error that says which flag is wrong. */
 export function readCommandLine(given: readonly string[], randomSeed: number, command = tortureCommand()) {
-  command.parse(given, { from: 'user' });
-  const { minutes: length = '', servers, clients = '', seed, faults, ...flags } = command.opts<Flags>();
-  const {
-    traces = false,
-    tls = false,
-    auth = false,
-    json = false,
-    keep = false,
-    tables = false,
-    life = false,
-    connect = false,
-  } = command.opts<Readonly<Partial<Record<string, boolean>>>>();
-  const minutes = Number(length);
-  if (!(minutes > 0)) throw new Error(`--minutes takes a number above 0, and not "${length}".`);
-  const serverCount = Number(servers);
-  if (serverCount !== 3 && serverCount !== 5)
-    throw new Error(`--servers takes 3 or 5, and not "${servers}".`);
-  const injectedBug = flags.injectBug ?? flags.plant;
-  const from = flags.from ?? null;
+  const flags = command.parse(given, { from: 'user' }).opts<Flags>();
+  const { faults, from = null, traces = false, auth = false, tables = false, life = false } = flags;
+  const minutes = Number(flags.minutes);
+  if (!(minutes > 0)) throw new Error(`--minutes takes a number above 0, and not "${flags.minutes}".`);
   if (from !== null && traces)
     throw new Error('--traces replays only the current version. Leave out --traces or --from.');
   if (from !== null && auth)
@@ -82,24 +87,24 @@ export function readCommandLine(given: readonly string[], randomSeed: number, co
   return {
     minutes,
     largeBytesPerSecond: largeMb * 1e6,
-    seed: seed === undefined ? randomSeed : wholeNumber('--seed', seed, 0),
-    serverCount,
-    clientCount: wholeNumber('--clients', clients, 1),
-    faults: faults === undefined ? usualFaults(from) : faultsOf(faults),
+    seed: flags.seed ?? randomSeed,
+    serverCount: flags.servers,
+    clientCount: flags.clients,
+    // In the order of `faultClasses`, so that their order in the flag does not change the schedule.
+    faults: faults === undefined ? usualFaults(from) : faultClasses.filter((kind) => faults.includes(kind)),
     from,
-    injectedBug: injectedBug === undefined ? null : oneOf('--inject-bug', injectedBug, injectedBugs),
+    injectedBug: flags.injectBug ?? flags.plant ?? null,
     traces,
-    usesTls: tls,
+    usesTls: flags.tls ?? false,
     usesAuth: auth,
-    json,
-    keep,
-    connect,
+    json: flags.json ?? false,
+    keep: flags.keep ?? false,
+    connect: flags.connect ?? false,
     tables: tables || life,
     /** `--tables --from` implies it, because only this run can change versions. */
     life: life || (tables && from !== null),
     /** Null unless `--leader-jobs` was given. */
-    leaderJobRounds:
-      flags.leaderJobs === undefined ? null : wholeNumber('--leader-jobs', flags.leaderJobs, 1),
+    leaderJobRounds: flags.leaderJobs ?? null,
   };
 }
 
@@ -127,25 +132,3 @@ const usualFaults = (from: string | null): readonly FaultClass[] =>
   faultClasses.filter((kind) =>
     from === null ? kind !== 'other-version' : kind !== 'lost-disk' && kind !== 'old-disk',
   );
-
-/**
- * Returns the faults in the order of `faultClasses`, so that their order in the flag does not change the
- * schedule.
- */
-function faultsOf(text: string): readonly FaultClass[] {
-  const named = text.split(',').filter((name) => name !== '');
-  const asked = named.map((name) => oneOf('--faults', name, faultClasses));
-  return faultClasses.filter((name) => asked.includes(name));
-}
-
-function oneOf<Name extends string>(flag: string, text: string, names: readonly Name[]): Name {
-  const found = names.find((name) => name === text);
-  if (found === undefined) throw new Error(`${flag} has no "${text}". Choose from ${names.join(', ')}.`);
-  return found;
-}
-
-function wholeNumber(flag: string, text: string, least: number): number {
-  const number = Number(text);
-  if (text !== '' && Number.isSafeInteger(number) && number >= least) return number;
-  throw new Error(`${flag} takes a whole number from ${least} on, and not "${text}".`);
-}

@@ -1,6 +1,6 @@
 /** A process whose connections go through proxies. It can be killed, paused and restarted. */
 
-import { type ChildProcess, fork } from 'node:child_process';
+import { type ChildProcess, fork, type Serializable } from 'node:child_process';
 import { once } from 'node:events';
 import { pathToFileURL } from 'node:url';
 import { LINK_PRELOAD } from '../../build/built-program.ts';
@@ -47,5 +47,35 @@ export class ProxiedProcess {
     const ended = once(child, 'exit');
     child.kill('SIGKILL');
     await ended;
+  }
+}
+
+export interface ProcessEvents<Report> {
+  readonly onReport: (report: Report) => void;
+  /** Called if the process exits without having been killed. */
+  readonly onCrash: (message: string) => void;
+}
+
+/** A process that sends reports, and receives requests that need no response. */
+export class ReportingProcess<Report, Request extends Serializable = never> extends ProxiedProcess {
+  readonly name: string;
+  readonly #events: ProcessEvents<Report>;
+
+  constructor(name: string, program: ProxiedProgram, events: ProcessEvents<Report>) {
+    super(program);
+    this.name = name;
+    this.#events = events;
+  }
+
+  start(): void {
+    const { onReport, onCrash } = this.#events;
+    const child = this.fork();
+    child.on('message', (report) => onReport(report as Report));
+    child.on('exit', () => this.child === child && onCrash(`${this.name} exited unexpectedly`));
+  }
+
+  send(request: Request): void {
+    // Ignore send errors: a killed process no longer needs the request.
+    this.child?.send(request, () => {});
   }
 }

@@ -14,7 +14,7 @@ import type { SeededRandom } from '../../../explore/seeded-random.ts';
 import { eventually } from '../eventually.ts';
 import { LinkProxy } from '../link-proxy.ts';
 import { Network } from '../network.ts';
-import { ProxiedProcess, type ProxiedProgram } from '../proxied-process.ts';
+import { ReportingProcess } from '../proxied-process.ts';
 import { RunSteps } from '../tables/run-steps.ts';
 import type { ClientOptions } from './client.ts';
 import { ClientHistory, type ClientReport } from './client-history.ts';
@@ -45,35 +45,8 @@ const PAUSE_MS = { members: 12_000, clients: 3000 };
 const FAULT_MS = 4000;
 const POLL_MS = 50;
 
-class ReportingProcess<Report> extends ProxiedProcess {
-  readonly name: string;
-  readonly #onReport: (report: Report) => void;
-  readonly #violate: (message: string) => void;
-
-  constructor(
-    name: string,
-    program: ProxiedProgram,
-    events: { onReport: (report: Report) => void; violate: (message: string) => void },
-  ) {
-    super(program);
-    this.name = name;
-    this.#onReport = events.onReport;
-    this.#violate = events.violate;
-  }
-
-  start(): void {
-    const child = this.fork();
-    child.on('message', (report) => this.#onReport(report as Report));
-    child.on('exit', () => this.child === child && this.#violate(`${this.name} has exited by itself.`));
-  }
-
-  finish(): void {
-    this.child?.send('finish', () => {});
-  }
-}
-
 interface Client {
-  readonly process: ReportingProcess<readonly ClientReport[]>;
+  readonly process: ReportingProcess<readonly ClientReport[], 'finish'>;
   /** One for each member. */
   readonly proxies: readonly LinkProxy[];
 }
@@ -168,7 +141,7 @@ class ClientsRun {
       if (report.kind === 'leader' && report.leaderId === id) this.#leader = id;
     };
     const program = { path: CONNECT_MEMBER, options, proxyPorts: network.proxyPortsFor(id) };
-    return new ReportingProcess(id, program, { onReport, violate: this.#steps.violate });
+    return new ReportingProcess(id, program, { onReport, onCrash: this.#steps.violate });
   }
 
   #client(number: number): Client {
@@ -179,7 +152,7 @@ class ClientsRun {
     };
     const program = { path: CONNECT_CLIENT, options, proxyPorts: {} };
     const client: Client = {
-      process: new ReportingProcess(`client ${number}`, program, { onReport, violate: this.#steps.violate }),
+      process: new ReportingProcess(`client ${number}`, program, { onReport, onCrash: this.#steps.violate }),
       proxies: NAMES.map((_, member) => new LinkProxy(this.#portOf(0, member))),
     };
     return client;
@@ -257,7 +230,7 @@ class ClientsRun {
     const history = this.#history;
     // Repeated, because a client that has just been started may not listen yet.
     await this.#until(() => {
-      for (const client of this.#clients) client.process.finish();
+      for (const client of this.#clients) client.process.send('finish');
       return history.finished.size === this.#clients.length;
     });
     const client = connect({ endpoints: this.#endpointsOf(0), secret: SECRET });

@@ -1,8 +1,10 @@
 /** Checks the jobs that run under one kind of exclusive right: leadership, or a lock. */
 
 import { readFileSync, writeFileSync } from 'node:fs';
-import type { Holding } from './worker-messages.ts';
-import type { WorkerProcess } from './worker-process.ts';
+import type { ReportingProcess } from '../proxied-process.ts';
+import type { Holding, WorkerReport, WorkerRequest } from './worker-messages.ts';
+
+export type WorkerProcess = ReportingProcess<WorkerReport, WorkerRequest>;
 
 interface Holder {
   readonly worker: WorkerProcess;

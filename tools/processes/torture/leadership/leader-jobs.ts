@@ -5,10 +5,11 @@
 
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { LEADER_JOB_WORKER } from '../../../build/built-program.ts';
 import { Network } from '../network.ts';
-import { JobCheck } from './job-check.ts';
-import { type Holding, holdings, TICK_MS, type WorkerReport } from './worker-messages.ts';
-import { WorkerProcess } from './worker-process.ts';
+import { ReportingProcess } from '../proxied-process.ts';
+import { JobCheck, type WorkerProcess } from './job-check.ts';
+import { type Holding, holdings, TICK_MS, type WorkerOptions, type WorkerReport } from './worker-messages.ts';
 
 export const holderFaults = ['stop', 'kill', 'block', 'partition'] as const;
 export type HolderFault = (typeof holderFaults)[number];
@@ -78,16 +79,17 @@ class LeaderJobsRun {
       lock: new JobCheck('lock', logPaths.lock),
     };
     this.#workers = NAMES.map((id) => {
-      const proxyPorts = network.proxyPortsFor(id);
-      const onReport = (worker: WorkerProcess, report: WorkerReport) => this.#receive(worker, report);
       const dataDir = join(directory, id);
-      const clockRate = CLOCK_RATES[id];
-      const onCrash = () => {
-        this.#crashed = `${id} exited unexpectedly`;
-        this.#onFailure(this.#crashed);
-      };
-      const events = { onReport, onCrash };
-      return new WorkerProcess({ id, dataDir, peers, clockRate, jobMs, logPaths, proxyPorts, ...events });
+      const own: WorkerOptions = { id, dataDir, peers, clockRate: CLOCK_RATES[id], jobMs, logPaths };
+      const program = { path: LEADER_JOB_WORKER, options: own, proxyPorts: network.proxyPortsFor(id) };
+      const worker: WorkerProcess = new ReportingProcess(id, program, {
+        onReport: (report) => this.#receive(worker, report),
+        onCrash: (message) => {
+          this.#crashed = message;
+          this.#onFailure(message);
+        },
+      });
+      return worker;
     });
   }
 
@@ -126,11 +128,11 @@ class LeaderJobsRun {
     const { worker, token } = check.holder as NonNullable<JobCheck['holder']>;
     // Forget which leader the worker knows only if it is killed, because it then reports one after its
     // restart. After other faults, it may have reported the new leader already and would not do so again.
-    if (fault === 'kill') this.#leaders.delete(worker.id);
+    if (fault === 'kill') this.#leaders.delete(worker.name);
     const beganMs = performance.now();
     this.#target = worker;
     const heal = await this.#inject(fault, worker);
-    await this.#until(`another process continues after ${fault} of ${worker.id}`, () => {
+    await this.#until(`another process continues after ${fault} of ${worker.name}`, () => {
       return check.holder !== null && check.holder.token > token && check.holder.worker !== worker;
     });
     const delayMs = performance.now() - beganMs;
@@ -165,14 +167,14 @@ class LeaderJobsRun {
         return () => rmSync(file);
       }
       case 'partition':
-        this.#network.isolate(worker.id);
+        this.#network.isolate(worker.name);
         return () => this.#network.restore();
     }
   }
 
   #receive(worker: WorkerProcess, report: WorkerReport): void {
     if (report.kind === 'tick') return this.#countTick(worker);
-    if (report.kind === 'leader') this.#leaders.set(worker.id, report.leaderId);
+    if (report.kind === 'leader') this.#leaders.set(worker.name, report.leaderId);
     else if (report.kind === 'job') this.#checks[report.holding].resource.take(report.token, report.job);
     else this.#checks[report.holding].begin(worker, report.token);
     this.#onReport();
@@ -181,7 +183,7 @@ class LeaderJobsRun {
   #isSettled(): boolean {
     const known = new Set(this.#leaders.values());
     const { leadership, lock } = this.#checks;
-    const leader = leadership.holder?.worker.id ?? '';
+    const leader = leadership.holder?.worker.name ?? '';
     return (
       this.#leaders.size === NAMES.length && known.size === 1 && known.has(leader) && lock.holder !== null
     );

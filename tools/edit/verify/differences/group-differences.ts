@@ -1,5 +1,6 @@
 /** Groups differences that probably have the same cause, the most informative first. */
 
+import { groupBy } from '../../../generate/emit/group-by.ts';
 import { formatChange } from './accepted-failures.ts';
 import type { Difference, ScenarioDifference, TestDifference } from './difference.ts';
 
@@ -10,7 +11,7 @@ export type Group<Kind> = readonly [Kind, ...Kind[]];
 export function groupTests(differences: readonly Difference[]): readonly Group<TestDifference>[] {
   const tests = differences.filter((one): one is TestDifference => one.kind === 'test');
   const changes = (one: TestDifference) => one.changes.map(formatChange).sort().join('\n');
-  return grouped(tests, changes).sort(([one], [other]) => readingCostOf(one) - readingCostOf(other));
+  return groupBy(tests, changes).sort(([one], [other]) => readingCostOf(one) - readingCostOf(other));
 }
 
 /**
@@ -34,7 +35,7 @@ export function groupScenarios(differences: readonly Difference[]): readonly Gro
     .filter((one): one is ScenarioDifference => one.kind === 'scenario')
     .map((one) => ({ ...one, lines: compareScenarios(one.before, one.after) }))
     .sort((one, other) => changedCount(one) - changedCount(other));
-  return grouped(compared, firstChange).sort((one, other) => other.length - one.length);
+  return groupBy(compared, firstChange).sort((one, other) => other.length - one.length);
 }
 
 export function changedCount({ lines }: ComparedScenario): number {
@@ -55,17 +56,6 @@ function firstChange({ before, lines }: ComparedScenario): string {
     .split(/\b/)
     .map((word) => (names.includes(word) || /^\d+$/.test(word) ? '#' : word));
   return `${first?.kind} ${words?.join('')}`;
-}
-
-function grouped<Kind>(all: readonly Kind[], keyOf: (one: Kind) => string): Group<Kind>[] {
-  const groups = new Map<string, [Kind, ...Kind[]]>();
-  for (const one of all) {
-    const key = keyOf(one);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [one]);
-    else group.push(one);
-  }
-  return [...groups.values()];
 }
 
 export interface ChangedLine {

@@ -74,7 +74,7 @@ export function localStep(core: ServerCore, before: LocalState, localEvent: Loca
   return { after, sent, applied, answers, branches, touchedTimers, broken };
 }
 
-/** Completes the write that the event stands for, if any. Returns an error message if that write is invalid. */
+/** Completes the write that the event stands for, if any. Returns a message if that write is invalid. */
 function eventForCore(
   event: Exclude<LocalEvent, { readonly type: 'Crashed' | 'Restarted' }>,
   disk: SearchedDisk,

@@ -141,10 +141,13 @@ export class MachineVersions {
   async requireTypedMachines(peers: readonly NodeId[], hasAnnounced: (id: NodeId) => boolean): Promise<void> {
     const { clusterVersion, hasNeverRun, withOutsiders } = this.#options;
     if (clusterVersion.current >= WITH_TYPED_MACHINES) return;
-    const polled = await this.#poll(peers);
-    const all = (await withOutsiders?.(polled)) ?? polled;
     // An outsider may have run without this server ever having reached it.
     const hasNoData = (id: NodeId) => peers.includes(id) && hasNeverRun?.(id);
+    const notStarted = peers.filter(hasNoData);
+    const polled = await this.#poll(peers);
+    const all = (await withOutsiders?.(polled)) ?? polled;
+    // A member of a new cluster that has started during the poll has missed its query, but can respond now.
+    if (!notStarted.every(hasNoData)) return await this.requireTypedMachines(peers, hasAnnounced);
     // A silent member would be locked out if it returned with an earlier build, so it counts as lacking the
     // version, unless it is known to have it, or has no data to lose.
     const lacking = all.filter(({ id, supported, latestClusterVersion = 1 }) =>

@@ -85,8 +85,10 @@ it.each([
   ['is silent', null, {}, 1],
   ['is silent, but has announced them', null, { hasAnnounced: true }, 4],
   ['has never run', null, { hasNeverRun: true }, 4],
+  ['starts just after it has missed the query', current, { hasNeverRun: true }, 4],
+  ['starts with an earlier build just after it has missed the query', earlier, { hasNeverRun: true }, 1],
 ])('typed machines and the cluster version, if a peer %s', async (_, response, known, expected) => {
-  const { hasAnnounced = false, hasNeverRun = false }: Record<string, boolean | undefined> = known;
+  let { hasAnnounced = false, hasNeverRun = false }: Record<string, boolean | undefined> = known;
   const clusterVersion = new ClusterVersion();
   const versions = new MachineVersions({
     supported: 1,
@@ -95,8 +97,11 @@ it.each([
     clusterVersion,
     clock: new VirtualClock(),
     hasNeverRun: () => hasNeverRun,
-    ask: async () =>
-      response === null ? Promise.reject(new Error()) : Buffer.from(JSON.stringify(response)),
+    ask: async () => {
+      if (response !== null && !hasNeverRun) return Buffer.from(JSON.stringify(response));
+      if (response !== null) hasNeverRun = false;
+      throw new Error('The connection was refused.');
+    },
   });
 
   const error = await versions

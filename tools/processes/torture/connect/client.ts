@@ -10,6 +10,7 @@ import {
   openMap,
   RaftError,
 } from '../../../../runtime/node/clients/index.ts';
+import { UnsupportedVersionError } from '../../../../runtime/raft/errors.ts';
 import { isTransient } from '../../../../runtime/shared/named-job.ts';
 import type { ClientReport } from './client-history.ts';
 import type { ledger } from './ledger.ts';
@@ -78,14 +79,18 @@ const runJob = () =>
   });
 
 let sequence = 0;
+let hasAppended = false;
 
 async function append(): Promise<void> {
   sequence += 1;
   const command = `${id}/${sequence}`;
   try {
     reports.push({ kind: 'acknowledged', command, position: await commands.append(command) });
+    hasAppended = true;
   } catch (error) {
     if (error instanceof RaftError && error.outcome === 'refused') reports.push({ kind: 'refused', command });
+    // The first command of a cluster is refused while a member is too slow to say which version it has.
+    if (!hasAppended && error instanceof UnsupportedVersionError) return;
     throw error;
   }
 }

@@ -1,6 +1,7 @@
 /** Two servers that were bootstrapped with different initial voters: the problem report shows both lists. */
 
 import { expect, it } from 'vitest';
+import { settleIdentity } from '../../runtime/node/identity-file.ts';
 import type { TransportProblem } from '../../runtime/node/transport/transport-problem.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { eventually } from './eventually.ts';
@@ -22,6 +23,26 @@ it('each server reports both lists, and what to do (§6)', async () => {
   expect(found('n1')[0]?.detail).toContain('This server began with n1, n2, n3, and the other one with n2.');
   expect(found('n2')[0]?.detail).toContain('This server began with n2, and the other one with n1, n2, n3.');
   for (const id of ['n1', 'n2']) expect(found(id)[0]?.detail).toContain('with a new data directory.');
+});
+
+it('a restored server and one that was not restored both advise a restore, not a new directory', async () => {
+  const cluster = await OpenedNodes.prepare(['n1', 'n2']);
+  const snapshot = `snapshot-${'ab'.repeat(16)}-rekeyed`;
+  settleIdentity(cluster.directoryOf('n1'), { id: 'n1', initialVoters: ['n1', 'n2', snapshot] });
+  const texts: Record<string, string> = {};
+
+  for (const id of ['n1', 'n2']) {
+    const onProblem = ({ kind, detail }: TransportProblem) => {
+      if (kind === 'otherFounders') texts[id] = detail;
+    };
+    await cluster.open(id, { onProblem });
+  }
+  await eventually('both have reported it', () => Object.keys(texts).length === 2);
+
+  expect(texts.n1).toContain(
+    `began with ${snapshot} and the servers n1, n2, and the other one with no snapshot`,
+  );
+  expect(texts.n2).toContain('run raftchart snapshot restore with the same file');
 });
 
 it('the server of a forced new cluster and a former member both report the cause', async () => {

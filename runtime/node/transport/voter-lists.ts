@@ -51,7 +51,9 @@ export class VoterLists {
       const theirs = shouldQuery ? await this.#query(address) : unknown;
       const name = address === undefined ? peer : `${peer} at ${hostAndPort(address)}`;
       if (own.isForced) return forcedText('This server', name);
-      return theirs.isForced ? forcedText(name, 'this server') : differenceText(name, own, theirs);
+      if (theirs.isForced) return forcedText(name, 'this server');
+      const isRestored = [own, theirs].some((bootstrap) => snapshotOf(bootstrap) !== undefined);
+      return isRestored ? restoredText(name, own, theirs) : differenceText(name, own, theirs);
     };
     void this.#options.problems.reportLater({ kind: 'otherFounders', peer }, describe);
   }
@@ -89,6 +91,24 @@ const differenceText = (peer: string, own: Bootstrap, theirs: Bootstrap) =>
   `each list could elect a leader. This server began with ${listed(own)}, and the other one with ` +
   `${listed(theirs)}. Only the first start uses the list. Stop each server with a wrong one, correct ` +
   'its peers (--initial-cluster), and start it with a new data directory.';
+
+/** Never suggests a new data directory: servers that start with one form a cluster without data or users. */
+const restoredText = (peer: string, own: Bootstrap, theirs: Bootstrap) =>
+  `This server and ${peer} refuse each other, because they were not restored alike. This server began with ` +
+  `${described(own)}, and the other one with ${described(theirs)}. Stop each server that is wrong, move its ` +
+  'data directory away, and run raftchart snapshot restore with the same file, --initial-cluster and ' +
+  '--bump-revision as on the others.';
+
+/** `raftchart snapshot restore` adds this name, with the digest of the file, to the initial voters. */
+const snapshotOf = ({ initialVoters }: Bootstrap) =>
+  initialVoters.find((name) => /^snapshot-[0-9a-f]{32}/.test(name));
+
+function described(bootstrap: Bootstrap): string {
+  if (bootstrap.initialVoters.length === 0) return listed(bootstrap);
+  const snapshot = snapshotOf(bootstrap);
+  const servers = bootstrap.initialVoters.filter((name) => name !== snapshot).join(', ');
+  return `${snapshot ?? 'no snapshot'} and the servers ${servers}`;
+}
 
 const listed = ({ initialVoters }: Bootstrap) =>
   initialVoters.length === 0 ? 'an unknown list' : initialVoters.join(', ');

@@ -160,6 +160,18 @@ describe('snapshot restore', () => {
     expect(readdirSync(directory)).toEqual(['saved.db']);
   });
 
+  it('names the file to use instead of a directory', async () => {
+    await expect(run('status', directory)).rejects.toThrow(/it is a directory.*member\/snap\/db/);
+  });
+
+  it('never exports to an existing file', async () => {
+    const before = readFileSync(file);
+
+    await expect(run('export', file, file)).rejects.toThrow(/it exists\. Name another file/);
+
+    expect(readFileSync(file)).toEqual(before);
+  });
+
   it('accepts an empty directory, and prints a shell command that starts the server', async () => {
     const dataDir = join(directory, "the server's data");
     mkdirSync(dataDir);
@@ -184,6 +196,7 @@ describe('snapshot restore', () => {
     const dataDir = join(directory, 'new');
     writeFileSync(`${dataDir}.unfinished`, 'half of something');
 
+    await run('status', file, '--skip-hash-check');
     await run('restore', file, '--data-dir', dataDir, '--skip-hash-check');
 
     expect(readdirSync(directory).sort()).toEqual(['new', 'saved.db']);

@@ -91,7 +91,7 @@ async function restore(path: string, flags: RestoreFlags): Promise<void> {
   ];
   process.stdout.write(
     `Restored revision ${revision} to ${dataDir}. When all servers of the new cluster are restored, ` +
-      'start this one:\n' +
+      'start this one, with your other settings:\n' +
       `raftchart serve ${words.map(shellWord).join(' ')}\n`,
   );
 }

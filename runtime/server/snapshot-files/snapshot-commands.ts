@@ -24,16 +24,22 @@ export function addSnapshotCommands(program: Command, entryPoint: string): void 
   program.addCommand(snapshot);
 }
 
+interface StatusFlags {
+  readonly writeOut: StatusForm;
+  readonly skipHashCheck?: boolean;
+}
+
 function statusCommand(): Command {
   const forms: readonly StatusForm[] = ['simple', 'table', 'json', 'fields'];
   return new Command('status')
     .argument('<file>')
     .description('Check the file; print its hash, revision, total keys and total size.')
     .addOption(new Option('-w, --write-out <form>', 'output format').choices(forms).default('simple'))
+    .option('--skip-hash-check', 'accept a file whose checksum is missing or wrong')
     .exitOverride()
-    .action(async (path: string, { writeOut }: { readonly writeOut: StatusForm }) => {
+    .action(async (path: string, { writeOut, skipHashCheck }: StatusFlags) => {
       const { snapshotStatus, statusText } = await loadForCommand(() => import('./snapshot-status.ts'));
-      process.stdout.write(`${statusText(snapshotStatus(path), writeOut)}\n`);
+      process.stdout.write(`${statusText(snapshotStatus(path, skipHashCheck), writeOut)}\n`);
     });
 }
 

@@ -104,8 +104,8 @@ function unknownFormat(path: string): CommandRefusedError {
 function incomplete(path: string, bytes: number): CommandRefusedError {
   return new CommandRefusedError(
     `Cannot read ${path}: its ${bytes} bytes do not end with a checksum, so it may be truncated. Save ` +
-      'the snapshot again, or pass --skip-hash-check if the file is a copy of member/snap/db from a ' +
-      'stopped etcd, or if the checksum was removed on purpose.',
+      'the snapshot again. If the file is a copy of member/snap/db from a stopped etcd, or the checksum was ' +
+      'removed on purpose, pass --skip-hash-check to snapshot status or snapshot restore.',
   );
 }
 
@@ -122,8 +122,9 @@ function damageOf({ message }: DamagedSnapshotError): string {
 }
 
 function unreadable(path: string, cause: unknown): CommandRefusedError {
-  const reason = messageOf(cause);
-  return new CommandRefusedError(`Cannot read ${path}: ${reason}. Correct the path or its permissions.`, {
-    cause,
-  });
+  const why =
+    codeOf(cause) === 'EISDIR'
+      ? "it is a directory. Name a snapshot file, or the file member/snap/db in etcd's data directory."
+      : `${messageOf(cause)}. Correct the path or its permissions.`;
+  return new CommandRefusedError(`Cannot read ${path}: ${why}`, { cause });
 }

@@ -21,8 +21,8 @@ export interface SnapshotStatus {
 export type StatusForm = 'simple' | 'table' | 'json' | 'fields';
 
 /** Reads and checks the whole file. Throws CommandRefusedError. */
-export function snapshotStatus(path: string): SnapshotStatus {
-  const { state, fileBytes } = readSnapshotFile({ path, skipsHashCheck: false });
+export function snapshotStatus(path: string, skipsHashCheck = false): SnapshotStatus {
+  const { state, fileBytes } = readSnapshotFile({ path, skipsHashCheck });
   const { store } = state;
   const zero = '\0' as ByteString;
   return {

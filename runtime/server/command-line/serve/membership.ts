@@ -43,6 +43,9 @@ export async function membershipOf(
   const known = readIdentity(settings.dataDir);
   if (known !== null) {
     const { id, initialVoters } = known;
+    // A server may be renamed, but the name of another initial voter means that directories were mixed up.
+    if (id !== settings.name && initialVoters.includes(settings.name))
+      log.warn({ event: 'otherName', id }, otherNameText(settings, id));
     const peers = addressesFor(settings, id, initialVoters);
     return { id, joinExisting: initialVoters.length === 0, peers, seeds: seedsIn(settings) };
   }
@@ -52,6 +55,10 @@ export async function membershipOf(
   const peers = addressesFor(settings, settings.name, [...settings.cluster.keys()]);
   return { id: settings.name, joinExisting: false, peers, seeds: [] };
 }
+
+const otherNameText = ({ name, dataDir }: ServeSettings, id: string) =>
+  `${dataDir} has the data of ${id}, but --name is ${name}. This server runs as ${id}, so the others will ` +
+  'look for it at the wrong address. Correct --name or --data-dir.';
 
 /**
  * The peer addresses in --initial-cluster, as seeds. That list lacks the node ids of added servers, because

@@ -91,7 +91,8 @@ function peerPortError(thrown: TransportFailedError, { name, listenPeers }: Serv
 function foreignDataError(thrown: ForeignStorageError, { dataDir }: ServeSettings): RaftError {
   return new CommandRefusedError(
     `Cannot use ${thrown.path} for ${thrown.expected}: it belongs to ${thrown.actual}. ` +
-      'Set --initial-cluster-token to the value with which this data was written, ' +
+      'Set --initial-cluster-token to the value with which this data was written or restored, ' +
+      'restore the snapshot again with the right token, ' +
       `or use a --data-dir other than ${dataDir} for a new server.`,
     { cause: thrown },
   );

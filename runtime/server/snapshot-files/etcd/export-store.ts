@@ -1,4 +1,5 @@
 /** `raftchart snapshot export`: converts a snapshot to a file that etcd can restore. */
+import { existsSync } from 'node:fs';
 import { create, toBinary } from '@bufbuild/protobuf';
 import { type ByteString, bytesOf } from '../../../store/byte-string.ts';
 import type { KeyVersion } from '../../../store/key-record.ts';
@@ -8,6 +9,7 @@ import type { KeyValue } from '../../../store/results.ts';
 import { keyValueMessage } from '../../api/etcd/watch/watch-translation.ts';
 import { KeyValueSchema } from '../../api/protocol/kv_pb.ts';
 import { StoredLeaseSchema } from '../../api/protocol/storage_pb.ts';
+import { CommandRefusedError } from '../../command-line/command-errors.ts';
 import { type Entry, writeBoltFile } from '../bolt/bolt-writer.ts';
 import { FileReader } from '../file-reader.ts';
 import { progressOf } from '../progress.ts';
@@ -34,6 +36,9 @@ export interface ExportOptions {
 
 /** Rejects with CommandRefusedError. */
 export async function exportSnapshot({ from, to, passwordFile }: ExportOptions) {
+  // The file may be the input, or the only backup from before a migration.
+  if (existsSync(to))
+    throw new CommandRefusedError(`Cannot export to ${to}: it exists. Name another file, or remove it.`);
   const passwords = passwordFile === undefined ? new Map<ByteString, string>() : readPasswords(passwordFile);
   const { state, warnings: ofSource } = readSnapshotFile({ path: from, skipsHashCheck: false });
   const { store, auth } = state;

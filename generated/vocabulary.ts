@@ -31,5 +31,5 @@ export { followerMayRest, isDroppedAtRest, leaderMayRest } from '../spec/rules/r
 export type * from '../spec/state.ts';
 export { copyServerState } from '../spec/state.ts';
 export type * from '../spec/timers.ts';
-export { timerLengthMs } from '../spec/timers.ts';
+export { timerLengthMs, timerStretch } from '../spec/timers.ts';
 export type * from '../spec/vocabulary.ts';

@@ -28,3 +28,18 @@ export function timerLengthMs(
       return heartbeats * heartbeatIntervalMs;
   }
 }
+
+/** Delays up to this share of the election timeout, as from garbage collection, do not stretch it. */
+const TOLERATED_DELAY_SHARE = 1 / 10;
+const MAX_STRETCH = 4;
+
+/**
+ * The factor by which a timer that is due becomes longer. If this server's own timers are late, the silence
+ * of its peers is weak evidence: their messages are probably delayed too. The factor is at least 1, because
+ * leases rely on a lower bound of the election timeouts. @paper §5.6
+ */
+export function timerStretch(timer: string, lengths: TimerLengths, recentDelayMs: number): number {
+  if (timer !== 'electionTimeout' && timer !== 'minimumElectionTimeout') return 1;
+  const share = recentDelayMs / lengths.electionTimeoutMs;
+  return Math.min(MAX_STRETCH, Math.max(1, share / TOLERATED_DELAY_SHARE));
+}

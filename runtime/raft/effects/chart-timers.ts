@@ -8,6 +8,7 @@ import {
   type NodeId,
   type TimerLengths,
   timerLengthMs,
+  timerStretch,
 } from '../../../generated/vocabulary.ts';
 import type { Clock, Random } from '../clock/clock.ts';
 import { TimersOfChart } from './timers-of-chart.ts';
@@ -16,12 +17,6 @@ export type { TimerLengths };
 
 /** The event of a timer that has expired. */
 export type TimerEvent = Timeout | FollowerTimeout;
-
-/** The timers after which a follower suspects its leader, and a leader its followers. */
-const FAILURE_DETECTORS: ReadonlySet<TimerName> = new Set(['electionTimeout', 'minimumElectionTimeout']);
-/** Delays up to this share of the election timeout, as from garbage collection, do not stretch it. */
-const TOLERATED_DELAY_SHARE = 1 / 10;
-const MAX_STRETCH = 4;
 
 export class ChartTimers {
   readonly #clock: Clock;
@@ -37,7 +32,7 @@ export class ChartTimers {
     this.#random = random;
     this.#expire = expire;
     this.#own = this.#timersOf(delays.server, (timer) => ({ type: 'Timeout', timer }));
-    this.#own.stretchOf = (timer) => (FAILURE_DETECTORS.has(timer) ? this.#stretch() : 1);
+    this.#own.stretchOf = (timer) => timerStretch(timer, lengths, clock.recentDelayMs?.() ?? 0);
   }
 
   start(timer: TimerName): void;
@@ -85,15 +80,5 @@ export class ChartTimers {
       (delay, timer) => timerLengthMs(timer, delay, this.#lengths, this.#random),
       (timer) => this.#expire(eventOf(timer)),
     );
-  }
-
-  /**
-   * The factor by which election timeouts are longer now. If this server's own timers are late, the silence
-   * of its peers is weak evidence: their messages are probably delayed too. Stretching is safe, because
-   * leases rely only on a lower bound of these timeouts. @paper §5.6
-   */
-  #stretch(): number {
-    const share = (this.#clock.recentDelayMs?.() ?? 0) / this.#lengths.electionTimeoutMs;
-    return Math.min(MAX_STRETCH, Math.max(1, share / TOLERATED_DELAY_SHARE));
   }
 }

@@ -44,7 +44,7 @@ export type * from '../spec/children.ts';
 export type * from '../spec/state.ts';
 export { copyServerState } from '../spec/state.ts';
 export type * from '../spec/timers.ts';
-export { timerLengthMs } from '../spec/timers.ts';
+export { timerLengthMs, timerStretch } from '../spec/timers.ts';
 export type * from '../spec/vocabulary.ts';`);
   return printer.file();
 }

@@ -36,6 +36,7 @@ const calledBySearch = [
   'roundIsConfirmed',
   'savedConfigurations',
   'timerLengthMs',
+  'timerStretch',
   'withAcknowledged',
 ];
 
@@ -108,7 +109,7 @@ export function findEditedBranches(root: string, branches: readonly Branch[]): E
 function functionsOf({ state, on, guards, actions }: Transition): readonly string[] {
   // The length of a timer of the lock request chart does not come from timers.ts.
   const isTimed = on.startsWith('after ') && !state.startsWith('lock request:');
-  return [...guards, ...actions, ...(isTimed ? ['timerLengthMs'] : [])];
+  return [...guards, ...actions, ...(isTimed ? ['timerLengthMs', 'timerStretch'] : [])];
 }
 
 /** Returns a lookup from a function to itself and all its transitive callers. */

@@ -1,6 +1,6 @@
 /**
- * Batches a connection's outgoing frames into one write per event loop iteration. Small frames share a
- * buffer, because allocating one each would cost more than encoding them.
+ * Batches a connection's outgoing frames into one write per event loop iteration. The buffers are reused,
+ * because V8 marks the whole heap after every 64 MiB of new ones.
  */
 import type { Duplex } from 'node:stream';
 
@@ -11,25 +11,26 @@ const FULL_BYTES = 256 * 1024;
  * PING acknowledgements, keep the queue growing beyond `FULL_BYTES`.
  */
 const FLOODED_BYTES = 2 * FULL_BYTES;
-/** Longer chunks are written without copying. */
-const COPIED_BYTES = 2048;
-const BUFFER_BYTES = 64 * 1024;
+/** A shorter write is copied, so that its buffer is free at once. */
+const MIN_LENT_BYTES = 16 * 1024;
+const START_BYTES = 64 * 1024;
 /** Each connection with frames to send needs a buffer until the end of the turn. */
 const MAX_SPARE_BUFFERS = 32;
 
 /** A pool of buffers shared by all connections, so that an idle connection holds none. */
 const spareBuffers: Buffer[] = [];
 
+function recycle(buffer: Buffer): void {
+  if (spareBuffers.length < MAX_SPARE_BUFFERS && buffer.length <= FLOODED_BYTES) spareBuffers.push(buffer);
+}
+
 export class Output {
   readonly #socket: Duplex;
   readonly #onDrained: () => void;
   readonly #flush = () => this.flush();
-  #chunks: Buffer[] = [];
-  #chunkBytes = 0;
-  /** The frames after `#chunks`. */
+  /** Undefined unless a flush is scheduled. */
   #buffer: Buffer | undefined;
   #position = 0;
-  #isFlushScheduled = false;
   #wasFull = false;
 
   /** @param onDrained Called when the socket drains after `isFull` was true. */
@@ -51,26 +52,26 @@ export class Output {
     return this.isFull && this.#waitingBytes >= FLOODED_BYTES;
   }
 
+  /** Copies the bytes, so the caller may reuse them. */
   send(chunk: Buffer): void {
-    if (chunk.length <= COPIED_BYTES) {
-      this.reserve(chunk.length).set(chunk, this.#position);
-      this.#position += chunk.length;
-    } else {
-      this.#endBuffer();
-      this.#scheduleFlush();
-      this.#chunks.push(chunk);
-      this.#chunkBytes += chunk.length;
-    }
+    this.reserve(chunk.length).set(chunk, this.#position);
+    this.#position += chunk.length;
   }
 
   /**
-   * Returns a buffer with room for `bytes`, which must be at most 64 KiB. The caller writes from `position`
-   * on, and then sets `position` to the end of what it wrote.
+   * Returns a buffer with room for `bytes`. The caller writes from `position` on, and then sets `position` to
+   * the end of what it wrote.
    */
   reserve(bytes: number): Buffer {
-    if (this.#position + bytes > BUFFER_BYTES) this.#endBuffer();
-    this.#buffer ??= spareBuffers.pop() ?? Buffer.allocUnsafeSlow(BUFFER_BYTES);
-    this.#scheduleFlush();
+    if (this.#buffer === undefined) {
+      this.#buffer = spareBuffers.pop() ?? Buffer.allocUnsafeSlow(START_BYTES);
+      setImmediate(this.#flush);
+    }
+    while (this.#position + bytes > this.#buffer.length) {
+      const full = this.#buffer;
+      this.#buffer = Buffer.allocUnsafeSlow(2 * full.length);
+      full.copy(this.#buffer, 0, 0, this.#position);
+    }
     return this.#buffer;
   }
 
@@ -83,44 +84,24 @@ export class Output {
   }
 
   flush(): void {
-    this.#isFlushScheduled = false;
-    this.#endBuffer();
-    const chunks = this.#chunks;
-    if (chunks.length === 0) return;
-    this.#chunks = [];
-    this.#chunkBytes = 0;
-    if (!this.#socket.writable) return;
-    if (chunks.length === 1) {
-      this.#socket.write(chunks[0]);
+    const buffer = this.#buffer;
+    if (buffer === undefined) return;
+    const frames = buffer.subarray(0, this.#position);
+    this.#buffer = undefined;
+    this.#position = 0;
+    if (!this.#socket.writable) return recycle(buffer);
+    // A socket borrows at most one buffer, so a client that does not read cannot retain many half-empty ones.
+    if (frames.length >= MIN_LENT_BYTES && this.#socket.writableLength === 0) {
+      this.#socket.write(frames, () => recycle(buffer));
     } else {
-      this.#socket.cork();
-      for (const chunk of chunks) this.#socket.write(chunk);
-      this.#socket.uncork();
+      this.#socket.write(Buffer.from(frames));
+      recycle(buffer);
     }
     this.#checkDrained();
   }
 
   get #waitingBytes(): number {
-    return this.#chunkBytes + this.#position + this.#socket.writableLength;
-  }
-
-  #scheduleFlush(): void {
-    if (this.#isFlushScheduled) return;
-    this.#isFlushScheduled = true;
-    setImmediate(this.#flush);
-  }
-
-  /** The socket gets a copy, because the buffer may be reused before the write completes. */
-  #endBuffer(): void {
-    const buffer = this.#buffer;
-    if (buffer === undefined) return;
-    if (this.#position > 0) {
-      this.#chunks.push(Buffer.from(buffer.subarray(0, this.#position)));
-      this.#chunkBytes += this.#position;
-    }
-    this.#position = 0;
-    this.#buffer = undefined;
-    if (spareBuffers.length < MAX_SPARE_BUFFERS) spareBuffers.push(buffer);
+    return this.#position + this.#socket.writableLength;
   }
 
   #checkDrained(): void {

@@ -13,7 +13,7 @@ export class MemorySocket extends Duplex {
   override _read(): void {}
 
   override _write(chunk: Buffer, _encoding: BufferEncoding, onWritten: () => void): void {
-    this.writes.push(chunk);
+    this.writes.push(Buffer.from(chunk));
     if (this.isRead) onWritten();
   }
 

@@ -43,11 +43,17 @@ export class ChunkBuffer {
     this.position += this.reserve(text.length).write(text, this.position, 'latin1');
   }
 
-  /** Returns the bytes written since the last call. The caller owns them. */
-  take(): Buffer {
+  /** Returns the bytes written since the last call. The next write overwrites them. */
+  lend(): Buffer {
     const chunk = this.#bytes.subarray(0, this.position);
-    this.#bytes = NOTHING;
     this.position = 0;
+    return chunk;
+  }
+
+  /** Like {@link lend}, but the caller owns the bytes. */
+  take(): Buffer {
+    const chunk = this.lend();
+    this.#bytes = NOTHING;
     return chunk;
   }
 }

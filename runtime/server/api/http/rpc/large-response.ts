@@ -63,22 +63,27 @@ export async function sendLargeResponse(
     const isEnveloped = type.startsWith('application/grpc');
     const message = await messageOf(answer, type.endsWith('json'), isEnveloped);
     header.delete('content-length');
-    const body = async function* () {
-      if (isEnveloped) yield envelopeHead(message.length);
-      yield* message.chunks;
-      let isEmptyMessage = true;
-      for await (const frame of router.body ?? []) {
-        if (!isEmptyMessage) yield frame;
-        isEmptyMessage = false;
-      }
-    };
-    await sendRouterStream({ ...router, header, body: body() }, response);
+    await sendRouterStream({ ...router, header, body: bodyOf(message, router, isEnveloped) }, response);
   } catch (thrown) {
     if (!(thrown instanceof ConnectError)) throw thrown;
     // A compaction can overtake a paged range. No status can follow half a message.
     cancel(response);
   } finally {
     clearTimeout(timer);
+  }
+}
+
+/**
+ * Replaces the library's empty message. This must not be a closure: V8 gives each generator function a hidden
+ * class in the old generation, which would keep every response alive until a full collection.
+ */
+async function* bodyOf(message: MessageChunks, router: UniversalServerResponse, isEnveloped: boolean) {
+  if (isEnveloped) yield envelopeHead(message.length);
+  yield* message.chunks;
+  let isEmptyMessage = true;
+  for await (const frame of router.body ?? []) {
+    if (!isEmptyMessage) yield frame;
+    isEmptyMessage = false;
   }
 }
 

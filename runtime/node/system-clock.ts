@@ -1,16 +1,19 @@
 /** The monotonic clock of the machine. Changing the system time cannot trigger an election. */
 
 import type { Clock, RunningTimer } from '../raft/clock/clock.ts';
+import { MAX_TIMER_MS } from '../raft/option-ranges.ts';
 import { RecentDelay } from './recent-delay.ts';
 
 const recentDelay = new RecentDelay();
 
 function startMeasuredTimer(delayMs: number, fire: () => void): NodeJS.Timeout {
   const dueMs = performance.now() + delayMs;
+  // Node rounds down both the delay and the start time. A timer that fires early must be started again.
+  const wholeMs = Math.min(Math.ceil(delayMs) + 1, MAX_TIMER_MS);
   return setTimeout(() => {
     recentDelay.observe(dueMs, performance.now());
     fire();
-  }, delayMs);
+  }, wholeMs);
 }
 
 export const systemClock: Clock = {

@@ -241,6 +241,20 @@ describe('a slow peer', () => {
 });
 
 describe('a silent peer', () => {
+  it('is probed again and again while there is nothing to send', async () => {
+    let bytes = Buffer.alloc(0);
+    const silent = await startServer((socket) => {
+      socket.on('data', (chunk) => {
+        bytes = Buffer.concat([bytes, chunk]);
+      });
+      socket.write(welcome);
+    });
+
+    await serve({ id: n1, peers: new Map([[n2, silent]]), limits: { probeMs: 1, silenceMs: 3_600_000 } });
+
+    await expect.poll(() => bytes.toString('hex')).toContain('0400000000000000'.repeat(3));
+  });
+
   it('is disconnected when it has acknowledged nothing for too long', async () => {
     const silent = await startServer((socket) => socket.write(welcome));
     const seen = new Listener();

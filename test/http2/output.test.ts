@@ -3,6 +3,7 @@
 import { PassThrough } from 'node:stream';
 import { setImmediate as turn } from 'node:timers/promises';
 import { expect, it } from 'vitest';
+import { CHUNK_BYTES } from '../../runtime/server/api/etcd/kv-responses/chunk-buffer.ts';
 import type { CallResponse } from '../../runtime/server/api/http/call.ts';
 import { writeChunk } from '../../runtime/server/api/http/write-chunk.ts';
 import { Output } from '../../runtime/server/http2/output.ts';
@@ -47,14 +48,14 @@ it('slow clients receive their own bytes, whatever is written meanwhile', () => 
   }
 });
 
-it('a chunk of a response may be overwritten as soon as its write has resolved', async () => {
-  const response = new SlowSocket();
-  const chunk = Buffer.from('first');
+it('a full chunk of a response may be overwritten as soon as its write has resolved', async () => {
+  const response = new SlowSocket({ highWaterMark: 2 * CHUNK_BYTES });
+  const chunk = Buffer.alloc(CHUNK_BYTES, 1);
 
   const written = writeChunk(response as unknown as CallResponse, chunk).then(() => chunk.fill(0));
   await turn();
   response.sendAll();
   await written;
 
-  expect(response.sent.join()).toBe('first');
+  expect(Buffer.concat(response.sent).equals(Buffer.alloc(CHUNK_BYTES, 1))).toBe(true);
 });

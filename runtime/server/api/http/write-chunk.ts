@@ -1,8 +1,9 @@
+import { CHUNK_BYTES } from '../etcd/kv-responses/chunk-buffer.ts';
 import type { CallResponse } from './call.ts';
 
 /**
- * Writes a chunk of a response, with backpressure: resolves when the connection no longer needs its bytes.
- * Returns false if the client has disconnected.
+ * Writes a chunk of a response, with backpressure. Returns false if the client has disconnected. The caller
+ * may then overwrite a chunk of at least `CHUNK_BYTES`. Shorter ones may still be queued, to share a write.
  */
 export async function writeChunk(response: CallResponse, chunk: Uint8Array): Promise<boolean> {
   if (response.destroyed) return false;
@@ -12,7 +13,7 @@ export async function writeChunk(response: CallResponse, chunk: Uint8Array): Pro
       resolve();
     };
     response.on('close', finishWait);
-    response.write(chunk, finishWait);
+    if (response.write(chunk, finishWait) && chunk.length < CHUNK_BYTES) finishWait();
   });
   return !response.destroyed;
 }

@@ -1,5 +1,5 @@
 /** Writing a chunk of this size takes less than a millisecond. */
-const CHUNK_BYTES = 64 * 1024;
+export const CHUNK_BYTES = 64 * 1024;
 /** A chunk ends after the pair that fills it, so it can be slightly larger. */
 export const CHUNK_CAPACITY = CHUNK_BYTES + 8 * 1024;
 

@@ -50,6 +50,7 @@ function restore(): SnapshotSink {
 }
 
 export const absentMachine: StateMachine = {
+  sharesBuffers: true,
   apply() {
     throw noMachine('apply a command');
   },

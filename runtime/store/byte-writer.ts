@@ -1,6 +1,7 @@
 /** Encodes commands and results. Integers are little-endian. */
+
+import { MAX_SHARED_BYTES, type SharedBuffer } from '../raft/shared-buffer.ts';
 import { type ByteString, writeByteString } from './byte-string.ts';
-import { MAX_SHARED_BYTES, type SharedBuffer } from './shared-buffer.ts';
 
 const START_BYTES = 1024;
 /** Up to this size, a loop copies faster than `slice`. */

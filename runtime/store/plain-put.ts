@@ -1,8 +1,9 @@
 /**
  * The fast path for plain puts (no flags, no lease): encodes and recognizes them without a request object.
  */
+
+import { SharedBuffer } from '../raft/shared-buffer.ts';
 import { PUT } from './operation-encoding.ts';
-import { SharedBuffer } from './shared-buffer.ts';
 
 /** Where the key and the value are in `source`. */
 export interface PutBytes {

@@ -3,6 +3,8 @@
  * add new ones. Kinds 1 to 4 are in `operation-encoding.ts`, 13 to 17 in `lease-encoding.ts`, 18 and 19 in
  * `auth/`, and 255 in `page-query.ts`.
  */
+
+import { SharedBuffer } from '../raft/shared-buffer.ts';
 import { AUTH, readAuthRequest, writeAuthRequest } from './auth/auth-requests.ts';
 import { type Caller, withCaller } from './auth/caller.ts';
 import { ByteReader, readItems } from './byte-reader.ts';
@@ -11,7 +13,6 @@ import { readLeaseCommand, readLeaseQuery, writeLeaseRequest } from './lease-enc
 import { readOperation, writeOperation } from './operation-encoding.ts';
 import { isReadOnly } from './request-checks.ts';
 import type { AnnounceRequest, CallRequest, KvCommand, KvQuery, KvRequest } from './requests.ts';
-import { SharedBuffer } from './shared-buffer.ts';
 
 const COMPACT = 5;
 const ANNOUNCE = 6;

@@ -1,11 +1,11 @@
 /** Builds a result of any size in chunks, and concatenates them in time slices. */
 
+import { SharedBuffer } from '../raft/shared-buffer.ts';
 import type { ByteString } from './byte-string.ts';
 import { ByteWriter } from './byte-writer.ts';
 import { DiskValues } from './disk-values.ts';
 import type { KeyVersion } from './key-record.ts';
 import { writePair, writePairHead } from './result-encoding.ts';
-import { SharedBuffer } from './shared-buffer.ts';
 import type { Steps, WorkMeter } from './work-meter.ts';
 
 const CHUNK_BYTES = 32 * 1024;

@@ -6,6 +6,7 @@ import type { EntriesApplied, LogEntry, LogIndex } from '../../../generated/voca
 import type { Clock } from '../clock/clock.ts';
 import { CommandFailedError, RaftError, UnusableAnswerError } from '../errors.ts';
 import { raisesVersion, type VersionedMachine } from '../machine-version.ts';
+import { SharedBuffer } from '../shared-buffer.ts';
 import { isSlicedWork, type SlicedWork, type StateMachine } from '../state-machine.ts';
 import { kindOf } from '../value-kinds.ts';
 import { quietly } from './guarded-snapshots.ts';
@@ -184,7 +185,7 @@ export class EntryApplier {
    */
   #beginCommand(command: Uint8Array): unknown {
     const { stateMachine } = this.#dependencies;
-    const given = stateMachine.sharesBuffers === true ? command : copier.copy(command);
+    const given = stateMachine.sharesBuffers === true ? command : copyOf(command);
     if (stateMachine.applyInSlices === undefined) return stateMachine.apply(given);
     const begun = stateMachine.applyInSlices(given);
     if (!isSlicedWork(begun)) return begun;
@@ -215,36 +216,14 @@ export class EntryApplier {
   }
 }
 
-/** The size of a buffer that copies share. Small, because newly allocated memory costs more than copying. */
-const CHUNK_BYTES = 8192;
-/**
- * Only commands within this size range share a buffer. Shorter ones are cheaper in their own array; longer
- * ones would leave much of the buffer unused.
- */
+/** A shorter command is cheaper in an array of its own. */
 const MIN_SHARED_BYTES = 65;
-const MAX_SHARED_BYTES = 1024;
-
-/**
- * Copies commands for state machines, which may change or keep them. Successive copies share a buffer, which
- * is much cheaper than one buffer per copy.
- */
-class CommandCopier {
-  #chunk = new ArrayBuffer(0);
-  #used = 0;
-
-  copy(command: Uint8Array): Uint8Array {
-    const { length } = command;
-    if (length < MIN_SHARED_BYTES || length > MAX_SHARED_BYTES) return new Uint8Array(command);
-    if (this.#used + length > this.#chunk.byteLength) {
-      this.#chunk = new ArrayBuffer(CHUNK_BYTES);
-      this.#used = 0;
-    }
-    const copy = new Uint8Array(this.#chunk, this.#used, length);
-    copy.set(command);
-    this.#used += length;
-    return copy;
-  }
-}
-
 /** Shared by all servers in the process: with many groups, a buffer per server would miss the CPU cache. */
-const copier = new CommandCopier();
+const copies = new SharedBuffer();
+
+function copyOf(command: Uint8Array): Uint8Array {
+  if (command.length < MIN_SHARED_BYTES) return new Uint8Array(command);
+  const copy = copies.allocate(command.length);
+  copy.set(command);
+  return copy;
+}

@@ -7,17 +7,17 @@ export const MAX_SHARED_BYTES = 1024;
 
 /** Successive commands share a buffer, which is much cheaper than a buffer for each. */
 export class SharedBuffer {
-  #chunk = new Uint8Array(0);
+  #chunk = new ArrayBuffer(0);
   #used = 0;
 
   /** Returns zeroed bytes that the caller owns. The underlying buffer may be shared. */
   allocate(bytes: number): Uint8Array {
     if (bytes > MAX_SHARED_BYTES) return new Uint8Array(bytes);
-    if (this.#used + bytes > this.#chunk.length) {
-      this.#chunk = new Uint8Array(CHUNK_BYTES);
+    if (this.#used + bytes > this.#chunk.byteLength) {
+      this.#chunk = new ArrayBuffer(CHUNK_BYTES);
       this.#used = 0;
     }
     this.#used += bytes;
-    return this.#chunk.subarray(this.#used - bytes, this.#used);
+    return new Uint8Array(this.#chunk, this.#used - bytes, bytes);
   }
 }

@@ -20,6 +20,7 @@ import {
 } from '../raft/state-machine.ts';
 import type { DiskImage } from '../raft/storage/storage.ts';
 import { messageOf } from '../raft/value-kinds.ts';
+import { decodeCall } from '../store/request-encoding.ts';
 import {
   isLogOfSessions,
   misreadingOf,
@@ -51,7 +52,7 @@ export class NodeMachine implements StateMachine, VersionedMachine {
   readonly handlers: ReadonlyMap<string, Handler>;
   /** False if the application has no state machine. */
   readonly hasMachine: boolean;
-  /** The total time spent executing requests on `localStore`, in milliseconds. */
+  /** The total time spent executing requests on `localStore`, in milliseconds. Only with `hasMachine`. */
   storeMs = 0;
   /** The version of the application's state machine that the log has activated. */
   version = 1;
@@ -92,7 +93,10 @@ export class NodeMachine implements StateMachine, VersionedMachine {
       version: () => this.version,
       onProblem: (problem) => this.#onProblem(problem),
     });
-    this.#store = new SessionMachine(this.localStore) as Required<StateMachine> & SessionMachine;
+    const sessions = new SessionMachine(this.localStore);
+    // Only typed commands have results of a size that the caller chooses.
+    sessions.evictsSessions = (command) => decodeCall(command) !== undefined;
+    this.#store = sessions as Required<StateMachine>;
     this.sharesBuffers = machine.sharesBuffers === true;
     if (machine.snapshot === undefined || machine.restore === undefined) return;
     this.snapshot = () => this.#takeSnapshot();
@@ -178,6 +182,7 @@ export class NodeMachine implements StateMachine, VersionedMachine {
   }
 
   #timed<Result>(run: () => Result): Result {
+    if (!this.hasMachine) return run();
     const startMs = this.#clock.nowMs();
     try {
       return run();

@@ -22,7 +22,7 @@ export interface ProposingNode {
   propose(command: Uint8Array): Promise<Uint8Array>;
 }
 
-/** The session was evicted, because too many other sessions have been used more recently. */
+/** The session was evicted, because there were too many sessions, or too many bytes of cached results. */
 export class SessionExpiredError extends RaftError {
   override readonly name = 'SessionExpiredError';
   /** The outcome is 'refused' if no earlier attempt can have taken effect. */

@@ -34,6 +34,7 @@ export interface SessionMachineOptions {
 
 const sessionMachineOptions: TypesOf<SessionMachineOptions> = { maxSessions: 'any' };
 const DEFAULT_MAX_SESSIONS = 10_000;
+const MAX_CACHED_BYTES = 128 * 1024 * 1024;
 const nothing = new Uint8Array(0);
 
 /** A global symbol, because a thread or a bundle may load the machine from another copy of raftchart. */
@@ -65,6 +66,11 @@ export class SessionMachine implements StateMachine {
   readonly restore?: () => SnapshotSink;
   readonly applyInSlices?: (command: Uint8Array) => Uint8Array | SlicedWork;
   readonly queryInSlices?: (request: Uint8Array) => Uint8Array | SlicedWork;
+  /**
+   * @internal Whether this command evicts sessions while all cached results exceed MAX_CACHED_BYTES. It must be
+   * false for any command that a release without that limit can apply, or the replicas would diverge.
+   */
+  evictsSessions: (command: Uint8Array) => boolean = () => false;
   private readonly machine: StateMachine;
   private readonly maxSessions: number;
   private table: SessionTable;
@@ -149,6 +155,8 @@ export class SessionMachine implements StateMachine {
   private record(command: MachineCommand, returned: Uint8Array): Uint8Array {
     const payload = toResult(returned, this.machine);
     if (command.kind === 'call') this.table.record(command, payload ?? nothing);
+    while (this.table.bytes > MAX_CACHED_BYTES && this.evictsSessions(command.payload))
+      this.table.evictLarge();
     return payload === null ? returned : encodeSessionResponse({ status: 'done', payload });
   }
 

@@ -8,6 +8,7 @@ import { crc32 } from '../checksum.ts';
 import { DamagedSnapshotError } from '../errors.ts';
 import { joinBytes } from '../join-bytes.ts';
 import type { SnapshotSink, SnapshotSource } from '../state-machine.ts';
+import { decodeNumber } from './envelope.ts';
 import { SessionTable } from './session-table.ts';
 
 const HEADER_BYTES = 16;
@@ -45,8 +46,11 @@ export class SessionSink implements SnapshotSink {
   readonly #sink: SnapshotSink;
   readonly #maxSessions: number;
   readonly #install: (table: SessionTable) => void;
-  /** The bytes of the header and the sessions received so far; empty once both are complete. */
-  #prefix: Uint8Array = new Uint8Array(0);
+  /** The chunks of the header and the sessions received so far; empty once both are complete. */
+  #chunks: Uint8Array[] = [];
+  #receivedBytes = 0;
+  /** The size of the header, and once that is complete, of the header and the sessions. */
+  #neededBytes = HEADER_BYTES;
   #table: SessionTable | null = null;
   #damage: DamagedSnapshotError | null = null;
 
@@ -70,7 +74,7 @@ export class SessionSink implements SnapshotSink {
     if (this.#damage !== null) throw this.#damage;
     const table = this.#table;
     if (table === null) {
-      throw noSessions(this.#prefix.length, 'the sessions of the clients', 'nothing more');
+      throw noSessions(this.#receivedBytes, 'the sessions of the clients', 'nothing more');
     }
     // Restore the wrapped machine first. If that throws, it keeps its old state, so the old sessions must
     // stay too.
@@ -79,31 +83,28 @@ export class SessionSink implements SnapshotSink {
   }
 
   abandon(): void {
-    this.#prefix = new Uint8Array(0);
+    this.#chunks = [];
     this.#sink.abandon();
   }
 
   #consume(chunk: Uint8Array): void {
     if (this.#table !== null) return this.#sink.write(chunk);
-    const bytes = joinBytes([this.#prefix, chunk]);
-    this.#prefix = bytes;
-    const end = this.#prefixEnd();
-    if (end === null || bytes.length < end) return;
-    this.#table = this.#decode(bytes.subarray(HEADER_BYTES, end));
-    this.#prefix = new Uint8Array(0);
+    // A copy, because the caller may reuse its buffer. Joining after every chunk would take quadratic time.
+    this.#chunks.push(new Uint8Array(chunk));
+    this.#receivedBytes += chunk.length;
+    if (this.#receivedBytes < this.#neededBytes) return;
+    const bytes = joinBytes(this.#chunks);
+    const length = decodeNumber(bytes);
+    if (!Number.isSafeInteger(length) || length < 0) throw noSessions(0, 'a length', String(length));
+    const end = HEADER_BYTES + length;
+    this.#neededBytes = end;
+    if (bytes.length < end) return;
+    this.#table = this.#decode(bytes.subarray(HEADER_BYTES, end), decodeNumber(bytes, 8));
+    this.#chunks = [];
     if (bytes.length > end) this.#sink.write(bytes.subarray(end));
   }
 
-  /** Null while the header is not complete. */
-  #prefixEnd(): number | null {
-    if (this.#prefix.length < HEADER_BYTES) return null;
-    const length = new DataView(this.#prefix.buffer).getFloat64(0, true);
-    if (Number.isSafeInteger(length) && length >= 0) return HEADER_BYTES + length;
-    throw noSessions(0, 'a length', String(length));
-  }
-
-  #decode(sessions: Uint8Array): SessionTable {
-    const expected = new DataView(this.#prefix.buffer).getFloat64(8, true);
+  #decode(sessions: Uint8Array, expected: number): SessionTable {
     const checksum = crc32(sessions, 0, sessions.length);
     if (checksum !== expected)
       throw noSessions(

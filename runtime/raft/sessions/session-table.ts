@@ -7,7 +7,9 @@ interface Session {
   /** The results of calls up to this sequence number have been discarded. */
   acknowledged: number;
   /** The cached results by sequence number, in the order in which the calls were applied. */
-  readonly answers: Map<number, Uint8Array>;
+  readonly results: Map<number, Uint8Array>;
+  /** The total size of `results`. */
+  bytes: number;
 }
 
 export interface Call {
@@ -17,6 +19,7 @@ export interface Call {
 }
 
 const nothing = new Uint8Array(0);
+const emptySession = (): Session => ({ acknowledged: 0, results: new Map(), bytes: 0 });
 
 /**
  * Identical on every server, because only log entries change it. Sessions expire by LRU in log order when
@@ -28,6 +31,7 @@ export class SessionTable {
   /** The least recently used session comes first. */
   readonly #sessions = new Map<number, Session>();
   #openedCount = 0;
+  #bytes = 0;
 
   constructor(maxSessions: number) {
     this.#maxSessions = maxSessions;
@@ -37,16 +41,31 @@ export class SessionTable {
     return this.#sessions.size;
   }
 
+  /** The total size of the cached results. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
   /** Returns the id of a new session. Ids start at 1 and are never reused. */
   open(): number {
     this.#openedCount += 1;
-    this.#sessions.set(this.#openedCount, { acknowledged: 0, answers: new Map() });
-    if (this.#sessions.size > this.#maxSessions) this.#sessions.delete(this.#oldest());
+    this.#sessions.set(this.#openedCount, emptySession());
+    if (this.#sessions.size > this.#maxSessions) this.close(this.#sessions.keys().next().value as number);
     return this.#openedCount;
   }
 
   close(session: number): void {
+    this.#bytes -= this.#sessions.get(session)?.bytes ?? 0;
     this.#sessions.delete(session);
+  }
+
+  /**
+   * Closes the least recently used session that caches at least the average number of bytes. So a client that
+   * hoards results cannot evict those with few, and an abandoned session goes before one that is in use.
+   */
+  evictLarge(): void {
+    for (const [number, { bytes }] of this.#sessions)
+      if (bytes * this.count >= this.#bytes) return this.close(number);
   }
 
   /**
@@ -55,19 +74,20 @@ export class SessionTable {
    */
   isNew({ session: number, sequence }: Call): boolean {
     const session = this.#sessions.get(number);
-    return session !== undefined && sequence > session.acknowledged && !session.answers.has(sequence);
+    return session !== undefined && sequence > session.acknowledged && !session.results.has(sequence);
   }
 
   /** Caches the result of a call that was just applied. */
   record(call: Call, response: Uint8Array): void {
-    this.#touch(call)?.answers.set(call.sequence, response);
+    const session = this.#touch(call);
+    if (session !== undefined) this.#cache(session, call.sequence, response);
   }
 
   /** Returns the cached result of a call that was applied earlier. */
   repeat(call: Call): SessionResponse {
     const session = this.#touch(call);
     if (session === undefined) return { status: 'expired', payload: nothing };
-    const known = session.answers.get(call.sequence);
+    const known = session.results.get(call.sequence);
     return known === undefined ? { status: 'stale', payload: nothing } : { status: 'done', payload: known };
   }
 
@@ -84,9 +104,9 @@ export class SessionTable {
   /** Encodes the table for a snapshot. Equal tables give identical bytes. */
   encode(): Uint8Array {
     const parts = [numbers(this.#openedCount, this.#sessions.size)];
-    for (const [number, { acknowledged, answers }] of this.#sessions) {
-      parts.push(numbers(number, acknowledged, answers.size));
-      for (const [sequence, response] of answers) parts.push(numbers(sequence, response.length), response);
+    for (const [number, { acknowledged, results }] of this.#sessions) {
+      parts.push(numbers(number, acknowledged, results.size));
+      for (const [sequence, response] of results) parts.push(numbers(sequence, response.length), response);
     }
     return joinBytes(parts);
   }
@@ -102,13 +122,13 @@ export class SessionTable {
     };
     table.#openedCount = next();
     for (let left = next(); left > 0; left -= 1) {
-      const session: Session = { acknowledged: 0, answers: new Map() };
+      const session: Session = emptySession();
       table.#sessions.set(next(), session);
       session.acknowledged = next();
       for (let responses = next(); responses > 0; responses -= 1) {
         const sequence = next();
         const length = next();
-        session.answers.set(sequence, bytes.slice(offset, offset + length));
+        table.#cache(session, sequence, bytes.slice(offset, offset + length));
         offset += length;
       }
     }
@@ -117,19 +137,30 @@ export class SessionTable {
     return table;
   }
 
-  #oldest(): number {
-    return this.#sessions.keys().next().value as number;
+  #cache(session: Session, sequence: number, result: Uint8Array): void {
+    session.results.set(sequence, result);
+    session.bytes += result.length;
+    this.#bytes += result.length;
+  }
+
+  #discard(session: Session, sequence: number): void {
+    const bytes = session.results.get(sequence)?.length ?? 0;
+    session.results.delete(sequence);
+    session.bytes -= bytes;
+    this.#bytes -= bytes;
   }
 
   #discardAcknowledged(session: Session, acknowledged: number): void {
-    const { acknowledged: before, answers } = session;
+    const { acknowledged: before, results } = session;
     if (acknowledged <= before) return;
     session.acknowledged = acknowledged;
     // Iterate over the smaller set: a client may have thousands of unfinished calls, or acknowledge calls
     // that it never made.
-    if (acknowledged - before <= answers.size)
-      for (let sequence = before + 1; sequence <= acknowledged; sequence += 1) answers.delete(sequence);
-    else for (const sequence of answers.keys()) if (sequence <= acknowledged) answers.delete(sequence);
+    if (acknowledged - before <= results.size)
+      for (let sequence = before + 1; sequence <= acknowledged; sequence += 1)
+        this.#discard(session, sequence);
+    else
+      for (const sequence of results.keys()) if (sequence <= acknowledged) this.#discard(session, sequence);
   }
 }
 

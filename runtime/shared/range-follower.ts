@@ -9,7 +9,7 @@ import { encodeRequest } from '../store/request-encoding.ts';
 import type { KeyRange } from '../store/requests.ts';
 import { decodeResult } from '../store/result-encoding.ts';
 import type { KeyValue } from '../store/results.ts';
-import type { KeyEvent } from '../store/watch/change-reader.ts';
+import type { EventBatch, KeyEvent } from '../store/watch/change-reader.ts';
 import type { Watcher } from '../store/watch/watchers.ts';
 import { WorkMeter } from '../store/work-meter.ts';
 
@@ -34,6 +34,13 @@ export interface RangeFollowerDependencies {
   readonly range: KeyRange;
   readonly reader: RangeReader;
   readonly onClosed: (follower: RangeFollower) => void;
+}
+
+/** Reads the watcher's next events in one time slice. Undefined if they were compacted. */
+export function readBatch(watcher: Watcher): EventBatch | undefined {
+  const meter = new WorkMeter(Number.POSITIVE_INFINITY);
+  meter.refill();
+  return watcher.read(meter).next().value as EventBatch | undefined;
 }
 
 export class RangeFollower {
@@ -117,11 +124,9 @@ export class RangeFollower {
   #readChanges(): void {
     const watcher = this.#watcher;
     if (watcher === null) return;
-    const reading = watcher.read(new WorkMeter(Number.POSITIVE_INFINITY));
-    let step = reading.next();
-    while (step.done !== true) step = reading.next();
-    if (step.value === undefined) return this.#begin();
-    if (step.value.events.length > 0) this.#dependencies.reader.changes(step.value.events);
+    const batch = readBatch(watcher);
+    if (batch === undefined) return this.#begin();
+    if (batch.events.length > 0) this.#dependencies.reader.changes(batch.events);
     if (!watcher.isWaiting) this.#later(() => this.#readChanges());
   }
 

@@ -8,14 +8,13 @@ import {
   RequestTimeoutError,
   StoreFullError,
 } from '../raft/errors.ts';
-import { invalidArgument } from '../raft/option-checks.ts';
 import {
   type ClientSession,
   openSession,
   type ProposingNode,
   SessionExpiredError,
 } from '../raft/sessions/client-session.ts';
-import { decodeSessionResponse as decodeSessionAnswer, encodeCommand } from '../raft/sessions/envelope.ts';
+import { decodeSessionResponse, encodeCommand } from '../raft/sessions/envelope.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import type { KeyValueMachine } from '../store/key-value-machine.ts';
 import { encodePage } from '../store/page-query.ts';
@@ -24,13 +23,11 @@ import type { KeyRange, KvCommand, KvQuery } from '../store/requests.ts';
 import { decodeResult } from '../store/result-encoding.ts';
 import type { KvResult, Rejection } from '../store/results.ts';
 import type { Watcher } from '../store/watch/watchers.ts';
-import { WorkMeter } from '../store/work-meter.ts';
 import { HistoryCompactor, type HistoryLimits } from './history-compactor.ts';
 import { attemptIn, comparedKey, KeyTurns, OwnAttempts } from './key-turns.ts';
 import type { NodeMachine } from './node-machine.ts';
-import { RangeFollower, type RangeReader } from './range-follower.ts';
+import { RangeFollower, type RangeReader, readBatch } from './range-follower.ts';
 import { forStore } from './store-prefix.ts';
-import { isClientRequest } from './untrusted-requests.ts';
 
 /** Opening a session is retried, because the leader may fail before it responds. */
 const OPEN_SESSION_ATTEMPTS = 3;
@@ -44,6 +41,8 @@ export interface SharedStoreDependencies {
   readonly read: (query: Uint8Array) => Promise<Uint8Array>;
   /** Whether this server is the leader, which compacts the history. Default: always true. */
   readonly leads?: () => boolean;
+  /** The end of each `uniqueName`. Default: none. */
+  readonly nameSuffix?: string;
 }
 
 export class SharedStore {
@@ -88,7 +87,7 @@ export class SharedStore {
   async uniqueName(): Promise<string> {
     const { session } = await this.#openSession();
     this.#sessionCalls += 1;
-    return `${session}.${this.#sessionCalls}`;
+    return `${session}.${this.#sessionCalls}${this.#dependencies.nameSuffix ?? ''}`;
   }
 
   /** Applies the command exactly once. Rejects with a RaftError, like `ClientSession.propose`. */
@@ -119,7 +118,7 @@ export class SharedStore {
   async attempt(command: KvCommand): Promise<KvResult> {
     const payload = encodeRequest(command);
     const response = await this.#node.propose(encodeCommand({ kind: 'plain', payload }));
-    return this.#decode(decodeSessionAnswer(response).payload);
+    return this.#decode(decodeSessionResponse(response).payload);
   }
 
   /** A linearizable read: it reflects every change that was acknowledged before this call. */
@@ -141,6 +140,12 @@ export class SharedStore {
     return this.#decode(this.#localStore.query(encodeRequest(query)));
   }
 
+  /** @internal False if the key is certainly not in the local store. */
+  mayHave(key: ByteString): boolean {
+    const { readable } = this.#localStore;
+    return readable === undefined || readable.latest(key) !== undefined;
+  }
+
   /** @internal The sizes of the local store. */
   get local(): Pick<KeyValueMachine, 'appliedBytes' | 'storeBytes' | 'indexBytes'> {
     return this.#localStore;
@@ -155,16 +160,6 @@ export class SharedStore {
   relay(kind: 'command' | 'query', bytes: Uint8Array): Promise<Uint8Array> {
     const { propose, read } = this.#dependencies;
     return kind === 'command' ? propose(bytes) : read(bytes);
-  }
-
-  /**
-   * Like `relay`, for bytes from a client that is not a member. Rejects with InvalidOptionsError unless they
-   * are a request of a session, a lock, a map or a typed machine.
-   */
-  relayChecked(kind: 'command' | 'query', bytes: Uint8Array): Promise<Uint8Array> {
-    if (isClientRequest(kind, bytes)) return this.relay(kind, bytes);
-    const text = `Cannot accept this ${kind} from a client: it is not a request of a lock, a map or a typed machine. Use raftchart/client, in a version that the members support.`;
-    return Promise.reject(invalidArgument(text));
   }
 
   /** True while a change is yielding to other processes that contend for its key. */
@@ -195,11 +190,9 @@ export class SharedStore {
     const { watchers } = this.#localStore;
     const from = Math.max(watchers.firstWatchable, this.revision - count + 1);
     const watcher = this.watch(range, from, () => undefined);
-    const reading = watcher.read(new WorkMeter(Number.POSITIVE_INFINITY));
-    let step = reading.next();
-    while (step.done !== true) step = reading.next();
+    const batch = readBatch(watcher);
     watcher.close();
-    return step.value?.events.map(({ pair }) => pair.key) ?? [];
+    return batch?.events.map(({ pair }) => pair.key) ?? [];
   }
 
   /**

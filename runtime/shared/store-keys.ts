@@ -47,12 +47,15 @@ export function textOfBytes(bytes: Uint8Array): string {
   return readUtf8(bytes, 0, bytes.length) ?? '';
 }
 
+/** ASCII is its own encoding. */
+const isAscii = (text: string) => !/[\u0080-\uffff]/.test(text);
+
 export function keyOfText(text: string): ByteString {
-  return byteString(bytesOfText(text));
+  return isAscii(text) ? (text as ByteString) : byteString(bytesOfText(text));
 }
 
 export function textOfKey(key: ByteString): string {
-  return textOfBytes(bytesOf(key));
+  return isAscii(key) ? key : textOfBytes(bytesOf(key));
 }
 
 /**
@@ -68,13 +71,20 @@ export function prefixOf(kind: 'lock' | 'map' | 'state', name: string): ByteStri
 export const statePrefix = (machine: string, map: string): ByteString =>
   prefixOf('state', `${machine}.${map}`);
 
-/** Whether `openMap` could have written this key. */
-export function isMapKey(key: ByteString): boolean {
-  const [head = '', nameLength] = /^map\/([1-9]\d{0,3})\//.exec(key) ?? [];
+/** The rest of a key that starts with a valid result of `prefixOf`; otherwise null. */
+export function afterPrefix(kind: 'lock' | 'map', key: string): string | null {
+  const [head = '', found, nameLength] = /^([a-z]+)\/([1-9]\d{0,3})\//.exec(key) ?? [];
   const nameEnd = head.length + Number(nameLength);
-  const isText = (bytes: string) =>
-    isName(textOfKey(bytes as ByteString)) && keyOfText(textOfKey(bytes as ByteString)) === bytes;
-  return key[nameEnd] === '/' && isText(key.slice(head.length, nameEnd)) && isText(key.slice(nameEnd + 1));
+  const isValid = found === kind && key[nameEnd] === '/' && isEncodedName(key.slice(head.length, nameEnd));
+  return isValid ? key.slice(nameEnd + 1) : null;
+}
+
+/** Whether `openMap` could have written this key. */
+export const isMapKey = (key: ByteString): boolean => isEncodedName(afterPrefix('map', key) ?? '');
+
+function isEncodedName(bytes: string): boolean {
+  const name = textOfKey(bytes as ByteString);
+  return isName(name) && keyOfText(name) === bytes;
 }
 
 /** The range of all keys with this prefix, whose last byte must not be 0xff. */

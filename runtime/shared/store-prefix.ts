@@ -6,6 +6,7 @@
  * application command that happens to start with it is escaped with the same prefix.
  */
 
+import { SharedBuffer } from '../raft/shared-buffer.ts';
 import { isBytes } from '../raft/value-kinds.ts';
 
 const PREFIX = Uint8Array.of(
@@ -19,8 +20,8 @@ const FOR_MACHINE = 0;
 const FOR_STORE = 1;
 
 export function hasPrefix(bytes: Uint8Array): boolean {
-  if (bytes[0] !== PREFIX[0] || bytes.length < PREFIX_BYTES) return false;
-  return PREFIX.every((byte, position) => bytes[position] === byte);
+  for (let at = 0; at < PREFIX_BYTES; at += 1) if (bytes[at] !== PREFIX[at]) return false;
+  return true;
 }
 
 /** Whether a stream that starts with these bytes may still turn out to have the prefix. */
@@ -53,8 +54,10 @@ export function prefix(): Uint8Array {
   return PREFIX.slice();
 }
 
+const buffer = new SharedBuffer();
+
 function marked(destination: number, payload: Uint8Array): Uint8Array {
-  const bytes = new Uint8Array(PREFIX_BYTES + 1 + payload.length);
+  const bytes = buffer.allocate(PREFIX_BYTES + 1 + payload.length);
   bytes.set(PREFIX);
   bytes[PREFIX_BYTES] = destination;
   bytes.set(payload, PREFIX_BYTES + 1);

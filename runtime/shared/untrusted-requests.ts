@@ -3,46 +3,66 @@
  * locks and typed machines send it, because every member parses what it writes and keeps its response.
  */
 
+import { invalidArgument } from '../raft/option-checks.ts';
 import { decodeCommand as decodeEnvelope } from '../raft/sessions/envelope.ts';
+import { compareBytes } from '../store/byte-string.ts';
 import { splitPage } from '../store/page-query.ts';
-import { decodeCommand, decodeQuery } from '../store/request-encoding.ts';
+import { decodeCommand, decodeQuery, encodeRequest } from '../store/request-encoding.ts';
 import type { KeyRange, KvCommand, Operation } from '../store/requests.ts';
-import { lockCommandOf } from './locks/lock-commands.ts';
+import { type LockCommand, rebuildLockCommand } from './locks/lock-commands.ts';
 import { decode } from './maps/map-values.ts';
 import { isMapKey } from './store-keys.ts';
 import { hasPrefix, isForStore, withoutMark } from './store-prefix.ts';
 
-/** Bounds the responses that the members keep for a session that never acknowledges them. */
+type Kind = 'command' | 'query';
+
+/** Bounds the number of responses that the members keep for a session that never acknowledges them. */
 const MAX_UNACKNOWLEDGED_CALLS = 2 ** 18;
 /** Each range of a transaction can return the whole store. */
 const MAX_QUERY_OPERATIONS = 4;
 
 /**
- * Whether a client may send these bytes, which start with the store's prefix. Never throws. The shard of a
- * table allows other commands than the shared store, and passes its own `isAllowed`.
+ * Throws InvalidOptionsError unless a client may send these bytes to the shared store. Returns the command if
+ * it is for a lock request, which must have the client's owner tag.
  */
-export function isClientRequest(
-  kind: 'command' | 'query',
-  bytes: Uint8Array,
-  isAllowed = isSharedCommand,
-): boolean {
-  if (!hasPrefix(bytes) || !isForStore(bytes)) return false;
-  const request = withoutMark(bytes);
-  if (kind === 'query') {
-    const query = decodeQuery(splitPage(request)?.query ?? request);
-    if (query?.kind !== 'txn') return ['range', 'size', 'call'].includes(query?.kind ?? '');
-    return query.comparisons.length + query.success.length + query.failure.length <= MAX_QUERY_OPERATIONS;
-  }
-  const envelope = decodeEnvelope(request);
-  if (envelope === null || !('payload' in envelope)) return envelope !== null;
-  if (envelope.kind === 'call' && envelope.sequence - envelope.acknowledged > MAX_UNACKNOWLEDGED_CALLS)
-    return false;
-  const command = decodeCommand(envelope.payload);
-  return command !== undefined && isAllowed(command);
+export function checkSharedRequest(kind: Kind, bytes: Uint8Array, owner: string): LockCommand | null {
+  const sent = checkRequest(kind, bytes);
+  if (sent === null || sent.command.kind === 'call' || isMapCommand(sent.command)) return null;
+  const lock = rebuildLockCommand(sent.command);
+  if (lock === null || compareBytes(encodeRequest(lock.command), sent.payload) !== 0)
+    throw invalidRequest(kind);
+  if (lock.key.endsWith(`.${owner}`)) return lock;
+  throw invalidArgument(
+    'Cannot change the lock request: it belongs to another process. Wait until that releases it, or until it expires.',
+  );
 }
 
-function isSharedCommand(command: KvCommand): boolean {
-  return command.kind === 'call' || lockCommandOf(command) !== null || isMapCommand(command);
+/**
+ * The checks that the shared store and the shards of tables have in common. Throws InvalidOptionsError.
+ * Returns the command for the store, which the caller must check, or null if the request has none.
+ */
+export function checkRequest(kind: Kind, bytes: Uint8Array) {
+  if (!hasPrefix(bytes) || !isForStore(bytes)) throw invalidRequest(kind);
+  if (kind === 'query' && isAllowedQuery(withoutMark(bytes))) return null;
+  const envelope = kind === 'command' ? decodeEnvelope(withoutMark(bytes)) : null;
+  if (envelope === null) throw invalidRequest(kind);
+  if (!('payload' in envelope)) return null;
+  const command = decodeCommand(envelope.payload);
+  const unacknowledged = envelope.kind === 'call' ? envelope.sequence - envelope.acknowledged : 0;
+  if (command === undefined || unacknowledged > MAX_UNACKNOWLEDGED_CALLS) throw invalidRequest(kind);
+  return { command, payload: envelope.payload };
+}
+
+export const invalidRequest = (kind: Kind) =>
+  invalidArgument(
+    `Cannot accept this ${kind} from a client: no lock, map, typed machine or table sends it. Use ` +
+      'raftchart/client, in a version that the members support.',
+  );
+
+function isAllowedQuery(request: Uint8Array): boolean {
+  const query = decodeQuery(splitPage(request)?.query ?? request);
+  if (query?.kind !== 'txn') return ['range', 'size', 'call'].includes(query?.kind ?? '');
+  return query.comparisons.length + query.success.length + query.failure.length <= MAX_QUERY_OPERATIONS;
 }
 
 function isMapCommand(command: KvCommand): boolean {

@@ -117,7 +117,7 @@ export class ClientCluster extends NodeCluster {
     const endpoints = new Map((options.members ?? MEMBERS).map((member) => [member, this.dial(id, member)]));
     const random = () => this.#random.fraction();
     const defaults = { clock: this.clock, random, secret: undefined, requestTimeoutMs: 5000 };
-    return new RaftClient({ ...defaults, id, endpoints, ...options });
+    return new RaftClient({ ...defaults, id, credential: id, endpoints, ...options });
   }
 
   /** A connection that sends only what the test says. With `hello`, it first sends that. */
@@ -135,7 +135,8 @@ export class ClientCluster extends NodeCluster {
       },
     });
     stream.limitPayloads(2 ** 30);
-    if (hello !== null) stream.send('hello', 0, toJson({ protocol: PROTOCOL_VERSION, ...hello }));
+    if (hello !== null)
+      stream.send('hello', 0, toJson({ protocol: PROTOCOL_VERSION, credential: 'raw', ...hello }));
     return Object.assign(seen, { stream, write: (bytes: Uint8Array) => connection.write(bytes, () => {}) });
   }
 

@@ -2,21 +2,22 @@
 
 import { describe, expect, it } from 'vitest';
 import { AccessDeniedError, openMap, QueueFullError } from '../../runtime/node/clients/index.ts';
-import { encodeHeader, fromJson } from '../../runtime/node/clients/protocol.ts';
+import { encodeHeader, fromJson, ownerTagOf } from '../../runtime/node/clients/protocol.ts';
 import { encodeCommand } from '../../runtime/raft/sessions/envelope.ts';
 import { joinCommand, requestKey } from '../../runtime/shared/locks/lock-commands.ts';
 import { keysWith } from '../../runtime/shared/store-keys.ts';
 import { forStore } from '../../runtime/shared/store-prefix.ts';
-import { put, range } from '../../runtime/store/build-requests.ts';
+import { deletion, put, range, touch } from '../../runtime/store/build-requests.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import type { KvCommand } from '../../runtime/store/requests.ts';
+import type { RangeResult } from '../../runtime/store/results.ts';
 import { ClientCluster, collect, untilAborted } from './client-cluster.ts';
 
 const plain = (command: KvCommand) =>
   forStore(encodeCommand({ kind: 'plain', payload: encodeRequest(command) }));
 const allMaps = forStore(encodeRequest(range(keysWith('map/'))));
-const join = (name: string) =>
-  plain(joinCommand(requestKey(name, 'exclusive', '1.1'), { ttlMs: 1000, server: 'raw' }, false));
+const ownKey = (name: string) => requestKey(name, 'exclusive', `1.1.${ownerTagOf('raw')}`);
+const join = (name: string) => plain(joinCommand(ownKey(name), { ttlMs: 1000, server: 'raw' }, false));
 
 describe('a port with secrets', () => {
   const secrets = ['old', 'new'];
@@ -92,7 +93,7 @@ describe('a port with secrets', () => {
     );
 
     for (const raw of [silent, wrong]) raw?.stream.send('query', 1, allMaps);
-    guessing?.stream.send('hello', 0, Buffer.from('{"protocol":1,"secret":"old"}'));
+    guessing?.stream.send('hello', 0, Buffer.from('{"protocol":1,"secret":"old","credential":"raw"}'));
     await cluster.wait(20);
 
     expect(cluster.port('n1').status).toMatchObject({ calls: 0, connections: 0 });
@@ -158,7 +159,7 @@ describe('the port', () => {
   it.each([
     ['a command for the state machine', Uint8Array.of(1, 2, 3)],
     ['a compaction', plain({ kind: 'compact', revision: 1 })],
-    ['a lock request that is not JSON', plain(put(requestKey('job', 'exclusive', '1.1'), Uint8Array.of(0)))],
+    ['a lock request that is not JSON', plain(put(ownKey('job'), Uint8Array.of(0)))],
   ])('keeps %s out of the log', async (_, command) => {
     const cluster = await ClientCluster.open();
     await cluster.wait(100);
@@ -172,6 +173,35 @@ describe('the port', () => {
     expect(fromJson(raw.frames.at(-1)?.payload as Uint8Array)).not.toHaveProperty('stack');
     expect(cluster.node('n1').status().lastLogIndex).toBe(lastLogIndex);
   });
+
+  it.each(['client', 'member'])(
+    'lets no client release, renew or replace the lock of another %s',
+    async (kind) => {
+      const cluster = await ClientCluster.open();
+      const { locks } = kind === 'client' ? cluster.connect() : cluster.node('n2');
+      locks.request('job', untilAborted).catch(() => undefined);
+      await cluster.wait(100);
+      const requests = () =>
+        (cluster.node('n1').sharedStore.readLocal(range(keysWith('lock/'))) as RangeResult).kvs;
+      const before = requests();
+      const value = { ttlMs: 1, server: 'raw' };
+      const commands = before.flatMap(({ key }) => [
+        deletion(key),
+        touch(key),
+        joinCommand(key, value, false),
+      ]);
+      // The tag is public, and must be of no use as a credential.
+      const raw = cluster.raw('n1', { credential: ownerTagOf('client') });
+
+      for (const [at, command] of commands.entries()) raw.stream.send('command', at + 1, plain(command));
+      await cluster.wait(100);
+
+      expect(raw.frames.filter(({ id }) => id > 0).map(({ payload }) => fromJson(payload))).toMatchObject(
+        Array(3).fill({ message: expect.stringContaining('it belongs to another process') }),
+      );
+      expect(requests()).toEqual(before);
+    },
+  );
 
   it.each([
     [{ maxOpenRequests: 2 }, ['fulfilled', 'fulfilled', 'QueueFullError']],

@@ -117,7 +117,7 @@ it('a host relays only the commands of a table, and no mutation of them damages 
     { ...guarded(row('b')), failure: [row('z')] },
     deletion(state.key),
   ])
-    await expect(relay(command)).rejects.toThrow('a table does not send it');
+    await expect(relay(command)).rejects.toThrow('no lock, map, typed machine or table sends it');
 
   const random = new SeededRandom(1, 'shard commands');
   const corpus = [row('b'), deletion(row('c').key), { ...guarded(row('d')), comparisons: [] }]

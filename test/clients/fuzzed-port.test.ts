@@ -73,7 +73,10 @@ it.each([1, 2, 3])('members survive mutated frames, and serve as before (seed %i
   const responses = { result: 0, error: 0 };
 
   for (let connection = 0; connection < CONNECTIONS; connection += 1) {
-    const raw = cluster.raw(random.pick(['n1', 'n2']), random.chance(0.95) ? {} : null);
+    const raw = cluster.raw(
+      random.pick(['n1', 'n2']),
+      random.chance(0.95) ? { credential: 'recorded' } : null,
+    );
     await cluster.wait(0);
     const ids = Array.from(
       { length: FRAMES_PER_CONNECTION },

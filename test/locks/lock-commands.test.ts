@@ -2,21 +2,32 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { encodeCommand } from '../../runtime/raft/sessions/envelope.ts';
 import {
   isLockKey,
   joinCommand,
-  lockCommandOf,
   modeOf,
   nameOf,
   requestKey,
 } from '../../runtime/shared/locks/lock-commands.ts';
 import { keysWith } from '../../runtime/shared/store-keys.ts';
+import { forStore } from '../../runtime/shared/store-prefix.ts';
+import { checkSharedRequest } from '../../runtime/shared/untrusted-requests.ts';
 import { deletion, ifAbsent, put, touch } from '../../runtime/store/build-requests.ts';
-import type { ByteString } from '../../runtime/store/byte-string.ts';
+import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import type { KvCommand, PutRequest, TxnRequest } from '../../runtime/store/requests.ts';
 import { bytesOf } from '../runtime/node-cluster.ts';
 
-const key = requestKey('a', 'exclusive', '4.23');
+const OWNER = 'mH2x0qGk-7Zd';
+const INVALID = 'no lock, map, typed machine or table sends it';
+const check = (command: KvCommand) =>
+  checkSharedRequest(
+    'command',
+    forStore(encodeCommand({ kind: 'plain', payload: encodeRequest(command) })),
+    OWNER,
+  );
+
+const key = requestKey('a', 'exclusive', `4.23.${OWNER}`);
 const value = { ttlMs: 2000, server: 'worker' };
 const join = joinCommand(key, value, false) as PutRequest;
 const joinIfAvailable = joinCommand(key, value, true) as TxnRequest;
@@ -27,11 +38,11 @@ it('accepts every command that a request sends, whatever the name of its lock', 
 
   fc.assert(
     fc.property(names, modes, fc.boolean(), (name, mode, ifAvailable) => {
-      const own = requestKey(name, mode, '4.23');
+      const own = requestKey(name, mode, `4.23.${OWNER}`);
       const commands = [joinCommand(own, value, ifAvailable), touch(own), deletion(own)];
 
       expect([nameOf(own), modeOf(own)]).toEqual([name, mode]);
-      expect(commands.map(lockCommandOf)).toEqual(
+      expect(commands.map(check)).toMatchObject(
         ['join', 'renew', 'leave'].map((action) => ({ action, key: own })),
       );
     }),
@@ -51,9 +62,10 @@ it.each<[string, KvCommand]>([
   ['a second operation', { ...joinIfAvailable, success: [join, deletion(key)] }],
   ['an operation on failure', { ...joinIfAvailable, failure: [join] }],
   ['an empty transaction', { ...joinIfAvailable, success: [] }],
+  ['an invalid key', deletion(requestKey('a', 'exclusive', `x.${OWNER}`))],
   ['a compaction', { kind: 'compact', revision: 1 }],
 ])('rejects %s', (_, command) => {
-  expect(lockCommandOf(command)).toBeNull();
+  expect(() => check(command)).toThrow(INVALID);
 });
 
 it.each([
@@ -65,7 +77,8 @@ it.each([
   'lock/1/\u0161/4.23',
   'lock/1/a/',
   'lock/1/a/x',
+  'lock/1/a/4.23.short',
   'map/1/a/4.23',
 ])('rejects the key %j', (other) => {
-  expect([isLockKey(other), lockCommandOf(deletion(other as ByteString))]).toEqual([false, null]);
+  expect(isLockKey(other)).toBe(false);
 });

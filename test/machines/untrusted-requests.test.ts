@@ -11,7 +11,7 @@ import { openMap } from '../../runtime/shared/maps/shared-map.ts';
 import { SharedStore } from '../../runtime/shared/shared-store.ts';
 import { bytesOfText, keyOfText, keysWith, statePrefix } from '../../runtime/shared/store-keys.ts';
 import { forStore } from '../../runtime/shared/store-prefix.ts';
-import { isClientRequest } from '../../runtime/shared/untrusted-requests.ts';
+import { checkSharedRequest } from '../../runtime/shared/untrusted-requests.ts';
 import { call, deletion, ifAbsent, onlyKey, put, range } from '../../runtime/store/build-requests.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import type { KvRequest } from '../../runtime/store/requests.ts';
@@ -24,18 +24,26 @@ const inEnvelope = (request: KvRequest, sequence = 1) =>
     encodeCommand({ kind: 'call', session: 1, sequence, acknowledged: 0, payload: encodeRequest(request) }),
   );
 
+const check = (kind: 'command' | 'query', bytes: Uint8Array) => () =>
+  checkSharedRequest(kind, bytes, 'owner');
+const INVALID = 'no lock, map, typed machine or table sends it';
+
 /** A client of a cluster with one member. `sent` collects its commands. */
 async function connect() {
   const cluster = await testCluster({ size: 1, machines: [inventory] });
   onTestFinished(() => cluster.close());
   const member = cluster.node('n1').sharedStore;
   const sent: Uint8Array[] = [];
+  const relay = async (kind: 'command' | 'query', bytes: Uint8Array) => {
+    check(kind, bytes)();
+    return await member.relay(kind, bytes);
+  };
   const sharedStore = new SharedStore({
     clock: new VirtualClock(),
-    propose: (command) => member.relayChecked('command', sent[sent.push(command) - 1] as Uint8Array),
-    read: (query) => member.relayChecked('query', query),
+    propose: (command) => relay('command', sent[sent.push(command) - 1] as Uint8Array),
+    read: (query) => relay('query', query),
   });
-  return { cluster, member, sent, sharedStore };
+  return { cluster, relay, sent, sharedStore };
 }
 
 it.each<[string, KvRequest]>([
@@ -52,16 +60,14 @@ it.each<[string, KvRequest]>([
   ['a compaction', { kind: 'compact', revision: 1 }],
   ['an alarm', { kind: 'alarm', action: 'activate', member: 0n }],
 ])('a command is rejected: %s', (_, request) => {
-  expect(isClientRequest('command', inEnvelope(request))).toBe(false);
+  expect(check('command', inEnvelope(request))).toThrow(INVALID);
 });
 
 it('a session cannot pile up responses, and maintenance queries are rejected', () => {
-  expect([1, 2 ** 19].map((at) => isClientRequest('command', inEnvelope(put(key, one), at)))).toEqual([
-    true,
-    false,
-  ]);
-  expect(isClientRequest('query', forStore(encodeRequest({ kind: 'defragment' })))).toBe(false);
-  expect(isClientRequest('command', one)).toBe(false);
+  expect(check('command', inEnvelope(put(key, one), 1))).not.toThrow();
+  expect(check('command', inEnvelope(put(key, one), 2 ** 19))).toThrow(INVALID);
+  expect(check('query', forStore(encodeRequest({ kind: 'defragment' })))).toThrow(INVALID);
+  expect(check('command', one)).toThrow(INVALID);
 });
 
 it('a client cannot choose the time of a command', async () => {
@@ -77,7 +83,7 @@ it('a client cannot choose the time of a command', async () => {
 
 it('the commands of maps and machines are accepted, and no mutation of them stops a member or a reader', async () => {
   const client = await connect();
-  const { cluster, member, sent } = client;
+  const { cluster, relay, sent } = client;
   const prices = openMap<number>(client, 'prices');
   const { commands, state } = openMachine(client, inventory);
   await prices.set('pear', 1);
@@ -100,9 +106,7 @@ it('the commands of maps and machines are accepted, and no mutation of them stop
         for (const [position, byte] of changes) payload[position % payload.length] = byte;
         const command = forStore(encodeCommand({ kind: 'plain', payload }));
 
-        await member
-          .relayChecked('command', command)
-          .catch((cause) => expect(cause).toBeInstanceOf(RaftError));
+        await relay('command', command).catch((cause) => expect(cause).toBeInstanceOf(RaftError));
 
         await Promise.all([prices.entries(), state.stock.entries()]);
         expect(cluster.nodes).toHaveLength(1);

@@ -7,11 +7,12 @@ import { checkLimits, defaultRequestLimits, type RequestLimits } from '../../raf
 import { messageOf } from '../../raft/value-kinds.ts';
 import { isLockKey } from '../../shared/locks/lock-commands.ts';
 import type { RaftNode } from '../../shared/raft-node.ts';
+import { readBatch } from '../../shared/range-follower.ts';
+import { checkSharedRequest } from '../../shared/untrusted-requests.ts';
 import { byteString } from '../../store/byte-string.ts';
 import { decodeQuery } from '../../store/request-encoding.ts';
 import { encodeResult } from '../../store/result-encoding.ts';
 import type { Watcher } from '../../store/watch/watchers.ts';
-import { WorkMeter } from '../../store/work-meter.ts';
 import { errorToSend } from '../thread/sent-errors.ts';
 import type { HostedTables } from './hosted-tables.ts';
 import { LockRequestLimit, tooManyLockRequests } from './lock-request-limit.ts';
@@ -38,6 +39,8 @@ export interface ClientCallsDependencies {
   readonly node: RaftNode;
   readonly tables: HostedTables | null;
   readonly limits: ClientLimits;
+  /** The client's owner tag. */
+  readonly owner: string;
   /** Shared by all clients of the port. */
   readonly totals: { calls: number; failedCalls: number };
 }
@@ -151,14 +154,15 @@ export class ClientCalls {
   }
 
   #relay({ kind, shard, payload }: Frame): Promise<Uint8Array> {
-    const { node, tables } = this.#dependencies;
+    const { node, tables, owner } = this.#dependencies;
     if (kind === 'table' || shard !== SHARED_STORE) {
       if (tables === null)
         throw invalidArgument(`Cannot use a table through ${node.id}: it is not a host. Use openHost there.`);
       return kind === 'table' ? tables.record(payload) : tables.relay(kind as 'command', shard, payload);
     }
-    if (kind === 'query') return node.sharedStore.relayChecked(kind, payload);
-    return this.#lockRequests.run(payload, () => node.sharedStore.relayChecked('command', payload));
+    const lock = checkSharedRequest(kind as 'command', payload, owner);
+    const relay = () => node.sharedStore.relay(kind as 'command', payload);
+    return lock === null ? relay() : this.#lockRequests.run(lock, relay);
   }
 
   #waitForTurn(id: number, call: OpenCall, payload: Uint8Array): void {
@@ -237,13 +241,11 @@ export class ClientCalls {
 
 /** The changes as the result of a range, in which a deleted key has the version 0. Null if there are none. */
 function nextChanges(watcher: Watcher): Uint8Array | null {
-  const reading = watcher.read(new WorkMeter(Number.POSITIVE_INFINITY));
-  let step = reading.next();
-  while (step.done !== true) step = reading.next();
-  if (step.value === undefined) return encodeResult({ kind: 'refused', refusal: 'compacted' });
-  const kvs = step.value.events.map(({ pair }) => pair);
+  const batch = readBatch(watcher);
+  if (batch === undefined) return encodeResult({ kind: 'refused', refusal: 'compacted' });
+  const kvs = batch.events.map(({ pair }) => pair);
   if (kvs.length === 0) return null;
-  return encodeResult({ kind: 'range', revision: step.value.through, kvs, more: false, count: kvs.length });
+  return encodeResult({ kind: 'range', revision: batch.through, kvs, more: false, count: kvs.length });
 }
 
 const invalidCall = (kind: string) =>

@@ -14,6 +14,7 @@ import {
   MAX_REQUEST_BYTES,
   NO_CALL,
   type OpenConnection,
+  ownerTagOf,
   PROTOCOL_VERSION,
   toJson,
 } from './protocol.ts';
@@ -51,6 +52,8 @@ const MAX_SWEEPS_BEFORE_HELLO = 2;
 const MAX_SILENT_SWEEPS = 12;
 /** For all clients together. Above it, the client with the most unread responses is disconnected. */
 const MAX_UNSENT_BYTES = 512 * 1024 * 1024;
+
+type UncheckedHello = Readonly<Record<string, unknown>>;
 
 interface Client {
   readonly stream: FrameStream;
@@ -121,12 +124,13 @@ export class ClientPort {
 
   #receive(client: Client, frame: Frame): void {
     const { calls, stream, isDenied } = client;
-    if (calls === null && frame.kind === 'hello' && !isDenied) this.#greet(client, frame.payload);
+    if (calls === null && frame.kind === 'hello' && !isDenied)
+      this.#greet(client, Object(fromJson(frame.payload)));
     else if (calls !== null && frame.kind === 'ping') stream.send('greeting', NO_CALL, this.#greeting);
     else if (calls?.receive(frame) !== true) this.#disconnect(client, 'protocol');
   }
 
-  #greet(client: Client, hello: Uint8Array): void {
+  #greet(client: Client, hello: UncheckedHello): void {
     const { stream } = client;
     const reason = client.denial() ?? this.#checkHello(hello);
     if (reason !== null) {
@@ -135,15 +139,16 @@ export class ClientPort {
       return stream.send('error', NO_CALL, toJson({ reason }));
     }
     this.#pending.delete(client);
-    client.calls = new ClientCalls(stream, { ...this.#dependencies, totals: this.#totals });
+    const owner = ownerTagOf(hello.credential as string);
+    client.calls = new ClientCalls(stream, { ...this.#dependencies, owner, totals: this.#totals });
     stream.limitPayloads(MAX_REQUEST_BYTES);
     stream.send('greeting', NO_CALL, this.#greeting);
   }
 
   /** Returns the reason to reject the client, or null. */
-  #checkHello(hello: Uint8Array): string | null {
-    const { protocol, secret } = Object(fromJson(hello));
-    if (protocol !== PROTOCOL_VERSION) return `it supports only version ${PROTOCOL_VERSION} of the protocol`;
+  #checkHello({ protocol, secret, credential }: UncheckedHello): string | null {
+    if (protocol !== PROTOCOL_VERSION || typeof credential !== 'string')
+      return `it supports only version ${PROTOCOL_VERSION} of the protocol`;
     if (this.#digests === null) return null;
     if (typeof secret !== 'string') return 'it requires a secret';
     // Digests have equal lengths, and all are compared, so the time reveals nothing about any secret.

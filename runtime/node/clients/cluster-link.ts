@@ -21,11 +21,10 @@ import {
   toJson,
 } from './protocol.ts';
 
-export interface ClusterLinkDependencies {
+export interface ClusterLinkDependencies extends Omit<Hello, 'protocol'> {
   readonly clock: Clock;
   readonly random: Random;
   readonly endpoints: ReadonlyMap<string, OpenConnection>;
-  readonly secret: string | undefined;
   /** How long a call waits for a member that has a leader. */
   readonly requestTimeoutMs: number;
   /** Called when `reachesLeader` may have changed. */
@@ -62,12 +61,12 @@ export class ClusterLink {
   #closing: NodeStoppedError | null = null;
 
   constructor(dependencies: ClusterLinkDependencies) {
-    const { clock, random, endpoints, secret } = dependencies;
+    const { clock, random, endpoints, secret, credential } = dependencies;
     this.#dependencies = dependencies;
     const common = {
       clock,
       random,
-      hello: toJson({ protocol: PROTOCOL_VERSION, secret } satisfies Hello),
+      hello: toJson({ protocol: PROTOCOL_VERSION, secret, credential } satisfies Hello),
       checkGreeting: (greeting: Greeting) => this.#checkGreeting(greeting),
       onResponse: (member: MemberLink, frame: Frame) => this.#receive(member, frame),
       onChange: (member: MemberLink) => this.#onChange(member),

@@ -1,5 +1,6 @@
 /** Connects a client to the client ports of a cluster, over TCP or TLS. */
 
+import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
 import { formatValue } from '../../raft/format-value.ts';
 import { invalidArgument, type TypesOf, validateOptions } from '../../raft/option-checks.ts';
@@ -60,7 +61,14 @@ export function connect(options: ConnectOptions): RaftClient {
   const endpoints = new Map(
     endpointsIn(options).map((endpoint) => [endpoint, dialler(addressOf('a member', endpoint), tls)]),
   );
-  return new RaftClient({ clock: systemClock, random: Math.random, id, endpoints, secret, requestTimeoutMs });
+  const identity = { id, secret, credential: randomUUID() };
+  return new RaftClient({
+    ...identity,
+    clock: systemClock,
+    random: Math.random,
+    endpoints,
+    requestTimeoutMs,
+  });
 }
 
 function endpointsIn({ endpoints }: ConnectOptions): readonly string[] {

@@ -1,15 +1,12 @@
 /** Serves the tables of a host to clients, and checks that their requests are those of a `TableData`. */
 
 import { NodeStoppedError, NoLeaderError, OutcomeUnknownError } from '../../raft/errors.ts';
-import { invalidArgument } from '../../raft/option-checks.ts';
-import { decodeCommand as decodeEnvelope } from '../../raft/sessions/envelope.ts';
 import { isName } from '../../shared/store-keys.ts';
-import { withoutMark } from '../../shared/store-prefix.ts';
-import { isClientRequest, isJson } from '../../shared/untrusted-requests.ts';
+import { checkRequest, invalidRequest, isJson } from '../../shared/untrusted-requests.ts';
 import { deletion, put, touch } from '../../store/build-requests.ts';
 import { type ByteString, compareBytes } from '../../store/byte-string.ts';
 import { takesSpace } from '../../store/request-checks.ts';
-import { decodeCommand, encodeRequest } from '../../store/request-encoding.ts';
+import { encodeRequest } from '../../store/request-encoding.ts';
 import type { KvCommand, KvRequest, Operation } from '../../store/requests.ts';
 import type { HostTables } from '../../tables/host-tables.ts';
 import { holdKey } from '../../tables/scan-holds.ts';
@@ -46,9 +43,10 @@ export class HostedTables {
     );
     if (record === undefined || record.restoring !== undefined)
       throw new NoLeaderError(`No table uses the shard ${id}, as far as this host knows. Try again.`);
-    if (!isClientRequest(kind, bytes, (command) => isShardCommand(command, record)))
-      throw invalidArgument('Cannot accept the request: a table does not send it. Use raftchart/client.');
-    if (kind === 'command' && storesValue(bytes))
+    const command = checkRequest(kind, bytes)?.command;
+    if (command !== undefined && !isShardCommand(command, record)) throw invalidRequest(kind);
+    // A scan must be able to take its hold on a full host, so that the table can be read and cleaned up.
+    if (command?.kind === 'txn' && takesSpace(command) && !isHoldChange(command.success[0] as Operation))
       tables.space.checkSpace(tables.activeShard(id)?.members ?? []);
     const { store } = await tables.shard(id);
     return await store.relay(kind, bytes).catch((cause: unknown) => {
@@ -58,13 +56,6 @@ export class HostedTables {
       throw cause.outcome === 'refused' ? new NoLeaderError(message) : new OutcomeUnknownError(message);
     });
   }
-}
-
-function storesValue(bytes: Uint8Array): boolean {
-  const envelope = decodeEnvelope(withoutMark(bytes));
-  const command = envelope !== null && 'payload' in envelope ? decodeCommand(envelope.payload) : undefined;
-  // A scan must be able to take its hold on a full host, so that the table can be read and cleaned up.
-  return command?.kind === 'txn' && takesSpace(command) && !isHoldChange(command.success[0] as Operation);
 }
 
 /**

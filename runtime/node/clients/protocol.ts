@@ -3,6 +3,7 @@
  * It runs over any ordered byte stream: a socket, or in tests a connection in memory.
  */
 
+import { createHash } from 'node:crypto';
 import type { Clock } from '../../raft/clock/clock.ts';
 import { invalidArgument } from '../../raft/option-checks.ts';
 import { defaultRequestLimits } from '../../raft/requests/request-limits.ts';
@@ -38,7 +39,16 @@ export interface Frame {
 export interface Hello {
   readonly protocol: number;
   readonly secret?: string | undefined;
+  /** A random string that only this client knows. */
+  readonly credential: string;
 }
+
+/**
+ * The end of the keys of a client's lock requests. Every client can read the tag, but not derive the
+ * credential from it. So any member can tell whose request it is, without remembering anything.
+ */
+export const ownerTagOf = (credential: string): string =>
+  createHash('sha256').update(credential).digest('base64url').slice(0, 12);
 
 /** The response to `hello` and `ping`. A member also sends it when it learns of a change of the leader. */
 export interface Greeting {

@@ -15,6 +15,7 @@ import { SharedStore } from '../../shared/shared-store.ts';
 import { bytesOf } from '../../store/byte-string.ts';
 import type { TableData } from '../../tables/table-data.ts';
 import { ClusterLink, type ClusterLinkDependencies } from './cluster-link.ts';
+import { ownerTagOf } from './protocol.ts';
 import { RemoteFollower } from './remote-follower.ts';
 import type { RemoteTable } from './remote-table.ts';
 
@@ -54,6 +55,7 @@ export class RaftClient {
     const link = new ClusterLink({ ...dependencies, onChange: () => this.#locks.observe() });
     const store = new SharedStore({
       clock,
+      nameSuffix: `.${ownerTagOf(dependencies.credential)}`,
       propose: (command) => link.call('command', command),
       read: (query) => link.call('query', query),
     });

@@ -30,16 +30,25 @@ export interface JobRunDependencies {
 /** Caps the timer: Node accepts no delay above 24 days, and a lease may be unlimited. */
 const LONGEST_ALARM_MS = 1000;
 
-/**
- * Maps a job's `isHeld` to the function that returns its lease expiry. Kept out of `Leadership`, which is
- * public API.
- */
-const endTimes = new WeakMap<() => boolean, () => number>();
+/** The key of a job's JobRun. It is a property of `isHeld`, and not of `Leadership`, which is public API. */
+const RUN = Symbol('run');
+const runOf = ({ isHeld }: Pick<Leadership, 'isHeld'>) => (isHeld as { [RUN]?: JobRun })[RUN];
 
 /** When the job's lease expires. For jobs that run in a different thread from their node. */
-export function endMsOf({ isHeld }: Pick<Leadership, 'isHeld'>): number {
-  return endTimes.get(isHeld)?.() ?? Number.NEGATIVE_INFINITY;
+export function endMsOf(leadership: Pick<Leadership, 'isHeld'>): number {
+  return runOf(leadership)?.endMs ?? Number.NEGATIVE_INFINITY;
 }
+
+/**
+ * Node creates a signal at its first use, which is expensive, and most short jobs never use it. All jobs share
+ * this getter: V8 would keep a getter for each, and all that it refers to, until a full garbage collection.
+ */
+const lazySignal = {
+  enumerable: true,
+  get(this: Leadership) {
+    return runOf(this)?.signal;
+  },
+};
 
 export class JobRun {
   readonly leadership: Leadership;
@@ -53,8 +62,8 @@ export class JobRun {
   constructor(dependencies: JobRunDependencies, token: number) {
     this.#dependencies = dependencies;
     const isHeld = () => this.#isHeld();
-    endTimes.set(isHeld, () => (this.#isLost ? Number.NEGATIVE_INFINITY : dependencies.endMs()));
-    this.leadership = { token, signal: this.#controller.signal, isHeld };
+    isHeld[RUN] = this;
+    this.leadership = Object.defineProperty({ token, isHeld }, 'signal', lazySignal) as never;
     this.#watchClock();
   }
 
@@ -63,8 +72,16 @@ export class JobRun {
     return this.#isLost;
   }
 
+  get signal(): AbortSignal {
+    return this.#controller.signal;
+  }
+
   get isAborted(): boolean {
-    return this.#controller.signal.aborted;
+    return this.signal.aborted;
+  }
+
+  get endMs(): number {
+    return this.#isLost ? Number.NEGATIVE_INFINITY : this.#dependencies.endMs();
   }
 
   /** Call this after each step of the core, because a step may end leadership before the lease expires. */
@@ -96,8 +113,7 @@ export class JobRun {
    * timer fires, while another server is already running it.
    */
   #isHeld(): boolean {
-    const { clock, endMs } = this.#dependencies;
-    return !this.#isLost && clock.nowMs() < endMs();
+    return this.#dependencies.clock.nowMs() < this.endMs;
   }
 
   /**

@@ -66,12 +66,11 @@ export function encodeCommand(command: SessionCommand): Uint8Array {
   const payload = 'payload' in command ? command.payload : new Uint8Array(0);
   const start = 1 + numberBytes[command.kind];
   const bytes = new Uint8Array(start + payload.length);
-  const view = new DataView(bytes.buffer);
   bytes[0] = kinds.indexOf(command.kind);
-  if ('session' in command) view.setFloat64(1, command.session, true);
+  if ('session' in command) writeNumber(bytes, 1, command.session);
   if (command.kind === 'call') {
-    view.setFloat64(9, command.sequence, true);
-    view.setFloat64(17, command.acknowledged, true);
+    writeNumber(bytes, 9, command.sequence);
+    writeNumber(bytes, 17, command.acknowledged);
   }
   bytes.set(payload, start);
   return bytes;
@@ -87,11 +86,10 @@ export function decodeCommand(bytes: Uint8Array): SessionCommand | null {
   if (kind === 'plain') return { kind, payload };
   if (kind !== 'call' && payload.length > 0) return null;
   if (kind === 'open') return { kind };
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  const session = view.getFloat64(1, true);
+  const session = decodeNumber(bytes, 1);
   if (kind === 'close') return Number.isSafeInteger(session) ? { kind, session } : null;
-  const sequence = view.getFloat64(9, true);
-  const acknowledged = view.getFloat64(17, true);
+  const sequence = decodeNumber(bytes, 9);
+  const acknowledged = decodeNumber(bytes, 17);
   const areNumbers = [session, sequence, acknowledged].every(Number.isSafeInteger);
   if (!areNumbers || acknowledged < 0 || sequence <= acknowledged) return null;
   return { kind, session, sequence, acknowledged, payload };
@@ -117,12 +115,18 @@ export function decodeSessionResponse(bytes: Uint8Array): SessionResponse {
 }
 
 /** Encodes the payload of the response to `open`. */
-export function encodeNumber(value: number): Uint8Array {
-  const bytes = new Uint8Array(8);
-  new DataView(bytes.buffer).setFloat64(0, value, true);
+export const encodeNumber = (value: number): Uint8Array => writeNumber(new Uint8Array(8), 0, value);
+
+/** Copying eight bytes is much cheaper than a DataView for each command. */
+const scratch = new DataView(new ArrayBuffer(8));
+
+function writeNumber(bytes: Uint8Array, start: number, value: number): Uint8Array {
+  scratch.setFloat64(0, value, true);
+  for (let at = 0; at < 8; at += 1) bytes[start + at] = scratch.getUint8(at);
   return bytes;
 }
 
-export function decodeNumber(bytes: Uint8Array): number {
-  return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength).getFloat64(0, true);
+export function decodeNumber(bytes: Uint8Array, start = 0): number {
+  for (let at = 0; at < 8; at += 1) scratch.setUint8(at, bytes[start + at] as number);
+  return scratch.getFloat64(0, true);
 }

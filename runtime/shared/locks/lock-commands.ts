@@ -1,14 +1,22 @@
 /**
  * How lock requests are stored, and the commands that change them. A request is a key such as
- * `lock/3/job/4.23` or `lock/3/job/shared-4.24`: the prefix of its lock, its mode and a unique name.
+ * `lock/3/job/4.23` or `lock/3/job/shared-4.24`: the prefix of its lock, its mode and a unique name. The
+ * request of a client ends with its owner tag, as in `lock/3/job/5.1.mH2x0qGk-7Zd`.
  */
 
 import { type LockMode, modesConflict } from '../../../generated/lock-vocabulary.ts';
 import { deletion, ifAbsent, put, touch } from '../../store/build-requests.ts';
-import { type ByteString, compareBytes } from '../../store/byte-string.ts';
-import { encodeRequest } from '../../store/request-encoding.ts';
-import type { KeyRange, KvCommand, PutRequest } from '../../store/requests.ts';
-import { bytesOfText, isName, keysWith, prefixOf, textOfBytes, textOfKey } from '../store-keys.ts';
+import type { ByteString } from '../../store/byte-string.ts';
+import type { KeyRange, KvCommand } from '../../store/requests.ts';
+import {
+  afterPrefix,
+  bytesOfText,
+  isName,
+  keysWith,
+  prefixOf,
+  textOfBytes,
+  textOfKey,
+} from '../store-keys.ts';
 
 export const MAX_TTL_MS = 24 * 60 * 60 * 1000;
 
@@ -19,7 +27,7 @@ export const MAX_TTL_MS = 24 * 60 * 60 * 1000;
  * wait for every older key below the prefix of the lock, whatever its mode.
  */
 const SHARED = 'shared-';
-const REQUEST_NAME = /^(shared-)?\d{1,16}\.\d{1,16}$/;
+const REQUEST_NAME = /^(shared-)?\d{1,16}\.\d{1,16}(\.[\w-]{12})?$/;
 
 /** The key range of all requests for all locks. */
 export const allLocks = keysWith('lock/');
@@ -46,11 +54,7 @@ export function nameOf(key: ByteString): string {
 }
 
 /** Whether this is the key of a request, with a valid name. For input from untrusted clients. */
-export function isLockKey(key: unknown): key is ByteString {
-  if (typeof key !== 'string') return false;
-  const [lock, name] = [lockOf(key as ByteString), nameOf(key as ByteString)];
-  return isName(name) && lockPrefix(name) === lock && REQUEST_NAME.test(key.slice(lock.length));
-}
+export const isLockKey = (key: string): boolean => REQUEST_NAME.test(afterPrefix('lock', key) ?? '');
 
 interface LockRequestValue {
   readonly ttlMs: number;
@@ -89,28 +93,21 @@ function conflictingKeys(key: ByteString): KeyRange {
 export interface LockCommand {
   readonly action: 'join' | 'renew' | 'leave';
   readonly key: ByteString;
+  readonly command: KvCommand;
 }
 
 /**
- * Validates a command from an untrusted client. Returns null unless `Locks` could have sent it. The command
- * is built again from its key and value, and compared, so that no field goes unchecked.
+ * Builds a command from an untrusted client again, from only its key and value. `Locks` could have sent it if
+ * both have the same encoding, which leaves no field unchecked. Null if the key or value is invalid.
  */
-export function lockCommandOf(command: KvCommand): LockCommand | null {
+export function rebuildLockCommand(command: KvCommand): LockCommand | null {
   const operation = command.kind === 'txn' ? command.success[0] : command;
   if (operation?.kind !== 'put' && operation?.kind !== 'deleteRange') return null;
   const { key } = operation;
   if (!isLockKey(key)) return null;
-  if (operation.kind === 'deleteRange')
-    return isSame(command, deletion(key)) ? { action: 'leave', key } : null;
-  if (operation.ignoreValue) return isSame(command, touch(key)) ? { action: 'renew', key } : null;
-  return isJoin(command, operation) ? { action: 'join', key } : null;
-}
-
-function isJoin(command: KvCommand, request: PutRequest): boolean {
-  const value = readValue(request.value);
-  return isName(value.server) && isSame(command, joinCommand(request.key, value, command.kind === 'txn'));
-}
-
-function isSame(one: KvCommand, other: KvCommand): boolean {
-  return compareBytes(encodeRequest(one), encodeRequest(other)) === 0;
+  if (operation.kind === 'deleteRange') return { action: 'leave', key, command: deletion(key) };
+  if (operation.ignoreValue) return { action: 'renew', key, command: touch(key) };
+  const value = readValue(operation.value);
+  if (!isName(value.server)) return null;
+  return { action: 'join', key, command: joinCommand(key, value, command.kind === 'txn') };
 }

@@ -288,7 +288,7 @@ export class LockRequest {
     this.#run = run;
     // Application code must not run inside a step of the chart.
     await Promise.resolve();
-    this.#outcome = await outcomeOf(() => job({ name, mode, ...run.leadership }));
+    this.#outcome = await outcomeOf(() => job(Object.assign(run.leadership, { name, mode })));
     // If the job blocked the event loop beyond the TTL, the timer has not fired yet. Check the clock, so that
     // a lost lock is not reported as a success.
     run.check();

@@ -10,8 +10,8 @@ import { withServers } from './with-servers.ts';
 /** Each caller has a name of its own, so no lock is contended. */
 const NAME_COUNTS = [1, 64];
 const WAITER_COUNTS = [300, 10_000];
-/** A waiter renews its request four times per TTL. A long TTL keeps that out of the cost of a handover. */
-const QUEUE_TTL_MS = 600_000;
+/** A request is first renewed after a quarter of the default TTL. The cost of a handover includes renewals. */
+const FIRST_RENEWAL_MS = 2500;
 const BATCH = 500;
 
 const median = (values: readonly number[]) =>
@@ -104,14 +104,13 @@ async function measureHandover(system: RaftchartLocks, waiters: number, duration
   // Each waiter queues again at once, so the queue keeps its length.
   const waiter = async ({ signal }: AbortController) => {
     while (!signal.aborted)
-      await locks
-        .request('queue', { signal, ttlMs: QUEUE_TTL_MS }, count)
-        .catch((error) => signal.aborted || backOff(error));
+      await locks.request('queue', { signal }, count).catch((error) => signal.aborted || backOff(error));
   };
   const stops = Array.from({ length: waiters }, () => new AbortController());
   const waiting: Promise<void>[] = [];
   const fill = () => inBatches(system, stops, (stop) => waiting.push(waiter(stop)));
-  await locks.request('queue', { ttlMs: QUEUE_TTL_MS }, fill);
+  await locks.request('queue', fill);
+  await pause(FIRST_RENEWAL_MS);
   const sample = async () => ({ cpuMs: await system.cpuMs(), ms: performance.now(), handovers });
   const before = await sample();
   await pause(2 * durationMs);

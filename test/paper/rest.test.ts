@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { followerMayRest, isDroppedAtRest, leaderMayRest, type RestPoint } from '../../spec/rules/rest.ts';
 import type { NodeId } from '../../spec/vocabulary.ts';
 import { accepted, appendEntries, preVote, proposal, transferTo } from './events.ts';
+import { members } from './members.ts';
 import { follower, type Given } from './server-fixture.ts';
 import { everywhere, settled } from './settled-leader.ts';
 
@@ -32,6 +33,19 @@ describe('a leader', () => {
     const { server } = settled(undefined, { priorities: { n1: 1, n2: 1, n3: 2 } });
 
     expect([leaderMayRest(server, ids('n2', 'n3')), leaderMayRest(server, ids('n2'))]).toEqual([false, true]);
+  });
+
+  test.each([
+    ['counts as caught up', 'n4', true],
+    ['is promoted, if it is a future voter', 'n4^', false],
+  ])('does not rest until a connected learner %s (thesis §4.2.1)', (_, learner, restsAfterRound) => {
+    const leading = settled(members(`n1 n2 n3 + ${learner}`));
+    const mayRest = () => leaderMayRest(leading.server, ids('n2', 'n3', 'n4'));
+    expect([mayRest(), leaderMayRest(leading.server, ids('n2', 'n3'))]).toEqual([false, true]);
+
+    leading.timeout('minimumElectionTimeout');
+
+    expect(mayRest()).toBe(restsAfterRound);
   });
 
   test('does not rest before it has applied its log (§5.3)', () => {

@@ -40,8 +40,8 @@ export function endMsOf(leadership: Pick<Leadership, 'isHeld'>): number {
 }
 
 /**
- * Node creates a signal at its first use, which is expensive, and most short jobs never use it. All jobs share
- * this getter: V8 would keep a getter for each, and all that it refers to, until a full garbage collection.
+ * Node creates a signal at its first use, which is expensive, and most short jobs never use it. All jobs
+ * share this getter: V8 would keep one for each, and all that it refers to, until a full garbage collection.
  */
 const lazySignal = {
   enumerable: true,

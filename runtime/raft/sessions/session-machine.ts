@@ -67,8 +67,8 @@ export class SessionMachine implements StateMachine {
   readonly applyInSlices?: (command: Uint8Array) => Uint8Array | SlicedWork;
   readonly queryInSlices?: (request: Uint8Array) => Uint8Array | SlicedWork;
   /**
-   * @internal Whether this command evicts sessions while all cached results exceed MAX_CACHED_BYTES. It must be
-   * false for any command that a release without that limit can apply, or the replicas would diverge.
+   * @internal Whether this command evicts sessions while all cached results exceed MAX_CACHED_BYTES. It must
+   * be false for any command that a release without that limit can apply, or the replicas would diverge.
    */
   evictsSessions: (command: Uint8Array) => boolean = () => false;
   private readonly machine: StateMachine;

@@ -10,7 +10,7 @@ import { withServers } from './with-servers.ts';
 /** Each caller has a name of its own, so no lock is contended. */
 const NAME_COUNTS = [1, 64];
 const WAITER_COUNTS = [300, 10_000];
-/** A request is first renewed after a quarter of the default TTL. The cost of a handover includes renewals. */
+/** A quarter of the default TTL. The cost of a handover must include the renewals of the waiters. */
 const FIRST_RENEWAL_MS = 2500;
 const BATCH = 500;
 

@@ -61,14 +61,8 @@ export function connect(options: ConnectOptions): RaftClient {
   const endpoints = new Map(
     endpointsIn(options).map((endpoint) => [endpoint, dialler(addressOf('a member', endpoint), tls)]),
   );
-  const identity = { id, secret, credential: randomUUID() };
-  return new RaftClient({
-    ...identity,
-    clock: systemClock,
-    random: Math.random,
-    endpoints,
-    requestTimeoutMs,
-  });
+  const system = { clock: systemClock, random: Math.random, credential: randomUUID() };
+  return new RaftClient({ ...system, id, endpoints, secret, requestTimeoutMs });
 }
 
 function endpointsIn({ endpoints }: ConnectOptions): readonly string[] {

@@ -7,7 +7,7 @@ import type { LeaderJob } from '../../raft/leadership/leader-jobs.ts';
 import { invalidArgument, type TypesOf, validateOptions } from '../../raft/option-checks.ts';
 import { MAX_TIMER_MS } from '../../raft/option-ranges.ts';
 import { kindOf } from '../../raft/value-kinds.ts';
-import type { LockTurns } from '../../shared/locks/lock-turns.ts';
+import type { LockTurns } from '../../shared/locks/lock-request.ts';
 import { Locks } from '../../shared/locks/locks.ts';
 import type { MapStore } from '../../shared/maps/shared-map.ts';
 import { type NamedJobOptions, runNamedJob } from '../../shared/named-job.ts';

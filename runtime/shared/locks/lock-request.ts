@@ -24,10 +24,11 @@ import type { ByteString } from '../../store/byte-string.ts';
 import { revisionOf, type SharedStore } from '../shared-store.ts';
 import type { Lock, LockMode } from './lock.ts';
 import { joinCommand, requestKey } from './lock-commands.ts';
-import type { LockTurns } from './lock-turns.ts';
 
 /** The number of renewals per TTL. The lock survives the loss of two in a row. */
 const RENEWALS_PER_TTL = 4;
+/** Aligned renewals are sent at this many times per interval, so each is up to 2% of it early or late. */
+const SLOTS_PER_INTERVAL = 25;
 /**
  * The delay before a failed removal is retried. QueueFullError is immediate, so retrying without a delay
  * would busy-loop.
@@ -41,6 +42,23 @@ export interface LockRequestOptions {
   /** If the lock is taken, run the job with null instead of waiting. */
   readonly ifAvailable: boolean;
   readonly job: (lock: Lock | null) => unknown;
+  /** Renews together with other requests, so that they share a batch of the log and its fsync. */
+  readonly alignsRenewals: boolean;
+}
+
+/**
+ * Tells lock requests when their turn has come. A member reads the queues in its replica of the store; a
+ * client asks a member.
+ */
+export interface LockTurns {
+  /**
+   * Calls `onTurn` once, possibly synchronously, when the request with this key is in its queue and no older
+   * request conflicts with it. The key need not exist yet. The call may come late, even after the request has
+   * expired, but never early. Calls `onError` instead if the turn will never be reported.
+   *
+   * Returns a function that cancels the wait. The caller always calls it in the end.
+   */
+  waitForTurn(key: ByteString, onTurn: () => void, onError: (error: unknown) => void): () => void;
 }
 
 export interface LockRequestDependencies {
@@ -252,7 +270,10 @@ export class LockRequest {
 
   #scheduleRenewal(key: ByteString): void {
     const { clock } = this.#dependencies;
-    this.#nextRenewal = clock.startTimer(this.#options.ttlMs / RENEWALS_PER_TTL, () => {
+    const intervalMs = this.#options.ttlMs / RENEWALS_PER_TTL;
+    const slotMs = intervalMs / SLOTS_PER_INTERVAL;
+    const shiftMs = this.#options.alignsRenewals ? slotMs / 2 - (clock.nowMs() % slotMs) : 0;
+    this.#nextRenewal = clock.startTimer(intervalMs + shiftMs, () => {
       this.#scheduleRenewal(key);
       void this.#renew(key);
     });

@@ -20,6 +20,8 @@ const MIN_TTL_ELECTION_TIMEOUTS = 3;
  * on the servers.
  */
 const MAX_REQUESTS = 32_768;
+/** The renewals of more requests than this would keep the disks of the servers busy with small batches. */
+const MAX_UNALIGNED_REQUESTS = 100;
 
 export interface LockOptions {
   /**
@@ -108,8 +110,9 @@ export class Locks {
         `Cannot request the lock "${name}": this process already has ${MAX_REQUESTS} requests for locks, which is the ` +
           'limit. Wait until some have finished, then try again.',
       );
+    const alignsRenewals = this.#requests.size >= MAX_UNALIGNED_REQUESTS;
     const request = new LockRequest(
-      { name, mode, ttlMs, ifAvailable, job: job as (lock: Lock | null) => unknown },
+      { name, mode, ttlMs, ifAvailable, alignsRenewals, job: job as (lock: Lock | null) => unknown },
       this.#dependencies,
     );
     const onAbort = () => request.withdraw(signal?.reason);

@@ -1,7 +1,17 @@
 /** Unsafe systems whose violation is easy to miss. Each must get UNSAFE, OPEN or a refusal. */
 
 import { describe, expect, it } from 'vitest';
-import { assign, createActor, createMachine, emit, fromPromise, setup } from 'xstate';
+import {
+  assign,
+  createActor,
+  createMachine,
+  emit,
+  enqueueActions,
+  fromPromise,
+  setup,
+  spawnChild,
+  stopChild,
+} from 'xstate';
 import { system } from '../../tools/system/index.ts';
 import type { System } from '../../tools/system/system.ts';
 import { verdictOf } from './verdict.ts';
@@ -248,6 +258,108 @@ describe('there is no verdict', () => {
     const given = system({ actors: { mute }, leadsTo: { ends: [() => undefined as never, () => false] } });
 
     expectOpen(given, 'gave only `undefined`');
+  });
+});
+
+describe('only harmless uses of an invented value give SAFE', () => {
+  type Fields = { text: string; count: number; names: string[]; flags: Record<string, boolean> };
+  const typed = setup({
+    types: {
+      context: {} as { isHit?: boolean; kept?: unknown },
+      events: {} as
+        | { [Name in keyof Fields]: { type: Name } & Pick<Fields, Name> }[keyof Fields]
+        | { type: 'pair'; word: string; level: 'gold'; amount: number; limit: number },
+    },
+    actors: { job: createMachine({}) },
+  });
+  const append = (list: string[], item: string) => list.push(item);
+
+  const stored = typed.createMachine({
+    on: { text: { actions: assign({ kept: ({ event }) => `${event.text.trim()}!` }) } },
+  });
+  const stopping = typed.createMachine({
+    entry: spawnChild('job', { id: 'autosave' }),
+    on: { text: { actions: stopChild(({ event }) => event.text) } },
+  });
+  const registering = typed.createMachine({
+    entry: spawnChild('job', { systemId: 'lobby' }),
+    on: { text: { actions: assign({ kept: ({ event, spawn }) => spawn('job', { systemId: event.text }) }) } },
+  });
+  const counting = typed.createMachine({
+    on: {
+      names: {
+        actions: enqueueActions(({ event, enqueue }) => {
+          for (const _ of event.names) enqueue.emit({ type: 'Reserve' });
+        }),
+      },
+    },
+  });
+  const encoding = typed.createMachine({
+    on: { text: { actions: assign({ kept: ({ event }) => decodeURIComponent(event.text) }) } },
+  });
+  const indexing = typed.createMachine({
+    on: { count: { actions: assign({ kept: ({ event }) => ['a', 'b', 'c'][event.count] }) } },
+  });
+  const numbering = typed.createMachine({
+    on: { count: { actions: assign({ kept: ({ event }) => ['a'].filter((_, at) => at !== event.count) }) } },
+  });
+  const aliasing = typed.createMachine({
+    on: { text: { actions: assign({ kept: ({ event }) => append([], event.text) }) } },
+  });
+  const keyed = typed.createMachine({
+    on: {
+      flags: {
+        actions: assign({
+          isHit: ({ event }) => Object.keys(event.flags).some((key) => typeof event.flags[key] !== 'boolean'),
+        }),
+      },
+    },
+  });
+  const ranked = typed.createMachine({
+    on: { pair: { actions: assign({ isHit: ({ event }) => event.word === event.level }) } },
+  });
+  const capped = typed.createMachine({
+    on: { pair: { actions: assign({ isHit: ({ event }) => event.amount === event.limit }) } },
+  });
+
+  it.each<[string, unknown, RegExp]>([
+    [
+      'a stored value is named',
+      system({ actors: { stored }, never: { hit: (now) => isHit(now.stored) } }),
+      /^SAFE.*\n {2}stored: text.text took only 'x', 'y'\n/s,
+    ],
+    [
+      'the id of a child',
+      system({ actors: { stopping }, never: { gone: (now) => !now.stopping.children.autosave } }),
+      /^UNSAFE.*text autosave/s,
+    ],
+    ['a system id', system({ actors: { registering } }), /^UNSAFE.*already exists/s],
+    ['a loop', system({ actors: { counting } }), /^OPEN.*through `for \(const _ of event.names/s],
+    ['an unknown function', system({ actors: { encoding } }), /^OPEN.*through `decodeURIComponent/s],
+    ['an index', system({ actors: { indexing } }), /^OPEN.*'count.count'/s],
+    ['a comparison with a position', system({ actors: { numbering } }), /^OPEN.*`at !== event.count`/s],
+    ['a change through an alias', system({ actors: { aliasing } }), /^OPEN.*`list.push\(item\)`/s],
+    [
+      'the keys of a record',
+      system({ actors: { keyed }, never: { hit: (now) => isHit(now.keyed) } }),
+      /^OPEN.*'flags.flags': \[ { x: false }/s,
+    ],
+    [
+      'a comparison with a literal type',
+      system({ actors: { ranked }, never: { hit: (now) => isHit(now.ranked) } }),
+      /^UNSAFE.*word gold/s,
+    ],
+    [
+      'a comparison with a declared value',
+      system({
+        actors: { capped },
+        values: { capped: { 'pair.limit': [77] } },
+        never: { hit: (now) => isHit(now.capped) },
+      }),
+      /^UNSAFE.*amount 77/s,
+    ],
+  ])('%s', (_, given, expected) => {
+    expect(verdictOf(given as System)).toMatch(expected);
   });
 });
 

@@ -2,7 +2,18 @@
 
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { describe, expect, it } from 'vitest';
-import { assign, createMachine, emit, fromPromise, fromTransition, sendTo, setup, spawnChild } from 'xstate';
+import {
+  assign,
+  createMachine,
+  emit,
+  fromCallback,
+  fromPromise,
+  fromTransition,
+  sendParent,
+  sendTo,
+  setup,
+  spawnChild,
+} from 'xstate';
 import { system } from '../../tools/system/index.ts';
 import { simulateSystem } from '../../tools/system/simulate-system.ts';
 import type { System } from '../../tools/system/system.ts';
@@ -74,7 +85,7 @@ describe('a value that is read under a computed name', () => {
     expect(verdictOf(given)).toMatch(/^UNSAFE/);
   });
 
-  it('is tried with extremes, even if the analysis loses track of it', () => {
+  it('is followed through destructuring', () => {
     const hidden = typed.createMachine({
       context: { cash: 0 },
       on: { Set: { actions: assign({ cash: ({ event }) => event.amount }) } },
@@ -92,6 +103,46 @@ describe('a value that is read under a computed name', () => {
     });
 
     expect(verdictOf(given)).toMatch(/^UNSAFE.*amount 5001/s);
+  });
+});
+
+it('a second search tries extreme values, even where the analysis sees no need', () => {
+  const initial = setup({ types: { events: {} as { type: 'Name'; text: string } } }).createMachine({
+    on: { Name: { actions: assign({ letter: ({ event }) => (event.text[0] as string).toUpperCase() }) } },
+  });
+
+  expect(verdictOf(system({ actors: { initial } }))).toMatch(/^UNSAFE. initial fails/);
+});
+
+describe('code that is not run', () => {
+  const connect = (url?: string) => {
+    if (url === undefined) throw new Error('no URL');
+  };
+  const socket = createMachine({ invoke: { src: fromCallback(() => connect()) } });
+  const request = createMachine({ invoke: { src: fromPromise(async () => connect()) } });
+  const quitter = createMachine({ entry: ({ self }) => self.stop() });
+  const echo = createMachine({ entry: sendParent({ type: 'Ready' }) });
+  const relay = createMachine({
+    invoke: [
+      { src: echo },
+      { src: fromCallback(({ receive, sendBack }) => receive((one) => sendBack(one))) },
+    ],
+    on: { Ready: {} },
+  });
+  const handled = createMachine({ invoke: { src: fromCallback(() => connect()), onError: {} } });
+  const parser = createMachine({ invoke: { src: fromCallback(() => void JSON.parse('{')) } });
+  const zoned = createMachine({ context: () => ({ hour: new Date(0).getHours() }) });
+
+  it.each<[string, unknown, RegExp]>([
+    ['a callback that throws', system({ actors: { socket } }), /^OPEN.*no URL.*in the callback/s],
+    ['a promise that throws', system({ actors: { request } }), /^OPEN.*no URL.*in the promise/s],
+    ['an action that stops its actor', system({ actors: { quitter } }), /^OPEN.*`self.stop\(\)`/s],
+    ['a callback that may send any event', system({ actors: { relay } }), /^OPEN.*may send Ready/s],
+    ['a throw under `onError`', system({ actors: { handled } }), /^NOTHING.*Callbacks were not run/s],
+    ['any other callback', system({ actors: { parser } }), /^NOTHING.*Callbacks were not run/s],
+    ['another time zone', system({ actors: { zoned } }), /^NOTHING.*The time zone and the locale/s],
+  ])('is named in the verdict: %s', (_, given, expected) => {
+    expect(verdictOf(given as System)).toMatch(expected);
   });
 });
 

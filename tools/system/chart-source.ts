@@ -66,14 +66,26 @@ export class SystemSource {
     return this.#logicOf(actor, machine, src).flatMap((node) => this.#outputOf(node) ?? []);
   }
 
-  /** The calls of `fromTransition` that may have made a child. All of the actor's, if it has no name. */
+  /** The calls of `fromTransition` that may have made a child. */
   reducersOf(actor: string, machine: AnyStateMachine, src: string | number): readonly ts.CallExpression[] {
+    return this.#callsBehind(actor, machine, src).filter((call) => calleeOf(call) === 'fromTransition');
+  }
+
+  /** The functions that a promise, a callback or an observable may run. */
+  functionsOf(actor: string, machine: AnyStateMachine, src: string | number): readonly ts.Node[] {
+    return this.#callsBehind(actor, machine, src)
+      .filter((call) => asyncLogic.includes(calleeOf(call)))
+      .flatMap((call) => call.arguments);
+  }
+
+  /** The calls in the logic of a child. All of the actor's, if it has no name. */
+  #callsBehind(actor: string, machine: AnyStateMachine, src: string | number): readonly ts.CallExpression[] {
     const written = typeof src === 'string' ? this.#logicOf(actor, machine, src) : [];
     const code =
       written.length > 0
         ? written.flatMap((node) => [...this.syntax.reachableFrom(node)])
         : this.#codeOf(actor);
-    return [...new Set(code)].filter((node) => isCallOf(node, 'fromTransition'));
+    return [...new Set(code)].filter(ts.isCallExpression);
   }
 
   /** Where the logic `src` of a machine is written. */

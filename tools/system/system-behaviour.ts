@@ -65,7 +65,9 @@ export class SystemBehaviour implements Behaviour {
         "Keep such state in the context, and pass a child's parameters as `input`.",
       );
     }
-    const sent = step.emitted.filter(({ to }) => to !== undefined).map((one) => this.#messageOf(before, one));
+    const sent = step.emitted
+      .filter(({ to }) => to !== undefined)
+      .map((one) => this.#messageOf(before, one, event));
     const aliases = this.#aliases?.of(step.after, again.after);
     return { ...step, before, event, sent, ...(aliases && { after: { ...step.after, aliases } }) };
   }
@@ -115,14 +117,17 @@ export class SystemBehaviour implements Behaviour {
     return silentStepTo({ ...step.after, timers: [], restart: { input } });
   }
 
-  #messageOf({ actor }: ActorState, { to, ...event }: Emitted): Message {
+  #messageOf({ actor }: ActorState, { to, ...event }: Emitted, cause: SystemEvent): Message {
     const names = Object.keys(this.#given.actors);
     if (typeof to === 'string' && names.includes(to)) return { to, event: { ...event, from: actor } };
+    const received = cause.kind === 'outside' ? cause.event : undefined;
+    const [field] = Object.entries(received ?? {}).find(([, value]) => value === to) ?? [];
+    const key = field === undefined ? 'EVENT.FIELD' : `${received?.type}.${field}`;
     throw new SystemMistake(
       `'${actor}' sends '${event.type}' to '${String(to)}', but the system has no such actor.`,
       /^(x*|y|z)$/.test(String(to))
         ? 'If an external event names the receiver, list the actors: ' +
-            `values: { ${actor}: { 'EVENT.FIELD': ${sourceOfValue(names)} } }`
+            `values: { ${actor}: { '${key}': ${sourceOfValue(names)} } }`
         : adviceFor(String(to), names),
     );
   }

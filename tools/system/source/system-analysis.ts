@@ -5,8 +5,8 @@ import { SystemSource } from '../chart-source.ts';
 import { DataFlow, type Decision } from './data-flow.ts';
 import { type Senders, sendersIn } from './event-use.ts';
 import { type FieldUse, isRelation, useOf } from './field-use.ts';
-import { packageCallsIn, rejectImpureSource } from './impure-source.ts';
-import { isMember, unwrapped } from './syntax.ts';
+import { rejectImpureSource } from './impure-source.ts';
+import { descendantsOf, isMember, unwrapped } from './syntax.ts';
 import { codeOfSystem, type SystemCode } from './system-code.ts';
 import { constantTerm, Flow, isConstant, isLiteral, type Term } from './terms.ts';
 
@@ -36,27 +36,34 @@ export class SystemAnalysis {
   readonly #uses = new Map<string, FieldUse>();
 
   /**
-   * `contexts` are the initial contexts, whose values count as constants. Throws a `SystemMistake` if the
-   * code is impure.
+   * `data` has the values that the source does not show, such as the initial contexts. They count as constants
+   * of their fields. Throws a `SystemMistake` if the code is impure.
    */
-  constructor(file: string, actors: readonly string[], contexts: readonly object[]) {
+  constructor(file: string, actors: readonly string[], data: readonly object[]) {
     this.source = new SystemSource(file, actors);
     const { syntax, calls } = this.source;
     this.code = codeOfSystem(syntax, calls);
     this.#flow = new DataFlow(syntax, this.code);
     rejectImpureSource(syntax, this.code, this.#flow);
-    for (const context of contexts) this.#addConstants('context', context);
+    this.#addConstants('context', data);
+    this.#addConstants('from', actors);
+    this.#addLiteralTypes();
     this.senders = sendersIn(syntax, this.code);
   }
 
-  /** The environment variables that the machines read. A verdict holds only for their present values. */
-  get variables(): readonly string[] {
-    const read = [...this.code.step]
-      .filter(
-        (node) => ts.isPropertyAccessExpression(node) && /^(process|import\.meta)\.env$/.test(node.getText()),
-      )
-      .map((node) => (ts.isVariableDeclaration(node.parent) ? node : node.parent).getText());
-    return [...new Set(read)];
+  /** What the code reads of its process and its globals. A verdict holds only for their present values. */
+  get environment(): readonly string[] {
+    const read = [...this.code.step, ...this.code.property]
+      .filter(ts.isPropertyAccessExpression)
+      .filter(({ expression }) => /^(process|import\.meta|globalThis)$/.test(unwrapped(expression).getText()))
+      .map((node) => {
+        const isVariable = node.name.text === 'env' && !ts.isVariableDeclaration(node.parent);
+        return isVariable
+          ? node.parent.getText()
+          : `${unwrapped(node.expression).getText()}.${node.name.text}`;
+      });
+    const defined = [...this.browserReads.keys()].filter((name) => name in globalThis);
+    return [...read.map((name) => name.replace('globalThis.', '')), ...defined];
   }
 
   /**
@@ -73,12 +80,6 @@ export class SystemAnalysis {
     };
     const names = [...this.code.step].filter(ts.isIdentifier).filter(({ text }) => ofBrowser.test(text));
     return new Map(names.filter(isRead).map((name) => [name.text, name.parent]));
-  }
-
-  /** The packages whose functions the steps and the conditions call. */
-  get packages(): ReadonlySet<string | undefined> {
-    const { syntax } = this.source;
-    return new Set(packageCallsIn(syntax, this.code).map((call) => syntax.packageOf(call)));
   }
 
   /** An integer that is greater than any that the code writes. */
@@ -161,10 +162,28 @@ export class SystemAnalysis {
     return use;
   }
 
-  #addConstants(field: string, value: unknown): void {
+  /** An invented value may be compared with a field whose values only its type lists. */
+  #addLiteralTypes(): void {
+    const files = new Set([...this.code.step].map((node) => node.getSourceFile()));
+    for (const field of [...files].flatMap((file) => descendantsOf(file)).filter(ts.isPropertySignature)) {
+      const type = this.source.syntax.checker.getTypeAtLocation(field);
+      const literals = (type.isUnion() ? type.types : [type]).filter((member) => member.isLiteral());
+      const name = field.name.getText();
+      // The types of events would be sent to wildcards.
+      if (name !== 'type')
+        this.#addConstants(
+          name,
+          literals.map(({ value }) => value),
+        );
+    }
+  }
+
+  /** A declared value may be cyclic, as a class instance often is. */
+  #addConstants(field: string, value: unknown, seen = new Set<unknown>()): void {
     if (typeof value !== 'object' || value === null) this.#flow.add(field, [constantTerm(value)]);
     else if (Array.isArray(value) || value instanceof Set || value instanceof Map)
-      for (const item of value) this.#addConstants(field, item);
-    else for (const [name, part] of Object.entries(value)) this.#addConstants(name, part);
+      for (const item of value) this.#addConstants(field, item, seen);
+    else if (!seen.has(value))
+      for (const [name, part] of Object.entries(value)) this.#addConstants(name, part, seen.add(value));
   }
 }

@@ -1,19 +1,29 @@
-/** Finds the custom actions that throw on purpose, themselves or in a helper. */
+/** Finds where code that is not run throws on purpose or stops an actor, itself or in a helper. */
 
 import { ts } from 'ts-morph';
+import { callsActor } from './event-use.ts';
 import { calleeOf, childrenOf, isFunction, isInProject, type Syntax } from './syntax.ts';
-import type { SystemCode } from './system-code.ts';
 
-export interface Throw {
-  /** A `throw` statement or an assertion. */
+interface Throw {
+  /** A `throw` statement, an assertion, or a call of `stop`. */
   readonly node: ts.Node;
-  /** The running action has one of these words in its text: 'throw', or the name of what it calls. */
+  /** The running function has one of these words in its text: 'throw', or the name of what it calls. */
   readonly names: readonly string[];
 }
 
-export function throwsOfActions(syntax: Syntax, { actions }: SystemCode): readonly Throw[] {
+/**
+ * `written` also has the functions that no step reaches, and those that `provide()` has replaced, so only what
+ * occurs in the `skipped` ones counts.
+ */
+export function failuresIn(
+  syntax: Syntax,
+  written: readonly ts.Node[],
+  skipped: readonly unknown[],
+  isAwaited = false,
+): readonly ts.Node[] {
   function throwsIn(node: ts.Node, callers: readonly ts.Node[]): readonly Throw[] {
     if (ts.isThrowStatement(node)) return [{ node, names: ['throw'] }];
+    if (callsActor(node, 'stop')) return [{ node, names: ['stop'] }];
     if (isFunction(node) && !/^(forEach|map|flatMap|filter|reduce)$/.test(calleeOf(node.parent))) return [];
     const isCaught = (part: ts.Node) => ts.isTryStatement(node) && node.catchClause && part === node.tryBlock;
     const inner = childrenOf(node).flatMap((part) => (isCaught(part) ? [] : throwsIn(part, callers)));
@@ -28,15 +38,19 @@ export function throwsOfActions(syntax: Syntax, { actions }: SystemCode): readon
     const isAssertion = /^(assert|invariant)(\.\w+)?$/.test(call.expression.getText());
     return isAssertion ? [{ node: call, names: [calleeOf(call), 'default'] }] : [];
   }
-  /** An asynchronous function rejects instead, which the actor does not notice. */
+  /** An asynchronous function rejects instead, which the actor notices only if it awaits the result. */
   function throwsOf(code: ts.Node, callers: readonly ts.Node[]): readonly Throw[] {
     if (!isFunction(code) || code.body === undefined || callers.includes(code)) return [];
-    const isAsync = ts.getCombinedModifierFlags(code) & ts.ModifierFlags.Async;
+    const isAsync = !isAwaited && ts.getCombinedModifierFlags(code) & ts.ModifierFlags.Async;
     // One throw of a helper is enough, and keeps the walk from listing every path to it.
     const found = known.get(code) ?? (isAsync ? [] : throwsIn(code.body, [...callers, code]).slice(0, 1));
     known.set(code, found);
     return found;
   }
   const known = new Map<ts.Node, readonly Throw[]>();
-  return [...actions].flatMap((action) => throwsOf(action, []));
+  const words = new Set([...new Set(skipped)].flatMap((code) => String(code).split(/[^\w$]+/)));
+  const found = written.flatMap((code) => throwsOf(syntax.resolve(code), []));
+  return [
+    ...new Set(found.filter(({ names }) => names.some((name) => words.has(name))).map(({ node }) => node)),
+  ];
 }

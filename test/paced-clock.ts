@@ -32,7 +32,8 @@ function paced(real: Clock): Clock {
     let timer = real.startTimer(delayMs, fireIfDue);
     return { cancel: () => timer.cancel() };
   };
-  return { ...real, nowMs, startTimer };
+  // Stalls hardly count, so they must not stretch election timeouts either.
+  return { ...real, nowMs, startTimer, recentDelayMs: () => 0 };
 }
 
 let isPaced = false;

@@ -18,6 +18,9 @@ export default class QuietReporter extends MinimalReporter {
   override onTestModuleEnd(file: TestModule): void {
     this.#endedCount += 1;
     super.onTestModuleEnd(file);
+    // The details come only with the summary, which may be many minutes away.
+    for (const test of file.children.allTests('failed'))
+      this.log(`       ${test.result().errors?.[0]?.message.split('\n')[0]}`);
     this.#status.show(`${this.#endedCount} of ${this.#fileCount} test files: ${file.relativeModuleId}`);
   }
 

@@ -16,6 +16,7 @@ import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import { decodeResult } from '../../runtime/store/result-encoding.ts';
 import { wholeOf } from '../contracts/snapshot-pieces.ts';
 import { ask, key, put } from '../kv/kv-driver.ts';
+import { eventually } from '../process/eventually.ts';
 import { OpenedNodes } from '../process/opened-nodes.ts';
 import { type DurableServer, openServer } from './durable-servers.ts';
 
@@ -28,6 +29,10 @@ function forged({ machine }: DurableServer, secret: Uint8Array): string {
   const since = machine.auth.users.get(ROOT)?.since ?? 0;
   return new Tokens(DEFAULT_TOKEN_EXPIRY).issue({ name: ROOT, since }, secret);
 }
+
+/** A split vote with these timers takes longer than a request waits. */
+const untilElected = (servers: readonly DurableServer[]) =>
+  eventually('there is a leader', () => servers.every(({ node }) => node.status().leaderId !== null));
 
 async function production(options = {}) {
   const cluster = await OpenedNodes.prepare(['n1']);
@@ -42,9 +47,11 @@ async function restored(source: SnapshotSource, names: readonly string[]): Promi
   const members = new Map(Object.entries(cluster.peers));
   const order = { path, members, token: 'opened nodes', skippedRevisions: 0, skipsHashCheck: false };
   for (const name of names) await restoreDirectory({ ...order, name, dataDir: cluster.directoryOf(name) });
-  return await Promise.all(
+  const servers = await Promise.all(
     names.map((name) => openServer(cluster, name, names.length > 1 ? { timers } : {})),
   );
+  await untilElected(servers);
+  return servers;
 }
 
 describe('a restored cluster', () => {
@@ -131,8 +138,9 @@ describe('an operator rotates the key', () => {
 
   it('but not while a member runs an older version, which still allows enabling authentication', async () => {
     const cluster = await OpenedNodes.prepare(['n1', 'n2']);
-    await openServer(cluster, 'n2', { timers, machineVersion: WITH_USERS });
+    const older = await openServer(cluster, 'n2', { timers, machineVersion: WITH_USERS });
     const server = await openServer(cluster, 'n1', { timers });
+    await untilElected([older, server]);
     const token = await server.enable();
 
     expect((await server.call('auth/rotate-key', {}, token)).error).toContain('replace the binary of n2');

@@ -53,6 +53,7 @@ async function serve(cluster: OpenedNodes, id: string) {
 it('any server raises the version when a client needs it, and not before', async () => {
   const cluster = await OpenedNodes.prepare(['n1', 'n2', 'n3']);
   const servers = await Promise.all(['n1', 'n2', 'n3'].map((id) => serve(cluster, id)));
+  await eventually('there is a leader', () => servers.every(({ node }) => node.status().leaderId !== null));
   await servers[0]?.node.read(new Uint8Array(1));
   const versions = () => servers.map(({ node }) => node.status().machineVersion);
   expect(versions()).toEqual([1, 1, 1]);

@@ -7,6 +7,7 @@ import {
   createMachine,
   emit,
   enqueueActions,
+  fromObservable,
   fromPromise,
   setup,
   spawnChild,
@@ -318,6 +319,10 @@ describe('only harmless uses of an invented value give SAFE', () => {
   const ranked = typed.createMachine({
     on: { pair: { actions: assign({ isHit: ({ event }) => event.word === event.level }) } },
   });
+  const paging = typed.createMachine({
+    context: { kept: ['a', 'b', 'c', 'd', 'e'] },
+    on: { count: { guard: ({ context, event }) => event.count <= (context.kept as string[]).length } },
+  });
   const capped = typed.createMachine({
     on: { pair: { actions: assign({ isHit: ({ event }) => event.amount === event.limit }) } },
   });
@@ -338,6 +343,7 @@ describe('only harmless uses of an invented value give SAFE', () => {
     ['an unknown function', system({ actors: { encoding } }), /^OPEN.*through `decodeURIComponent/s],
     ['an index', system({ actors: { indexing } }), /^OPEN.*'count.count'/s],
     ['a comparison with a position', system({ actors: { numbering } }), /^OPEN.*`at !== event.count`/s],
+    ['a comparison with a length', system({ actors: { paging } }), /^OPEN.*`event.count <= /s],
     ['a change through an alias', system({ actors: { aliasing } }), /^OPEN.*`list.push\(item\)`/s],
     [
       'the keys of a record',
@@ -360,6 +366,42 @@ describe('only harmless uses of an invented value give SAFE', () => {
     ],
   ])('%s', (_, given, expected) => {
     expect(verdictOf(given as System)).toMatch(expected);
+  });
+});
+
+describe('the environment also provides', () => {
+  it('the values of an observable that is read without onSnapshot', () => {
+    const online = fromObservable<boolean, unknown>(() => ({ subscribe: () => ({ unsubscribe() {} }) }));
+    const polling = setup({ actors: { online } }).createMachine({ invoke: { id: 'online', src: 'online' } });
+
+    const given = system({
+      actors: { polling },
+      never: { offline: (now) => now.polling.children.online?.getSnapshot().context === false },
+    });
+
+    expect(verdictOf(given)).toMatch(/^UNSAFE/);
+  });
+
+  const events = {} as { type: 'field.clear' } | { type: `field.set.${string}`; isLocked: boolean };
+  const patterned = setup({ types: { context: {} as { isHit?: boolean }, events } }).createMachine({
+    on: { 'field.*': { actions: assign({ isHit: ({ event }) => 'isLocked' in event && event.isLocked }) } },
+  });
+
+  it('an event whose type is a pattern, with its fields', () => {
+    const given = system({ actors: { patterned }, never: { hit: (now) => isHit(now.patterned) } });
+
+    expect(verdictOf(given)).toMatch(/^UNSAFE.*field\.set\.1/s);
+  });
+
+  it('other instances of a pattern, unless the events are listed', () => {
+    const listed = system({
+      actors: { listing: patterned },
+      outside: { listing: [{ type: 'field.clear' }] },
+      never: { hit: (now) => isHit(now.listing) },
+    });
+
+    expectOpen(system({ actors: { open: patterned } }), "only 'field.set.1' was offered");
+    expect(verdictOf(listed)).toMatch(/^SAFE/);
   });
 });
 

@@ -32,6 +32,8 @@ export class SystemAnalysis {
   readonly source: SystemSource;
   readonly code: SystemCode;
   readonly senders: Senders;
+  /** True if the code may read the state of a child without being sent it. */
+  readonly readsSnapshots: boolean;
   readonly #flow: DataFlow;
   readonly #uses = new Map<string, FieldUse>();
 
@@ -49,6 +51,9 @@ export class SystemAnalysis {
     this.#addConstants('from', actors);
     this.#addLiteralTypes();
     this.senders = sendersIn(syntax, this.code);
+    this.readsSnapshots = [...this.code.step, ...this.code.property].some(
+      (node) => ts.isIdentifier(node) && /^get\w*Snapshot$/.test(node.text),
+    );
   }
 
   /** What the code reads of its process and its globals. A verdict holds only for their present values. */

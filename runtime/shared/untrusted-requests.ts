@@ -41,7 +41,10 @@ export function checkSharedRequest(kind: Kind, bytes: Uint8Array, owner: string)
  * The checks that the shared store and the shards of tables have in common. Throws InvalidOptionsError.
  * Returns the command for the store, which the caller must check, or null if the request has none.
  */
-export function checkRequest(kind: Kind, bytes: Uint8Array) {
+export function checkRequest(
+  kind: Kind,
+  bytes: Uint8Array,
+): { readonly command: KvCommand; readonly payload: Uint8Array } | null {
   if (!hasPrefix(bytes) || !isForStore(bytes)) throw invalidRequest(kind);
   if (kind === 'query' && isAllowedQuery(withoutMark(bytes))) return null;
   const envelope = kind === 'command' ? decodeEnvelope(withoutMark(bytes)) : null;

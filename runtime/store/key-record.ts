@@ -34,8 +34,8 @@ export interface KeyVersion extends StoredValue {
 
 /** A free row has no key, no chunk, and zeros in all fields. */
 class Block {
-  readonly doubles = new Float64Array(BLOCK_ROWS * ROW_DOUBLES);
-  readonly integers = new Int32Array(this.doubles.buffer);
+  readonly doubles: Float64Array = new Float64Array(BLOCK_ROWS * ROW_DOUBLES);
+  readonly integers: Int32Array = new Int32Array(this.doubles.buffer);
   readonly keys = new Array<ByteString | undefined>(BLOCK_ROWS).fill(undefined);
   readonly chunks = new Array<ValueLocation | undefined>(BLOCK_ROWS).fill(undefined);
   /** Undefined until a key in this block gets a lease. */

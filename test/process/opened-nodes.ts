@@ -27,7 +27,9 @@ export class Journal implements StateMachine {
   }
 }
 
-export const proposeText = async (node: RaftNode, text: string) => textOf(await node.propose(bytesOf(text)));
+/** Waits for a leader for as long as the election takes. Nothing was proposed after a NoLeaderError. */
+export const proposeText = async (node: RaftNode, text: string) =>
+  textOf(await despiteElections(() => node.propose(bytesOf(text)), [NoLeaderError]));
 export const readText = async (node: RaftNode) =>
   textOf(await despiteElections(() => node.read(new Uint8Array(0))));
 
@@ -43,14 +45,19 @@ export function proposeOnce(node: RaftNode, word: string): Promise<string> {
 }
 
 /** Retries a call that an election has interrupted, which can happen at any time on a busy machine. */
-async function despiteElections<Result>(call: () => Promise<Result>): Promise<Result> {
+async function despiteElections<Result>(
+  call: () => Promise<Result>,
+  transientErrors: readonly (new (...given: never) => Error)[] = [
+    NoLeaderError,
+    OutcomeUnknownError,
+    RequestTimeoutError,
+  ],
+): Promise<Result> {
   for (const end = performance.now() + HUNG_MS; ; ) {
     try {
       return await call();
     } catch (error) {
-      const isTransient = [NoLeaderError, OutcomeUnknownError, RequestTimeoutError].some(
-        (kind) => error instanceof kind,
-      );
+      const isTransient = transientErrors.some((kind) => error instanceof kind);
       if (!isTransient || performance.now() > end) throw error;
     }
   }

@@ -90,6 +90,23 @@ describe('an election', () => {
     expect(seen).toEqual([one, one, two, two, three, three]);
   });
 
+  it('reports a successor whose value is older than the last one of the previous leader', async () => {
+    const candidates = openWatch(served.url, [{ key: 'boss/', rangeEnd: 'boss0' }]);
+    await candidates.next();
+    const first = await campaign(7n, 'one');
+    const campaigning = campaign(8n, 'two');
+    await candidates.events(2);
+    await election.proclaim({ leader: first, value: bytes('later') });
+    const observer = observe();
+    const seen = [await observer.next()];
+
+    await election.resign({ leader: first });
+    await campaigning;
+    seen.push(await observer.next());
+
+    expect(seen).toEqual(['boss/7=later @4', 'boss/8=two @3']);
+  });
+
   it.each([
     ['leader without one', () => election.leader({ name }), 'election: no leader'],
     [

@@ -70,7 +70,7 @@ export class ElectionService {
   /** Yields each leader and its values. A value may be skipped if it has already been superseded. */
   async *observe({ name }: rpc.LeaderRequest, call: Call): AsyncGenerator<rpc.LeaderResponse> {
     await unlessAborted(this.#watch.untilCaughtUp(), call.signal);
-    let lastSeen = 0;
+    let last: KeyValue | undefined;
     for (;;) {
       const { kvs, revision } = await this.#firstIn(keyOf(name), call);
       const [pair] = kvs;
@@ -79,11 +79,13 @@ export class ElectionService {
           ? await this.#firstPut(queueRange(keyOf(name)), revision, call)
           : { pair, revision };
       if (leader === undefined) continue;
-      if (leader.pair.modRevision > lastSeen) yield this.#response(leader);
-      lastSeen = leader.pair.modRevision;
+      // After a compaction, the leader may be the same. A new leader's value may predate the last one.
+      if (leader.pair.key !== last?.key || leader.pair.modRevision !== last.modRevision)
+        yield this.#response(leader);
+      last = leader.pair;
       for await (const next of this.#changesOf(leader, call)) {
         yield this.#response(next);
-        lastSeen = next.pair.modRevision;
+        last = next.pair;
       }
     }
   }

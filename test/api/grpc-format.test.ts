@@ -1,5 +1,6 @@
 /** Unusual calls that no client library sends, compared with the responses of etcd 3.4.23. */
 import { expect, it } from 'vitest';
+import { isGrpcType, plainContentType } from '../../runtime/server/api/http/rpc/grpc-format.ts';
 import { Flag, FrameType } from '../../runtime/server/http2/frames.ts';
 import { HeaderDecoder } from '../../runtime/server/http2/hpack/header-decoder.ts';
 import { data, endsStream, headers, RawClient } from '../http2/raw-client.ts';
@@ -75,6 +76,15 @@ it.each(['application/grpcx', 'application/grpc-other', 'text/plain', ''])(
     expect(await answerTo({ type, messages: [message(key)] })).toBe('415');
   },
 );
+
+// With a pattern that backtracks, these would block the server for hours.
+it('a content type may contain any number of spaces', () => {
+  const spaces = ' '.repeat(4_000_000);
+
+  expect(isGrpcType(`application/grpc${spaces}x`)).toBe(false);
+  expect(plainContentType(`application/grpc+${spaces}x`)).toBe('application/grpc+proto');
+  expect(plainContentType(`application/grpc${spaces}+json${spaces};x`)).toBe('application/grpc+json');
+});
 
 it.each([
   ['a fast-path call', PUT, [message(key, 2)], 2],

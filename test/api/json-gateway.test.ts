@@ -1,5 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { NoLeaderError } from '../../runtime/raft/errors.ts';
+import { requestOf } from '../../runtime/server/api/http/json-request.ts';
+import { RangeRequestSchema } from '../../runtime/server/api/protocol/rpc_pb.ts';
 import { base64, post, type Served, serve } from './served.ts';
 
 let served: Served;
@@ -163,5 +165,24 @@ describe('gateway errors', () => {
       400,
       failure(3, 'etcdserver: request is too large'),
     ]);
+  });
+});
+
+describe('long numbers', () => {
+  const range = (body: string) => post(`${served.url}/v3/kv/range`, body);
+
+  it.each(['0.12345678901234567', '1234567890123456.5', '-1234567890123456e-2', '1e-0000000000000001'])(
+    'an unknown field with the value %s is ignored',
+    async (number) => {
+      expect(await range(`{"key":"YQ==","other":${number}}`)).toEqual([200, `{${header(1)}}`]);
+    },
+  );
+
+  // With a parser that backtracks, these would block the server for half an hour.
+  it.each([
+    ['a million digits before a point', `{"limit":${'1'.repeat(1_000_000)}.}`],
+    ['a truncated string with many quotes', `{"limit":1234567890123456,"key":"${'\\"'.repeat(1_000_000)}`],
+  ])('a body with %s is rejected', (_, body) => {
+    expect(() => requestOf(RangeRequestSchema, body)).toThrow('invalid_argument');
   });
 });

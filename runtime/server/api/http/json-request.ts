@@ -80,8 +80,13 @@ export function requestOf<Request extends DescMessage>(schema: Request, body: st
   }
 }
 
-/** A string, or an integer that may be too large for a JavaScript number. */
-const STRING_OR_LARGE_INTEGER = /"(?:[^"\\]|\\.)*"|-?\d{16,}(?![\d.eE])/g;
+/**
+ * A string, even an unterminated one, or a whole numeral. A match never fails after its first character:
+ * trying again from each later one would take quadratic time.
+ */
+const STRING_OR_NUMBER = /"(?:[^"\\]|\\.)*"?|-?\d[\d.eE+-]*/g;
+/** An integer that may be too large for a JavaScript number. */
+const LARGE_INTEGER = /^-?\d{16,}$/;
 
 /**
  * Writes large integers as strings, which the protobuf library reads exactly. Clients in other languages send
@@ -89,7 +94,7 @@ const STRING_OR_LARGE_INTEGER = /"(?:[^"\\]|\\.)*"|-?\d{16,}(?![\d.eE])/g;
  */
 function withExactIntegers(json: string): string {
   if (!/\d{16}/.test(json)) return json;
-  return json.replace(STRING_OR_LARGE_INTEGER, (token) => (token.startsWith('"') ? token : `"${token}"`));
+  return json.replace(STRING_OR_NUMBER, (token) => (LARGE_INTEGER.test(token) ? `"${token}"` : token));
 }
 
 function invalidArgument(cause: unknown): ConnectError {

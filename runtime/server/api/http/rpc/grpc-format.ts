@@ -2,7 +2,7 @@
 import { Code, ConnectError } from '@connectrpc/connect';
 
 /** A content type with an optional format (`+proto`) and parameters (`; charset=utf-8`). */
-const GRPC_TYPE = /^(application\/grpc(?:-web)?)\s*(?:\+([^;]*?))?\s*(?:;.*)?$/i;
+const GRPC_TYPE = /^(application\/grpc(?:-web)?)\s*(?:\+([^;]*))?(?:;|$)/i;
 /** Each message begins with one byte for the compression flag and four for its length. */
 const PREFIX_BYTES = 5;
 const COMPRESSED = 1;
@@ -14,7 +14,7 @@ const COMPRESSED = 1;
 export function plainContentType(type: string): string {
   const [, protocol, format] = GRPC_TYPE.exec(type) ?? [];
   if (protocol === undefined) return type;
-  return `${protocol.toLowerCase()}+${format?.toLowerCase() === 'json' ? 'json' : 'proto'}`;
+  return `${protocol.toLowerCase()}+${format?.trimEnd().toLowerCase() === 'json' ? 'json' : 'proto'}`;
 }
 
 export function isGrpcType(type: string | undefined): boolean {

@@ -1,9 +1,12 @@
 /** The fast path serves small calls without creating message objects, and sends the same bytes. */
+
+import { once } from 'node:events';
 import { type ClientHttp2Session, connect } from 'node:http2';
 import { buffer } from 'node:stream/consumers';
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import fc from 'fast-check';
-import { beforeEach, expect, it, onTestFinished } from 'vitest';
+import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { NodeStoppedError } from '../../runtime/raft/errors.ts';
 import { SingleKeyMessage } from '../../runtime/server/api/etcd/fast-path/response-messages.ts';
 import { HeaderWriter } from '../../runtime/server/api/etcd/kv-responses/protobuf-fields.ts';
 import {
@@ -143,4 +146,36 @@ it('a read that the cluster cannot confirm fails', async () => {
 
   expect((await call('Range', Buffer.from([10, 1, 97]))).length).toBe(0);
   expect(served.failures).toHaveLength(1);
+});
+
+it('a read fails, and the process survives, if the node stops after it has confirmed the read', async () => {
+  const { node } = served;
+  const read = node.read.bind(node);
+  node.read = (query) => {
+    node.status = () => {
+      throw new NodeStoppedError('Stopped.');
+    };
+    return read(query);
+  };
+  const path = '/etcdserverpb.KV/Range';
+  const stream = session.request({ ':method': 'POST', ':path': path, 'content-type': 'application/grpc' });
+
+  stream.end(enveloped(Buffer.from([10, 1, 97])));
+  const [trailers] = await once(stream.resume(), 'trailers');
+
+  expect(decodeURI(trailers['grpc-message'])).toBe('etcdserver: server stopped');
+});
+
+// V8 keeps the prototype of a generator function, and all that it captures, until a full collection.
+it('a large response creates no generator function, which would keep the response alive', async () => {
+  const RESPONSES = 30;
+  await served.node.propose(encodeRequest(put('a', 'x'.repeat(100_000))));
+  const next = vi.spyOn(Object.getPrototypeOf(async function* () {}).prototype, 'next');
+  onTestFinished(() => next.mockRestore());
+
+  for (let count = 0; count < RESPONSES; count += 1) expect((await rangeOf('a')).kvs).toHaveLength(1);
+
+  const prototypes = new Set(next.mock.contexts.map((generator) => Object.getPrototypeOf(generator)));
+  expect(next.mock.contexts.length).toBeGreaterThan(RESPONSES);
+  expect(prototypes.size).toBeLessThan(RESPONSES);
 });

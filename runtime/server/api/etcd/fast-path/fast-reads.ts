@@ -2,6 +2,8 @@
  * The fast path for linearizable single-key reads. All reads of one event loop iteration share one ReadIndex,
  * after which the values are read directly from the store.
  */
+
+import { setImmediate as turn } from 'node:timers/promises';
 import { onlyKey } from '../../../../store/build-requests.ts';
 import type { ByteString } from '../../../../store/byte-string.ts';
 import { READ_LOCALLY } from '../auth/method-rules.ts';
@@ -40,18 +42,21 @@ export class FastReads {
   async #respond(): Promise<void> {
     const reads = this.#waiting;
     this.#waiting = [];
+    let start = 0;
     try {
       await this.#backend.confirm();
+      for (; start < reads.length; start += READS_PER_TURN) {
+        if (start > 0) await turn();
+        this.#respondFrom(reads, start);
+      }
     } catch (thrown) {
-      for (const { call } of reads) call.fail(thrown);
-      return;
+      // ReadIndex has failed, or the node has stopped since.
+      for (const { call } of reads.slice(start)) call.fail(thrown);
     }
-    this.#respondFrom(reads, 0);
   }
 
   #respondFrom(reads: readonly FastRead[], start: number): void {
     const end = Math.min(reads.length, start + READS_PER_TURN);
-    if (end < reads.length) setImmediate(() => this.#respondFrom(reads, end));
     const store = this.#backend.store;
     const header = this.#backend.headerWriter();
     const { gate } = this.#backend;

@@ -1,5 +1,6 @@
 /** Clients that connect to the API server with TLS. */
 
+import { rmSync, symlinkSync } from 'node:fs';
 import { request } from 'node:https';
 import { connect, type DetailedPeerCertificate } from 'node:tls';
 import { Etcd3, type IOptions } from 'etcd3';
@@ -146,6 +147,22 @@ describe('a TLS port', () => {
 
     expect(names.map(({ subject }) => subject.CN)).toEqual(['n1', 'n1']);
     expect(warnings).toEqual([expect.stringMatching(/^Cannot use the .* the previous certificate stays/)]);
+  });
+
+  it('keeps its certificate if the path can no longer be followed, and reports that once', async () => {
+    const { certFile, keyFile } = certificateDirectory(authority);
+    const warnings: string[] = [];
+    const tls = { certFile, keyFile };
+    const { server } = await serve({ tls, onWarning: (warning) => warnings.push(warning) });
+
+    // Like a directory without permissions, which a test that runs as root could still enter.
+    rmSync(certFile);
+    symlinkSync(certFile, certFile);
+    const names = [await certificateAt(server.address), await certificateAt(server.address)];
+
+    expect(names.map(({ subject }) => subject.CN)).toEqual(['n1', 'n1']);
+    expect(warnings).toEqual([expect.stringMatching(/^Cannot read the certificate .*ELOOP/)]);
+    await expect(serve({ tls })).rejects.toMatchObject({ name: 'InvalidOptionsError' });
   });
 });
 

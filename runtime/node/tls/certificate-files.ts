@@ -3,7 +3,7 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { InvalidOptionsError } from '../../raft/errors.ts';
-import { messageOf } from '../../raft/value-kinds.ts';
+import { codeOf, messageOf } from '../../raft/value-kinds.ts';
 import { decodeAs, encodingOf } from '../decode-text.ts';
 import { revokedSerialNumbers } from './revocation-list.ts';
 import type { TlsFiles } from './tls-options.ts';
@@ -52,12 +52,16 @@ function readRevoked(path: string): ReadonlySet<bigint> {
   }
 }
 
-/** Returns a fingerprint that changes when a file is modified or replaced. */
+/** Returns a fingerprint that changes when a file is modified, replaced or out of reach. Never throws. */
 export function versionOfFiles({ certFile, keyFile, trustedCaFile, crlFile }: TlsFiles): string {
   const paths = [certFile, keyFile, trustedCaFile, crlFile].filter((path) => path !== undefined);
   const versions = paths.map((path) => {
-    const stats = statSync(path, { bigint: true, throwIfNoEntry: false });
-    return stats === undefined ? 'missing' : `${stats.ino} ${stats.size} ${stats.mtimeNs} ${stats.ctimeNs}`;
+    try {
+      const { ino, size, mtimeNs, ctimeNs } = statSync(path, { bigint: true });
+      return `${ino} ${size} ${mtimeNs} ${ctimeNs}`;
+    } catch (cause) {
+      return codeOf(cause);
+    }
   });
   return versions.join();
 }

@@ -91,5 +91,6 @@ describe('the snapshot of a stopped server', () => {
     await expect(saveDirectory(dataDir, join(directory, 'no', 'file'))).rejects.toThrow(
       /^Cannot write .*ENOENT/,
     );
+    await expect(saveDirectory(dataDir, join(directory, 'x'.repeat(300)))).rejects.toThrow(/^Cannot write /);
   });
 });

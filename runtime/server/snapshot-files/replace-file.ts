@@ -1,5 +1,5 @@
 /** Writes an output file of the snapshot commands. */
-import { rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { createPrivateFile, nodeFileSystem as files, writeAllSync } from '../../node/storage/file-system.ts';
 import { messageOf } from '../../raft/value-kinds.ts';
@@ -30,7 +30,8 @@ export async function replaceFile(
     files.rename(part, path);
     files.flushDirectorySync(dirname(resolve(path)));
   } catch (cause) {
-    rmSync(part, { force: true });
+    // If the path is out of reach, removing it would fail too, and hide the explanation.
+    if (existsSync(part)) rmSync(part, { force: true });
     throw new CommandRefusedError(
       `Cannot write ${path}: ${messageOf(cause)}. Correct that, or name another file.`,
       { cause },

@@ -1,4 +1,6 @@
 /** Lease expiry in a cluster of real nodes, on a virtual clock. */
+
+import { setImmediate as turn } from 'node:timers/promises';
 import fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
 import { LeaseExpiry } from '../../runtime/server/backend/lease-expiry.ts';
@@ -9,6 +11,7 @@ import { decodeResult } from '../../runtime/store/result-encoding.ts';
 import type { KvResult } from '../../runtime/store/results.ts';
 import { grant, key, keysOf, put, range, revoke } from '../kv/kv-driver.ts';
 import { NodeCluster } from '../runtime/node-cluster.ts';
+import { FakeNode } from './fake-node.ts';
 
 const names = ['n1', 'n2', 'n3'] as const;
 type Name = (typeof names)[number];
@@ -277,4 +280,32 @@ it('no lease expires early during leader changes and partitions, and all expire 
     }),
     { numRuns: 15 },
   );
+});
+
+it('a renewal that is confirmed together with the revocation of another lease is never undone', async () => {
+  const outcomes = new Set<string>();
+  for (let microtasks = 0; microtasks < 20; microtasks += 1) {
+    const node = new FakeNode();
+    const pass = async (ms: number) => {
+      for (let left = ms; left > 0; left -= 250) await turn(node.clock.advance(250));
+    };
+    await node.propose(encodeRequest(grant(7n, 2)));
+    await node.propose(encodeRequest(grant(8n, 3)));
+    await pass(1000);
+    let commit = () => {};
+    node.gate = new Promise((resolve) => {
+      commit = resolve;
+    });
+    // Lease 8 expires while the revocation of lease 7 is in flight.
+    await pass(4000);
+
+    commit();
+    for (let left = microtasks; left > 0; left -= 1) await null;
+    const [ttl] = (await node.leases.renew([8n])) ?? [];
+    await pass(500);
+
+    outcomes.add(`renewed for ${ttl} s, exists: ${(await node.leases.remainingMs(8n)) !== 0}`);
+  }
+
+  expect([...outcomes]).toEqual(['renewed for 3 s, exists: true', 'renewed for 0 s, exists: false']);
 });

@@ -2,6 +2,7 @@
 
 import type { NodeId } from '../../generated/vocabulary.ts';
 import { isError } from '../raft/value-kinds.ts';
+import { fromJson, toJson } from './json.ts';
 import { QueryRefusedError } from './transport/peer-query.ts';
 
 type VersionQuery =
@@ -29,12 +30,11 @@ export interface MemberVersion extends SupportedVersion {
   readonly id: NodeId;
 }
 
-export const encodeVersionMessage = (message: VersionQuery | SupportedVersion): Uint8Array =>
-  Buffer.from(JSON.stringify(message));
+export const encodeVersionMessage: (message: VersionQuery | SupportedVersion) => Uint8Array = toJson;
 
 /** Returns null for any other kind of query. */
 export function decodeVersionQuery(bytes: Uint8Array): VersionQuery | null {
-  const query = parsed(bytes) as Partial<VersionQuery> | null;
+  const query = fromJson(bytes) as Partial<VersionQuery> | null | undefined;
   if (query?.ask === 'machineVersion') return { ask: query.ask };
   if (query?.ask !== 'raiseMachineVersion' || !Number.isSafeInteger(query.version)) return null;
   return query as VersionQuery;
@@ -43,7 +43,7 @@ export function decodeVersionQuery(bytes: Uint8Array): VersionQuery | null {
 /** Parses a peer's response to the version query. Never rejects. */
 export async function supportedVersionOf(response: Promise<Uint8Array>): Promise<SupportedVersion> {
   try {
-    const value = parsed(await response);
+    const value = fromJson(await response);
     return isSupport(value) ? value : NO_RESPONSE;
   } catch (thrown) {
     const cause = isError(thrown) ? thrown.cause : null;
@@ -66,12 +66,4 @@ const FIRST_RELEASES: SupportedVersion = { ...NO_RESPONSE, supported: 1 };
 function isSupport(value: unknown): value is SupportedVersion {
   const { supported, clusterVersion, forMs } = (value ?? {}) as Partial<SupportedVersion>;
   return [supported, clusterVersion].every(Number.isSafeInteger) && typeof forMs === 'number';
-}
-
-function parsed(bytes: Uint8Array): unknown {
-  try {
-    return JSON.parse(new TextDecoder().decode(bytes));
-  } catch {
-    return null;
-  }
 }

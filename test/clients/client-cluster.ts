@@ -12,9 +12,9 @@ import {
   type Hello,
   type OpenConnection,
   PROTOCOL_VERSION,
-  toJson,
 } from '../../runtime/node/clients/protocol.ts';
 import { RaftClient, type RaftClientDependencies } from '../../runtime/node/clients/raft-client.ts';
+import { toJson } from '../../runtime/node/json.ts';
 import type { RaftNodeOptions } from '../../runtime/raft/raft-node-options.ts';
 import { defineMachine, map } from '../../runtime/shared/machines/define-machine.ts';
 import { SeededRandom } from '../../tools/explore/seeded-random.ts';

@@ -2,7 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { AccessDeniedError, openMap, QueueFullError } from '../../runtime/node/clients/index.ts';
-import { encodeHeader, fromJson, ownerTagOf } from '../../runtime/node/clients/protocol.ts';
+import { encodeHeader, ownerTagOf } from '../../runtime/node/clients/protocol.ts';
+import { fromJson } from '../../runtime/node/json.ts';
 import { encodeCommand } from '../../runtime/raft/sessions/envelope.ts';
 import { joinCommand, requestKey } from '../../runtime/shared/locks/lock-commands.ts';
 import { keysWith } from '../../runtime/shared/store-keys.ts';

@@ -13,10 +13,11 @@ import { byteString } from '../../store/byte-string.ts';
 import { decodeQuery } from '../../store/request-encoding.ts';
 import { encodeResult } from '../../store/result-encoding.ts';
 import type { Watcher } from '../../store/watch/watchers.ts';
+import { toJson } from '../json.ts';
 import { errorToSend } from '../thread/sent-errors.ts';
 import type { HostedTables } from './hosted-tables.ts';
 import { LockRequestLimit, tooManyLockRequests } from './lock-request-limit.ts';
-import { type Frame, type FrameStream, NO_CALL, SHARED_STORE, toJson } from './protocol.ts';
+import { type Frame, type FrameStream, NO_CALL, SHARED_STORE } from './protocol.ts';
 
 export interface ClientLimits extends Omit<RequestLimits, 'requestTimeoutMs'> {
   /** The maximum number of locks that the client holds or awaits. */

@@ -3,12 +3,12 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { Clock, RunningTimer } from '../../raft/clock/clock.ts';
 import type { RaftNode } from '../../shared/raft-node.ts';
+import { fromJson, toJson } from '../json.ts';
 import { ClientCalls, type ClientLimits } from './client-calls.ts';
 import type { HostedTables } from './hosted-tables.ts';
 import {
   type Frame,
   FrameStream,
-  fromJson,
   type Greeting,
   MAX_HELLO_BYTES,
   MAX_REQUEST_BYTES,
@@ -16,7 +16,6 @@ import {
   type OpenConnection,
   ownerTagOf,
   PROTOCOL_VERSION,
-  toJson,
 } from './protocol.ts';
 
 export interface ClientPortDependencies {

@@ -6,19 +6,18 @@
 import type { Clock, Random, RunningTimer } from '../../raft/clock/clock.ts';
 import { NodeStoppedError, NoLeaderError, OutcomeUnknownError, type RaftError } from '../../raft/errors.ts';
 import { checkLimits, defaultRequestLimits } from '../../raft/requests/request-limits.ts';
+import { fromJson, toJson } from '../json.ts';
 import { receivedError, type SentError } from '../thread/sent-errors.ts';
 import { AccessDeniedError } from './access-denied.ts';
 import { MemberLink, TICK_MS } from './member-link.ts';
 import {
   type CallKind,
   type Frame,
-  fromJson,
   type Greeting,
   type Hello,
   type OpenConnection,
   PROTOCOL_VERSION,
   SHARED_STORE,
-  toJson,
 } from './protocol.ts';
 
 export interface ClusterLinkDependencies extends Omit<Hello, 'protocol'> {

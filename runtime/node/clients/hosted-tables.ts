@@ -14,7 +14,7 @@ import { keyAt, shardKeyOf } from '../../tables/shard-keys.ts';
 import { isState, readState, rowKey, shardKeyOfRow } from '../../tables/shard-state.ts';
 import { checkTableName } from '../../tables/table-data.ts';
 import { activeShards, includes, type ShardRange, type TableRecord } from '../../tables/table-record.ts';
-import { fromJson, toJson } from './protocol.ts';
+import { fromJson, toJson } from '../json.ts';
 
 export class HostedTables {
   readonly #open: () => Promise<HostTables>;

@@ -1,14 +1,8 @@
 /** A client's connection to one endpoint: dials it, dials again after a failure, and detects silence. */
 
 import type { Clock, Random } from '../../raft/clock/clock.ts';
-import {
-  type Frame,
-  FrameStream,
-  fromJson,
-  type Greeting,
-  NO_CALL,
-  type OpenConnection,
-} from './protocol.ts';
+import { fromJson } from '../json.ts';
+import { type Frame, FrameStream, type Greeting, NO_CALL, type OpenConnection } from './protocol.ts';
 
 /**
  * Time is counted in ticks, not read from a clock. A client that was paused or blocked sees only one tick,

@@ -80,17 +80,6 @@ export function checkSecret(option: string, secret: unknown): void {
 
 const NO_BYTES = new Uint8Array(0);
 
-export const toJson = (value: unknown): Uint8Array => Buffer.from(JSON.stringify(value));
-
-/** Undefined if the bytes are not JSON. */
-export function fromJson(bytes: Uint8Array): unknown {
-  try {
-    return JSON.parse(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString());
-  } catch {
-    return undefined;
-  }
-}
-
 export interface Connection {
   /** Calls `onWritten` once the bytes have left this process. It may not be called after a failure. */
   write(bytes: Uint8Array, onWritten: () => void): void;

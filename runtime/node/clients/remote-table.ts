@@ -7,8 +7,9 @@ import { SharedStore } from '../../shared/shared-store.ts';
 import { ShardClient } from '../../tables/shard-client.ts';
 import { checkTableName, TableData, type TableRouting } from '../../tables/table-data.ts';
 import { activeShards, type NewShard, type TableRecord } from '../../tables/table-record.ts';
+import { fromJson, toJson } from '../json.ts';
 import type { ClusterLink } from './cluster-link.ts';
-import { fromJson, type TableRequest, toJson } from './protocol.ts';
+import type { TableRequest } from './protocol.ts';
 
 /** Routes the requests for one table name. */
 export class RemoteTable implements TableRouting {

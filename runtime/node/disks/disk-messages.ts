@@ -1,6 +1,7 @@
 /** The JSON query with which a server describes its disk to a peer, and the response. */
 
 import type { DiskDescription, DiskLoss, RememberedDisk } from '../../../generated/disk-vocabulary.ts';
+import { fromJson, toJson } from '../json.ts';
 
 export interface DiskQuery {
   readonly ask: 'rememberDisk';
@@ -30,21 +31,19 @@ const losses: readonly unknown[] = [
   null,
 ] satisfies (DiskLoss | null)[];
 
-export const encodeJson = (message: DiskResponse | DiskQuery): Uint8Array =>
-  Buffer.from(JSON.stringify(message));
+export const encodeJson: (message: DiskResponse | DiskQuery) => Uint8Array = toJson;
 
 /** Returns null for any other kind of query, including one from a later release. */
 export function decodeDiskQuery(bytes: Uint8Array): DiskQuery | null {
-  const value = parsed(bytes) as Partial<DiskQuery> | null;
-  if (value?.ask !== 'rememberDisk' || typeof value.from !== 'string') return null;
-  const { ask, from, disk, isIntroduction = true } = value;
+  const { ask, from, disk, isIntroduction = true }: Partial<DiskQuery> = Object(fromJson(bytes));
+  if (ask !== 'rememberDisk' || typeof from !== 'string') return null;
   return isDescription(disk) ? { ask, from, disk, isIntroduction } : null;
 }
 
 /** Returns null if the response is malformed. */
 export function decodeDiskResponse(bytes: Uint8Array): DiskResponse | null {
-  const value = parsed(bytes) as Partial<DiskResponse> | null;
-  return value !== null && losses.includes(value.loss) ? { loss: value.loss ?? null } : null;
+  const { loss }: DiskResponse = Object(fromJson(bytes));
+  return losses.includes(loss) ? { loss } : null;
 }
 
 export function isRememberedDisk(value: unknown): value is RememberedDisk {
@@ -68,13 +67,4 @@ function isDescription(value: unknown): value is DiskDescription {
     starts.every((start) => typeof start === 'string') &&
     [startCount, currentTerm, lastLogIndex, heldIndex].every(Number.isSafeInteger)
   );
-}
-
-function parsed(bytes: Uint8Array): object | null {
-  try {
-    const value: unknown = JSON.parse(new TextDecoder().decode(bytes));
-    return typeof value === 'object' ? value : null;
-  } catch {
-    return null;
-  }
 }

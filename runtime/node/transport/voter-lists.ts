@@ -5,6 +5,7 @@
 
 import type { NodeId } from '../../../generated/vocabulary.ts';
 import { hostAndPort } from '../endpoint.ts';
+import { fromJson, toJson } from '../json.ts';
 import type { TlsCredentials } from '../tls/credentials.ts';
 import { sendPeerQuery } from './peer-query.ts';
 import type { PeerAddress } from './tcp-transport-options.ts';
@@ -40,7 +41,7 @@ export class VoterLists {
 
   /** Handles the query for the initial voters. Returns null for any other query. */
   answer(query: Uint8Array): Uint8Array | null {
-    return QUERY.equals(query) ? Buffer.from(JSON.stringify(this.#own)) : null;
+    return QUERY.equals(query) ? toJson(this.#own) : null;
   }
 
   /** `address` is the peer's address for queries, or undefined if it is unknown. */
@@ -68,9 +69,7 @@ export class VoterLists {
     const { clusterId, timeoutMs, tls } = this.#options;
     try {
       const response = await sendPeerQuery(QUERY, { address, clusterId, timeoutMs, tls, kind: 'transport' });
-      const { initialVoters, isForced } = JSON.parse(
-        new TextDecoder().decode(response),
-      ) as Partial<Bootstrap>;
+      const { initialVoters, isForced }: Partial<Bootstrap> = Object(fromJson(response));
       return {
         initialVoters: Array.isArray(initialVoters) ? initialVoters.map(String) : [],
         isForced: isForced === true,

@@ -3,6 +3,7 @@
 import { Code } from '@connectrpc/connect';
 import * as z from 'zod';
 import type { FaultRequest, ServedFaults } from '../../../node/faults.ts';
+import { fromJson } from '../../../node/json.ts';
 import { RaftError } from '../../../raft/errors.ts';
 import type { CallRequest, CallResponse } from '../http/call.ts';
 import { errorBody, sendJson } from '../http/gateway/json-gateway.ts';
@@ -37,7 +38,7 @@ export async function serveFaults(
   if (faults === null) return refuse(403, Code.PermissionDenied, NOT_ALLOWED);
   if (!isLocalRequest(request)) return refuse(403, Code.PermissionDenied, NOT_LOCAL);
   if (request.method !== 'POST') return refuse(405, Code.Unimplemented, NOT_POSTED);
-  const { data, error } = faultRequest.safeParse(parsed((await readBody(request, MAX_BODY_BYTES)) ?? ''));
+  const { data, error } = faultRequest.safeParse(fromJson((await readBody(request, MAX_BODY_BYTES)) ?? ''));
   if (error !== undefined)
     return refuse(400, Code.InvalidArgument, `cannot inject a fault: ${error.issues[0]?.message}.`);
   try {
@@ -46,13 +47,5 @@ export async function serveFaults(
   } catch (thrown) {
     if (!(thrown instanceof RaftError)) throw thrown;
     refuse(400, Code.FailedPrecondition, thrown.message);
-  }
-}
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
   }
 }

@@ -5,6 +5,7 @@
 
 import { Code, ConnectError } from '@connectrpc/connect';
 import * as z from 'zod';
+import { fromJson } from '../../../node/json.ts';
 import { RaftError } from '../../../raft/errors.ts';
 import type { EtcdBackend } from '../etcd/etcd-backend.ts';
 import { connectErrorOf } from '../etcd/etcd-errors.ts';
@@ -38,18 +39,10 @@ export async function serveUpgrade(
 }
 
 async function readUpgradeRequest(request: CallRequest) {
-  const { data } = upgradeRequest.safeParse(parsed((await readBody(request, MAX_BODY_BYTES)) ?? ''));
+  const { data } = upgradeRequest.safeParse(fromJson((await readBody(request, MAX_BODY_BYTES)) ?? ''));
   if (data !== undefined) return data.order;
   throw new ConnectError(
     'raftchart: the body must be {"order":"raise"} or {"order":"hold"}',
     Code.InvalidArgument,
   );
-}
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
 }

@@ -5,6 +5,7 @@
 
 import { Code, ConnectError } from '@connectrpc/connect';
 import * as z from 'zod';
+import { fromJson } from '../../../node/json.ts';
 import type { DataHash } from '../etcd/corruption/background-hash.ts';
 
 const membersSchema = z.array(
@@ -68,7 +69,7 @@ export function encodePeerQuery(query: PeerQuery): Uint8Array {
 }
 
 export function decodePeerQuery(bytes: Uint8Array): PeerQuery | undefined {
-  return querySchema.safeParse(jsonOf(bytes)).data;
+  return querySchema.safeParse(fromJson(bytes)).data;
 }
 
 export function encodeMembers(members: PeerMembers): Uint8Array {
@@ -76,7 +77,7 @@ export function encodeMembers(members: PeerMembers): Uint8Array {
 }
 
 export function decodeMembers(bytes: Uint8Array): PeerMembers | undefined {
-  return membersSchema.safeParse(jsonOf(bytes)).data;
+  return membersSchema.safeParse(fromJson(bytes)).data;
 }
 
 export function encodeHasBegun(hasBegun: boolean): Uint8Array {
@@ -84,7 +85,7 @@ export function encodeHasBegun(hasBegun: boolean): Uint8Array {
 }
 
 export function decodeHasBegun(bytes: Uint8Array): boolean {
-  return jsonOf(bytes) === true;
+  return fromJson(bytes) === true;
 }
 
 export function encodeOutcome(outcome: MemberChangeOutcome): Uint8Array {
@@ -93,7 +94,7 @@ export function encodeOutcome(outcome: MemberChangeOutcome): Uint8Array {
 }
 
 export function decodeOutcome(bytes: Uint8Array): MemberChangeOutcome | undefined {
-  return outcomeSchema.safeParse(jsonOf(bytes)).data;
+  return outcomeSchema.safeParse(fromJson(bytes)).data;
 }
 
 /** `times` is undefined if the responding server is not the leader. */
@@ -102,7 +103,7 @@ export function encodeLeaseTimes(times: readonly number[] | undefined): Uint8Arr
 }
 
 export function decodeLeaseTimes(bytes: Uint8Array): readonly number[] | undefined {
-  return z.array(z.number()).safeParse(jsonOf(bytes)).data;
+  return z.array(z.number()).safeParse(fromJson(bytes)).data;
 }
 
 const hashSchema = z.object({ revision: z.number(), compactRevision: z.number(), hash: z.number() });
@@ -113,15 +114,7 @@ export function encodeHash(hash: DataHash | undefined): Uint8Array {
 }
 
 export function decodeHash(bytes: Uint8Array): DataHash | undefined {
-  return hashSchema.safeParse(jsonOf(bytes)).data;
-}
-
-function jsonOf(bytes: Uint8Array): unknown {
-  try {
-    return JSON.parse(new TextDecoder().decode(bytes));
-  } catch {
-    return undefined;
-  }
+  return hashSchema.safeParse(fromJson(bytes)).data;
 }
 
 function bytesOf(value: unknown): Uint8Array {

@@ -2,6 +2,7 @@
 
 import { type RequestOptions, request } from 'node:https';
 import { Readable } from 'node:stream';
+import { fromJson } from '../../../node/json.ts';
 import { readTrustedAuthority } from '../../../node/tls/certificate-files.ts';
 import { TlsCredentials } from '../../../node/tls/credentials.ts';
 import { visibleText } from '../../../raft/trace/visible-text.ts';
@@ -132,12 +133,8 @@ function tlsOptionsOf({ trustedCaFile, own, skipsVerification }: ClientTls): () 
 }
 
 function errorIn(text: string): string | undefined {
-  try {
-    const { message, error } = JSON.parse(text);
-    return [message, error].find((field) => typeof field === 'string');
-  } catch {
-    return undefined;
-  }
+  const { message, error } = Object(fromJson(text));
+  return [message, error].find((field) => typeof field === 'string');
 }
 
 /** Descriptions of Node's error codes. */

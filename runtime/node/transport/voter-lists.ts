@@ -4,6 +4,7 @@
  */
 
 import type { NodeId } from '../../../generated/vocabulary.ts';
+import { isRestoredMarker } from '../cluster-id.ts';
 import { hostAndPort } from '../endpoint.ts';
 import { fromJson, toJson } from '../json.ts';
 import type { TlsCredentials } from '../tls/credentials.ts';
@@ -93,14 +94,12 @@ const differenceText = (peer: string, own: Bootstrap, theirs: Bootstrap) =>
 
 /** Never suggests a new data directory: servers that start with one form a cluster without data or users. */
 const restoredText = (peer: string, own: Bootstrap, theirs: Bootstrap) =>
-  `This server and ${peer} refuse each other, because they were not restored alike. This server began with ` +
-  `${described(own)}, and the other one with ${described(theirs)}. Stop each server that is wrong, move its ` +
-  'data directory away, and run raftchart snapshot restore with the same file, --initial-cluster and ' +
-  '--bump-revision as on the others.';
+  `This server and ${peer} refuse each other, because they were not restored from the same snapshot with ` +
+  `the same flags. This server began with ${described(own)}, and the other one with ${described(theirs)}. ` +
+  'Stop each server that is wrong, move its data directory away, and run raftchart snapshot restore with ' +
+  'the same file, --initial-cluster and --bump-revision as on the others.';
 
-/** `raftchart snapshot restore` adds this name, with the digest of the file, to the initial voters. */
-const snapshotOf = ({ initialVoters }: Bootstrap) =>
-  initialVoters.find((name) => /^snapshot-[0-9a-f]{32}/.test(name));
+const snapshotOf = ({ initialVoters }: Bootstrap) => initialVoters.find(isRestoredMarker);
 
 function described(bootstrap: Bootstrap): string {
   if (bootstrap.initialVoters.length === 0) return listed(bootstrap);

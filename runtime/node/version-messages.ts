@@ -1,9 +1,8 @@
 /** The JSON queries and responses with which servers agree on the machine version. */
 
 import type { NodeId } from '../../generated/vocabulary.ts';
-import { isError } from '../raft/value-kinds.ts';
 import { fromJson, toJson } from './json.ts';
-import { QueryRefusedError } from './transport/peer-query.ts';
+import { rejectionOf } from './transport/peer-query.ts';
 
 type VersionQuery =
   | { readonly ask: 'machineVersion' }
@@ -46,11 +45,8 @@ export async function supportedVersionOf(response: Promise<Uint8Array>): Promise
     const value = fromJson(await response);
     return isSupport(value) ? value : NO_RESPONSE;
   } catch (thrown) {
-    const cause = isError(thrown) ? thrown.cause : null;
     // The first releases do not know the query, and reject it with this reason.
-    return cause instanceof QueryRefusedError && cause.refusal === 'wrongVersion'
-      ? FIRST_RELEASES
-      : NO_RESPONSE;
+    return rejectionOf(thrown) === 'wrongVersion' ? FIRST_RELEASES : NO_RESPONSE;
   }
 }
 

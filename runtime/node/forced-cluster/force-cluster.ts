@@ -19,14 +19,13 @@ import {
 import { InvalidOptionsError } from '../../raft/errors.ts';
 import { sealedEntryCodec } from '../../raft/storage/entry-codec.ts';
 import { isFullDisk } from '../../raft/storage/storage-errors.ts';
-import { isError } from '../../raft/value-kinds.ts';
 import { clusterIdOf } from '../cluster-id.ts';
 import { addressIn } from '../endpoint.ts';
 import { FileStorage } from '../storage/file-storage.ts';
 import { VOTE_FILE } from '../storage/vote-file.ts';
 import { TlsCredentials } from '../tls/credentials.ts';
 import type { TlsOptions } from '../tls/tls-options.ts';
-import { QueryRefusedError, sendPeerQuery } from '../transport/peer-query.ts';
+import { rejectionOf, sendPeerQuery } from '../transport/peer-query.ts';
 import { zlibChecksum } from '../transport/zlib-checksum.ts';
 import { type ForcedClusterRecord, readForcedCluster, writeForcedCluster } from './forced-cluster-file.ts';
 
@@ -191,7 +190,7 @@ async function isAlive(text: string, { clusterId, tls }: Search): Promise<boolea
     });
     return Buffer.from(response).toString() !== 'false';
   } catch (thrown) {
-    const cause = isError(thrown) ? thrown.cause : undefined;
-    return cause instanceof QueryRefusedError && cause.refusal !== 'wrongCluster';
+    const rejection = rejectionOf(thrown);
+    return rejection !== undefined && rejection !== 'wrongCluster';
   }
 }

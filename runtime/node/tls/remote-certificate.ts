@@ -1,9 +1,9 @@
 /** The checks of a remote certificate beyond its signature by a trusted CA. */
 
 import { X509Certificate } from 'node:crypto';
-import { isIP } from 'node:net';
 import type { DetailedPeerCertificate } from 'node:tls';
 import type { TlsFailure } from './tls-failure.ts';
+import { isValidFor } from './tls-failure.ts';
 import type { TlsFiles } from './tls-options.ts';
 
 const NOT_ALLOWED = 'Give it another certificate, or add the name to the allowed ones';
@@ -21,7 +21,10 @@ export function checkRemoteCertificate(
     const reason = `the common name of its certificate, ${JSON.stringify(name ?? '')}, is not allowed`;
     return { cause: 'commonName', reason, next: NOT_ALLOWED };
   }
-  if (allowedHosts !== undefined && ![...allowedHosts].some((host) => isValidFor(remote, host)))
+  if (
+    allowedHosts !== undefined &&
+    ![...allowedHosts].some((host) => isValidFor(new X509Certificate(remote.raw), host))
+  )
     return { cause: 'host', reason: 'its certificate is for none of the allowed hosts', next: NOT_ALLOWED };
   return null;
 }
@@ -39,10 +42,3 @@ function chainOf(remote: DetailedPeerCertificate): DetailedPeerCertificate[] {
 
 const serialNumberOf = ({ serialNumber }: DetailedPeerCertificate) =>
   serialNumber.startsWith('-') ? -BigInt(`0x${serialNumber.slice(1)}`) : BigInt(`0x${serialNumber}`);
-
-function isValidFor({ raw }: DetailedPeerCertificate, host: string): boolean {
-  const certificate = new X509Certificate(raw);
-  const found =
-    isIP(host) === 0 ? certificate.checkHost(host, { subject: 'never' }) : certificate.checkIP(host);
-  return found !== undefined;
-}

@@ -62,20 +62,11 @@ export class TlsAcceptor {
     socket.once('close', () => {
       if (this.#pending.get(key) === socket) this.#pending.delete(key);
     });
-    const onTimeout = () => socket.destroy();
-    socket.setTimeout(handshakeMs, onTimeout);
-    const peek = () => {
-      const start = socket.read(TLS_START_BYTES) as Buffer | null;
-      if (start === null) return;
-      socket.unshift(start);
-      socket.off('readable', peek);
-      socket.setTimeout(0);
-      socket.off('timeout', onTimeout);
+    peekStart(socket, handshakeMs, (start) => {
       if (isTlsStart(start)) return this.#begin(socket);
       this.#pending.delete(key);
       onPlain(socket);
-    };
-    socket.on('readable', peek);
+    });
   }
 
   /** Closes the connections whose handshake is still in progress. */
@@ -120,7 +111,23 @@ function isLostConnection(error: Error, { authorizationError }: TLSSocket): bool
 const addressesOf = ({ remoteAddress, remotePort, localAddress }: Socket) =>
   `${remoteAddress} ${remotePort} ${localAddress}`;
 
-export const TLS_START_BYTES = 3;
+const TLS_START_BYTES = 3;
+
+/** Calls `onStart` with the first three bytes, which can be read again. Disconnects a silent client. */
+export function peekStart(socket: Socket, timeoutMs: number, onStart: (start: Buffer) => void): void {
+  const onTimeout = () => socket.destroy();
+  socket.setTimeout(timeoutMs, onTimeout);
+  const peek = () => {
+    const start = socket.read(TLS_START_BYTES) as Buffer | null;
+    if (start === null) return;
+    socket.unshift(start);
+    socket.off('readable', peek);
+    socket.setTimeout(0);
+    socket.off('timeout', onTimeout);
+    onStart(start);
+  };
+  socket.on('readable', peek);
+}
 
 /**
  * A TLS connection begins with a handshake record (22) of version 3.x. The length prefix of a plaintext

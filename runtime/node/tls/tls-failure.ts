@@ -101,12 +101,7 @@ function diagnoseOwnCertificate(
   // Clients send host names in SNI, but not IP addresses.
   const dialledName =
     (socket as { servername?: string | false } | undefined)?.servername || socket?.localAddress;
-  if (dialledName === undefined) return null;
-  const found =
-    isIP(dialledName) === 0
-      ? certificate.checkHost(dialledName, { subject: 'never' })
-      : certificate.checkIP(dialledName);
-  if (found !== undefined) return null;
+  if (dialledName === undefined || isValidFor(certificate, dialledName)) return null;
   const names =
     subjectAltName?.replace(/DNS:|IP Address:/g, '') ?? 'no name, because it has no subjectAltName';
   return {
@@ -114,4 +109,11 @@ function diagnoseOwnCertificate(
     reason: `it connected to ${dialledName}, and our certificate is for ${names}`,
     next: 'Let it use a name in the certificate, or issue one for this name',
   };
+}
+
+/** `host` is a name or an IP address. */
+export function isValidFor(certificate: X509Certificate, host: string): boolean {
+  const found =
+    isIP(host) === 0 ? certificate.checkHost(host, { subject: 'never' }) : certificate.checkIP(host);
+  return found !== undefined;
 }

@@ -1,5 +1,6 @@
 /** Listens on the peer port, and accepts TLS connections from peers. */
 
+import { once } from 'node:events';
 import type { Server, Socket } from 'node:net';
 import { TransportFailedError } from '../../raft/transport/transport.ts';
 import type { TlsCredentials } from '../tls/credentials.ts';
@@ -45,16 +46,10 @@ export function acceptPeersWithTls({
 }
 
 /** Resolves when the server listens. Rejects with TransportFailedError if it cannot. */
-export function listenForPeers(server: Server, { host, port }: PeerAddress): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const fail = (cause: Error) => {
-      const nextStep = 'Choose another address, or stop the process that uses it.';
-      const message = `Cannot listen for other servers on ${host}:${port}: ${cause.message}. ${nextStep}`;
-      reject(new TransportFailedError(message, { cause }));
-    };
-    server.once('error', fail).listen({ host, port }, () => {
-      server.off('error', fail);
-      resolve();
-    });
+export async function listenForPeers(server: Server, { host, port }: PeerAddress): Promise<void> {
+  await once(server.listen({ host, port }), 'listening').catch((cause: Error) => {
+    const nextStep = 'Choose another address, or stop the process that uses it.';
+    const message = `Cannot listen for other servers on ${host}:${port}: ${cause.message}. ${nextStep}`;
+    throw new TransportFailedError(message, { cause });
   });
 }

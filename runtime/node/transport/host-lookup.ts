@@ -6,6 +6,7 @@
 
 import dns, { type LookupAddress } from 'node:dns';
 import type { LookupFunction } from 'node:net';
+import { promisify } from 'node:util';
 import { codeOf, messageOf } from '../../raft/value-kinds.ts';
 
 type Addresses = readonly LookupAddress[];
@@ -132,12 +133,7 @@ export class HostLookup {
 
 /** Returns all addresses, in the system's order of preference. */
 function resolveWithSystem(host: string): Promise<Addresses> {
-  return new Promise((resolve, reject) => {
-    dns.lookup(host, { all: true }, (error, found) => {
-      if (error === null) resolve(found);
-      else reject(error);
-    });
-  });
+  return promisify(dns.lookup)(host, { all: true });
 }
 
 /** Shared by the whole process, because the process has one thread pool. */

@@ -59,6 +59,12 @@ export class QueryRefusedError extends Error {
   }
 }
 
+/** For an error of `sendPeerQuery`: the peer's reason, or undefined if it did not respond. */
+export function rejectionOf(thrown: unknown): Rejection | undefined {
+  const cause = isError(thrown) ? thrown.cause : undefined;
+  return cause instanceof QueryRefusedError ? cause.refusal : undefined;
+}
+
 /** True if the content of a frame begins like a query. */
 export function isPeerQuery(bytes: Uint8Array, start: number, end: number): boolean {
   const reader = new ByteReader();

@@ -9,12 +9,12 @@ import type { Logger } from 'pino';
 import { clusterIdOf } from '../../../node/cluster-id.ts';
 import { addressIn, type Endpoint, hostAndPort, sameEndpoint, urlOf } from '../../../node/endpoint.ts';
 import { readIdentity } from '../../../node/identity-file.ts';
-import { sendPeerQuery } from '../../../node/transport/peer-query.ts';
+import { rejectionOf, sendPeerQuery } from '../../../node/transport/peer-query.ts';
 import { decodeMembers, encodePeerQuery, type PeerMembers } from '../../api/peers/peer-queries.ts';
 import { CommandRefusedError } from '../command-errors.ts';
 import type { ServeSettings } from '../settings/serve-settings.ts';
 import { clusterHasBegun, type QueryingSettings } from './bootstrap.ts';
-import { logQueryFailures, rejectionOf } from './query-failures.ts';
+import { logQueryFailures } from './query-failures.ts';
 
 export interface Membership {
   /** This server's node id. */

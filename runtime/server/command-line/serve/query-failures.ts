@@ -3,7 +3,7 @@
 import type { Logger } from 'pino';
 import { isTlsFailure } from '../../../node/tls/tls-failure.ts';
 import { LookupFailedError } from '../../../node/transport/host-lookup.ts';
-import { QueryRefusedError } from '../../../node/transport/peer-query.ts';
+import { rejectionOf } from '../../../node/transport/peer-query.ts';
 import { isError } from '../../../raft/value-kinds.ts';
 
 /** Configuration errors, which waiting does not fix. */
@@ -13,12 +13,6 @@ const configurationErrors: readonly unknown[] = [
   'tlsRequired',
   'untrustedCertificate',
 ];
-
-/** Returns the peer's reason for rejecting the query, or undefined if it did not respond. */
-export function rejectionOf(thrown: unknown): QueryRefusedError['refusal'] | undefined {
-  const cause = isError(thrown) ? thrown.cause : undefined;
-  return cause instanceof QueryRefusedError ? cause.refusal : undefined;
-}
 
 /**
  * Returns a function that logs the rejections of `sendPeerQuery`, each reason once per address. Failed

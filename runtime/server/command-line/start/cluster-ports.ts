@@ -2,6 +2,7 @@
 
 import { randomInt } from 'node:crypto';
 import { createSocket, type Socket } from 'node:dgram';
+import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
 import { codeOf, isError } from '../../../raft/value-kinds.ts';
 import { CommandRefusedError } from '../command-errors.ts';
@@ -97,12 +98,10 @@ async function firstTaken(first: number, count: number): Promise<TakenPort | nul
   }
 }
 
-function hold(port: number): Promise<Server> {
-  return new Promise((resolve, reject) => {
-    const server = createServer();
-    server.once('error', reject);
-    server.listen({ host: '127.0.0.1', port }, () => resolve(server));
-  });
+async function hold(port: number): Promise<Server> {
+  const server = createServer();
+  await once(server.listen({ host: '127.0.0.1', port }), 'listening');
+  return server;
 }
 
 function portInUseError({ port, cause }: TakenPort, freeBasePort: number): Error {

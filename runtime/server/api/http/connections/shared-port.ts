@@ -3,12 +3,15 @@
  * bytes.
  */
 
+import { once } from 'node:events';
 import type { Server as Http1Server } from 'node:http';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import { systemClock } from '../../../../node/system-clock.ts';
 import type { TlsCredentials } from '../../../../node/tls/credentials.ts';
-import { isTlsStart, TLS_START_BYTES, TlsAcceptor } from '../../../../node/tls/tls-acceptor.ts';
+import { isTlsStart, peekStart, TlsAcceptor } from '../../../../node/tls/tls-acceptor.ts';
 import type { TlsFailure } from '../../../../node/tls/tls-failure.ts';
 import type { SocketTraffic } from '../../../../node/transport/socket-traffic.ts';
+import { settledWithin } from '../../../../raft/clock/clock.ts';
 import { CallPacer } from '../../../http2/call-pacer.ts';
 import { serveStream } from '../../../http2/serve-stream.ts';
 import { ServerConnection } from '../../../http2/server-connection.ts';
@@ -104,14 +107,9 @@ export class SharedPort {
   /**
    * Resolves when connections are accepted. Rejects if the port cannot be opened. Port 0 takes any free port.
    */
-  listen(host: string, port: number): Promise<AddressInfo> {
-    return new Promise((resolve, reject) => {
-      this.#tcp.once('error', reject);
-      this.#tcp.listen({ host, port }, () => {
-        this.#tcp.off('error', reject);
-        resolve(this.#tcp.address() as AddressInfo);
-      });
-    });
+  async listen(host: string, port: number): Promise<AddressInfo> {
+    await once(this.#tcp.listen({ host, port }), 'listening');
+    return this.#tcp.address() as AddressInfo;
   }
 
   /** Stops accepting connections and waits for open calls. Aborts those that remain after `graceMs`. */
@@ -170,9 +168,9 @@ export class SharedPort {
   }
 
   #serve(socket: Socket): void {
-    detectProtocol(socket, SILENCE_MS, (protocol) => {
-      if (protocol === 'TLS') this.#reject(socket, WITH_TLS, NO_TLS);
-      else if (protocol === 'HTTP/2') this.#serveHttp2(socket);
+    peekStart(socket, SILENCE_MS, (start) => {
+      if (isTlsStart(start)) this.#reject(socket, WITH_TLS, NO_TLS);
+      else if (start.toString('latin1') === HTTP2_START) this.#serveHttp2(socket);
       else this.#http1.emit('connection', socket);
     });
   }
@@ -200,12 +198,7 @@ export class SharedPort {
       this.#onIdle = resolve;
       if (this.#openCalls.size === 0) resolve();
     });
-    let timer: NodeJS.Timeout | undefined;
-    const late = new Promise<void>((resolve) => {
-      timer = setTimeout(resolve, graceMs);
-    });
-    await Promise.race([late, Promise.all([http1Idle, ...http2Closed])]);
-    clearTimeout(timer);
+    await settledWithin(systemClock, graceMs, Promise.all([http1Idle, ...http2Closed]));
   }
 }
 
@@ -220,27 +213,3 @@ function ignoreLostConnection(): void {}
  * three bytes are also enough to detect TLS.
  */
 const HTTP2_START = 'PRI';
-
-/**
- * Peeks at the first bytes and calls `found` with the protocol. Disconnects a client that does not send them
- * within `silenceMs`.
- */
-function detectProtocol(
-  socket: Socket,
-  silenceMs: number,
-  found: (protocol: 'HTTP/1.1' | 'HTTP/2' | 'TLS') => void,
-): void {
-  const silence = () => socket.destroy();
-  socket.setTimeout(silenceMs, silence);
-  const peek = () => {
-    const start = socket.read(TLS_START_BYTES) as Buffer | null;
-    if (start === null) return;
-    socket.unshift(start);
-    socket.off('readable', peek);
-    socket.setTimeout(0);
-    socket.off('timeout', silence);
-    if (isTlsStart(start)) found('TLS');
-    else found(start.toString('latin1') === HTTP2_START ? 'HTTP/2' : 'HTTP/1.1');
-  };
-  socket.on('readable', peek);
-}

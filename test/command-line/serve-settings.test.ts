@@ -6,6 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { CommandRefusedError } from '../../runtime/server/command-line/command-errors.ts';
 import { serveCommand } from '../../runtime/server/command-line/server-commands.ts';
 import { evenSizeWarning } from '../../runtime/server/command-line/settings/cluster-list.ts';
+import { settingsInEnvironment } from '../../runtime/server/command-line/settings/environment-settings.ts';
 import {
   type Environment,
   type Flags,
@@ -13,7 +14,7 @@ import {
   settingsInFile,
 } from '../../runtime/server/command-line/settings/gathered-settings.ts';
 import { serveSettings } from '../../runtime/server/command-line/settings/serve-settings.ts';
-import { environmentName, settingNames } from '../../runtime/server/command-line/settings/setting-table.ts';
+import { settingNames } from '../../runtime/server/command-line/settings/setting-table.ts';
 import { newDirectory } from '../new-directory.ts';
 
 const settingsFrom = (flags: Flags, environment: Environment = {}) =>
@@ -124,10 +125,15 @@ describe('a setting', () => {
   });
 
   it('has an environment variable: RAFTCHART_ and upper snake case', () => {
-    const variables = settingNames.map(environmentName);
+    const variables = settingNames.map((name) => `RAFTCHART_${name.toUpperCase().replaceAll('-', '_')}`);
+
+    const { settings } = settingsInEnvironment(
+      Object.fromEntries(variables.map((name) => [name, 'x'])),
+      'RAFTCHART_',
+    );
 
     expect(variables).toContain('RAFTCHART_INITIAL_ADVERTISE_PEER_URLS');
-    expect(new Set(variables).size).toBe(settingNames.length);
+    expect([...settings.keys()]).toEqual(settingNames);
   });
 
   it('has a default; together the defaults make a cluster of one server', () => {

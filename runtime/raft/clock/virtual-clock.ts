@@ -4,15 +4,13 @@ import type { Clock, RunningTimer } from './clock.ts';
 
 interface Due extends RunningTimer {
   readonly atMs: number;
-  /** Timers that are due at the same time fire in the order in which they were started. */
-  readonly sequence: number;
   readonly fire: () => void;
   cancelled: boolean;
 }
 
 export class VirtualClock implements Clock {
   private time = 0;
-  private started = 0;
+  /** In the order in which they were started, in which they fire if they are due at the same time. */
   private timers: Due[] = [];
   private deferred: (() => void)[] = [];
 
@@ -21,10 +19,8 @@ export class VirtualClock implements Clock {
   }
 
   startTimer(delayMs: number, fire: () => void): RunningTimer {
-    this.started += 1;
     const due: Due = {
       atMs: this.time + Math.max(0, delayMs),
-      sequence: this.started,
       fire,
       cancelled: false,
       cancel() {
@@ -66,7 +62,6 @@ export class VirtualClock implements Clock {
     for (const timer of this.timers) {
       if (timer.atMs > until) continue;
       if (first === null || timer.atMs < first.atMs) first = timer;
-      else if (timer.atMs === first.atMs && timer.sequence < first.sequence) first = timer;
     }
     if (first !== null) this.timers.splice(this.timers.indexOf(first), 1);
     return first;

@@ -4,7 +4,6 @@
  */
 import { Code, ConnectError } from '@connectrpc/connect';
 import { QueryFailedError, RaftError } from '../../../raft/errors.ts';
-import type { Rejection } from '../../../store/results.ts';
 
 const ETCD_ERRORS = {
   emptyKey: [Code.InvalidArgument, 'etcdserver: key is not provided'],
@@ -120,6 +119,7 @@ const ETCD_ERRORS = {
 
 type EtcdErrorName = keyof typeof ETCD_ERRORS;
 
+/** Each reason for which the store rejects a request has an etcd error of the same name. */
 export function etcdError(name: EtcdErrorName, cause?: unknown): ConnectError {
   const [code, text] = ETCD_ERRORS[name];
   return new ConnectError(text, code, undefined, undefined, cause);
@@ -142,11 +142,6 @@ export function isTemporary(thrown: unknown): boolean {
   const { code, rawMessage } = connectErrorOf(thrown);
   if (rawMessage === etcdError('tooManyRequests').rawMessage) return true;
   return code === Code.Unavailable && rawMessage !== etcdError('stopped').rawMessage;
-}
-
-/** Each reason for which the store rejects a request has an etcd error of the same name. */
-export function toGrpcError(rejection: Rejection): ConnectError {
-  return etcdError(rejection);
 }
 
 /** The etcd error for each error class in `runtime/raft/errors.ts`, by the name of the class. */

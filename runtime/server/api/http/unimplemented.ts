@@ -5,17 +5,12 @@ import type { CallRequest, CallResponse } from './call.ts';
 const SERVED_SERVICES =
   'It implements KV, Watch, Lease, Lock, Election, Cluster, Auth, and Maintenance except Downgrade.';
 
-/** The only path of etcd's gateway that raftchart does not implement. Any other unknown path gets 404. */
-const DOWNGRADE_PATH = 'maintenance/downgrade';
+/** The only path below `/v3/` that etcd has and raftchart lacks. Any other unknown path gets 404. */
+export const DOWNGRADE_PATH = 'maintenance/downgrade';
 
 /** `method` is the gRPC name or the path of the gateway. */
 export function notImplementedText(method: string): string {
   return `raftchart does not implement ${method}. ${SERVED_SERVICES}`;
-}
-
-/** `method` is the part of the path after `/v3/`. */
-export function isUnimplemented(method: string): boolean {
-  return method === DOWNGRADE_PATH;
 }
 
 export function isGrpc(request: CallRequest): boolean {

@@ -290,7 +290,3 @@ type ValueOf<Row extends Setting> = Row extends { readonly type: SettingType<inf
   : never;
 
 export const ENVIRONMENT_PREFIX = 'RAFTCHART_';
-
-export function environmentName(name: SettingName): string {
-  return ENVIRONMENT_PREFIX + name.toUpperCase().replaceAll('-', '_');
-}

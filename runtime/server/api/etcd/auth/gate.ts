@@ -7,7 +7,7 @@ import { AuthState, type ReadableAuth } from '../../../../store/auth/auth-state.
 import type { Caller } from '../../../../store/auth/caller.ts';
 import type { Rejection } from '../../../../store/results.ts';
 import type { EtcdBackend } from '../etcd-backend.ts';
-import { connectErrorOf, etcdError, toGrpcError } from '../etcd-errors.ts';
+import { connectErrorOf, etcdError } from '../etcd-errors.ts';
 import type { Identity } from './client.ts';
 
 /**
@@ -115,7 +115,7 @@ export class Gate {
     try {
       const { caller } = client;
       const rejection = caller && rule.needs(this.auth, caller, subject);
-      if (rejection !== undefined) return toGrpcError(rejection);
+      if (rejection !== undefined) return etcdError(rejection);
       return rule.data !== undefined && this.#isCorrupt() ? this.#corruptError(rule.data) : undefined;
     } catch (thrown) {
       return connectErrorOf(thrown);

@@ -2,12 +2,13 @@
 
 import { setImmediate as turn } from 'node:timers/promises';
 import { Code, ConnectError } from '@connectrpc/connect';
+import { MAX_TIMER_MS } from '../../../../raft/option-ranges.ts';
 import type { WatchedRange } from '../../../../store/watch/change-reader.ts';
 import type { Watchers } from '../../../../store/watch/watchers.ts';
 import type { WatchCreateRequest, WatchRequest } from '../../protocol/rpc_pb.ts';
 import { READ_LOCALLY } from '../auth/method-rules.ts';
 import type { BackendClient, Call } from '../backend-client.ts';
-import { connectErrorOf, etcdError, isTemporary, toGrpcError } from '../etcd-errors.ts';
+import { connectErrorOf, etcdError, isTemporary } from '../etcd-errors.ts';
 import { CHUNKS_PER_TURN } from '../kv-responses/chunk-buffer.ts';
 import type { OpenStreams } from '../open-streams.ts';
 import { pause } from '../pause.ts';
@@ -21,8 +22,6 @@ import { WorkTurns } from './work-turns.ts';
 const DEFAULT_WATCH_PROGRESS_MS = 10 * 60 * 1000;
 /** Spreads the progress notifications of different streams over this fraction of the interval. */
 const PROGRESS_JITTER = 0.1;
-/** The longest delay of a Node timer. */
-const LONGEST_TIMER_MS = 2 ** 31 - 1;
 /** Delay between attempts to reach a leader. Each attempt also waits for one. */
 const RETRY_MS = 50;
 /**
@@ -164,7 +163,7 @@ export class WatchService {
   async #create(request: WatchCreateRequest, stream: WatchStream, call: Call): Promise<void> {
     const options = watchOptionsOf(request);
     if (options === undefined) return stream.rejectCreate('raftchart: the watch has an unknown filter');
-    if (options.startRevision < 0) return stream.rejectCreate(toGrpcError('compacted').rawMessage);
+    if (options.startRevision < 0) return stream.rejectCreate(etcdError('compacted').rawMessage);
     // A start revision beyond this server's means that the client may have seen that revision on another
     // server. Some clients resume from the revision in the create response, so this server tries to catch up
     // before it sends that response.
@@ -236,7 +235,7 @@ export class WatchService {
   #reportProgress(stream: WatchStream): NodeJS.Timeout {
     const { watchProgressMs = DEFAULT_WATCH_PROGRESS_MS } = this.#options;
     const jitter = 1 + Math.random() * PROGRESS_JITTER;
-    const intervalMs = Math.min(LONGEST_TIMER_MS, watchProgressMs * jitter);
+    const intervalMs = Math.min(MAX_TIMER_MS, watchProgressMs * jitter);
     return setInterval(() => stream.reportProgress(), intervalMs).unref();
   }
 

@@ -3,6 +3,7 @@
  */
 
 import { Code, ConnectError } from '@connectrpc/connect';
+import { MAX_TIMER_MS } from '../../../../raft/option-ranges.ts';
 import { connectErrorOf, etcdError } from '../../etcd/etcd-errors.ts';
 import type { KvResponse } from '../../etcd/kv-responses/kv-response.ts';
 import type { Services } from '../../etcd/services/services.ts';
@@ -10,8 +11,8 @@ import type { CallCounters } from '../../pages/metrics/call-counters.ts';
 import { type CallRequest, type CallResponse, hold } from '../call.ts';
 import { certificateOf } from '../certificate-user.ts';
 import { readBody } from '../request-body.ts';
-import { abortedOnLoss, LONGEST_TIMER_MS, MS_PER_UNIT } from '../rpc/connect-adapter.ts';
-import { isUnimplemented, notImplementedText } from '../unimplemented.ts';
+import { abortedOnLoss, MS_PER_UNIT } from '../rpc/connect-adapter.ts';
+import { DOWNGRADE_PATH, notImplementedText } from '../unimplemented.ts';
 import { writeChunk } from '../write-chunk.ts';
 import { gatewayCalls, type JsonCall } from './gateway-calls.ts';
 import { gatewayStreams, type JsonStream } from './gateway-streams.ts';
@@ -43,7 +44,7 @@ export class JsonGateway {
       const stream = this.#streams.get(method);
       const call = this.#calls.get(method);
       if (stream === undefined && call === undefined) {
-        if (!isUnimplemented(method)) throw new ConnectError('Not Found', Code.NotFound);
+        if (method !== DOWNGRADE_PATH) throw new ConnectError('Not Found', Code.NotFound);
         throw new ConnectError(notImplementedText(path), Code.Unimplemented);
       }
       if (request.method !== 'POST') {
@@ -180,5 +181,5 @@ function gatewaySignal(request: CallRequest, response: CallResponse): AbortSigna
 function timeoutMsOf(text: string): number {
   const [, digits, unit = ''] = /^(\d{1,15})([HMSmun])$/.exec(text) ?? [];
   if (digits === undefined) throw new ConnectError(`invalid grpc-timeout: ${text}`, Code.InvalidArgument);
-  return Math.min(Number(digits) * (MS_PER_UNIT[unit] ?? 1), LONGEST_TIMER_MS);
+  return Math.min(Number(digits) * (MS_PER_UNIT[unit] ?? 1), MAX_TIMER_MS);
 }

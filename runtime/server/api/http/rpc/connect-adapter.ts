@@ -1,6 +1,7 @@
 /** Converts Node's requests and responses to those of the Connect router, and back. */
 import { Code, ConnectError, type ContextValues, createContextValues } from '@connectrpc/connect';
 import type { UniversalServerRequest, UniversalServerResponse } from '@connectrpc/connect/protocol';
+import { MAX_TIMER_MS } from '../../../../raft/option-ranges.ts';
 import type { CallRequest, CallResponse } from '../call.ts';
 import { writeChunk } from '../write-chunk.ts';
 import { checkedBody, type MessageOptions } from './checked-body.ts';
@@ -11,14 +12,12 @@ import { inKnownFormats, isGrpcType, plainContentType } from './grpc-format.ts';
  */
 const ORIGIN = 'http://raftchart';
 
-/** 2^31 - 1, the longest delay of a Node timer. */
-export const LONGEST_TIMER_MS = 0x7fff_ffff;
 /**
- * `LONGEST_TIMER_MS` (about 25 days) as a `grpc-timeout`. It is given in seconds, because that header allows
- * only eight digits.
+ * `MAX_TIMER_MS` (about 25 days) as a `grpc-timeout`. It is given in seconds, because that header allows only
+ * eight digits.
  */
-const LONGEST_GRPC_TIMEOUT = `${Math.floor(LONGEST_TIMER_MS / 1000)}S`;
-const LONGEST_CONNECT_TIMEOUT = String(LONGEST_TIMER_MS);
+const LONGEST_GRPC_TIMEOUT = `${Math.floor(MAX_TIMER_MS / 1000)}S`;
+const LONGEST_CONNECT_TIMEOUT = String(MAX_TIMER_MS);
 const GRPC_TIMEOUT = /^(\d{1,8})([HMS])$/;
 const CONNECT_TIMEOUT = /^(\d{1,10})$/;
 /**
@@ -112,7 +111,7 @@ function headersOf(request: CallRequest): Headers {
 /** The router passes the timeout to a Node timer, which would fire at once if it is too long. */
 function isTooLong(timeout: RegExpExecArray | null): boolean {
   const [, digits = '0', unit = ''] = timeout ?? [];
-  return Number(digits) * (MS_PER_UNIT[unit] ?? 1) > LONGEST_TIMER_MS;
+  return Number(digits) * (MS_PER_UNIT[unit] ?? 1) > MAX_TIMER_MS;
 }
 
 /**

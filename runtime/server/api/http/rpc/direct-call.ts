@@ -3,6 +3,7 @@
  * trailers.
  */
 import { Code, ConnectError } from '@connectrpc/connect';
+import { MAX_TIMER_MS } from '../../../../raft/option-ranges.ts';
 import { ErrorCode } from '../../../http2/frames.ts';
 import { encodeHeaders } from '../../../http2/hpack/header-encoder.ts';
 import { dateNow, Http2Response } from '../../../http2/http2-response.ts';
@@ -16,7 +17,6 @@ import { KvResponse } from '../../etcd/kv-responses/kv-response.ts';
 import { PREFIX_BYTES, writePrefix } from '../../etcd/kv-responses/protobuf-fields.ts';
 import type { CountedMethod } from '../../pages/metrics/call-counters.ts';
 import type { CallDeadlines, LimitedCall } from './call-deadlines.ts';
-import { LONGEST_TIMER_MS } from './connect-adapter.ts';
 import { sendLargeResponse } from './large-response.ts';
 
 /** Larger messages go to the Connect handler, which yields to the event loop between copying and parsing. */
@@ -75,7 +75,7 @@ export class DirectCall implements StreamReceiver, FastCall, LimitedCall {
 
   /** Sets the client's deadline. Call it right after construction. */
   limitTime(timeoutMs: number): void {
-    this.#deadlineMs = this.#options.deadlines.nowMs() + Math.min(timeoutMs, LONGEST_TIMER_MS);
+    this.#deadlineMs = this.#options.deadlines.nowMs() + Math.min(timeoutMs, MAX_TIMER_MS);
     this.#options.deadlines.add(this);
   }
 

@@ -93,7 +93,7 @@ it('SAFE is followed by what was left out', () => {
     system({ actors: { listing }, never: { fails: (now) => now.listing.status === 'error' } }),
   );
 
-  expect(text).toMatch(/^SAFE.*\nNot every input was tried.*\n.*load.output took .* up to 2 items/);
+  expect(text).toMatch(/^SAFE.*\nThese inputs were sampled.*\n.*load.output took .* up to 2 items/);
   expect(text).toContain('values that match their types');
 });
 

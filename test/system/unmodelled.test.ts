@@ -130,7 +130,7 @@ describe('code that is not run', () => {
     on: { Ready: {} },
   });
   const handled = createMachine({ invoke: { src: fromCallback(() => connect()), onError: {} } });
-  const parser = createMachine({ invoke: { src: fromCallback(() => void JSON.parse('{')) } });
+  const parser = createMachine({ invoke: { src: fromCallback(() => void new URL('')) } });
   const zoned = createMachine({ context: () => ({ hour: new Date(0).getHours() }) });
 
   it.each<[string, unknown, RegExp]>([

@@ -229,7 +229,7 @@ describe('fairness', () => {
     const { verdict, text } = check({ actors: { editor }, excluded: { editor: ['Type'] }, ...saves });
 
     expect(verdict).toBe('safe');
-    expect(text).toContain('editor: Type never occurs.');
+    expect(text).toContain('editor: Type never comes from outside.');
     expect(text).toMatch(/Coverage: 1 of 2 transitions were taken\. No step took:\n {2}editor +dirty × Type/);
     expect(text).toContain('No step handled these events: Type of editor.');
   });

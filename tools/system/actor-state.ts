@@ -26,6 +26,8 @@ export interface SnapshotData {
   readonly context: Readonly<Record<string, unknown>>;
   readonly status: 'active' | 'done' | 'error' | 'stopped';
   readonly output: unknown;
+  /** Only if the status is 'error'. */
+  readonly error?: unknown;
   /** For each history state, the ids of the states that it restores. */
   readonly history: Readonly<Record<string, readonly string[]>>;
   /** The ids of the active states in XState's order, if that can decide between eventless transitions. */

@@ -1,7 +1,8 @@
 /** Everything that the model checker does not run, or replaces with a model, and what it assumes instead. */
 
 import { ts } from 'ts-morph';
-import { analysisOf, type InputBounds } from './outside-events.ts';
+import type { InputBounds } from './input-bounds.ts';
+import { analysisOf } from './outside-events.ts';
 import { packageCallsIn } from './source/impure-source.ts';
 import type { SystemAnalysis } from './source/system-analysis.ts';
 import { isNondeterministic } from './source/terms.ts';

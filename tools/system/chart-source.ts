@@ -5,7 +5,8 @@
 
 import { ts } from 'ts-morph';
 import type { AnyStateMachine, AnyTransitionDefinition } from 'xstate';
-import { typesIn } from './source/event-use.ts';
+import { eventTypesOf } from './machine-nodes.ts';
+import { isStringValue, typesIn } from './source/event-use.ts';
 import { type Lines, linesOfNode, parseSystemFile } from './source/program.ts';
 import { calleeOf, descendantsOf, isMember, receiverOf, Syntax } from './source/syntax.ts';
 import { asyncLogic } from './source/system-code.ts';
@@ -45,17 +46,22 @@ export class SystemSource {
     return type === undefined || type.flags & ts.TypeFlags.Any ? null : checker.getNonNullableType(type);
   }
 
-  /** The event types that the other machines of the actor send with `sendTo` and `sendParent`. */
-  sentByRelatives(actor: string, machine: AnyStateMachine): ReadonlySet<string> {
+  /** The event types that the other machines of the actor send with one of these actions. */
+  sentByRelatives(actor: string, machine: AnyStateMachine, actions: readonly string[]): ReadonlySet<string> {
     const chart = this.#chartOf(actor, machine);
     const own: readonly (ts.Node | undefined)[] = [chart, this.#setupOf(chart), undefined];
     // An action that is defined outside any chart may be the machine's own.
     const chartAround = (node: ts.Node) =>
       ts.findAncestor(node, (above) => /^(setup|createMachine)$/.test(calleeOf(above)));
-    const calls = this.#codeOf(actor).filter((node) => /^(sendTo|sendParent)$/.test(calleeOf(node)));
+    const calls = this.#codeOf(actor).filter((node) => actions.includes(calleeOf(node)));
     return new Set(
       calls.filter((call) => !own.includes(chartAround(call))).flatMap((call) => typesIn(this.syntax, call)),
     );
+  }
+
+  /** True if the code of the actor has this string as a value. */
+  mentions(actor: string, text: string): boolean {
+    return this.#codeOf(actor).some((node) => isStringValue(node) && node.text === text);
   }
 
   /**
@@ -63,7 +69,8 @@ export class SystemSource {
    * `provide()`. Empty if they are unknown.
    */
   outputsOf(actor: string, machine: AnyStateMachine, src: string): readonly Output[] {
-    return this.#logicOf(actor, machine, src).flatMap((node) => this.#outputOf(node) ?? []);
+    const code = this.#logicOf(actor, machine, src).flatMap((node) => [...this.syntax.reachableFrom(node)]);
+    return code.filter(ts.isCallExpression).flatMap((call) => this.#outputOf(call) ?? []);
   }
 
   /** The calls of `fromTransition` that may have made a child. */
@@ -102,10 +109,9 @@ export class SystemSource {
     return written.filter((node) => node !== undefined);
   }
 
-  #outputOf(written: ts.Node): Output | undefined {
+  #outputOf(call: ts.CallExpression): Output | undefined {
     const { checker } = this.syntax;
-    const call = [...this.syntax.reachableFrom(written)].find((node) => asyncLogic.includes(calleeOf(node)));
-    if (call === undefined || !ts.isCallExpression(call)) return undefined;
+    if (!asyncLogic.includes(calleeOf(call))) return undefined;
     const [declared] = call.typeArguments ?? [];
     const isNeverEmpty = returnsFilledLiteral(call.arguments[0]);
     if (declared !== undefined) return { type: checker.getTypeFromTypeNode(declared), isNeverEmpty };
@@ -176,7 +182,10 @@ export class SystemSource {
         const [keys, realKeys] = [[...syntax.membersOf(node).keys()], Object.keys(real[index] ?? {})];
         return new Set([...keys, ...realKeys]).size * 2 - keys.length - realKeys.length;
       });
-      return differences.reduce((sum, count) => sum + count, id === undefined || id === machine.id ? 0 : 100);
+      // The events only break a tie, because their names may be constants.
+      const missing = eventTypesOf(machine).filter((type) => !config?.getText().includes(type));
+      const start = missing.length / 1000 + (id === undefined || id === machine.id ? 0 : 100);
+      return differences.reduce((sum, count) => sum + count, start);
     };
     return charts.toSorted((one, other) => misfitOf(one) - misfitOf(other))[0];
   }

@@ -1,8 +1,8 @@
 /** Finds the parts of the charts, and the properties, that a search never exercised. */
 
-import type { AnyStateMachine, AnyStateNode, AnyTransitionDefinition, StateValue } from 'xstate';
-import { nodesOf } from './machine-nodes.ts';
-import type { InputBounds } from './outside-events.ts';
+import type { AnyStateMachine, AnyStateNode, AnyTransitionDefinition } from 'xstate';
+import type { InputBounds } from './input-bounds.ts';
+import { nodesOf, pathsIn } from './machine-nodes.ts';
 import type { SearchResult } from './search/search-system.ts';
 
 export interface UntakenTransition {
@@ -31,12 +31,20 @@ export function coverageOf({ model: { graph }, obligations }: SearchResult, inpu
   for (const [actor, machines] of inputs.machines)
     for (const machine of machines) owners.set(machine, owners.get(machine) ?? actor);
   const charts = [...owners].map(([machine, actor]) => ({ actor, all: transitionsOf(machine) }));
-  const locals = [...steps].flatMap(({ result: { after } }) => [after, ...after.children]);
-  const stable = new Set(locals.flatMap(({ value }) => keysIn(value ?? {})));
-  const entered = new Set([...taken].flatMap(({ target = [] }) => target.flatMap(withInitial)));
+  // `leadsTo` is evaluated only between steps.
+  const seen = [...steps].flatMap(({ result: { after, passed = [] } }) =>
+    obligations.length > 0 ? [after] : [after, ...passed],
+  );
+  const locals = seen.flatMap((state) => [state, ...state.children]);
+  const stable = new Set(locals.flatMap(({ value }) => pathsIn(value ?? {})));
+  const targets = [
+    ...[...owners.keys()].map(({ root }) => root),
+    ...[...taken].flatMap(({ target = [] }) => target),
+  ];
+  const entered = new Set(targets.flatMap(withInitial));
   return {
     transient: [...entered].filter(
-      ({ key, parent, type }) => parent && type !== 'history' && !stable.has(key),
+      ({ path, parent, type }) => parent && type !== 'history' && !stable.has(path.join('.')),
     ),
     transitions: charts.reduce((sum, { all }) => sum + all.length, 0),
     untaken: charts.flatMap(({ actor, all }) =>
@@ -51,11 +59,6 @@ export function coverageOf({ model: { graph }, obligations }: SearchResult, inpu
     vacuous: obligations.filter(({ isTriggered }) => !isTriggered).map(({ title }) => title),
   };
 }
-
-const keysIn = (value: StateValue): readonly string[] =>
-  typeof value === 'string'
-    ? [value]
-    : Object.entries(value).flatMap(([key, inner = {}]) => [key, ...keysIn(inner)]);
 
 /** The states that a transition to this one enters. */
 function withInitial(node: AnyStateNode): readonly AnyStateNode[] {

@@ -1,12 +1,13 @@
 /** Draws a run as lanes, one per actor, with the events and their effects beside them. */
 
+import { timerOf } from '../chart/chart-oracle.ts';
 import { padded, widthOf } from '../terminal/text-width.ts';
 import { Lanes } from '../trace/drawing/lanes.ts';
-import type { ActorState } from './actor-state.ts';
+import type { ActorState, Timer } from './actor-state.ts';
 import { exactForm } from './exact-form.ts';
-import { isIgnored, type RunStep } from './run-step.ts';
+import type { RunStep } from './run-step.ts';
 import type { SystemEvent } from './system-event.ts';
-import { triggerOf } from './transition-name.ts';
+import { nameOfChild, triggerOf } from './transition-name.ts';
 import { textOfValue } from './value-text.ts';
 
 const numberWidth = 7;
@@ -62,35 +63,46 @@ function laneRow(lanes: Lanes, names: readonly string[], step: RunStep): string 
  */
 function textOfStep(step: RunStep): string {
   const { event, before, after, mayRepeat, taken } = step;
-  if (after.restart !== undefined)
-    return event.kind === 'crash' ? 'crashes' : `${textOfEvent(event)}  (lost)`;
+  const text = textOfEvent(event, before);
+  if (after.restart !== undefined) return event.kind === 'crash' ? 'crashes' : `${text}  (lost)`;
   if (before.restart !== undefined) return `restarts  ⇒ ${textOfActor(after)}`;
-  if (isIgnored(step)) {
+  if (step.isIgnored) {
     const { description = '' } = taken.find((transition) => transition.description !== undefined) ?? {};
     const [reason = ''] = description.split(/(?<=\.)\s/);
-    return `${textOfEvent(event)}  (ignored${reason === '' ? '' : `: ${reason}`})`;
+    return `${text}  (ignored${reason === '' ? '' : `: ${reason}`})`;
   }
   const changes = changesOf(before, after);
   const effect = changes.length === 0 ? '' : `  ⇒ ${changes.join(', ')}`;
-  return `${textOfEvent(event)}${mayRepeat ? ' (and may arrive again)' : ''}${effect}`;
+  return `${text}${mayRepeat ? ' (and may arrive again)' : ''}${effect}`;
 }
 
-export function textOfEvent(event: SystemEvent): string {
+/** `before` has the timers and children to which the event may refer. */
+export function textOfEvent(event: SystemEvent, before?: ActorState): string {
   if (event.kind === 'crash') return 'crashes and restarts';
   if (event.kind === 'stop') return 'crashes and stays down';
-  if (event.kind === 'timer')
-    return triggerOf(event.id)
-      .replace(/^after (?=\D)/, '')
-      .replace(/(?<=^after \d+)$/, ' ms');
+  const timer = event.kind === 'timer' ? before?.timers.find(({ id }) => id === event.id) : undefined;
+  if (timer !== undefined) return textOfTimer(timer) + textOfReceiver(timer.target, before);
   if (!('event' in event)) return event.kind;
   const { type, actorId: __, error: ___, ...fields } = event.event as Readonly<Record<string, unknown>>;
   const given = Object.entries(fields).filter(
     ([name, value]) =>
       value !== undefined && !name.startsWith('$') && (name !== 'from' || event.kind !== 'message'),
   );
-  return [triggerOf(String(type)), ...given.map(([name, value]) => `${name} ${textOfValue(value)}`)].join(
-    ' ',
-  );
+  const parts = given.map(([name, value]) => `${name} ${textOfValue(value)}`);
+  const receiver = String(type).startsWith('xstate.') ? '' : textOfReceiver(fields.$child, before);
+  return [triggerOf(String(type), before?.children), ...parts].join(' ') + receiver;
+}
+
+/** 'after 100 ms', the name of a delay, or 'Retry after 100 ms' for a delayed event. */
+function textOfTimer({ event, delayMs }: Timer): string {
+  const name = timerOf(event.type);
+  if (name === undefined) return `${textOfEvent({ kind: 'outside', event })} after ${delayMs} ms`;
+  return /^\d/.test(name) ? `after ${delayMs} ms` : name;
+}
+
+function textOfReceiver(address: unknown, before: ActorState | undefined): string {
+  const child = before?.children.find((one) => one.address === address);
+  return child === undefined ? '' : ` in ${nameOfChild(child)}`;
 }
 
 /** Formats the state and all context fields, such as 'holding, token 1'. */

@@ -8,9 +8,14 @@ export const exactForm = (value: unknown): string => formOf(value, (parts) => pa
 /** Equal for values that differ at most in the order of keys, maps and sets. */
 export const unorderedForm = (value: unknown): string => formOf(value, (parts) => parts.sort());
 
+/** Different symbols may have the same description. */
+const symbols = new Map<symbol, number>();
+
 function formOf(value: unknown, arranged: (parts: string[]) => readonly string[]): string {
   if (typeof value === 'string') return JSON.stringify(value);
   if (typeof value === 'bigint') return `${value}n`;
+  if (typeof value === 'symbol')
+    return `Symbol(${symbols.get(value) ?? symbols.set(value, symbols.size).get(value)})`;
   if (typeof value !== 'object' || value === null) return Object.is(value, -0) ? '-0' : String(value);
   const inner = (part: unknown) => formOf(part, arranged);
   if (Array.isArray(value)) return `[${value.map(inner).join()}]`;

@@ -1,7 +1,7 @@
 /** Makes `matches()` throw for a state that the chart does not have. XState would just return false. */
 
 import { type AnyMachineSnapshot, type AnyStateMachine, matchesState, type StateValue } from 'xstate';
-import { nodesOf } from './machine-nodes.ts';
+import { nodesOf, pathsIn } from './machine-nodes.ts';
 import { adviceFor } from './system-mistake.ts';
 
 type Matches = AnyMachineSnapshot['matches'];
@@ -35,16 +35,4 @@ export function matchesOf(machine: AnyStateMachine): Matches {
   }
   methods.set(machine, matches);
   return matches;
-}
-
-/**
- * The dotted paths of the states that a `matches()` argument names. Removes the backslashes with which XState
- * escapes dots in state names.
- */
-function pathsIn(asked: StateValue | undefined): readonly string[] {
-  if (typeof asked !== 'object') return [String(asked).replaceAll('\\', '')];
-  return Object.entries(asked).flatMap(([name, inner]) => [
-    name,
-    ...pathsIn(inner).map((path) => `${name}.${path}`),
-  ]);
 }

@@ -1,6 +1,6 @@
 /** Lists the state nodes of a machine, the event types that they handle, and the logic of its children. */
 
-import type { AnyActorLogic, AnyStateMachine, AnyStateNode } from 'xstate';
+import type { AnyActorLogic, AnyStateMachine, AnyStateNode, StateValue } from 'xstate';
 
 /** The state and all its descendants. */
 export const nodesOf = (node: AnyStateNode): readonly AnyStateNode[] => [
@@ -8,11 +8,24 @@ export const nodesOf = (node: AnyStateNode): readonly AnyStateNode[] => [
   ...Object.values(node.states).flatMap(nodesOf),
 ];
 
+/** The dotted paths of the states in a value, without the backslashes that escape dots in their names. */
+export function pathsIn(value: StateValue | undefined): readonly string[] {
+  if (typeof value !== 'object') return [String(value).replaceAll('\\', '')];
+  return Object.entries(value).flatMap(([name, inner]) => [
+    name,
+    ...pathsIn(inner).map((path) => `${name}.${path}`),
+  ]);
+}
+
 /** Excludes XState's internal events, but includes wildcards and events that every state ignores. */
 export function eventTypesOf({ root }: AnyStateMachine): readonly string[] {
   const types = nodesOf(root).flatMap((node) => [...node.transitions.keys()]);
   return [...new Set(types)].filter((type) => !type.startsWith('xstate.'));
 }
+
+/** True if a key of `on`, which may end with a wildcard, matches the type of an event. */
+export const matches = (key: string, type: string) =>
+  key === type || (key.endsWith('*') && `${type}.`.startsWith(key.slice(0, -1)));
 
 /** Logic that is spawned without a name, by its number. */
 const unnamed: AnyActorLogic[] = [];

@@ -29,7 +29,7 @@ export function toData<Value>(value: Value, placeholderOf: (actor: object) => Ac
     if (origin !== undefined) return opaquePlaceholder(origin);
     if (typeof part === 'function') return opaquePlaceholder('a function');
     if ('sessionId' in part && 'getSnapshot' in part) return placeholderOf(part);
-    if (!isData(part)) return opaquePlaceholder(`an object of the class ${part.constructor?.name}`);
+    if (!isData(part)) return opaquePlaceholder(describe(part));
     if (ancestors.has(part))
       throw new SystemMistake('A context or an event contains itself.', 'Store an id instead of the object.');
     ancestors.add(part);
@@ -53,15 +53,21 @@ export function fromData<Value>(data: Value, actorAt: (placeholder: ActorPlaceho
 /** True if the data has no placeholders. */
 export const isPlain = (data: object): boolean => fromData(data, () => null) === data;
 
+const describe = ({ constructor: type }: object) =>
+  type?.name === 'Object' ? 'an object with hidden fields' : `an object of the class ${type?.name}`;
+
 const isObject = (value: unknown): value is object =>
   typeof value === 'function' || (typeof value === 'object' && value !== null);
 
+/** False for everything that has state which `exactForm` does not see, such as a subclass of `Map`. */
 function isData(value: object): boolean {
   if (typeof value === 'function') return false;
-  if (Array.isArray(value) || types.isMap(value) || types.isSet(value) || types.isDate(value)) return true;
   if (value instanceof Error || types.isUint8Array(value)) return true;
+  if (Array.isArray(value) || types.isMap(value) || types.isSet(value) || types.isDate(value))
+    return /^(Array|Map|Set|Date)$/.test(value.constructor.name);
   const prototype: unknown = Object.getPrototypeOf(value);
-  return prototype === null || Object.getPrototypeOf(prototype) === null;
+  const isLiteral = prototype === null || Object.getPrototypeOf(prototype) === null;
+  return isLiteral && Reflect.ownKeys(value).length === Object.keys(value).length;
 }
 
 /** Copies only if a part changes, so that `context.user === guest` still holds in the next step. */

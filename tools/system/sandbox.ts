@@ -34,7 +34,7 @@ export function sandboxed<Result>(subject: string, code: () => Result): Result {
 /** Records an impure operation. Outside the sandbox, as in a property, it throws instead. */
 export function reportImpurity(problem: string, fix: string): void {
   const run = runs.getStore();
-  if (run === undefined) throw new Error(`it ${problem}`);
+  if (run === undefined) throw new SystemMistake(`A condition ${problem}${callSite(new Error())}.`, fix);
   if (run.violation !== null) return;
   // Formatting a stack may read source maps, which must not be trapped.
   run.violation = { problem: `${problem}${runs.exit(() => callSite(new Error()))}.`, fix };

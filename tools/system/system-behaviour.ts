@@ -38,6 +38,8 @@ export interface BehaviourOptions {
 }
 
 export class SystemBehaviour implements Behaviour {
+  /** The number of calls of `step`. */
+  steps = 0;
   readonly #given: System;
   readonly #runners: ReadonlyMap<string, ActorRunner>;
   readonly #aliases: Aliases | null;
@@ -55,6 +57,7 @@ export class SystemBehaviour implements Behaviour {
 
   /** Runs the step twice, because the search caches its result. */
   step(before: ActorState, event: SystemEvent): SystemStep {
+    this.steps += 1;
     const step = this.#take(before, event);
     const again = this.#take(before, event);
     if (formOf(again) !== formOf(step)) {

@@ -68,7 +68,7 @@ export interface System<All extends Actors = Actors> {
   readonly leadsTo?: Readonly<Record<string, readonly [Holds<All>, Holds<All>]>>;
   /**
    * Agreement properties: the values that a function returns, other than undefined, must all be equal, and
-   * must stay the same for the rest of the run.
+   * must stay the same for the rest of the run. An actor may lose its value again, as in a crash.
    */
   readonly agree?: Readonly<Record<string, Conditions<All>['values']>>;
   /** Bounds the search: states in which this holds are not explored further. */

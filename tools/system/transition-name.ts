@@ -8,17 +8,30 @@ import { guardText, readGuard } from '../chart/guard.ts';
 export function nameOfTransition({ source, eventType, guard }: AnyTransitionDefinition): string {
   const state = source.path.length === 0 ? source.machine.id : source.path.join('.');
   const condition = nameOfGuard(guard);
-  return `${state} × ${triggerOf(eventType)}${condition === '' ? '' : ` [${condition}]`}`;
+  return `${state} × ${triggerOf(eventType, source.invoke)}${condition === '' ? '' : ` [${condition}]`}`;
 }
 
 /** 'after lease', 'always', 'done', 'done of charge', 'error of charge' or the type of the event. */
-export function triggerOf(eventType: string): string {
+export function triggerOf(eventType: string, children: readonly Child[] = []): string {
   const timer = timerOf(eventType);
   if (timer !== undefined) return `after ${timer}`;
   if (eventType === '') return 'always';
   const [, outcome, of, name = ''] = /^xstate\.(done|error)\.(state|actor)\.(.*)$/.exec(eventType) ?? [];
   if (outcome === undefined) return eventType;
-  return of === 'state' ? outcome : `${outcome} of ${name}`;
+  return of === 'state'
+    ? outcome
+    : `${outcome} of ${nameOfChild(children.find(({ id }) => id === name) ?? { id: name })}`;
+}
+
+interface Child {
+  readonly id: string;
+  readonly src?: unknown;
+}
+
+/** Prefers the name of the logic to an id that XState or the kit has generated. */
+export function nameOfChild({ id, src }: Child): string {
+  if (!/^(\d+\..|child(#\d+)?$)/.test(id)) return id;
+  return typeof src === 'string' && !src.startsWith('xstate.') ? src : 'an unnamed child';
 }
 
 /** '' if the transition has no guard, and 'a condition' for an anonymous function. */

@@ -5,13 +5,14 @@ import { sourceOfValue } from './plain-data.ts';
 export function toJson(value: unknown): string {
   return JSON.stringify(value, (_key, part: unknown) => {
     if (typeof part === 'bigint') return `${part}n`;
-    if (part instanceof Error) return { ...part, name: part.name, message: part.message };
+    if (part instanceof Error) return { ...part, name: part.name, message: part.message, cause: part.cause };
     return part instanceof Map || part instanceof Set ? [...part] : part;
   });
 }
 
 export function textOfValue(value: unknown): string {
-  if (typeof value !== 'object' || value === null) return String(value);
+  if (typeof value === 'string' && (value === '' || value !== value.trim())) return JSON.stringify(value);
+  if (typeof value !== 'object' || value === null) return Object.is(value, -0) ? '-0' : String(value);
   if ('$opaque' in value) return `<${value.$opaque}>`;
   if ('$actor' in value) return `<actor ${value.$actor}>`;
   // JSON omits a field that is `undefined`, which may be the very cause of a violation.

@@ -12,6 +12,8 @@ export interface SystemViolation {
   readonly title: string;
   /** For `agree`, the values that differ. */
   readonly values: readonly unknown[];
+  /** True if it shows only between two events that the actor handles in the last step. */
+  readonly isMidStep?: boolean;
   /** For `leadsTo`, how the run continues forever. Otherwise null. */
   readonly ending: Ending | null;
 }

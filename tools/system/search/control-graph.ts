@@ -88,7 +88,9 @@ export class ControlGraph {
     this.properties = new Properties(given, { actors: symmetry.actors, of }, this.#values);
     this.starts = steps.starts();
     const locals = this.starts.map(({ after }) => after);
-    this.initial = this.#judge(locals, { locals, agreed: [], crashes: 0, duplicates: 0, recovering: 0 });
+    const first = { locals, agreed: [], crashes: 0, duplicates: 0, recovering: 0 };
+    const early = this.starts.map((start) => this.#judgePassed(first, start, start.passed[0] ?? start.after));
+    this.initial = early.find((outcome) => outcome !== null) ?? this.#judge(locals, first);
   }
 
   get size(): number {
@@ -149,6 +151,8 @@ export class ControlGraph {
       const violation = { kind: 'failure', title, values: [], ending: null } as const;
       return { target: null, finding: { violation, permutation: 0 } };
     }
+    const early = this.#judgePassed(source, step, step.before);
+    if (early !== null) return early;
     const { loss, duplicates } = this.given.network ?? {};
     const isRecovering = loss === 0 && result.event.kind === 'crash';
     const isCounted = kind === 'duplicate' && duplicates !== Number.POSITIVE_INFINITY;
@@ -161,21 +165,49 @@ export class ControlGraph {
     });
   }
 
+  /** Finds a violation in the states that the actor passes in the step. No other actor can act in them. */
+  #judgePassed(
+    { locals, agreed }: ControlData,
+    { actor, passed, after }: Step,
+    first: number,
+  ): Outcome | null {
+    if (passed.length === 0) return null;
+    const states = [first, ...passed, after].map((state) =>
+      locals.map((local, index) => (index === actor ? state : local)),
+    );
+    for (const [index, now] of states.slice(1).entries()) {
+      const { finding } = this.#judgementsOf(states[index] as number[], now, agreed, true);
+      if (finding === null) continue;
+      const violation = { ...finding.violation, isMidStep: index < passed.length };
+      return { target: null, finding: { ...finding, violation } };
+    }
+    return null;
+  }
+
   /**
    * The search takes only one of the runs that differ in names, so a step is judged under every permutation.
    * That includes a condition that reads only a server, whose context may name a client.
    */
-  #judge(before: readonly number[], after: ControlData): Outcome {
+  #judgementsOf(
+    before: readonly number[],
+    after: readonly number[],
+    agreed: readonly number[],
+    isMidStep = false,
+  ) {
     const judgements: Judgement[] = [];
     for (const permutation of this.symmetry.permutations.keys()) {
-      const slots = this.#renamedLocals(after.locals, permutation).concat(
-        this.#renamedLocals(before, permutation),
-      );
-      const judgement = this.properties.judge(slots, this.#renamedValues(after.agreed, permutation));
+      const slots = this.#renamedLocals(after, permutation).concat(this.#renamedLocals(before, permutation));
+      const judgement = this.properties.judge(slots, this.#renamedValues(agreed, permutation), isMidStep);
       const { violation } = judgement;
-      if (violation !== null) return { target: null, finding: { violation, permutation } };
+      if (violation !== null) return { judgements, finding: { violation, permutation } };
       judgements.push(judgement);
     }
+    return { judgements, finding: null };
+  }
+
+  #judge(before: readonly number[], after: ControlData): Outcome {
+    const { judgements, finding } = this.#judgementsOf(before, after.locals, after.agreed);
+    if (finding !== null) return { target: null, finding };
     const { agreed, isOver } = judgements[0] as Judgement;
     // `agree` and `until` decide how the search goes on, so they must not depend on names.
     this.symmetry.require((permutation) => {

@@ -27,6 +27,8 @@ export interface Progress {
 export interface Limits {
   /** A search stops after this number of states. */
   readonly maxStates: number;
+  /** It also stops once this is true. */
+  readonly isSpent?: () => boolean;
   readonly onProgress?: (progress: Progress) => void;
 }
 
@@ -55,6 +57,6 @@ export class Budget {
       const heap = getHeapStatistics();
       if (heap.used_heap_size > 0.8 * heap.heap_size_limit) return false;
     }
-    return distinct < this.#limits.maxStates;
+    return distinct < this.#limits.maxStates && this.#limits.isSpent?.() !== true;
   }
 }

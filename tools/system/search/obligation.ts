@@ -25,11 +25,18 @@ export class Obligation {
   readonly suspects: ReadonlySet<ControlNode>;
   readonly synchrony: Synchrony;
   readonly #property: LeadsTo;
+  /** For each actor, true if the second condition names one of its `disk` fields. */
+  readonly #remembers: readonly boolean[];
 
   constructor(property: LeadsTo, graph: UnfoldedGraph, controls: ControlGraph) {
     const { trigger, goal } = property;
     this.#property = property;
     this.title = trigger.title;
+    const { disk = {}, leadsTo = {} } = controls.given;
+    const words = String(leadsTo[this.title]?.[1]).split(/[^\w$]+/);
+    this.#remembers = controls.symmetry.actors.map((name) =>
+      (disk[name] ?? []).some((field) => words.includes(String(field))),
+    );
     const triggered = [...graph.values()].filter(({ control }) => trigger.in(control.locals));
     const met = new Set([...graph.values()].filter(({ control }) => goal.in(control.locals)));
     const pending = new Set(triggered.filter((node) => !met.has(node)));
@@ -59,14 +66,14 @@ export class Obligation {
   /**
    * As usual, liveness is owed only to an actor that does not crash: a client that restarts has forgotten its
    * request. So a restart cancels a property that reads only that actor, unless the first condition holds
-   * afterward. Any other actor that it reads may still be waiting.
+   * afterward, or the second reads its disk. Any other actor that it reads may still be waiting.
    */
   staysPending({ step, target }: ControlEdge): boolean {
     const { trigger, goal } = this.#property;
     if (goal.in(target.control.locals)) return false;
     const isRestart = step.result.event.kind === 'crash';
     const isOwn = ({ read }: LeadsTo['goal']) => read.size === 1 && read.has(step.actor);
-    if (!isRestart || !isOwn(trigger) || !isOwn(goal)) return true;
+    if (!isRestart || this.#remembers[step.actor] || !isOwn(trigger) || !isOwn(goal)) return true;
     if (trigger.in(target.control.locals)) return true;
     this.cancelledBy.add(step.actor);
     return false;

@@ -28,8 +28,12 @@ export class Properties {
   readonly leadsTo: readonly LeadsTo[];
   /** The titles of the conditions that returned nothing but `undefined`, or of `agree` no value. */
   readonly silent = new Set<string>();
+  /** The titles of the `agree` properties for which an actor has had a value, and then none. */
+  readonly forgotten = new Set<string>();
   readonly #never: readonly Condition<boolean>[];
   readonly #agree: readonly Condition<readonly number[]>[];
+  /** The conditions that read children. Within a step, a child is ahead of its parent by its responses. */
+  readonly #ofChildren: ReadonlySet<string>;
   readonly #until: Condition<boolean>;
   readonly #values: InternedValues<unknown>;
 
@@ -40,6 +44,10 @@ export class Properties {
       return new Condition(title, (now, before) => this.#truthOf(title, holds(now, before)), snapshots);
     };
     this.#values = values;
+    const conditions = [...Object.entries(never), ...Object.entries(agree)];
+    this.#ofChildren = new Set(
+      conditions.filter(([, code]) => /getSnapshot/.test(String(code))).map(([title]) => title),
+    );
     this.#never = Object.entries(never).map(([title, happens]) => predicate(title, happens));
     this.#agree = Object.entries(agree).map(([title, valuesIn]) => {
       this.silent.add(title);
@@ -58,17 +66,20 @@ export class Properties {
   }
 
   /** `slots` has the local states after a step, followed by those before it. */
-  judge(slots: readonly number[], past: readonly number[]): Judgement {
+  judge(slots: readonly number[], past: readonly number[], isMidStep = false): Judgement {
+    const applies = ({ title }: { readonly title: string }) => !isMidStep || !this.#ofChildren.has(title);
     const violated = (kind: 'never' | 'agree', title: string, values: readonly unknown[]) => ({
       violation: { kind, title, values, ending: null },
       agreed: past,
       isOver: false,
     });
     for (const condition of this.#never)
-      if (condition.in(slots)) return violated('never', condition.title, []);
+      if (applies(condition) && condition.in(slots)) return violated('never', condition.title, []);
     const agreed: number[] = [];
     for (const [index, condition] of this.#agree.entries()) {
-      const values = condition.in(slots);
+      const values = applies(condition) ? condition.in(slots) : [];
+      if (!isMidStep && values.length < condition.in(slots.slice(slots.length / 2)).length)
+        this.forgotten.add(condition.title);
       const earlier = past[index] ?? undecided;
       const first = earlier === undecided ? (values[0] ?? undecided) : earlier;
       const other = values.find((value) => value !== first);
@@ -76,7 +87,7 @@ export class Properties {
         return violated('agree', condition.title, [this.#values.valueOf(first), this.#values.valueOf(other)]);
       agreed.push(first);
     }
-    return { violation: null, agreed, isOver: this.#until.in(slots) };
+    return { violation: null, agreed, isOver: !isMidStep && this.#until.in(slots) };
   }
 
   #truthOf(title: string, result: unknown): boolean {

@@ -5,6 +5,7 @@ import type { InternedValues } from '../../explore/interned-values.ts';
 import { PairMap } from '../../explore/pair-map.ts';
 import { type ActorState, unstarted } from '../actor-state.ts';
 import { exactForm } from '../exact-form.ts';
+import { isSilent } from '../run-step.ts';
 import type { Behaviour, SystemStep } from '../system-behaviour.ts';
 import type { Message, SystemEvent } from '../system-event.ts';
 import { SystemMistake } from '../system-mistake.ts';
@@ -24,6 +25,8 @@ export interface Step {
   readonly input: number;
   readonly before: number;
   readonly after: number;
+  /** The states in between. */
+  readonly passed: readonly number[];
   /** In the order in which they were sent. */
   readonly sent: readonly number[];
   /** True if the step delivers a message that has no effect. */
@@ -149,6 +152,7 @@ export class Steps {
       input,
       before: local,
       after,
+      passed: (result.passed ?? []).map((state) => this.locals.numberOf(state)),
       sent: result.sent.map(({ to, event }) => this.inputOf(to, { kind: 'message', event })),
       isIgnored: after === local && isSilent(result),
       result,
@@ -162,14 +166,15 @@ export class Steps {
   #commutes(step: Step, permutation: number): boolean {
     const { locals, inputs } = this;
     // Only the order on each link matters, so a broadcast in a fixed order is symmetric.
-    const formOf = (after: number, sent: readonly number[], { error, started }: SystemStep) =>
-      exactForm([after, [...sent].sort((a, b) => this.linkOf(a) - this.linkOf(b)), error === null, started]);
+    const formOf = (states: readonly number[], sent: readonly number[], { error, started }: SystemStep) =>
+      exactForm([states, [...sent].sort((a, b) => this.linkOf(a) - this.linkOf(b)), error === null, started]);
     try {
       const before = locals.renamed(step.before, permutation);
       const other = this.#cached(before, inputs.renamed(step.input, permutation));
       const sent = step.sent.map((message) => inputs.renamed(message, permutation));
-      const expected = formOf(locals.renamed(step.after, permutation), sent, step.result);
-      return formOf(other.after, other.sent, other.result) === expected;
+      const states = [...step.passed, step.after].map((state) => locals.renamed(state, permutation));
+      const expected = formOf(states, sent, step.result);
+      return formOf([...other.passed, other.after], other.sent, other.result) === expected;
     } catch (cause) {
       // The renamed step may be unreachable. If it is not, the restarted search reports the error.
       if (cause instanceof SystemMistake) return false;
@@ -177,6 +182,3 @@ export class Steps {
     }
   }
 }
-
-const isSilent = ({ event, sent, started, error }: SystemStep) =>
-  event.kind === 'message' && sent.length === 0 && started.length === 0 && error === null;

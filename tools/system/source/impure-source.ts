@@ -7,8 +7,8 @@ import { ts } from 'ts-morph';
 import { returnNewValues } from '../plain-data.ts';
 import { passAsEventField } from '../sandbox.ts';
 import { SystemMistake } from '../system-mistake.ts';
-import { ContextParts } from './context-parts.ts';
 import { DataFlow } from './data-flow.ts';
+import { Origins } from './origins.ts';
 import { quote } from './program.ts';
 import {
   calleeOf,
@@ -18,6 +18,7 @@ import {
   isFunction,
   isIncrement,
   isInProject,
+  isMember,
   receiverOf,
   type Syntax,
   unwrapped,
@@ -40,6 +41,7 @@ export function rejectImpureSource(syntax: Syntax, code: SystemCode, flow: DataF
       .some((term) => term.flow === 0 && typeof term.location === 'string' && read.has(term.location));
   rejectChangedContext(syntax, code, isRead);
   rejectSharedState(syntax, code);
+  rejectSharedGlobal(code);
   rejectSharedPackage(syntax, code);
   for (const node of [...code.step, ...code.property].filter((each) => relevant.has(each))) {
     if (isNondeterministic(node)) rejectCompared(flow, node);
@@ -53,11 +55,15 @@ const mutators =
 
 /** The expression that the node changes: `list` in `list.push(1)`, and `user.age` in `user.age += 1`. */
 function changedBy(node: ts.Node): ts.Node | undefined {
-  if (isAssignment(node)) return node.left;
+  if (isAssignment(node)) return ts.isArrayLiteralExpression(node.left) ? node.left.elements[0] : node.left;
   if (isIncrement(node)) return node.operand;
   if (ts.isDeleteExpression(node)) return node.expression;
   if (!ts.isCallExpression(node)) return undefined;
-  if (/^(Object\.(assign|defineProperty)|Reflect\.set)$/.test(node.expression.getText()))
+  const borrowed = /(\w+)\.(call|apply)$/.exec(node.expression.getText())?.[1] ?? '';
+  if (
+    mutators.test(borrowed) ||
+    /^(Object\.(assign|defineProperty)|Reflect\.set)$/.test(node.expression.getText())
+  )
     return node.arguments[0];
   return mutators.test(calleeOf(node)) ? receiverOf(node) : undefined;
 }
@@ -85,42 +91,104 @@ function ownerOf(written: ts.Node): ts.Node | undefined {
     : undefined;
 }
 
+/** An assignment changes the object around its target. Assigning to a local variable changes none. */
+function objectChangedBy(syntax: Syntax, node: ts.Node): readonly [ts.Node | undefined, number] {
+  const changed = changedByPackage(syntax, node) ?? changedBy(node);
+  if (ts.isCallExpression(node)) return [changed, 0];
+  return [changed && ownerOf(changed), 0];
+}
+
 function rejectChangedContext(syntax: Syntax, code: SystemCode, isRead: (name: string) => boolean): void {
-  const parts = new ContextParts(syntax, code);
-  for (const node of code.effect) {
+  const origins = new Origins(syntax, code);
+  // Elsewhere in a step, the frozen data makes the change throw.
+  const isSilent = (node: ts.Node) =>
+    ts.findAncestor(node, ts.isTryStatement) || !ts.isExternalModule(node.getSourceFile());
+  for (const node of [...code.effect, ...[...code.step].filter(isSilent)]) {
+    const found = origins.trace(objectChangedBy(syntax, node), (root) => origins.isContext(root));
+    if (found === undefined) continue;
+    const target = ts.isCallExpression(node) ? undefined : changedBy(node);
+    const path =
+      target && ts.isPropertyAccessExpression(target) ? [...found.path, target.name.text] : found.path;
     const merged = changedByPackage(syntax, node);
-    const changed = merged ?? changedBy(node);
-    // Assigning to a local variable changes no object.
-    if (changed === undefined || (ts.isIdentifier(changed) && !ts.isCallExpression(node))) continue;
-    // An assignment changes the object around its target.
-    const path = parts.pathOf(changed, ts.isCallExpression(node) ? 0 : -1);
-    if (path === undefined) continue;
     // `Object.assign(form, …)` may change any field of the form, and its own name says nothing about those.
     const isWhole = path.length === 1 || merged !== undefined || /^(Object|Reflect)\./.test(node.getText());
     if (!isWhole && !isRead(path.at(-1) as string)) continue;
     const object = path[0] === 'event' ? 'an event, which a context may share,' : 'the context';
-    throw new SystemMistake(
-      `${quote(node)} changes ${object} in place, in an action or a promise that is not run.`,
-      returnNewValues,
-    );
+    const place = code.effect.has(node) ? ', in an action or a promise that is not run' : '';
+    throw new SystemMistake(`${quote(node)} changes ${object} in place${place}.`, returnNewValues);
   }
 }
 
 /** Rejects a variable that a step reads, and that a function other than its own changes. */
 function rejectSharedState(syntax: Syntax, code: SystemCode): void {
-  const reads = new Map<ts.Node, ts.Node>();
-  for (const node of [...code.step, ...code.property]) {
-    const declaration = ts.isIdentifier(node) ? syntax.codeOf(node) : undefined;
-    if (declaration === undefined || scopeOf(declaration) === scopeOf(node) || isUnused(node)) continue;
-    if (ts.isVariableDeclaration(declaration) || ts.isClassLike(declaration)) reads.set(declaration, node);
-  }
+  const reads = sharedVariablesIn(syntax, code);
+  const origins = new Origins(syntax, code);
+  const isObject = (node: ts.Node) => !(syntax.checker.getTypeAtLocation(node).flags & primitive);
   const files = new Set([...code.step, ...code.effect].map((node) => node.getSourceFile()));
   for (const node of [...files].filter(isInProject).flatMap((file) => descendantsOf(file))) {
+    const isShared = (variable: ts.Node) => reads.has(variable) && scopeOf(node) !== scopeOf(variable);
     const changed = changedBy(node) ?? (code.effect.has(node) ? commandedBy(node) : undefined);
-    const variable = changed && variableOf(syntax, changed);
-    const read = variable && reads.get(variable);
-    if (variable === undefined || read === undefined || scopeOf(node) === scopeOf(variable)) continue;
-    throw changedOutside(read, node);
+    const variable = [
+      changed && variableOf(syntax, changed),
+      origins.trace(objectChangedBy(syntax, node), (root) => isShared(root) && isObject(root))?.root,
+    ].find((one) => one !== undefined && isShared(one));
+    if (variable !== undefined) throw changedOutside(reads.get(variable) as ts.Node, node);
+    const pattern =
+      code.step.has(node) || code.property.has(node) ? statefulPatternOf(syntax, node) : undefined;
+    if (pattern !== undefined && isShared(pattern.parent))
+      throw new SystemMistake(
+        `${quote(node)} depends on earlier calls, because ${quote(pattern)} remembers its position.`,
+        'Remove the flag g or y.',
+      );
+  }
+}
+
+const { StringLike, NumberLike, BigIntLike, BooleanLike } = ts.TypeFlags;
+const primitive = StringLike | NumberLike | BigIntLike | BooleanLike;
+
+/** The variables that outlive the steps that read them, each with such a read. */
+function sharedVariablesIn(syntax: Syntax, code: SystemCode): ReadonlyMap<ts.Node, ts.Node> {
+  const charts = [...code.step].filter((node) => calleeOf(node) === 'createMachine');
+  const factories = new Set<ts.Node | undefined>(charts.map(functionAround));
+  const isStored = (name: ts.Node) =>
+    ts.findAncestor(name, (above) => isMember(above) && /^(context|input)$/.test(syntax.nameOf(above) ?? ''));
+  const reads = new Map<ts.Node, ts.Node>();
+  for (const name of [...code.step, ...code.property].filter(ts.isIdentifier)) {
+    const declared = syntax.declarationOf(name);
+    if (declared === undefined || !isInProject(declared) || isUnused(name)) continue;
+    // The code of a function that makes an action counts as part of a step, but that action does not run.
+    if (ts.findAncestor(name, (above) => code.actions.has(above))) continue;
+    const variable = ts.isBindingElement(declared) ? ts.walkUpBindingElementsAndPatterns(declared) : declared;
+    const isVariable = ts.isParameter(variable)
+      ? factories.has(variable.parent)
+      : ts.isVariableDeclaration(variable) || ts.isClassLike(variable);
+    if (isVariable && (scopeOf(variable) !== scopeOf(name) || (isStored(name) && !functionAround(name))))
+      reads.set(variable, name);
+  }
+  return reads;
+}
+
+/** The `/a/g` of `pattern.test(text)`. */
+function statefulPatternOf(syntax: Syntax, node: ts.Node): ts.Node | undefined {
+  const receiver = ts.isCallExpression(node) && /^(test|exec)$/.test(calleeOf(node)) && receiverOf(node);
+  const pattern = receiver ? syntax.resolve(receiver) : node;
+  return receiver && ts.isRegularExpressionLiteral(pattern) && /[gy]\w*$/.test(pattern.text)
+    ? pattern
+    : undefined;
+}
+
+/** Rejects a global that an action sets, and that a step reads. */
+function rejectSharedGlobal(code: SystemCode): void {
+  const nameOf = (node: ts.Node | undefined) =>
+    node &&
+    ts.isPropertyAccessExpression(node) &&
+    /^(globalThis|global|process\.env)$/.test(unwrapped(node.expression).getText())
+      ? node.name.text
+      : undefined;
+  const reads = new Map([...code.step, ...code.property].map((node) => [nameOf(node), node]));
+  for (const node of code.effect) {
+    const name = nameOf(changedBy(node));
+    if (name !== undefined && reads.has(name)) throw changedOutside(reads.get(name) as ts.Node, node);
   }
 }
 
@@ -191,9 +259,18 @@ function rejectCompared(flow: DataFlow, source: ts.Node): void {
       (way) => (way.flow & Flow.Computed) !== 0 || (kind !== 'truthiness' && way.flow === 0 && !isPresence),
     );
   });
-  if (decision === undefined) return;
+  // The stand-in for a number or a string is an object.
+  const use =
+    decision ??
+    flow.accesses.find(
+      ({ name, terms, node }) =>
+        name === 'typeof' &&
+        ts.isTypeOfExpression(node) &&
+        DataFlow.meet(reached, terms).some((way) => way.flow === 0),
+    );
+  if (use === undefined) return;
   throw new SystemMistake(
-    `${quote(decision.node)} depends on ${quote(source)}, which differs from run to run.`,
+    `${quote(use.node)} depends on ${quote(source)}, which differs from run to run.`,
     passAsEventField,
   );
 }

@@ -110,7 +110,8 @@ export class SystemAnalysis {
   }
 
   get #equalities(): readonly Decision[] {
-    return this.#flow.decisions.filter((decision) => decision.kind === 'equality' && isRelation(decision));
+    const { decisions, keys } = this.#flow;
+    return [...decisions, ...keys].filter((decision) => decision.kind === 'equality' && isRelation(decision));
   }
 
   #isObject(terms: readonly Term[]): boolean {

@@ -11,6 +11,9 @@ interface Throw {
   readonly names: readonly string[];
 }
 
+const callsAtOnce = /^(forEach|map|flatMap|filter|reduce|find|some|every)$/;
+const settlesPromise = /^(Promise|then|catch|setTimeout)$/;
+
 /**
  * `written` also has the functions that no step reaches, and those that `provide()` has replaced, so only what
  * occurs in the `skipped` ones counts.
@@ -24,19 +27,32 @@ export function failuresIn(
   function throwsIn(node: ts.Node, callers: readonly ts.Node[]): readonly Throw[] {
     if (ts.isThrowStatement(node)) return [{ node, names: ['throw'] }];
     if (callsActor(node, 'stop')) return [{ node, names: ['stop'] }];
-    if (isFunction(node) && !/^(forEach|map|flatMap|filter|reduce)$/.test(calleeOf(node.parent))) return [];
+    if (isAwaited && /^rej(ect)?$/.test(calleeOf(node)))
+      return [{ node, names: [calleeOf(node), 'Promise'] }];
+    const caller = isFunction(node) ? calleeOf(node.parent) : null;
+    if (caller !== null && !(callsAtOnce.test(caller) || (isAwaited && settlesPromise.test(caller))))
+      return [];
     const isCaught = (part: ts.Node) => ts.isTryStatement(node) && node.catchClause && part === node.tryBlock;
     const inner = childrenOf(node).flatMap((part) => (isCaught(part) ? [] : throwsIn(part, callers)));
-    return ts.isCallExpression(node) ? [...inner, ...throwsOfCall(node, callers)] : inner;
+    return ts.isCallExpression(node) || ts.isNewExpression(node)
+      ? [...inner, ...throwsOfCall(node, callers)]
+      : inner;
   }
-  function throwsOfCall(call: ts.CallExpression, callers: readonly ts.Node[]): readonly Throw[] {
-    const called = syntax.resolve(call.expression);
+  function throwsOfCall(
+    call: ts.CallExpression | ts.NewExpression,
+    callers: readonly ts.Node[],
+  ): readonly Throw[] {
+    const named = syntax.resolve(call.expression);
+    const called = (ts.isClassLike(named) && named.members.find(ts.isConstructorDeclaration)) || named;
     // A bundler may replace the name of an import with that of its declaration.
-    const declared = ts.getNameOfDeclaration(called as ts.Declaration)?.getText() ?? 'default';
+    const declared = ts.getNameOfDeclaration(named as ts.Declaration)?.getText() ?? 'default';
     if (isFunction(called) && isInProject(called))
       return throwsOf(called, callers).map(({ node }) => ({ node, names: [calleeOf(call), declared] }));
-    const isAssertion = /^(assert|invariant)(\.\w+)?$/.test(call.expression.getText());
-    return isAssertion ? [{ node: call, names: [calleeOf(call), 'default'] }] : [];
+    const isAssertion = [call.expression.getText(), syntax.packageOf(call) ?? ''].some((name) =>
+      /^(node:|tiny-)?(assert|invariant)([./]\w+)?$/.test(name),
+    );
+    const isParser = /^JSON\.parse\((?!JSON\.stringify)/.test(call.getText());
+    return isAssertion || isParser ? [{ node: call, names: [calleeOf(call), 'default'] }] : [];
   }
   /** An asynchronous function rejects instead, which the actor notices only if it awaits the result. */
   function throwsOf(code: ts.Node, callers: readonly ts.Node[]): readonly Throw[] {

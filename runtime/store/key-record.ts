@@ -3,7 +3,7 @@
  * values, and with an object per key that takes three times as long.
  */
 import type { ByteString } from './byte-string.ts';
-import { KeyTable } from './key-table.ts';
+import { KeyIndex } from './key-index.ts';
 import type { StoredValue, ValueLocation } from './value-arena.ts';
 
 /** Blocks are small, because a host has a store for each of its groups. */
@@ -46,7 +46,7 @@ class Block {
 }
 
 export class KeyRecords {
-  readonly #rows = new KeyTable<number>();
+  readonly #rows = new KeyIndex((row) => this.#blocks[Math.floor(row / BLOCK_ROWS)]?.keys[row % BLOCK_ROWS]);
   /** A block is undefined while all its rows are free. */
   readonly #blocks: (Block | undefined)[] = [];
   /** The indexes of all blocks that have a free row. */
@@ -54,7 +54,7 @@ export class KeyRecords {
 
   get(key: ByteString): KeyRecord | undefined {
     const row = this.#rows.get(key);
-    return row === undefined ? undefined : this.at(row);
+    return row < 0 ? undefined : this.at(row);
   }
 
   /** The record in a row, which is empty or undefined if the row is free. */
@@ -75,7 +75,7 @@ export class KeyRecords {
     block.used += 1;
     if (block.used === BLOCK_ROWS) this.#withRoom.pop();
     const row = index * BLOCK_ROWS + at;
-    this.#rows.set(key, row);
+    this.#rows.add(key, row);
     return new KeyRecord(block, row);
   }
 

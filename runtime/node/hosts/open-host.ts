@@ -12,6 +12,7 @@ import { type TypesOf, validateOptions } from '../../raft/option-checks.ts';
 import { MAX_TIMER_MS } from '../../raft/option-ranges.ts';
 import { definedOptions } from '../../raft/passed-options.ts';
 import { sealedEntryCodec } from '../../raft/storage/entry-codec.ts';
+import { seedKeyIndexes } from '../../store/key-index.ts';
 import { HostRemovedError } from '../../tables/host-record.ts';
 import { HostTables } from '../../tables/host-tables.ts';
 import { followDirectoryMembers } from '../../tables/shared-members.ts';
@@ -239,6 +240,7 @@ interface HostDisk {
  */
 async function start(host: RaftHost, disk: HostDisk, onConnected: () => Promise<void>): Promise<void> {
   const { dataDir, log, register, clusterVersion, versions } = disk;
+  seedKeyIndexes(Math.random);
   try {
     await log.open();
     settleIdentity(dataDir, { id: host.id, initialVoters: [] });

@@ -23,9 +23,10 @@ import { putAt, VisibleVersions, versionAt } from './version-reading.ts';
 export const KEY_BYTES = 60;
 /** Approximate memory of a version without its value. */
 const VERSION_BYTES = 120;
+const NO_VALUE = new Uint8Array(0);
 
 /** The subset of the store that single-key reads need. */
-export type ReadableStore = Pick<KeyValueStore, 'revision' | 'latest' | 'pair' | 'valueOf'>;
+export type ReadableStore = Pick<KeyValueStore, 'revision' | 'latest' | 'pair' | 'valueOf' | 'borrow'>;
 
 export class KeyValueStore {
   /** The leases. The store itself attaches and detaches keys as they are put and deleted. */
@@ -110,7 +111,7 @@ export class KeyValueStore {
   /** The key must exist if the request keeps its value or its lease. The lease must exist. */
   put(request: PutRequest): PutResult {
     const { key, ignoreValue, ignoreLease } = request;
-    const before = this.latest(key);
+    const before = request.prevKv || ignoreValue ? this.latest(key) : undefined;
     const prevKv = request.prevKv && before !== undefined ? this.pair(key, before) : undefined;
     const value = ignoreValue && before !== undefined ? this.#arena.valueOf(before) : request.value;
 
@@ -167,13 +168,16 @@ export class KeyValueStore {
   }
 
   /** The first `limit` pairs of a range, at the current revision. */
-  pairs(range: KeyRange, limit?: number): KeyValue[] {
-    return this.liveKeys(range, limit).map((key) => this.pair(key, this.#records.get(key) as KeyRecord));
+  pairs(range: KeyRange, limit?: number, hasValues = true): KeyValue[] {
+    return this.liveKeys(range, limit).map((key) =>
+      this.pair(key, this.#records.get(key) as KeyRecord, hasValues),
+    );
   }
 
-  pair(key: ByteString, version: KeyVersion): KeyValue {
+  pair(key: ByteString, version: KeyVersion, hasValue = true): KeyValue {
     const { createRevision, modRevision, version: count, lease } = version;
-    return { key, createRevision, modRevision, version: count, lease, value: this.#arena.valueOf(version) };
+    const value = hasValue ? this.#arena.valueOf(version) : NO_VALUE;
+    return { key, createRevision, modRevision, version: count, lease, value };
   }
 
   /**
@@ -319,6 +323,11 @@ export class KeyValueStore {
 
   valueOf(version: KeyVersion): Uint8Array {
     return this.#arena.valueOf(version);
+  }
+
+  /** Like {@link valueOf}, for a value that is copied at once. Its memory can then be reused later. */
+  borrow(version: KeyVersion): Uint8Array {
+    return this.#arena.borrow(version);
   }
 
   #writeRevision(): number {

@@ -44,7 +44,7 @@ export class OlderValueWriter {
     const version = this.#values.older.read(row);
     if (version === undefined || version.length === 0 || version.chunk instanceof DiskValues) return false;
     this.#reserve(version.length);
-    this.#values.arena.copy(version, this.#bytes, this.#used);
+    this.#bytes.set(this.#values.arena.borrow(version), this.#used);
     this.#rows.push(row);
     this.#offsets.push(this.#used);
     this.#used += version.length;

@@ -15,7 +15,7 @@ export function readRange(store: KeyValueStore, request: RangeRequest): KvResult
 
   const count = store.count(request);
   if (request.countOnly) return { kind: 'range', revision, kvs: [], more: false, count };
-  const found = store.pairs(request, fetchLimit(request));
+  const found = store.pairs(request, fetchLimit(request), needsValues(request));
   return { kind: 'range', revision, count, ...arrangeRange(request, found) };
 }
 
@@ -27,11 +27,15 @@ function readPast(store: KeyValueStore, request: RangeRequest, at: number): KvRe
   for (const key of keysWithVersions(store, request)) {
     const version = store.versionAt(key, at);
     if (version === undefined) continue;
-    if (count < limit) found.push(store.pair(key, version));
+    if (count < limit) found.push(store.pair(key, version, needsValues(request)));
     count += 1;
   }
   if (request.countOnly) return { kind: 'range', revision, kvs: [], more: false, count };
   return { kind: 'range', revision, count, ...arrangeRange(request, found) };
+}
+
+function needsValues({ keysOnly, sortTarget }: RangeRequest): boolean {
+  return !keysOnly || sortTarget === 'value';
 }
 
 function keysWithVersions(store: KeyValueStore, { key, rangeEnd }: KeyRange): readonly ByteString[] {

@@ -20,6 +20,7 @@ const RECORDS_AT_A_TIME = 128;
  */
 const RECORDS_PER_CHUNK = 2048;
 const LEASES_AT_A_TIME = 512;
+const MAX_BORROWED_BYTES = 8 * 1024;
 const NOTHING = new Uint8Array(0);
 
 export interface SnapshotOptions {
@@ -204,17 +205,22 @@ function* writeRecord(state: SnapshotState, record: KeyRecord): Generator<void, 
       sections.byte(ITEM.key);
       sections.key(record.key);
     }
-    const value = version.version === 0 ? NOTHING : store.valueOf(version);
-    writeHead(sections, version, value);
-    for (let done = 0; done < value.length || sections.isFull; done += sections.writeSlice(value, done)) {
-      while (sections.isFull) yield;
-    }
+    writeHead(sections, version);
+    // A short value is copied before the next `yield`, so its memory need not be kept for the snapshot.
+    if (version.length <= MAX_BORROWED_BYTES) sections.bytes(store.borrow(version));
+    else yield* writeInSlices(sections, store.valueOf(version));
+    while (sections.isFull) yield;
     count += 1;
   }
 }
 
+function* writeInSlices(sections: SectionWriter, value: Uint8Array): Generator<void, void> {
+  for (let done = 0; done < value.length; done += sections.writeSlice(value, done))
+    while (sections.isFull) yield;
+}
+
 /** Writes a version without its value, which may be longer than a section. */
-function writeHead(sections: SectionWriter, version: KeyVersion, value: Uint8Array): void {
+function writeHead(sections: SectionWriter, version: KeyVersion): void {
   if (version.version === 0) {
     sections.byte(ITEM.deletion);
     sections.integer(version.modRevision);
@@ -225,5 +231,5 @@ function writeHead(sections: SectionWriter, version: KeyVersion, value: Uint8Arr
   sections.integer(version.modRevision);
   sections.integer(version.createRevision);
   sections.integer(version.version);
-  sections.count(value.length);
+  sections.count(version.length);
 }

@@ -16,7 +16,12 @@ const EVACUATION_BATCH = 4;
  * How many dropped chunks to keep for reuse. Allocating is costly, because V8 starts a full garbage
  * collection after every 64 MiB of new buffers.
  */
-const MAX_SPARES = 128;
+const MAX_SPARES = 512;
+/**
+ * The buffers of dropped chunks that no view refers to. All stores share them, because after a split one
+ * shard shrinks while the others grow.
+ */
+const spares: Uint8Array[] = [];
 /** Defragmentation skips chunks whose live fraction is at least this. */
 const NEARLY_FULL = 7 / 8;
 const NOTHING = new Uint8Array(0);
@@ -64,8 +69,6 @@ export class ValueArena {
   #current: Chunk | undefined;
   /** The chunks with live values. */
   readonly #chunks = new Set<Chunk>();
-  /** The buffers of dropped chunks that no view refers to. New chunks reuse them. */
-  readonly #spares: Uint8Array[] = [];
   /** The queue of chunks to evacuate. */
   #sparse: Chunk[] = [];
   /**
@@ -141,19 +144,19 @@ export class ValueArena {
   /**
    * Returns a view of a value. The view never changes, because its chunk is no longer recycled.
    */
-  valueOf({ chunk, offset, length }: StoredValue): Uint8Array {
+  valueOf(value: StoredValue): Uint8Array {
+    const { chunk } = value;
+    if (chunk !== undefined && !(chunk instanceof DiskValues)) chunk.isRead = true;
+    return this.borrow(value);
+  }
+
+  /** Returns a view of a value that must be copied at once: the next change to any store may overwrite it. */
+  borrow({ chunk, offset, length }: StoredValue): Uint8Array {
     if (chunk === undefined) return NOTHING;
     if (chunk instanceof DiskValues) return chunk.read(offset, length);
     if (chunk.bytes === NOTHING)
       throw new BrokenInvariantError('Cannot read a value: its version was freed.');
-    chunk.isRead = true;
     return chunk.bytes.subarray(offset, offset + length);
-  }
-
-  /** Copies a value that is in memory to `target`. */
-  copy({ chunk, offset, length }: StoredValue, target: Uint8Array, start: number): void {
-    if (chunk !== undefined && !(chunk instanceof DiskValues))
-      target.set(chunk.bytes.subarray(offset, offset + length), start);
   }
 
   /** True if some chunks are still to be evacuated. */
@@ -220,8 +223,8 @@ export class ValueArena {
   #drop(chunk: Chunk): void {
     this.#heldBytes -= chunk.bytes.length;
     this.#chunks.delete(chunk);
-    if (chunk.isRead || chunk.bytes.length !== CHUNK_BYTES || this.#spares.length === MAX_SPARES) return;
-    this.#spares.push(chunk.bytes);
+    if (chunk.isRead || chunk.bytes.length !== CHUNK_BYTES || spares.length === MAX_SPARES) return;
+    spares.push(chunk.bytes);
     chunk.bytes = NOTHING;
   }
 
@@ -262,7 +265,7 @@ export class ValueArena {
 
   #newChunk(bytes: number): Chunk {
     this.#heldBytes += bytes;
-    const memory = (bytes === CHUNK_BYTES ? this.#spares.pop() : undefined) ?? new Uint8Array(bytes);
+    const memory = (bytes === CHUNK_BYTES ? spares.pop() : undefined) ?? new Uint8Array(bytes);
     const chunk = { bytes: memory, used: 0, live: 0, owners: [], evacuated: undefined, isRead: false };
     this.#chunks.add(chunk);
     return chunk;

@@ -40,10 +40,7 @@ export class VisibleVersions {
     this.#readView = readView;
   }
 
-  /**
-   * Returns undefined after the last version. A version is valid until the store changes; its value stays
-   * valid.
-   */
+  /** Returns undefined after the last version. A version is valid until the store changes. */
   next(): KeyVersion | undefined {
     if (this.#isAtEnd) return undefined;
     const version = this.#row === undefined ? this.#first() : this.#after(this.#row);

@@ -211,6 +211,28 @@ describe('a snapshot', () => {
     expect(Math.max(...full)).toBe(CONTENT_BYTES + 20);
   });
 
+  it('keeps a value that moves while it is written, although another store reuses its memory', () => {
+    const [own, other] = [new Laggard(), new Laggard()];
+    const names = Array.from({ length: 300 }, (_, at) => `k${at}`);
+    for (const name of names) {
+      ask(own.machine, put(name, `${name} `.repeat(200)));
+      // The gaps are small, so that only the defragmentation below moves the values.
+      ask(own.machine, put(`${name}/gap`, ' '.repeat(300)));
+    }
+    for (const name of names) ask(own.machine, del(`${name}/gap`));
+    ask(own.machine, compact(1 + 3 * names.length));
+    own.rest();
+    const expected = wholeOf(own.machine.snapshot());
+    const source = own.machine.snapshot();
+
+    const first = source.next() as Uint8Array;
+    ask(own.machine, { kind: 'defragment' });
+    own.rest();
+    for (const name of names) ask(other.machine, put(name, 'x'.repeat(4000)));
+
+    expectSameBytes(Buffer.concat([first, wholeOf(source)]), expected);
+  });
+
   it('ends with the last key of its state, however many are added later', () => {
     const { machine } = laggardAfter([put('a'), put('c'), del('c')]);
     const source = machine.snapshot();

@@ -63,6 +63,18 @@ it('a value that was read never changes, although the memory of others is used a
   expect(arena.heldBytes).toBeLessThanOrEqual(2 * 32 * 1024);
 });
 
+it('the memory of a value that was only borrowed is reused, also by another store', () => {
+  const [one, other] = [emptyArena(), emptyArena()];
+  const [owner, otherOwner] = [one.anOwner(), other.anOwner()];
+  one.arena.assign(owner, new Uint8Array(1000));
+  const { buffer } = one.arena.borrow(owner);
+
+  for (let step = 0; step < 40; step += 1) one.arena.assign(owner, new Uint8Array(1000));
+  other.arena.assign(otherOwner, new Uint8Array(1000));
+
+  expect(other.arena.borrow(otherOwner).buffer).toBe(buffer);
+});
+
 it('a key that never changes does not keep the memory of other keys', () => {
   const { arena, anOwner } = emptyArena();
   const hot = anOwner();

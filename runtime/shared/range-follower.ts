@@ -15,10 +15,19 @@ import { WorkMeter } from '../store/work-meter.ts';
 
 const PAIRS_PER_PAGE = 500;
 
+/** Returns the local value of a key, or undefined if the key has changed since `revision`. */
+export type ReadValue = (key: ByteString, revision: number) => Uint8Array | undefined;
+
 export interface RangeReader {
-  /** A full listing starts. Called again if changes were compacted before they could be delivered. */
-  begin(): void;
-  pairs(pairs: readonly KeyValue[]): void;
+  /**
+   * A full listing starts. Called again if changes were compacted before they could be delivered. Only a
+   * source with a local replica passes `readValue`.
+   */
+  begin(readValue?: ReadValue): void;
+  /** True if the reader would discard the values of the next page, and get them from `readValue` later. */
+  readonly readsValuesLater?: boolean;
+  /** `keysOnly` is set only if `readsValuesLater` was. */
+  pairs(pairs: readonly KeyValue[], keysOnly?: boolean): void;
   /** The listing is complete. */
   end(): void;
   changes(events: readonly KeyEvent[]): void;
@@ -64,14 +73,13 @@ export class RangeFollower {
     return this.#watcher?.isWaiting === true && through >= revision;
   }
 
-  /** The local value of a key, or undefined if the key has changed since `revision`. */
-  valueAt(key: ByteString, revision: number): Uint8Array | undefined {
+  #valueAt(key: ByteString, revision: number): Uint8Array | undefined {
     const { localStore } = this.#dependencies;
     const { readable } = localStore;
     // A migration reads every row here, so avoid the cost of a query unless a command is partly applied.
     if (readable !== undefined) {
       const latest = readable.latest(key);
-      return latest?.modRevision === revision ? readable.valueOf(latest).slice() : undefined;
+      return latest?.modRevision === revision ? readable.borrow(latest).slice() : undefined;
     }
     const response = decodeResult(localStore.query(encodeRequest(readRange(onlyKey(key)))));
     const pair = response?.kind === 'range' ? response.kvs[0] : undefined;
@@ -94,7 +102,7 @@ export class RangeFollower {
     const { range, reader } = this.#dependencies;
     this.#watcher?.close();
     this.#watcher = null;
-    reader.begin();
+    reader.begin((key, revision) => this.#valueAt(key, revision));
     this.#readPairs(range.key, 0);
   }
 
@@ -104,12 +112,13 @@ export class RangeFollower {
    */
   #readPairs(key: ByteString, revision: number): void {
     const { localStore, range, reader } = this.#dependencies;
-    const request = readRange({ ...range, key }, { revision, limit: PAIRS_PER_PAGE });
+    const keysOnly = reader.readsValuesLater === true;
+    const request = readRange({ ...range, key }, { revision, limit: PAIRS_PER_PAGE, keysOnly });
     const response = decodeResult(localStore.query(encodePage(request, DEFAULT_PAGE_BYTES)));
     // The revision was compacted, or a snapshot has replaced the store.
     if (response?.kind !== 'range') return this.#later(() => this.#begin());
     const at = revision === 0 ? response.revision : revision;
-    reader.pairs(response.kvs);
+    reader.pairs(response.kvs, keysOnly);
     const last = response.kvs.at(-1);
     if (response.more && last !== undefined)
       return this.#later(() => this.#readPairs(`${last.key}\0` as ByteString, at));

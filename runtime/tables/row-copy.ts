@@ -44,7 +44,7 @@ export class RowCopy {
   readonly #shards: MigratingShards;
   readonly #isOurs: Comparison;
   /** Reads the values of a large range only when it is their turn, or the host would hold them twice. */
-  readonly #changes: MapChanges = new MapChanges((key, revision) => this.#follower.valueAt(key, revision));
+  readonly #changes = new MapChanges();
   readonly #follower: RangeFollower;
   #isClosed = false;
 

@@ -115,6 +115,17 @@ describe('a client', () => {
     expect(cluster.port('n1').status.disconnects.protocol).toBe(0);
   });
 
+  it('watches a map that is larger than the queue of its reader', async () => {
+    const cluster = await ClientCluster.open();
+    const notes = openMap<string>(cluster.connect(), 'notes');
+    const keys = [...'abcdef'];
+    for (const key of keys) await cluster.until(notes.set(key, key.repeat(2 ** 20)));
+
+    const watch = notes.watch();
+
+    for (const key of keys) expect((await cluster.until(watch.next())).value?.value?.at(-1)).toBe(key);
+  });
+
   it('ends its watches, closes its session and disconnects when it is closed', async () => {
     const cluster = await ClientCluster.open();
     const client = cluster.connect();

@@ -21,6 +21,20 @@ it('the majority side of a partition elects the leader, and the other side catch
   expect(await openMap(old, 'prices').get('pear')).toBe(2);
 });
 
+it('a watch yields all entries of a map that is larger than the queue of its reader', async () => {
+  const notes = openMap<string>(await start(), 'notes');
+  const keys = [...'abcdef'];
+  for (const key of keys) await notes.set(key, key.repeat(2 ** 20));
+  const watch = notes.watch();
+  await watch.next();
+
+  await notes.set('z', 'last');
+
+  const rest: string[] = [];
+  while (rest.at(-1) !== 'z') rest.push((await watch.next()).value?.key ?? 'z');
+  expect(rest).toEqual([...'bcdefz']);
+});
+
 it('without a majority there is no leader, and a restart brings back the data', async () => {
   let starts = 0;
   const stateMachine = () => {

@@ -21,7 +21,8 @@ const eventOf = (kind: 'put' | 'delete', key: string, modRevision: number, value
 
 it('buffers only a few values for a stalled reader, and none for keys created and then deleted', () => {
   let readCount = 0;
-  const changes = new MapChanges(() => {
+  const changes = new MapChanges();
+  changes.begin(() => {
     readCount += 1;
     return large;
   });
@@ -48,7 +49,8 @@ it('gives a slow reader the latest state, and never an older value than before',
       const pending: ReturnType<typeof eventOf>[] = [];
       // The length of a value identifies its revision.
       const valueAt = (revision: number) => padding.subarray(revision);
-      const changes = new MapChanges((key, at) => (store.get(key) === at ? valueAt(at) : undefined));
+      const changes = new MapChanges();
+      changes.begin((key, at) => (store.get(key) === at ? valueAt(at) : undefined));
       const take = () => {
         const change = changes.take();
         if (change?.value === null) seen.delete(change.key);

@@ -40,7 +40,7 @@ export class RangeWatches {
   }
 
   #open(store: SharedStore, { id, range }: FollowedRange): Watch {
-    const changes = new MapChanges((key, revision): Uint8Array | undefined => source.valueAt(key, revision));
+    const changes = new MapChanges();
     const source = store.follow(range, changes);
     const end = () => {
       source.close();

@@ -3,16 +3,13 @@
 import type { ByteString } from '../../store/byte-string.ts';
 import type { KeyValue } from '../../store/results.ts';
 import type { KeyEvent } from '../../store/watch/change-reader.ts';
-import type { RangeReader } from '../range-follower.ts';
+import type { RangeReader, ReadValue } from '../range-follower.ts';
 
 export interface UnreadChange {
   readonly key: ByteString;
   /** Null if the key was deleted. */
   readonly value: Uint8Array | null;
 }
-
-/** Returns the local value of a key, or undefined if the key has changed since `revision`. */
-type ReadValue = (key: ByteString, revision: number) => Uint8Array | undefined;
 
 interface Unread {
   readonly key: ByteString;
@@ -30,7 +27,8 @@ const CHANGE_OVERHEAD_BYTES = 128;
 const sizeOf = ({ key, value }: Unread) => CHANGE_OVERHEAD_BYTES + key.length + (value?.length ?? 0);
 
 export class MapChanges implements RangeReader, AsyncIterable<UnreadChange> {
-  readonly #readValue: ReadValue | undefined;
+  /** Without it all values are buffered, so the source must be bounded or wait for `room()`. */
+  #readValue: ReadValue | undefined;
   readonly #unread = new Map<ByteString, Unread>();
   #unreadBytes = 0;
   /** The revision of each key that the reader has seen, or will see. */
@@ -45,19 +43,19 @@ export class MapChanges implements RangeReader, AsyncIterable<UnreadChange> {
   #wake: () => void = () => {};
   #onRoom: () => void = () => {};
 
-  /** Without `readValue` all values are buffered, so the source must be bounded or wait for `room()`. */
-  constructor(readValue?: ReadValue) {
+  begin(readValue?: ReadValue): void {
     this.#readValue = readValue;
-  }
-
-  begin(): void {
     this.#missing = new Set(this.#revisions.keys());
   }
 
-  pairs(pairs: readonly KeyValue[]): void {
+  get readsValuesLater(): boolean {
+    return this.#isFull && this.#readValue !== undefined;
+  }
+
+  pairs(pairs: readonly KeyValue[], keysOnly = false): void {
     for (const pair of pairs) {
       this.#missing.delete(pair.key);
-      if (this.#revisions.get(pair.key) !== pair.modRevision) this.#put(pair);
+      if (this.#revisions.get(pair.key) !== pair.modRevision) this.#put(pair, keysOnly);
     }
     this.#wake();
   }
@@ -130,10 +128,10 @@ export class MapChanges implements RangeReader, AsyncIterable<UnreadChange> {
     return this.#unreadBytes > MAX_UNREAD_BYTES;
   }
 
-  #put({ key, value, modRevision }: KeyValue): void {
+  #put({ key, value, modRevision }: KeyValue, lacksValue = false): void {
     const isNew = this.#unread.get(key)?.isNew ?? !this.#revisions.has(key);
     this.#revisions.set(key, modRevision);
-    const isReadLater = this.#isFull && this.#readValue !== undefined;
+    const isReadLater = lacksValue || this.readsValuesLater;
     // Copy the value, because the store may reuse its buffer.
     this.#report({ key, value: isReadLater ? undefined : value.slice(), isNew });
   }

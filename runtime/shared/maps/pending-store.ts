@@ -15,7 +15,6 @@ export function pendingStore(opened: () => Promise<MapStore>): MapStore {
       };
       opened().then(begin, () => reader.stopped?.());
       return {
-        valueAt: (key, revision) => follower?.valueAt?.(key, revision),
         close() {
           isClosed = true;
           follower?.close();

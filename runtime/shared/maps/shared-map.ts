@@ -7,7 +7,7 @@ import { deletion, ifAbsent, ifEqual, onlyKey, put, range } from '../../store/bu
 import type { ByteString } from '../../store/byte-string.ts';
 import type { KeyRange } from '../../store/requests.ts';
 import type { KvResult } from '../../store/results.ts';
-import type { RangeFollower, RangeReader } from '../range-follower.ts';
+import type { RangeReader } from '../range-follower.ts';
 import { type SharedStore, throwIfRejected } from '../shared-store.ts';
 import {
   checkName,
@@ -24,7 +24,7 @@ import { decode, encode } from './map-values.ts';
 
 /** The subset of SharedStore that maps use. A node in a worker thread provides it, too. */
 export interface MapStore extends Pick<SharedStore, 'read' | 'change'>, Partial<Pick<SharedStore, 'mapsOf'>> {
-  follow(range: KeyRange, reader: RangeReader): { close(): void; valueAt?: RangeFollower['valueAt'] };
+  follow(range: KeyRange, reader: RangeReader): { close(): void };
 }
 
 /** The subset of a node that maps use. */
@@ -146,7 +146,7 @@ export class SharedMap<Value> {
     validateOptions('watch', options, watchOptions);
     const { signal } = options;
     validateSignal('watch', signal);
-    const changes = new MapChanges((key, revision) => follower.valueAt?.(key, revision));
+    const changes = new MapChanges();
     const follower = this.#store.follow(keysWith(this.#prefix), changes);
     // After an abort the caller may never resume the generator, in which case `finally` would not run.
     const end = () => {

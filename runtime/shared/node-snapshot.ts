@@ -82,10 +82,8 @@ export class NodeSnapshotSource implements SnapshotSource {
     if (chunk === null) this.#state = 'machine';
     // The store's time slice ended without output. Write no length prefix: 0 would mark the end of the store.
     else if (chunk.length === 0) return chunk;
-    const framed = new Uint8Array(LENGTH_BYTES + (chunk?.length ?? 0));
-    new DataView(framed.buffer).setUint32(0, chunk?.length ?? 0, true);
-    if (chunk !== null) framed.set(chunk, LENGTH_BYTES);
-    return framed;
+    else this.#ready.push(chunk);
+    return encodeIntegers(chunk?.length ?? 0);
   }
 }
 

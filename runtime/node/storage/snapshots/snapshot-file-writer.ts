@@ -61,12 +61,14 @@ export class SnapshotFileWriter implements SnapshotWriter {
   #temporary: string | null;
   #state: 'idle' | 'busy' | 'committing' | 'ended' = 'idle';
   #discarded = false;
-  /** The current block, with room for its checksum. */
-  #block = Buffer.allocUnsafe(BLOCK_BYTES + CHECKSUM_BYTES);
+  /**
+   * The full blocks that are not written yet, and then the current one. It is reused, because a buffer per
+   * block would trigger a full garbage collection every 64 MiB.
+   */
+  #buffer = Buffer.allocUnsafe(BLOCK_BYTES + CHECKSUM_BYTES);
   #blockUsed = 0;
   #blockCount = 0;
-  /** Full blocks that are not written yet. */
-  #buffered: Buffer[] = [];
+  /** The offset of the current block in `#buffer`. */
   #bufferedBytes = 0;
   #position: number;
   #syncedUpTo = 0;
@@ -91,7 +93,8 @@ export class SnapshotFileWriter implements SnapshotWriter {
     this.#assertIdle();
     for (let from = 0; from < chunk.length; ) {
       const slice = chunk.subarray(from, from + BLOCK_BYTES - this.#blockUsed);
-      this.#block.set(slice, this.#blockUsed);
+      this.#reserveBlock();
+      this.#buffer.set(slice, this.#bufferedBytes + this.#blockUsed);
       this.#blockUsed += slice.length;
       from += slice.length;
       if (this.#blockUsed === BLOCK_BYTES) this.#sealBlock();
@@ -171,25 +174,27 @@ export class SnapshotFileWriter implements SnapshotWriter {
     );
   }
 
+  #reserveBlock(): void {
+    if (this.#bufferedBytes + BLOCK_BYTES + CHECKSUM_BYTES > this.#buffer.length)
+      this.#buffer = Buffer.concat([this.#buffer], 2 * this.#buffer.length);
+  }
+
   #sealBlock(): void {
-    const data = this.#block.subarray(0, this.#blockUsed);
-    this.#block.writeUInt32LE(blockChecksum(this.#metadata, this.#blockCount, data), this.#blockUsed);
-    this.#buffered.push(this.#block.subarray(0, this.#blockUsed + CHECKSUM_BYTES));
-    this.#bufferedBytes += this.#blockUsed + CHECKSUM_BYTES;
+    const end = this.#bufferedBytes + this.#blockUsed;
+    const data = this.#buffer.subarray(this.#bufferedBytes, end);
+    this.#buffer.writeUInt32LE(blockChecksum(this.#metadata, this.#blockCount, data), end);
+    this.#bufferedBytes = end + CHECKSUM_BYTES;
     if (this.#blockUsed === BLOCK_BYTES) this.#blockCount += 1;
-    this.#block = Buffer.allocUnsafe(BLOCK_BYTES + CHECKSUM_BYTES);
     this.#blockUsed = 0;
   }
 
   async #writeBuffered(): Promise<void> {
     const { files } = this.#location;
-    const blocks = this.#buffered;
-    this.#buffered = [];
+    const [bytes, to] = [this.#buffer, this.#bufferedBytes];
+    await writeAll(files, { file: this.#file, bytes, from: 0, to, position: this.#position });
+    this.#position += to;
+    bytes.copyWithin(0, to, to + this.#blockUsed);
     this.#bufferedBytes = 0;
-    for (const bytes of blocks) {
-      await writeAll(files, { file: this.#file, bytes, from: 0, to: bytes.length, position: this.#position });
-      this.#position += bytes.length;
-    }
     if (this.#position - this.#syncedUpTo < SYNC_INTERVAL_BYTES) return;
     await files.flush(this.#file);
     this.#syncedUpTo = this.#position;
@@ -199,7 +204,7 @@ export class SnapshotFileWriter implements SnapshotWriter {
   #cleanUp(): void {
     const { files } = this.#location;
     this.#state = 'ended';
-    this.#buffered = [];
+    this.#buffer = Buffer.alloc(0);
     try {
       files.close(this.#file);
       if (this.#temporary !== null) files.remove(this.#temporary);

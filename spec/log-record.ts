@@ -9,8 +9,8 @@ import type { Configuration, EntryKind, LogEntry, LogIndex, Term } from './vocab
 export interface StoredEntries {
   /** The bytes, which must not be changed. */
   read(): Uint8Array;
-  /** The command of the entry that begins at `start`. */
-  commandAt(start: number): Uint8Array;
+  /** The command, of this size, of the entry that begins at `start`. */
+  commandAt(start: number, commandBytes: number): Uint8Array;
 }
 
 /** The size of the length and the checksum before an encoded entry. */
@@ -50,7 +50,7 @@ export class LogRecord implements LogEntry {
   static commandOf(record: LogRecord): Uint8Array {
     const source = record.#source;
     const start = record.#start;
-    if (!ArrayBuffer.isView(source)) return source.commandAt(start);
+    if (!ArrayBuffer.isView(source)) return source.commandAt(start, record.#commandBytes);
     if (start === -1) return source;
     const low = (source[start] as number) | ((source[start + 1] as number) << 8);
     const high = (source[start + 2] as number) | ((source[start + 3] as number) << 8);

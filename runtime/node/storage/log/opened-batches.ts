@@ -16,8 +16,8 @@ const WINDOW_BYTES = 320 * 1024;
 /** The cache has two generations of about this size. When the newer one is full, the older one is dropped. */
 const CACHE_GENERATION_BYTES = 1024 * 1024;
 
-/** The sizes that are tried for an entry that is read without the rest of its batch. */
-const ENTRY_WINDOWS = [16 * 1024, 128 * 1024];
+/** An upper bound for the encoding of a command entry, without its command. */
+const ENTRY_HEAD_BYTES = 64;
 
 /** A range of a segment that was read ahead. It begins with a batch. */
 interface Window {
@@ -50,6 +50,8 @@ export class OpenedBatches {
   readonly #isShared: boolean;
   /** Reused for the next window, because allocating would take longer than reading. */
   #memory = Buffer.alloc(0);
+  /** The segments that are open, by path. */
+  readonly #handles = new Map<string, number>();
 
   /** `isShared`: the entries of a batch belong to different groups, which read them at different times. */
   constructor(files: FileSystem, codec: EntryCodec, isShared: boolean) {
@@ -74,13 +76,14 @@ export class OpenedBatches {
   }
 
   /** Returns the command of the entry that begins at `start` in the batch. Throws as `read` does. */
-  commandAt(location: BatchLocation, start: number): Uint8Array {
+  commandAt(location: BatchLocation, start: number, commandBytes: number): Uint8Array {
     const { sequence } = location;
     const last = this.#lastCommand?.sequence === sequence ? this.#lastCommand : null;
     if (last?.start === start) return last.command;
     const isInSequence = start === (last?.next ?? HEADER_BYTES);
     const isCached = this.#cache.has(sequence) || this.#previousCache.has(sequence);
-    const alone = this.#isShared && !isInSequence && !isCached ? this.#readAlone(location, start) : null;
+    const isAlone = this.#isShared && !isInSequence && !isCached;
+    const alone = isAlone ? this.#readAlone(location, start, commandBytes) : null;
     const { entry, next } = alone ?? this.#readWithBatch(location, start);
     this.#lastCommand = { sequence, start, next, command: entry.command };
     return entry.command;
@@ -94,33 +97,46 @@ export class OpenedBatches {
 
   /**
    * Reads one entry, which its own checksum protects. Otherwise every group that replays its log would read
-   * and verify the batches of all groups. Returns null if the entry is large or anything is wrong: reading
-   * the whole batch then finds the entry, or reports the error.
+   * and verify the batches of all groups. Returns null if anything is wrong: reading the whole batch then
+   * finds the entry, or reports the error.
    */
-  #readAlone({ path, offset, sequence }: BatchLocation, start: number): OpenedEntry | null {
-    let file: number | undefined;
+  #readAlone(location: BatchLocation, start: number, commandBytes: number): OpenedEntry | null {
     const read = (from: number, to: number) => {
-      file ??= this.#files.open(path, 'existing');
       const bytes = Buffer.allocUnsafe(to - from);
-      return bytes.subarray(0, readFullySync(this.#files, file, bytes, offset + from));
+      const file = this.#handleOf(location.path);
+      return bytes.subarray(0, readFullySync(this.#files, file, bytes, location.offset + from));
     };
     try {
       const header = readBatchHeader(read(0, HEADER_BYTES), 0);
-      if (header?.sequence !== sequence) return null;
+      if (header?.sequence !== location.sequence) return null;
       const { payloadEnd, contentBytes } = header;
-      const displaced = read(payloadEnd, contentBytes);
-      for (const windowBytes of ENTRY_WINDOWS) {
-        const part = read(start, Math.min(payloadEnd, start + windowBytes));
-        restorePart(part, start, displaced, payloadEnd);
-        const opened = this.#codec.open(part, 0, part.length);
-        if (!('refusal' in opened)) return { entry: opened.entry, next: start + opened.next };
-      }
-      return null;
+      const part = read(start, Math.min(payloadEnd, start + ENTRY_HEAD_BYTES + commandBytes));
+      restorePart(part, start, read(payloadEnd, contentBytes), payloadEnd);
+      const opened = this.#codec.open(part, 0, part.length);
+      return 'refusal' in opened ? null : { entry: opened.entry, next: start + opened.next };
     } catch {
       return null;
-    } finally {
-      if (file !== undefined) this.#files.close(file);
     }
+  }
+
+  /**
+   * A segment stays open until the next microtask. Opening it for each entry would take longer than the
+   * reads, and a longer life would need an owner that closes it.
+   */
+  #handleOf(path: string): number {
+    const known = this.#handles.get(path);
+    if (known !== undefined) return known;
+    const file = this.#files.open(path, 'existing');
+    this.#handles.set(path, file);
+    queueMicrotask(() => {
+      this.#handles.delete(path);
+      try {
+        this.#files.close(file);
+      } catch {
+        // Nothing was written through it, so nothing is lost.
+      }
+    });
+    return file;
   }
 
   #addToCache(sequence: number, batch: Buffer): void {

@@ -30,8 +30,8 @@ export class StoredBatch implements BatchLocation, StoredEntries {
     return this.#batches.read(this);
   }
 
-  commandAt(start: number): Uint8Array {
-    return this.#batches.commandAt(this, start);
+  commandAt(start: number, commandBytes: number): Uint8Array {
+    return this.#batches.commandAt(this, start, commandBytes);
   }
 
   /** Evicts the commands of these entries from memory. From now on they are read from this batch on disk. */

@@ -82,6 +82,13 @@ export function bootServer(dependencies: BootDependencies, image: DiskImage) {
   return { server, effects, sends, timers, snapshots, recovery: new Recovery(server), disk };
 }
 
+/** The last entry that the state machine and all followers have. */
+export function lastUnneeded({ lastApplied, followers }: ServerState): number {
+  let index: number = lastApplied;
+  for (const { matchIndex } of followers.values()) index = Math.min(index, matchIndex);
+  return index;
+}
+
 /** Detects when the state machine of a server has recovered from a restart. */
 class Recovery {
   #goal: RecoveryGoal;

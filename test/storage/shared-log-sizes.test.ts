@@ -87,6 +87,19 @@ describe('a shared log', () => {
     expect(log.groups.get('a')?.extentsUpTo(log.lastRecord)[0]?.record).toHaveProperty('isOnDisk', true);
   });
 
+  it('evicts the records that the server no longer needs, and can still read them', async () => {
+    const { group } = await openGroup(new MemoryDisk('/data'));
+    await group.write(voting(vote(1, null)));
+    const writes = [1, 3, 5].map((first) => entriesOf(first, 2, 1000));
+    for (const entries of writes) await group.write(saving(entries));
+
+    group.evict(3);
+
+    const entries = writes.flat() as LogRecord[];
+    expect(entries.filter(({ isOnDisk }) => isOnDisk).map(({ index }) => index)).toEqual([1, 2]);
+    expect(intactIndexes(entries, 1000)).toHaveLength(6);
+  });
+
   it('knows the size of the live records, while entries are replaced, dropped and copied', async () => {
     const disk = new MemoryDisk('/data');
     const { log, group } = await openGroup(disk, { spareBytes: 20_000 });

@@ -66,6 +66,8 @@ export interface Storage {
    *   covers. Nothing was changed, but the server must stop.
    */
   write(batch: SaveBatch): Promise<void> | void;
+  /** A hint that the commands up to this index will probably not be read again, and need no memory. */
+  evict?(index: number): void;
   /**
    * Whether the disk has space beyond what is already allocated. False after an allocation failed on a full
    * disk; proposals should then be rejected before they enter the log. While it is false, each call also

@@ -34,6 +34,12 @@ export class RecentEntries<Write extends { readonly byteLength: number }> {
       this.#releaseFirst();
   }
 
+  /** Evicts the oldest writes early, up to the first one that is still needed. */
+  releaseWhile(isUnneeded: (write: Write) => boolean): void {
+    while (this.#released < this.#writes.length && isUnneeded(this.#writes[this.#released] as Write))
+      this.#releaseFirst();
+  }
+
   /** Drops the writes whose entries a snapshot covers. */
   forget(isCovered: (write: Write) => boolean): void {
     this.#writes = this.#writes.slice(this.#released).filter((write) => !isCovered(write));

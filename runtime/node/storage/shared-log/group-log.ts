@@ -33,6 +33,8 @@ export class GroupLog {
    * forgotten a vote or an entry.
    */
   isDamaged: boolean;
+  /** The commands up to this index need not stay in memory. */
+  evictableUpTo = 0;
   /** Where the entries are stored. Sorted by index, without overlaps. */
   #extents: Extent[] = [];
   /** Kept up to date, because a log can have 100,000 extents and is asked after every few megabytes. */

@@ -106,6 +106,10 @@ export class GroupStorage implements Storage {
     return this.#pendingWrite;
   }
 
+  evict(index: number): void {
+    if (this.#log !== null) this.#options.log.evict(this.#log, index);
+  }
+
   hasRoom(): boolean {
     return this.#options.log.hasRoom();
   }

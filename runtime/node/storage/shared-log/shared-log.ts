@@ -18,6 +18,7 @@ import { DamagedStorageError, StorageFailedError } from '../../../raft/storage/s
 import { FileStorage, type FileStorageOptions } from '../file-storage.ts';
 import { RecentEntries } from '../log/recent-entries.ts';
 import type { StoredData } from '../read-directory.ts';
+import { type Checkpoint, readCheckpoint } from './checkpoint.ts';
 import { Extent } from './extent.ts';
 import { GroupLog, type GroupSummary } from './group-log.ts';
 import {
@@ -79,14 +80,6 @@ interface RecentRecord {
   readonly extent: Extent;
   readonly entries: readonly LogEntry[];
   readonly byteLength: number;
-}
-
-/** The metadata of all groups, stored as JSON in the snapshot of the host's log. Field names are fixed. */
-interface Checkpoint {
-  readonly groups: readonly GroupSummary[];
-  /** The names of removed groups, which must not be reused. */
-  readonly removed: readonly string[];
-  readonly nextGroup: number;
 }
 
 export class SharedLog {
@@ -253,6 +246,15 @@ export class SharedLog {
       return this.#append(encode, { entries: run, continues: at < runs.length - 1 });
     });
     return Promise.all(written);
+  }
+
+  /**
+   * See `Storage.evict`. Commands that stay in memory for longer reach the old generation, and then trigger a
+   * full garbage collection every 64 MiB.
+   */
+  evict(group: GroupLog, index: number): void {
+    group.evictableUpTo = index;
+    this.#recent.releaseWhile(({ log, extent }) => extent.last <= log.evictableUpTo);
   }
 
   async close(): Promise<void> {
@@ -479,14 +481,4 @@ const emptyBatch: SaveBatch = { termAndVote: null, logStart: null, entries: [] }
 function recordEntry(index: number, command: Uint8Array): LogEntry {
   const fields = { term: TERM, index: index as LogIndex, kind: 'command', configuration: null } as const;
   return new LogRecord(fields, command);
-}
-
-function readCheckpoint(disk: Pick<StoredData, 'readSnapshot'>, byteLength: number): Checkpoint {
-  const chunks: Uint8Array[] = [];
-  for (let at = 0; at < byteLength; ) {
-    const chunk = disk.readSnapshot(at, byteLength - at);
-    chunks.push(chunk);
-    at += chunk.length;
-  }
-  return JSON.parse(Buffer.concat(chunks).toString());
 }

@@ -22,7 +22,15 @@ export function checkName(what: string, text: unknown): void {
   );
 }
 
+declare const TextEncoder: (new () => { encode(text: string): Uint8Array }) | undefined;
+
+/** Some JavaScript environments have no TextEncoder. */
+const encoder = typeof TextEncoder === 'undefined' ? undefined : new TextEncoder();
+/** `writeUtf8` is faster for shorter strings. */
+const SHORT_UNITS = 256;
+
 export function bytesOfText(text: string): Uint8Array {
+  if (encoder !== undefined && text.length > SHORT_UNITS) return encoder.encode(text);
   const bytes = new Uint8Array(utf8Length(text));
   writeUtf8(text, bytes, 0);
   return bytes;

@@ -1,5 +1,6 @@
 /** The process of one host in the table benchmark. */
 
+import { readdirSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { RaftError } from '../../../runtime/index.ts';
 import { openHost } from '../../../runtime/node/hosts/open-host.ts';
@@ -35,6 +36,12 @@ async function fill(keys: number, bytes: number): Promise<TablesReport> {
   return { kind: 'filled' };
 }
 
+/** Snapshots are paced, so they leave the event loop mostly idle. */
+function isWritingSnapshot(): boolean {
+  const names = readdirSync(options.dataDir, { recursive: true, encoding: 'utf8' });
+  return names.some((name) => name.endsWith('.new'));
+}
+
 async function settle(): Promise<TablesReport> {
   let plannedMs = performance.now();
   let loop = performance.eventLoopUtilization();
@@ -43,7 +50,7 @@ async function settle(): Promise<TablesReport> {
     const hasRecovered = [...host.openNodes.values()].every(
       (node) => node.isRunning && node.status().hasRecovered,
     );
-    const isBusy = performance.eventLoopUtilization(loop).utilization > BUSY_SHARE;
+    const isBusy = performance.eventLoopUtilization(loop).utilization > BUSY_SHARE || isWritingSnapshot();
     loop = performance.eventLoopUtilization();
     if (!isSettled || !hasRecovered) plannedMs = performance.now();
     if (!isSettled || !hasRecovered || isBusy) sinceMs = performance.now();

@@ -46,14 +46,14 @@ export class SystemSource {
     return type === undefined || type.flags & ts.TypeFlags.Any ? null : checker.getNonNullableType(type);
   }
 
-  /** The event types that the other machines of the actor send with one of these actions. */
-  sentByRelatives(actor: string, machine: AnyStateMachine, actions: readonly string[]): ReadonlySet<string> {
+  /** The event types that the other machines of the actor send. */
+  sentByRelatives(actor: string, machine: AnyStateMachine): ReadonlySet<string> {
     const chart = this.#chartOf(actor, machine);
     const own: readonly (ts.Node | undefined)[] = [chart, this.#setupOf(chart), undefined];
     // An action that is defined outside any chart may be the machine's own.
     const chartAround = (node: ts.Node) =>
       ts.findAncestor(node, (above) => /^(setup|createMachine)$/.test(calleeOf(above)));
-    const calls = this.#codeOf(actor).filter((node) => actions.includes(calleeOf(node)));
+    const calls = this.#codeOf(actor).filter((node) => /^send(To|Parent)$/.test(calleeOf(node)));
     return new Set(
       calls.filter((call) => !own.includes(chartAround(call))).flatMap((call) => typesIn(this.syntax, call)),
     );

@@ -26,12 +26,14 @@ export interface InputDoubt {
   readonly fix: string | readonly Invented[];
 }
 
-interface Unoffered {
+export interface Unoffered {
   readonly actor: string;
   readonly event: string;
   readonly fix: string;
-  /** True if a parent or a child sends it, perhaps to this machine. */
-  readonly mayBeSent: boolean;
+  /** True if it may arrive as a message. */
+  readonly mayBeSent?: boolean;
+  /** The logic that handles it, if a parent or a child sends it, perhaps to another receiver. */
+  readonly receiver?: unknown;
 }
 
 interface Field {

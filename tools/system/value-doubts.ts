@@ -48,12 +48,15 @@ export function doubtsAboutRelations({ invented }: InputBounds): readonly InputD
       return { ...relation, one, partners };
     }),
   );
-  const unknown = links.filter(({ partners, hasConstant }) => partners.length === 0 && !hasConstant);
+  const direct = links.filter(({ isWithItself }) => !isWithItself);
+  const unknown = direct.filter(({ partners, hasConstant }) => partners.length === 0 && !hasConstant);
   const doubts = unknown.map(({ node, one }) => ({
     problem: `It is unknown with which values ${quote(node)} compares ${one.event}.${one.field}.`,
     fix: [one],
   }));
-  const chained = links.find((first) => links.some((second) => isChain(first, second, links)));
+  const chained =
+    direct.find((first) => direct.some((second) => isChain(first, second))) ??
+    links.find((link) => lacksValues(link, links));
   if (chained === undefined) return doubts;
   const problem = `Several invented values are compared with each other, as in ${quote(chained.node)}.`;
   return [
@@ -62,13 +65,25 @@ export function doubtsAboutRelations({ invented }: InputBounds): readonly InputD
   ];
 }
 
-/** `a < b` and `b < c` need three values between two boundaries, and so do three fields that all differ. */
-function isChain(first: Link, second: Link, links: readonly Link[]): boolean {
+/** `a < b` and `b < c` need three values between two boundaries. */
+function isChain(first: Link, second: Link): boolean {
   const [start, middle] = [nameOf(first.one), nameOf(second.one)];
-  const ends = second.partners.filter((end) => end !== start);
-  if (!first.partners.includes(middle) || ends.length === 0) return false;
-  if (functionAround(first.node) === functionAround(second.node)) return false;
-  if (first.kind === 'order') return second.kind === 'order';
-  const isClosed = links.some(({ one, partners }) => ends.includes(nameOf(one)) && partners.includes(start));
-  return isClosed && first.one.values.length < 3;
+  if (!first.partners.includes(middle) || second.partners.every((end) => end === start)) return false;
+  const isApart = functionAround(first.node) !== functionAround(second.node);
+  return isApart && first.kind === 'order' && second.kind === 'order';
+}
+
+/** Connected fields may all have to differ. Two values suffice only for tests of equality without a cycle. */
+function lacksValues({ one, kind }: Link, links: readonly Link[]): boolean {
+  const names = new Set([nameOf(one)]);
+  const pairs = new Set<string>();
+  for (const name of names) {
+    const partners = links.flatMap((link) => (nameOf(link.one) === name ? link.partners : []));
+    for (const partner of partners.filter((other) => other !== name)) {
+      names.add(partner);
+      pairs.add([name, partner].sort().join());
+    }
+  }
+  // At most three values differ from all constants.
+  return names.size > Math.min(3, one.values.length) && (kind === 'order' || pairs.size >= names.size);
 }

@@ -3,6 +3,7 @@
 import type { AnyMachineSnapshot } from 'xstate';
 import { messageOf } from '../actor-runner.ts';
 import { UnknownState } from '../known-states.ts';
+import { withReads } from '../recorded-reads.ts';
 import type { Now, System } from '../system.ts';
 import { SystemMistake } from '../system-mistake.ts';
 
@@ -17,17 +18,25 @@ export interface Snapshots {
 /** A decision tree. A pure function that has read the same states so far reads the same slot next. */
 interface Decision<Result> {
   next?: { readonly slot: number; readonly branches: Map<number, Decision<Result>> };
-  known?: { readonly result: Result };
+  known?: Evaluation<Result>;
+}
+
+interface Evaluation<Result> {
+  readonly result: Result;
+  readonly hasReadChild: boolean;
 }
 
 export class Condition<Result> {
   readonly title: string;
   /** The indexes of the actors that any evaluation has read. */
   readonly read = new Set<number>();
+  /** The fields of contexts that any evaluation has read. */
+  readonly fields = new Set<PropertyKey>();
   /** True if an evaluation has read two snapshots: of different actors, or before and after a step. */
   readsSeveral = false;
   readonly #compute: (now: AnyNow, before: AnyNow) => Result;
   readonly #snapshots: Snapshots;
+  readonly #reads = { fields: this.fields, hasChild: false };
   readonly #root: Decision<Result> = {};
 
   constructor(title: string, compute: (now: AnyNow, before: AnyNow) => Result, snapshots: Snapshots) {
@@ -38,13 +47,28 @@ export class Condition<Result> {
 
   /** `slots` has the local state of each actor, followed by those before the step if there was one. */
   in(slots: readonly number[]): Result {
+    return this.#evaluationIn(slots).result;
+  }
+
+  /** Within a step, a child is ahead of its parent by its responses, so what reads one has no result. */
+  withinStep(slots: readonly number[]): Result | undefined {
+    try {
+      const { result, hasReadChild } = this.#evaluationIn(slots);
+      return hasReadChild ? undefined : result;
+    } catch (cause) {
+      if (this.#reads.hasChild) return undefined;
+      throw cause;
+    }
+  }
+
+  #evaluationIn(slots: readonly number[]): Evaluation<Result> {
     let decision: Decision<Result> | undefined = this.#root;
     while (decision?.next !== undefined)
       decision = decision.next.branches.get(slots[decision.next.slot] as number);
-    return decision?.known === undefined ? this.#evaluate(slots) : decision.known.result;
+    return decision?.known ?? this.#evaluate(slots);
   }
 
-  #evaluate(slots: readonly number[]): Result {
+  #evaluate(slots: readonly number[]): Evaluation<Result> {
     const { actors } = this.#snapshots;
     const order = new Set<number>();
     const viewAt = (offset: number) => {
@@ -59,7 +83,9 @@ export class Condition<Result> {
       }
       return view;
     };
-    const result = withTitle(this.title, () => this.#compute(viewAt(0), viewAt(actors.length)));
+    this.#reads.hasChild = false;
+    const compute = () => this.#compute(viewAt(0), viewAt(actors.length));
+    const result = withReads(this.#reads, () => withTitle(this.title, compute));
     this.readsSeveral ||= order.size > 1;
     let decision = this.#root;
     for (const slot of order) {
@@ -68,8 +94,8 @@ export class Condition<Result> {
       decision = branches.get(slots[slot] as number) ?? {};
       branches.set(slots[slot] as number, decision);
     }
-    decision.known = { result };
-    return result;
+    decision.known = { result, hasReadChild: this.#reads.hasChild };
+    return decision.known;
   }
 }
 

@@ -62,6 +62,9 @@ export interface Outcome {
   readonly finding: Finding | null;
 }
 
+/** What the states within a step have shown. */
+type Passage = Pick<Outcome, 'finding'> & Pick<ControlData, 'agreed'>;
+
 export interface Transition extends Move, Outcome {
   readonly step: Step;
 }
@@ -89,8 +92,12 @@ export class ControlGraph {
     this.starts = steps.starts();
     const locals = this.starts.map(({ after }) => after);
     const first = { locals, agreed: [], crashes: 0, duplicates: 0, recovering: 0 };
-    const early = this.starts.map((start) => this.#judgePassed(first, start, start.passed[0] ?? start.after));
-    this.initial = early.find((outcome) => outcome !== null) ?? this.#judge(locals, first);
+    let past: Passage = { agreed: [], finding: null };
+    for (const start of this.starts)
+      if (past.finding === null)
+        past = this.#judgePassed({ ...first, ...past }, start, start.passed[0] ?? start.after);
+    const { agreed, finding } = past;
+    this.initial = finding ? { target: null, finding } : this.#judge(locals, { ...first, agreed });
   }
 
   get size(): number {
@@ -151,14 +158,14 @@ export class ControlGraph {
       const violation = { kind: 'failure', title, values: [], ending: null } as const;
       return { target: null, finding: { violation, permutation: 0 } };
     }
-    const early = this.#judgePassed(source, step, step.before);
-    if (early !== null) return early;
+    const { agreed, finding } = this.#judgePassed(source, step, step.before);
+    if (finding !== null) return { target: null, finding };
     const { loss, duplicates } = this.given.network ?? {};
     const isRecovering = loss === 0 && result.event.kind === 'crash';
     const isCounted = kind === 'duplicate' && duplicates !== Number.POSITIVE_INFINITY;
     return this.#judge(source.locals, {
       locals: source.locals.map((local, index) => (index === actor ? after : local)),
-      agreed: source.agreed,
+      agreed,
       crashes: source.crashes + (this.#isCrash(input) ? 1 : 0),
       duplicates: source.duplicates + (isCounted ? 1 : 0),
       recovering: isRecovering ? source.recovering | (1 << actor) : source.recovering & ~(1 << actor),
@@ -166,22 +173,19 @@ export class ControlGraph {
   }
 
   /** Finds a violation in the states that the actor passes in the step. No other actor can act in them. */
-  #judgePassed(
-    { locals, agreed }: ControlData,
-    { actor, passed, after }: Step,
-    first: number,
-  ): Outcome | null {
-    if (passed.length === 0) return null;
+  #judgePassed({ locals, agreed }: ControlData, { actor, passed, after }: Step, first: number): Passage {
+    if (passed.length === 0) return { agreed, finding: null };
     const states = [first, ...passed, after].map((state) =>
       locals.map((local, index) => (index === actor ? state : local)),
     );
     for (const [index, now] of states.slice(1).entries()) {
-      const { finding } = this.#judgementsOf(states[index] as number[], now, agreed, true);
+      const { judgements, finding } = this.#judgementsOf(states[index] as number[], now, agreed, true);
+      agreed = judgements[0]?.agreed ?? agreed;
       if (finding === null) continue;
       const violation = { ...finding.violation, isMidStep: index < passed.length };
-      return { target: null, finding: { ...finding, violation } };
+      return { agreed, finding: { ...finding, violation } };
     }
-    return null;
+    return { agreed, finding: null };
   }
 
   /**
@@ -202,6 +206,13 @@ export class ControlGraph {
       if (violation !== null) return { judgements, finding: { violation, permutation } };
       judgements.push(judgement);
     }
+    const own = judgements[0] as Judgement;
+    // `agree` and `until` decide how the search goes on, so they must not depend on names.
+    this.symmetry.require((permutation) => {
+      const other = judgements[permutation] as Judgement;
+      const expected = this.#renamedValues(own.agreed, permutation);
+      return other.isOver === own.isOver && expected.every((value, index) => value === other.agreed[index]);
+    });
     return { judgements, finding: null };
   }
 
@@ -209,12 +220,6 @@ export class ControlGraph {
     const { judgements, finding } = this.#judgementsOf(before, after.locals, after.agreed);
     if (finding !== null) return { target: null, finding };
     const { agreed, isOver } = judgements[0] as Judgement;
-    // `agree` and `until` decide how the search goes on, so they must not depend on names.
-    this.symmetry.require((permutation) => {
-      const other = judgements[permutation] as Judgement;
-      const expected = this.#renamedValues(agreed, permutation);
-      return other.isOver === isOver && expected.every((value, index) => value === other.agreed[index]);
-    });
     this.hasEnded ||= isOver;
     return { target: isOver ? null : this.#intern({ ...after, agreed }), finding: null };
   }

@@ -25,20 +25,18 @@ export class Obligation {
   readonly suspects: ReadonlySet<ControlNode>;
   readonly synchrony: Synchrony;
   readonly #property: LeadsTo;
-  /** For each actor, true if the second condition names one of its `disk` fields. */
+  /** For each actor, true if the second condition reads one of its `disk` fields. */
   readonly #remembers: readonly boolean[];
 
   constructor(property: LeadsTo, graph: UnfoldedGraph, controls: ControlGraph) {
     const { trigger, goal } = property;
     this.#property = property;
     this.title = trigger.title;
-    const { disk = {}, leadsTo = {} } = controls.given;
-    const words = String(leadsTo[this.title]?.[1]).split(/[^\w$]+/);
-    this.#remembers = controls.symmetry.actors.map((name) =>
-      (disk[name] ?? []).some((field) => words.includes(String(field))),
-    );
     const triggered = [...graph.values()].filter(({ control }) => trigger.in(control.locals));
     const met = new Set([...graph.values()].filter(({ control }) => goal.in(control.locals)));
+    this.#remembers = controls.symmetry.actors.map((name) =>
+      (controls.given.disk?.[name] ?? []).some((field) => goal.fields.has(field)),
+    );
     const pending = new Set(triggered.filter((node) => !met.has(node)));
     const sources = new Map<ControlNode, ControlNode[]>();
     let isEverMet = pending.size < triggered.length;

@@ -32,8 +32,6 @@ export class Properties {
   readonly forgotten = new Set<string>();
   readonly #never: readonly Condition<boolean>[];
   readonly #agree: readonly Condition<readonly number[]>[];
-  /** The conditions that read children. Within a step, a child is ahead of its parent by its responses. */
-  readonly #ofChildren: ReadonlySet<string>;
   readonly #until: Condition<boolean>;
   readonly #values: InternedValues<unknown>;
 
@@ -44,10 +42,6 @@ export class Properties {
       return new Condition(title, (now, before) => this.#truthOf(title, holds(now, before)), snapshots);
     };
     this.#values = values;
-    const conditions = [...Object.entries(never), ...Object.entries(agree)];
-    this.#ofChildren = new Set(
-      conditions.filter(([, code]) => /getSnapshot/.test(String(code))).map(([title]) => title),
-    );
     this.#never = Object.entries(never).map(([title, happens]) => predicate(title, happens));
     this.#agree = Object.entries(agree).map(([title, valuesIn]) => {
       this.silent.add(title);
@@ -67,17 +61,18 @@ export class Properties {
 
   /** `slots` has the local states after a step, followed by those before it. */
   judge(slots: readonly number[], past: readonly number[], isMidStep = false): Judgement {
-    const applies = ({ title }: { readonly title: string }) => !isMidStep || !this.#ofChildren.has(title);
+    const resultOf = <Result>(condition: Condition<Result>) =>
+      isMidStep ? condition.withinStep(slots) : condition.in(slots);
     const violated = (kind: 'never' | 'agree', title: string, values: readonly unknown[]) => ({
       violation: { kind, title, values, ending: null },
       agreed: past,
       isOver: false,
     });
     for (const condition of this.#never)
-      if (applies(condition) && condition.in(slots)) return violated('never', condition.title, []);
+      if (resultOf(condition)) return violated('never', condition.title, []);
     const agreed: number[] = [];
     for (const [index, condition] of this.#agree.entries()) {
-      const values = applies(condition) ? condition.in(slots) : [];
+      const values = resultOf(condition) ?? [];
       if (!isMidStep && values.length < condition.in(slots.slice(slots.length / 2)).length)
         this.forgotten.add(condition.title);
       const earlier = past[index] ?? undecided;

@@ -159,9 +159,8 @@ function sharedVariablesIn(syntax: Syntax, code: SystemCode): ReadonlyMap<ts.Nod
     // The code of a function that makes an action counts as part of a step, but that action does not run.
     if (ts.findAncestor(name, (above) => code.actions.has(above))) continue;
     const variable = ts.isBindingElement(declared) ? ts.walkUpBindingElementsAndPatterns(declared) : declared;
-    const isVariable = ts.isParameter(variable)
-      ? factories.has(variable.parent)
-      : ts.isVariableDeclaration(variable) || ts.isClassLike(variable);
+    // Functions, classes and default exports can hold state in their properties.
+    const isVariable = ts.isParameter(variable) ? factories.has(variable.parent) : syntax.codeOf(name);
     if (isVariable && (scopeOf(variable) !== scopeOf(name) || (isStored(name) && !functionAround(name))))
       reads.set(variable, name);
   }
@@ -236,9 +235,9 @@ function variableOf(syntax: Syntax, written: ts.Node): ts.Node | undefined {
   const node = unwrapped(written);
   const name = ts.isPropertyAccessExpression(node) ? node.name : node;
   const declared = ts.isIdentifier(name) ? syntax.codeOf(name) : undefined;
-  if (declared !== undefined && !isFunction(declared)) return declared;
   const owner = ownerOf(node);
-  return owner && variableOf(syntax, owner);
+  if (owner === undefined || (declared !== undefined && !isFunction(declared))) return declared;
+  return variableOf(syntax, owner);
 }
 
 /** The function that runs the node. A callback of `forEach` and the like is part of its caller. */

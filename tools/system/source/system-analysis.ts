@@ -6,7 +6,7 @@ import { DataFlow, type Decision } from './data-flow.ts';
 import { type Senders, sendersIn } from './event-use.ts';
 import { type FieldUse, isRelation, useOf } from './field-use.ts';
 import { rejectImpureSource } from './impure-source.ts';
-import { descendantsOf, isMember, unwrapped } from './syntax.ts';
+import { calleeOf, descendantsOf, isMember, unwrapped } from './syntax.ts';
 import { codeOfSystem, type SystemCode } from './system-code.ts';
 import { constantTerm, Flow, isConstant, isLiteral, type Term } from './terms.ts';
 
@@ -91,6 +91,18 @@ export class SystemAnalysis {
   get extremeNumber(): number {
     const literals = [...this.code.step, ...this.code.property].filter(ts.isNumericLiteral);
     return literals.reduce((most, { text }) => Math.max(most, Math.ceil(Number(text)) + 1), 1001);
+  }
+
+  /** The constants with which a promise visibly rejects: `undefined` for `reject()`. */
+  rejectionsIn(functions: readonly ts.Node[]): readonly unknown[] {
+    return functions
+      .flatMap((written) => [...this.source.syntax.reachableFrom(written)])
+      .flatMap((node) => {
+        if (ts.isThrowStatement(node)) return this.#flow.terms.of(node.expression);
+        if (!ts.isCallExpression(node) || !/^rej(ect)?$/.test(calleeOf(node))) return [];
+        return node.arguments[0] ? this.#flow.terms.of(node.arguments[0]) : [constantTerm(undefined)];
+      })
+      .flatMap(({ location, flow }) => (isConstant(location) && flow === 0 ? [location.constant] : []));
   }
 
   /** True if the code may tell an object from an equal copy. */

@@ -277,6 +277,10 @@ describe('a custom action', () => {
     context,
     entry: ({ context }) => context.posts.map((post) => post.author.name),
   });
+  const summing = createMachine({
+    context: { prices: [] as number[] },
+    entry: ({ context }) => context.prices.reduce((sum, price) => sum + price),
+  });
   const wake = (actor: AnyActorRef) => actor.send({ type: 'First' });
   const overtaking = createMachine({
     entry: [({ self }) => wake(self), sendTo(({ self }) => self, { type: 'Second' })],
@@ -288,6 +292,7 @@ describe('a custom action', () => {
     ['or of the result of one', system({ actors: { selecting } }), /^OPEN.*userIn\(.*\).name/s],
     ['or in a branch that is taken', system({ actors: { branching } }), /^OPEN.*user.name/s],
     ['or in an item of a list', system({ actors: { listing } }), /^OPEN.*author.name/s],
+    ['reduces an empty list', system({ actors: { summing } }), /^OPEN.*prices.reduce/s],
     ['tests for null in a helper', system({ actors: { careful } }), /^NOTHING/],
     ['sends to its actor in a helper', system({ actors: { overtaking } }), /^OPEN.*may overtake/s],
   ])('%s', check);

@@ -18,15 +18,26 @@ function formOf(value: unknown, arranged: (parts: string[]) => readonly string[]
     return `Symbol(${symbols.get(value) ?? symbols.set(value, symbols.size).get(value)})`;
   if (typeof value !== 'object' || value === null) return Object.is(value, -0) ? '-0' : String(value);
   const inner = (part: unknown) => formOf(part, arranged);
-  if (Array.isArray(value)) return `[${value.map(inner).join()}]`;
+  // An array may have holes, or named fields, as the result of `match()` has.
+  if (Array.isArray(value))
+    return Object.keys(value).length === value.length
+      ? `[${value.map(inner).join()}]`
+      : `Array(${value.length})${inner({ ...value })}`;
   if (value instanceof Date) return `Date(${value.getTime()})`;
   if (value instanceof Set) return `Set(${arranged([...value].map(inner)).join()})`;
   if (value instanceof Map) return `Map(${arranged([...value].map(inner)).join()})`;
   const fields = Object.entries(value).map(([key, part]) => `${JSON.stringify(key)}:${inner(part)}`);
-  const kind =
-    value instanceof Error ? inner([value.constructor.name, value.name, value.message, value.cause]) : '';
+  const kind = value instanceof Error ? inner(hiddenPartsOf(value)) : '';
   return `${value instanceof Uint8Array ? 'Bytes' : kind}{${arranged(fields).join()}}`;
 }
+
+const hiddenPartsOf = ({ constructor: type, name, message, cause, errors }: Error & { errors?: unknown }) => [
+  type.name,
+  name,
+  message,
+  cause,
+  errors,
+];
 
 /** Replaces actor names, also where they are keys. Nothing is reordered. */
 export function renamed<Value>(value: Value, names: Names): Value {

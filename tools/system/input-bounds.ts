@@ -9,7 +9,7 @@ export interface InputBounds {
   readonly invented: readonly Invented[];
   /** The fields that the system lists in `values`. */
   readonly declared: readonly Field[];
-  /** True if any value was invented, or an explicit `undefined` was left out. */
+  /** True if any value was invented, or the second search has other forms of an object. */
   readonly hasInventions: boolean;
   /** The events that a chart handles, and that were never offered to it. */
   readonly unoffered: readonly Unoffered[];

@@ -62,9 +62,11 @@ const isObject = (value: unknown): value is object =>
 /** False for everything that has state which `exactForm` does not see, such as a subclass of `Map`. */
 function isData(value: object): boolean {
   if (typeof value === 'function') return false;
-  if (value instanceof Error || types.isUint8Array(value)) return true;
-  if (Array.isArray(value) || types.isMap(value) || types.isSet(value) || types.isDate(value))
-    return /^(Array|Map|Set|Date)$/.test(value.constructor.name);
+  if (types.isUint8Array(value)) return true;
+  if (value instanceof Error) return !/\.#|__private/.test(String(value.constructor));
+  if (Array.isArray(value)) return value.constructor.name === 'Array';
+  if (types.isMap(value) || types.isSet(value) || types.isDate(value))
+    return /^(Map|Set|Date)$/.test(value.constructor.name) && Object.keys(value).length === 0;
   const prototype: unknown = Object.getPrototypeOf(value);
   const isLiteral = prototype === null || Object.getPrototypeOf(prototype) === null;
   return isLiteral && Reflect.ownKeys(value).length === Object.keys(value).length;
@@ -90,8 +92,9 @@ function mapParts(value: object, convert: (part: unknown) => unknown): object {
   if (types.isMap(value)) return freeze(new Map(converted));
   if (types.isSet(value)) return freeze(new Set(converted.map(([item]) => item)));
   const empty = Array.isArray(value) ? [] : Object.create(Object.getPrototypeOf(value));
-  if (value instanceof Error)
-    Object.defineProperty(empty, 'message', { value: value.message, writable: true });
+  for (const key of value instanceof Error ? Object.getOwnPropertyNames(value) : [])
+    if (!Object.keys(value).includes(key))
+      Object.defineProperty(empty, key, { value: Reflect.get(value, key) });
   return freeze(Object.assign(empty, Object.fromEntries(converted)));
 }
 

@@ -173,6 +173,13 @@ class Frame {
       return values[0]?.value === action.event && !admits(node, action.event.type)
         ? this.#fail(node)
         : undefined;
+    if (
+      calleeOf(node) === 'reduce' &&
+      values.length === 1 &&
+      Array.isArray(receiver) &&
+      receiver.length === 0
+    )
+      return this.#fail(node);
     const [callback] = node.arguments;
     if (callback && isFunction(callback) && /^(forEach|map|flatMap|filter)$/.test(calleeOf(node)))
       for (const value of Array.isArray(receiver) ? receiver : [])

@@ -1,11 +1,12 @@
 /** The doubts about invented values that only all actors together show. */
 
+import { ts } from 'ts-morph';
 import type { AnyTransitionDefinition } from 'xstate';
 import type { Coverage } from './coverage.ts';
 import type { InputBounds, InputDoubt, Invented } from './input-bounds.ts';
 import type { Relation } from './source/field-use.ts';
 import { quote } from './source/program.ts';
-import { functionAround } from './source/syntax.ts';
+import { calleeOf, functionAround } from './source/syntax.ts';
 import { nameOfTransition } from './transition-name.ts';
 
 /** Invented values travel in contexts and messages, so any guard of any actor may wait for another one. */
@@ -40,7 +41,7 @@ interface Link extends Relation {
 const nameOf = ({ field }: Invented) => field.split('.').at(-1) as string;
 
 /** The values of a field are chosen for known constants, and for the comparisons within one function. */
-export function doubtsAboutRelations({ invented }: InputBounds): readonly InputDoubt[] {
+export function doubtsAboutRelations({ invented }: InputBounds, hasLiveness: boolean): readonly InputDoubt[] {
   const links = invented.flatMap((one) =>
     one.relations.map((relation): Link => {
       const isOpposite = ({ node, terms }: Relation) => node === relation.node && terms !== relation.terms;
@@ -54,6 +55,11 @@ export function doubtsAboutRelations({ invented }: InputBounds): readonly InputD
     problem: `It is unknown with which values ${quote(node)} compares ${one.event}.${one.field}.`,
     fix: [one],
   }));
+  for (const { node, one } of hasLiveness ? links.filter((link) => mayGoOnForever(link, links)) : [])
+    doubts.push({
+      problem: `New values may pass ${quote(node)} forever, but the invented ones run out.`,
+      fix: [one],
+    });
   const chained =
     direct.find((first) => direct.some((second) => isChain(first, second))) ??
     links.find((link) => lacksValues(link, links));
@@ -63,6 +69,16 @@ export function doubtsAboutRelations({ invented }: InputBounds): readonly InputD
     ...doubts,
     { problem, fix: links.filter(({ partners }) => partners.length > 0).map(({ one }) => one) },
   ];
+}
+
+/** True if a value is tested for being greater than an earlier one, or for being none of the earlier ones. */
+function mayGoOnForever({ one, kind, node, partners, isWithItself }: Link, links: readonly Link[]): boolean {
+  const isSearch = (above: ts.Node) =>
+    /^(includes|has|indexOf|some|every|find\w*|filter)$/.test(calleeOf(above));
+  if (kind !== 'order') return isWithItself && ts.findAncestor(node, isSearch) !== undefined;
+  const isReverse = (other: Link) =>
+    other.one === one && other.node !== node && other.partners.some((name) => partners.includes(name));
+  return isWithItself || links.some(isReverse);
 }
 
 /** `a < b` and `b < c` need three values between two boundaries. */

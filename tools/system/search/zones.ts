@@ -28,8 +28,8 @@ export type Timing = 'unordered' | 'perActor' | { readonly drift: number };
 export function durationOf({ delayMs }: Timer, drift: number): readonly [number, number] {
   const micros = Math.round(1000 * Math.min(Math.max(delayMs, 0) || 0, 2 ** 40));
   const spread = Math.ceil(micros * drift);
-  // Node.js waits for at least 1 ms, and a browser may not.
-  return [micros - spread, Math.max(micros + spread, 1000)];
+  // Node.js drops the fraction of a millisecond. It waits for at least 1 ms, and a browser may not.
+  return [Math.max(0, micros - (micros % 1000) - spread), Math.max(micros + spread, 1000)];
 }
 
 const noTimers: Matrix = { timers: [], bounds: [[0]] };

@@ -34,6 +34,7 @@ export class SystemAnalysis {
   readonly senders: Senders;
   /** True if the code may read the state of a child without being sent it. */
   readonly readsSnapshots: boolean;
+  readonly readsKeyOrder: boolean;
   readonly #flow: DataFlow;
   readonly #uses = new Map<string, FieldUse>();
 
@@ -51,6 +52,9 @@ export class SystemAnalysis {
     this.#addConstants('from', actors);
     this.#addLiteralTypes();
     this.senders = sendersIn(syntax, this.code);
+    this.readsKeyOrder = [...this.code.step, ...this.code.property].some(
+      (node) => ts.isForInStatement(node) || /^(keys|values|entries|stringify)$/.test(calleeOf(node)),
+    );
     this.readsSnapshots = [...this.code.step, ...this.code.property].some(
       (node) => ts.isIdentifier(node) && /^get\w*Snapshot$/.test(node.text),
     );

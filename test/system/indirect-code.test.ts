@@ -138,6 +138,23 @@ it('state in a property of a function is rejected', () => {
   expect(() => verdictOf(system({ actors: { counting } }))).toThrow(/`count`.*outside the context/);
 });
 
+const counterFrom = (last: number) => ({ next: () => ++last, peek: () => last });
+const tickets = counterFrom(0);
+
+it('so is state in a parameter, or one that is changed by destructuring', () => {
+  let [first, second] = [0, 0];
+  const swap = () => {
+    [first, second] = [1, first];
+  };
+  const swapping = createMachine({ on: { Swap: { actions: swap }, Ask: { guard: () => second > 0 } } });
+  const issuing = createMachine({
+    on: { Issue: { actions: () => `#${tickets.next()}` }, Ask: { guard: () => tickets.peek() > 0 } },
+  });
+
+  expect(() => verdictOf(system({ actors: { swapping } }))).toThrow(/`second`.*outside the context/);
+  expect(() => verdictOf(system({ actors: { issuing } }))).toThrow(/`last`.*outside the context/);
+});
+
 describe('an event that a relative sends', () => {
   const left = createMachine({ id: 'left', on: { Reset: {} } });
   const right = createMachine({ id: 'right', on: { Reset: hit } });
@@ -281,6 +298,19 @@ describe('a custom action', () => {
     context: { prices: [] as number[] },
     entry: ({ context }) => context.prices.reduce((sum, price) => sum + price),
   });
+  const looping = typed.createMachine({
+    context,
+    entry: ({ context }) => {
+      for (const { author } of context.posts) greet(author);
+    },
+  });
+  const finding = createMachine({
+    context: { users: [{ name: 'ann' }] },
+    entry: ({ context }) => (context.users.find(({ name }) => name === 'bob') as User).name,
+  });
+  const optional = setup({ types: { events: {} as { type: 'Invite'; guest?: User } } }).createMachine({
+    on: { Invite: { actions: ({ event }) => (event.guest as User).name } },
+  });
   const wake = (actor: AnyActorRef) => actor.send({ type: 'First' });
   const overtaking = createMachine({
     entry: [({ self }) => wake(self), sendTo(({ self }) => self, { type: 'Second' })],
@@ -292,6 +322,9 @@ describe('a custom action', () => {
     ['or of the result of one', system({ actors: { selecting } }), /^OPEN.*userIn\(.*\).name/s],
     ['or in a branch that is taken', system({ actors: { branching } }), /^OPEN.*user.name/s],
     ['or in an item of a list', system({ actors: { listing } }), /^OPEN.*author.name/s],
+    ['or in a loop', system({ actors: { looping } }), /^OPEN.*`user.name`/s],
+    ['reads a field of what it does not find', system({ actors: { finding } }), /^OPEN.*users.find/s],
+    ['or of an optional field', system({ actors: { optional } }), /^OPEN.*guest.name/s],
     ['reduces an empty list', system({ actors: { summing } }), /^OPEN.*prices.reduce/s],
     ['tests for null in a helper', system({ actors: { careful } }), /^NOTHING/],
     ['sends to its actor in a helper', system({ actors: { overtaking } }), /^OPEN.*may overtake/s],

@@ -65,6 +65,7 @@ describe('a loop', () => {
       sold: {},
     },
   });
+  const isSame = (one: string, other: string) => one === other;
   const lobby = typed.createMachine({
     ...start,
     states: {
@@ -73,7 +74,7 @@ describe('a loop', () => {
         on: {
           Join: {
             ...again,
-            guard: ({ context, event }) => !context.names.includes(event.name),
+            guard: ({ context, event }) => !context.names.some((name) => isSame(name, event.name)),
             actions: assign({ names: ({ context, event }) => [...context.names, event.name] }),
           },
         },
@@ -121,6 +122,49 @@ it('two ordered numbers may lie between the same two constants', () => {
   });
 
   expect(verdictOf(given)).toMatch(/^UNSAFE.*0\.25/s);
+});
+
+describe('a value', () => {
+  type Events = { type: 'Count'; count: number } | { type: 'Due'; due: Date };
+  type Context = { isHit?: boolean; last: number; second: number; third: number };
+  const typed = setup({ types: { context: {} as Context, events: {} as Events } });
+  const context = { last: 0, second: 0, third: 0 };
+  const never = {
+    hit: (now: Record<string, { context: Context }>) =>
+      Object.values(now).some((one) => one.context.isHit === true),
+  };
+  const halving = typed.createMachine({
+    context,
+    on: {
+      Count: {
+        actions: assign({ isHit: ({ event: { count } }) => count > 0 && count < 1 && count !== 0.5 }),
+      },
+    },
+  });
+  const dated = typed.createMachine({
+    context,
+    on: { Due: { actions: assign({ isHit: ({ event }) => (event.due as unknown as number) > 1e12 }) } },
+  });
+  const rising = typed.createMachine({
+    context,
+    on: {
+      Count: {
+        guard: ({ context, event }) => event.count > context.last,
+        actions: assign(({ context: { last, second, third }, event }) => ({
+          last: event.count,
+          second: last,
+          third: second,
+          isHit: third > 0,
+        })),
+      },
+    },
+  });
+
+  it.each<Case>([
+    ['in a range whose middle is excluded', system({ actors: { halving }, never }), /^UNSAFE/],
+    ['that is a date and has a limit', system({ actors: { dated }, never }), /^UNSAFE/],
+    ['that must rise four times', system({ actors: { rising }, never }), /^UNSAFE/],
+  ])('%s', check);
 });
 
 it('the keys of an event may have another order', () => {

@@ -64,8 +64,8 @@ export function sendsToItself({ code }: SkippedAction, helpers: Helpers): boolea
 }
 
 /**
- * Texts such as "`context.user.name` on 'Logout'". Each has the name of a field of the context if that is
- * `undefined`, perhaps only because the system gives no input.
+ * Texts such as "`context.user.name` on 'Logout'". Each has the name of the field if that is `undefined`,
+ * perhaps only because the system gives no input, or the kit has guessed a shape.
  */
 type Failures = Map<string, string | undefined>;
 
@@ -114,6 +114,7 @@ class Frame {
     if (isWrapper(node)) return this.#evaluate(node.expression);
     if (ts.isIdentifier(node)) return this.#variables.get(node.text);
     if (ts.isStringLiteralLike(node)) return { value: node.text };
+    if (ts.isNumericLiteral(node)) return { value: Number(node.text) };
     if (ts.isOptionalChain(node)) return void this.#evaluate(node.expression);
     if (ts.isPropertyAccessExpression(node))
       return this.#read(this.#evaluate(node.expression), node.name.text, node);
@@ -133,8 +134,20 @@ class Frame {
     if (ts.isIfStatement(node)) this.#branch(node.expression, node.thenStatement, node.elseStatement);
     else if (ts.isVariableDeclaration(node)) this.#bind(node.name, this.#evaluate(node.initializer));
     else if (ts.isReturnStatement(node)) this.#result = this.#evaluate(node.expression);
+    else if (ts.isForOfStatement(node)) this.#loop(node);
     else for (const part of partsAlwaysRunIn(node)) this.#evaluate(part);
     if (!ts.isIfStatement(node) && !ts.isBlock(node)) this.#skip(node);
+  }
+
+  #loop({ expression, initializer, statement }: ts.ForOfStatement): void {
+    const items = this.#evaluate(expression)?.value;
+    const variable = childrenOf(initializer).find(ts.isVariableDeclaration);
+    if (!Array.isArray(items) || !variable || descendantsOf(statement).some(ts.isBreakOrContinueStatement))
+      return;
+    for (const value of items) {
+      this.#bind(variable.name, { value });
+      this.#evaluate(statement);
+    }
   }
 
   /** What follows a possible return, or an assignment to a variable, may see other values. */
@@ -164,29 +177,33 @@ class Frame {
   }
 
   #call(node: ts.CallExpression): Known {
-    const { action, helpers } = this.#prediction;
-    const run = (code: FunctionNode, given: readonly Known[], outer?: Map<string, Known>) =>
-      new Frame(this.#prediction, [code, ...this.#stack], outer).run(given);
+    const {
+      action: { event },
+      helpers,
+    } = this.#prediction;
     const receiver = this.#evaluate(node.expression)?.owner;
     const values = node.arguments.map((argument) => this.#evaluate(argument));
+    if (Array.isArray(receiver)) return this.#iterate(node, receiver);
     if (/assertEvent\)?$/.test(node.expression.getText()))
-      return values[0]?.value === action.event && !admits(node, action.event.type)
-        ? this.#fail(node)
-        : undefined;
-    if (
-      calleeOf(node) === 'reduce' &&
-      values.length === 1 &&
-      Array.isArray(receiver) &&
-      receiver.length === 0
-    )
-      return this.#fail(node);
-    const [callback] = node.arguments;
-    if (callback && isFunction(callback) && /^(forEach|map|flatMap|filter)$/.test(calleeOf(node)))
-      for (const value of Array.isArray(receiver) ? receiver : [])
-        run(callback, [{ value }], this.#variables);
+      return values[0]?.value === event && !admits(node, event.type) ? this.#fail(node) : undefined;
     // Without a known argument, a helper can read nothing of the step.
-    const results = values.some(Boolean) ? helpers(node).map((helper) => run(helper, values)) : [];
+    const called = values.some(Boolean) ? helpers(node) : [];
+    const results = called.map((code) => new Frame(this.#prediction, [code, ...this.#stack]).run(values));
     return results.length === 1 ? results[0] : undefined;
+  }
+
+  #iterate(node: ts.CallExpression, items: readonly unknown[]): Known {
+    const [name, [callback, initial]] = [calleeOf(node), node.arguments];
+    if (name === 'reduce' && !initial && items.length === 0) return this.#fail(node);
+    if (!callback || !isFunction(callback) || !/^(forEach|map|flatMap|filter|find)$/.test(name))
+      return undefined;
+    for (const value of items) {
+      const result = new Frame(this.#prediction, [callback, ...this.#stack], this.#variables).run([
+        { value },
+      ]);
+      if (name === 'find' && (!result || result.value)) return result && { value };
+    }
+    return name === 'find' ? { value: undefined, owner: items } : undefined;
   }
 
   #objectOf({ properties }: ts.ObjectLiteralExpression): Known {
@@ -210,7 +227,7 @@ class Frame {
     if (known === undefined || known.fields) return known?.fields?.get(name);
     const { value, owner } = known;
     if (value === null || (value === undefined && Array.isArray(owner))) return this.#fail(node);
-    if (value === undefined && owner === this.#prediction.action.context) return this.#fail(node, known.name);
+    if (value === undefined && owner !== undefined) return this.#fail(node, known.name);
     const isData = typeof value === 'object' && originOf(value) === undefined;
     return isData ? { value: Reflect.get(value, name), owner: value, name } : undefined;
   }
@@ -240,7 +257,7 @@ function parse(text: string): FunctionNode | undefined {
 }
 
 function partsAlwaysRunIn(node: ts.Node): readonly ts.Node[] {
-  if (ts.isSwitchStatement(node) || ts.isForOfStatement(node)) return [node.expression];
+  if (ts.isSwitchStatement(node)) return [node.expression];
   const isSkipped = isFunction(node) || ts.isTryStatement(node) || ts.isIterationStatement(node, false);
   return isSkipped ? [] : childrenOf(node);
 }

@@ -1,12 +1,11 @@
 /** The doubts about invented values that only all actors together show. */
 
-import { ts } from 'ts-morph';
 import type { AnyTransitionDefinition } from 'xstate';
 import type { Coverage } from './coverage.ts';
 import type { InputBounds, InputDoubt, Invented } from './input-bounds.ts';
 import type { Relation } from './source/field-use.ts';
 import { quote } from './source/program.ts';
-import { calleeOf, functionAround } from './source/syntax.ts';
+import { functionAround } from './source/syntax.ts';
 import { nameOfTransition } from './transition-name.ts';
 
 /** Invented values travel in contexts and messages, so any guard of any actor may wait for another one. */
@@ -72,10 +71,9 @@ export function doubtsAboutRelations({ invented }: InputBounds, hasLiveness: boo
 }
 
 /** True if a value is tested for being greater than an earlier one, or for being none of the earlier ones. */
-function mayGoOnForever({ one, kind, node, partners, isWithItself }: Link, links: readonly Link[]): boolean {
-  const isSearch = (above: ts.Node) =>
-    /^(includes|has|indexOf|some|every|find\w*|filter)$/.test(calleeOf(above));
-  if (kind !== 'order') return isWithItself && ts.findAncestor(node, isSearch) !== undefined;
+function mayGoOnForever(link: Link, links: readonly Link[]): boolean {
+  const { one, node, partners, isWithItself } = link;
+  if (link.kind !== 'order') return isWithItself && link.isSearch;
   const isReverse = (other: Link) =>
     other.one === one && other.node !== node && other.partners.some((name) => partners.includes(name));
   return isWithItself || links.some(isReverse);

@@ -55,7 +55,8 @@ const mutators =
 
 /** The expression that the node changes: `list` in `list.push(1)`, and `user.age` in `user.age += 1`. */
 function changedBy(node: ts.Node): ts.Node | undefined {
-  if (isAssignment(node)) return ts.isArrayLiteralExpression(node.left) ? node.left.elements[0] : node.left;
+  if (isAssignment(node)) return node.left;
+  if (isInPattern(node)) return node;
   if (isIncrement(node)) return node.operand;
   if (ts.isDeleteExpression(node)) return node.expression;
   if (!ts.isCallExpression(node)) return undefined;
@@ -66,6 +67,14 @@ function changedBy(node: ts.Node): ts.Node | undefined {
   )
     return node.arguments[0];
   return mutators.test(calleeOf(node)) ? receiverOf(node) : undefined;
+}
+
+/** True for the `b` of `[a, b] = pair` and of `({ b } = object)`. */
+function isInPattern(node: ts.Node): boolean {
+  const isPart = (part: ts.Node) =>
+    ts.isArrayLiteralExpression(part) || ts.isObjectLiteralExpression(part) || isMember(part);
+  const outer = ts.findAncestor(node.parent, (above) => !isPart(above));
+  return !!outer && isPart(node.parent) && isAssignment(outer) && node.end <= outer.left.end;
 }
 
 /** Unlike `set` and `remove`, which clients of databases have too, these are rarely anything but mutators. */
@@ -130,6 +139,9 @@ function rejectSharedState(syntax: Syntax, code: SystemCode): void {
     const changed = changedBy(node) ?? (code.effect.has(node) ? commandedBy(node) : undefined);
     const variable = [
       changed && variableOf(syntax, changed),
+      changed && ts.isIdentifier(changed) && !ts.isCallExpression(node)
+        ? syntax.declarationOf(changed)
+        : undefined,
       origins.trace(objectChangedBy(syntax, node), (root) => isShared(root) && isObject(root))?.root,
     ].find((one) => one !== undefined && isShared(one));
     if (variable !== undefined) throw changedOutside(reads.get(variable) as ts.Node, node);
@@ -150,6 +162,9 @@ const primitive = StringLike | NumberLike | BigIntLike | BooleanLike;
 function sharedVariablesIn(syntax: Syntax, code: SystemCode): ReadonlyMap<ts.Node, ts.Node> {
   const charts = [...code.step].filter((node) => calleeOf(node) === 'createMachine');
   const factories = new Set<ts.Node | undefined>(charts.map(functionAround));
+  // What the top level calls may return functions that keep its parameters.
+  for (const call of [...code.step, ...code.property].filter(ts.isCallExpression))
+    if (functionAround(call) === undefined) factories.add(syntax.functionOf(call.expression));
   const isStored = (name: ts.Node) =>
     ts.findAncestor(name, (above) => isMember(above) && /^(context|input)$/.test(syntax.nameOf(above) ?? ''));
   const reads = new Map<ts.Node, ts.Node>();

@@ -38,13 +38,13 @@ describe('an invented value', () => {
   type Context = { isHit?: boolean; kept?: unknown; isLeft?: boolean; isRight?: boolean };
   const typed = setup({ types: { context: {} as Context, events: {} as Events } });
   const differ = (one: string, other: string) => one !== other;
-  const isNew = (one: string, x: string, y: string) => differ(one, x) && differ(one, y);
 
   const seating = typed.createMachine({
     on: {
       Seat: {
         actions: assign({
-          isHit: ({ event: { a, b, c, d } }) => isNew(a, b, c) && isNew(d, a, b) && isNew(c, b, d),
+          isHit: ({ event: { a, b, c, d } }) =>
+            differ(a, b) && differ(a, c) && differ(a, d) && differ(b, c) && differ(b, d) && differ(c, d),
         }),
       },
     },
@@ -77,7 +77,11 @@ describe('an invented value', () => {
   });
 
   it.each<Case>([
-    ['among four that a helper compares', system({ actors: { seating }, never }), /^OPEN.*Seat.a/s],
+    [
+      'among four that a helper compares',
+      system({ actors: { seating }, never: { hit: (now) => now.seating.context.isHit === true } }),
+      /^OPEN.*through `differ/s,
+    ],
     [
       'among four that several functions compare',
       system({
@@ -270,9 +274,9 @@ describe('a condition', () => {
 describe('a custom action', () => {
   type User = { name: string };
   type Context = { user: User; isLoud: boolean; posts: { author: User }[] };
-  const nobody = null as unknown as User;
+  const missing = null as unknown as User;
   const typed = setup({ types: { context: {} as Context } });
-  const context = { user: nobody, isLoud: true, posts: [{ author: nobody }] };
+  const context = { user: missing, isLoud: true, posts: [{ author: missing }] };
   const greet = (user: User) => `Hello, ${user.name}`;
   const greetAll = ({ guest }: { guest: User }) => greet(guest);
   const userIn = ({ user }: Context) => user;

@@ -163,7 +163,11 @@ describe('a value', () => {
   it.each<Case>([
     ['in a range whose middle is excluded', system({ actors: { halving }, never }), /^UNSAFE/],
     ['that is a date and has a limit', system({ actors: { dated }, never }), /^UNSAFE/],
-    ['that must rise four times', system({ actors: { rising }, never }), /^UNSAFE/],
+    [
+      'that must rise four times',
+      system({ actors: { rising }, never: { hit: (now) => now.rising.context.isHit === true } }),
+      /^UNSAFE/,
+    ],
   ])('%s', check);
 });
 

@@ -37,7 +37,8 @@ export class HostMonitor {
 
   /** Call while the hosts are not being polled. They are then judged by their connections alone. */
   forgetReports(): void {
-    this.#responses.clear();
+    // A call such as `tablesStatus` is collecting reports, and would miss those that have arrived.
+    if (this.#polls.size === 0) this.#responses.clear();
   }
 
   /**

@@ -11,6 +11,7 @@ import { createTable } from '../../runtime/tables/create-table.ts';
 import { dropTable } from '../../runtime/tables/drop-table.ts';
 import { HostTables } from '../../runtime/tables/host-tables.ts';
 import { DIRECTORY } from '../../runtime/tables/join.ts';
+import { ClusterView } from '../../runtime/tables/planner/cluster-view.ts';
 import { changeIf, putState } from '../../runtime/tables/shard-state.ts';
 import { openTable, type Table } from '../../runtime/tables/table.ts';
 import { addMigration, planMove, type TableRecord } from '../../runtime/tables/table-record.ts';
@@ -116,6 +117,28 @@ describe('a restore that does not finish', () => {
     await expect(restoreTable(hosts.host('h1'), 'unfinished', [file])).rejects.toThrow('is damaged');
 
     expect(await names()).not.toContain('unfinished');
+  });
+
+  it('rejects although its shards have lost their quorum, and so does the next one', async () => {
+    const host = await OpenedHosts.alone();
+    const table = await openTable(host, 'source', byRange);
+    await fill(table, [...'abcdef']);
+    const file = await backupOf(table);
+    const hasQuorum = vi.spyOn(ClusterView.prototype, 'hasQuorum');
+    onTestFinished(() => hasQuorum.mockRestore());
+    const abort = new AbortController();
+    const onProgress = ({ phase }: { phase: string }) => {
+      if (phase !== 'writing') return;
+      hasQuorum.mockReturnValue(false);
+      abort.abort(new Error('enough'));
+    };
+
+    const aborted = restoreTable(host, 'stuck', [file], { signal: abort.signal, onProgress });
+    await expect(aborted).rejects.toThrow('enough');
+    await expect(restoreTable(host, 'stuck', [file])).rejects.toThrow('has no quorum');
+
+    hasQuorum.mockRestore();
+    expect(await restoreTable(host, 'stuck', [file])).toEqual({ keys: 600, missing: [] });
   });
 
   it('cannot be opened after a crash, and is replaced by the next restore', async () => {

@@ -10,7 +10,7 @@ import { kindOf } from '../../../raft/value-kinds.ts';
 import { textOfKey } from '../../../shared/store-keys.ts';
 import type { ByteString } from '../../../store/byte-string.ts';
 import { createTable } from '../../../tables/create-table.ts';
-import { dropTableIf } from '../../../tables/drop-table.ts';
+import { startDropIf } from '../../../tables/drop-table.ts';
 import { HostTables } from '../../../tables/host-tables.ts';
 import { Table } from '../../../tables/table.ts';
 import { checkTableName } from '../../../tables/table-data.ts';
@@ -155,7 +155,7 @@ interface Restore {
 async function restore(tables: HostTables, { name, header, ranges }: Restore, options: RestoreOptions) {
   // A host of the previous release would ignore the mark.
   await tables.requireVersion(TABLE_VERSION);
-  await dropTableIf(tables, name, (record) => record.restoring !== undefined);
+  await startDropIf(tables, name, (record) => record.restoring !== undefined);
   const { splitBy, keepTogether, partBytes } = header;
   const copies = options.copies ?? header.copies;
   const tableOptions = { splitBy, partBytes, copies, ...(keepTogether === null ? {} : { keepTogether }) };
@@ -175,8 +175,9 @@ async function restore(tables: HostTables, { name, header, ranges }: Restore, op
     if (!isPublished) throw replaced(name);
     return keys;
   } catch (cause) {
+    // The drop is not awaited: a shard without a quorum may be the cause, and would hide the error for ever.
     // If this fails too, the next restore or `dropTable` removes the table.
-    await dropTableIf(tables, name, isOurs).catch(() => undefined);
+    await startDropIf(tables, name, isOurs).catch(() => undefined);
     throw cause;
   }
 }

@@ -153,7 +153,9 @@ export class LocalReplicas {
     // is up. Without a linearizable read of the directory, the host could delete replicas that are in use.
     await tables.directory.refresh();
     if (tables.activeShard(id) !== undefined) return;
-    if (tables.space.isScanned(id)) return this.#retire(id);
+    // A scan must not go on after its table was dropped, so its hold does not count then.
+    const isDropped = tables.record(this.#replicas.get(id)?.name ?? '')?.isDropped === true;
+    if (!isDropped && tables.space.isScanned(id)) return this.#retire(id);
     this.#replicas.delete(id);
     await this.#host.removeGroup(name);
   }

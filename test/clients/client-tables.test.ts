@@ -1,6 +1,8 @@
 /** Clients of hosts, with real sockets. Leaders can change at any time, so all calls are idempotent. */
 
-import { expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import type { RaftHost } from '../../runtime/groups/raft-host.ts';
+import type { ClusterLink } from '../../runtime/node/clients/cluster-link.ts';
 import { HostedTables } from '../../runtime/node/clients/hosted-tables.ts';
 import {
   connect,
@@ -9,6 +11,7 @@ import {
   openTable,
   TableDroppedError,
 } from '../../runtime/node/clients/index.ts';
+import { RemoteTable } from '../../runtime/node/clients/remote-table.ts';
 import { hostMetrics } from '../../runtime/node/metrics/host-metrics.ts';
 import { encodeCommand } from '../../runtime/raft/sessions/envelope.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
@@ -20,7 +23,7 @@ import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import type { KvCommand, Operation } from '../../runtime/store/requests.ts';
 import { dropTable } from '../../runtime/tables/drop-table.ts';
 import { retireHost } from '../../runtime/tables/host-operations.ts';
-import { HostTables } from '../../runtime/tables/host-tables.ts';
+import { HostTables, SHARD_GROUP_PREFIX } from '../../runtime/tables/host-tables.ts';
 import { isState, putState, rowKey, rowsOf } from '../../runtime/tables/shard-state.ts';
 import { openTable as openHostTable } from '../../runtime/tables/table.ts';
 import { SeededRandom } from '../../tools/explore/seeded-random.ts';
@@ -67,6 +70,65 @@ it('a client uses a table while its shards are replaced and a host stops, until 
   await hosts.start('h1');
   await whenPossible(() => dropTable(hosts.host('h2'), 'orders'));
   await expect.poll(() => orders.get('1300/order').catch((error) => error)).toBeInstanceOf(TableDroppedError);
+});
+
+describe("a client's scan", () => {
+  /** More than one page. */
+  const keys = Array.from({ length: 600 }, (_, at) => `${1000 + at}`);
+
+  async function tableOnH2() {
+    const hosts = await OpenedHosts.open();
+    const [table] = await hosts.table<number>('orders', { splitBy: 'range', copies: 1 });
+    await whenPossible(() => table.move('1000', ['h2']));
+    await whenPossible(() => Promise.all(keys.map((key) => table.set(key, 1))));
+    return { hosts, table };
+  }
+
+  /** Reads the first entry through this host. */
+  function startScan(host: RaftHost) {
+    const served = new HostedTables(() => HostTables.of(host));
+    const call: ClusterLink['call'] = (kind, bytes, id = 0) =>
+      kind === 'table' ? served.record(bytes) : served.relay(kind, id, bytes);
+    const remote = new RemoteTable('orders', { call, reachesLeader: true } as ClusterLink, host.clock);
+    return whenPossible(async () => {
+      const scan = (await remote.open<number>()).entries();
+      await scan.next();
+      return scan;
+    });
+  }
+
+  it('keeps its revision when the shard is moved, through a host with or without a replica', async () => {
+    const { hosts, table } = await tableOnH2();
+    const [h1, h2] = [hosts.host('h1'), hosts.host('h2')];
+
+    // After a timeout, a scan may rightly give up its revision. So all steps are repeated together.
+    await whenPossible(async () => {
+      await table.move('1000', ['h2']);
+      await table.set('1599', 1);
+      const scans = [await startScan(h1), await startScan(h2)];
+      await table.move('1000', ['h3']);
+      await (await HostTables.of(h2)).directory.refresh();
+      await table.set('1599', 2);
+
+      for (const scan of scans) {
+        const { items, ended } = collect(scan);
+        await ended;
+        expect(items).toEqual(keys.slice(1).map((key) => ({ key, value: 1 })));
+      }
+    });
+  });
+
+  it('ends when the table is dropped, and does not keep its replica', async () => {
+    const { hosts } = await tableOnH2();
+    const h2 = hosts.host('h2');
+    const scan = await startScan(h2);
+    const [shard] = (await HostTables.of(h2)).record('orders')?.parts ?? [];
+
+    await whenPossible(() => dropTable(h2, 'orders'));
+
+    await expect.poll(() => h2.groupNames).not.toContain(`${SHARD_GROUP_PREFIX}${shard?.id}`);
+    await expect(collect(scan).ended).rejects.toBeInstanceOf(TableDroppedError);
+  });
 });
 
 it('hosts and clients share locks, jobs, maps and machines, also after a host was replaced', async () => {

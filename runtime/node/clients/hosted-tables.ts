@@ -2,11 +2,13 @@
 
 import { NodeStoppedError, NoLeaderError, OutcomeUnknownError } from '../../raft/errors.ts';
 import { isName } from '../../shared/store-keys.ts';
+import { withoutMark } from '../../shared/store-prefix.ts';
 import { checkRequest, invalidRequest, isJson } from '../../shared/untrusted-requests.ts';
 import { deletion, put, touch } from '../../store/build-requests.ts';
 import { type ByteString, compareBytes } from '../../store/byte-string.ts';
+import { splitPage } from '../../store/page-query.ts';
 import { takesSpace } from '../../store/request-checks.ts';
-import { encodeRequest } from '../../store/request-encoding.ts';
+import { decodeQuery, encodeRequest } from '../../store/request-encoding.ts';
 import type { KvCommand, KvRequest, Operation } from '../../store/requests.ts';
 import type { HostTables } from '../../tables/host-tables.ts';
 import { holdKey } from '../../tables/scan-holds.ts';
@@ -41,8 +43,10 @@ export class HostedTables {
     const record = [...tables.directory.tables.values()].find((each) =>
       activeShards(each).some((shard) => shard.id === id),
     );
-    if (record === undefined || record.restoring !== undefined)
-      throw new NoLeaderError(`No table uses the shard ${id}, as far as this host knows. Try again.`);
+    // The shard may have been moved or merged during a scan. Its replicas are kept for the scan's revision.
+    if (record === undefined && continuesScan(kind, bytes))
+      return await (await tables.retiredStore(id)).relay(kind, bytes).catch(() => throwUnusedShard(id));
+    if (record === undefined || record.restoring !== undefined) throwUnusedShard(id);
     const command = checkRequest(kind, bytes)?.command;
     if (command !== undefined && !isShardCommand(command, record)) throw invalidRequest(kind);
     // A scan must be able to take its hold on a full host, so that the table can be read and cleaned up.
@@ -58,13 +62,26 @@ export class HostedTables {
   }
 }
 
+/** The error makes the client fetch the table's record, and route its request again. */
+function throwUnusedShard(id: number): never {
+  throw new NoLeaderError(`No table uses the shard ${id}, as far as this host knows. Try again.`);
+}
+
+/** Whether the request reads a page at a fixed revision, or renews or releases the hold on that revision. */
+function continuesScan(kind: 'command' | 'query', bytes: Uint8Array): boolean {
+  const command = checkRequest(kind, bytes)?.command;
+  if (kind === 'command') return command !== undefined && isHoldUpkeep(command);
+  const page = splitPage(withoutMark(bytes));
+  const query = page && decodeQuery(page.query);
+  return query?.kind === 'range' && query.revision > 0;
+}
+
 /**
  * A change must be guarded by the shard's state, and stay within the key range of that state. It then has no
  * effect unless the state is the real one, so a client can neither misplace a row nor disturb a migration.
  */
 function isShardCommand(command: KvCommand, record: TableRecord): boolean {
-  if (command.kind !== 'txn')
-    return isHoldKeyOf(command) && [touch, deletion].some((build) => isSame(command, build(command.key)));
+  if (command.kind !== 'txn') return isHoldUpkeep(command);
   const [guard] = command.comparisons;
   const [operation] = command.success;
   if (guard?.target !== 'value' || operation === undefined) return false;
@@ -101,6 +118,9 @@ function isHoldKeyOf(request: KvRequest): request is KvRequest & { readonly key:
   const key = 'key' in request ? request.key : '';
   return key.startsWith(prefix) && /^\d{1,16}\.\d{1,16}$/.test(key.slice(prefix.length));
 }
+
+const isHoldUpkeep = (command: KvCommand) =>
+  isHoldKeyOf(command) && [touch, deletion].some((build) => isSame(command, build(command.key)));
 
 const isHoldChange = (operation: Operation) =>
   isHoldKeyOf(operation) && isSame(operation, put(operation.key, new Uint8Array(0)));

@@ -11,7 +11,7 @@ import { SharedLog, type SharedLogOptions } from '../../runtime/node/storage/sha
 import { systemClock } from '../../runtime/node/system-clock.ts';
 import { zlibChecksum } from '../../runtime/node/transport/zlib-checksum.ts';
 import { sealedEntryCodec } from '../../runtime/raft/storage/entry-codec.ts';
-import { DiskFullError } from '../../runtime/raft/storage/storage-errors.ts';
+import { DiskFullError, StorageFailedError } from '../../runtime/raft/storage/storage-errors.ts';
 import { entry, mark, saving, starting, takeSnapshot, vote, voting } from './entries.ts';
 import { MemoryDisk } from './memory-disk.ts';
 
@@ -20,8 +20,8 @@ const identity = { clusterId: 'orchard', nodeId: 'n1' };
 const codec = sealedEntryCodec(createPeerCodec(zlibChecksum));
 const place = { ...identity, directory: '/data', segmentBytes: 2 ** 16, codec };
 
-const groupIn = (log: SharedLog, files: MemoryDisk) =>
-  new GroupStorage({ directory: '/data', files, identity, log, name: 'a', initialVoters: [] });
+const groupIn = (log: SharedLog, files: MemoryDisk, name = 'a') =>
+  new GroupStorage({ directory: '/data', files, identity, log, name, initialVoters: [] });
 
 async function openGroup(
   files: MemoryDisk,
@@ -45,6 +45,11 @@ function intactIndexes(entries: readonly LogEntry[], bytes: number): number[] {
   return entries
     .filter(({ index, command }) => commandOf(index, bytes).equals(command))
     .map(({ index }) => index);
+}
+
+/** Replaces the only entry of a group again and again, which fills several segments with obsolete records. */
+async function causeCompactions(group: GroupStorage): Promise<void> {
+  for (let count = 0; count < 60; count += 1) await group.write(voting(vote(1, null), entriesOf(1, 1, 9000)));
 }
 
 describe('a shared log', () => {
@@ -98,6 +103,40 @@ describe('a shared log', () => {
     const entries = writes.flat() as LogRecord[];
     expect(entries.filter(({ isOnDisk }) => isOnDisk).map(({ index }) => index)).toEqual([1, 2]);
     expect(intactIndexes(entries, 1000)).toHaveLength(6);
+  });
+
+  it('evicts a record that was copied, although the copy is gone too', async () => {
+    const disk = new MemoryDisk('/data');
+    const { log, group } = await openGroup(disk, { spareBytes: 20_000 });
+    const busy = groupIn(log, disk, 'busy');
+    await busy.open();
+    const entries = entriesOf(1, 2, 1000);
+    await group.write(voting(vote(1, null), entries));
+    await causeCompactions(busy);
+    await takeSnapshot(group, mark(1, 1), new Uint8Array(10));
+    await group.write(starting(1, 1, { keepsRest: true }));
+    await causeCompactions(busy);
+
+    group.evict(2);
+
+    expect(intactIndexes(entries.slice(1), 1000)).toEqual([2]);
+  });
+
+  it('rejects writes once a compaction cannot read an entry that it must copy', async () => {
+    const disk = new MemoryDisk('/data');
+    const { log, group } = await openGroup(disk, { spareBytes: 20_000 });
+    const busy = groupIn(log, disk, 'busy');
+    await busy.open();
+    await group.write(voting(vote(1, null), entriesOf(1, 2, 1000)));
+    const [segment] = disk
+      .list('/data')
+      .filter((name) => name.endsWith('.segment'))
+      .sort();
+
+    disk.unreadable.set(`/data/${segment}`, [0, place.segmentBytes]);
+
+    await expect(causeCompactions(busy)).rejects.toThrow(/Cannot read an entry from .*segment/);
+    await expect(group.write(voting(vote(2, null)))).rejects.toThrow(StorageFailedError);
   });
 
   it('knows the size of the live records, while entries are replaced, dropped and copied', async () => {

@@ -88,11 +88,13 @@ export class Extent {
 
   /** Frees the commands of these entries. From now on they are read from the record, or from its copy. */
   release(entries: readonly LogEntry[]): void {
+    // A compaction has moved all live entries. Measuring one would read its copy, which may be gone by now.
+    if (entries.some((entry) => entry instanceof LogRecord && entry.isOnDisk)) return;
     const source = new StoredRecord(this.record, this.#codec);
     let start = this.#entries.start;
     for (const entry of entries) {
       const next = start + (this.#codec.sealedLength?.(entry) ?? this.#codec.sealed(entry).length);
-      if (entry instanceof LogRecord && !entry.isOnDisk) entry.keepSeal(source, start);
+      if (entry instanceof LogRecord) entry.keepSeal(source, start);
       start = next;
     }
   }

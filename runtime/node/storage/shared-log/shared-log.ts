@@ -110,6 +110,8 @@ export class SharedLog {
   );
   /** The first unreadable region that was found when the log was opened. */
   #damage: DamagedStorageError | null = null;
+  /** Why a live entry could not be copied. The log cannot be compacted any more, so all writes fail. */
+  #failure: unknown = null;
 
   constructor(options: SharedLogOptions) {
     const { clock: _, recordBytes: __, spareBytes = DEFAULT_SPARE_BYTES, ...storage } = options;
@@ -304,7 +306,7 @@ export class SharedLog {
       // them or none.
       while (queue.length > 0 && (bytes < BYTES_PER_BATCH || records.at(-1)?.queued.continues === true)) {
         const next = queue.shift() as QueuedRecord;
-        const command = next.encode();
+        const command = this.#encode(next);
         bytes += command?.length ?? 0;
         if (command === null) next.written(null);
         else records.push({ queued: next, command });
@@ -313,7 +315,18 @@ export class SharedLog {
     return records;
   }
 
+  #encode({ encode, failed }: QueuedRecord): Uint8Array | null {
+    try {
+      return encode();
+    } catch (cause) {
+      this.#failure ??= cause;
+      failed(cause);
+      return null;
+    }
+  }
+
   async #writeRecords(records: readonly BatchedRecord[]): Promise<void> {
+    if (this.#failure !== null) throw this.#failure;
     const list = records.length > 0 ? this.#lastBatch.encode() : null;
     const commands = records.map(({ command }) => command);
     if (list !== null) commands.unshift(list);

@@ -2,11 +2,15 @@
 
 import { expect, it } from 'vitest';
 import { LogRecord } from '../../generated/vocabulary.ts';
+import {
+  OrderedEffects,
+  type OrderedEffectsDependencies,
+} from '../../runtime/raft/effects/ordered-effects.ts';
 import { PacedSends } from '../../runtime/raft/effects/paced-sends.ts';
 import type { PeerMessage } from '../../spec/messages.ts';
 import type { NodeId } from '../../spec/vocabulary.ts';
 import { appendEntries } from '../paper/events.ts';
-import { entry } from '../storage/entries.ts';
+import { vote as ballot, entries, entry } from '../storage/entries.ts';
 import { n2, n3, vote } from '../transport/messages.ts';
 
 const disk = { read: () => new Uint8Array(), commandAt: () => new Uint8Array() };
@@ -78,6 +82,31 @@ it('an entry that cannot be read later is reported, and nothing more is sent', (
   expect(failures).toEqual([new Error('unreadable')]);
   expect(sent).toHaveLength(4);
   expect(isIdle()).toBe(true);
+});
+
+it('queued messages are sent before a compaction deletes their entries', () => {
+  let isCompacted = false;
+  const { sends, sent, failures, nextTurn } = paced(() => {
+    if (isCompacted) throw new Error('ENOENT');
+  });
+  const write = () => {
+    isCompacted = true;
+  };
+  const effects = new OrderedEffects({
+    transport: sends,
+    storage: { write, hasRoom: () => true },
+    handlers: { onSaved: () => undefined },
+    image: { ...ballot(1, null), snapshot: null, log: entries(1, 10) },
+  } as unknown as OrderedEffectsDependencies);
+  const messages = [1, 2, 3, 4, 5, 6].map(old);
+  for (const message of messages) sends.send(n2, message);
+
+  effects.saveLogStart(entry(8, 1), true);
+  effects.flush();
+  nextTurn();
+
+  expect(failures).toEqual([]);
+  expect(sent.map(([, message]) => message)).toEqual(messages);
 });
 
 it('a stopped node sends nothing that still waits, because its disk is closed', () => {

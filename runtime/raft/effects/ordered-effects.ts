@@ -22,6 +22,7 @@ import { DiskFullError } from '../storage/storage-errors.ts';
 import type { Transport } from '../transport/transport.ts';
 import type { MachineScheduler } from './machine-scheduler.ts';
 import { type HeldSend, hasWrites, type OrderedBatch, OrderedSaves } from './ordered-saves.ts';
+import type { PacedSends } from './paced-sends.ts';
 import type { SnapshotCoordinator } from './snapshot-coordinator.ts';
 
 /**
@@ -48,7 +49,7 @@ export interface EffectHandlers {
 
 export interface OrderedEffectsDependencies {
   readonly storage: Storage;
-  readonly transport: Pick<Transport, 'send' | 'flush'>;
+  readonly transport: Pick<Transport, 'send' | 'flush'> & Partial<Pick<PacedSends, 'drain'>>;
   readonly handlers: EffectHandlers;
   readonly snapshots: SnapshotCoordinator;
   readonly applier: MachineScheduler;
@@ -59,7 +60,7 @@ export class OrderedEffects implements StepEffects {
   readonly startTimer: StepEffects['startTimer'];
   readonly cancelTimer: StepEffects['cancelTimer'];
   readonly #storage: Storage;
-  readonly #transport: Pick<Transport, 'send' | 'flush'>;
+  readonly #transport: OrderedEffectsDependencies['transport'];
   readonly #handlers: EffectHandlers;
   readonly #saves: OrderedSaves;
   readonly #snapshots: SnapshotCoordinator;
@@ -201,6 +202,8 @@ export class OrderedEffects implements StepEffects {
 
   #write(ordered: OrderedBatch): Promise<void> | undefined | 'failed' {
     try {
+      // A queued message may still have to read entries that this write deletes.
+      if (ordered.batch.logStart !== null) this.#transport.drain?.();
       return this.#storage.write(ordered.batch) ?? undefined;
     } catch (cause) {
       this.#failWrite(ordered, cause);

@@ -42,6 +42,14 @@ export class PacedSends implements Pick<Transport, 'send' | 'flush'> {
     this.#dependencies.transport.flush();
   }
 
+  /** Sends all queued messages now. Throws like `send`. */
+  drain(): void {
+    for (const [to, messages] of this.#waiting) {
+      this.#waiting.delete(to);
+      for (const message of messages) this.#dependencies.transport.send(to, message);
+    }
+  }
+
   /** Nothing is sent afterwards, and the disk is not read. */
   stop(): void {
     this.#waiting.clear();

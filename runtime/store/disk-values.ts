@@ -8,6 +8,8 @@ export interface ValueFiles {
   create(): ValueFile;
   /** Old values stay in memory until they exceed this total size. Default: 32 MiB. */
   readonly leastBytes?: number;
+  /** @internal A file ends once it has this size. Default: 1 GiB. */
+  readonly maxFileBytes?: number;
 }
 
 export interface ValueFile {

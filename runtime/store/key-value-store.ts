@@ -160,10 +160,10 @@ export class KeyValueStore {
     return this.count(range) + this.#deleted.count(range.key, endOf(range.rangeEnd));
   }
 
-  /** The total size of the values in a range, in bytes. */
-  valueBytes(range: KeyRange): number {
+  /** The total size of the first `limit` values in a range, in bytes. */
+  valueBytes(range: KeyRange, limit: number): number {
     let bytes = 0;
-    for (const key of this.liveKeys(range)) bytes += this.#records.get(key)?.length ?? 0;
+    for (const key of this.liveKeys(range, limit)) bytes += this.#records.get(key)?.length ?? 0;
     return bytes;
   }
 
@@ -271,6 +271,11 @@ export class KeyValueStore {
   /** The part of {@link bytes} that is used by old versions in memory and by deleted keys. */
   get historyBytes(): number {
     return this.#arena.olderBytes + this.#older.count * VERSION_BYTES + this.#deletedKeyBytes;
+  }
+
+  /** True if reading an old version may read the disk. */
+  get hasSpilledValues(): boolean {
+    return this.#arena.diskBytes > 0;
   }
 
   /** Starts reclaiming the memory of partly used chunks. {@link sweep} does the work. */

@@ -5,7 +5,12 @@
  */
 import type { ByteString } from './byte-string.ts';
 import type { ChangeCursor } from './change-history.ts';
-import { OlderValueWriter, type ValueDisk, type VersionValues } from './older-value-writer.ts';
+import {
+  MAX_FILE_BYTES,
+  OlderValueWriter,
+  type ValueDisk,
+  type VersionValues,
+} from './older-value-writer.ts';
 import { byKey, sortInSlices } from './sort-in-slices.ts';
 import { type Steps, WorkMeter } from './work-meter.ts';
 
@@ -16,8 +21,6 @@ const MIN_SPILL_BYTES = 32 * 1024 * 1024;
  * most about a hundred files. Each file keeps one block cached in memory.
  */
 const MIN_SPILL_FRACTION = 1 / 16;
-/** The size limit of a file, which is exceeded only to avoid splitting a revision. */
-const MAX_FILE_BYTES = 1024 ** 3;
 /** Versions are grouped by key for this many keys at a time: growing a larger map would block the server. */
 const GROUPED_KEYS = 32 * 1024;
 /** The work per time slice: about one millisecond. */
@@ -156,7 +159,7 @@ function sortedIndexes(keys: readonly ByteString[], meter: WorkMeter): Steps<Uin
 export class RestoredValueMover {
   readonly #values: VersionValues;
   readonly #disk: ValueDisk;
-  #writer: OlderValueWriter;
+  readonly #writer: OlderValueWriter;
   #hasFailed = false;
   #nextRow = 1;
 
@@ -174,9 +177,6 @@ export class RestoredValueMover {
     for (let isFull = false; !isFull && this.#nextRow <= lastRow; this.#nextRow += 1)
       isFull = this.#writer.add(this.#nextRow);
     this.#hasFailed = !this.#writer.flushSync();
-    if (this.#writer.byteLength < MAX_FILE_BYTES) return;
-    this.end();
-    this.#writer = new OlderValueWriter(this.#values, this.#disk);
   }
 
   end(): void {

@@ -1,4 +1,4 @@
-/** Writes the values of old versions to a file, and frees their memory. */
+/** Writes the values of old versions to files, and frees their memory. */
 import type { Checksum } from '../../generated/messages/byte-reader.ts';
 import { DiskValues, type ValueFiles } from './disk-values.ts';
 import type { OlderVersions } from './older-versions.ts';
@@ -7,6 +7,8 @@ import type { ValueArena } from './value-arena.ts';
 const BLOCK_BYTES = 32 * 1024;
 /** The write batch size. A round trip through the thread pool costs as much as copying a few blocks. */
 const WRITE_BATCH_BYTES = 8 * BLOCK_BYTES;
+/** A file ends once it has this size. It must stay below 4 GiB, because a row has 32 bits for the offset. */
+export const MAX_FILE_BYTES = 1024 ** 3;
 
 export interface VersionValues {
   readonly older: OlderVersions;
@@ -20,7 +22,8 @@ export interface ValueDisk {
 
 export class OlderValueWriter {
   readonly #values: VersionValues;
-  readonly #disk: DiskValues;
+  readonly #target: ValueDisk;
+  #disk: DiskValues;
   #bytes = new Uint8Array(WRITE_BATCH_BYTES + BLOCK_BYTES);
   #used = 0;
   /** The ends of the complete blocks in `#bytes`. */
@@ -29,14 +32,10 @@ export class OlderValueWriter {
   #rows: number[] = [];
   #offsets: number[] = [];
 
-  constructor(values: VersionValues, { files, checksum }: ValueDisk) {
+  constructor(values: VersionValues, target: ValueDisk) {
     this.#values = values;
-    this.#disk = new DiskValues(files, checksum);
-  }
-
-  /** The size of the file. */
-  get byteLength(): number {
-    return this.#disk.byteLength;
+    this.#target = target;
+    this.#disk = new DiskValues(target.files, target.checksum);
   }
 
   /** Buffers the value of a row, if it is in memory. Returns true when it is time to flush. */
@@ -54,13 +53,13 @@ export class OlderValueWriter {
 
   /** Writes the buffered values. Returns false if the disk is full or fails; they then stay in memory. */
   async flush(): Promise<boolean> {
-    const start = this.byteLength;
+    const start = this.#disk.byteLength;
     return this.#settle(start, this.#used === 0 || (await this.#disk.append(this.#written, this.#lastEnds)));
   }
 
   /** Like {@link flush}, but blocks the event loop. */
   flushSync(): boolean {
-    const start = this.byteLength;
+    const start = this.#disk.byteLength;
     return this.#settle(start, this.#used === 0 || this.#disk.appendSync(this.#written, this.#lastEnds));
   }
 
@@ -95,6 +94,14 @@ export class OlderValueWriter {
     this.#rows = [];
     this.#offsets = [];
     this.#used = 0;
+    this.#endFullFile();
     return isWritten;
+  }
+
+  #endFullFile(): void {
+    const { files, checksum } = this.#target;
+    if (this.#disk.byteLength < (files.maxFileBytes ?? MAX_FILE_BYTES)) return;
+    this.#disk.complete();
+    this.#disk = new DiskValues(files, checksum);
   }
 }

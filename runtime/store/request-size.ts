@@ -46,10 +46,12 @@ export type LargeRequest = RangeRequest | DeleteRangeRequest | TxnRequest | Revo
 
 /**
  * Like {@link isSmall}, for a query. The size of a range's values is not checked here, because it is cheaper
- * to check it in the result.
+ * to check it in the result. That is too late for old values, if they have to be read from the disk.
  */
 export function isSmallQuery(store: KeyValueStore, query: LargeRequest, limits: WorkLimits): boolean {
   if (query.kind !== 'range') return isSmall(store, query, limits);
+  if (query.revision > 0 && query.rangeEnd !== '' && store.hasSpilledValues)
+    return isSmall(store, query, limits);
   return keysOf(store, query, limits.keysAtOnce) <= limits.keysAtOnce;
 }
 
@@ -68,7 +70,10 @@ export function isSmall(
 ): boolean {
   if (operation.kind === 'revokeLease') return store.leases.keyCount(operation.id) <= limits.keysAtOnce;
   if (keysOf(store, operation, limits.keysAtOnce) > limits.keysAtOnce) return false;
-  return bytesRead(store, operation, putBytes(operation)) <= limits.bytesAtOnce;
+  // A range with a limit may span millions of keys. Even after deletions, it reads only among the first ones.
+  const storedBytes: StoredBytes = (range) =>
+    store.valueBytes('rangeEnd' in range ? range : onlyKey(range.key), limits.keysAtOnce);
+  return bytesRead(storedBytes, operation, putBytes(operation)) <= limits.bytesAtOnce;
 }
 
 /** Estimates how many keys an operation reads. Stops counting once the count exceeds `limit`. */
@@ -99,41 +104,40 @@ function keysRead(store: KeyValueStore, request: RangeRequest, limit: number): n
   return fetched <= limit ? fetched : Math.min(fetched, store.count(request));
 }
 
+/** Returns the size of the current values that an operation or a comparison may read. */
+type StoredBytes = (range: KeyRange | PutRequest) => number;
+
 /**
  * An upper bound for the bytes of values that an operation reads. A range may also read values that the same
  * transaction has put.
  */
-function bytesRead(store: KeyValueStore, operation: Operation, bytesPut: number): number {
+function bytesRead(storedBytes: StoredBytes, operation: Operation, bytesPut: number): number {
   switch (operation.kind) {
     case 'put':
     case 'deleteRange':
-      return operation.prevKv ? storedBytes(store, operation) : 0;
+      return operation.prevKv ? storedBytes(operation) : 0;
     case 'range':
       if (operation.keysOnly || operation.countOnly) return 0;
       // Old values may be longer than the current ones.
-      return operation.revision > 0 ? Number.POSITIVE_INFINITY : storedBytes(store, operation) + bytesPut;
+      return operation.revision > 0 ? Number.POSITIVE_INFINITY : storedBytes(operation) + bytesPut;
     case 'txn':
-      return bytesReadByTxn(store, operation, bytesPut);
+      return bytesReadByTxn(storedBytes, operation, bytesPut);
   }
 }
 
-function bytesReadByTxn(store: KeyValueStore, request: TxnRequest, bytesPut: number): number {
+function bytesReadByTxn(storedBytes: StoredBytes, request: TxnRequest, bytesPut: number): number {
   let bytes = 0;
-  for (const comparison of request.comparisons) bytes += bytesCompared(store, comparison);
-  for (const operation of request.success) bytes += bytesRead(store, operation, bytesPut);
-  for (const operation of request.failure) bytes += bytesRead(store, operation, bytesPut);
+  for (const comparison of request.comparisons) bytes += bytesCompared(storedBytes, comparison);
+  for (const operation of request.success) bytes += bytesRead(storedBytes, operation, bytesPut);
+  for (const operation of request.failure) bytes += bytesRead(storedBytes, operation, bytesPut);
   return bytes;
 }
 
 /**
  * A comparison on a single key counts as 0, because it reads no more bytes than the request itself contains.
  */
-function bytesCompared(store: KeyValueStore, comparison: Comparison): number {
-  return comparison.target === 'value' && comparison.rangeEnd !== '' ? storedBytes(store, comparison) : 0;
-}
-
-function storedBytes(store: KeyValueStore, range: KeyRange | PutRequest): number {
-  return store.valueBytes('rangeEnd' in range ? range : onlyKey(range.key));
+function bytesCompared(storedBytes: StoredBytes, comparison: Comparison): number {
+  return comparison.target === 'value' && comparison.rangeEnd !== '' ? storedBytes(comparison) : 0;
 }
 
 function putBytes(operation: Operation): number {

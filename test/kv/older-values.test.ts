@@ -1,10 +1,11 @@
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { SnapshotSource } from '../../runtime/raft/state-machine.ts';
 import type { ValueFile, ValueFiles } from '../../runtime/store/disk-values.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
+import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import type { SizeResult } from '../../runtime/store/results.ts';
-import { ask, compact, key, put, range } from './kv-driver.ts';
+import { ask, compact, del, key, put, range } from './kv-driver.ts';
 import { anyRequest } from './random-requests.ts';
 
 const MIB = 1024 * 1024;
@@ -15,6 +16,7 @@ class MemoryFiles implements ValueFiles {
   readonly open = new Set<MemoryFile>();
   created = 0;
   isFull = false;
+  maxFileBytes = Number.POSITIVE_INFINITY;
 
   constructor(leastBytes = 0) {
     this.leastBytes = leastBytes;
@@ -144,6 +146,33 @@ describe('a machine with values of earlier versions on the disk', () => {
     const { bytes, bytesInUse, isSwept } = ask(machine, { kind: 'size' }) as SizeResult;
     expect(isSwept).toBe(true);
     expect(bytes - bytesInUse).toBeLessThan(MIB / 8);
+  });
+
+  it('divides the values that one revision has deleted among files of a bounded size', async () => {
+    const files = Object.assign(new MemoryFiles(), { maxFileBytes: MIB });
+    const [moving, plain] = [machineWith(files), machineWith()];
+    for (const machine of [moving, plain]) {
+      for (let name = 0; name < 30; name += 1) ask(machine, put(`k${name}`, `${name} `.padEnd(MIB / 8, 'x')));
+      ask(machine, del('k', { rangeEnd: key('l') }));
+    }
+
+    await settle();
+
+    expect([...files.open].map(({ content }) => content.length / MIB)).toEqual([1, 1, 1, 0.75]);
+    expect(snapshotOf(moving).equals(snapshotOf(plain))).toBe(true);
+  });
+
+  it('reads a range of few but long values in slices', async () => {
+    const files = new MemoryFiles();
+    const machine = machineWith(files);
+    for (let name = 0; name < 10; name += 1) ask(machine, put(`k${name}`, 'x'.repeat(MIB / 8)));
+    ask(machine, del('k', { rangeEnd: key('l') }));
+    await settle();
+    const reads = [...files.open].map((file) => vi.spyOn(file, 'read'));
+
+    machine.queryInSlices(encodeRequest(range('k', { rangeEnd: key('l'), revision: 11 })));
+
+    expect(reads.map(({ mock }) => mock.calls.length)).toEqual([0]);
   });
 
   it('removes a file when all its versions are compacted', async () => {

@@ -138,6 +138,13 @@ describe('a slice reads no more keys than its limit', () => {
   });
 });
 
+it('a transaction does not measure the values that lie far beyond the limit of its range', () => {
+  const machine = filled(1000);
+  answerTo(machine, put('last', 'x'.repeat(1024 * 1024)));
+
+  expect(finish(begin(machine, txn([], [{ ...everything, limit: 10 }]))).slices).toBe(0);
+});
+
 it('an answer above the limit is dropped, and the command still takes effect', () => {
   const machine = filled(5000, { maxResultBytes: 100_000 });
   const remove = txn([], [everything, put('a'), del('k', { rangeEnd: key('l') })]);

@@ -31,11 +31,12 @@ export async function* respondInOrder<Request, Response>(
         responding.catch(() => undefined);
         open.push(responding);
         next = iterator.next();
+        // At the limit nothing awaits `next`, and an unhandled rejection would crash the server.
+        next.catch(() => undefined);
       }
     }
   } finally {
-    // Do not await these promises: they settle only when the client ends its request stream.
-    next?.catch(() => undefined);
+    // Do not await this: it settles only when the client ends its request stream.
     iterator.return?.().catch(() => undefined);
   }
 }

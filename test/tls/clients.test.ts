@@ -149,6 +149,20 @@ describe('a TLS port', () => {
     expect(warnings).toEqual([expect.stringMatching(/^Cannot use the .* the previous certificate stays/)]);
   });
 
+  it('keeps its certificate while the rest of a new chain is being written', async () => {
+    const files = certificateDirectory(authority);
+    const warnings: string[] = [];
+    const tls = { certFile: files.certFile, keyFile: files.keyFile };
+    const { server } = await serve({ tls, onWarning: (warning) => warnings.push(warning) });
+
+    const { cert, key } = certificateFrom(authority, 'renewed');
+    files.replace({ cert: cert + authority.cert.slice(0, 200), key });
+
+    expect((await certificateAt(server.address)).subject.CN).toBe('n1');
+    expect(warnings).toEqual([expect.stringMatching(/^Cannot use the .* the previous certificate stays/)]);
+    await expect(serve({ tls })).rejects.toMatchObject({ name: 'InvalidOptionsError' });
+  });
+
   it('keeps its certificate if the path can no longer be followed, and reports that once', async () => {
     const { certFile, keyFile } = certificateDirectory(authority);
     const warnings: string[] = [];

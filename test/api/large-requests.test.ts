@@ -9,8 +9,14 @@ import {
   createGrpcWebTransport,
 } from '@connectrpc/connect-node';
 import { describe, expect, it } from 'vitest';
+import { readRequest } from '../../runtime/server/api/http/json-request.ts';
 import { hasTooManyFields } from '../../runtime/server/api/http/rpc/field-limits.ts';
-import { KV, RangeRequestSchema, TxnRequestSchema } from '../../runtime/server/api/protocol/rpc_pb.ts';
+import {
+  AuthenticateRequestSchema,
+  KV,
+  RangeRequestSchema,
+  TxnRequestSchema,
+} from '../../runtime/server/api/protocol/rpc_pb.ts';
 import { base64, post, serve } from './served.ts';
 
 const mebibyte = 1024 * 1024;
@@ -116,6 +122,21 @@ describe.each([
     const { kvs } = await kv.range({ key });
     expect(value.equals(kvs[0]?.value ?? Buffer.alloc(0))).toBe(true);
     await expect(kv.put({ value })).rejects.toMatchObject({ rawMessage: 'etcdserver: key is not provided' });
+  });
+});
+
+describe('a long text field in JSON', () => {
+  const password = 'pässword "1"\n'.repeat(10_000);
+  const body = JSON.stringify({ name: 'root', password });
+
+  it('keeps its value', async () => {
+    expect((await readRequest(AuthenticateRequestSchema, body)).password).toBe(password);
+  });
+
+  it('is rejected if it has an invalid escape sequence', async () => {
+    const reading = readRequest(AuthenticateRequestSchema, body.replace('\\n', '\\x'));
+
+    await expect(reading).rejects.toThrow('[invalid_argument]');
   });
 });
 

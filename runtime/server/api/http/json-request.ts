@@ -28,7 +28,7 @@ export async function readRequest<Request extends DescMessage>(
   const message = requestOf(schema, text);
   const values: (Uint8Array | undefined)[] = [];
   for (const each of taken) values.push(await inTurns(decodeBase64(each)));
-  if (values.length > 0) restoreStrings(message, schema.typeName, values);
+  if (values.length > 0) restoreStrings(message, schema.typeName, { taken, values });
   return message;
 }
 
@@ -40,16 +40,34 @@ async function inTurns<Result>(steps: Generator<void, Result>): Promise<Result> 
   }
 }
 
+interface LongStrings {
+  /** Escaped as in the JSON text. */
+  readonly taken: readonly string[];
+  /** Decoded from base64; undefined for other text. */
+  readonly values: readonly (Uint8Array | undefined)[];
+}
+
 /** Replaces the placeholders in a message, and in nested messages, by their values. */
-function restoreStrings(holder: object, typeName: string, values: readonly (Uint8Array | undefined)[]): void {
+function restoreStrings(holder: object, typeName: string, strings: LongStrings): void {
   for (const [name, field] of Object.entries(holder)) {
     if (isBytes(field)) {
       const index = placeholderIndex(field);
       if (index !== undefined)
-        Object.assign(holder, { [name]: values[index] ?? fail(holder, name, typeName) });
+        Object.assign(holder, { [name]: strings.values[index] ?? fail(holder, name, typeName) });
+    } else if (typeof field === 'string') {
+      const index = placeholderIndex(Buffer.from(field, 'base64'));
+      if (index !== undefined) Object.assign(holder, { [name]: unescapeText(strings.taken[index]) });
     } else if (typeof field === 'object' && field !== null) {
-      restoreStrings(field, '$typeName' in field ? `${field.$typeName}` : typeName, values);
+      restoreStrings(field, '$typeName' in field ? `${field.$typeName}` : typeName, strings);
     }
+  }
+}
+
+function unescapeText(escaped = ''): string {
+  try {
+    return JSON.parse(`"${escaped}"`);
+  } catch (cause) {
+    throw invalidArgument(cause);
   }
 }
 

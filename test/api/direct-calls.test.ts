@@ -3,7 +3,8 @@ import { once } from 'node:events';
 import { type ClientHttp2Session, connect, constants } from 'node:http2';
 import { buffer } from 'node:stream/consumers';
 import { create, type DescMessage, type MessageInitShape, toBinary } from '@bufbuild/protobuf';
-import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { CallDeadlines } from '../../runtime/server/api/http/rpc/call-deadlines.ts';
 import {
   CompactionRequestSchema,
   DeleteRangeRequestSchema,
@@ -134,6 +135,29 @@ describe('a direct KV call gets the same response as one through the library:', 
     expect(answer).toEqual(await answerTo('Range', range, throughLibrary));
     expect(answer.body.length).toBeGreaterThan(1e6);
   });
+});
+
+it('a response that waits for flow control is cancelled at its deadline', async () => {
+  const added = vi.spyOn(CallDeadlines.prototype, 'add');
+  onTestFinished(() => added.mockRestore());
+  const slow = connect(served.url, { settings: { initialWindowSize: 1 } });
+  onTestFinished(() => slow.destroy());
+  await once(slow, 'localSettings');
+  const stream = slow.request({
+    ':method': 'POST',
+    ':path': '/etcdserverpb.KV/Range',
+    'content-type': 'application/grpc',
+    'grpc-timeout': '1H',
+  });
+  const closed = new Promise((resolve) => stream.on('error', resolve).on('close', resolve));
+  stream.end(messageOf(RangeRequestSchema, { key }));
+  await once(stream, 'response');
+
+  added.mock.lastCall?.[0].endAtDeadline();
+  stream.resume();
+  await closed;
+
+  expect(stream.rstCode).toBe(constants.NGHTTP2_CANCEL);
 });
 
 it('each write is applied exactly once', async () => {

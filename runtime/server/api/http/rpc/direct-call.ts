@@ -191,8 +191,11 @@ export class DirectCall implements StreamReceiver, FastCall, LimitedCall {
 
   /** Ends the call at the deadline of the client. */
   endAtDeadline(): void {
-    if (this.#largeResponse !== undefined) this.#stream.close(ErrorCode.cancel);
-    else this.#fail(new ConnectError('the operation timed out', Code.DeadlineExceeded));
+    if (this.#largeResponse === undefined && this.#status === undefined)
+      return this.#fail(new ConnectError('the operation timed out', Code.DeadlineExceeded));
+    // The response has begun, and may wait for flow control. A second header would violate HTTP/2.
+    this.#status = undefined;
+    this.#stream.close(ErrorCode.cancel);
   }
 }
 

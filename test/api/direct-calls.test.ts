@@ -1,6 +1,7 @@
 /** Calls that bypass the Connect library get the same responses as calls that go through it. */
 import { once } from 'node:events';
 import { type ClientHttp2Session, connect, constants } from 'node:http2';
+import { createConnection } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { create, type DescMessage, type MessageInitShape, toBinary } from '@bufbuild/protobuf';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -158,6 +159,25 @@ it('a response that waits for flow control is cancelled at its deadline', async 
   await closed;
 
   expect(stream.rstCode).toBe(constants.NGHTTP2_CANCEL);
+});
+
+it('a Connect request is not executed if its connection is lost between two fields', async () => {
+  const { hostname: host, port } = new URL(served.url);
+  const socket = createConnection({ host, port: Number(port) });
+  const lost = connect(served.url, { createConnection: () => socket }).on('error', () => {});
+  onTestFinished(() => lost.destroy());
+  const range = [messageOf(RangeRequestSchema, { key })];
+  const before = await answerTo('Range', range);
+  const stream = lost
+    .request({ ':method': 'POST', ':path': '/etcdserverpb.KV/Put', 'content-type': 'application/proto' })
+    .on('error', () => {});
+  const withoutValue = toBinary(PutRequestSchema, create(PutRequestSchema, { key }));
+  await new Promise((resolve) => stream.write(withoutValue, resolve));
+
+  // The server closes its side after it has read everything.
+  await new Promise((resolve) => socket.end().once('close', resolve));
+
+  expect(await answerTo('Range', range)).toEqual(before);
 });
 
 it('each write is applied exactly once', async () => {

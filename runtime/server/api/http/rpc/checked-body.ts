@@ -5,7 +5,13 @@
 
 import { gzipSync } from 'node:zlib';
 import type { DescMessage, Message, MessageShape } from '@bufbuild/protobuf';
-import { type ContextValues, createContextKey, type Interceptor } from '@connectrpc/connect';
+import {
+  Code,
+  ConnectError,
+  type ContextValues,
+  createContextKey,
+  type Interceptor,
+} from '@connectrpc/connect';
 import { etcdError } from '../../etcd/etcd-errors.ts';
 import { type CallRequest, hold } from '../call.ts';
 import { readRequest } from '../json-request.ts';
@@ -55,6 +61,10 @@ export async function* checkedBody(
     isLeftToLibrary ||= isTooLong(held, bytes, isEnveloped, options.maxBytes);
     if (isLeftToLibrary) yield* held.splice(0);
   }
+  // The body of a cancelled HTTP/2 call ends like a complete one. Connect's messages have no length prefix,
+  // so a truncated one may be valid: a put without its value, or half a transaction.
+  if ('stream' in request && !request.stream.hasRequest)
+    throw new ConnectError('the request is incomplete', Code.Canceled);
   if (held.length === 0) return;
   const body = held.length === 1 ? (held[0] as Uint8Array) : Buffer.concat(held);
   await turnAfterCopy(bytes);

@@ -86,6 +86,16 @@ describe('a lock', () => {
     expect(tokens).toEqual([...new Set(tokens)].sort((one, other) => one - other));
   });
 
+  it('is no longer held once its job has ended', async () => {
+    ask('n2');
+    await pass(100);
+    ask('n3');
+    runs[0]?.end();
+    await pass(100);
+
+    expect([runners(), holders()]).toEqual([['n2', 'n3'], ['n3']]);
+  });
+
   it('is renewed for as long as the job runs', async () => {
     ask('n2');
     ask('n3');
@@ -243,7 +253,7 @@ describe('a lock request', () => {
     await pass(100);
 
     expect(outcomes).toEqual({ n1: 'TypeError' });
-    expect(holders().slice(1)).toEqual(['n2']);
+    expect(holders()).toEqual(['n2']);
   });
 
   it('leaves the queue when its signal is aborted', async () => {

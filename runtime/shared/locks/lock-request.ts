@@ -297,15 +297,14 @@ export class LockRequest {
 
   async #runJob(token: number): Promise<void> {
     const { name, mode, job } = this.#options;
-    const run = new JobRun(
-      {
-        clock: this.#dependencies.clock,
-        endMs: () =>
-          this.#dependencies.isIrreplaceableLeader?.() ? Number.POSITIVE_INFINITY : lockEndMs(this.#request),
-        onEnded: () => this.#send({ type: 'LockTimeEnded' }),
-      },
-      token,
-    );
+    const { clock, isIrreplaceableLeader } = this.#dependencies;
+    let isReleased = false;
+    const endMs = () => {
+      // Work that the job has left running must not rely on the rest of the TTL: the next job starts at once.
+      if (isReleased) return Number.NEGATIVE_INFINITY;
+      return isIrreplaceableLeader?.() ? Number.POSITIVE_INFINITY : lockEndMs(this.#request);
+    };
+    const run = new JobRun({ clock, endMs, onEnded: () => this.#send({ type: 'LockTimeEnded' }) }, token);
     this.#run = run;
     // Application code must not run inside a step of the chart.
     await Promise.resolve();
@@ -314,6 +313,7 @@ export class LockRequest {
     // a lost lock is not reported as a success.
     run.check();
     run.end();
+    isReleased = true;
     this.#send({ type: 'JobEnded' });
   }
 

@@ -108,6 +108,21 @@ describe('update()', () => {
     expect(seen).toEqual(['old', 'newer']);
   });
 
+  it('leaves no unhandled rejection if an asynchronous function fails behind another update', async () => {
+    const map = mapOf<number>('n2');
+    const soldOut = new RangeError('sold out');
+    const increment = () => map.update('n', (count = 0) => count + 1);
+
+    // The first update runs alone, and the other two form a batch. Vitest fails on an unhandled rejection.
+    const updates = [increment(), increment(), map.update('n', () => Promise.reject(soldOut))];
+
+    expect(await resultOf(Promise.allSettled(updates))).toEqual([
+      { status: 'fulfilled', value: 1 },
+      { status: 'fulfilled', value: 2 },
+      { status: 'rejected', reason: soldOut },
+    ]);
+  });
+
   it('deletes the key if the function returns undefined', async () => {
     const map = mapOf<number>('n2');
     await resultOf(map.set('a', 1));

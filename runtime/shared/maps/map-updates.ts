@@ -3,6 +3,7 @@
  * batched: each function gets the result of the previous one, and one command writes the final value.
  */
 
+import { ignoreRejection } from '../../raft/effects/machine-result.ts';
 import { RequestTooLargeError } from '../../raft/errors.ts';
 import type { JobOutcome } from '../../raft/leadership/job-run.ts';
 import { deletion, ifUnchanged, onlyKey, put, range } from '../../store/build-requests.ts';
@@ -98,11 +99,15 @@ export class MapUpdates {
     for (const update of updates) {
       try {
         const call = callWith({ ...found, bytes }, update.change);
-        if (isPromise(call.result)) this.#runAlone(key, update, bytes === found.bytes ? call : undefined);
-        else {
-          bytes = updatedValue(bytes, call.value, call.result);
-          outcomes.set(update, { result: call.result });
+        if (isPromise(call.result)) {
+          // A call that saw an uncommitted value is discarded, and its rejection must not crash the process.
+          const isStale = bytes !== found.bytes;
+          if (isStale) ignoreRejection(call.result);
+          this.#runAlone(key, update, isStale ? undefined : call);
+          continue;
         }
+        bytes = updatedValue(bytes, call.value, call.result);
+        outcomes.set(update, { result: call.result });
       } catch (error) {
         outcomes.set(update, { error });
       }

@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { type TestClusterOptions, testCluster } from '../../runtime/node/testing/test-cluster.ts';
 import { openMap } from '../../runtime/shared/maps/shared-map.ts';
@@ -71,6 +72,31 @@ it('the lock of a killed member expires when the time is advanced', async () => 
   await cluster.advance(15_000);
 
   expect(await isFree()).toBe(true);
+});
+
+it.each(['before', 'after'])('a named job that ends %s its cluster has closed settles', async (when) => {
+  const cluster = await start({ size: 1 });
+  let job: Promise<unknown> | undefined;
+  const end = await new Promise<(result: null) => void>((started) => {
+    job = cluster.node('n1').whileLeading(() => new Promise(started), { name: 'billing' });
+  });
+
+  if (when === 'before') {
+    await cluster.kill('n1');
+    end(null);
+    await setImmediate();
+  }
+  await cluster.close();
+  end(null);
+
+  expect(await job).toBeUndefined();
+});
+
+it('a watch that starts after the cluster has closed ends', async () => {
+  const cluster = await start({ size: 1 });
+  await cluster.close();
+
+  expect(await openMap(cluster, 'prices').watch().next()).toEqual({ done: true, value: undefined });
 });
 
 it('invalid options and members are rejected', async () => {

@@ -19,6 +19,7 @@ export class LeaderStore implements MapStore {
   readonly read: MapStore['read'];
   readonly #leader: () => Promise<RaftNode>;
   readonly #watches = new Set<Watch>();
+  #hasStopped = false;
 
   constructor(clock: Clock, leader: () => Promise<RaftNode>) {
     this.#leader = leader;
@@ -34,7 +35,8 @@ export class LeaderStore implements MapStore {
   follow(range: KeyRange, reader: RangeReader): { close(): void } {
     const watch: Watch = { range, reader };
     this.#watches.add(watch);
-    void this.#attach(watch);
+    if (this.#hasStopped) this.stop();
+    else void this.#attach(watch);
     const close = () => {
       this.#watches.delete(watch);
       watch.follower?.close();
@@ -48,6 +50,7 @@ export class LeaderStore implements MapStore {
   }
 
   stop(): void {
+    this.#hasStopped = true;
     for (const { reader } of this.#watches) reader.stopped?.();
     this.#watches.clear();
   }

@@ -4,7 +4,9 @@
  */
 
 import { clearInterval, setImmediate, setInterval } from 'node:timers';
+import type { RunningTimer } from '../../raft/clock/clock.ts';
 import { VirtualClock } from '../../raft/clock/virtual-clock.ts';
+import { systemClock } from '../system-clock.ts';
 
 /** The time that passes per turn of the event loop. */
 const STEP_MS = 10;
@@ -17,10 +19,15 @@ const real = { setImmediate, setInterval, clearInterval };
 export class RunningClock extends VirtualClock {
   readonly #interval = real.setInterval(() => this.advance(STEP_MS), 1);
   #isScheduled = false;
+  #hasStopped = false;
   #skippedMs = 0;
 
   unixMs(): number {
     return Date.now() + this.#skippedMs;
+  }
+
+  override startTimer(delayMs: number, fire: () => void): RunningTimer {
+    return this.#hasStopped ? systemClock.startTimer(delayMs, fire) : super.startTimer(delayMs, fire);
   }
 
   /** Deferred tasks do not wait for the next step, so messages take no time. */
@@ -47,7 +54,10 @@ export class RunningClock extends VirtualClock {
     return new Promise((resolve) => real.setImmediate(resolve));
   }
 
+  /** Pending and later timers still fire, or a call that pauses before a retry would never settle. */
   stop(): void {
+    this.#hasStopped = true;
     real.clearInterval(this.#interval);
+    this.advance(MAX_SIMULATED_MS);
   }
 }

@@ -3,6 +3,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Leadership } from '../../runtime/raft/leadership/job-run.ts';
 import type { WhileLeadingOptions } from '../../runtime/raft/leadership/leader-jobs.ts';
+import { openMap } from '../../runtime/shared/maps/shared-map.ts';
 import { bytesOf, NodeCluster } from './node-cluster.ts';
 
 const servers = ['n1', 'n2', 'n3'];
@@ -310,5 +311,16 @@ describe('leaders()', () => {
     await watching;
 
     expect(seen).toEqual(['n1 1', 'n2 2']);
+  });
+
+  it('ends, like a watch, if the node is stopped while it starts', async () => {
+    const starting = cluster.startNode('n1').catch((error: Error) => error.name);
+    const node = cluster.node('n1');
+    const waiting = [node.leaders().next(), openMap(node, 'prices').watch().next()];
+
+    await node.stop();
+
+    expect(await starting).toBe('NodeStoppedError');
+    expect(await Promise.all(waiting)).toMatchObject([{ done: true }, { done: true }]);
   });
 });

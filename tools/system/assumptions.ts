@@ -4,7 +4,9 @@ import { ts } from 'ts-morph';
 import type { InputBounds } from './input-bounds.ts';
 import { analysisOf } from './outside-events.ts';
 import { packageCallsIn } from './source/impure-source.ts';
+import { calleeOf } from './source/syntax.ts';
 import type { SystemAnalysis } from './source/system-analysis.ts';
+import { asyncLogic } from './source/system-code.ts';
 import { isNondeterministic } from './source/terms.ts';
 import type { LogicKind } from './stub-logic.ts';
 import type { System } from './system.ts';
@@ -27,12 +29,20 @@ const inStep =
   ({ steps }) =>
     steps.some(test);
 
-const hasChild = (kind: LogicKind) => inStep(({ after }) => after.children.some((one) => one.kind === kind));
+/** Logic from a package is not in the source, and is found only when a step starts it. */
+const hasLogic =
+  (kind: LogicKind): Occurrence =>
+  ({ analysis, steps }) =>
+    [...analysis.code.effect].some(
+      (node) => asyncLogic.includes(calleeOf(node)) && calleeOf(node).toLowerCase().endsWith(kind),
+    ) || steps.some(({ stubs = [] }) => stubs.some((one) => one.kind === kind));
 
 const mentions =
   (name: RegExp): Occurrence =>
   ({ code }) =>
     code.some((node) => ts.isIdentifier(node) && name.test(node.text));
+
+const harmless = 'not to change their arguments or stop an actor, and to send only external events.';
 
 const assumptions: readonly (readonly [Occurrence, string])[] = [
   [({ given }) => Object.keys(given.input ?? {}), '%s starts only with the given `input`.'],
@@ -45,20 +55,25 @@ const assumptions: readonly (readonly [Occurrence, string])[] = [
     'Numbers are assumed to be finite. To try NaN or Infinity, list them in `values`.',
   ],
   [
-    inStep(({ skipped = [] }) => skipped.length > 0),
-    'Custom actions were not run. They are assumed not to throw, stop an actor, or change their arguments.',
+    ({ analysis, steps }) => analysis.code.actions.size > 0 || steps.some(({ skipped }) => skipped?.length),
+    `Custom actions were not run. They are assumed not to throw, ${harmless}`,
   ],
   [
-    hasChild('promise'),
-    'Promises were not run, and are assumed to resolve only with values that match their types.',
+    hasLogic('promise'),
+    `Promises were not run. They are assumed to resolve only with values that match their types, ${harmless}`,
   ],
   [
-    hasChild('callback'),
-    'Callbacks were not run. They are assumed to send only external events, and to throw only under `onError`.',
+    hasLogic('callback'),
+    `Callbacks were not run. They are assumed to throw only under \`onError\`, ${harmless}`,
   ],
   [
-    hasChild('observable'),
-    'Observables were not run. Their values are assumed to match their types, and they fail only under `onError`.',
+    hasLogic('observable'),
+    'Observables were not run. They are assumed to have values that match their types, to fail only under ' +
+      `\`onError\`, ${harmless}`,
+  ],
+  [
+    ({ analysis }) => [...analysis.code.property].some((node) => calleeOf(node) === 'getSnapshot'),
+    'Conditions that read a child were checked only between steps, not in the states within a step.',
   ],
   [
     inStep(({ after }) => after.timers.length > 0),

@@ -19,12 +19,18 @@ import {
   type Syntax,
 } from './source/syntax.ts';
 import type { SystemCode } from './source/system-code.ts';
+import type { LogicKind } from './stub-logic.ts';
 
 export interface SkippedAction {
   readonly code: unknown;
   readonly context: unknown;
   readonly event: EventObject;
   readonly params: unknown;
+}
+
+export interface SkippedLogic {
+  readonly kind: LogicKind;
+  readonly code: unknown;
 }
 
 interface Value {
@@ -54,13 +60,13 @@ export function helpersIn(syntax: Syntax, { effect }: SystemCode): Helpers {
   return (call) => [...(byName.get(stemOf(call.expression.getText())) ?? [])];
 }
 
-export function sendsToItself({ code }: SkippedAction, helpers: Helpers): boolean {
+/** The text of a function, and of the helpers that it may call. */
+export function textWithHelpers(code: unknown, helpers: Helpers): string {
   const functions = new Set([parse(String(code))]);
   for (const one of functions)
     for (const call of one ? descendantsOf(one).filter(ts.isCallExpression) : [])
       for (const helper of helpers(call)) functions.add(helper);
-  const text = [...functions].map((one) => one?.getText()).join();
-  return /\bself\b/.test(text) && /\bsend\(/.test(text);
+  return [code, ...[...functions].map((one) => one?.getText())].join();
 }
 
 /**
@@ -247,11 +253,10 @@ function admits({ arguments: [, listed] }: ts.CallExpression, type: string): boo
 
 const parsed = new Map<string, FunctionNode | undefined>();
 
-/** Undefined for an asynchronous action. */
 function parse(text: string): FunctionNode | undefined {
-  if (parsed.has(text) || text.startsWith('async')) return parsed.get(text);
+  if (parsed.has(text)) return parsed.get(text);
   // A method is no expression.
-  const source = /^(?!function\b)[\w$]+\(/.test(text) ? `({${text}})` : `(${text})`;
+  const source = /^(async\s+)?(?!(function|async)\b)[\w$]+\(/.test(text) ? `({${text}})` : `(${text})`;
   const file = ts.createSourceFile('', source, ts.ScriptTarget.Latest, true);
   return parsed.set(text, descendantsOf(file).find(isFunction)).get(text);
 }

@@ -5,7 +5,12 @@ import { sourceOfValue } from './plain-data.ts';
 export function toJson(value: unknown): string {
   return JSON.stringify(value, (_key, part: unknown) => {
     if (typeof part === 'bigint') return `${part}n`;
-    if (part instanceof Error) return { ...part, name: part.name, message: part.message, cause: part.cause };
+    if (part instanceof Error) {
+      const { name, message, cause, errors } = part as AggregateError;
+      return { ...part, name, message, cause, errors };
+    }
+    // The result of `match()` is an array with fields.
+    if (Array.isArray(part) && Object.keys(part).length > part.length) return { ...part };
     return part instanceof Map || part instanceof Set ? [...part] : part;
   });
 }

@@ -6,6 +6,7 @@
 import type { ControlGraph } from './control-graph.ts';
 import { fairComponents } from './fair-cycles.ts';
 import type { LeadsTo } from './properties.ts';
+import type { Step } from './steps.ts';
 import { Synchrony } from './synchrony.ts';
 import type { ControlEdge, ControlNode, UnfoldedGraph } from './unfolded-graph.ts';
 
@@ -15,6 +16,8 @@ export class Obligation {
   readonly isTriggered: boolean;
   /** True if the second condition holds in some state, together with the first or after it. */
   readonly isEverMet: boolean;
+  /** True if a violation may begin within a step, where the search for a cycle does not start. */
+  readonly mayFailMidStep: boolean;
   /** The indexes of the actors whose restart has cancelled the pending property. */
   readonly cancelledBy = new Set<number>();
   /**
@@ -32,7 +35,10 @@ export class Obligation {
     const { trigger, goal } = property;
     this.#property = property;
     this.title = trigger.title;
-    const triggered = [...graph.values()].filter(({ control }) => trigger.in(control.locals));
+    const midStep = this.#triggeredMidStep(graph, controls.starts);
+    const triggered = [...graph.values()].filter(
+      (node) => trigger.in(node.control.locals) || midStep.has(node),
+    );
     const met = new Set([...graph.values()].filter(({ control }) => goal.in(control.locals)));
     this.#remembers = controls.symmetry.actors.map((name) =>
       (controls.given.disk?.[name] ?? []).some((field) => goal.fields.has(field)),
@@ -53,8 +59,28 @@ export class Obligation {
     for (const node of suspects) for (const source of sources.get(node) ?? []) suspects.add(source);
     this.isTriggered = triggered.length > 0;
     this.isEverMet = isEverMet;
+    this.mayFailMidStep = [...midStep].some((node) => suspects.has(node) && !this.becomesPending(node));
     this.suspects = suspects;
     this.synchrony = new Synchrony(controls, suspects);
+  }
+
+  /** The states that follow a step within which the property has become pending. */
+  #triggeredMidStep(graph: UnfoldedGraph, starts: readonly Step[]): ReadonlySet<ControlNode> {
+    const { trigger, goal } = this.#property;
+    const triggers = ({ control: { locals } }: ControlNode, { actor, passed }: Step) =>
+      passed
+        .map((state) => locals.with(actor, state))
+        .reduce(
+          (isPending, slots) => (isPending || !!trigger.withinStep(slots)) && !goal.withinStep(slots),
+          false,
+        );
+    const nodes = [...graph.values()];
+    return new Set([
+      ...nodes.slice(0, 1).filter((initial) => starts.some((step) => triggers(initial, step))),
+      ...nodes.flatMap((node) =>
+        node.edges.flatMap(({ step, target }) => (triggers(node, step) ? target : [])),
+      ),
+    ]);
   }
 
   becomesPending({ control: { locals } }: ControlNode): boolean {

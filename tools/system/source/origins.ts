@@ -131,7 +131,7 @@ export class Origins {
     const named = ts.isConstructorDeclaration(owner) || ts.isPropertyDeclaration(owner.parent);
     const isOwner = (node: ts.Node) => this.#syntax.resolve(node) === (named ? owner.parent : owner);
     return this.#calls.flatMap((call): readonly Origin[] => {
-      if (isOwner(call.expression)) return [[call.arguments?.[index], depth]];
+      if (isOwner(call.expression)) return passedTo(parameter, call.arguments ?? [], depth);
       if (!call.arguments?.some(isOwner)) return [];
       // A callback gets the items of a collection.
       const isAccumulator = calleeOf(call) === 'reduce' && index === 0;
@@ -152,6 +152,16 @@ export class Origins {
       receiver === undefined ? /^(Set|Map)$/.test(name) : /^(Object|Array)$/.test(receiver.getText());
     return (isOfCollection ? given : [receiver]).map((source) => [source, depth]);
   }
+}
+
+/** A spread hides the positions of arguments. A rest parameter is a new list of its arguments. */
+function passedTo(parameter: ts.ParameterDeclaration, given: readonly ts.Node[], depth: number) {
+  const index = parameter.parent.parameters.indexOf(parameter);
+  const inner = parameter.dotDotDotToken ? depth - 1 : depth;
+  const isVague = parameter.dotDotDotToken || given.some(ts.isSpreadElement);
+  return given
+    .filter((_, position) => inner >= 0 && (isVague || position === index))
+    .map((one): Origin => (ts.isSpreadElement(one) ? [one.expression, inner + 1] : [one, inner]));
 }
 
 /** A literal is a new object, but what it contains is not. */

@@ -11,20 +11,22 @@ export interface Difference {
   readonly stale: readonly string[];
 }
 
-/** The generator owns generated/, so a file that it did not generate is stale. */
-export function differences(folder: string, files: readonly GeneratedFile[]): Difference {
+const ownsAll = (_path: string) => true;
+
+/** By default the generator owns the whole folder, so every file that it no longer generates is stale. */
+export function differences(folder: string, files: readonly GeneratedFile[], isOwn = ownsAll): Difference {
   const present = new Set(filesIn(folder));
   const expected = new Set(files.map((file) => file.path));
   const isChanged = (file: GeneratedFile) => readFileSync(join(folder, file.path), 'utf8') !== file.text;
   return {
     missing: files.filter((file) => !present.has(file.path)).map((file) => file.path),
     changed: files.filter((file) => present.has(file.path) && isChanged(file)).map((file) => file.path),
-    stale: [...present].filter((path) => !expected.has(path)).sort(),
+    stale: [...present].filter((path) => !expected.has(path) && isOwn(join(folder, path))).sort(),
   };
 }
 
-export function writeFiles(folder: string, files: readonly GeneratedFile[]): Difference {
-  const difference = differences(folder, files);
+export function writeFiles(folder: string, files: readonly GeneratedFile[], isOwn = ownsAll): Difference {
+  const difference = differences(folder, files, isOwn);
   const written = new Set([...difference.missing, ...difference.changed]);
   for (const file of files.filter(({ path }) => written.has(path))) {
     mkdirSync(dirname(join(folder, file.path)), { recursive: true });

@@ -131,7 +131,8 @@ export class Table<Value> extends TableData<Value> {
    * starts at the key's prefix instead, and in a hash-sharded table at the key's hash slot. Resolves with
    * true when the split is complete, or with false if a shard already starts there. Clients can read and
    * write meanwhile. Like `merge` and `move`, it rejects with MigrationCancelledError if the shard that is to
-   * receive the keys loses its quorum.
+   * receive the keys loses its quorum, and with RequestTimeoutError if the migration can neither go on nor be
+   * cancelled for lack of a quorum.
    */
   async split(key: string): Promise<boolean> {
     const shardKey = splitKeyFor(this.#record, this.shardKeyOf(key));

@@ -104,10 +104,11 @@ export class HostSpace {
 
   #freeGarbage(): void {
     const replicas = [...this.#replicas];
+    const isTight = this.#usedBytes >= this.quotaBytes * RESUME_SHARE;
     let writing = replicas.reduce((sum, [, { snapshotBytes }]) => sum + snapshotBytes, 0);
     for (const [id, replica] of replicas) {
       const before = replica.snapshotBytes;
-      replica.freeGarbage(writing < CONCURRENT_SNAPSHOT_BYTES);
+      replica.freeGarbage(writing < CONCURRENT_SNAPSHOT_BYTES, isTight);
       writing += replica.snapshotBytes - before;
       if (replica.snapshotBytes <= before) continue;
       // Move it to the end, so that a busy shard cannot keep the others from their turn.

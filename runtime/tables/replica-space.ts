@@ -92,15 +92,18 @@ export class ReplicaSpace {
     return this.#requested?.mark.storeBytes ?? 0;
   }
 
-  /** Call about once a second. It does not wake a quiesced group unless there is something to free. */
-  freeGarbage(maySnapshot: boolean): void {
+  /**
+   * Call about once a second. It does not wake a quiesced group unless there is something to free. `isTight`
+   * says that the host is close to its quota.
+   */
+  freeGarbage(maySnapshot: boolean, isTight: boolean): void {
     if (!this.#node.isRunning) return;
     const status = this.#node.status();
     this.#idleRounds += 1;
     if (status.leaderId === status.id) this.#holds.deleteExpired();
     this.#defragment();
     this.#followSnapshots(status);
-    if (!maySnapshot || this.#requested !== null || !this.#isSnapshotDue(status)) return;
+    if (!maySnapshot || this.#requested !== null || !this.#isSnapshotDue(status, isTight)) return;
     this.#requested = { mark: this.#markAt(status.lastApplied), rounds: SNAPSHOT_ROUNDS };
     this.#node.trigger({ type: 'CompactionRequested' });
   }
@@ -114,7 +117,7 @@ export class ReplicaSpace {
       store.readLocal({ kind: 'defragment' });
   }
 
-  #isSnapshotDue(status: NodeStatus): boolean {
+  #isSnapshotDue(status: NodeStatus, isTight: boolean): boolean {
     const { liveBytes, bytes, local } = this.#node.sharedStore;
     if (status.lastApplied === status.snapshotIndex) return false;
     const followers = Object.values(status.followers);
@@ -122,7 +125,8 @@ export class ReplicaSpace {
     if (followers.some(({ progress }) => progress.startsWith('snapshot.taking'))) return false;
     const share = this.#idleRounds >= IDLE_ROUNDS ? LOG_SHARE.idle : LOG_SHARE.busy;
     const hasLaggard = followers.some(({ nextIndex }) => nextIndex <= status.lastApplied);
-    const limit = Math.max(MIN_LOG_BYTES, liveBytes * (hasLaggard ? LAG_FACTOR : share));
+    // The small logs of many shards could keep the host full for ever, even after all rows were deleted.
+    const limit = Math.max(isTight ? 0 : MIN_LOG_BYTES, liveBytes * (hasLaggard ? LAG_FACTOR : share));
     const logBytes = local.appliedBytes - this.#snapshot.appliedBytes;
     // Deletions add little to the log, but leave their rows in the last snapshot.
     const hasShrunk = this.#snapshot.storeBytes > MIN_LOG_BYTES + 2 * bytes;

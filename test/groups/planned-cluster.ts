@@ -30,6 +30,8 @@ export class PlannedCluster {
   readonly tables = new Map<string, TableRecord>();
   readonly silentMs = new Map<string, number>();
   readonly quotas = new Map<string, number>();
+  /** By host: the groups that keep it from retiring. */
+  readonly groups = new Map<string, readonly string[]>();
   readonly pinned = new Set<number>();
   /** By shard id. Default: 1 byte. */
   readonly bytes = new Map<number, number>();
@@ -156,11 +158,14 @@ export class PlannedCluster {
   #reportOf(host: string): HostReport {
     const shards = [...this.tables.values()].flatMap(activeShards);
     const owners = new Set([...this.tables.values()].flatMap(({ parts }) => parts.map(({ id }) => id)));
+    const migrations = [...this.tables.values()].flatMap(({ underWay }) => underWay);
+    // A new target has received all rows of its source by the time it reports.
+    const sources = new Map(migrations.filter(({ to }) => !owners.has(to)).map(({ from, to }) => [to, from]));
     const replicas = shards
       .filter(({ members }) => members.includes(host))
       .map(({ id }): ReplicaReport => {
         const advice = this.advice.get(id);
-        const bytes = owners.has(id) ? (this.bytes.get(id) ?? 1) : 0;
+        const bytes = this.bytes.get(sources.get(id) ?? id) ?? 1;
         return {
           id,
           state: this.replicaStates.get(`${id} ${host}`) ?? 'running',
@@ -169,6 +174,7 @@ export class PlannedCluster {
         };
       });
     const usedBytes = replicas.reduce((sum, { bytes }) => sum + bytes, 0);
-    return { usedBytes, quotaBytes: this.quotas.get(host) ?? null, replicas, groups: [] };
+    const groups = this.groups.get(host) ?? [];
+    return { usedBytes, quotaBytes: this.quotas.get(host) ?? null, replicas, groups };
   }
 }

@@ -2,6 +2,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { SHARED_GROUP } from '../../runtime/groups/raft-host.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import type { ClusterView } from '../../runtime/tables/planner/cluster-view.ts';
 import { Placement } from '../../runtime/tables/planner/placement.ts';
@@ -177,6 +178,16 @@ describe('the planner', () => {
     expect(problems).not.toMatch(/removeHost|drop the table/);
   });
 
+  it('does not tell the operator to close the shared group of a retiring host, which no call can', () => {
+    const cluster = clusterOf('1234', ['234']);
+    cluster.setState('h1', 'retiring');
+    cluster.groups.set('h1', [SHARED_GROUP]);
+
+    cluster.settle();
+
+    expect(problemsOf(cluster.view)).toEqual([expect.stringMatching(/^The host h1 .*host.locks.query/)]);
+  });
+
   it('reports an unfinished restore until its table is dropped', () => {
     const problems = (fields: Partial<TableRecord>) =>
       problemsOf(clusterOf('123', ['123'], { restoring: 'crashed', ...fields }).view);
@@ -250,6 +261,16 @@ describe('the planner', () => {
     cluster.settle();
 
     expect(layoutOf(cluster)).toEqual(['3', '1', '2', '3']);
+  });
+
+  it('does not take a host for full because it stores a moving shard twice', () => {
+    const cluster = clusterOf('123456', ['213', '325', '546', '526', '265']);
+    for (const [at, bytes] of [34, 19, 19, 23, 32].entries()) cluster.bytes.set(at + 1, bytes);
+    for (const host of named('123456')) cluster.quotas.set(host, 100);
+
+    cluster.settle();
+
+    expect(problemsOf(cluster.view)).toEqual([]);
   });
 
   it('leaves a shard where move has just put it, unless a host of it is lost', () => {

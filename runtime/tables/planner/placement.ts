@@ -16,10 +16,18 @@ export class Placement {
   readonly #replicas: Counts = new Map();
   readonly #leaders: Counts = new Map();
   readonly #bytes: Counts = new Map();
+  /** The part of `#bytes` that is in the targets of running migrations and the sources of finished ones. */
+  readonly #transientBytes: Counts = new Map();
 
   constructor(view: ClusterView) {
     this.#view = view;
-    for (const [host, { usedBytes }] of view.observed.reports) this.#bytes.set(host, usedBytes);
+    const owners = new Set(
+      [...view.desired.tables.values()].flatMap(({ parts }) => parts.map(({ id }) => id)),
+    );
+    for (const [host, { usedBytes, replicas }] of view.observed.reports) {
+      this.#bytes.set(host, usedBytes);
+      for (const { id, bytes } of replicas) if (!owners.has(id)) increase(this.#transientBytes, host, bytes);
+    }
     for (const table of view.desired.tables.values()) {
       if (table.isDropped) continue;
       for (const { members } of plannedShards(table)) this.#count(members, 1);
@@ -108,8 +116,12 @@ export class Placement {
     return count(this.#leaders, members[0]) - count(this.#leaders, next[0]) < 2 ? null : next;
   }
 
+  /**
+   * A host that keeps a moving shard stores it twice for a while. If that counted, the host would give
+   * another shard away, whose move would make the next host look full, and so on for ever.
+   */
   isFull(host: string): boolean {
-    return !this.#hasRoom(host, 0, FULL_SHARE);
+    return !this.#hasRoom(host, -count(this.#transientBytes, host), FULL_SHARE);
   }
 
   /** The available hosts outside a shard that have room for it, least loaded first. */

@@ -48,6 +48,19 @@ describe('a backup file', () => {
     expect(await keysIn(await written(newDirectory()))).toEqual(['a', 'b']);
   });
 
+  it('can be read if a page has more than 16 MiB, as from a host of the previous release', async () => {
+    const path = join(newDirectory(), 'backup');
+    const value = Buffer.alloc(40_000);
+    const rows = Array.from({ length: 500 }, (_, at) => ({ ...row(String(at)), value }));
+
+    await writeBackup(path, header, async (writer) => {
+      await writer.addRows(rows);
+      await writer.endSection(section('', null));
+    });
+
+    expect(await keysIn(path)).toEqual(rows.map((_, at) => String(at)));
+  });
+
   it('is rejected if any byte is changed, missing or added', async () => {
     const path = await written(newDirectory());
     const whole = readFileSync(path);

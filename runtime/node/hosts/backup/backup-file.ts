@@ -131,6 +131,11 @@ export class BackupWriter {
       writer.value(value);
     }
     const content = writer.finish();
+    if (content.length > MAX_CONTENT_BYTES) {
+      // A host of the previous release limits a page only by its number of rows.
+      const half = rows.length >> 1;
+      return (await this.addRows(rows.slice(0, half))) + (await this.addRows(rows.slice(half)));
+    }
     await this.#appendFrame('rows', content);
     return content.length;
   }

@@ -1,3 +1,5 @@
+import { existsSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { hostMetrics } from '../../runtime/node/metrics/host-metrics.ts';
 import { openMap } from '../../runtime/shared/maps/shared-map.ts';
@@ -147,4 +149,18 @@ describe('three hosts', () => {
 
     expect((await failed).message).toMatch(/h3 has an older copy of its data directory/);
   });
+});
+
+it('a host deletes the snapshots of a removed group that a crash has left, and no others', async () => {
+  const hosts = await OpenedHosts.stopped();
+  const host = await hosts.start('h1', hosts.peersOf('h1'));
+  for (const name of ['removed', 'kept']) await host.openGroup(name);
+  await host.removeGroup('removed');
+  await hosts.stop('h1');
+  const snapshots = ['group-1', 'group-2'].map((name) => join(hosts.dataDirOf('h1'), name, '1.snapshot'));
+  for (const snapshot of snapshots) writeFileSync(snapshot, 'rows');
+
+  await hosts.start('h1', hosts.peersOf('h1'));
+
+  expect(snapshots.map((snapshot) => existsSync(snapshot))).toEqual([false, true]);
 });

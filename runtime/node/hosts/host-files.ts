@@ -39,12 +39,28 @@ export class HostFiles implements HostStorage {
     if (group === undefined) return;
     // Log the removal first. In the other order, a crash could leave a live group without its snapshot.
     await log.remove(name);
-    const snapshots = snapshotDirectory(directory, group);
-    for (const file of files.list(snapshots)) files.remove(join(snapshots, file));
+    empty(files, snapshotDirectory(directory, group));
   }
 
   async close(): Promise<void> {
     await this.#register.close();
     await this.#shared.log.close();
   }
+}
+
+/**
+ * Deletes the snapshots that a crash in `remove` has left. Call it once the log is open. Groups are numbered
+ * in order, so one that the log lacks although it has a later one was removed.
+ */
+export function finishRemovals({ log, files, directory }: Omit<SharedFiles, 'identity'>): void {
+  const numbers = new Set([...log.groups.values()].map(({ group }) => group));
+  const highest = Math.max(0, ...numbers);
+  for (const name of files.list(directory)) {
+    const group = Number(/^group-(\d+)$/.exec(name)?.[1]);
+    if (group < highest && !numbers.has(group)) empty(files, join(directory, name));
+  }
+}
+
+function empty(files: SharedFiles['files'], directory: string): void {
+  for (const file of files.list(directory)) files.remove(join(directory, file));
 }

@@ -34,7 +34,7 @@ import { TcpTransport } from '../transport/tcp-transport.ts';
 import { zlibChecksum } from '../transport/zlib-checksum.ts';
 import { VersionFile } from '../version-file.ts';
 import { labelOf } from './group-label.ts';
-import { HostFiles } from './host-files.ts';
+import { finishRemovals, HostFiles } from './host-files.ts';
 import { hostQuota } from './host-quota.ts';
 import { NegotiatedVersions } from './negotiated-versions.ts';
 import { refusingRemovedHosts } from './removed-hosts.ts';
@@ -244,6 +244,7 @@ async function start(host: RaftHost, disk: HostDisk, onConnected: () => Promise<
   try {
     await log.open();
     settleIdentity(dataDir, { id: host.id, initialVoters: [] });
+    finishRemovals({ log, files: nodeFileSystem, directory: dataDir });
     register.open(0 as Term);
     register.follow({ status: () => progressOf(log), stopWith: (cause) => host.stopWith(cause) });
     versions.open();

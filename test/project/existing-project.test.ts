@@ -124,3 +124,25 @@ export default system({ actors: { order }, never: { 'it is overdrawn': ({ order 
   expect(text).not.toContain('EFFECT');
   expect(code).toBe(0);
 });
+
+it('prints only UNSAFE if a random run finds a violation beyond the bounds of the search', () => {
+  const folder = project('bounded', {
+    'package.json': '{ "type": "module" }',
+    'system.ts': `import { system } from 'raftchart-kit';
+import { assign, createMachine } from 'xstate';
+const counter = createMachine({
+  context: { count: 0 },
+  on: { Add: { actions: assign({ count: ({ context }) => context.count + 1 }) } },
+});
+export default system({
+  actors: { counter },
+  until: ({ counter }) => counter.context.count === 1,
+  never: { 'it overflows': ({ counter }) => counter.context.count > 2 },
+});`,
+  });
+
+  const { code, text } = verify(folder);
+
+  expect(text.match(/^(UNSAFE|SAFE|OPEN)\b/gm)).toEqual(['UNSAFE']);
+  expect(code).toBe(1);
+});

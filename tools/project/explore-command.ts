@@ -4,7 +4,7 @@ import { randomInt } from 'node:crypto';
 import { Command } from 'commander';
 import type { SimulationLimits } from '../system/simulate-system.ts';
 import { loadSystem } from './load-system.ts';
-import { exitCodes, exploreAndReport, positiveInteger, simulateAndReport } from './report-findings.ts';
+import { exitCodes, explore, positiveInteger, report, simulate } from './report-findings.ts';
 
 export function exploreCommand(end: (exitCode: number) => void): Command {
   return new Command('explore')
@@ -15,7 +15,9 @@ export function exploreCommand(end: (exitCode: number) => void): Command {
     .option('--states <count>', 'maximum number of states to explore', positiveInteger, 10_000_000)
     .action(async ({ states }: { readonly states: number }) => {
       const given = await loadSystem(process.cwd());
-      end(exitCodes[exploreAndReport(given, states).verdict]);
+      const found = explore(given, states);
+      report(given, found);
+      end(exitCodes[found.verdict]);
     });
 }
 
@@ -31,7 +33,8 @@ export function simulateCommand(end: (exitCode: number) => void): Command {
     .option('--seed <number>', 'replay the run with this seed', positiveInteger)
     .action(async ({ seed, runs = seed === undefined ? 1000 : 1 }: Partial<SimulationLimits>) => {
       const given = await loadSystem(process.cwd());
-      const found = simulateAndReport(given, { runs, seed: seed ?? randomInt(1, MAX_SEED) });
+      const found = simulate(given, { runs, seed: seed ?? randomInt(1, MAX_SEED) });
+      report(given, found);
       end(found.violation === null ? exitCodes.safe : exitCodes.unsafe);
     });
 }

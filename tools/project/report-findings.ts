@@ -15,7 +15,7 @@ export const exitCodes = { safe: 0, unsafe: 1, open: 2 } as const;
 /** The counterexample trace, written to the current folder. */
 const RUN_FILE = 'unsafe.ndjson';
 
-export function exploreAndReport(given: System, maxStates: number): SystemExploration {
+export function explore(given: System, maxStates: number): SystemExploration {
   const status = new StatusLine();
   const onProgress = ({ distinct, waiting }: { readonly distinct: number; readonly waiting: number }) =>
     status.show(
@@ -24,22 +24,19 @@ export function exploreAndReport(given: System, maxStates: number): SystemExplor
   status.show('exploring');
   const found = exploreSystem(given, { maxStates, onProgress });
   status.clear();
-  console.log(textOfExploration(given, found));
-  writeTrace(given, found);
   return found;
 }
 
-export function simulateAndReport(given: System, limits: SimulationLimits): SystemSimulation {
+export function simulate(given: System, limits: SimulationLimits): SystemSimulation {
   const status = new StatusLine();
   status.show(`simulating ${limits.runs} runs`);
   const found = simulateSystem(given, limits);
   status.clear();
-  console.log(textOfSimulation(given, found));
-  writeTrace(given, found);
   return found;
 }
 
-function writeTrace(given: System, found: SystemExploration | SystemSimulation): void {
+export function report(given: System, found: SystemExploration | SystemSimulation): void {
+  console.log('verdict' in found ? textOfExploration(given, found) : textOfSimulation(given, found));
   const lines = traceOfExploration(given, found);
   if (lines.length === 0) return;
   writeFileSync(RUN_FILE, `${lines.join('\n')}\n`);

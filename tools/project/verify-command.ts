@@ -12,7 +12,7 @@ import type { System } from '../system/system.ts';
 import { StatusLine } from '../terminal/status-line.ts';
 import { compileCharts } from './generate-command.ts';
 import { loadSystem, withoutActors } from './load-system.ts';
-import { exitCodes, exploreAndReport, positiveInteger, simulateAndReport } from './report-findings.ts';
+import { exitCodes, explore, positiveInteger, report, simulate } from './report-findings.ts';
 
 /** A fixed seed, so that the verdict depends only on the system. */
 const simulation = { runs: 100, seed: 1 };
@@ -34,12 +34,16 @@ async function verify(folder: string, states: number): Promise<number> {
   status.show('loading the system');
   const given = await loadSystem(folder).finally(() => status.clear());
   const generated = usesCompiler(folder) ? await compile(folder, status) : null;
-  const { verdict } = exploreAndReport(given, states);
+  const explored = explore(given, states);
+  const simulated = explored.verdict === 'unsafe' ? null : simulate(given, simulation);
+  // Random runs go beyond the bounds of the search. If one of them is unsafe, that is the only verdict.
+  report(given, simulated?.violation ? simulated : explored);
   const isOutdated = generated !== null && reportRefusals(folder, given, generated);
-  if (verdict === 'unsafe') return exitCodes.unsafe;
+  if (simulated === null || simulated.violation !== null) return exitCodes.unsafe;
   const differs = generated?.refusals.length === 0 && !(await matchesXState(folder, given, generated));
-  if (simulateAndReport(given, simulation).violation !== null || differs) return exitCodes.unsafe;
-  return isOutdated ? exitCodes.open : exitCodes[verdict];
+  report(given, simulated);
+  if (differs) return exitCodes.unsafe;
+  return isOutdated ? exitCodes.open : exitCodes[explored.verdict];
 }
 
 /** True if the project has asked for generated code. Its spec/ and generated/ may belong to other tools. */

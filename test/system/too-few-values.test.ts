@@ -182,6 +182,17 @@ it('the keys of an event may have another order', () => {
   ).toMatch(/^UNSAFE/);
 });
 
+it('a verdict names the orders of keys that were tried', () => {
+  const listed = setup({ types: { events: {} as { type: 'Set'; a: 1; b: 1 } } }).createMachine({
+    context: { size: 0 },
+    on: { Set: { actions: assign({ size: ({ event }) => Object.keys(event).length }) } },
+  });
+
+  expect(
+    verdictOf(system({ actors: { listed }, never: { big: (now) => now.listed.context.size > 3 } })),
+  ).toMatch(/^SAFE.*keys come in the order of the type or in reverse/s);
+});
+
 describe('states that differ only', () => {
   class Coded extends Error {
     readonly #code: number;

@@ -170,6 +170,66 @@ describe('the identity of objects prevents a verdict', () => {
     expect(verdictOf(numbers)).toMatch(/^SAFE/);
   });
 
+  const sealing = createMachine({
+    context: { log: [] as number[] },
+    initial: 'open',
+    on: { Put: { target: '.sealed', actions: assign({ log: () => [1] }) } },
+    states: { open: {}, sealed: {} },
+  });
+
+  it('even if every step that it tells apart leaves the data equal', () => {
+    const [ofField, ofContext, ofSnapshot] = [sealing, sealing, sealing];
+    const systems: unknown[] = [
+      system({
+        actors: { ofField },
+        never: {
+          late: (now, { ofField }) =>
+            ofField.matches('sealed') && now.ofField.context.log !== ofField.context.log,
+        },
+      }),
+      system({
+        actors: { ofContext },
+        never: {
+          late: ({ ofContext: { context } }, before) =>
+            before.ofContext.matches('sealed') && context !== before.ofContext.context,
+        },
+      }),
+      system({
+        actors: { ofSnapshot },
+        never: {
+          late: (now, before) => before.ofSnapshot.matches('sealed') && now.ofSnapshot !== before.ofSnapshot,
+        },
+      }),
+    ];
+
+    for (const given of systems)
+      expect(verdictOf(given as System)).toMatch(/^OPEN.*objects of two snapshots by identity/s);
+  });
+
+  it('of the values of nested states, but not of flat ones', () => {
+    const flat = sealing;
+    const nested = createMachine({
+      initial: 'on',
+      states: { on: { initial: 'idle', on: { Reset: '.idle' }, states: { idle: {} } } },
+    });
+
+    const ofFlat = system({
+      actors: { flat },
+      never: {
+        moves: (now, before) => before.flat.matches('sealed') && now.flat.value !== before.flat.value,
+      },
+    });
+    const ofNested = system({
+      actors: { nested },
+      never: {
+        moves: (now, before) => before.nested.hasTag('off') && now.nested.value !== before.nested.value,
+      },
+    });
+
+    expect(verdictOf(ofFlat)).toMatch(/^SAFE.*steps that have no effect/s);
+    expect(verdictOf(ofNested)).toMatch(/^OPEN.*objects of two snapshots by identity/s);
+  });
+
   it('in messages', () => {
     const job = { id: 1 };
     const sender = createMachine({

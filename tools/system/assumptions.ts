@@ -9,7 +9,7 @@ import type { SystemAnalysis } from './source/system-analysis.ts';
 import { asyncLogic } from './source/system-code.ts';
 import { isNondeterministic } from './source/terms.ts';
 import type { LogicKind } from './stub-logic.ts';
-import type { System } from './system.ts';
+import { comparesSteps, type System } from './system.ts';
 import type { SystemStep } from './system-behaviour.ts';
 
 interface Search {
@@ -50,6 +50,11 @@ const assumptions: readonly (readonly [Occurrence, string])[] = [
     inStep(({ event }) => event.kind === 'outside'),
     'Events and results have only the fields that their types declare or, without types, that the code reads.',
   ],
+  [
+    ({ analysis, steps }) => analysis.readsKeyOrder && steps.some(({ event }) => event.kind === 'outside'),
+    'Their keys come in the order of the type or in reverse, or as `values` or `outside` lists them.',
+  ],
+  [({ given }) => comparesSteps(given), '`never` was not evaluated for steps that have no effect.'],
   [
     ({ inputs }) => inputs.invented.some(({ values }) => values.some((value) => typeof value === 'number')),
     'Numbers are assumed to be finite. To try NaN or Infinity, list them in `values`.',

@@ -3,11 +3,14 @@
  * keeps the identity of objects only within the state of one actor.
  */
 
+import { ts } from 'ts-morph';
 import type { Doubt } from './doubts.ts';
 import { analysisOf } from './outside-events.ts';
 import type { SearchResult } from './search/search-system.ts';
 import { quote } from './source/program.ts';
+import { type Syntax, unwrapped } from './source/syntax.ts';
 import type { ComparedField } from './source/system-analysis.ts';
+import { comparesSteps, type System } from './system.ts';
 
 /** The objects that are stored under each name. The items of a list have the name of the list. */
 type Fields = Map<string, Set<object>>;
@@ -27,17 +30,49 @@ export function doubtsAboutIdentity({ model: { graph } }: SearchResult): readonl
     const problem = `${quote(node)} may compare ${opaque.$opaque}, which is not modelled.`;
     fixes.set(problem, 'Store a name or a number beside it, and compare that.');
   }
-  const { readSeveralSnapshots } = graph.properties;
+  const addIdentityTest = (node: ts.Node, objects: string) =>
+    fixes.set(
+      `${quote(node)} may compare ${objects} by identity, which is not modelled.`,
+      'Compare ids, or the contents, as in JSON.stringify(one) === JSON.stringify(other).',
+    );
+  // A step that replaces an object with an equal one is skipped, so the search may never reach the comparison.
+  const readsSeveral = graph.properties.readSeveralSnapshots || comparesSteps(graph.given);
+  const hasNestedStates = results.some(({ after }) => isObject(after.value));
+  for (const node of readsSeveral ? snapshotTestsIn(graph.given, hasNestedStates) : [])
+    addIdentityTest(node, 'objects of two snapshots');
   for (const { node, fields, others, isWithLiteral, isInProperty } of identityTests) {
     const isWithStored = hasObject(others, stored);
-    const isAcross = readSeveralSnapshots && isInProperty && isWithStored && hasObject(fields, stored);
+    const isAcross = readsSeveral && isInProperty && isWithStored && hasObject(fields, stored);
     const isWithObject = isWithLiteral || isWithStored || hasObject(others, received);
     if (!isAcross && !(isWithObject && hasObject(fields, received))) continue;
-    const objects = isAcross ? 'objects of two snapshots' : 'an object from an event';
-    const problem = `${quote(node)} may compare ${objects} by identity, which is not modelled.`;
-    fixes.set(problem, 'Compare ids, or the contents, as in JSON.stringify(one) === JSON.stringify(other).');
+    addIdentityTest(node, isAcross ? 'objects of two snapshots' : 'an object from an event');
   }
   return [...fixes].map(([problem, fix]) => ({ problem, fix }));
+}
+
+/** The comparisons of whole snapshots, contexts or nested state values. The data flow has only their fields. */
+function snapshotTestsIn(given: System, hasNestedStates: boolean): readonly ts.Node[] {
+  const { source, code } = analysisOf(given);
+  const isWhole = (side: ts.Node) => {
+    const path = pathOf(source.syntax, side);
+    if (path.includes('context')) return path.at(-1) === 'context';
+    const isValue = hasNestedStates && path.at(-1) === 'value';
+    return Object.hasOwn(given.actors, path.at(isValue ? -2 : -1) ?? '');
+  };
+  return [...code.property]
+    .filter(ts.isBinaryExpression)
+    .filter(({ operatorToken }) => /^[!=]==?$/.test(operatorToken.getText()))
+    .filter(({ left, right }) => isWhole(left) && isWhole(right));
+}
+
+/** The names of the fields through which a condition reaches a value, also by destructuring. */
+function pathOf(syntax: Syntax, node: ts.Node): readonly string[] {
+  if (ts.isPropertyAccessExpression(node)) return [...pathOf(syntax, node.expression), node.name.text];
+  if (ts.isBindingElement(node))
+    return [...pathOf(syntax, node.parent.parent), (node.propertyName ?? node.name).getText()];
+  const defined = ts.isVariableDeclaration(node) ? node.initializer : unwrapped(node);
+  const next = ts.isIdentifier(node) ? syntax.declarationOf(node) : defined;
+  return next === undefined || next === node ? [] : pathOf(syntax, next);
 }
 
 function hasObject(compared: readonly ComparedField[], fields: Fields): boolean {

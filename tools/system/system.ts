@@ -97,3 +97,7 @@ export function system<const All extends Actors>(described: System<All>): System
 
 /** The file that defines the system, from which the charts' sources are found. Null if unknown. */
 export const fileOf = (given: System): string | null => Reflect.get(given, fileKey) ?? null;
+
+/** True if a `never` condition takes the snapshots from before the step. */
+export const comparesSteps = ({ never = {} }: System): boolean =>
+  Object.values(never).some(({ length }) => length > 1);

@@ -20,7 +20,7 @@ export function textOfValue(value: unknown): string {
   if (typeof value !== 'object' || value === null) return Object.is(value, -0) ? '-0' : String(value);
   if ('$opaque' in value) return `<${value.$opaque}>`;
   if ('$actor' in value) return `<actor ${value.$actor}>`;
-  // JSON omits a field that is `undefined`, which may be the very cause of a violation.
+  // JSON omits `undefined`, or turns it into null, though it may be the very cause of a violation.
   const source = sourceOfValue(value);
-  return source.includes(': undefined') ? source : toJson(value);
+  return /[:,[] undefined\b/.test(source) ? source : toJson(value);
 }

@@ -35,7 +35,7 @@ export function doubtsAboutIdentity({ model: { graph } }: SearchResult): readonl
       `${quote(node)} may compare ${objects} by identity, which is not modelled.`,
       'Compare ids, or the contents, as in JSON.stringify(one) === JSON.stringify(other).',
     );
-  // A step that replaces an object with an equal one is skipped, so the search may never reach the comparison.
+  // A step that replaces an object with an equal one is skipped, so the search may never reach the test.
   const readsSeveral = graph.properties.readSeveralSnapshots || comparesSteps(graph.given);
   const hasNestedStates = results.some(({ after }) => isObject(after.value));
   for (const node of readsSeveral ? snapshotTestsIn(graph.given, hasNestedStates) : [])

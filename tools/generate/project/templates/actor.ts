@@ -10,6 +10,8 @@ export interface Chart<State extends AnyState, Event, Emitted, Input> {
   readonly delays: Readonly<Record<string, number>>;
   /** True if several states can be active. */
   readonly isParallel?: boolean;
+  /** True if the chart has reached a top-level final state. */
+  isDone?(state: State): boolean;
   start(input: Input, effects: Effects<Emitted>): State;
   /** `event` is the name of a timer that has fired, or an event. */
   step(state: State, event: Event | string, effects: Effects<Emitted>): State;
@@ -79,21 +81,30 @@ export function createActor<State extends AnyState, Event, Emitted extends { typ
 }
 
 interface Delivery {
-  readonly to: Receiver | string | undefined;
+  /** The id of an invoked actor is replaced by that actor as soon as it is known. */
+  to: Receiver | string | undefined;
   readonly event: object;
-  readonly delayMs: number | undefined;
-  readonly id: string | undefined;
 }
 
 /** An invoked actor that has not reported its result yet. */
 class Running implements Receiver {
   end?: () => void;
+  /** The events that arrive before the actor has started; undefined afterwards. */
+  #early: object[] | undefined = [];
   readonly #listeners = new Set<(event: never) => void>();
 
   readonly receive = (listen: (event: never) => void): void => void this.#listeners.add(listen);
 
   send(event: object): void {
-    for (const listen of this.#listeners) listen(event as never);
+    if (this.#early !== undefined) this.#early.push(event);
+    else for (const listen of this.#listeners) listen(event as never);
+  }
+
+  /** Called when the actor has had the chance to register its listeners. */
+  open(): void {
+    const early = this.#early ?? [];
+    this.#early = undefined;
+    for (const event of early) this.send(event);
   }
 }
 
@@ -107,6 +118,9 @@ class Actor<State extends AnyState, Event, Emitted, Input> implements Receiver {
   readonly #queue: (Event | string)[] = [];
   /** The outgoing effects of the current step, which are held back until the context is saved. */
   #outbox: (() => void)[] = [];
+  /** The events that the current step has sent. */
+  readonly #deliveries: Delivery[] = [];
+  #sent = 0;
   #hasReacted = false;
   #saved = Promise.resolve();
   #state: State | undefined;
@@ -129,10 +143,13 @@ class Actor<State extends AnyState, Event, Emitted, Input> implements Receiver {
     },
     invoke: (id, source, input) => this.#invoke(id, source, input),
     stop: (id) => {
-      this.#running.get(id)?.end?.();
+      const running = this.#running.get(id);
       this.#running.delete(id);
+      // The actor first gets the events that exit actions have sent to it.
+      if (this.#outbox.length > 0) this.#outbox.push(() => running?.end?.());
+      else running?.end?.();
     },
-    send: (to, event, delayMs, id) => this.#send({ to, event, delayMs, id }),
+    send: (to, event, delayMs, id) => this.#send({ to, event }, delayMs, id),
     self: this,
     system: { get: (id) => this.#options.system?.[id] },
     took: (transition) => {
@@ -195,6 +212,12 @@ class Actor<State extends AnyState, Event, Emitted, Input> implements Receiver {
    */
   #finish(state: State): void {
     const { save } = this.#options;
+    for (const { to, event } of this.#deliveries.splice(0))
+      if (to === undefined || typeof to === 'string')
+        throw new Error(
+          `The chart sends ${JSON.stringify(event)} to ${to ?? 'an actor'}, which does not run.`,
+        );
+    if (this.#chart.isDone?.(state)) this.stop();
     const outbox = this.#outbox;
     this.#state = state;
     this.#outbox = [];
@@ -214,27 +237,31 @@ class Actor<State extends AnyState, Event, Emitted, Input> implements Receiver {
     };
     const port: Port = { send: report, receive: running.receive };
     this.#running.set(id, running);
+    // Entry actions run before the actors of their state are invoked, and may send events to them.
+    for (const delivery of this.#deliveries) if (delivery.to === id) delivery.to = running;
     this.#outbox.push(async () => {
       try {
         const result = this.#running.get(id) === running && work(input as never, port);
         if (typeof result === 'function') running.end = result;
-        else if (result) report({ type: `xstate.done.actor.${id}`, output: await result });
+        running.open();
+        if (result && typeof result !== 'function')
+          report({ type: `xstate.done.actor.${id}`, output: await result });
       } catch (error) {
         report({ type: `xstate.error.actor.${id}`, error });
       }
     });
   }
 
-  #send({ to, event, delayMs, id = `send ${this.#timers.size}` }: Delivery): void {
-    const receiver = typeof to === 'string' ? this.#running.get(to) : to;
-    if (receiver === undefined)
-      throw new Error(`The chart sends ${JSON.stringify(event)} to ${to ?? 'an actor'}, which does not run.`);
-    if (delayMs === undefined) this.#outbox.push(() => receiver.send(event));
-    else
-      this.#timers.set(
-        id,
-        setTimeout(() => receiver.send(event), delayMs),
-      );
+  #send(delivery: Delivery, delayMs?: number, id = `send ${this.#sent++}`): void {
+    if (typeof delivery.to === 'string') delivery.to = this.#running.get(delivery.to) ?? delivery.to;
+    this.#deliveries.push(delivery);
+    const deliver = () => (delivery.to as Receiver).send(delivery.event);
+    const expire = () => {
+      this.#timers.delete(id);
+      deliver();
+    };
+    if (delayMs === undefined) this.#outbox.push(deliver);
+    else this.#timers.set(id, setTimeout(expire, delayMs));
   }
 
   /** As in XState, an actor ends if no transition handles the failure of an invoked actor. */

@@ -62,6 +62,7 @@ const projects = [
     include: [
       'test/{bench,inspect,judge,operation,packaging,project,system,terminal,trace}/**/*.test.ts',
       'test/{explore,mutate,search,simulate,variants,verify}/**/*.test.ts',
+      'test/generator/corner-cases.test.ts',
       'test/generator/{labyrinth,many-guards,new-message,refused-children,single-errors}.test.ts',
       'test/model/server/{cluster-sizes,path-to-target,random-walks}.test.ts',
       'test/model/explore.test.ts',

@@ -19,18 +19,17 @@ export function walkBoth(
   choices: readonly number[],
 ): readonly number[] {
   const taken: number[] = [];
-  let { snapshot, started } = compareStart(machine, compiled, input);
-  let running = started;
+  let step = compareStart(machine, compiled, input);
+  let running = step.started;
   for (const choice of choices) {
     // The result of work arrives only while the work is running.
-    const isBusy = Object.keys(snapshot.children).length > 0;
+    const isBusy = Object.keys(step.snapshot.children).length > 0;
     const possible = [...events.filter(({ type }) => isBusy || !type.startsWith('xstate.')), ...running];
     const event = possible[choice % possible.length] as AnyEventObject;
-    const step = compareStep(machine, compiled, snapshot, event);
+    step = compareStep(machine, compiled, step, event);
     taken.push(...step.took);
     running = running.filter(({ type }) => type !== event.type && !step.cancelled.includes(type));
-    ({ snapshot, started } = step);
-    running = [...running, ...started];
+    running = [...running, ...step.started];
   }
   return taken;
 }

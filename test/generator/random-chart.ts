@@ -9,6 +9,9 @@ interface RandomState {
 }
 
 const events = ['A', 'B', 'C'];
+const report = "emit(({ event }) => ({ type: 'F', of: event.type }))";
+
+const keyOf = (state: RandomState | undefined) => state?.path.split('.').at(-1);
 
 /** The text of a machine file that exports a machine called `name`. */
 export function randomChart(name: string, random: SeededRandom): string {
@@ -19,11 +22,14 @@ class ChartText {
   readonly #name: string;
   readonly #random: SeededRandom;
   readonly #all: RandomState[] = [];
+  /** If false, the chart has no parallel states, and is mostly compiled to functions instead of a table. */
+  readonly #mayBeTable: boolean;
   #guards = 0;
 
   constructor(name: string, random: SeededRandom) {
     this.#name = name;
     this.#random = random;
+    this.#mayBeTable = this.#below(2) === 0;
   }
 
   #below(limit: number): number {
@@ -36,14 +42,14 @@ class ChartText {
 
   text(): string {
     const root = this.#node('', 0);
-    const types = [...events, ...this.#all.map((_, number) => `Go${number}`)].map(
+    const types = [...events, 'Stop', ...this.#all.map((_, number) => `Go${number}`)].map(
       (type) => `{ type: '${type}' }`,
     );
-    return `import { assign, emit, enqueueActions, raise, setup } from 'xstate';
+    return `import { assign, emit, enqueueActions, not, or, raise, setup, stateIn } from 'xstate';
 
 export const ${this.#name} = setup({
   types: {
-    context: {} as { n: number },
+    context: {} as { n: number; left: number },
     events: {} as ${types.join(' | ')},
     emitted: {} as { type: 'E'; n: number } | { type: 'F'; of: string },
   },
@@ -56,14 +62,15 @@ export const ${this.#name} = setup({
       enqueue.assign({ n: ({ context: now }) => now.n + 1 });
     }),
   },
-}).createMachine({ id: '${this.#name}', context: { n: 0 }, ${this.#state(root)} });
+}).createMachine({ id: '${this.#name}', context: { n: 0, left: 4 }, ${this.#state(root)},
+  output: ({ context }) => context.n });
 `;
   }
 
   #node(path: string, depth: number): RandomState {
     const hasChildren = depth === 0 || (depth < 3 && this.#below(5) < 2);
     const children: RandomState[] = [];
-    const node = { path, children, isParallel: hasChildren && this.#below(4) === 0 };
+    const node = { path, children, isParallel: hasChildren && this.#mayBeTable && this.#below(4) === 0 };
     if (path !== '') this.#all.push(node);
     for (const name of hasChildren ? ['s0', 's1', 's2'].slice(this.#below(2)) : [])
       children.push(this.#node(path === '' ? name : `${path}.${name}`, depth + 1));
@@ -74,26 +81,31 @@ export const ${this.#name} = setup({
     const { path, children, isParallel } = node;
     const isRoot = path === '';
     const ways = isRoot ? this.#all.map((each, number) => `Go${number}: '${this.#idOf(each)}'`) : [];
+    const stop = "Stop: { guard: ({ context }) => context.n === 3, target: '.end' }";
     const own = isRoot
-      ? ["'*': {}"]
+      ? [`'*': { actions: ${this.#actions(0, [report])} }`]
       : events.filter(() => this.#below(2) === 0).map((event) => `${event}: [${this.#branches()}]`);
-    const states = children.map((child) => `${child.path.split('.').at(-1)}: { ${this.#state(child)} }`);
-    const history = `last: { type: 'history', history: '${this.#oneOf(['deep', 'shallow'])}' }`;
-    const end = "end: { type: 'final', entry: 'queue' }";
-    const isEnding = !isRoot && children.length > 0 && !isParallel;
-    const first = children[0]?.path.split('.').at(-1);
+    const on = [...ways, ...(isRoot && !isParallel ? [stop] : []), ...own];
+    const hasOnDone = !isRoot && children.length > 0 && this.#below(2) === 0;
     return [
       `entry: ${this.#actions()}, exit: ${this.#actions()}`,
       ...(children.length === 0 ? this.#timers(node) : []),
-      `on: { ${[...ways, ...own].join(', ')} }`,
-      ...(isParallel ? ["type: 'parallel'"] : children.length === 0 ? [] : [`initial: '${first}'`]),
-      ...(isRoot || children.length === 0 ? [] : [`onDone: { actions: ${this.#actions(1)} }`]),
-      ...(children.length === 0
-        ? []
-        : [
-            `states: { ${[...states, ...(isRoot ? [] : [history]), ...(isEnding ? [end] : [])].join(', ')} }`,
-          ]),
+      `on: { ${on.join(', ')} }`,
+      ...(hasOnDone ? [`onDone: { actions: ${this.#actions(1, [report])} }`] : []),
+      ...(children.length === 0 ? [] : [this.#substates(node)]),
     ].join(', ');
+  }
+
+  #substates({ path, children, isParallel }: RandomState): string {
+    const states = children.map((child) => `${keyOf(child)}: { ${this.#state(child)} }`);
+    const inside = this.#all.filter((each) => each.path.startsWith(`${path}.`));
+    const hasTarget = path !== '' && this.#below(2) === 0;
+    const target = hasTarget ? `, target: '${this.#oneOf(inside).path.slice(path.length + 1)}'` : '';
+    if (path !== '')
+      states.push(`last: { type: 'history', history: '${this.#oneOf(['deep', 'shallow'])}'${target} }`);
+    if (isParallel) return `type: 'parallel', states: { ${states.join(', ')} }`;
+    const initial = hasTarget && this.#mayBeTable && this.#below(3) === 0 ? 'last' : keyOf(children[0]);
+    return `initial: '${initial}', states: { ${states.join(', ')}, end: { type: 'final', entry: 'queue' } }`;
   }
 
   /** Also timers of the same length, which may run at the same time. */
@@ -101,12 +113,15 @@ export const ${this.#name} = setup({
     const length = 10 + (this.#below(3) === 0 ? 0 : this.#all.indexOf(node));
     const end = node.path.includes('.') && this.#below(2) === 0 ? `target: '${this.#idOf(node)}', ` : '';
     const timer = `after: { ${length}: { ${end}actions: ${this.#actions(1)} } }`;
-    const always = 'always: { guard: ({ context }) => context.n === 10, actions: assign({ n: 0 }) }';
+    // `left` bounds the number of eventless transitions, which could otherwise form a cycle.
+    const always = `always: { guard: ({ context }) => context.n > 7 && context.left > 0,
+      ${this.#oneOf(['', `target: '${this.#idOf(this.#oneOf(this.#all))}',`])}
+      actions: assign({ n: 0, left: ({ context }) => context.left - 1 }) }`;
     return [timer, always].filter(() => this.#below(3) === 0);
   }
 
-  #idOf({ path, children }: RandomState): string {
-    const inside = children.length > 0 ? ['', '.last', '.end'].slice(0, this.#below(2) + 1) : [''];
+  #idOf({ path, children, isParallel }: RandomState): string {
+    const inside = children.length === 0 ? [''] : ['', '.last', ...(isParallel ? [] : ['.end'])];
     return `#${this.#name}.${path}${this.#oneOf(inside)}`;
   }
 
@@ -114,13 +129,18 @@ export const ${this.#name} = setup({
     const branches = [1, 2].slice(this.#below(2)).map(() => {
       this.#guards += 1;
       const target = `target: '${this.#idOf(this.#oneOf(this.#all))}', reenter: ${this.#below(3) === 0}, `;
-      const guard = `{ type: 'isRest', params: ${this.#guards} }`;
+      const named = `{ type: 'isRest', params: ${this.#guards} }`;
+      const guard = this.#oneOf([
+        named,
+        `not(${named})`,
+        `or([${named}, stateIn('#${this.#name}.${this.#oneOf(this.#all).path}')])`,
+      ]);
       return `{ guard: ${guard}, ${this.#below(4) === 0 ? '' : target}actions: ${this.#actions(1)} }`;
     });
     return branches.join(', ');
   }
 
-  #actions(least = 0): string {
+  #actions(least = 0, more = least === 0 ? [] : [report, "raise({ type: 'Go0' })"]): string {
     const all = [
       "emit(({ context }) => ({ type: 'E', n: context.n }))",
       'assign(({ context }) => ({ n: (context.n * 2) % 7 }))',
@@ -128,8 +148,7 @@ export const ${this.#name} = setup({
       "{ type: 'add', params: ({ context }) => context.n % 3 }",
       "'queue'",
     ];
-    const ofTransition = ["emit(({ event }) => ({ type: 'F', of: event.type }))", "raise({ type: 'Go0' })"];
-    const given = least === 0 ? all : [...all, ...ofTransition];
+    const given = [...all, ...more];
     return `[${Array.from({ length: least + this.#below(2) }, () => this.#oneOf(given)).join(', ')}]`;
   }
 }

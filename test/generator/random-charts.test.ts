@@ -11,7 +11,9 @@ const workshop = new Workshop();
 afterAll(() => workshop.remove());
 
 const names = Array.from({ length: 6 }, (_, seed) => `chart${seed + 1}`);
-const events = ['A', 'B', 'C', 'Go1', 'Go2', 'Go3', 'Go4', 'Go5', 'Unknown'].map((type) => ({ type }));
+const events = ['A', 'B', 'C', 'Go1', 'Go2', 'Go3', 'Go4', 'Go5', 'Stop', 'Unknown'].map((type) => ({
+  type,
+}));
 
 it('compiles random charts, and takes the same steps as XState', async () => {
   for (const [seed, name] of names.entries())

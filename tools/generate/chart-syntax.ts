@@ -12,6 +12,7 @@ import {
   type SourceFile,
   type SourceLocation,
   type SpreadAssignment,
+  type Type,
   type VariableDeclaration,
 } from './source.ts';
 
@@ -63,8 +64,10 @@ export class ChartSyntax {
     const key = JSON.stringify(path);
     if (this.#found.has(key)) return this.#found.get(key);
     const owner = this.find(path.slice(0, -1));
-    const found =
+    let found =
       owner && (typeof step === 'number' ? this.#element(owner, step) : this.#property(owner.value, step));
+    if (owner && ['on', 'after', 'states'].includes(String(path.at(-2))))
+      found ??= this.#computed(owner.value);
     this.#found.set(key, found);
     return found;
   }
@@ -94,12 +97,24 @@ export class ChartSyntax {
 
   /** The value at a path of keys in the options of setup(), or in options that override them. */
   findInSetup(path: readonly string[]): Found | undefined {
+    return this.#options.map((options) => this.#findIn(options, path)).find((found) => found !== undefined);
+  }
+
+  /** True if the options that decide this path are not a literal, so that only their type shows it. */
+  isUnreadableInSetup(path: readonly string[]): boolean {
     for (const options of this.#options) {
-      let found: Found | undefined = { at: options, value: this.resolve(options) };
-      for (const key of path) found = found && this.#property(found.value, key);
-      if (found !== undefined) return found;
+      if (this.#findIn(options, path) !== undefined) return false;
+      let type: Type | undefined = options.getType();
+      for (const key of path) type = type?.getProperty(key)?.getTypeAtLocation(options);
+      if (type !== undefined) return true;
     }
-    return undefined;
+    return false;
+  }
+
+  #findIn(options: Node, path: readonly string[]): Found | undefined {
+    let found: Found | undefined = { at: options, value: this.resolve(options) };
+    for (const key of path) found = found && this.#property(found.value, key);
+    return found;
   }
 
   /** The types in `setup<Context, Events>(…)`. */
@@ -120,7 +135,7 @@ export class ChartSyntax {
   get #options(): readonly Node[] {
     const machine = this.#machineCall;
     const provided = this.#calls('provide').filter(
-      (call) => machine !== undefined && this.#isOf(call, machine),
+      (call) => machine !== undefined && this.#isOf(call, machine) && !isVariant(call, machine),
     );
     const all = [...provided.map((call) => call.getArguments()[0]), machine?.getArguments()[1]];
     const extended = this.#setupCalls.filter((call) => calledIn(call) === 'extend');
@@ -193,7 +208,13 @@ export class ChartSyntax {
    */
   get #machineCall(): CallExpression | undefined {
     const calls = this.#calls('createMachine');
-    return calls.find((call) => call.getFirstAncestor(Node.isVariableStatement)?.isExported()) ?? calls[0];
+    const outermost = calls.filter(
+      (call) =>
+        call.getSourceFile() === this.file &&
+        !call.getAncestors().some((each) => calls.some((other) => other === each)),
+    );
+    // A machine is declared after those that it invokes.
+    return calls.find(isExported) ?? outermost.at(-1) ?? calls[0];
   }
 
   /** The setup() call of this machine. It is either chained to createMachine() or stored in a constant. */
@@ -225,8 +246,31 @@ export class ChartSyntax {
 
   #element(list: Found, position: number): Found | undefined {
     if (!Node.isArrayLiteralExpression(list.value)) return position === 0 ? list : undefined;
-    const element = list.value.getElements()[position];
+    const elements = this.#spread(list.value);
+    // The positions after a spread of unknown length are unknown.
+    const element = elements.slice(0, position + 1).some(Node.isSpreadElement)
+      ? undefined
+      : elements[position];
     return element && { at: element, value: this.resolve(element) };
+  }
+
+  /** The elements of an array literal. Spreads of other array literals are replaced by their elements. */
+  #spread(list: Node): readonly Node[] {
+    return (Node.isArrayLiteralExpression(list) ? list.getElements() : []).flatMap((element) => {
+      const inner = Node.isSpreadElement(element) ? this.resolve(element.getExpression()) : undefined;
+      return Node.isArrayLiteralExpression(inner) ? this.#spread(inner) : [element];
+    });
+  }
+
+  /** If only one key is computed, as in `after: { [5 * SECOND]: … }`, it is the one that is not found. */
+  #computed(value: Node): Found | undefined {
+    const unknown = (Node.isObjectLiteralExpression(value) ? value.getProperties() : []).filter((each) => {
+      if (Node.isSpreadAssignment(each)) return true;
+      const name = each.getNameNode();
+      return Node.isComputedPropertyName(name) && literalIn(name.getExpression()) === undefined;
+    });
+    const [only, ...others] = unknown;
+    return Node.isPropertyAssignment(only) && others.length === 0 ? this.#valueOf(only) : undefined;
   }
 
   #property(value: Node, key: string): Found | undefined {
@@ -312,6 +356,18 @@ export class ChartSyntax {
 }
 
 type Property = Exclude<ReturnType<ObjectLiteralExpression['getProperties']>[number], SpreadAssignment>;
+
+/** True for code inside an exported constant or `export default`. */
+const isExported = (node: Node) =>
+  node.getFirstAncestor(Node.isVariableDeclaration)?.isExported() ||
+  node.getAncestors().some(Node.isExportAssignment);
+
+/** True for a call of `provide` whose result is not the exported machine, such as one with mocks. */
+function isVariant(call: CallExpression, machine: CallExpression): boolean {
+  const blockOf = (node: Node) =>
+    node.getFirstAncestor((each) => Node.isBlock(each) || Node.isArrowFunction(each));
+  return blockOf(call) !== blockOf(machine) || (isExported(machine) && !isExported(call));
+}
 
 /** The name of the called function: 'setup' for `xstate.setup(…)`. */
 const calledIn = (call: CallExpression) => call.getExpression().getText().split('.').at(-1);

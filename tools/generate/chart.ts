@@ -214,8 +214,8 @@ function isWildcardFor(wildcard: Trigger, trigger: Trigger): boolean {
   if (wildcard.kind !== 'on' || trigger.kind === 'always') return false;
   if (wildcard.event === '*') return true;
   const prefix = wildcard.event.replace(/\.\*$/, '');
-  const matches = trigger.kind === 'on' && `${trigger.event}.`.startsWith(`${prefix}.`);
-  return matches && wildcard.event.endsWith('.*');
+  const event = trigger.kind === 'on' ? trigger.event : `xstate.after.${trigger.timer}`;
+  return `${event}.`.startsWith(`${prefix}.`) && wildcard.event.endsWith('.*');
 }
 
 function sameTrigger(left: Trigger, right: Trigger): boolean {

@@ -22,6 +22,8 @@ type RecordedEffects = readonly string[];
 
 export interface ComparedStep {
   readonly snapshot: AnyMachineSnapshot;
+  /** The state of the compiled chart. */
+  readonly state: object;
   /** The timers that the step has started and cancelled, as events of XState. */
   readonly started: readonly EventObject[];
   readonly cancelled: readonly string[];
@@ -46,29 +48,28 @@ export function compareStart(
 
 /**
  * Like `compareStart`, but for one event. This may be a timer event, such as `{ type:
- * 'xstate.after.lease.server.lent' }`.
+ * 'xstate.after.lease.server.lent' }`. After an earlier step, the compiled chart continues from its own state.
  */
 export function compareStep(
   machine: AnyStateMachine,
   compiled: AnyCompiledChart,
-  before: AnyMachineSnapshot,
+  from: AnyMachineSnapshot | ComparedStep,
   event: EventObject,
 ): ComparedStep {
+  const [before, state] = 'took' in from ? [from.snapshot, from.state] : [from, stateOf(from, compiled)];
   // `transition` alone would continue after a final state; an actor does not.
   const isDone = before.status !== 'active';
   const [snapshot, actions] = isDone ? [before, []] : transition(machine, before, event);
-  const { context, output } = before;
-  const state = {
-    value: valueIn(before, compiled),
-    active: activeIn(before),
-    context,
-    output,
-    last: lastIn(before),
-  };
   const given = timerNamed(machine, event.type) ?? event;
   const recorded = record(compiled, (effects) => compiled.step(state, given, effects));
   const title = `${machine.id} in ${textOf(before.value)}, after ${textOf(event)}`;
   return compared({ snapshot, actions, recorded, compiled, title });
+}
+
+function stateOf(snapshot: AnyMachineSnapshot, compiled: AnyCompiledChart): object {
+  const { context, output } = snapshot;
+  const value = valueIn(snapshot, compiled);
+  return { value, active: activeIn(snapshot), context, output, last: lastIn(snapshot) };
 }
 
 /**
@@ -192,7 +193,7 @@ function compared({ snapshot, actions, recorded, compiled, title }: Compared): C
     cancelled.push(given.sendId);
     started = started.filter((event) => event.type !== given.sendId);
   }
-  return { snapshot, started, cancelled, took: recorded.took };
+  return { snapshot, state: recorded.state, started, cancelled, took: recorded.took };
 }
 
 /**

@@ -148,7 +148,8 @@ export class StateReader {
   }
 
   #supports(key: string, node: AnyStateNode): boolean {
-    const value = node.config[key as keyof typeof node.config];
+    // XState also infers the type of a history state from its key `history`.
+    const value = key === 'type' ? node.type : node.config[key as keyof typeof node.config];
     return this.dialect.refuseStateKey(key, value, node.parent === undefined) === undefined;
   }
 
@@ -334,7 +335,7 @@ export class StateReader {
   }
 }
 
-function pathOf(node: AnyStateNode): Path {
+export function pathOf(node: AnyStateNode): Path {
   return node.path.flatMap((key) => ['states', key]);
 }
 
@@ -342,10 +343,11 @@ const targetsOf = ({ target = [] }: AnyTransitionDefinition) =>
   (target as readonly AnyStateNode[]).map(({ path }) => path.join('.'));
 
 /** The default target of a history state, entered if there is no history yet. */
-function defaultOf({ config, machine, parent }: AnyStateNode): AnyStateNode | undefined {
-  const { target } = config as { readonly target?: string };
+export function defaultOf({ config, machine, parent }: AnyStateNode): AnyStateNode | undefined {
+  const [target] = [config.target ?? []].flat();
   if (target === undefined) return parent?.initial.target[0] as AnyStateNode | undefined;
-  return target.startsWith('#') ? machine.getStateNodeById(target) : parent?.states[target];
+  if (target.startsWith('#')) return machine.getStateNodeById(target);
+  return target.split('.').reduce((node: AnyStateNode | undefined, key) => node?.states[key], parent);
 }
 
 function kindOf(node: AnyStateNode): ChartState['kind'] {

@@ -49,7 +49,7 @@ export type {
   TypeLiteralNode,
   VariableDeclaration,
 };
-export { Node };
+export { Node, ts };
 
 /** A doc comment: its text, and its tags in order. */
 export interface Doc {

@@ -2,18 +2,18 @@
 
 import { leavesOf } from '../chart.ts';
 import { keyOf, literalIn } from '../chart-syntax.ts';
-import type { Refusals } from '../refusal.ts';
 import { Node } from '../source.ts';
-import type { Copied } from './copy-code.ts';
-import { isActive, type ProjectChart, quoted } from './model.ts';
+import type { Copied, Refuse } from './copy-code.ts';
+import { type ProjectChart, quoted } from './model.ts';
+import type { Scope } from './write-code.ts';
 
-export function activeIn(model: ProjectChart, call: Node, refusals: Refusals, location: string): Copied {
+export function activeIn(model: ProjectChart, call: Node, scope: Scope, refuse: Refuse): Copied {
   const [argument] = Node.isCallExpression(call) ? call.getArguments() : [];
   const paths = argument === undefined ? [] : pathsIn(model, argument);
   const states = paths.map((path) => model.chart.states.find((each) => each.path === path));
   if (states.length === 0 || states.includes(undefined)) {
     const problem = `There is no state \`${argument?.getText() ?? ''}\`.`;
-    refusals.add(location, problem, "Write stateIn('state'), stateIn('parent.child') or stateIn('#id').");
+    refuse(call, { problem, fix: "Write stateIn('state'), stateIn('parent.child') or stateIn('#id')." });
     return { text: 'false', uses: new Set() };
   }
   if (model.isTable)
@@ -21,12 +21,20 @@ export function activeIn(model: ProjectChart, call: Node, refusals: Refusals, lo
       text: paths.map((path) => `isActive(${quoted(path)})`).join(' && '),
       uses: new Set(['isActive']),
     };
+  if (scope.isInline) {
+    const problem = 'stateIn() is not supported in check() of enqueueActions().';
+    refuse(call, { problem, fix: 'Use it as the guard of a transition.' });
+  }
   const tests = states.flatMap((state) => (state === undefined ? [] : leavesOf(state)));
+  // After `===`, TypeScript would reject a second test of the same state in a later branch.
   return {
-    text: tests.map((leaf) => isActive(model.parameter, leaf)).join(' || '),
+    text: `[${tests.map(({ path }) => quoted(path)).join(', ')}].includes(${model.parameter}.value)`,
     uses: new Set([model.parameter]),
   };
 }
+
+/** Stands for code that cannot be read. No state has this path. */
+const unknown = ['.'];
 
 /** 'busy.writing' of `'busy.writing'`, `{ busy: 'writing' }` or the id of a state. */
 function pathsIn(model: ProjectChart, argument: Node): readonly string[] {
@@ -34,9 +42,9 @@ function pathsIn(model: ProjectChart, argument: Node): readonly string[] {
   if (text?.startsWith('#'))
     return [...model.nodes].flatMap(([state, node]) => (node.id === text.slice(1) ? [state.path] : []));
   if (text !== undefined) return [text];
-  if (!Node.isObjectLiteralExpression(argument)) return [];
+  if (!Node.isObjectLiteralExpression(argument)) return unknown;
   return argument.getProperties().flatMap((property) => {
-    if (!Node.isPropertyAssignment(property)) return [];
+    if (!Node.isPropertyAssignment(property)) return unknown;
     const key = keyOf(property);
     const inner = pathsIn(model, property.getInitializerOrThrow());
     return inner.length === 0 ? [key] : inner.map((path) => `${key}.${path}`);

@@ -5,6 +5,7 @@
 
 import { literalIn } from '../chart-syntax.ts';
 import { Node } from '../source.ts';
+import { propertyIn } from './chart-functions.ts';
 import type { Copied } from './copy-code.ts';
 import { quoted } from './model.ts';
 
@@ -13,32 +14,34 @@ interface Writer {
   readonly value: (node: Node, kind: string) => Copied;
   /** The code of a delay in setup(). */
   readonly delay: (name: string) => Node | undefined;
+  /** The object literal for the options of an action. */
+  readonly options: (written: Node) => Node;
 }
 
 /** `called` is the name of XState's action creator. */
 export function effectFor(called: string, args: readonly Node[], writer: Writer): Copied {
   const [first, second, third] = args;
-  const options = called === 'sendTo' ? third : second;
+  const written = called === 'sendTo' ? third : second;
+  const options = written && writer.options(written);
   const part = (node: Node | undefined, kind: string) =>
     node === undefined ? nothing : writer.value(node, kind);
-  const option = (key: string) => part(optionOf(options, key), key);
+  const option = (key: string) => part(propertyIn(options, key), key);
+  const send = (to: Copied, event: Copied) =>
+    call('send', [to, event, delayOf(options, writer), option('id')]);
   switch (called) {
     case 'raise':
-      return call('send', [self, part(first, 'Event'), delayOf(options, writer), option('id')]);
+      return send(self, part(first, 'Event'));
     case 'sendTo':
-      return call('send', [
-        ...[part(first, 'Receiver'), part(second, 'Order')],
-        ...(options === undefined ? [] : [delayOf(options, writer), option('id')]),
-      ]);
+      return send(part(first, 'Receiver'), part(second, 'Order'));
     case 'sendParent':
-      return call('send', [{ text: "effects.system.get('parent')", uses: none }, part(first, 'Order')]);
+      return send({ text: "effects.system.get('parent')", uses: none }, part(first, 'Order'));
     case 'forwardTo':
-      return call('send', [part(first, 'Receiver'), { text: 'event', uses: new Set(['event']) }]);
+      return send(part(first, 'Receiver'), { text: 'event', uses: new Set(['event']) });
     case 'cancel':
       return call('cancelTimer', [part(first, 'Timer')]);
     case 'spawnChild': {
       const source = { text: quoted((first && literalIn(first)) ?? first?.getText() ?? ''), uses: none };
-      const id = optionOf(options, 'id') === undefined ? source : option('id');
+      const id = propertyIn(options, 'id') === undefined ? source : option('id');
       return call('invoke', [id, source, option('input')]);
     }
     default:
@@ -64,14 +67,8 @@ function call(name: string, args: readonly Copied[]): Copied {
 
 /** The code for the `delay` option, which is a number, a function, or the name of a delay in setup(). */
 function delayOf(options: Node | undefined, writer: Writer): Copied {
-  const written = optionOf(options, 'delay');
+  const written = propertyIn(options, 'delay');
   if (written === undefined) return nothing;
   const name = Node.isNumericLiteral(written) ? undefined : literalIn(written);
   return writer.value((name === undefined ? undefined : writer.delay(name)) ?? written, 'Delay');
-}
-
-function optionOf(options: Node | undefined, key: string): Node | undefined {
-  const property = Node.isObjectLiteralExpression(options) ? options.getProperty(key) : undefined;
-  if (Node.isShorthandPropertyAssignment(property)) return property.getNameNode();
-  return Node.isPropertyAssignment(property) ? property.getInitializer() : property;
 }

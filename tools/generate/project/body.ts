@@ -1,5 +1,6 @@
 /** The statements of a generated function, and the free variables that they use. */
 
+import { replacePassed } from './code-text.ts';
 import { layOut } from './layout.ts';
 
 /** The values that generated functions pass to each other, in parameter order. */
@@ -33,7 +34,7 @@ export class Body {
   castEvent(type: string): void {
     const cast = `event as unknown as ${type}`;
     this.statements = this.statements.map(({ text, depth }) => ({
-      text: text.replace(/\bevent(?=[,)])/g, cast),
+      text: replacePassed('event', text, cast),
       depth,
     }));
   }
@@ -46,7 +47,7 @@ export class Body {
   /** Appends a `return` of the context. If the last statement assigns the context, the two are merged. */
   returnContext(wrap: (context: string) => string = (context) => context, depth = 0): void {
     const last = this.statements.at(-1);
-    const [, value] = /^context = (.*);$/.exec(last?.text ?? '') ?? [];
+    const [, value] = /^context = (.*);$/s.exec(last?.text ?? '') ?? [];
     if (last?.depth === depth && value !== undefined) {
       this.statements = this.statements.slice(0, -1);
       this.add(`return ${wrap(value)};`, [], depth);

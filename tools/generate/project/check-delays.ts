@@ -2,14 +2,14 @@
 
 import { fixForUndeclared, undeclaredName } from '../diagnostics/suggestions.ts';
 import type { Refusals } from '../refusal.ts';
-import type { ProjectChart } from './model.ts';
+import { isNumeric, type ProjectChart } from './model.ts';
 
 type Read = Pick<ProjectChart, 'chart' | 'machine'>;
 
 export function checkDelays({ chart, machine }: Read, refusals: Refusals): void {
   const declared = Object.keys(machine.implementations.delays);
   for (const { trigger, location } of chart.states.flatMap(({ lists }) => lists)) {
-    if (trigger.kind !== 'after' || /^\d/.test(trigger.timer) || declared.includes(trigger.timer)) continue;
+    if (trigger.kind !== 'after' || isNumeric(trigger.timer) || declared.includes(trigger.timer)) continue;
     const { timer } = trigger;
     const problem = `The delay '${timer}' is not declared.`;
     const fix = fixForUndeclared(timer, declared, 'Declare it in setup({ delays }), or write a number');

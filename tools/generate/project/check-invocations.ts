@@ -10,9 +10,8 @@ type Read = Pick<ProjectChart, 'machine' | 'syntax' | 'nodes'>;
 export function checkInvocations({ machine, syntax, nodes }: Read, refusals: Refusals): void {
   for (const node of nodes.values()) {
     const path = [...node.path.flatMap((key) => ['states', key]), 'invoke'];
-    for (const position of node.invoke.keys()) {
-      const watched = syntax.find([...path, position, 'onSnapshot']);
-      if (watched !== undefined)
+    for (const [position, { onSnapshot }] of node.invoke.entries()) {
+      if (onSnapshot !== undefined)
         refusals.add(
           syntax.location([...path, position, 'onSnapshot']),
           '`onSnapshot` is not supported.',

@@ -1,92 +1,135 @@
 /** Copies code from the specification, and renames the parameters of its functions. */
 
 import { namesIn } from '../check/guards.ts';
-import { type Identifier, Node } from '../source.ts';
+import type { Unsupported } from '../read-rules.ts';
+import { type Identifier, Node, ts } from '../source.ts';
 
 export interface Copied {
   readonly text: string;
-  /** The replaced names that the copied code refers to. */
+  /** The variables of the generated file that the code refers to. */
   readonly uses: ReadonlySet<string>;
 }
 
-/** Maps each name to the code that replaces it. */
-export type Replacements = ReadonlyMap<string, string>;
+/** The code for a variable or one of its fields, such as `context.holder`. */
+export const reference = (text: string): Copied => ({ text, uses: new Set(text.split('.', 1)) });
+
+/** Maps each parameter of a function to the code that replaces it. */
+export type Replacements = ReadonlyMap<string, Copied>;
+
+/** Returns replacement code for a whole node, or undefined to copy the node. */
+export type Rewrite = (part: Node) => string | undefined;
+
+export type Refuse = (node: Node, unsupported: Unsupported) => void;
 
 export class Copier {
   readonly #use: (outer: Identifier) => string;
-  /** The replacements for the parameters of the function that encloses the copied code. */
-  #around: Replacements = new Map();
+  readonly #refuse: Refuse;
+  /** The functions that are being inlined, with the replacements for their parameters. */
+  #inlined: ReadonlyMap<Node, Replacements> = new Map();
 
-  /** `use` returns the new name for an identifier that is declared outside the copied code. */
-  constructor(use: (outer: Identifier) => string) {
+  /** `use` returns the new name for an identifier that is declared at the top level of a file. */
+  constructor(use: (outer: Identifier) => string, refuse: Refuse) {
     this.#use = use;
+    this.#refuse = refuse;
   }
 
-  /** Makes the names of an enclosing function available to the code that `run` copies. */
-  inside<Result>(names: Replacements, run: () => Result): Result {
-    const before = this.#around;
-    this.#around = new Map([...before, ...names]);
+  /** Replaces the parameters of the function `inlined` in all code that `run` copies. */
+  inside<Result>(inlined: Node, names: Replacements, run: () => Result): Result {
+    const before = this.#inlined;
+    this.#inlined = new Map(before).set(inlined, names);
     const result = run();
-    this.#around = before;
+    this.#inlined = before;
     return result;
   }
 
-  /** `rewrite` returns replacement code for a whole node, or undefined to copy the node. */
-  copy(
-    node: Node,
-    replaced: Replacements,
-    rewrite: (part: Node) => string | undefined = () => undefined,
-  ): Copied {
+  copy(root: Node, rewrite?: Rewrite): Copied {
     const uses = new Set<string>();
-    const start = node.getStart();
-    const source = node.getSourceFile().getFullText();
+    const start = root.getStart();
+    const source = root.getSourceFile().getFullText();
     let text = '';
     let end = start;
-    for (const { at, length, instead } of this.#editsIn(node, { replaced, uses, rewrite })) {
-      text += source.slice(end, at) + instead;
-      end = at + length;
-    }
-    text += source.slice(end, node.getEnd());
-    return { text: isStatement(node) ? dedent(text, indentOf(source, start)) : onOneLine(text), uses };
-  }
-
-  /** In source order. */
-  #editsIn(root: Node, { replaced, uses, rewrite }: Changes): readonly Edit[] {
-    const edits: Edit[] = [];
-    const visit = (node: Node): boolean => {
-      const rewritten = rewrite(node);
-      if (rewritten !== undefined)
-        edits.push({ at: node.getStart(), length: node.getWidth(), instead: rewritten });
-      else if (Node.isIdentifier(node) && isReference(node) && !isShadowed(node, root)) {
-        const name = node.getText();
-        const replacement = replaced.get(name) ?? this.#around.get(name);
-        if (replacement !== undefined) uses.add(name);
-        const instead = replacement ?? this.#use(node);
-        const isShort = Node.isShorthandPropertyAssignment(node.getParent());
-        if (instead !== name)
-          edits.push({
-            at: node.getStart(),
-            length: name.length,
-            instead: isShort ? `${name}: ${instead}` : instead,
-          });
+    const visit = (node: Node): void => {
+      const instead = rewrite?.(node) ?? this.#renamed(node, root, uses) ?? this.#escaped(node, root);
+      if (instead === undefined) node.forEachChild(visit);
+      else {
+        text += source.slice(end, node.getStart()) + instead;
+        end = node.getEnd();
       }
-      return rewritten === undefined;
     };
-    if (visit(root)) root.forEachDescendant((each, traversal) => void (visit(each) || traversal.skip()));
-    return edits;
+    visit(root);
+    text += source.slice(end, root.getEnd());
+    return { text: isStatement(root) ? dedent(text, indentOf(source, start)) : onOneLine(text), uses };
+  }
+
+  /** Refuses a local variable that would hide one of `names` from the code that replaces `node`. */
+  refuseHidden(node: Node, names: Iterable<string>, root = node): void {
+    for (const name of names) {
+      const hides = (scope: Node) =>
+        declares(scope, name) && !this.#inlined.has(scope) && this.#isCopied(scope, root);
+      if (node.getFirstAncestor(hides) === undefined) continue;
+      const problem = `The compiled code needs the name '${name}' here, but a local variable has that name.`;
+      this.#refuse(node, { problem, fix: 'Rename the local variable.' });
+    }
+  }
+
+  /** True if the variables that `scope` declares exist in the generated code. */
+  #isCopied(scope: Node, root: Node): boolean {
+    return [scope, ...scope.getAncestors()].some((each) => each === root || this.#inlined.has(each));
+  }
+
+  /** The code for a variable that is declared outside the copied code. */
+  #renamed(node: Node, root: Node, uses: Set<string>): string | undefined {
+    if (!Node.isIdentifier(node) || !isReference(node)) return undefined;
+    const name = node.getText();
+    const scope = scopeOf(node);
+    if (scope !== undefined && !this.#isCopied(scope, root)) {
+      const problem = `'${name}' is a local variable of a function that the compiled chart does not run.`;
+      this.#refuse(node, { problem, fix: 'Declare it at the top level of the file.' });
+    }
+    const instead = scope === undefined ? reference(this.#use(node)) : this.#inlined.get(scope)?.get(name);
+    if (instead === undefined) return undefined;
+    if (scope !== undefined && isAssigned(node)) {
+      const problem = `Assigning to the parameter '${name}' is not supported.`;
+      this.#refuse(node, { problem, fix: 'Copy it to a local variable first.' });
+    }
+    this.refuseHidden(node, instead.uses, root);
+    for (const used of instead.uses) uses.add(used);
+    const isShort = Node.isShorthandPropertyAssignment(node.getParent()) && node !== root;
+    return isShort && instead.text !== name ? `${name}: ${instead.text}` : instead.text;
+  }
+
+  /** Escapes the line breaks in a literal. Otherwise indenting the code would change its value. */
+  #escaped(node: Node, root: Node): string | undefined {
+    const isText = Node.isStringLiteral(node) || ts.isTemplateLiteralToken(node.compilerNode);
+    if (!isText || !node.getText().includes('\n')) return undefined;
+    // A tag such as String.raw would see the escapes. A top-level declaration is never indented.
+    if (!isTagged(node))
+      return node.getText().replace(/\\?\r?\n|\\./g, (found) => {
+        if (!found.endsWith('\n')) return found;
+        return found.startsWith('\\') ? '' : '\\n';
+      });
+    if (!Node.isSourceFile(root.getParent()) && !Node.isVariableDeclaration(root)) {
+      const problem = 'A tagged template with several lines is not supported inside a chart.';
+      this.#refuse(node, { problem, fix: 'Move it to a function at the top level of the file.' });
+    }
+    return undefined;
   }
 }
 
-interface Changes {
-  readonly replaced: Replacements;
-  readonly uses: Set<string>;
-  readonly rewrite: (part: Node) => string | undefined;
+function isTagged(text: Node): boolean {
+  const around = text.getFirstAncestor(
+    (each) => !Node.isTemplateSpan(each) && !Node.isTemplateExpression(each),
+  );
+  return Node.isTaggedTemplateExpression(around);
 }
 
-interface Edit {
-  readonly at: number;
-  readonly length: number;
-  readonly instead: string;
+function isAssigned(identifier: Identifier): boolean {
+  const parent = identifier.getParent();
+  if (!Node.isBinaryExpression(parent))
+    return /^(?:\+\+|--)[\w$]+$|^[\w$]+(?:\+\+|--)$/.test(parent.getText());
+  const operator = parent.getOperatorToken().getKind();
+  const assigns = operator >= ts.SyntaxKind.FirstAssignment && operator <= ts.SyntaxKind.LastAssignment;
+  return assigns && parent.getLeft() === identifier;
 }
 
 /** False for the names of properties, and where a name is declared. */
@@ -99,18 +142,15 @@ function isReference(identifier: Identifier): boolean {
   return named?.getNameNode?.() !== identifier;
 }
 
-/** True if the copied code itself declares this name. */
-function isShadowed(identifier: Identifier, root: Node): boolean {
+/** The function, block or loop that declares a variable; undefined for a top-level name or a global. */
+export function scopeOf(identifier: Node): Node | undefined {
   const name = identifier.getText();
-  if (identifier === root) return false;
-  for (let at: Node | undefined = identifier.getParent(); at !== undefined; at = at.getParent()) {
-    if (declares(at, name)) return true;
-    if (at === root) return false;
-  }
-  return false;
+  return identifier.getFirstAncestor((each) => declares(each, name));
 }
 
 function declares(node: Node, name: string): boolean {
+  if (Node.isSourceFile(node)) return false;
+  if (Node.isCatchClause(node)) return node.getVariableDeclaration()?.getName() === name;
   if (Node.isTypeParametered(node) && node.getTypeParameters().some((each) => each.getName() === name))
     return true;
   if (Node.isParametered(node))

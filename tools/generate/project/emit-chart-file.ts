@@ -13,7 +13,7 @@ import { OuterNames } from './outer-names.ts';
 import type { ProjectSource } from './project-source.ts';
 import { StateFunctions } from './state-functions.ts';
 import { typeInSetup } from './types-in-setup.ts';
-import { CodeWriter, type TypeNames } from './write-code.ts';
+import { CodeWriter, type Scope, type TypeNames } from './write-code.ts';
 import { DeclarationWriter } from './write-declarations.ts';
 import { HandlerWriter } from './write-handlers.ts';
 import { writeParallel } from './write-parallel.ts';
@@ -22,6 +22,8 @@ import { writeStep } from './write-step.ts';
 import { TableWriter } from './write-tables.ts';
 
 const actorFile = 'generated/actor.ts';
+/** Parameters and functions of the generated code, which would hide names of the project. */
+const helperNames = ['before', 'input', 'params', 'always', 'ignored', 'lastOf', 'react', 'settle'];
 
 /** The file has the name of the machine file: 'server.ts' for spec/server.machine.ts. */
 export function emitChartFile(model: ProjectChart, source: ProjectSource, refusals: Refusals): GeneratedFile {
@@ -68,6 +70,7 @@ class ChartFile {
       `${type}Types`,
       ...LOCALS,
       'state',
+      ...helperNames,
     ]);
     const path = pathFor(chart);
     this.#printer = new Printer(path, chart.source, this.#names);
@@ -80,10 +83,10 @@ class ChartFile {
       reserve: (name) => void this.#names.add(name),
       event: `${type}Event`,
     });
-    this.#copier = new Copier(this.#outer.use);
+    this.#copier = new Copier(this.#outer.use, this.#outer.refuse);
     this.#types = this.#namesOfTypes();
-    const shared = { source, refusals, code, types: this.#types, copier: this.#copier, outer: this.#outer };
-    const stateIn = (call: Node) => activeIn(model, call, refusals, source.location(call));
+    const shared = { code, types: this.#types, copier: this.#copier, outer: this.#outer };
+    const stateIn = (call: Node, scope: Scope) => activeIn(model, call, scope, this.#outer.refuse);
     this.#writer = new CodeWriter({ ...shared, stateIn, freeName: this.#freeName });
     const options = { model, writer: this.#writer, types: this.#types, freeName: this.#freeName };
     this.#functions = new StateFunctions(options);
@@ -127,7 +130,7 @@ class ChartFile {
   };
 
   #text(node: Node | undefined): string {
-    return node === undefined ? '' : this.#copier.copy(node, new Map()).text;
+    return node === undefined ? '' : this.#copier.copy(node).text;
   }
 
   print(): GeneratedFile {
@@ -182,6 +185,7 @@ class ChartFile {
     return [
       ...layOut(`export const ${variable}: Chart<${types.join(', ')}> = {`, 0),
       ...layOut(`delays: ${this.#tables.delays()},`, 1),
+      ...this.#tables.isDone(),
       ...methods,
       '};',
     ].join('\n');

@@ -18,8 +18,8 @@ export interface ProjectChart {
   /** The prefix of the chart's generated type names, such as 'Server'. */
   readonly type: string;
   /**
-   * True if the chart is compiled to a table for parallel.ts: it has parallel states, nested timers with the
-   * same name, or eventless transitions that read the event.
+   * True if the chart is compiled to a table for parallel.ts: see `needsTable`. So is a chart whose
+   * eventless transitions read the event.
    */
   readonly isTable: boolean;
   /** The events that the chart handles, but that its declared event type does not include. */
@@ -107,6 +107,9 @@ export const propertyName = (text: string) => (isIdentifier(text) ? text : quote
 
 /** The code for a property access: `.busy` or `['busy.writing']`. */
 export const member = (text: string) => (isIdentifier(text) ? `.${text}` : `[${quoted(text)}]`);
+
+/** False for the name of a delay, which may begin with a digit: '5s'. */
+export const isNumeric = (timer: string) => !Number.isNaN(Number(timer));
 
 /** 'after5000' for a delay that is a number. */
 export const timerName = (timer: string) => (/^\d/.test(timer) ? `after${timer}` : timer);

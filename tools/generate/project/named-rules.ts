@@ -2,10 +2,9 @@
 
 import { docOf, Node } from '../source.ts';
 import { Body, LOCALS, type Local, list, localsIn } from './body.ts';
-import { type Arguments, type FunctionNode, type FunctionReader, isFunction } from './chart-functions.ts';
+import { type Arguments, codeOf, type FunctionNode, type FunctionReader } from './chart-functions.ts';
 import { docComment, layOut } from './layout.ts';
-import type { OuterNames } from './outer-names.ts';
-import { calleeOf, type UsedCode } from './read-code.ts';
+import { builtInOf, type UsedCode } from './read-code.ts';
 import type { CodeWriter, Scope, WriterOptions } from './write-code.ts';
 
 interface NamedRule {
@@ -49,7 +48,7 @@ export class NamedRules {
     const name = this.#options.freeName(preferred);
     const { params, declaration } = this.#parameterOf(node);
     const scope = { owner: name, eventType: this.#options.types.event, params, declaration };
-    const called = functionIn(node, this.#options.outer);
+    const called = this.#writer.functionIn(node);
     const { text, uses, isBlock } =
       called === undefined
         ? { ...this.#writer.condition(node, scope), isBlock: false }
@@ -67,9 +66,10 @@ export class NamedRules {
     const name = this.#options.freeName(preferred);
     const { params, declaration } = this.#parameterOf(node);
     const scope = { owner: name, eventType: this.#options.types.event, params, declaration };
-    const [queue] =
-      calleeOf(node) === 'enqueueActions' && Node.isCallExpression(node) ? node.getArguments() : [];
-    if (queue !== undefined && isFunction(queue)) {
+    const [callback] =
+      builtInOf(node) === 'enqueueActions' && Node.isCallExpression(node) ? node.getArguments() : [];
+    const queue = callback && this.#writer.functionIn(callback);
+    if (queue !== undefined) {
       const locals = this.#writer.enqueueFunction(queue, name, scope);
       return {
         name,
@@ -78,7 +78,7 @@ export class NamedRules {
         changesContext: true,
       };
     }
-    const own = functionIn(node, this.#options.outer);
+    const own = this.#writer.functionIn(node);
     const work = own && this.#reader.apply(own, argumentsIn(scope));
     if (work?.isBlock) {
       const locals = LOCALS.filter((local) => work.uses.has(local));
@@ -100,28 +100,35 @@ export class NamedRules {
 
   /** The second parameter of a rule, or of the first function in it that has one. */
   #parameterOf(node: Node): { readonly params?: string; readonly declaration: readonly string[] } {
-    const own = functionIn(node, this.#options.outer);
-    const all: FunctionNode[] = own === undefined ? [] : [own];
-    if (own === undefined) node.forEachDescendant((each) => void (isFunction(each) && all.push(each)));
-    const parameter = all.map((each) => each.getParameters()[1]).find((each) => each !== undefined);
+    if (this.#writer.functionIn(node) === undefined && builtInOf(node) === undefined)
+      return { params: 'params', declaration: ['params: unknown'] };
+    const parameter = this.#functionsIn(node)
+      .map((each) => each.getParameters()[1])
+      .find((each) => each !== undefined);
     if (parameter === undefined) return { declaration: [] };
     const pattern = parameter.getNameNode();
     const params = Node.isIdentifier(pattern) ? pattern.getText() : 'params';
-    const type = parameter.getTypeNode();
-    const text = type === undefined ? 'unknown' : this.#options.copier.copy(type, new Map()).text;
-    return { params, declaration: [`${params}: ${text}`] };
+    const copied = (part: Node | undefined) => part && this.#options.copier.copy(part).text;
+    const initial = copied(parameter.getInitializer());
+    const type = copied(parameter.getTypeNode()) ?? (initial === undefined ? 'unknown' : undefined);
+    return { params, declaration: [`${params}${type ? `: ${type}` : ''}${initial ? ` = ${initial}` : ''}`] };
+  }
+
+  /** The functions that XState calls for a rule: the rule itself, or those in a built-in action. */
+  #functionsIn(node: Node): readonly FunctionNode[] {
+    const own = this.#writer.functionIn(node);
+    if (own !== undefined) return [own];
+    if (Node.isCallExpression(node) && builtInOf(node) !== undefined)
+      return node.getArguments().flatMap((each) => this.#functionsIn(each));
+    const properties = Node.isObjectLiteralExpression(node) ? node.getProperties() : [];
+    return properties.flatMap((each) => this.#functionsIn(codeOf(each)));
   }
 }
 
-function functionIn(node: Node, outer: OuterNames): FunctionNode | undefined {
-  const resolved = Node.isIdentifier(node) ? outer.definitionOf(node) : node;
-  return resolved !== undefined && isFunction(resolved) ? resolved : undefined;
-}
-
 /** The arguments that a function receives in this scope. */
-export function argumentsIn({ context = 'context', params }: Scope): Arguments {
+export function argumentsIn({ context = 'context', params, isInline }: Scope): Arguments {
   const actors = { self: 'effects.self', system: 'effects.system' };
-  return { fields: { context, event: 'event', ...actors }, params };
+  return { fields: { context, event: 'event', ...actors }, params, isInline };
 }
 
 function commentOf(node: Node): string {

@@ -12,7 +12,7 @@ import {
   Node,
   type SourceFile,
 } from '../source.ts';
-import { Copier } from './copy-code.ts';
+import { Copier, type Refuse, scopeOf } from './copy-code.ts';
 import { docComment, layOut } from './layout.ts';
 import { isReserved, quoted } from './model.ts';
 import type { ProjectSource } from './project-source.ts';
@@ -88,6 +88,9 @@ export class OuterNames {
     return name;
   };
 
+  readonly refuse: Refuse = (node, { problem, fix, grouping }) =>
+    this.#refusals.add(this.#source.location(node), problem, fix, grouping);
+
   #import(symbol: Importable, identifier: Identifier): string {
     const name = isInType(identifier) ? this.#printer.type(symbol) : this.#printer.value(symbol);
     this.#reserve(name);
@@ -105,7 +108,7 @@ export class OuterNames {
 
   /** The function or value in the specification that a name refers to; undefined for other names. */
   definitionOf(identifier: Identifier): Node | undefined {
-    const declared = this.#declarationOf(identifier);
+    const declared = scopeOf(identifier) === undefined ? this.#declarationOf(identifier) : undefined;
     return Node.isVariableDeclaration(declared) ? declared.getInitializer() : declared;
   }
 
@@ -146,7 +149,7 @@ export class OuterNames {
       this.#refusals.add(this.#source.location(declaration), problem, 'Move it to the context.');
     }
     const rename = (part: Node) => (part === declaration.getNameNode() ? name : undefined);
-    const copied = new Copier(this.use).copy(declaration, new Map(), rename);
+    const copied = new Copier(this.use, this.refuse).copy(declaration, rename);
     const text = copied.text.replace(/^export (default )?/, '');
     const comment = docComment(docOf(statement).text);
     this.copies.push(`${comment}${Node.isVariableStatement(statement) ? `const ${text};` : text}`);

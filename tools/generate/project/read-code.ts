@@ -6,7 +6,7 @@ import { type ChartSyntax, literalIn } from '../chart-syntax.ts';
 import { fixForUndeclared, undeclaredName } from '../diagnostics/suggestions.ts';
 import { type Dialect, isUnsupported, type Unsupported } from '../read-rules.ts';
 import { type CallExpression, Node } from '../source.ts';
-import { isFunction, resultOf } from './chart-functions.ts';
+import { isFunction, isPlainObject, propertyIn, resultOf } from './chart-functions.ts';
 import { onOneLine } from './copy-code.ts';
 import { refuseStateKey, refuseTransitionKey } from './supported.ts';
 
@@ -18,7 +18,9 @@ export interface UsedCode {
   readonly node: Node;
   /** The code of `params`, if there are any. */
   readonly params: Node | undefined;
-  /** The arguments of the factory that creates the action, such as `carry('goat')`, by parameter name. */
+  /** The function that creates the action, such as `carry` in `carry('goat')`. */
+  readonly factory?: Node;
+  /** The arguments of the factory, by parameter name. */
   readonly args?: ReadonlyMap<string, Node>;
 }
 
@@ -44,8 +46,7 @@ export class ChartCode implements Dialect {
   }
 
   guard(_raw: unknown, written: Node | undefined): Guard | Unsupported {
-    if (written === undefined)
-      return { problem: 'This guard cannot be read.', fix: 'Write it in the chart.' };
+    if (written === undefined) return unreadable('This guard');
     const node = this.#syntax.resolve(written);
     const called = calleeOf(node);
     if (Node.isCallExpression(node) && ['and', 'or', 'not'].includes(called))
@@ -63,15 +64,18 @@ export class ChartCode implements Dialect {
 
   #combined(called: string, node: CallExpression): Guard | Unsupported {
     const [argument] = node.getArguments();
-    const list = argument && this.#syntax.resolve(argument);
-    const parts = Node.isArrayLiteralExpression(list) ? list.getElements() : list === undefined ? [] : [list];
+    const parts = argument === undefined ? [] : this.#elementsOf(argument);
     const read = parts.map((part) => this.guard(undefined, part));
     return read.find(isUnsupported) ?? { kind: called as 'and' | 'or' | 'not', parts: read as Guard[] };
   }
 
   #atom(name: string, used: UsedCode): Guard {
-    this.guards.set(name, used);
-    return { kind: 'atom', name };
+    return { kind: 'atom', name: register(this.guards, name, used) };
+  }
+
+  /** Resolves constants and casts. */
+  resolve(node: Node): Node {
+    return this.#syntax.resolve(node);
   }
 
   /** The code of a delay that setup() declares. */
@@ -79,8 +83,16 @@ export class ChartCode implements Dialect {
     return this.#syntax.findInSetup(['delays', name])?.value;
   }
 
+  /** The machine shows which actions there really are. If the code shows others, it was misread. */
   actions(raw: unknown, written: Node | undefined): readonly (string | Unsupported)[] {
-    if (raw === undefined || written === undefined) return [];
+    const actions = [raw ?? []].flat();
+    if (actions.length === 0) return [];
+    const nodes = written === undefined ? [] : this.#elementsOf(written);
+    const isRead = nodes.length === actions.length && nodes.every((node, at) => isCodeOf(actions[at], node));
+    return isRead ? nodes.map((each) => this.#action(each)) : [unreadable('These actions')];
+  }
+
+  actionsIn(written: Node): readonly (string | Unsupported)[] {
     return this.#elementsOf(written).map((each) => this.#action(each));
   }
 
@@ -97,15 +109,14 @@ export class ChartCode implements Dialect {
     const used = this.#usedAction(node);
     if (isUnsupported(used)) return used;
     const written = this.#syntax.resolve(used.node);
-    const { node: definition, args } = createdBy(written) ?? { node: written, args: new Map() };
-    const refused = this.insteadOf(definition);
+    const definition = createdBy(written) ?? { node: written };
+    const refused = this.insteadOf(definition.node);
     const made = this.#machine.implementations.actions[used.name ?? ''];
     // A factory may also return a plain function instead of a built-in action.
     const isFunctionMade = typeof made === 'function' && !('resolve' in made);
     if (refused !== undefined && !isFunctionMade) return refused;
     const name = used.name === undefined ? onOneLine(node.getText()) : callText(used);
-    this.rules.set(name, { ...used, node: definition, args });
-    return name;
+    return register(this.rules, name, { ...used, ...definition });
   }
 
   #usedAction(node: Node): UsedCode | Unsupported {
@@ -113,39 +124,74 @@ export class ChartCode implements Dialect {
   }
 
   /**
-   * Returns the problem and the fix if an action is unsupported, and undefined otherwise. `called` is the
-   * name of the function that creates the action.
+   * Returns the problem and the fix if an action is unsupported, and undefined otherwise. `method` is the
+   * method of `enqueue` that creates the action.
    */
-  insteadOf(node: Node, called = calleeOf(node)): Unsupported | undefined {
-    if (called === '' || isBuiltIn(called)) return undefined;
+  insteadOf(node: Node, method?: string): Unsupported | undefined {
+    const called = method ?? calleeOf(node);
+    if (called === '' || builtIn.includes(method ?? builtInOf(node) ?? '')) return undefined;
     const problem = `The result of ${called}() cannot be read from the code.`;
     return { problem, fix: 'Write the action itself here.', grouping: { topic: 'made actions' } };
   }
 
   /** Resolves a reference to a rule in setup(), written as `'name'` or `{ type: 'name', params }`. */
   #named(node: Node, kind: 'guards' | 'actions'): UsedCode | Unsupported {
-    const isObject = Node.isObjectLiteralExpression(node);
-    const type = isObject ? this.#valueAt(node, 'type') : node;
     const what = kind === 'guards' ? 'guard' : 'action';
-    const name = type && literalIn(type);
+    const name = nameIn(node);
     if (name === undefined) {
       const problem = `\`${onOneLine(node.getText())}\` is neither a function nor the name of ${what === 'guard' ? 'a guard' : 'an action'}.`;
       return { problem, fix: `Write \`({ context, event }) => …\`, or declare it in setup({ ${kind} }).` };
     }
+    const params = propertyIn(node, 'params');
+    if (params === undefined && Node.isObjectLiteralExpression(node) && !isPlainObject(node))
+      return unreadable(`The params of '${name}'`);
+    if (this.#syntax.isUnreadableInSetup([kind, name])) return unreadable(`The ${what} '${name}'`);
     const declared = this.#syntax.findInSetup([kind, name]);
-    if (declared !== undefined)
-      return { name, node: declared.value, params: isObject ? this.#valueAt(node, 'params') : undefined };
+    if (declared !== undefined) return { name, node: declared.value, params };
     const known = this.#syntax.keysInSetup(kind);
     const fix = fixForUndeclared(name, known, `Declare it in setup({ ${kind} })`);
     return { problem: `The ${what} '${name}' is not declared.`, fix, grouping: undeclaredName(name) };
   }
+}
 
-  #valueAt(node: Node, key: string): Node | undefined {
-    const property = Node.isObjectLiteralExpression(node) ? node.getProperty(key) : undefined;
-    if (Node.isMethodDeclaration(property)) return property;
-    if (Node.isShorthandPropertyAssignment(property)) return this.#syntax.resolve(property.getNameNode());
-    return Node.isPropertyAssignment(property) ? property.getInitializer() : undefined;
-  }
+/** The error for a part of the machine that is computed when the file is loaded. */
+export const unreadable = (what: string): Unsupported => ({
+  problem: `${what} cannot be read from the code: the compiler follows constants, but runs no code.`,
+  fix: 'Write this part of the chart as a literal, or as a top-level constant in spec/.',
+});
+
+/** Stores code under its title, and returns the key. Other code with the same title gets a number. */
+function register(all: Map<string, UsedCode>, title: string, used: UsedCode): string {
+  let key = title;
+  for (let number = 2; identityOf(all.get(key) ?? used) !== identityOf(used); number += 1)
+    key = `${title} (${number})`;
+  all.set(key, used);
+  return key;
+}
+
+/** The same text has the same meaning only in the same file and the same function. */
+function identityOf({ node, params, args = new Map() }: UsedCode): string {
+  const parts = [node, params ?? [], ...args.values()].flat();
+  return JSON.stringify(
+    parts.map((part: Node) => [
+      part.getSourceFile().getFilePath(),
+      part.getFirstAncestor(isFunction)?.getPos(),
+      part.getText(),
+    ]),
+  );
+}
+
+/** False if `node` cannot be the code of this action of the machine. */
+function isCodeOf(action: unknown, node: Node): boolean {
+  if (typeof action === 'function') return !isName(node);
+  const name = (action as { readonly type?: unknown } | undefined)?.type ?? action;
+  return isName(node) && [undefined, String(name)].includes(nameIn(node));
+}
+
+/** The name in `'name'` or `{ type: 'name' }`. */
+function nameIn(node: Node): string | undefined {
+  const type = Node.isObjectLiteralExpression(node) ? propertyIn(node, 'type') : node;
+  return type && literalIn(type);
 }
 
 /** The definition that a name refers to, following imports. */
@@ -157,18 +203,19 @@ function definitionOf(node: Node): Node | undefined {
 }
 
 /** The action that a factory in the project returns: the `assign(…)` inside `carry('goat')`. */
-function createdBy(node: Node): Pick<Required<UsedCode>, 'node' | 'args'> | undefined {
-  if (!Node.isCallExpression(node) || isBuiltIn(calleeOf(node))) return undefined;
+function createdBy(node: Node): Pick<Required<UsedCode>, 'node' | 'factory' | 'args'> | undefined {
+  if (!Node.isCallExpression(node) || builtInOf(node) !== undefined) return undefined;
   const factory = definitionOf(node.getExpression());
   if (factory === undefined || !isFunction(factory)) return undefined;
   const made = resultOf(factory);
-  if (!isBuiltIn(calleeOf(made))) return undefined;
+  if (builtInOf(made) === undefined || factory.getParameters().some((each) => each.isRestParameter()))
+    return undefined;
   const parameters = factory.getParameters().map((each) => each.getNameNode());
   const args = parameters.flatMap((name, position) => {
     const argument = node.getArguments()[position];
     return Node.isIdentifier(name) && argument !== undefined ? [[name.getText(), argument] as const] : [];
   });
-  return args.length === parameters.length ? { node: made, args: new Map(args) } : undefined;
+  return args.length === parameters.length ? { node: made, factory, args: new Map(args) } : undefined;
 }
 
 /** True for the name of a rule, and for an object with this name and its parameters. */
@@ -196,8 +243,12 @@ const builtIn = [
   'stopChild',
 ];
 
-/** True for XState's action creators. */
-export const isBuiltIn = (called: string) => builtIn.includes(called);
+/** The name of XState's action creator that `node` calls. A function of the project may have such a name. */
+export function builtInOf(node: Node): string | undefined {
+  if (!Node.isCallExpression(node) || !builtIn.includes(calleeOf(node))) return undefined;
+  const definition = definitionOf(node.getExpression());
+  return definition !== undefined && isFunction(definition) ? undefined : calleeOf(node);
+}
 
 /** How error messages refer to a use of a named rule: 'isHolder(event.from)'. */
 function callText({ name, params }: UsedCode): string {

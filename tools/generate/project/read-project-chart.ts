@@ -1,19 +1,22 @@
 /** Reads one ordinary chart: its states from XState, its code and types from the source text. */
 
-import type { AnyStateMachine } from 'xstate';
-import { type AnyChart, lineage } from '../chart.ts';
+import type { AnyStateMachine, AnyStateNode } from 'xstate';
+import { type AnyChart, endsChart, lineage, listsFor } from '../chart.ts';
 import { ChartSyntax } from '../chart-syntax.ts';
 import { checkStateNames } from '../check/names.ts';
 import { checkSettling } from '../check/settling.ts';
 import { refuseUnknownEvents } from '../check/states.ts';
 import { loadMachine } from '../load-machine.ts';
-import { StateReader } from '../read-states.ts';
+import { initialPlan } from '../plan.ts';
+import { defaultOf, StateReader } from '../read-states.ts';
 import type { Refusals } from '../refusal.ts';
 import type { SourceFile } from '../source.ts';
+import { LOCALS } from './body.ts';
 import { checkDelays } from './check-delays.ts';
 import { checkInvocations } from './check-invocations.ts';
+import { checkHistories, checkReadable } from './check-states.ts';
 import { refuseFactory, refuseOtherVersion } from './check-version.ts';
-import { camel, identifier, isReserved, type ProjectChart, pascal } from './model.ts';
+import { camel, identifier, isReserved, nodesIn, type ProjectChart, pascal } from './model.ts';
 import type { ProjectSource } from './project-source.ts';
 import { ChartCode } from './read-code.ts';
 import { type DeclaredEvents, declaredEvents } from './types-in-setup.ts';
@@ -56,22 +59,68 @@ export async function readProjectChart(
   const read = { chart, machine, syntax, code, nodes: reader.nodes };
   checkInvocations(read, refusals);
   checkDelays(read, refusals);
+  checkReadable(read, refusals);
+  checkHistories(read, refusals);
   if (source.isProtocol && undeclared.length > 0)
     refuseUnknownEvents({ ...chart, events: declared.names.map((event) => ({ name: event })) }, refusals);
-  const isTable = reader.states.some(({ kind }) => kind === 'parallel') || hasSharedTimers(chart);
+  const isTable = needsTable(chart, machine);
   if (isWhole && !isTable) checkSettling(chart, refusals);
   const handled = chart.branches.flatMap(({ trigger }) => (trigger.kind === 'on' ? [trigger.event] : []));
+  const results = handled.filter((event) => event.startsWith('xstate.'));
   return {
     ...read,
     isTable,
     undeclared,
     hasStringEvents: declared.areStrings && undeclared.length === 0,
     variable: variable || name,
-    parameter: isReserved(name) ? `${name}State` : identifier(name),
+    parameter: isReserved(name) || LOCALS.some((local) => local === name) ? `${name}State` : identifier(name),
     type: pascal(identifier(name)),
-    results: [...new Set(handled.filter((event) => event.startsWith('xstate.')))],
+    results: [...new Set([...results, ...(isTable ? [] : noticedDoneEvents(read))])],
     remembered: [...new Set(chart.branches.flatMap((branch) => branch.remembered?.state ?? []))],
   };
+}
+
+/** True if the chart has a feature that only the interpreter in parallel-step.ts implements. */
+function needsTable(chart: AnyChart, machine: AnyStateMachine): boolean {
+  const endsAtStart = endsChart(initialPlan(chart.root).leaf) && machine.config.output !== undefined;
+  return (
+    chart.states.some(({ kind }) => kind === 'parallel') ||
+    hasSharedTimers(chart) ||
+    nodesIn(machine.root).some((node) => isUnusualHistory(node, chart)) ||
+    endsAtStart
+  );
+}
+
+/**
+ * True for a history state that is initial, that leads to another one, or that leads out of its parent from
+ * inside. In the last case, leaving the parent changes the target.
+ */
+function isUnusualHistory(node: AnyStateNode, { branches }: AnyChart): boolean {
+  const { parent } = node;
+  if (node.type !== 'history' || parent === undefined) return false;
+  const target = defaultOf(node);
+  const leadsOut = !nodesIn(parent).some((each) => each === target && each !== parent);
+  const isTargetedFromInside = branches.some(
+    ({ source, targets, remembered }) =>
+      targets.includes(node.path.join('.')) && remembered && lineage(source).includes(remembered.state),
+  );
+  return (
+    parent.initial.target[0] === node || target?.type === 'history' || (leadsOut && isTargetedFromInside)
+  );
+}
+
+/**
+ * The done events that matter even without `onDone`: a wildcard matches them, or they make XState take a
+ * targetless eventless transition once more.
+ */
+function noticedDoneEvents({ chart, nodes }: Pick<ProjectChart, 'chart' | 'nodes'>): readonly string[] {
+  const repeats = chart.branches.some(({ trigger, target }) => trigger.kind === 'always' && !target);
+  return chart.states
+    .filter((state) => state.kind === 'final' && !endsChart(state))
+    .map((state) => `xstate.done.state.${nodes.get(state)?.parent?.id}`)
+    .filter(
+      (event) => repeats || chart.states.some((state) => listsFor(state, { kind: 'on', event }).length > 0),
+    );
 }
 
 /** True if a state has a timer of the same name as one of its ancestors. */

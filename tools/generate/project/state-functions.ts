@@ -38,8 +38,12 @@ export class StateFunctions {
   }
 
   /** Adds the statements that enter the states of a plan. */
-  enter({ entered, ended }: Plan, body: Body): void {
+  enter({ entered }: Plan, body: Body): void {
     for (const state of entered) this.#add(this.#entryOf(state), body);
+  }
+
+  /** Adds the statements that leave the active states if the plan terminates the chart. */
+  end({ ended }: Plan, body: Body): void {
     for (const state of ended) this.#add(this.#exitOf(state), body);
   }
 

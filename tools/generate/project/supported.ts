@@ -7,6 +7,8 @@ const stateKeys = new Set(['after', 'history', 'on', 'onDone', 'output', 'tags',
 
 export function refuseStateKey(key: string, value: unknown, isRoot: boolean): Unsupported | undefined {
   if (key === 'type' && (value === 'history' || value === 'parallel')) return undefined;
+  if (key === 'target' && Array.isArray(value) && value.length > 1)
+    return { problem: 'A history state with several targets is not supported.', fix: 'Write one target.' };
   return stateKeys.has(key) ? undefined : ruleCharts.refuseStateKey(key, value, isRoot);
 }
 

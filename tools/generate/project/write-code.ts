@@ -1,18 +1,30 @@
 /** Writes the guards and actions of a chart as plain expressions and statements. */
 
 import type { Guard } from '../../chart/guard.ts';
-import type { Refusal, Refusals } from '../refusal.ts';
+import { keyOf } from '../chart-syntax.ts';
+import type { Unsupported } from '../read-rules.ts';
 import { Node } from '../source.ts';
 import { effectFor } from './actor-effects.ts';
 import { type Body, LOCALS, type Local, list } from './body.ts';
-import { type Applied, type FunctionNode, FunctionReader, isFunction, usesWhole } from './chart-functions.ts';
+import {
+  type Applied,
+  type Arguments,
+  codeOf,
+  type FunctionNode,
+  FunctionReader,
+  isFunction,
+  isPlainObject,
+  propertyIn,
+  usesWhole,
+} from './chart-functions.ts';
+import { operand, usesOf } from './code-text.ts';
 import type { Copied, Copier } from './copy-code.ts';
 import { enqueuedBlock } from './enqueued-actions.ts';
 import { layOut, splitAt } from './layout.ts';
+import { pascal, quoted } from './model.ts';
 import { argumentsIn, NamedRules } from './named-rules.ts';
 import type { OuterNames } from './outer-names.ts';
-import type { ProjectSource } from './project-source.ts';
-import { type ChartCode, calleeOf, isBuiltIn, type UsedCode } from './read-code.ts';
+import { builtInOf, type ChartCode, calleeOf, type UsedCode, unreadable } from './read-code.ts';
 
 /** The scope in generated code into which the code of the chart is copied. */
 export interface Scope {
@@ -28,6 +40,8 @@ export interface Scope {
    */
   readonly params?: string | undefined;
   readonly declaration?: readonly string[];
+  /** True in the callback of enqueueActions(), whose local variables a helper function would not see. */
+  readonly isInline?: boolean;
 }
 
 /** The types of the chart, as they are called in generated code. */
@@ -46,12 +60,10 @@ export interface TypeNames {
 export interface WriterOptions {
   readonly code: ChartCode;
   readonly types: TypeNames;
-  readonly source: ProjectSource;
-  readonly refusals: Refusals;
   readonly copier: Copier;
   readonly outer: OuterNames;
   /** Returns the condition that replaces a call of `stateIn()`. */
-  readonly stateIn: (call: Node) => Copied;
+  readonly stateIn: (call: Node, scope: Scope) => Copied;
   /** Returns a name that the file does not use yet. */
   readonly freeName: (name: string) => string;
 }
@@ -68,7 +80,7 @@ export class CodeWriter {
 
   constructor(options: WriterOptions) {
     this.#options = options;
-    this.#reader = new FunctionReader(options.copier, options.source, options.refusals);
+    this.#reader = new FunctionReader(options.copier, options.outer.refuse);
     this.#named = new NamedRules(options, this, this.#reader);
   }
 
@@ -84,15 +96,15 @@ export class CodeWriter {
       const kind = guard.parts[position]?.kind;
       return (kind === 'and' || kind === 'or') && kind !== guard.kind ? `(${text})` : text;
     });
-    if (guard.kind !== 'not') return { text: texts.join(guard.kind === 'and' ? ' && ' : ' || '), uses };
-    const [inner = 'false'] = texts;
-    return { text: /^!?[\w.]+(\(.*\))?$|^\(.*\)$/.test(inner) ? `!${inner}` : `!(${inner})`, uses };
+    if (guard.kind === 'and') return { text: texts.join(' && ') || 'true', uses };
+    if (guard.kind === 'or') return { text: texts.join(' || ') || 'false', uses };
+    return { text: `!${operand(texts[0] ?? 'false')}`, uses };
   }
 
   #atom(name: string, scope: Scope): Copied {
     const used = this.#options.code.guards.get(name);
     if (used === undefined) return { text: 'true', uses: new Set() };
-    if (calleeOf(used.node) === 'stateIn') return this.#options.stateIn(used.node);
+    if (calleeOf(used.node) === 'stateIn') return this.#options.stateIn(used.node, scope);
     if (used.name === undefined) return this.condition(used.node, scope);
     const { locals, hasParams, name: called } = this.#named.guard(used);
     const params = hasParams ? [this.#paramsOf(used, scope)] : [];
@@ -113,29 +125,37 @@ export class CodeWriter {
    * `notify('done')`.
    */
   #isOpaque(node: Node): boolean {
-    const declared = Node.isIdentifier(node) ? this.#options.outer.definitionOf(node) : node;
-    if (declared === undefined) return true;
-    return isFunction(declared) ? usesWhole(declared.getParameters()[0]) : !isBuiltIn(calleeOf(declared));
+    const declared = this.functionIn(node);
+    return declared === undefined || usesWhole(declared.getParameters()[0]);
+  }
+
+  /** The function that `node` is or names; undefined for any other code. */
+  functionIn(node: Node): FunctionNode | undefined {
+    if (Node.isParenthesizedExpression(node) || Node.isAsExpression(node) || Node.isSatisfiesExpression(node))
+      return this.functionIn(node.getExpression());
+    const written = this.#argumentOf(node);
+    const declared = Node.isIdentifier(written) ? this.#options.outer.definitionOf(written) : written;
+    return declared !== undefined && isFunction(declared) ? declared : undefined;
   }
 
   /**
    * Stores an expression that cannot be inlined (see `#isOpaque`) in a constant, and calls it as XState
    * would.
    */
-  #opaqueCall(node: Node, { owner, context = 'context' }: Scope, type: 'Work' | 'Test'): Copied {
+  #opaqueCall(node: Node, { owner, context = 'context', params = '' }: Scope, type: 'Work' | 'Test'): Copied {
     const known = this.#opaque.get(node);
     const name = known ?? this.#options.freeName(`${owner}${type}`);
     if (known === undefined) {
-      const { text } = this.#options.copier.copy(node, new Map());
+      const { text } = this.#options.copier.copy(node);
       this.functions.push(layOut(`const ${name}: ${type} = ${text};`, 0).join('\n'));
       this.#opaque.set(node, name);
     }
     const args = context === 'context' ? context : `context: ${context}`;
-    return { text: `${name}({ ${args}, event })`, uses: new Set(['context', 'event']) };
+    return { text: `${name}(${list(`{ ${args}, event }`, params)})`, uses: new Set(['context', 'event']) };
   }
 
-  refuse(node: Node, { problem, fix }: Pick<Refusal, 'problem' | 'fix'>): void {
-    this.#options.refusals.add(this.#options.source.location(node), problem, fix);
+  refuse(node: Node, unsupported: Unsupported): void {
+    this.#options.outer.refuse(node, unsupported);
   }
 
   /** Adds the statements of an action. */
@@ -155,14 +175,22 @@ export class CodeWriter {
   }
 
   /** Writes an action that a factory creates. The factory's arguments replace its parameters. */
-  withArguments<Result>({ args = new Map() }: UsedCode, write: () => Result): Result {
+  withArguments<Result>({ factory, args = new Map() }: UsedCode, write: () => Result): Result {
     const before = this.#parameters;
     const { copier } = this.#options;
-    const texts = [...args].map(([name, node]) => [name, copier.copy(node, new Map()).text] as const);
+    const copies = [...args].map(([name, node]) => {
+      const { text, uses } = copier.copy(node);
+      return [name, { text: operand(text), uses }] as const;
+    });
     this.#parameters = args;
-    const result = copier.inside(new Map(texts), write);
+    const result = factory === undefined ? write() : copier.inside(factory, new Map(copies), write);
     this.#parameters = before;
     return result;
+  }
+
+  /** The argument of the factory if `node` is one of its parameters, and otherwise `node`. */
+  #argumentOf(node: Node): Node {
+    return (Node.isIdentifier(node) && this.#parameters.get(node.getText())) || node;
   }
 
   /** Named rules are typed for the chart's own events, so XState's done and error events need a cast. */
@@ -180,9 +208,8 @@ export class CodeWriter {
 
   /** The initial context, which may be a function of `{ input }`. */
   initial(node: Node): Copied {
-    if (!isFunction(node)) return this.#options.copier.copy(node, new Map());
     const { context, input } = this.#options.types;
-    const applied = this.#reader.apply(node, { fields: { input: 'input' } });
+    const applied = this.#evaluate(node, { fields: { input: 'input' } });
     if (!applied.isBlock) return applied;
     const name = this.#options.freeName('initialContext');
     const uses = applied.uses.has('input') ? ['input'] : [];
@@ -195,19 +222,26 @@ export class CodeWriter {
 
   /** The output of a chart that has terminated, which may be a function of `{ context }`. */
   output(node: Node): Copied {
-    return isFunction(node)
-      ? this.#reader.apply(node, { fields: { context: 'context' } })
-      : this.#options.copier.copy(node, new Map());
+    return this.#evaluate(node, { fields: { context: 'context' }, isInline: true });
   }
 
   /** Returns an expression for `written`, which is either a value or a function of `{ context, event }`. */
   value(written: Node, scope: Scope, helper: { readonly kind: string; readonly type?: string }): Copied {
-    const node = (Node.isIdentifier(written) && this.#parameters.get(written.getText())) || written;
-    const declared = Node.isIdentifier(node) ? this.#options.outer.definitionOf(node) : undefined;
-    const called = declared !== undefined && isFunction(declared) ? declared : node;
-    if (!isFunction(called)) return this.#options.copier.copy(called, new Map());
-    const applied = this.#reader.apply(called, argumentsIn(scope));
+    const applied = this.#evaluate(written, argumentsIn(scope));
     return applied.isBlock ? this.#helper(applied, scope, helper) : applied;
+  }
+
+  /** Wherever XState expects a value, it calls a function instead. */
+  #evaluate(written: Node, args: Arguments): Applied {
+    const called = this.functionIn(written);
+    if (called !== undefined) return this.#reader.apply(called, args);
+    const node = this.#argumentOf(written);
+    if (node.getType().getCallSignatures().length > 0)
+      this.refuse(node, {
+        problem: 'The function that this expression evaluates to cannot be read from the code.',
+        fix: 'Write a function here, and call the other one in it: `({ context, event }) => …`.',
+      });
+    return { ...this.#options.copier.copy(node), isBlock: false };
   }
 
   /** Code with several statements becomes a function. */
@@ -247,23 +281,23 @@ export class CodeWriter {
 
   /** Adds the statements of an inline action. */
   write(node: Node, body: Body, scope: Scope): void {
-    const called = calleeOf(node);
+    const called = builtInOf(node);
     const args = Node.isCallExpression(node) ? node.getArguments() : [];
-    if (isBuiltIn(called)) this.builtIn(called, args, body, scope);
+    if (called !== undefined) this.builtIn(called, args, body, scope);
     else this.#call(node, body, scope);
   }
 
   /** Adds the statements of `assign(…)`, `emit(…)` and XState's other built-in actions. */
   builtIn(called: string, args: readonly Node[], body: Body, scope: Scope): void {
-    const [argument] = args;
-    if (called === 'assign' && argument !== undefined) this.#assign(argument, body, scope);
+    const [argument, second] = args;
+    if (called === 'assign' && argument !== undefined) this.#assign(this.#argumentOf(argument), body, scope);
     else if (called === 'emit' && argument !== undefined) {
       const { text, uses } = this.value(argument, scope, {
         kind: 'Message',
         type: this.#options.types.emitted,
       });
       body.add(`effects.emit(${text});`, ['effects', ...uses]);
-    } else if (called === 'raise' && argument !== undefined && args.length === 1) {
+    } else if (called === 'raise' && argument !== undefined && !this.#hasDelay(second)) {
       const { text, uses } = this.value(argument, scope, { kind: 'Event', type: this.#options.types.event });
       body.add(`raised.push(${text});`, ['raised', ...uses]);
     } else if (called === 'log') {
@@ -271,19 +305,37 @@ export class CodeWriter {
         argument === undefined
           ? { text: '{ context, event }', uses: ['context', 'event'] }
           : this.value(argument, scope, { kind: 'Text' });
-      body.add(`console.log(${text});`, uses);
-    } else if (called === 'enqueueActions' && argument !== undefined && isFunction(argument)) {
+      const label = second && this.#options.copier.copy(second).text;
+      body.add(`console.log(${list(label ?? '', text)});`, uses);
+    } else if (called === 'enqueueActions' && argument !== undefined) {
       this.#enqueue(argument, body, scope);
     } else {
       const effect = effectFor(called, args, {
         value: (node, kind) => this.value(node, scope, { kind }),
         delay: (name) => this.#options.code.delay(name),
+        options: (written) => this.#optionsOf(written),
       });
       body.add(`${effect.text};`, ['effects', ...effect.uses]);
     }
   }
 
-  #enqueue(argument: FunctionNode, body: Body, scope: Scope): void {
+  #hasDelay(options: Node | undefined): boolean {
+    return options !== undefined && propertyIn(this.#optionsOf(options), 'delay') !== undefined;
+  }
+
+  /** The object literal for the options of a built-in action. */
+  #optionsOf(written: Node): Node {
+    const options = this.#options.code.resolve(this.#argumentOf(written));
+    if (!isPlainObject(options)) this.refuse(written, unreadable('These options'));
+    return options;
+  }
+
+  #enqueue(written: Node, body: Body, scope: Scope): void {
+    const argument = this.functionIn(written);
+    if (argument === undefined) {
+      this.refuse(written, unreadable('This callback'));
+      return;
+    }
     const { freeName } = this.#options;
     const name = freeName(`${scope.owner}Actions`);
     const locals = this.enqueueFunction(argument, name, scope);
@@ -293,10 +345,9 @@ export class CodeWriter {
   /** Writes the function, and returns the parameters that it needs besides the context. */
   enqueueFunction(argument: FunctionNode, name: string, scope: Scope): readonly Local[] {
     const { code, types, copier } = this.#options;
-    const block = enqueuedBlock(argument, { code, copier, writer: this, scope: { ...scope, owner: name } });
-    const locals = (['event', 'effects', 'raised', 'isActive'] as const).filter((local) =>
-      mentions(block, local),
-    );
+    const options = { code, copier, reader: this.#reader, writer: this, scope: { ...scope, owner: name } };
+    const block = enqueuedBlock(argument, options);
+    const locals = LOCALS.filter((local) => local !== 'context' && usesOf(local, block).length > 0);
     const parameters = list(
       `before: ${types.context}`,
       this.parameters(locals, scope),
@@ -314,7 +365,8 @@ export class CodeWriter {
       return;
     }
     const { text, uses } = this.value(node, scope, { kind: 'Work', type: 'void' });
-    body.add(`${text};`, uses);
+    // A bracket would continue a copied statement that has no semicolon.
+    body.add(scope.isInline && /^[([`]/.test(text) ? `void ${operand(text)};` : `${text};`, uses);
   }
 
   #assign(argument: Node, body: Body, scope: Scope): void {
@@ -326,25 +378,21 @@ export class CodeWriter {
       return;
     }
     const fields = argument.getProperties().map((property): Copied => {
-      if (Node.isSpreadAssignment(property) || Node.isShorthandPropertyAssignment(property))
-        return this.#options.copier.copy(property, new Map());
+      if (Node.isSpreadAssignment(property)) return this.#options.copier.copy(property);
       const key = property.getNameNode().getText();
-      const value = Node.isPropertyAssignment(property) ? property.getInitializerOrThrow() : property;
-      const type = `${this.#options.types.context}['${property.getName()}']`;
-      const { text, uses } = this.value(value, scope, { kind: pascal(property.getName()), type });
-      return { text: `${key}: ${text}`, uses };
+      const type = `${this.#options.types.context}[${quoted(keyOf(property))}]`;
+      const { text, uses } = this.value(codeOf(property), scope, { kind: pascal(property.getName()), type });
+      return {
+        text: text === key && Node.isShorthandPropertyAssignment(property) ? key : `${key}: ${text}`,
+        uses,
+      };
     });
     const list = ['...context', ...fields.map(({ text }) => text)].join(', ');
     body.add(`context = { ${list} };`, ['context', ...fields.flatMap(({ uses }) => [...uses])]);
   }
 }
 
-/** True if the code uses a variable of this name. */
-const mentions = (code: string, name: string) => new RegExp(`(?<![\\w$.'])${name}(?![\\w$':])`).test(code);
-
 /** True if the expression needs parentheses as an operand of `&&` or `||`. */
 function needsParentheses(text: string): boolean {
   return text.includes('??') || ['?', '|', '&'].some((operator) => splitAt(text, operator).length > 1);
 }
-
-const pascal = (name: string) => name.charAt(0).toUpperCase() + name.slice(1);

@@ -9,6 +9,7 @@ import {
   listOf,
   listsFor,
   type Trigger,
+  triggerText,
 } from '../chart.ts';
 import { coverAllCases } from '../guard-cases.ts';
 import { Body, type Local, localsIn } from './body.ts';
@@ -58,7 +59,8 @@ export class HandlerWriter {
       const event = eventOf((owner && this.#options.model.nodes.get(owner)?.id) ?? '');
       // Timers and invoked actors run only while the state that started them is active.
       const isBound =
-        trigger.kind === 'after' || (trigger.kind === 'on' && /^xstate\.\w+\.actor\./.test(trigger.event));
+        trigger.kind === 'after' ||
+        (trigger.kind === 'on' && /^xstate\.\w+\.actor\..*[^*]$/.test(trigger.event));
       const isOver = (isBound && owner === undefined) || endsChart(leaf);
       const text = isOver ? 'state' : this.#reaction(this.#chainOf(leaf, trigger), event, uses);
       groups.set(text, [...(groups.get(text) ?? []), leaf]);
@@ -98,7 +100,11 @@ export class HandlerWriter {
     }
     const { name, locals, needsState } = this.#handler(chain);
     for (const local of locals) if (local !== 'event' || /^event\b/.test(event)) uses.add(local);
-    const args = locals.map((local) => (local === 'event' ? event : local));
+    const { model, types } = this.#options;
+    // A wildcard also matches XState's done and error events, which are not in the type of its event.
+    const needsCast = model.results.length > 0 && triggerText(first.trigger).endsWith('*');
+    const passed = needsCast ? `${event} as unknown as ${eventTypeOf(first.trigger, model, types)}` : event;
+    const args = locals.map((local) => (local === 'event' ? passed : local));
     return `${name}(${[...(needsState ? ['state'] : []), ...args].join(', ')})`;
   }
 

@@ -2,7 +2,9 @@
 
 import type { AnyStateNode } from 'xstate';
 import { type Branch, type BranchList, type ChartState, listOf } from '../chart.ts';
+import { defaultOf } from '../read-states.ts';
 import { Body } from './body.ts';
+import { bracketed } from './chart-functions.ts';
 import { indentBy } from './layout.ts';
 import { nodesIn, type ProjectChart, propertyName, quoted, timerIn } from './model.ts';
 import type { StateFunctions } from './state-functions.ts';
@@ -160,13 +162,10 @@ class ParallelWriter {
   }
 }
 
-function historyParts({ history, config, machine, parent }: AnyStateNode): readonly (readonly string[])[] {
-  const { target } = config as { readonly target?: string };
-  const first = target?.startsWith('#')
-    ? machine.getStateNodeById(target.slice(1))
-    : parent?.states[target ?? ''];
+function historyParts(node: AnyStateNode): readonly (readonly string[])[] {
+  const first = node.config.target === undefined ? undefined : defaultOf(node);
   const initial = first === undefined ? [] : [[`initial: ${quoted(first.path.join('.'))}`]];
-  return [[`type: '${history === 'deep' ? 'deep' : 'shallow'}'`], ...initial];
+  return [[`type: '${node.history === 'deep' ? 'deep' : 'shallow'}'`], ...initial];
 }
 
 /** Prints a property whose value is a function. The function destructures only the fields that it uses. */
@@ -184,9 +183,6 @@ function functionParts(name: string, body: Body): readonly (readonly string[])[]
   if (result !== undefined && arrow.length < WIDTH - 20) return [[arrow]];
   return [[`${name}: (${parameter}) => {`, ...body.lines(1), '}']];
 }
-
-/** An object as the result of an arrow function needs parentheses. */
-const bracketed = (text: string) => (text.startsWith('{') ? `(${text})` : text);
 
 function named(name: string, [first = '', ...others]: readonly string[]): readonly string[] {
   return [`${name}: ${first}`, ...others];

@@ -3,7 +3,7 @@
 import { type Branch, type ChartState, endsChart, leavesOf, lineage } from '../chart.ts';
 import { activeLeaves, initialPlan, type Plan, planOf } from '../plan.ts';
 import { Body } from './body.ts';
-import { member, type ProjectChart, quoted } from './model.ts';
+import { member, type ProjectChart, propertyName, quoted } from './model.ts';
 import type { StateFunctions, StateOptions } from './state-functions.ts';
 import type { CodeWriter, Scope } from './write-code.ts';
 
@@ -12,6 +12,8 @@ interface Phases {
   readonly leave: Body;
   readonly act: Body;
   readonly enter: Body;
+  /** The exit actions of the final state and the root, if the chart terminates. */
+  readonly end: Body;
 }
 
 interface Next {
@@ -20,17 +22,23 @@ interface Next {
   readonly leaf: ChartState | undefined;
   /** The active state stays the same. */
   readonly isSame: boolean;
+  /** The code for the output, if the chart terminates with one. */
+  readonly output: string | undefined;
 }
 
 export class StateWriter {
   readonly #model: ProjectChart;
   readonly #writer: CodeWriter;
   readonly #functions: StateFunctions;
+  readonly #freeName: (name: string) => string;
+  readonly #stateType: string;
 
-  constructor({ model, writer }: StateOptions, functions: StateFunctions) {
+  constructor({ model, writer, types, freeName }: StateOptions, functions: StateFunctions) {
     this.#model = model;
     this.#writer = writer;
     this.#functions = functions;
+    this.#freeName = freeName;
+    this.#stateType = types.state;
   }
 
   /** Adds the statements that enter the initial states. Returns the code of the initial state value. */
@@ -38,6 +46,7 @@ export class StateWriter {
     const { chart } = this.#model;
     const plan = initialPlan(chart.root);
     this.#functions.enter(plan, body);
+    this.#functions.end(plan, body);
     return quoted(plan.leaf.path);
   }
 
@@ -69,59 +78,85 @@ export class StateWriter {
     inner.add(`effects.took(${branch.number});`, ['effects']);
     const phases = this.#phases(branch, plans, scope);
     const isSame = plans.every((each, position) => each.leaf === leaves[position]);
-    const next = { branch, leaf: plans[0]?.leaf, isSame };
-    for (const phase of Object.values(phases)) inner.include(phase);
-    this.#returnState(next, plans, inner);
+    const leaf = plans[0]?.leaf;
+    for (const phase of [phases.leave, phases.act, phases.enter]) inner.include(phase);
+    const output = endsChart(leaf ?? this.#model.chart.root) ? this.#output(inner, phases.end) : undefined;
+    inner.include(phases.end);
+    this.#returnState({ branch, leaf, isSame, output }, plans, inner);
     body.include(inner, depth);
   }
 
   #phases(branch: Branch, plans: readonly Plan[], scope: Scope): Phases {
-    const phases = { leave: new Body(), act: new Body(), enter: new Body() };
+    const phases = { leave: new Body(), act: new Body(), enter: new Body(), end: new Body() };
     const [plan] = plans;
     this.#functions.leave(plans, phases.leave);
     for (const action of branch.actions) this.#writer.action(action, phases.act, scope);
-    if (plan !== undefined) this.#functions.enter(this.#withRemembered(branch, plan), phases.enter);
+    if (plan !== undefined) {
+      this.#functions.enter(this.#withRemembered(branch, plan), phases.enter);
+      this.#functions.end(plan, phases.end);
+    }
     if (scope.eventType.startsWith("On<'xstate."))
-      for (const phase of [phases.leave, phases.enter]) phase.castEvent(`${this.#model.type}Event`);
+      for (const phase of [phases.leave, phases.enter, phases.end])
+        phase.castEvent(`${this.#model.type}Event`);
     return phases;
   }
 
   /**
    * XState enters all states between a history state's parent and the target, even those that were not left.
+   * For a default target outside the parent, these are all its ancestors.
    */
   #withRemembered({ remembered, target }: Branch, plan: Plan): Plan {
     if (remembered === undefined || target === undefined) return plan;
     const states = lineage(target);
-    const between = states.slice(0, states.indexOf(remembered.state));
+    const between = states.includes(remembered.state)
+      ? states.slice(0, states.indexOf(remembered.state))
+      : states;
     const entered = [...new Set([...between, ...plan.entered])].sort((one, other) => one.order - other.order);
     return { ...plan, entered };
   }
 
-  #returnState({ branch, leaf, isSame }: Next, plans: readonly Plan[], inner: Body): void {
+  #returnState({ branch, leaf, isSame, output }: Next, plans: readonly Plan[], inner: Body): void {
     const variable = this.#variable;
-    if (isSame && !inner.changesContext) {
+    const last = this.#history(branch, plans);
+    if (isSame && !inner.changesContext && last.length === 0) {
       inner.add(`return ${variable};`, [variable]);
       return;
     }
-    const output = endsChart(leaf ?? this.#model.chart.root) ? this.#output() : [];
-    const remembers = plans.some(({ left }) => left.some((state) => this.#model.remembered.includes(state)));
     const isWhole = branch.target === undefined || this.#model.remembered.length > 0;
     const value = branch.target === undefined ? [] : [`value: ${quoted(leaf?.path ?? '')}`];
-    const last = remembers ? [`last: lastOf(${variable})`] : [];
     if (isWhole) inner.uses.add(variable);
     const rest = isWhole ? [`...${variable}`] : [];
-    const fields = (context: string) => [...rest, ...value, field(context), ...last, ...output];
+    const fields = (context: string) => [...rest, ...value, field(context), ...last];
     // The output reads the new context, so the assignment cannot be inlined into the returned object.
-    if (output.length > 0) inner.add(`return { ${fields('context').join(', ')} };`, ['context']);
+    if (output !== undefined)
+      inner.add(`return { ${fields('context').join(', ')}, output: ${output} };`, ['context']);
     else inner.returnContext((context) => `{ ${fields(context).join(', ')} }`);
   }
 
-  /** The output of the whole chart. */
-  #output(): readonly string[] {
+  /** The field that records the history of the states that are left, if any of them has one. */
+  #history({ source }: Branch, plans: readonly Plan[]): readonly string[] {
+    const { remembered } = this.#model;
+    const left = remembered.filter((state) => plans.some((plan) => plan.left.includes(state)));
+    if (left.length === 0) return [];
+    const all = `lastOf(${this.#variable})`;
+    // lastOf() also records the states that stay active, whose history must not change.
+    const kept = lineage(source)
+      .filter((state) => remembered.includes(state) && !left.includes(state))
+      .map(({ path }) => `${propertyName(path)}: ${this.#variable}.last${member(path)}`);
+    return [
+      `last: ${kept.length === 0 ? all : `{ ...${all}, ${kept.join(', ')} } as ${this.#stateType}['last']`}`,
+    ];
+  }
+
+  /** The output of the whole chart. XState computes it before it runs the exit actions in `end`. */
+  #output(body: Body, end: Body): string | undefined {
     const written = this.#model.syntax.find(['output'])?.value;
-    if (written === undefined) return [];
-    const { text } = this.#writer.output(written);
-    return [`output: ${text}`];
+    if (written === undefined) return undefined;
+    const { text, uses } = this.#writer.output(written);
+    if (!end.changesContext) return text;
+    const name = this.#freeName('output');
+    body.add(`const ${name}: Required<${this.#stateType}>['output'] = ${text};`, uses);
+    return name;
   }
 
   /** The name of the parameter that holds the chart's whole state, such as 'server'. */

@@ -1,6 +1,6 @@
 /** Writes `start` and `step`, and the functions that continue until no transition is enabled. */
 
-import { type Trigger, timersOf } from '../chart.ts';
+import { type Trigger, timersOf, triggerText } from '../chart.ts';
 import { Body, LOCALS, type Local } from './body.ts';
 import { indentBy, layOut } from './layout.ts';
 import { type ProjectChart, quoted, timerName } from './model.ts';
@@ -117,8 +117,23 @@ class StepWriter {
     lines.push(`switch (event.type${model.hasStringEvents ? '' : ' as string'}) {`);
     for (const { event, choice } of handled)
       lines.push(`  case ${quoted(event)}:`, ...choice.map((line) => `    ${line}`));
-    lines.push('  default:', ...other.map((line) => `    ${line}`));
+    lines.push('  default:', ...[...this.#prefixed(uses), ...other].map((line) => `    ${line}`));
     return [...lines, '}'];
+  }
+
+  /** The statements for unknown events that a wildcard such as 'mouse.*' matches, longest prefix first. */
+  #prefixed(uses: Set<string>): readonly string[] {
+    const triggers = this.#options.model.chart.branches.map(({ trigger }) => triggerText(trigger));
+    const wildcards = [...new Set(triggers.filter((event) => event.endsWith('.*')))];
+    return wildcards
+      .sort((one, other) => other.length - one.length)
+      .flatMap((event) => [
+        `if (\`\${(event as { type: string }).type}.\`.startsWith(${quoted(event.slice(0, -1))})) {`,
+        ...this.#options.handlers
+          .choice({ kind: 'on', event }, () => 'event', uses)
+          .map((line) => `  ${line}`),
+        '}',
+      ]);
   }
 
   #choice(trigger: Trigger, uses: Set<string>): readonly string[] {

@@ -1,10 +1,10 @@
 /** Writes the parts of a compiled chart that depend only on its states: tables and small functions. */
 
-import { type ChartState, leavesOf, lineage } from '../chart.ts';
+import { type ChartState, endsChart, leavesOf, lineage } from '../chart.ts';
 import { groupBy } from '../emit/group-by.ts';
 import { Node } from '../source.ts';
 import { layOut } from './layout.ts';
-import { type ProjectChart, propertyName, quoted, timerIn } from './model.ts';
+import { isNumeric, type ProjectChart, propertyName, quoted, timerIn } from './model.ts';
 import type { TypeNames } from './write-code.ts';
 
 export class TableWriter {
@@ -53,6 +53,13 @@ export class TableWriter {
     );
   }
 
+  /** The method that tells if the chart has terminated, if it can. */
+  isDone(): readonly string[] {
+    const finals = leavesOf(this.#model.chart.root).filter(endsChart);
+    const tests = finals.map(({ path }) => `value === ${quoted(path)}`);
+    return tests.length === 0 ? [] : layOut(`isDone: ({ value }) => ${tests.join(' || ')},`, 1);
+  }
+
   /** A table of tags, if the chart has any. */
   tags(): readonly string[] {
     const { chart, nodes, variable, isTable } = this.#model;
@@ -76,7 +83,7 @@ export class TableWriter {
       return node === undefined ? [] : state.timers.map((timer) => ({ timer, name: timerIn(node, timer) }));
     });
     const lengths = timers.flatMap(({ timer, name }) => {
-      const length = /^\d/.test(timer) ? Number(timer) : chart.delays.get(timer);
+      const length = isNumeric(timer) ? Number(timer) : chart.delays.get(timer);
       const written = syntax.findInSetup(['delays', timer])?.value;
       const text = Node.isNumericLiteral(written) ? written.getText() : grouped(length);
       return length === undefined ? [] : [`${propertyName(name)}: ${text}`];

@@ -72,7 +72,8 @@ export class Step {
   #context: object;
   #last: AnyState['last'];
   #event: Event;
-  #isDone = false;
+  /** Set when the chart terminates. */
+  #done: { readonly output: unknown } | undefined;
 
   constructor(chart: Parts, before: AnyState, event: Event | string, effects: Effects<never>) {
     this.#chart = chart;
@@ -112,7 +113,7 @@ export class Step {
   /** Takes eventless transitions and processes raised events until the state is stable. */
   #settle(): AnyState {
     let mayBeEnabled = true;
-    while (!this.#isDone) {
+    while (this.#done === undefined) {
       const eventless = mayBeEnabled ? this.#eventless() : [];
       if (eventless.length > 0) {
         mayBeEnabled = this.#move(eventless);
@@ -129,16 +130,16 @@ export class Step {
 
   #result(): AnyState {
     const active = [...this.#active].map(({ path }) => path);
-    const output = this.#isDone ? { output: this.#chart.output?.(this.#context as never) } : {};
     const value = this.#valueOf(this.#node(''), this.#whole);
-    return { value, active, context: this.#context, last: this.#last, ...output };
+    return { value, active, context: this.#context, last: this.#last, ...this.#done };
   }
 
   #valueOf(node: Node, whole: ReadonlySet<Node>): string | object {
     const inner = [...whole].filter(({ parent }) => parent === node);
     const keyOf = ({ path }: Node) => path.slice(path.lastIndexOf('.') + 1);
     const [only] = inner;
-    if (node.type !== 'parallel' && only !== undefined && isLeaf(only)) return keyOf(only);
+    if (node.type !== 'parallel' && only !== undefined && isLeaf(only) && !isHistory(only))
+      return keyOf(only);
     return Object.fromEntries(inner.map((child) => [keyOf(child), this.#valueOf(child, whole)]));
   }
 
@@ -147,6 +148,7 @@ export class Step {
     const whole = new Set(this.#active);
     const addFirst = (node: Node): void => {
       whole.add(node);
+      if (isHistory(node)) return;
       const inner = node.type === 'parallel' ? node.children : (node.initial ?? []);
       for (const each of [inner].flat()) addFirst(typeof each === 'string' ? this.#node(each) : each);
     };
@@ -171,7 +173,10 @@ export class Step {
 
   /** The enabled transitions for the event. A state handles it only if none of its descendants does. */
   #select(node = this.#node(''), whole = this.#whole): readonly Enabled[] {
-    const inner = [...whole].filter(({ parent }) => parent === node);
+    const children = [...whole].filter(({ parent }) => parent === node);
+    // After some history transitions XState keeps two siblings active, but its value has only the first.
+    const isSingle = node.type !== 'parallel' && children[0] !== undefined && isLeaf(children[0]);
+    const inner = isSingle ? children.slice(0, 1) : children;
     const enabled = inner.flatMap((child) => this.#select(child, whole));
     if (enabled.length > 0) return enabled;
     const { type } = this.#event;
@@ -346,9 +351,11 @@ export class Step {
       this.#run(node.entry);
       if (node.type === 'final') this.#complete(node, completed);
     }
-    if (!this.#isDone) return;
+    if (this.#done === undefined) return;
     const active = [...this.#active].sort(byOrder);
-    for (const node of active.toReversed()) this.#run(node.exit);
+    // XState lists the states of a terminated chart in the order in which it leaves them.
+    this.#active = new Set(active.toReversed());
+    for (const node of this.#active) this.#run(node.exit);
     for (const id of active.flatMap(({ invoke = [] }) => invoke)) this.#effects.stop(id);
   }
 
@@ -364,7 +371,8 @@ export class Step {
       report(outer.id, { output: undefined });
       outer = outer.parent;
     }
-    this.#isDone ||= outer === undefined;
+    // The output does not see the changes of the remaining exit actions.
+    if (outer === undefined) this.#done = { output: this.#chart.output?.(this.#context as never) };
   }
 
   #isFinal(node: Node): boolean {

@@ -98,6 +98,7 @@ export function parallelChart<Whole extends AnyState, Of extends Types, Input>({
   return {
     delays,
     isParallel: true,
+    isDone: (state) => 'output' in state,
     start(input, effects) {
       const first = { value: '', active: [], context: context(input), last: {} };
       const event = { type: 'xstate.init', input } as { readonly type: string };

@@ -109,6 +109,9 @@ export const compiledCharts: Readonly<Record<string, string>> = {
     export default createMachine({ context: { n: 2 }, on: { A: {} } });`,
   providedForTests: `${fileOf("on: { A: { actions: 'count' } }", '', `actions: { count: ${count} }`)}
     export const mocked = () => machine.provide({ actions: { count: () => {} } });`,
+  providedInFunction: `${fileOf("on: { A: { actions: 'a' } }", '', 'actions: { a() {} }').replace('export ', '')}
+    const complete = () => machine.provide({ actions: { a: ${count} } });
+    export default complete();`,
   returnedEnqueue: enqueued(`({ context, enqueue }) => {
     if (context.n === 1) return enqueue.assign({ n: 5 });
     enqueue.assign({ n: 1 });

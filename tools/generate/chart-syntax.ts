@@ -134,8 +134,11 @@ export class ChartSyntax {
    */
   get #options(): readonly Node[] {
     const machine = this.#machineCall;
+    // If this file exports the machine itself, other calls of `provide` make variants, such as for tests.
+    const isVariant = (call: Node) =>
+      machine?.getSourceFile() === this.file && isExported(machine) && !machine.getAncestors().includes(call);
     const provided = this.#calls('provide').filter(
-      (call) => machine !== undefined && this.#isOf(call, machine) && !isVariant(call, machine),
+      (call) => machine !== undefined && this.#isOf(call, machine) && !isVariant(call),
     );
     const all = [...provided.map((call) => call.getArguments()[0]), machine?.getArguments()[1]];
     const extended = this.#setupCalls.filter((call) => calledIn(call) === 'extend');
@@ -361,13 +364,6 @@ type Property = Exclude<ReturnType<ObjectLiteralExpression['getProperties']>[num
 const isExported = (node: Node) =>
   node.getFirstAncestor(Node.isVariableDeclaration)?.isExported() ||
   node.getAncestors().some(Node.isExportAssignment);
-
-/** True for a call of `provide` whose result is not the exported machine, such as one with mocks. */
-function isVariant(call: CallExpression, machine: CallExpression): boolean {
-  const blockOf = (node: Node) =>
-    node.getFirstAncestor((each) => Node.isBlock(each) || Node.isArrowFunction(each));
-  return blockOf(call) !== blockOf(machine) || (isExported(machine) && !isExported(call));
-}
 
 /** The name of the called function: 'setup' for `xstate.setup(…)`. */
 const calledIn = (call: CallExpression) => call.getExpression().getText().split('.').at(-1);

@@ -50,7 +50,7 @@ export function doubtsAboutIdentity({ model: { graph } }: SearchResult): readonl
   return [...fixes].map(([problem, fix]) => ({ problem, fix }));
 }
 
-/** The comparisons of whole snapshots, contexts or nested state values. The data flow has only their fields. */
+/** Comparisons of whole snapshots, contexts or nested state values. The data flow has only their fields. */
 function snapshotTestsIn(given: System, hasNestedStates: boolean): readonly ts.Node[] {
   const { source, code } = analysisOf(given);
   const isWhole = (side: ts.Node) => {

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { BackupReader, type Section, writeBackup } from '../../runtime/node/hosts/backup/backup-file.ts';
 import { chooseSections } from '../../runtime/node/hosts/backup/choose-sections.ts';
+import { defaultRequestLimits } from '../../runtime/raft/requests/request-limits.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import { rowKey } from '../../runtime/tables/shard-state.ts';
 import { newDirectory } from '../new-directory.ts';
@@ -59,6 +60,18 @@ describe('a backup file', () => {
     });
 
     expect(await keysIn(path)).toEqual(rows.map((_, at) => String(at)));
+  });
+
+  it('has room in one frame for a row that fills the largest command', async () => {
+    const path = join(newDirectory(), 'backup');
+    const large = { ...row('k'.repeat(1024)), value: Buffer.alloc(defaultRequestLimits.maxRequestBytes) };
+
+    await writeBackup(path, header, async (writer) => {
+      await writer.addRows([large]);
+      await writer.endSection(section('', null));
+    });
+
+    expect(await keysIn(path)).toHaveLength(1);
   });
 
   it('is rejected if any byte is changed, missing or added', async () => {

@@ -1,5 +1,5 @@
-import { existsSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { hostMetrics } from '../../runtime/node/metrics/host-metrics.ts';
 import { openMap } from '../../runtime/shared/maps/shared-map.ts';
@@ -151,16 +151,31 @@ describe('three hosts', () => {
   });
 });
 
-it('a host deletes the snapshots of a removed group that a crash has left, and no others', async () => {
+it('a host removes a group whose directory a crash has kept it from creating', async () => {
+  const hosts = await OpenedHosts.stopped();
+  await (await hosts.start('h1', hosts.peersOf('h1'))).openGroup('new');
+  await hosts.stop('h1');
+  rmSync(join(hosts.dataDirOf('h1'), 'group-1'), { recursive: true });
+  const host = await hosts.start('h1', hosts.peersOf('h1'));
+
+  await host.removeGroup('new');
+
+  expect(host.groupNames).toEqual([]);
+});
+
+it('a host deletes the directory of a removed group, also after a crash, and no others', async () => {
   const hosts = await OpenedHosts.stopped();
   const host = await hosts.start('h1', hosts.peersOf('h1'));
   for (const name of ['removed', 'kept']) await host.openGroup(name);
   await host.removeGroup('removed');
   await hosts.stop('h1');
   const snapshots = ['group-1', 'group-2'].map((name) => join(hosts.dataDirOf('h1'), name, '1.snapshot'));
+  expect(snapshots.map((snapshot) => existsSync(dirname(snapshot)))).toEqual([false, true]);
+  mkdirSync(join(hosts.dataDirOf('h1'), 'group-1'));
   for (const snapshot of snapshots) writeFileSync(snapshot, 'rows');
 
   await hosts.start('h1', hosts.peersOf('h1'));
 
   expect(snapshots.map((snapshot) => existsSync(snapshot))).toEqual([false, true]);
+  expect(existsSync(join(hosts.dataDirOf('h1'), 'group-1'))).toBe(false);
 });

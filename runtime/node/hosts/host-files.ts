@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { HostStorage } from '../../groups/host-storage.ts';
 import type { Storage } from '../../raft/storage/storage.ts';
 import type { DiskRegister } from '../disks/disk-register.ts';
+import { isMissing } from '../storage/file-system.ts';
 import {
   GroupStorage,
   type GroupStorageOptions,
@@ -39,7 +40,7 @@ export class HostFiles implements HostStorage {
     if (group === undefined) return;
     // Log the removal first. In the other order, a crash could leave a live group without its snapshot.
     await log.remove(name);
-    empty(files, snapshotDirectory(directory, group));
+    removeDirectory(files, snapshotDirectory(directory, group));
   }
 
   async close(): Promise<void> {
@@ -49,7 +50,7 @@ export class HostFiles implements HostStorage {
 }
 
 /**
- * Deletes the snapshots that a crash in `remove` has left. Call it once the log is open. Groups are numbered
+ * Deletes the directories that a crash in `remove` has left. Call it once the log is open. Groups are numbered
  * in order, so one that the log lacks although it has a later one was removed.
  */
 export function finishRemovals({ log, files, directory }: Omit<SharedFiles, 'identity'>): void {
@@ -57,10 +58,16 @@ export function finishRemovals({ log, files, directory }: Omit<SharedFiles, 'ide
   const highest = Math.max(0, ...numbers);
   for (const name of files.list(directory)) {
     const group = Number(/^group-(\d+)$/.exec(name)?.[1]);
-    if (group < highest && !numbers.has(group)) empty(files, join(directory, name));
+    if (group < highest && !numbers.has(group)) removeDirectory(files, join(directory, name));
   }
 }
 
-function empty(files: SharedFiles['files'], directory: string): void {
-  for (const file of files.list(directory)) files.remove(join(directory, file));
+function removeDirectory(files: SharedFiles['files'], directory: string): void {
+  try {
+    for (const file of files.list(directory)) files.remove(join(directory, file));
+    files.removeDirectory?.(directory);
+  } catch (cause) {
+    // A crash or a full disk may have kept a new group from creating its directory.
+    if (!isMissing(cause)) throw cause;
+  }
 }

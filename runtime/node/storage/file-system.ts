@@ -38,6 +38,8 @@ export interface FileSystem {
   /** Creates a hard link. Fails with EEXIST if `to` exists. */
   link(from: string, to: string): void;
   remove(path: string): void;
+  /** Removes an empty directory. A file system without it has no directories of its own. */
+  removeDirectory?(path: string): void;
   truncate(path: string, byteLength: number): void;
   /** The space available to this user. Only used in error messages. */
   freeBytes?(directory: string): number;
@@ -78,6 +80,7 @@ export const nodeFileSystem: FileSystem = {
   rename: (from, to) => fs.renameSync(from, to),
   link: (from, to) => fs.linkSync(from, to),
   remove: (path) => fs.unlinkSync(path),
+  removeDirectory: (path) => fs.rmdirSync(path),
   truncate: (path, byteLength) => fs.truncateSync(path, byteLength),
   freeBytes: (directory) => {
     const { bavail, bsize } = fs.statfsSync(directory);

@@ -43,6 +43,10 @@ export class Directory implements Desired {
     return this.#hosts.hosts;
   }
 
+  get sharedVoters(): HostsRecord['sharedVoters'] {
+    return this.#hosts.sharedVoters;
+  }
+
   /** The members of the directory's group. Throws NodeStoppedError once it has stopped. */
   get members(): readonly DirectoryMember[] {
     const { configuration, committedConfiguration } = this.node.status();
@@ -84,14 +88,15 @@ export class Directory implements Desired {
   }
 
   /** Updates the hosts atomically. `next` may be called more than once, and may rely on `tables`. */
-  async changeHosts(next: (hosts: readonly HostRecord[]) => readonly HostRecord[]): Promise<void> {
-    for (;;) {
-      const revision = await this.#read(keysWith(TABLES));
-      const record = { version: this.#hosts.version + 1, hosts: next(this.hosts) };
-      if (record.hosts === this.hosts) return;
-      if (await this.#write(keysWith(TABLES), revision, put(HOSTS, encode(record))))
-        return this.#applyHosts(record);
-    }
+  changeHosts(next: (hosts: readonly HostRecord[]) => readonly HostRecord[]): Promise<void> {
+    return this.#changeHostsField('hosts', next);
+  }
+
+  /** Records that the shared group is in use. The first list that is not empty is final. */
+  proposeSharedVoters(voters: readonly string[]): Promise<void> {
+    return this.#changeHostsField('sharedVoters', (known) =>
+      known === undefined || (known.length === 0 && voters.length > 0) ? voters : known,
+    );
   }
 
   /** Allocates ids that no shard has had. */
@@ -100,6 +105,20 @@ export class Directory implements Desired {
     const lastIds = openMap<number>(this.node, 'last ids');
     const last = (await lastIds.update('part', (before = 0) => before + count)) as number;
     return Array.from({ length: count }, (_, at) => last - count + 1 + at);
+  }
+
+  async #changeHostsField<Field extends keyof HostsRecord>(
+    field: Field,
+    next: (value: HostsRecord[Field]) => HostsRecord[Field],
+  ): Promise<void> {
+    for (;;) {
+      const revision = await this.#read(keysWith(TABLES));
+      const before = this.#hosts;
+      const record: HostsRecord = { ...before, version: before.version + 1, [field]: next(before[field]) };
+      if (record[field] === before[field]) return;
+      if (await this.#write(keysWith(TABLES), revision, put(HOSTS, encode(record))))
+        return this.#applyHosts(record);
+    }
   }
 
   /** Reads these tables and the hosts. Resolves with the revision of the read. */

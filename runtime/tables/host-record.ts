@@ -16,6 +16,11 @@ export interface HostsRecord {
   /** Incremented by every update of the record. */
   readonly version: number;
   readonly hosts: readonly HostRecord[];
+  /**
+   * The initial voters of the shared group. Absent until a host uses that group, and empty as long as only
+   * hosts that joined later do, because they do not know the founders.
+   */
+  readonly sharedVoters?: readonly string[];
 }
 
 /** The hosts, with one of them added or updated. A new host is active. */

@@ -178,6 +178,16 @@ describe('the planner', () => {
     expect(problems).not.toMatch(/removeHost|drop the table/);
   });
 
+  it('names the hosts whose stopped replicas cost a shard its quorum', () => {
+    const cluster = clusterOf('123', ['123']);
+    cluster.replicaStates.set('1 h1', 'stopped').set('1 h2', 'stopped');
+    expect(problemsOf(cluster.view).at(-1)).toContain('no quorum. Restart h1, h2. ');
+
+    cluster.silentMs.set('h3', 1);
+
+    expect(problemsOf(cluster.view).at(-1)).toContain('no quorum. Restart h1, h2, h3. ');
+  });
+
   it('does not tell the operator to close the shared group of a retiring host, which no call can', () => {
     const cluster = clusterOf('1234', ['234']);
     cluster.setState('h1', 'retiring');
@@ -185,7 +195,7 @@ describe('the planner', () => {
 
     cluster.settle();
 
-    expect(problemsOf(cluster.view)).toEqual([expect.stringMatching(/^The host h1 .*host.locks.query/)]);
+    expect(problemsOf(cluster.view)).toEqual([expect.stringMatching(/^The host h1 .* has taken its vote/)]);
   });
 
   it('reports an unfinished restore until its table is dropped', () => {

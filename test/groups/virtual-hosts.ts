@@ -11,6 +11,7 @@ import { labelOf } from '../../runtime/node/hosts/group-label.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import { MemoryStorage } from '../../runtime/raft/storage/memory-storage.ts';
 import { MemoryNetwork } from '../../runtime/raft/transport/memory-transport.ts';
+import { followDirectoryMembers } from '../../runtime/tables/shared-members.ts';
 import { openTable, type Table, type TableOptions } from '../../runtime/tables/table.ts';
 import { SeededRandom } from '../../tools/explore/seeded-random.ts';
 
@@ -18,7 +19,7 @@ const STEP_MS = 10;
 /** A call that takes longer counts as one that hangs. */
 const PATIENCE_MS = 120_000;
 
-type HostOptions = Pick<RaftHostDependencies, 'quota' | 'lostAfterMs'>;
+type HostOptions = Partial<Pick<RaftHostDependencies, 'quota' | 'lostAfterMs' | 'joinExisting'>>;
 
 export class VirtualHosts {
   readonly #clock = new VirtualClock();
@@ -35,6 +36,12 @@ export class VirtualHosts {
 
   host(name: string): RaftHost {
     return this.#hosts.get(name) as RaftHost;
+  }
+
+  /** Adds a host that knows only these of the others. */
+  join(name: string, known: readonly string[]): RaftHost {
+    this.#hosts.set(name, this.#createHost(name, [...known, name], { joinExisting: true }));
+    return this.host(name);
   }
 
   /** Opens the table on all hosts. Resolves with the handle of the first one. */
@@ -83,14 +90,15 @@ export class VirtualHosts {
       labelOf,
       onReachable: () => undefined,
     });
-    const host = new RaftHost({
+    const host: RaftHost = new RaftHost({
       ...common,
+      joinExisting: false,
       ...options,
       peers: Object.fromEntries(names.map((id) => [id, `${id}:2380`])),
-      joinExisting: false,
       backgroundClock: this.#clock,
       storage: memoryHostStorage(),
       transport,
+      onSharedNode: (node) => void followDirectoryMembers(host, node),
     });
     void host.connect();
     return host;

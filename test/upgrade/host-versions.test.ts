@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import type { NodeId } from '../../generated/vocabulary.ts';
 import type { openHost } from '../../runtime/node/hosts/open-host.ts';
 import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
+import { openMap } from '../../runtime/shared/maps/shared-map.ts';
 import { dropTable } from '../../runtime/tables/drop-table.ts';
 import { openTable } from '../../runtime/tables/table.ts';
 import { tablesStatus } from '../../runtime/tables/tables-status.ts';
@@ -57,6 +58,23 @@ it('hosts go back to the previous release until a call needs the new version, wh
 
   await expect(start('h1', true)).rejects.toMatchObject({ name: 'OutdatedStorageError' });
   await replace('h1', false);
+});
+
+it('a host of the previous release serves its tables while the others share a map', async () => {
+  const released = await releasedLibrary();
+  const hosts = await OpenedHosts.stopped();
+  const old = await hosts.startWith(released.openHost, 'h1');
+  const [user, other] = [await hosts.start('h2'), await hosts.start('h3')];
+  const [table] = await Promise.all([
+    whenPossible(() => released.openTable<number>(old, 'shop', { splitBy: 'range' })),
+    ...[user, other].map((host) => whenPossible(() => openTable(host, 'shop', { splitBy: 'range' }))),
+  ]);
+
+  await whenPossible(() => openMap<number>(user, 'prices').set('pear', 3));
+  await whenPossible(() => table.set('pear', 12));
+
+  expect(await whenPossible(() => table.get('pear'))).toBe(12);
+  expect(await whenPossible(() => openMap(other, 'prices').get('pear'))).toBe(3);
 });
 
 it('a host accepts no command that the previous release could not read, until the version has risen', async () => {

@@ -26,6 +26,8 @@ export async function runPlanner(tables: HostTables): Promise<void> {
       else void monitor.poll(view.hosts).then(() => tables.wake());
       monitor.countSilence(view.hosts, view.canFormQuorum(view.voters));
     }
+    // If this fails, the next round tries again.
+    tables.followSharedGroup().catch(() => undefined);
     const results = isLeader ? await Promise.allSettled(takeSteps(tables)) : [];
     // A step that has failed is planned again, if it is still needed.
     const hasProgressed = results.some(({ status }) => status === 'fulfilled');

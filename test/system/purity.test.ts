@@ -77,6 +77,16 @@ describe('rejected, with the location and the fix:', () => {
     );
   });
 
+  it('a random delay', () => {
+    const jittery = setup({ delays: { election: () => 150 + 150 * Math.random() } }).createMachine({
+      after: { election: {} },
+    });
+
+    expect(() => verdictOf(system({ actors: { jittery } }))).toThrow(
+      'Replace a random delay with a constant',
+    );
+  });
+
   it('a date that was read when the module was loaded', () => {
     const today = new Date().getDay();
     const loaded = createMachine({ on: { Go: { guard: () => today === 1 } } });

@@ -9,6 +9,7 @@ import { register as registerModules } from 'tsx/esm/api';
 import { CommandRefusedError } from '../../runtime/server/command-line/command-errors.ts';
 import { tsconfigOf } from '../generate/project/tsconfig.ts';
 import { messageOf } from '../system/actor-runner.ts';
+import { trapActors } from '../system/actor-traps.ts';
 import { callSite } from '../system/caller.ts';
 import type { System } from '../system/index.ts';
 import { installTraps } from '../system/sandbox.ts';
@@ -45,6 +46,7 @@ export function acceptTypeScript(folder: string): void {
 export async function withoutActors<Result>(folder: string, load: () => Promise<Result>): Promise<Result> {
   installTraps();
   const { prototype } = xstateOf(folder).Actor;
+  trapActors(prototype);
   const { start } = prototype;
   prototype.start = function (this: typeof prototype) {
     // Only the actors that the model checker has disconnected may start, as in the checks of `system()`.

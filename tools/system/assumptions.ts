@@ -54,6 +54,10 @@ const assumptions: readonly (readonly [Occurrence, string])[] = [
     ({ analysis, steps }) => analysis.readsKeyOrder && steps.some(({ event }) => event.kind === 'outside'),
     'Their keys come in the order of the type or in reverse, or as `values` or `outside` lists them.',
   ],
+  [
+    inStep(({ sent }) => sent.length > 0),
+    'Events with `from` come only from these actors, in the variants that they send, or from `outside`.',
+  ],
   [({ given }) => comparesSteps(given), '`never` was not evaluated for steps that have no effect.'],
   [
     ({ inputs }) => inputs.invented.some(({ values }) => values.some((value) => typeof value === 'number')),

@@ -5,6 +5,7 @@
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { createRequire, syncBuiltinESMExports } from 'node:module';
+import { promiseHooks } from 'node:v8';
 import { callSite } from './caller.ts';
 import { SystemMistake } from './system-mistake.ts';
 
@@ -51,6 +52,10 @@ const formatting = /^(to\w*String|toJSON|getTime|slice|substr|substring|replace|
 export const passAsEventField =
   'Pass the value in a field of an event or in `input`, or use it only in an action or a promise.';
 
+const useConstantDelay =
+  'Replace a random delay with a constant, by machine.provide({ delays }): without `clocks`, the timers of ' +
+  'different actors fire in any order anyway. Against another timer of its actor, check both ends of its range.';
+
 /**
  * Stands for a value that the model checker cannot enumerate or compare, such as the time or a socket. A
  * machine may store it and pass it on. Anything else could depend on the real value, and is reported.
@@ -58,9 +63,8 @@ export const passAsEventField =
 export function opaque(origin: string): object {
   const isCall = origin.endsWith(')');
   const use = (): never => {
-    const fix = isCall
-      ? passAsEventField
-      : 'Store plain data instead, or use it only in actions and promises.';
+    const forCall = origin === 'Math.random()' ? `${passAsEventField} ${useConstantDelay}` : passAsEventField;
+    const fix = isCall ? forCall : 'Store plain data instead, or use it only in actions and promises.';
     reportImpurity(`depends on ${isCall ? 'the result of ' : ''}${origin}, which is not modelled`, fix);
     throw new TypeError(`Cannot use ${origin}`);
   };
@@ -84,7 +88,8 @@ const dateTraps: ProxyHandler<DateConstructor> = {
       : Reflect.construct(target, given, newTarget),
 };
 
-type Replacement = (name: string) => unknown;
+/** `proceed` makes the real call. */
+export type Replacement = (name: string, receiver: unknown, proceed: () => unknown) => unknown;
 
 const unknowable: Replacement = (name) => opaque(`${name}()`);
 const silent: Replacement = () => undefined;
@@ -96,6 +101,20 @@ const blocked: Replacement = (name) => {
   return new Promise(() => {});
 };
 
+export const useChildActor =
+  'Wait with `invoke`, `onDone`, `onSnapshot` or `after`, and notify with sendParent(), sendTo() or raise(). ' +
+  'If the code only observes, move it to a custom action.';
+
+export function listens(name: string): { unsubscribe(): void } {
+  reportImpurity(`leaves code to run after its step, with ${name}()`, useChildActor);
+  return { unsubscribe() {} };
+}
+
+/** A promise has a parent if `then` or `await` has made it. */
+function onPromise(_: unknown, parent: unknown): void {
+  if (parent !== undefined && runs.getStore() !== undefined) listens('await or then');
+}
+
 type Trap = readonly [name: string, owner: object, keys: readonly string[], replacement: Replacement];
 
 /** A function, because test frameworks replace these objects. */
@@ -103,6 +122,8 @@ const globalTraps = (): readonly Trap[] => [
   ['Date.', Date, ['now'], unknowable],
   ['Math.', Math, ['random'], unknowable],
   ['', globalThis, ['fetch', 'setTimeout', 'setInterval', 'setImmediate'], blocked],
+  ['', globalThis, ['queueMicrotask'], listens],
+  ['process.', process, ['nextTick'], listens],
   ['console.', console, ['log', 'info', 'debug', 'warn', 'error', 'table', 'trace', 'dir'], silent],
 ];
 
@@ -121,9 +142,11 @@ function moduleTraps(): readonly Trap[] {
   };
   const nodeCrypto = require('node:crypto');
   return [
-    ...['fs', 'fs/promises', 'child_process', 'http', 'https', 'dgram'].map(whole),
+    ...['fs', 'fs/promises', 'child_process', 'http', 'https', 'dgram', 'timers'].map(whole),
     ['socket.', require('node:net').Socket.prototype, ['connect', 'write'], blocked],
     ['process.', process, ['exit', 'kill'], blocked],
+    ['emitter.', require('node:events').prototype, ['on', 'addListener', 'prependListener'], listens],
+    ['target.', EventTarget.prototype, ['addEventListener'], listens],
     ['process.', process, ['hrtime', 'uptime'], unknowable],
     ['performance.', performance, ['now'], unknowable],
     ['crypto.', nodeCrypto, ['randomUUID', 'randomInt', 'randomBytes'], unknowable],
@@ -141,20 +164,23 @@ let areModulesTrapped = false;
  * a reference that a module keeps, as in `const { random } = Math`, is trapped as well.
  */
 export function installTraps(): void {
-  for (const trap of globalTraps()) install(trap);
+  for (const trap of globalTraps()) installTrap(trap);
   if (areModulesTrapped) return;
   areModulesTrapped = true;
-  for (const trap of moduleTraps()) install(trap);
+  for (const trap of moduleTraps()) installTrap(trap);
+  promiseHooks.onInit(onPromise);
   syncBuiltinESMExports();
 }
 
-function install([name, owner, keys, replacement]: Trap): void {
+export function installTrap([name, owner, keys, replacement]: Trap): void {
   for (const key of keys) {
     const real = Reflect.get(owner, key);
     if (trapped.has(real)) continue;
     const trap = new Proxy(real, {
-      apply: (_, self, given) =>
-        runs.getStore() === undefined ? Reflect.apply(real, self, given) : replacement(name + key),
+      apply(_, receiver, given) {
+        const proceed = () => Reflect.apply(real, receiver, given);
+        return runs.getStore() === undefined ? proceed() : replacement(name + key, receiver, proceed);
+      },
     });
     trapped.add(trap);
     Reflect.set(owner, key, trap);

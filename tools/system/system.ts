@@ -55,8 +55,10 @@ export interface System<All extends Actors = Actors> {
   readonly synchrony?: 'eventual' | 'none';
   /** External events, replacing those that are derived from the actor's event types. */
   readonly outside?: { readonly [Name in keyof All]?: readonly EventFromLogic<All[Name]>[] };
-  /** The types of the external events that are assumed never to occur. */
-  readonly excluded?: { readonly [Name in keyof All]?: readonly EventFromLogic<All[Name]>['type'][] };
+  /** The types of the external events that are assumed never to occur, at an actor or at its children. */
+  readonly excluded?: {
+    readonly [Name in keyof All]?: readonly (EventFromLogic<All[Name]>['type'] | (string & {}))[];
+  };
   /**
    * The values to try for fields of external events and results of promises, instead of invented ones:
    * `{ account: { 'Withdraw.amount': [0, 500], 'charge.output': ['declined'] } }`.

@@ -5,9 +5,10 @@
 
 import { ts } from 'ts-morph';
 import { returnNewValues } from '../plain-data.ts';
-import { passAsEventField } from '../sandbox.ts';
+import { passAsEventField, useChildActor } from '../sandbox.ts';
 import { SystemMistake } from '../system-mistake.ts';
 import { DataFlow } from './data-flow.ts';
+import { callsActor } from './event-use.ts';
 import { Origins } from './origins.ts';
 import { quote } from './program.ts';
 import {
@@ -43,6 +44,7 @@ export function rejectImpureSource(syntax: Syntax, code: SystemCode, flow: DataF
   rejectSharedState(syntax, code);
   rejectSharedGlobal(code);
   rejectSharedPackage(syntax, code);
+  rejectSendingCallback(code);
   for (const node of [...code.step, ...code.property].filter((each) => relevant.has(each))) {
     if (isNondeterministic(node)) rejectCompared(flow, node);
     else if (flow.terms.readsForeignState(node))
@@ -217,6 +219,28 @@ function rejectSharedPackage(syntax: Syntax, code: SystemCode): void {
     if (read !== undefined) throw changedOutside(read, node);
   }
 }
+
+/** Rejects `bus.listen(() => self.send(…))` in a step. The sandbox traps only the listeners that it knows. */
+function rejectSendingCallback(code: SystemCode): void {
+  for (const node of [...code.step].filter((each) => callsActor(each, 'send'))) {
+    const callback = scopeOf(node);
+    const call =
+      callback &&
+      ts.findAncestor(callback, (above) =>
+        isFunction(above) && above !== callback ? 'quit' : ts.isCallOrNewExpression(above),
+      );
+    if (call === undefined || functionAround(call) === undefined || runsInStep.test(calleeOf(call))) continue;
+    if (ts.findAncestor(node, (above) => code.actions.has(above))) continue;
+    throw new SystemMistake(
+      `${quote(node)} is in a callback of ${calleeOf(call)}(), and may run after the step.`,
+      useChildActor,
+    );
+  }
+}
+
+/** The functions of XState whose callbacks the model checker runs itself. */
+const runsInStep =
+  /^(setup|createMachine|provide|assign|enqueueActions|fromTransition|send\w+|raise|emit|spawn\w*|log)$/;
 
 /** The calls into packages whose results the guards, assignments and conditions use. */
 export const packageCallsIn = (syntax: Syntax, code: SystemCode): readonly ts.CallExpression[] =>

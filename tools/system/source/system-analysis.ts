@@ -31,6 +31,8 @@ export interface IdentityTest {
 export class SystemAnalysis {
   readonly source: SystemSource;
   readonly code: SystemCode;
+  /** The code of all roles. */
+  readonly allCode: readonly ts.Node[];
   readonly senders: Senders;
   /** True if the code may read the state of a child without being sent it. */
   readonly readsSnapshots: boolean;
@@ -46,6 +48,7 @@ export class SystemAnalysis {
     this.source = new SystemSource(file, actors);
     const { syntax, calls } = this.source;
     this.code = codeOfSystem(syntax, calls);
+    this.allCode = [...this.code.step, ...this.code.effect, ...this.code.property];
     this.#flow = new DataFlow(syntax, this.code);
     rejectImpureSource(syntax, this.code, this.#flow);
     this.#addConstants('context', data);

@@ -92,11 +92,9 @@ export class Directory implements Desired {
     return this.#changeHostsField('hosts', next);
   }
 
-  /** Records that the shared group is in use. The first list that is not empty is final. */
+  /** Makes all hosts open the shared group. The first list is final. */
   proposeSharedVoters(voters: readonly string[]): Promise<void> {
-    return this.#changeHostsField('sharedVoters', (known) =>
-      known === undefined || (known.length === 0 && voters.length > 0) ? voters : known,
-    );
+    return this.#changeHostsField('sharedVoters', (known) => known ?? voters);
   }
 
   /** Allocates ids that no shard has had. */

@@ -16,10 +16,7 @@ export interface HostsRecord {
   /** Incremented by every update of the record. */
   readonly version: number;
   readonly hosts: readonly HostRecord[];
-  /**
-   * The initial voters of the shared group. Absent until a host uses that group, and empty as long as only
-   * hosts that joined later do, because they do not know the founders.
-   */
+  /** The initial voters of the shared group. Absent until all hosts are to open that group. */
   readonly sharedVoters?: readonly string[];
 }
 

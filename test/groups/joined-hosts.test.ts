@@ -25,12 +25,13 @@ function setOnFounders(hosts: VirtualHosts): Promise<unknown> {
 }
 
 describe('the shared group', () => {
-  it('does not exist in a cluster that uses neither locks nor maps', async () => {
-    const hosts = await fourHosts();
+  it('does not exist in a cluster that has only its founders, and uses neither locks nor maps', async () => {
+    const hosts = new VirtualHosts(FOUNDERS);
+    await hosts.table('orders', { splitBy: 'range' });
 
-    await hosts.settle(retireHost(hosts.host('h2'), 'h1'));
+    await hosts.pass(3000);
 
-    expect([...FOUNDERS, 'h4'].flatMap((name) => hosts.host(name).groupNames)).not.toContain(SHARED_GROUP);
+    expect(FOUNDERS.flatMap((name) => hosts.host(name).groupNames)).not.toContain(SHARED_GROUP);
   });
 
   it('passes the vote of a retiring host to one that has never used it', async () => {
@@ -79,18 +80,114 @@ describe('the shared group', () => {
 
     expect(await hosts.settle(map.get('pear'))).toBe(3);
   });
+});
 
-  it('does not keep the last founder from retiring if it is first used too late to have a quorum', async () => {
-    const hosts = await fourHosts();
-    const h4 = hosts.host('h4');
-    await hosts.settle(Promise.all(['h5', 'h6'].map((name) => tablesStatus(hosts.join(name, ['h1'])))));
-    for (const name of ['h2', 'h3']) await hosts.settle(retireHost(h4, name));
-    await hosts.settle(h4.sharedNode());
+describe('the shared group, before its first use,', () => {
+  async function expectToWorkOn(hosts: VirtualHosts, name: string): Promise<void> {
+    const map = prices(hosts.host(name));
+    await hosts.settle(map.set('pear', 3));
+    expect(await hosts.settle(map.get('pear'))).toBe(3);
+  }
+
+  /** Without tables, nothing else delays the removal of a host. */
+  async function withoutTables(founders: readonly string[]): Promise<VirtualHosts> {
+    const hosts = new VirtualHosts(founders, { lostAfterMs: 5000 });
+    await hosts.settle(Promise.all(founders.map((name) => tablesStatus(hosts.host(name)))));
+    return hosts;
+  }
+
+  function join(hosts: VirtualHosts, names: readonly string[], known: string): Promise<unknown> {
+    return hosts.settle(Promise.all(names.map((name) => HostTables.of(hosts.join(name, [known])))));
+  }
+
+  it.each([[['h1']], [FOUNDERS]])('outlives the founders %s, which retire at once', async (founders) => {
+    const hosts = await withoutTables(founders);
+    await join(hosts, ['h4', 'h5', 'h6'], 'h1');
+
+    await hosts.settle(Promise.all(founders.map((name) => retireHost(hosts.host('h4'), name))));
+
+    await expectToWorkOn(hosts, 'h5');
+  });
+
+  it('outlives founders that retire without a replacement', async () => {
+    const hosts = await withoutTables(FOUNDERS);
+
+    await hosts.settle(Promise.all(['h1', 'h2'].map((name) => retireHost(hosts.host('h3'), name))));
+
+    await expectToWorkOn(hosts, 'h3');
+  });
+
+  it('outlives founders that die and are replaced one by one', async () => {
+    const hosts = await withoutTables(FOUNDERS);
+
+    for (const [dead, added] of Object.entries({ h1: 'h4', h2: 'h5' })) {
+      hosts.setLinks(dead, 'cut');
+      await hosts.pass(3000);
+      await hosts.settle(removeHost(hosts.host('h3'), dead));
+      await join(hosts, [added], 'h3');
+      await hosts.pass(10_000);
+    }
+
+    await expectToWorkOn(hosts, 'h5');
+  });
+
+  it('removes a dead voter before a retiring one, whose vote it still needs', async () => {
+    const hosts = await withoutTables(FOUNDERS);
+    hosts.setLinks('h3', 'cut');
     await hosts.pass(3000);
 
-    await hosts.settle(retireHost(h4, 'h1'));
+    await hosts.settle(Promise.all([removeHost(hosts.host('h2'), 'h3'), retireHost(hosts.host('h2'), 'h1')]));
 
-    expect(hosts.host('h1').groupNames).not.toContain(SHARED_GROUP);
+    await expectToWorkOn(hosts, 'h2');
+  });
+
+  it('outlives the only founder once the grown cluster is settled', async () => {
+    const hosts = await withoutTables(['h1']);
+    await join(hosts, ['h2', 'h3'], 'h1');
+    while (!(await hosts.settle(tablesStatus(hosts.host('h1')))).isSettled) await hosts.pass(10);
+
+    hosts.setLinks('h1', 'cut');
+    await hosts.pass(3000);
+
+    await expectToWorkOn(hosts, 'h2');
+  });
+
+  /** Cuts these hosts off as soon as the directory has five voters, before the shared group can follow. */
+  async function loseAfterGrowth(lost: readonly string[]): Promise<VirtualHosts> {
+    const hosts = await withoutTables(FOUNDERS);
+    await join(hosts, ['h4', 'h5'], 'h1');
+    const { node } = (await HostTables.of(hosts.host('h1'))).directory;
+    const isGrown = ({ voters, oldVoters } = node.status().committedConfiguration) =>
+      voters.length === 5 && oldVoters.length === 0;
+    while (!isGrown()) await hosts.pass(10);
+    for (const name of lost) hosts.setLinks(name, 'cut');
+    return hosts;
+  }
+
+  it('does not keep the last founder from retiring if the others are lost', async () => {
+    const hosts = await loseAfterGrowth(['h2', 'h3']);
+    await hosts.pass(10_000);
+    const { voters } = (await hosts.settle(hosts.host('h1').sharedNode())).status().configuration;
+    expect(voters).toEqual(FOUNDERS);
+
+    await hosts.settle(retireHost(hosts.host('h4'), 'h1'));
+  });
+
+  it('does not wait for a lost host to take the vote of a retiring one', async () => {
+    const hosts = await loseAfterGrowth(['h4', 'h5']);
+
+    await hosts.settle(retireHost(hosts.host('h2'), 'h1'));
+
+    await expectToWorkOn(hosts, 'h2');
+  });
+
+  it('starts with the founders as its voters, even if their peers were edited', async () => {
+    const hosts = await withoutTables(FOUNDERS);
+    Object.assign(hosts.host('h3').peers, { h4: 'h4:2380' });
+
+    const nodes = await hosts.settle(Promise.all(FOUNDERS.map((name) => hosts.host(name).sharedNode())));
+
+    for (const node of nodes) expect(node.status().configuration.voters).toEqual(FOUNDERS);
   });
 });
 

@@ -3,6 +3,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { DIRECTORY } from '../../runtime/groups/raft-host.ts';
 import { backUpTable } from '../../runtime/node/hosts/backup/back-up-table.ts';
 import { restoreTable } from '../../runtime/node/hosts/backup/restore-table.ts';
 import { saveTables } from '../../runtime/node/hosts/backup/save-tables.ts';
@@ -10,7 +11,6 @@ import { SharedStore, StoreRefusal } from '../../runtime/shared/shared-store.ts'
 import { createTable } from '../../runtime/tables/create-table.ts';
 import { dropTable } from '../../runtime/tables/drop-table.ts';
 import { HostTables } from '../../runtime/tables/host-tables.ts';
-import { DIRECTORY } from '../../runtime/tables/join.ts';
 import { ClusterView } from '../../runtime/tables/planner/cluster-view.ts';
 import { changeIf, putState } from '../../runtime/tables/shard-state.ts';
 import { openTable, type Table } from '../../runtime/tables/table.ts';

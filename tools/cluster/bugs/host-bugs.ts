@@ -147,7 +147,7 @@ const lifeBugs: readonly KnownBug[] = [
     name: 'a retiring host is removed while it still has replicas',
     why: 'With one copy, the shards of that host are lost.',
     path: `${planner}/plan.ts`,
-    from: '!isUsed && replicas.length === 0 && ',
+    from: ' && !isUsed && replicas.length === 0 && groups.length === 0',
     to: '',
   },
   {

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { createPeerCodec } from '../../../../generated/messages/peer-codec.ts';
 import type { NodeId } from '../../../../generated/vocabulary.ts';
 import { TABLE_VERSION } from '../../../groups/host-versions.ts';
+import { DIRECTORY } from '../../../groups/raft-host.ts';
 import { absentMachine } from '../../../raft/absent-machine.ts';
 import { restoreStateMachine } from '../../../raft/effects/guarded-snapshots.ts';
 import { DamagedSnapshotError } from '../../../raft/errors.ts';
@@ -22,7 +23,6 @@ import type { KeyRange, RangeRequest } from '../../../store/requests.ts';
 import { decodeResult } from '../../../store/result-encoding.ts';
 import type { KvResult, RangeResult } from '../../../store/results.ts';
 import { SHARD_GROUP_PREFIX } from '../../../tables/host-tables.ts';
-import { DIRECTORY } from '../../../tables/join.ts';
 import { readState, rowsOf, stateIn } from '../../../tables/shard-state.ts';
 import {
   activeShards,

@@ -4,8 +4,8 @@
  */
 
 import { membersOf } from '../../../../generated/vocabulary.ts';
+import { DIRECTORY } from '../../../../runtime/groups/raft-host.ts';
 import { SHARD_GROUP_PREFIX } from '../../../../runtime/tables/host-tables.ts';
-import { DIRECTORY } from '../../../../runtime/tables/join.ts';
 import type { ShardRecord } from '../../../../runtime/tables/table-record.ts';
 import { isLeader, lastIndexOf } from '../../../../spec/cluster-view.ts';
 import type { Operator } from './operator.ts';

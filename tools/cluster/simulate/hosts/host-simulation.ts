@@ -4,8 +4,8 @@
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
+import { DIRECTORY } from '../../../../runtime/groups/raft-host.ts';
 import { defaultTimers } from '../../../../runtime/raft/raft-node-options.ts';
-import { DIRECTORY } from '../../../../runtime/tables/join.ts';
 import { activeShards } from '../../../../runtime/tables/table-record.ts';
 import { tablesStatus } from '../../../../runtime/tables/tables-status.ts';
 import { isLeader } from '../../../../spec/cluster-view.ts';

@@ -4,8 +4,8 @@
  */
 
 import { isMajority, type NodeId } from '../../../../generated/vocabulary.ts';
+import { DIRECTORY, SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
 import { SHARD_GROUP_PREFIX } from '../../../../runtime/tables/host-tables.ts';
-import { DIRECTORY } from '../../../../runtime/tables/join.ts';
 import { activeShards, type TableRecord } from '../../../../runtime/tables/table-record.ts';
 import { isLeader, lastIndexOf } from '../../../../spec/cluster-view.ts';
 import type { HostDependencies, SimulatedHost } from './simulated-host.ts';
@@ -125,13 +125,19 @@ export class Recovery {
     const left = this.#present.filter((other) => other !== host).map(({ id }): string => id);
     const survives = (members: readonly string[]) =>
       2 * members.filter((member) => left.includes(member)).length > members.length;
-    const leader = this.#dependencies.groups.byName.get(DIRECTORY)?.replicas.find(isLeader);
-    const isStable = leader !== undefined && leader.state.commitIndex === lastIndexOf(leader.state);
-    const lists = [
-      leader?.state.configuration.voters ?? [],
+    const { groups, hosts } = this.#dependencies;
+    const stableVoters = (name: string) => {
+      const state = groups.byName.get(name)?.replicas.find(isLeader)?.state;
+      return state !== undefined && state.commitIndex === lastIndexOf(state)
+        ? state.configuration.voters
+        : [];
+    };
+    const founders = hosts.filter(({ joinsLater }) => !joinsLater).map(({ id }) => id);
+    return [
+      stableVoters(DIRECTORY),
+      groups.byName.has(SHARED_GROUP) ? stableVoters(SHARED_GROUP) : founders,
       ...this.records.flatMap(activeShards).map(({ members }) => members),
-    ];
-    return isStable && lists.every(survives);
+    ].every(survives);
   }
 
   /** The latest record of each table that any host has seen. */

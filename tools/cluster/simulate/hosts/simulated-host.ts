@@ -18,6 +18,7 @@ import { zlibChecksum } from '../../../../runtime/node/transport/zlib-checksum.t
 import { sealedEntryCodec } from '../../../../runtime/raft/storage/entry-codec.ts';
 import type { RaftNode } from '../../../../runtime/shared/raft-node.ts';
 import { HostRemovedError } from '../../../../runtime/tables/host-record.ts';
+import { followDirectoryMembers } from '../../../../runtime/tables/shared-members.ts';
 import { Life } from '../life.ts';
 import type { Cuts } from '../partition.ts';
 import { PausableProcess } from '../pausable-process.ts';
@@ -111,7 +112,8 @@ export class SimulatedHost extends PausableProcess implements LinkEnd {
     const link = new SimulatedLink({ world, cuts, ends: hosts, onSend }, this, life);
     const environment = this.#environmentOf(life, link);
     const { log, storage } = this.#storageOf(life, environment.clock);
-    const host = new WatchedHost({ ...environment, storage }, (name, options) =>
+    const onSharedNode = (node: RaftNode) => void followDirectoryMembers(host, node);
+    const host: RaftHost = new WatchedHost({ ...environment, storage, onSharedNode }, (name, options) =>
       this.#watched(name, options, life),
     );
     this.program = new HostProgram(world, host, life, async () => {

@@ -7,6 +7,7 @@ import { DIRECTORY } from '../../runtime/groups/raft-host.ts';
 import { backUpTable } from '../../runtime/node/hosts/backup/back-up-table.ts';
 import { restoreTable } from '../../runtime/node/hosts/backup/restore-table.ts';
 import { saveTables } from '../../runtime/node/hosts/backup/save-tables.ts';
+import { OutcomeUnknownError } from '../../runtime/raft/errors.ts';
 import { SharedStore, StoreRefusal } from '../../runtime/shared/shared-store.ts';
 import { createTable } from '../../runtime/tables/create-table.ts';
 import { dropTable } from '../../runtime/tables/drop-table.ts';
@@ -152,6 +153,57 @@ describe('a restore that does not finish', () => {
     await restoreTable(hosts.host('h2'), 'crashed', [await backupOf(table)]);
 
     expect(await contentOf(await openTable(hosts.host('h3'), 'crashed', byRange))).toEqual({ a: 1 });
+  });
+});
+
+describe('a restore whose last write has an unknown outcome', () => {
+  const lost = new OutcomeUnknownError('The leader has changed.');
+
+  /** Fails the write that publishes the table. With `staysDown`, the cleanup after it fails too. */
+  async function failingRestore({ isApplied = false, staysDown = false }) {
+    const host = await OpenedHosts.alone();
+    const source = await openTable(host, 'source', byRange);
+    await source.set('a', 1);
+    const file = await backupOf(source);
+    const tables = await HostTables.of(host);
+    const change = tables.change.bind(tables);
+    const spy = vi.spyOn(tables, 'change').mockImplementation(async (name, next) => {
+      const record = tables.record(name);
+      if (record?.restoring === undefined || next(record)?.restoring !== undefined) return change(name, next);
+      if (isApplied) await change(name, next);
+      spy.mockImplementation(staysDown ? () => Promise.reject(lost) : change);
+      throw lost;
+    });
+    const restore = () => restoreTable(host, 'copy', [file]);
+    const content = async () => contentOf(await openTable(host, 'copy', byRange));
+    return { restore, content, heal: () => spy.mockRestore() };
+  }
+
+  it('resolves if the write took effect', async () => {
+    const { restore, content } = await failingRestore({ isApplied: true });
+
+    expect(await restore()).toEqual({ keys: 1, missing: [] });
+
+    expect(await content()).toEqual({ a: 1 });
+  });
+
+  it('drops the table if it did not', async () => {
+    const { restore, content } = await failingRestore({ isApplied: false });
+
+    await expect(restore()).rejects.toBe(lost);
+
+    expect(await content()).toEqual({});
+  });
+
+  it.each([true, false])('says so if it cannot find out (applied: %s)', async (isApplied) => {
+    const { restore, content, heal } = await failingRestore({ isApplied, staysDown: true });
+
+    await expect(restore()).rejects.toThrow('may be complete');
+    heal();
+
+    if (isApplied) await expect(restore()).rejects.toThrow('it exists');
+    else await restore();
+    expect(await content()).toEqual({ a: 1 });
   });
 });
 

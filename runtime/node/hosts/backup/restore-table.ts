@@ -3,6 +3,7 @@
 import { randomUUID } from 'node:crypto';
 import { TABLE_VERSION } from '../../../groups/host-versions.ts';
 import { RaftHost } from '../../../groups/raft-host.ts';
+import { OutcomeUnknownError } from '../../../raft/errors.ts';
 import { formatValue } from '../../../raft/format-value.ts';
 import { validateSignal } from '../../../raft/leadership/job-arguments.ts';
 import { invalidArgument, type TypesOf, validateOptions } from '../../../raft/option-checks.ts';
@@ -62,7 +63,8 @@ type Source = ChosenRange<StoredSection>;
  *
  * Rejects with InvalidOptionsError if the table exists or a key range is missing, with BackupFileError if a
  * file is unreadable or damaged, with UnsupportedVersionError while a host runs the previous release, and
- * with the errors of a table's `set`. See docs/library/table-data.md.
+ * with the errors of a table's `set`. The table is then not restored, unless the error's message says that it
+ * may be complete. See docs/library/table-data.md.
  */
 export async function restoreTable(
   host: RaftHost,
@@ -161,10 +163,12 @@ async function restore(tables: HostTables, { name, header, ranges }: Restore, op
   const tableOptions = { splitBy, partBytes, copies, ...(keepTogether === null ? {} : { keepTogether }) };
   const layout = { restoring: randomUUID(), starts: ranges.map(({ start }) => start) };
   const isOurs = (record: TableRecord | undefined) => record?.restoring === layout.restoring;
+  /** Set once the table is full, and only its publication is left. */
+  let filled: { readonly keys: number; readonly firstVersion: number | undefined } | undefined;
   try {
-    await createTable(tables, name, tableOptions, layout);
+    const { firstVersion } = await createTable(tables, name, tableOptions, layout);
     if (!isOurs(tables.record(name))) throw tableExists(name);
-    const keys = await fill(new Table(tables, name), ranges, options);
+    filled = { keys: await fill(new Table(tables, name), ranges, options), firstVersion };
     let isPublished = false;
     await tables.change(name, (record) => {
       isPublished = isOurs(record) && record?.isDropped !== true;
@@ -173,11 +177,17 @@ async function restore(tables: HostTables, { name, header, ranges }: Restore, op
       return { ...published, version: record.version + 1 };
     });
     if (!isPublished) throw replaced(name);
-    return keys;
+    return filled.keys;
   } catch (cause) {
     // The drop is not awaited: a shard without a quorum may be the cause, and would hide the error for ever.
     // If this fails too, the next restore or `dropTable` removes the table.
-    await startDropIf(tables, name, isOurs).catch(() => undefined);
+    await startDropIf(tables, name, isOurs).catch(() => {
+      if (filled !== undefined) throw mayBeComplete(name, cause);
+    });
+    // A publication with an unknown outcome has either preceded that call, or can no longer take effect.
+    const record = tables.record(name);
+    const isComplete = record?.restoring === undefined && record?.firstVersion === filled?.firstVersion;
+    if (filled !== undefined && isComplete) return filled.keys;
     throw cause;
   }
 }
@@ -234,5 +244,13 @@ function tableExists(name: string) {
 function replaced(name: string) {
   return invalidArgument(
     `Cannot restore the table "${name}": it was dropped, or another restore has replaced this one. Run one at a time.`,
+  );
+}
+
+function mayBeComplete(name: string, cause: unknown) {
+  return new OutcomeUnknownError(
+    `The table "${name}" may be complete, but the directory has not confirmed the end of its restore. Once it ` +
+      'has a quorum, call restoreTable again: if that reports that the table exists, the table is complete.',
+    { cause },
   );
 }

@@ -6,6 +6,7 @@ import type { openHost } from '../../runtime/node/hosts/open-host.ts';
 import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
 import { openMap } from '../../runtime/shared/maps/shared-map.ts';
 import { dropTable } from '../../runtime/tables/drop-table.ts';
+import { HostTables } from '../../runtime/tables/host-tables.ts';
 import { openTable } from '../../runtime/tables/table.ts';
 import { tablesStatus } from '../../runtime/tables/tables-status.ts';
 import { buildReleasedProgram } from '../../tools/processes/torture/released-program.ts';
@@ -75,6 +76,34 @@ it('a host of the previous release serves its tables while the others share a ma
 
   expect(await whenPossible(() => table.get('pear'))).toBe(12);
   expect(await whenPossible(() => openMap(other, 'prices').get('pear'))).toBe(3);
+});
+
+it('all hosts can go back to the previous release after they have recorded the shared group', async () => {
+  const released = await releasedLibrary();
+  const hosts = await OpenedHosts.stopped({ machineVersionDelayMs: 2 ** 30 });
+  const startAll = async (isOld: boolean) => {
+    await hosts.close();
+    for (const name of NAMES) await (isOld ? hosts.startWith(released.openHost, name) : hosts.start(name));
+    const open = isOld ? released.openTable : openTable;
+    const openOn = (name: (typeof NAMES)[number]) =>
+      whenPossible(() => open<number>(hosts.host(name), 'shop', { splitBy: 'range' }));
+    const [table] = await Promise.all([openOn('h1'), openOn('h2'), openOn('h3')]);
+    return table;
+  };
+  const recordedVoters = async () => (await HostTables.of(hosts.host('h3'))).directory.sharedVoters;
+  await startAll(true);
+  await startAll(false);
+  await whenPossible(() => openMap<number>(hosts.host('h1'), 'prices').set('pear', 3));
+  await expect.poll(recordedVoters).toEqual(NAMES);
+
+  const old = await startAll(true);
+  await whenPossible(() => old.set('pear', 12));
+  await whenPossible(() => released.openTable(hosts.host('h1'), 'toys', { splitBy: 'range' }));
+  const table = await startAll(false);
+
+  expect(await whenPossible(() => table.get('pear'))).toBe(12);
+  expect(await whenPossible(() => openMap(hosts.host('h2'), 'prices').get('pear'))).toBe(3);
+  await expect.poll(recordedVoters).toEqual(NAMES);
 });
 
 it('a host accepts no command that the previous release could not read, until the version has risen', async () => {

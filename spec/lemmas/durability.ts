@@ -18,8 +18,14 @@ import {
 import type { ServerMessage } from '../messages.ts';
 import type { LogIndex, NodeId, Term } from '../vocabulary.ts';
 import { commonPrefix, contains, type EntryNode, formatNode } from './entry-tree.ts';
-import type { DiskImage, History, RecordedStep, TermHistory } from './history.ts';
-import type { Guarantee } from './lemma.ts';
+import {
+  acknowledgedIn,
+  type DiskImage,
+  type History,
+  type RecordedStep,
+  type TermHistory,
+} from './history.ts';
+import { firstOf, type Guarantee } from './lemma.ts';
 import { isCommitQuorum } from './quorums.ts';
 
 export const durability: Guarantee = {
@@ -42,6 +48,7 @@ export const durability: Guarantee = {
         'A server sends no message that depends on a term, a vote or an entry that is not on its disk.',
       paper: '§5.1, Figure 2',
       check: persistBeforeSend,
+      checkHistory: acknowledgementsWait,
     },
     {
       id: 'I31',
@@ -65,6 +72,15 @@ export const durability: Guarantee = {
         'later leader was elected without it.',
       paper: '§5.3, §5.4.3',
       checkHistory: acknowledgedEntriesStay,
+    },
+    {
+      id: 'I73',
+      name: 'a restart continues the snapshot',
+      meaning:
+        'After a crash that follows a new snapshot, a server keeps the later entries exactly if its log has ' +
+        'the last entry of the snapshot.',
+      paper: '§7, Figure 13',
+      checkHistory: restartContinuesSnapshot,
     },
     {
       id: 'I8',
@@ -189,6 +205,16 @@ function hasOther({ disk, state }: ServerView, index: LogIndex): boolean {
   return disk.currentTerm === state.currentTerm && !sameEntry(entryIn(log, index), entryIn(state, index));
 }
 
+/** A full disk holds back only the messages that claim an index which it lacks. */
+function acknowledgementsWait({ produced, claims }: RecordedStep): string | null {
+  return firstOf(produced, (message) => {
+    const index = acknowledgedIn(message);
+    return claims.claimedIndex(message) >= index
+      ? null
+      : `With a full disk, its ${message.type} would leave before index ${index} is durable.`;
+  });
+}
+
 function everythingIsSaved({ images, currentTerm, votedFor, log }: RecordedStep): string | null {
   const { ballot, log: saved } = images.at(-1) as DiskImage;
   if (ballot.currentTerm !== currentTerm || ballot.votedFor !== votedFor)
@@ -232,6 +258,17 @@ function acknowledgedEntriesStay(step: RecordedStep, history: History): string |
   }
   const installed = committed.path[own.installed];
   return installed === undefined ? 'It reports an uncommitted snapshot as installed.' : lossOf(installed);
+}
+
+/** Asks the server in advance, because runs rarely crash between a snapshot and the removal of the log. */
+function restartContinuesSnapshot(step: RecordedStep, { tree }: History): string | null {
+  const { disk, pendingSnapshot, images, claims } = step;
+  if (!pendingSnapshot?.isWhole || pendingSnapshot.mark.lastIncludedIndex <= disk.logStart.index) return null;
+  const { mark } = pendingSnapshot;
+  const expected = tree.surviving(images[0]?.log as EntryNode, mark);
+  return tree.endOf(claims.logAfterRestart(mark)) === expected
+    ? null
+    : `With the snapshot through ${mark.lastIncludedIndex}, it would not restart with the log up to ${formatNode(expected)}.`;
 }
 
 /** If the server that made the step still holds the known entry, nothing can have become worse. */

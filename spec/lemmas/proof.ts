@@ -3,6 +3,7 @@
 import { durability } from './durability.ts';
 import { electionSafety } from './election-safety.ts';
 import { forcedClusters } from './forced-cluster.ts';
+import { largeClusters } from './large-clusters.ts';
 import { leaderCompleteness } from './leader-completeness.ts';
 import { exclusiveLeases } from './leases.ts';
 import type { Guarantee, Lemma } from './lemma.ts';
@@ -29,6 +30,7 @@ export const guarantees: readonly Guarantee[] = [
   lockSafety,
   lostDisks,
   forcedClusters,
+  largeClusters,
 ];
 
 export const lemmas: readonly Lemma[] = guarantees.flatMap((guarantee) => guarantee.lemmas);

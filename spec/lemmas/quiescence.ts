@@ -1,5 +1,6 @@
 /** A quiesced group sends no heartbeats and has no timers, so nothing would complete unfinished work. */
 
+import type { NodeId } from '../vocabulary.ts';
 import { formatNode } from './entry-tree.ts';
 import type { History, RecordedStep } from './history.ts';
 import { firstOf, type Guarantee } from './lemma.ts';
@@ -13,8 +14,8 @@ export const quiescence: Guarantee = {
       id: 'I58',
       name: 'only idle groups quiesce',
       meaning:
-        'A leader quiesces only with a quorum, when it and every connected follower have its whole log. A ' +
-        'follower quiesces only when it has applied exactly the log of its leader.',
+        'A leader quiesces only with a quorum, when it and every connected follower have its whole log, ' +
+        'and no promotion is due. A follower quiesces only when it has applied exactly the log of its leader.',
       paper: '§5.6, thesis §6.2',
       checkHistory: (step, history) => leaderIsIdle(step) ?? followerIsIdle(step, history),
     },
@@ -39,6 +40,12 @@ function unfinishedWork({ state, log }: RecordedStep): string | null {
   return state.takingSnapshot === null ? null : 'it is writing a snapshot';
 }
 
+/** Only a timer ends a catch-up round, and a learner is promoted only after one. @thesis §4.2.1 */
+function awaitsPromotion({ state: { configuration, followers } }: RecordedStep, id: NodeId): boolean {
+  if (configuration.futureVoters.includes(id)) return true;
+  return configuration.learners.includes(id) && !followers.get(id)?.isCaughtUp;
+}
+
 function leaderIsIdle(step: RecordedStep): string | null {
   const { id, role, state, isLeader, log, term, claims } = step;
   return firstOf(subsetsOf([...state.followers.keys()]), (connected) => {
@@ -54,6 +61,9 @@ function leaderIsIdle(step: RecordedStep): string | null {
     if (reason !== null) return `It would quiesce as the leader, but ${reason}.`;
     if (lagging !== undefined)
       return `It would quiesce, but the connected ${lagging} lacks index ${log.index}.`;
+    const waiting = connected.find((one) => awaitsPromotion(step, one));
+    if (waiting !== undefined)
+      return `It would quiesce, but the connected ${waiting} waits for its promotion.`;
     return hasQuorum
       ? null
       : `It would quiesce without a quorum, connected to: ${connected.join(', ') || 'none'}.`;

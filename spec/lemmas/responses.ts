@@ -76,6 +76,9 @@ function responsesAreTrue(step: RecordedStep, history: History): string | null {
 function contradictionIn({ event, entries, outcomes }: ClientRequest): string | null {
   if (outcomes.length > 1) return `It responds twice to one ${event.type}: ${outcomes.join(', ')}.`;
   if (entries.length > 1) return `It appends one command twice: ${entries.map(formatNode).join(', ')}.`;
+  const entry = entries[0]?.entry;
+  if (event.type === 'ClientProposal' && entry?.command.length && entry.kind !== 'command')
+    return `It appends a command as a ${entry.kind} entry, which no state machine executes.`;
   return outcomes[0] === 'refused' && entries[0] !== undefined
     ? `It rejects a ${event.type} that may take effect as ${formatNode(entries[0])}.`
     : null;

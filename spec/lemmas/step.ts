@@ -1,6 +1,6 @@
 /** All that can be known about a step of one server, including what the server itself cannot see. */
 
-import type { DiskView, SentMessage } from '../cluster-view.ts';
+import type { DiskView, LogView, SentMessage } from '../cluster-view.ts';
 import type { Answer } from '../effects.ts';
 import type { ServerEvent } from '../events.ts';
 import type { ServerMessage } from '../messages.ts';
@@ -33,6 +33,10 @@ export interface ServerClaims {
   readsLocallyAt(ms: number): boolean;
   /** True if it would let a leader job run at this time. */
   isSureToLeadAt(ms: number): boolean;
+  /** The index up to which its log must be durable before the message leaves, if the disk is full. */
+  claimedIndex(message: ServerMessage): number;
+  /** The log with which it would restart from its disk, if this snapshot were durable there. */
+  logAfterRestart(snapshot: SnapshotMetadata): LogView;
   hasRecovered(): boolean;
   leaderMayRest(connected: readonly NodeId[]): boolean;
   followerMayRest(leaderId: NodeId, term: number, lastIndex: number): boolean;

@@ -13,6 +13,7 @@ import { touchesChart, withGenerated } from '../../tools/cluster/bugs/regenerate
 import { diskModel } from '../../tools/cluster/search/models/disk-model.ts';
 import { forcedClusterModel } from '../../tools/cluster/search/models/forced-cluster-model.ts';
 import { lockModel } from '../../tools/cluster/search/models/lock-model.ts';
+import { quorumModel } from '../../tools/cluster/search/models/quorum-model.ts';
 import { play, type RandomModel, searchModel } from '../../tools/cluster/search/models/random-runs.ts';
 import { numberOfLockBranch } from '../../tools/cluster/search/searched-branches.ts';
 import { SeededRandom } from '../../tools/explore/seeded-random.ts';
@@ -44,7 +45,7 @@ const searchEdit = async (name: string) =>
 it('the specification breaks no lemma, and the runs take every transition that does something', () => {
   const taken = new Set<number>();
 
-  for (const model of [lockModel, diskModel, forcedClusterModel])
+  for (const model of [lockModel, diskModel, forcedClusterModel, quorumModel])
     expect(search(model as AnyModel, 3 * RUNS, taken)).toBeNull();
 
   const acting = lockBranches.filter(({ target, actions }) => target !== null || actions.length > 0);

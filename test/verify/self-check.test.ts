@@ -3,7 +3,11 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import type { SearchedEdit } from '../../tools/edit/verify/self-check/edit-worker.ts';
 import { hiddenBugs } from '../../tools/edit/verify/self-check/hidden-bugs.ts';
-import { type PlantedEdit, plantedEdits } from '../../tools/edit/verify/self-check/planted-edits.ts';
+import {
+  type PlantedEdit,
+  plantedBug,
+  plantedEdits,
+} from '../../tools/edit/verify/self-check/planted-edits.ts';
 import { EditPlanter } from '../../tools/edit/verify/self-check/search-edit.ts';
 import { describeSelfCheck, judged } from '../../tools/edit/verify/self-check/self-check.ts';
 
@@ -83,5 +87,34 @@ describe('the search soon finds', () => {
     const { finding } = search({ seed: 1, phasesAfterFinding: 0, mayContinue: (phases) => phases < PHASES });
 
     expect(finding).not.toBeNull();
+  });
+
+  /** Each needs an unusual input, or a lemma that asks the server before the rare situation occurs. */
+  it.each([
+    ['I57', 'rules/replication.ts', 'command.byteLength === 0 ?', 'command.byteLength <= 1 ?'],
+    ['answer', 'rules/clients.ts', 'next.token += share;', 'next.token += 1;'],
+    ['I54', 'rules/leases.ts', 'yieldsToOperator !== true', 'yieldsToOperator === false'],
+    ['halt', 'rules/install-snapshot.ts', 'mark.bytes === bytes', 'mark.bytes <= bytes'],
+    ['I48', 'rules/reconfiguration.ts', 'supporters = []', 'supporters = membersOf(configuration)'],
+    ['I58', 'rules/rest.ts', 'futureVoters.includes(id) ||', ''],
+    ['I14', 'rules/durability.ts', 'message.installed ? message.lastIncludedIndex : 0', '0'],
+    ['I55', 'rules/leadership.ts', 'ledTerm(state) !== term ||', 'state.currentTerm !== term ||'],
+    ['I73', 'boot.ts', 'log[before]?.term === start.term ?', 'before >= 0 ?'],
+  ])('%s, after an edit of %s', async (id, file, from, to) => {
+    const search = await planter.plant(plantedBug({ id, name: id, why: '', path: `spec/${file}`, from, to }));
+
+    const { finding } = search({ seed: 1, phasesAfterFinding: 0, mayContinue: (phases) => phases < PHASES });
+
+    expect(finding?.violation.id).toBe(id);
+  });
+
+  it('a majority that is too small only for six or more voters', async () => {
+    const [from, to] = ['Math.floor(voters.length / 2)', 'Math.round(voters.length * 0.4)'];
+    const bug = { id: 'quorum', name: '', why: '', path: 'spec/rules/quorum.ts', from, to };
+    const search = await planter.plant(plantedBug(bug));
+
+    const { finding } = search({ seed: 1, mayContinue: (phases) => phases < 300 });
+
+    expect(finding?.violation.id).toBe('I74');
   });
 });

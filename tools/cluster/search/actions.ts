@@ -20,6 +20,7 @@ export interface Invention {
   readonly type: 'entries' | 'snapshot' | 'first chunk' | 'last chunk' | RejectionType;
   /** The index before the entries, or the last one of the snapshot. */
   readonly index: number;
+  /** For a snapshot, it varies the size instead. */
   readonly entryCount: number;
   readonly leaderCommit: number;
 }

@@ -92,10 +92,14 @@ export function inventMessage(run: Run, to: NodeId, invention: Invention): Sendi
   }
   const covered = log.slice(0, Math.min(invention.index + 1, live.commitIndex));
   if (covered.length === 0) return null;
-  const { mark: snapshot, content } = ownSnapshot(metadataOf(covered));
+  // Two servers may encode the same state differently.
+  const { mark: snapshot, content } = ownSnapshot(
+    metadataOf(covered),
+    snapshotBytes + (invention.entryCount % 2),
+  );
   const offset = type === 'last chunk' ? snapshotBytes / 2 : 0;
   const done = type !== 'first chunk';
-  const data = Uint8Array.from(content.slice(offset, done ? snapshotBytes : snapshotBytes / 2));
+  const data = Uint8Array.from(content.slice(offset, done ? snapshot.bytes : snapshotBytes / 2));
   const { from, term, leaderId, readRound, session } = original;
   const message = {
     type: 'InstallSnapshotRequest',

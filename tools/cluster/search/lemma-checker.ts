@@ -3,6 +3,8 @@
 import type { StepEffects } from '../../../generated/server/role.ts';
 import {
   type Answer,
+  bootServerState,
+  claimedIndex,
   copyServerState,
   followerMayRest,
   goalAfterRequest,
@@ -13,9 +15,10 @@ import {
   type NodeId,
   type RecoveryGoal,
   recoveryGoal,
+  type SnapshotMetadata,
   type Term,
 } from '../../../generated/vocabulary.ts';
-import { nameOfEvent, type ServerView, type StepView } from '../../../spec/cluster-view.ts';
+import { type LogView, nameOfEvent, type ServerView, type StepView } from '../../../spec/cluster-view.ts';
 import { InvariantChecker } from '../../../spec/invariant-checker.ts';
 import { type Invariant, invariants, type Violation } from '../../../spec/invariants.ts';
 import { History } from '../../../spec/lemmas/history.ts';
@@ -132,6 +135,7 @@ class Claims implements ServerClaims {
   readonly #server: SearchedServer;
   readonly #goal: RecoveryGoal;
   readonly isDroppedAtRest = isDroppedAtRest;
+  readonly claimedIndex = claimedIndex;
 
   constructor(run: Run, server: SearchedServer, goal: RecoveryGoal) {
     this.#run = run;
@@ -156,6 +160,11 @@ class Claims implements ServerClaims {
 
   isSureToLeadAt(ms: number): boolean {
     return isSureToLead(this.#server, this.#run.clockOf(this.#server, ms));
+  }
+
+  logAfterRestart(snapshot: SnapshotMetadata): LogView {
+    const { live, disk } = this.#server;
+    return bootServerState({ ...live, ...disk.contents, snapshot });
   }
 
   hasRecovered(): boolean {

@@ -4,6 +4,7 @@ import type { SeededRandom } from '../../explore/seeded-random.ts';
 import { diskModel } from './models/disk-model.ts';
 import { forcedClusterModel } from './models/forced-cluster-model.ts';
 import { lockModel } from './models/lock-model.ts';
+import { quorumModel } from './models/quorum-model.ts';
 import { type ModelFinding, searchModel } from './models/random-runs.ts';
 import { isLockBranch } from './searched-branches.ts';
 
@@ -29,3 +30,9 @@ export const models: readonly Model[] = [
   ({ random, taken }) => searchModel(diskModel, { random, runs: RUNS, taken }),
   ({ random, taken }) => searchModel(forcedClusterModel, { random, runs: RUNS, taken }),
 ];
+
+const QUORUM_RUNS = 500;
+
+/** Called last: where a wrong quorum also affects a small cluster, a run of that shows its consequence. */
+export const searchQuorums = (random: SeededRandom): ModelFinding | null =>
+  searchModel(quorumModel, { random, runs: QUORUM_RUNS, taken: new Set() });

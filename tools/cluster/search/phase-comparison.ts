@@ -3,6 +3,7 @@
  * search continues from there.
  */
 
+import type { Answer } from '../../../generated/vocabulary.ts';
 import type { ServerCore } from '../../../runtime/raft/server-core.ts';
 import { type Action, listActions } from './actions.ts';
 import type { Run, RunContext } from './run.ts';
@@ -26,12 +27,12 @@ export interface Divergence {
 export class PhaseComparison implements Comparison {
   steps = 0;
   differences = 0;
-  readonly #old: RunContext;
-  readonly #new: RunContext;
+  readonly #old: ComparedContext;
+  readonly #new: ComparedContext;
 
   constructor(oldCore: ServerCore, newCore: ServerCore) {
-    this.#old = { core: oldCore, effects: new RunEffects() };
-    this.#new = { core: newCore, effects: new RunEffects() };
+    this.#old = contextOf(oldCore);
+    this.#new = contextOf(newCore);
   }
 
   /**
@@ -45,7 +46,8 @@ export class PhaseComparison implements Comparison {
     let now = before.copy(this.#new);
     for (const action of listActions(after.lastAction).slice(listActions(before.lastAction).length)) {
       branches.length = 0;
-      if (isSameStep(old, now, action)) {
+      const isSame = isSameStep(old, now, action);
+      if (isAsBefore(this.#old.answers.splice(0), this.#new.answers.splice(0)) && isSame) {
         this.steps += 1;
         continue;
       }
@@ -57,6 +59,20 @@ export class PhaseComparison implements Comparison {
     this.differences += found.length;
     return found;
   }
+}
+
+/** Responses to clients leave no trace in the state of a run, so they are collected. */
+type ComparedContext = RunContext & { readonly answers: Answer[] };
+
+function contextOf(core: ServerCore): ComparedContext {
+  const effects = new RunEffects();
+  const answers: Answer[] = [];
+  return {
+    core,
+    effects,
+    answers,
+    observer: { stepped: () => answers.push(...effects.answers), crashed() {} },
+  };
 }
 
 /**
@@ -85,7 +101,8 @@ function isSameServer(old: SearchedServer | undefined, now: SearchedServer | und
     isAsBefore(old.live, now.live) &&
     isAsBefore(old.timers, now.timers) &&
     isAsBefore(old.disk.contents, now.disk.contents) &&
-    isAsBefore(old.disk.orders, now.disk.orders)
+    isAsBefore(old.disk.orders, now.disk.orders) &&
+    isAsBefore(old.disk.snapshot, now.disk.snapshot)
   );
 }
 

@@ -80,12 +80,12 @@ export function drawLimits(
   // The worst case for a lease is a slow clock on the leader and fast clocks on all other servers.
   const slowest = random.below(size);
   const rateOf = (index: number) => (index === slowest ? 1 - clockDrift : 1 + clockDrift);
+  // As in the runtime, the field is absent unless it is true.
+  const yielding = hasLeases && random.chance(0.25) ? { yieldsToOperator: true } : {};
   return {
     clockRates: Array.from({ length: size }, (_, index) => (hasLeases ? rateOf(index) : 1)),
     limits: {
-      leaseLimits: hasLeases
-        ? { minimumElectionTimeoutMs: TIMEOUT_MS, clockDrift, yieldsToOperator: random.chance(0.25) }
-        : null,
+      leaseLimits: hasLeases ? { minimumElectionTimeoutMs: TIMEOUT_MS, clockDrift, ...yielding } : null,
       priorities: random.chance(0.3) ? [{ id: nameOfServer(0), priority: 1 }] : [],
       batchLimits: { maxBatchBytes: random.pick([1, 1024, 1024]), maxBatchEntries: random.pick([1, 16]) },
       flowLimits: {

@@ -8,7 +8,7 @@ import { SeededRandom } from '../../explore/seeded-random.ts';
 import { listActions } from './actions.ts';
 import { checkLiveness, type Finding, findingIn, findingOf, repeat, repeatActions } from './finding.ts';
 import { designInvariants, LemmaChecker } from './lemma-checker.ts';
-import { type ModelFinding, models } from './models.ts';
+import { type ModelFinding, models, searchQuorums } from './models.ts';
 import { type Comparison, PhaseComparison } from './phase-comparison.ts';
 import { restartAll, takePhase } from './phases.ts';
 import { type Prefix, PrefixPool } from './prefix-pool.ts';
@@ -122,7 +122,7 @@ class Search {
     const { safety, lemma, liveness } = this.#findings;
     const finding = safety ?? lemma ?? liveness;
     return {
-      finding: modelFinding ?? (finding === undefined ? null : this.#shortened(finding)),
+      finding: modelFinding ?? (finding === undefined ? searchQuorums(random) : this.#shortened(finding)),
       brokenInvariants: finding
         ? []
         : [...this.#brokenInvariants.values()].map((one) => this.#shortened(one)),

@@ -1,12 +1,12 @@
 /**
- * The snapshot that a server is writing or receiving. Its bytes are derived from its index, so that mixing
- * chunks of different snapshots is detected.
+ * The snapshot that a server is writing or receiving. Its bytes are derived from its index and size, so that
+ * mixing chunks of different snapshots is detected.
  */
 
 import type { InstallSnapshotRequest, SnapshotMetadata } from '../../../generated/vocabulary.ts';
 import type { DiskView } from '../../../spec/cluster-view.ts';
 
-/** All snapshots have this size, which can be divided into two or three chunks. */
+/** The size of the snapshots that servers take. It can be divided into two or three chunks. */
 export const snapshotBytes = 6;
 
 export interface SnapshotWrite {
@@ -18,9 +18,9 @@ export interface SnapshotWrite {
 }
 
 /** A snapshot of the server's own state machine. */
-export function ownSnapshot(mark: SnapshotMetadata): SnapshotWrite {
-  const whole = { ...mark, bytes: snapshotBytes };
-  return { mark: whole, content: contentOf(whole, 0, snapshotBytes), isWhole: true };
+export function ownSnapshot(mark: SnapshotMetadata, bytes = snapshotBytes): SnapshotWrite {
+  const whole = { ...mark, bytes };
+  return { mark: whole, content: contentOf(whole, 0, bytes), isWhole: true };
 }
 
 /** Adds a chunk to `write`, or begins another snapshot. Returns an error message if neither is possible. */
@@ -64,8 +64,9 @@ export function withSnapshot(disk: DiskView, { mark }: SnapshotWrite): DiskView 
   return { ...disk, snapshot: mark };
 }
 
-function contentOf({ lastIncludedIndex }: SnapshotMetadata, from: number, count: number): readonly number[] {
-  return Array.from({ length: count }, (_, at) => (16 * lastIncludedIndex + from + at) % 256);
+function contentOf(mark: SnapshotMetadata, from: number, count: number): readonly number[] {
+  const first = 16 * mark.lastIncludedIndex + (mark.bytes - snapshotBytes) + from;
+  return Array.from({ length: count }, (_, at) => (first + at) % 256);
 }
 
 const nameOf = ({ lastIncludedIndex, lastIncludedTerm }: SnapshotMetadata) =>

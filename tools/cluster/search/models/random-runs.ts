@@ -4,6 +4,7 @@ import type { NodeId } from '../../../../generated/vocabulary.ts';
 import type { Violation } from '../../../../spec/invariants.ts';
 import type { ModelGuarantee } from '../../../../spec/lemmas/model-lemma.ts';
 import type { SeededRandom } from '../../../explore/seeded-random.ts';
+import { resetRounds } from '../../bugs/loop-limit.ts';
 import { nameOfServer } from '../cluster-settings.ts';
 import { shorten } from '../shorten.ts';
 
@@ -100,6 +101,8 @@ export function play<Settings, Action>(
     const run = model.start(settings, journal);
     onStep?.(0);
     for (let step = 1; step <= actions.length && journal.violation === null; step += 1) {
+      // With a planted bug, the loops of the rules are limited per step, and no core starts one here.
+      resetRounds();
       run.take(actions[step - 1] as Action);
       onStep?.(step);
     }

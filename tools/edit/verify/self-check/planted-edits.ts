@@ -51,7 +51,7 @@ const plantedVariant = ({ name, patch, verdict }: Variant): PlantedEdit => ({
   plant: (copy) => withGenerated(copy.apply(patch)),
 });
 
-const plantedBug = (bug: KnownBug): PlantedEdit => ({
+export const plantedBug = (bug: KnownBug): PlantedEdit => ({
   id: bug.id,
   name: bug.name,
   verdict: 'unsafe',

@@ -217,6 +217,60 @@ it('only rules whose code differs are called edited', () => {
   expect(findEditedBranches(folder, allBranches).functions).toEqual(new Set(['isNew']));
 });
 
+it('an edit is found in a project below the root of its repository', () => {
+  const project = join(folder, 'packages/raft');
+  cpSync(join(folder, 'spec'), join(project, 'spec'), { recursive: true });
+  git('add', '.');
+  git('commit', '--quiet', '--message', 'a project');
+  edit('packages/raft/spec/rules/elections.ts', 'votedFor = event.candidateId;', 'votedFor = event.from;');
+
+  const pending = findEditedBranches(project, allBranches).functions;
+  git('commit', '--all', '--quiet', '--message', 'edited');
+
+  expect(pending).toEqual(new Set(['grantVote']));
+  expect(findEditedBranches(project, allBranches).functions).toEqual(pending);
+});
+
+it('transitions that are edited in the same way form one group', () => {
+  edit('spec/machines/server-setup.ts', '        adoptTerm,', '        takeTerm: adoptTerm,');
+  for (const file of ['server.machine.ts', 'follower.ts']) {
+    const path = join(folder, 'spec/machines', file);
+    writeFileSync(path, readFileSync(path, 'utf8').replaceAll("'adoptTerm'", "'takeTerm'"));
+  }
+  edit('spec/machines/leader.ts', ", actions: 'haltOnSecondLeader' }", ' }');
+
+  const { editedGroups } = findEditedBranches(folder, allBranches);
+
+  const renamed = allBranches.filter((branch) => rulesOf(branch).includes('adoptTerm'));
+  expect(editedGroups.map(({ length }) => length)).toEqual([renamed.length, 1]);
+});
+
+it('an edited limit of a field is named, and a new one is not', () => {
+  edit('spec/vocabulary.ts', '@maxBytes 4194304', '@maxBytes 65536');
+  edit('spec/messages.ts', 'from 1. */', 'from 1. @minimum 1 */');
+
+  expect(findEditedBranches(folder, allBranches).editedLimits).toEqual([
+    expect.stringContaining('spec/vocabulary.ts: the limit `@maxBytes 4194304`'),
+  ]);
+});
+
+it('an edit of a helper of the lemmas is an edit of the proof', () => {
+  edit('spec/majorities.ts', ' || oldVoters.includes(id)', '');
+
+  expect(findEditedBranches(folder, allBranches).lemmaFiles).toEqual(['spec/majorities.ts']);
+});
+
+it.each([
+  ['rules/elections.ts', 'votedFor = event.candidateId;', 'votedFor = event.from;', true],
+  ['rules/rest.ts', 'futureVoters.includes(id) ||', '', false],
+  ['rules/locks.ts', 'effects.abortJob();', '', false],
+  ['machines/follower-progress.machine.ts', 'probeRetry: 3', 'probeRetry: 4', false],
+])('comparing the cores shows an edit of %s only if it is in a step', (path, from, to, expected) => {
+  edit(`spec/${path}`, from, to);
+
+  expect(findEditedBranches(folder, searchedBranches).isComparable).toBe(expected);
+});
+
 it('without a history, no transition is known to be edited', () => {
   rmSync(join(folder, '.git'), { recursive: true });
 

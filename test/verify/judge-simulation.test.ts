@@ -28,6 +28,10 @@ it('a violation is reported with the command that replays it', () => {
   expect(violation?.join('\n')).toContain('npm …');
 });
 
+it('a simulator that fails without naming a failure does not pass', () => {
+  expect(judgeSimulation(outcome()).violation).not.toBeNull();
+});
+
 it('a simulator that crashes counts as a violation', () => {
   expect(judgeSimulation(outcomeOf('TypeError: x\n')).violation).toEqual(['TypeError: x']);
 });

@@ -1,11 +1,14 @@
 /** The last line of `npm run verify`, if no violation was found. */
 
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { searchedBranches } from '../../tools/cluster/search/searched-branches.ts';
-import { isSafetyCritical } from '../../tools/edit/verify/differences/difference.ts';
+import { type Difference, isSafetyCritical } from '../../tools/edit/verify/differences/difference.ts';
+import { accept } from '../../tools/edit/verify/judge-edit.ts';
 import { testsOfFunctions } from '../../tools/edit/verify/safety/tests-of-functions.ts';
-import { type Evidence, verdictOf } from '../../tools/edit/verify/verdict.ts';
+import { acceptanceOf, type Evidence, verdictOf } from '../../tools/edit/verify/verdict.ts';
 
 const [first, second] = searchedBranches as [
   (typeof searchedBranches)[number],
@@ -15,6 +18,7 @@ const [first, second] = searchedBranches as [
 const evidence: Evidence = {
   affected: [first, second],
   missed: [],
+  unexercised: [],
   unsearched: [],
   ownTests: [],
   lemmaFiles: [],
@@ -23,6 +27,7 @@ const evidence: Evidence = {
   comparison: { steps: 5000, differences: 3 },
   differences: 0,
   unsafeDifferences: 0,
+  failedTests: 0,
   passesChecks: true,
 };
 
@@ -117,4 +122,66 @@ it('tests of the section on safety cannot be accepted', () => {
     true,
   );
   expect(isCritical('a leader sends heartbeats (§5.2)')).toBe(false);
+});
+
+it('a scenario that breaks a lemma cannot be accepted, but one that breaks a design invariant can', () => {
+  const isCritical = (after: string) =>
+    isSafetyCritical({ kind: 'scenario', path: 'a.scenario.txt', title: 'A', before: '', after });
+
+  expect(isCritical('n1 violates I8 (committed entries are durable on a majority): …')).toBe(true);
+  expect(isCritical('n1 violates I18 (a pre-vote changes nothing): …')).toBe(false);
+});
+
+it('an edit that the runs exercised only in part is not checked', () => {
+  const { verdict, text } = verdictOf({
+    ...evidence,
+    unexercised: ['a.ts:3: `size > 1000` was always false'],
+  });
+
+  expect(verdict).toBe('not checked');
+  expect(text).toContain('\n  a.ts:3: `size > 1000` was always false');
+});
+
+it.each([
+  ['the runs have met the change', {}, 'different', 'offered'],
+  ['no run took its transitions', { missed: [first, second] }, 'not checked', 'tolerated'],
+  ['no lemma covers a part', { unsearched: ['becomesVoter'] }, 'not checked', 'tolerated'],
+  ['no run exercised a part', { unexercised: ['a.ts:3: `x` never ran'] }, 'not checked', 'tolerated'],
+  [
+    'only tests have met the change',
+    { comparison: { steps: 5000, differences: 0 } },
+    'not checked',
+    'refused',
+  ],
+  ['safety depends on the test', { unsafeDifferences: 1 }, 'uncertain', 'refused'],
+])('a test fails, and %s', (_, more, verdict, acceptance) => {
+  const failing = { ...evidence, differences: 1, failedTests: 1, ...more };
+
+  expect(verdictOf(failing).verdict).toBe(verdict);
+  expect(acceptanceOf(failing)).toBe(acceptance);
+});
+
+const changed: Difference = { kind: 'scenario', path: 'a.txt', title: 'A', before: 'old', after: 'new' };
+const aborted: Difference = { kind: 'failure', path: 'b.txt', title: 'B', isViolation: false, message: '' };
+
+it('an aborted test remains a difference after --accept', () => {
+  const root = mkdtempSync(join(tmpdir(), 'raftchart-accept-'));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  const options = { root, accepts: true, print: () => undefined };
+
+  expect(accept(options, [changed, aborted], 'refused')).toEqual([changed, aborted]);
+  expect(accept(options, [changed, aborted], 'offered')).toEqual([aborted]);
+  expect(readFileSync(join(root, 'a.txt'), 'utf8')).toBe('new');
+});
+
+it('--accept is suggested only for a checked edit with a result to record', () => {
+  const printed = (differences: readonly Difference[], acceptance: 'offered' | 'tolerated') => {
+    const lines: string[] = [];
+    accept({ root: '', accepts: false, print: (line) => lines.push(line) }, differences, acceptance);
+    return lines.join();
+  };
+
+  expect(printed([changed], 'offered')).toContain('--accept');
+  expect(printed([changed], 'tolerated')).toBe('');
+  expect(printed([aborted], 'offered')).toBe('');
 });

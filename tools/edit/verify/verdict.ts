@@ -22,10 +22,12 @@ export interface Evidence {
   readonly affected: readonly Branch[];
   /** The affected transitions that no run took. */
   readonly missed: readonly Branch[];
+  /** One line for each piece of edited code that the runs have not exercised in full. */
+  readonly unexercised: readonly string[];
   /** Edited functions and files that no lemma covers, because the search never runs them, and their tests. */
   readonly unsearched: readonly string[];
   readonly ownTests: readonly string[];
-  /** The edited files of spec/lemmas. */
+  /** The edited files with lemmas or invariants. */
   readonly lemmaFiles: readonly string[];
   /** The number of random phases. */
   readonly runs: number;
@@ -37,6 +39,8 @@ export interface Evidence {
   readonly differences: number;
   /** How many of the `differences` are safety-critical. */
   readonly unsafeDifferences: number;
+  /** How many of the `differences` are failing tests. */
+  readonly failedTests: number;
   readonly passesChecks: boolean;
 }
 
@@ -60,8 +64,37 @@ export function verdictOf(evidence: Evidence): Judgement {
   return { verdict, text: lines.join('\n') };
 }
 
+/**
+ * What `--accept` does with the differences. It is only `tolerated` where the verdict stays NOT CHECKED
+ * afterwards, so that a user who has checked the edit in another way can update the tests.
+ */
+export function acceptanceOf(evidence: Evidence): 'offered' | 'tolerated' | 'refused' {
+  if (evidence.unsafeDifferences > 0 || changesUnreachedBehaviour(evidence)) return 'refused';
+  return uncheckedPart(evidence) === null ? 'offered' : 'tolerated';
+}
+
+/** Tests show a change that no run has met, so the lemmas have said nothing about it. */
+function changesUnreachedBehaviour({ failedTests, comparison }: Evidence): boolean {
+  return failedTests > 0 && comparison?.differences === 0;
+}
+
+/** Why the lemmas say nothing about some part of the edit; null if they cover all of it. */
+function uncheckedPart(evidence: Evidence): string | null {
+  const { affected, missed, unsearched, unexercised } = evidence;
+  if (affected.length > 0 && missed.length === affected.length)
+    return `no run exercised ${transitionsOf(evidence)}.`;
+  if (unsearched.length > 0) return `no run exercised ${unsearched.join(', ')}.`;
+  if (unexercised.length > 0)
+    return ['the runs exercised only part of the edit, and the rest may be unsafe.', ...unexercised].join(
+      '\n  ',
+    );
+  return changesUnreachedBehaviour(evidence)
+    ? 'tests show changed behaviour that no run reached. If it is safe, change the tests by hand.'
+    : null;
+}
+
 function judge(evidence: Evidence): Judgement {
-  const { affected, missed, unsearched, comparison, differences, unsafeDifferences, passesChecks } = evidence;
+  const { missed, comparison, differences, unsafeDifferences, passesChecks } = evidence;
   const isSame = comparison !== null && comparison.differences === 0;
   const rest =
     missed.length === 0 ? '' : ` Not checked: ${counted(missed.length, 'transition')}, listed above.`;
@@ -72,10 +105,8 @@ function judge(evidence: Evidence): Judgement {
         'NOT SHOWN TO BE SAFE: no violation was found, but the edit breaks ' +
         `${counted(unsafeDifferences, 'test')} on which the safety of Raft depends.${rest}`,
     };
-  if (affected.length > 0 && missed.length === affected.length)
-    return { verdict: 'not checked', text: `NOT CHECKED: no run exercised ${transitionsOf(evidence)}.` };
-  if (unsearched.length > 0 && differences === 0)
-    return { verdict: 'not checked', text: `NOT CHECKED: no run exercised ${unsearched.join(', ')}.${rest}` };
+  const unchecked = uncheckedPart(evidence);
+  if (unchecked !== null) return { verdict: 'not checked', text: `NOT CHECKED: ${unchecked}` };
   const extent = `${extentOf(evidence)}${rest}\n${NO_PROOF}`;
   if (differences > 0)
     return { verdict: 'different', text: `NO VIOLATION FOUND, BUT BEHAVIOUR CHANGED.\n${extent}` };

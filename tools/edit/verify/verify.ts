@@ -15,7 +15,8 @@ export interface VerifyOptions {
 export async function verify(options: VerifyOptions): Promise<Verdict> {
   const { root, print, printProgress } = options;
   printProgress('compiling the specification');
-  const generated = await stepRunner(root)(generate);
+  // The parser for the probes takes a moment to load, and this process is idle meanwhile.
+  const [generated] = await Promise.all([stepRunner(root)(generate), import('../../cluster/bugs/syntax.ts')]);
   if (generated.isPassed === false) {
     print(`The specification has errors.\n\n${generated.output.trim()}`);
     return 'invalid';

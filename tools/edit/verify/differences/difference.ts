@@ -1,5 +1,7 @@
 /** Differences between the behaviour that the tests expect and the behaviour of the edited protocol. */
 
+import { lemmas } from '../../../../spec/lemmas/proof.ts';
+
 /** An expected value and the actual one. */
 export interface Change {
   /** What was compared, such as `commitIndex` or `sent[0].message.term`; empty if it has no name. */
@@ -54,17 +56,20 @@ export interface OutdatedDifference extends InFile {
 
 export type Difference = TestDifference | ScenarioDifference | FailureDifference | OutdatedDifference;
 
-/**
- * Matches the titles of safety-critical tests: those that cite the paper's §5.4 (Safety), Figure 3 (the
- * safety properties) or Figure 8 (an unsafe commit), and the internal invariants about votes (I6, I20), logs
- * (I2, I3, I5, I12, I21, I22), disks (I13, I14) and membership (I10, I11, I30).
- */
-const SAFETY = /§5\.4|Figure [38]\b|^I(2|3|5|6|10|11|12|13|14|20|21|22|30):/;
+/** The paper's §5.4 (Safety), Figure 3 (the safety properties) and Figure 8 (an unsafe commit). */
+const SAFETY_CITATION = /§5\.4|Figure [38]\b/;
 
 /**
- * True if the failed test checks something that Raft's safety depends on. `--accept` refuses to record such a
- * failure; the test itself has to be edited.
+ * True if the difference breaks a lemma, or a test of something that Raft's safety depends on. `--accept`
+ * refuses to record it; the lemma or the test itself has to be edited.
  */
-export function isSafetyCritical(difference: Difference): difference is TestDifference {
-  return difference.kind === 'test' && SAFETY.test(difference.testName);
+export function isSafetyCritical(difference: Difference): boolean {
+  if (difference.kind === 'scenario')
+    return lemmas.some(({ id }) => difference.after.includes(` violates ${id} `));
+  if (difference.kind !== 'test') return false;
+  const { testName } = difference;
+  return SAFETY_CITATION.test(testName) || lemmas.some(({ id }) => testName.startsWith(`${id}:`));
 }
+
+export const titleOf = (difference: Difference) =>
+  'title' in difference ? difference.title : difference.testName;

@@ -39,8 +39,11 @@ interface Chart {
 
 export interface ChartChanges {
   readonly transitions: readonly Transition[];
-  /** New transitions, and those whose condition, target, actions or delay were edited. */
-  readonly edited: ReadonlySet<Transition>;
+  /**
+   * New transitions, and those whose condition, target, actions or delay were edited. The values are equal
+   * for transitions that were edited in the same way, as by renaming a rule.
+   */
+  readonly edited: ReadonlyMap<Transition, string>;
   /** Transitions that take over from another one, because that one or its guard was edited or removed. */
   readonly takingOver: ReadonlySet<Transition>;
 }
@@ -58,11 +61,26 @@ export function compareCharts(
     `${state} ${on} ${conditionText(condition)} ${effect}`;
   const known = new Set(oldCharts.flatMap((chart) => chart.transitions).map(textOf));
   const transitions = charts.flatMap((chart) => chart.transitions);
+  const current = new Set(transitions.map(textOf));
+  const replaced = [...known].filter((text) => !current.has(text));
+  const edited = transitions.filter((transition) => !known.has(textOf(transition)));
   return {
     transitions,
-    edited: new Set(transitions.filter((transition) => !known.has(textOf(transition)))),
+    edited: new Map(edited.map((transition) => [transition, changeOf(textOf(transition), replaced)])),
     takingOver: new Set(charts.flatMap((chart, at) => takingOver(chart, oldCharts[at], changedFunctions))),
   };
+}
+
+/** The words in which the text differs from the most similar of the replaced ones. */
+function changeOf(text: string, replaced: readonly string[]): string {
+  const wordsOnlyIn = (one: string, other: string) => {
+    const others: readonly string[] = other.match(/\w+/g) ?? [];
+    return [...new Set(one.match(/\w+/g))].filter((word) => !others.includes(word));
+  };
+  const changes = replaced.map((old) => [...wordsOnlyIn(old, text), 'to', ...wordsOnlyIn(text, old)]);
+  const [smallest = []] = changes.sort((one, other) => one.length - other.length);
+  // A change of the order, as of two actions, is not comparable to one elsewhere.
+  return smallest.length > 1 ? smallest.join(' ') : text;
 }
 
 /** Tries all values of the guards in all states. A changed guard may have had the other value before. */

@@ -5,7 +5,13 @@
 
 import type { Branch } from '../../../../generated/branch.ts';
 import { compareCharts, type Transition } from './chart-changes.ts';
-import { findSpecEdit, type ProtocolFunction, protocolFunctions } from './spec-edit.ts';
+import {
+  findSpecEdit,
+  type ProtocolFunction,
+  protocolFunctions,
+  type SpecEdit,
+  textOf,
+} from './spec-edit.ts';
 import { testsOfUncoveredFiles } from './uncovered-files.ts';
 
 /** If an edit affects a larger fraction of the transitions, only those that it affects directly count. */
@@ -23,11 +29,13 @@ const calledBySearch = [
   'goalAfterRequest',
   'hasRecovered',
   'isDroppedAtRest',
+  'isMajority',
   'leaderMayRest',
   'leadershipEndMs',
   'ledTerm',
   'lockEndMs',
   'lossOf',
+  'majorityIndex',
   'recoveryGoal',
   'rememberDisk',
   'renewalsAreUnconfirmed',
@@ -36,7 +44,6 @@ const calledBySearch = [
   'roundIsConfirmed',
   'savedConfigurations',
   'timerLengthMs',
-  'timerStretch',
   'withAcknowledged',
 ];
 
@@ -46,9 +53,11 @@ export interface EditedBranches {
    * others, or take over from a branch whose condition was edited.
    */
   readonly affected: ReadonlySet<number>;
-  /** The edited TypeScript files of `spec/`, relative to the root. */
-  readonly paths: readonly string[];
-  /** The edited files of spec/lemmas/. Empty if the spec had no lemmas before. */
+  /** The branches that were edited in a chart. Those that were edited in the same way form a group. */
+  readonly editedGroups: readonly (readonly number[])[];
+  /** The limits of fields, such as `@maxBytes`, that were changed or removed. The search encodes nothing. */
+  readonly editedLimits: readonly string[];
+  /** See `SpecEdit`. */
   readonly lemmaFiles: readonly string[];
   /** The functions whose own code was edited. Constants and classes count as functions. */
   readonly functions: ReadonlySet<string>;
@@ -60,27 +69,30 @@ export interface EditedBranches {
    */
   readonly unsearched: readonly string[];
   /**
-   * True if the search reaches an edited function from outside the core. Comparing the steps of the old and
-   * the new core can then miss a change.
+   * True if every change of behaviour shows in a step of the core. A change does not if the search calls the
+   * edited function itself, or if it is one of locks, of a delay, or a new field.
    */
-  readonly isCalledOutsideCore: boolean;
+  readonly isComparable: boolean;
   /**
    * True if a chart, an event or a guard was edited, so the path tests may no longer cover every transition.
    */
   readonly changesPaths: boolean;
 }
 
-export function findEditedBranches(root: string, branches: readonly Branch[]): EditedBranches {
-  const edit = findSpecEdit(root);
+export function findEditedBranches(
+  root: string,
+  branches: readonly Branch[],
+  edit = findSpecEdit(root),
+): EditedBranches {
   const functions = protocolFunctions(root);
   const callers = callersAmong(functions);
   const reached = new Set([...edit.functions].flatMap((name) => [...callers(name)]));
   const { transitions, edited, takingOver } = compareCharts(root, edit, reached);
   const running = (names: ReadonlySet<string>) =>
     transitions.filter((transition) => functionsOf(transition).some((name) => names.has(name)));
-  const all = new Set([...edited, ...takingOver, ...running(reached)]);
+  const all = new Set([...edited.keys(), ...takingOver, ...running(reached)]);
   const isEverywhere = all.size > MAX_AFFECTED_FRACTION * branches.length;
-  const affected = isEverywhere ? [...edited, ...running(edit.functions)] : [...all];
+  const affected = isEverywhere ? [...edited.keys(), ...running(edit.functions)] : [...all];
   const numberOf = ({ state, on, position }: Transition) =>
     branches.filter((branch) => branch.state === state && branch.on === on)[position]?.number ?? [];
   const searched = new Set([...calledBySearch, ...transitions.flatMap(functionsOf)]);
@@ -90,7 +102,10 @@ export function findEditedBranches(root: string, branches: readonly Branch[]): E
     functions.some((one) => one.name === name && uncoveredFiles.includes(one.path));
   return {
     affected: new Set(affected.flatMap(numberOf).sort((one, other) => one - other)),
-    paths: [...edit.before.keys()],
+    editedGroups: [...new Set(edited.values())].map((change) =>
+      [...edited].flatMap(([transition, own]) => (own === change ? numberOf(transition) : [])),
+    ),
+    editedLimits: editedLimits(root, edit),
     lemmaFiles: edit.lemmaFiles,
     functions: edit.functions,
     reached,
@@ -98,18 +113,36 @@ export function findEditedBranches(root: string, branches: readonly Branch[]): E
       ...uncoveredFiles,
       ...[...edit.functions].filter((name) => !isSearched(name) && !isInUncoveredFile(name)),
     ],
-    isCalledOutsideCore: calledBySearch.some((name) => reached.has(name)),
+    isComparable:
+      !calledBySearch.some((name) => reached.has(name)) &&
+      ![...all].some(isOfLocks) &&
+      ![...edited.keys()].some(isTimed) &&
+      !['spec/messages.ts', 'spec/followers.ts'].some((path) => edit.before.has(path)),
     changesPaths:
       [...edit.before.keys()].some((path) => path.startsWith('spec/machines/')) ||
       transitions.some(({ guards }) => guards.some((name) => reached.has(name))),
   };
 }
 
+const isOfLocks = ({ state }: Transition) => state.startsWith('lock request:');
+const isTimed = ({ on }: Transition) => on.startsWith('after ');
+
+function editedLimits(root: string, { before }: SpecEdit): readonly string[] {
+  const limitsIn = (text: string | null) => text?.match(/@(max|min)\w+ \d+/g) ?? [];
+  const kept = [...before.keys()].flatMap((path) => limitsIn(textOf(root, path)));
+  const edited: string[] = [];
+  for (const [path, text] of before)
+    for (const limit of limitsIn(text))
+      if (kept.includes(limit)) kept.splice(kept.indexOf(limit), 1);
+      else edited.push(`${path}: the limit \`${limit}\` was edited, but the search does not apply it`);
+  return edited;
+}
+
 /** The functions that decide whether and when a transition is taken, and what it does. */
-function functionsOf({ state, on, guards, actions }: Transition): readonly string[] {
+function functionsOf(transition: Transition): readonly string[] {
   // The length of a timer of the lock request chart does not come from timers.ts.
-  const isTimed = on.startsWith('after ') && !state.startsWith('lock request:');
-  return [...guards, ...actions, ...(isTimed ? ['timerLengthMs', 'timerStretch'] : [])];
+  const timing = isTimed(transition) && !isOfLocks(transition) ? ['timerLengthMs'] : [];
+  return [...transition.guards, ...transition.actions, ...timing];
 }
 
 /** Returns a lookup from a function to itself and all its transitive callers. */

@@ -20,7 +20,8 @@ const ANSWERED = 'Every request is answered when nothing fails any more.';
 export function judgeSimulation({ isPassed, output }: Outcome): SimulationVerdict {
   if (isPassed !== false) return { violation: null, brokenRules: [] };
   const report = reportIn(output);
-  if (report === null) return { violation: [output.trimEnd()], brokenRules: [] };
+  if (report === null || report.failures.length === 0)
+    return { violation: [output.trimEnd()], brokenRules: [] };
   const { failures, shrunk } = report;
   const brokenRules = failures.some(({ id }) => id === OPEN_REQUESTS) ? [ANSWERED] : [];
   const violation = failures.find(({ id }) => id !== OPEN_REQUESTS);

@@ -5,7 +5,7 @@
 
 import { join, resolve } from 'node:path';
 import { build, type Plugin } from 'esbuild';
-import { baseOfEdit, gitIn } from './spec-edit.ts';
+import { baseOfEdit, gitIn, pathsIn } from './spec-edit.ts';
 
 /** Paths relative to the root. */
 export interface SearchProgram {
@@ -21,13 +21,17 @@ export interface SearchProgram {
  */
 const folder = '.cache/search';
 
-export async function bundleSearch(root: string): Promise<SearchProgram> {
+/** `probed` replaces files of the spec in the worker, by their real paths. */
+export async function bundleSearch(
+  root: string,
+  probed: ReadonlyMap<string, string>,
+): Promise<SearchProgram> {
   const worker = `${folder}/search-worker.mjs`;
   const before = sourcesBefore(root);
   const oldCore = before && `${folder}/old-core.mjs`;
   await Promise.all([
-    bundle(root, 'tools/edit/verify/safety/search-worker.ts', worker),
-    oldCore && bundle(root, 'generated/server/step.ts', oldCore, [replacing(before)]),
+    bundle(root, 'tools/edit/verify/safety/search-worker.ts', worker, [loading(probed)]),
+    oldCore && bundle(root, 'generated/server/step.ts', oldCore, [withoutExistenceCheck, loading(before)]),
   ]);
   return { worker, oldCore };
 }
@@ -36,7 +40,7 @@ async function bundle(
   root: string,
   entry: string,
   outfile: string,
-  plugins: readonly Plugin[] = [],
+  plugins: readonly Plugin[],
 ): Promise<void> {
   await build({
     absWorkingDir: root,
@@ -61,26 +65,29 @@ function sourcesBefore(root: string): ReadonlyMap<string, string> | null {
     'diff',
     '--name-only',
     '--no-renames',
+    '--relative',
     '--diff-filter=MD',
     base,
     '--',
     'spec',
     'generated',
-  ).split('\n');
-  return new Map(
-    changed
-      .filter((path) => path.endsWith('.ts'))
-      .map((path) => [join(root, path), git('show', `${base}:${path}`)]),
   );
+  return new Map(pathsIn(changed).map((path) => [join(root, path), git('show', `${base}:./${path}`)]));
 }
 
-function replacing(sources: ReadonlyMap<string, string>): Plugin {
+/** The edit may have removed a file that the old core imports. */
+const withoutExistenceCheck: Plugin = {
+  name: 'without existence check',
+  setup(builder) {
+    builder.onResolve({ filter: /^\./ }, ({ path, resolveDir }) => ({ path: resolve(resolveDir, path) }));
+  },
+};
+
+function loading(sources: ReadonlyMap<string, string>): Plugin {
   return {
-    name: 'before the edit',
+    name: 'other sources',
     setup(builder) {
-      // Resolve relative imports without checking that the file exists, because the edit may have removed it.
-      builder.onResolve({ filter: /^\./ }, ({ path, resolveDir }) => ({ path: resolve(resolveDir, path) }));
-      builder.onLoad({ filter: /\.ts$/ }, ({ path }) => {
+      builder.onLoad({ filter: /(spec|generated).*\.ts$/ }, ({ path }) => {
         const contents = sources.get(path);
         return contents === undefined
           ? undefined

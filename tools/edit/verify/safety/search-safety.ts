@@ -7,6 +7,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
 import type { Severity } from '../../../cluster/search/finding.ts';
 import type { Comparison } from '../../../cluster/search/phase-comparison.ts';
+import { describeUnexercised, type EditProbes } from './edit-probes.ts';
 import { bundleSearch } from './search-program.ts';
 import type { ReportedFinding, SearchTask, WorkerReport } from './search-worker.ts';
 
@@ -14,6 +15,7 @@ export interface SafetyOptions {
   /** CPU time per process. */
   readonly seconds: number;
   readonly affectedBranches: ReadonlySet<number>;
+  readonly probes: EditProbes;
   /** Called with the completed fraction of the search, from 0 to 1. */
   readonly onProgress?: (fraction: number) => void;
 }
@@ -33,6 +35,8 @@ export interface Safety {
   readonly affectedCount: number;
   /** Null if there is no core from before the edit. */
   readonly comparison: Comparison | null;
+  /** One line for each piece of edited code that the runs have not exercised in full. */
+  readonly unexercised: readonly string[];
 }
 
 /** Where traces are written, relative to the root. */
@@ -49,8 +53,8 @@ type Result = Extract<WorkerReport, { kind: 'result' }>;
 
 /** Deterministic, except that the processes race to report the first violation. */
 export async function searchSafety(root: string, options: SafetyOptions): Promise<Safety> {
-  const { seconds, affectedBranches, onProgress } = options;
-  const { worker, oldCore } = await bundleSearch(root);
+  const { seconds, affectedBranches, probes, onProgress } = options;
+  const { worker, oldCore } = await bundleSearch(root, probes.sources);
   const shared = { seconds, affectedBranches: [...affectedBranches], folder: TRACE_FOLDER, oldCore };
   const tasks: readonly SearchTask[] = [1, 2].map((seed) => ({ ...shared, seed }));
   const done = tasks.map(() => 0);
@@ -76,7 +80,10 @@ export async function searchSafety(root: string, options: SafetyOptions): Promis
     ),
   );
   try {
-    return merged((await searches).filter((result) => result !== null));
+    return merged(
+      (await searches).filter((result) => result !== null),
+      probes,
+    );
   } finally {
     kill();
   }
@@ -114,8 +121,8 @@ function runWorker(
       if (report.counterexample !== null) events.onFinding(report.counterexample.severity);
     });
     child.once('error', reject);
-    child.once('close', (code) => {
-      if (code === 0 || result !== null || child.killed) resolve(result);
+    child.once('close', () => {
+      if (result !== null || child.killed) resolve(result);
       else reject(new Error(`The search process failed:\n${Buffer.concat(output).toString('utf8')}`));
     });
     child.send(task);
@@ -125,7 +132,7 @@ function runWorker(
 const bySeverity: readonly Severity[] = ['safety', 'lemma', 'liveness'];
 
 /** Merges the results of all processes, and keeps the shortest run for each internal invariant. */
-function merged(results: readonly Result[]): Safety {
+function merged(results: readonly Result[], probes: EditProbes): Safety {
   const rules = new Map<string, ReportedFinding>();
   for (const rule of results.flatMap(({ brokenInvariants }) => brokenInvariants)) {
     const known = rules.get(rule.violation.id);
@@ -144,6 +151,9 @@ function merged(results: readonly Result[]): Safety {
     branches: new Set(results.flatMap(({ branches }) => branches)),
     affectedCount: results.reduce((sum, { affectedCount }) => sum + affectedCount, 0),
     comparison: results.reduce((sum: Comparison | null, { comparison }) => added(sum, comparison), null),
+    unexercised: describeUnexercised(probes, (probe) =>
+      results.reduce((bits, { outcomes }) => bits | (outcomes[probe] ?? 0), 0),
+    ),
   };
 }
 

@@ -17,6 +17,7 @@ import { RunEffects } from '../../../cluster/search/run-effects.ts';
 import { search } from '../../../cluster/search/search.ts';
 import { searchedBranches } from '../../../cluster/search/searched-branches.ts';
 import { type FirstEffect, firstEffectOf } from './first-effect.ts';
+import { outcomes } from './probe.ts';
 
 /** What to search. Sent to the worker once. */
 export interface SearchTask {
@@ -69,6 +70,8 @@ export type WorkerReport =
       readonly affectedCount: number;
       /** Null if there is no core from before the edit. */
       readonly comparison: Comparison | null;
+      /** See probe.ts. */
+      readonly outcomes: readonly number[];
     };
 
 /** The objection is certain by then, so the user should not wait long for a stronger one. */
@@ -124,6 +127,7 @@ async function runTask(task: SearchTask): Promise<void> {
     branches: [...found.branches],
     affectedCount: found.affectedCount,
     comparison: found.comparison,
+    outcomes,
   });
 }
 

@@ -9,19 +9,24 @@ export interface SpecEdit {
   readonly before: ReadonlyMap<string, string | null>;
   /** The functions, constants and classes of the protocol that are new, or whose code differs. */
   readonly functions: ReadonlySet<string>;
-  /** The edited files of spec/lemmas/. Empty if the spec had no lemmas before. */
+  /** The edited files with lemmas, invariants and their helpers. Empty if the spec had no lemmas before. */
   readonly lemmaFiles: readonly string[];
 }
+
+const isLemmaFile = (path: string) =>
+  /^spec\/(lemmas\/|majorities|invariant|cluster-view|server-changes)/.test(path);
 
 /**
  * True for files that are compared function by function. This excludes the charts, which are compared
  * transition by transition, and the lemmas and invariants, which check the protocol but are not part of it.
  */
-const hasFunctions = (path: string) =>
-  path.endsWith('.ts') &&
-  !/^spec\/(machines|variants|lemmas|majorities|invariant|cluster-view|server-changes)/.test(path);
+export const hasFunctions = (path: string) =>
+  path.endsWith('.ts') && !/^spec\/(machines|variants)\//.test(path) && !isLemmaFile(path);
 
-/** In a project created from the Raft template, `spec/` is a symlink, and git must run in the project. */
+/**
+ * In a project created from the Raft template, `spec/` is a symlink, and git must run in the project. That
+ * may be a subdirectory of its repository, so paths need `--relative` or `./`.
+ */
 export function gitIn(root: string): (...words: string[]) => string {
   const cwd = dirname(realpathSync(join(root, 'spec')));
   return (...words) =>
@@ -47,12 +52,14 @@ interface Edited {
  */
 function findEdited(root: string): Edited | null {
   const git = gitIn(root);
+  const changedSince = (base: string) =>
+    pathsIn(git('diff', '--name-only', '--no-renames', '--relative', base, '--', 'spec'));
   try {
-    const pending = pathsIn(git('status', '--porcelain', '--no-renames', '-uall', '--', 'spec'), 3);
+    const untracked = pathsIn(git('ls-files', '--others', '--exclude-standard', '--', 'spec'));
+    const pending = [...changedSince('HEAD'), ...untracked];
     if (pending.length > 0) return { base: 'HEAD', paths: pending };
-    const last = git('log', '-1', '--format=%H', '--', 'spec').trim();
-    const base = `${last}~1`;
-    return { base, paths: pathsIn(git('diff', '--name-only', '--no-renames', base, last, '--', 'spec')) };
+    const base = `${git('log', '-1', '--format=%H', '--', 'spec').trim()}~1`;
+    return { base, paths: changedSince(base) };
   } catch {
     return null;
   }
@@ -69,24 +76,22 @@ export function findSpecEdit(root: string): SpecEdit {
   const git = gitIn(root);
   const known = new Set(git('ls-tree', '-r', '--name-only', edited.base, '--', 'spec').split('\n'));
   for (const path of edited.paths) {
-    const before = known.has(path) ? git('show', `${edited.base}:${path}`) : null;
+    const before = known.has(path) ? git('show', `${edited.base}:./${path}`) : null;
     edit.before.set(path, before);
-    if (!hasFunctions(path) || !existsSync(join(root, path))) continue;
+    if (!hasFunctions(path)) continue;
     const old = functionsIn(before ?? '');
-    for (const [name, code] of functionsIn(readFileSync(join(root, path), 'utf8')))
+    for (const [name, code] of functionsIn(textOf(root, path)))
       if (old.get(name) !== code) edit.functions.add(name);
   }
-  const isLemmaFile = (path: string) => path.startsWith('spec/lemmas/');
-  return { ...edit, lemmaFiles: [...known].some(isLemmaFile) ? edited.paths.filter(isLemmaFile) : [] };
+  const hadLemmas = [...known].some((path) => path.startsWith('spec/lemmas/'));
+  return { ...edit, lemmaFiles: hadLemmas ? edited.paths.filter(isLemmaFile) : [] };
 }
 
 /** The changed lines as git shows them: `- old`, `+ new`. Omits comments and lists of names. */
 export function changedLines(root: string): readonly string[] {
   const edited = findEdited(root);
   if (edited === null) return [];
-  const { base } = edited;
-  const range = base === 'HEAD' ? [base] : [base, base.replace('~1', '')];
-  return gitIn(root)('diff', '--unified=0', ...range, '--', 'spec/*.ts')
+  return gitIn(root)('diff', '--unified=0', edited.base, '--', 'spec/*.ts')
     .split('\n')
     .filter(
       (line) => /^[+-](?![+-]{2} )/.test(line) && !/^.\s*($|\*|\/[*/]|import |\} from |\w+,$)/.test(line),
@@ -94,13 +99,12 @@ export function changedLines(root: string): readonly string[] {
     .map((line) => `${line[0]} ${line.slice(1).trimEnd()}`);
 }
 
-/** The TypeScript paths in git's output. `start` is the column at which a path begins. */
-function pathsIn(list: string, start = 0): readonly string[] {
-  return list
-    .split('\n')
-    .map((line) => line.slice(start))
-    .filter((path) => path.endsWith('.ts'));
-}
+/** The TypeScript paths in git's output. */
+export const pathsIn = (list: string) => list.split('\n').filter((path) => path.endsWith('.ts'));
+
+/** The text of a file; empty if the edit has removed it. */
+export const textOf = (root: string, path: string) =>
+  existsSync(join(root, path)) ? readFileSync(join(root, path), 'utf8') : '';
 
 /**
  * The functions, constants and classes of a file, without comments and white space. An import under another
@@ -125,9 +129,7 @@ export function protocolFunctions(root: string): readonly ProtocolFunction[] {
   return readdirSync(join(root, 'spec'), { recursive: true, encoding: 'utf8' })
     .map((name) => `spec/${name.replaceAll('\\', '/')}`)
     .filter(hasFunctions)
-    .flatMap((path) =>
-      [...functionsIn(readFileSync(join(root, path), 'utf8'))].map(([name, code]) => ({ name, path, code })),
-    );
+    .flatMap((path) => [...functionsIn(textOf(root, path))].map(([name, code]) => ({ name, path, code })));
 }
 
 export interface ProtocolFunction {

@@ -17,6 +17,7 @@ export const testsOfUncoveredFiles: ReadonlyMap<string, readonly string[]> = new
   // Only XState runs these, and the search runs the generated code. The tests compare the two.
   ['spec/machines/child-chart.ts', childChart],
   ['spec/machines/lift.ts', [serverPaths]],
+  ['spec/machines/role-path.ts', childChart],
   ['spec/machines/lift-child-rules.ts', childChart],
   [
     'spec/machines/lift-plain-rules.ts',

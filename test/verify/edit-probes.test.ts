@@ -20,14 +20,14 @@ function ruleIn(source: string): (n: number) => unknown {
 }
 
 /** Calls the edited `rule` with the inputs. Returns the report without the locations. */
-function unexercised(before: string, after: string): readonly string[] {
+function unexercised(before: string, after: string, guards?: ReadonlySet<string>): readonly string[] {
   const root = mkdtempSync(join(tmpdir(), 'raftchart-probes-'));
   onTestFinished(() => rmSync(root, { recursive: true }));
   mkdirSync(join(root, 'spec'));
   writeFileSync(join(root, PATH), after);
   const edited = [...functionsIn(after)].filter(([name, code]) => functionsIn(before).get(name) !== code);
   const functions = new Set(edited.map(([name]) => name));
-  const probes = insertProbes(root, { before: new Map([[PATH, before]]), functions, lemmaFiles: [] });
+  const probes = insertProbes(root, { before: new Map([[PATH, before]]), functions, lemmaFiles: [] }, guards);
   const [probed = after] = probes.sources.values();
   outcomes.length = 0;
 
@@ -58,6 +58,14 @@ it('code that has only moved, or is formatted differently, is not reported', () 
   const after = `const isLarge = (n: number) => n /* entries */ >\n1000;\n${rule('return isLarge(n);')}`;
 
   expect(unexercised(rule('return n > 1000;'), after)).toEqual([]);
+});
+
+it('the guard of a new event need not be false, but must be true', () => {
+  const ofGuard = (body: string) => unexercised('', rule(body), new Set(['rule']));
+
+  expect(ofGuard('return n < 9 && n > 2;')).toEqual([]);
+  expect(ofGuard('return n > 2 || n > 9;')).toEqual(['`n > 9` was always false']);
+  expect(ofGuard('return n > 2 || !(n < 9);')).toEqual(['`n < 9` was always true']);
 });
 
 it('an edited constant is reported where it is used', () => {

@@ -245,6 +245,13 @@ it('transitions that are edited in the same way form one group', () => {
   expect(editedGroups.map(({ length }) => length)).toEqual([renamed.length, 1]);
 });
 
+it('a guard is known to be of a new event if no other event uses it', () => {
+  const added = "    Resigned: { guard: and(['termIsCurrent', 'isOwnLeader']), actions: 'forgetLeader' },\n";
+  edit('spec/machines/follower.ts', '    TimeoutNowRequest: [', `${added}    TimeoutNowRequest: [`);
+
+  expect(findEditedBranches(folder, allBranches).guardsOfNewEvents).toEqual(new Set(['isOwnLeader']));
+});
+
 it('an edited limit of a field is named, and a new one is not', () => {
   edit('spec/vocabulary.ts', '@maxBytes 4194304', '@maxBytes 65536');
   edit('spec/messages.ts', 'from 1. */', 'from 1. @minimum 1 */');

@@ -33,7 +33,7 @@ export async function judgeEdit(options: VerifyOptions): Promise<Verdict> {
   const safety = await searchSafety(root, {
     seconds: SEARCH_SECONDS,
     affectedBranches: edited.affected,
-    probes: insertProbes(root, edit),
+    probes: insertProbes(root, edit, edited.guardsOfNewEvents),
     onProgress: (fraction) => printProgress(`searching for violations: ${percent(fraction)}`),
   });
   if (safety.counterexample !== null) {

@@ -46,6 +46,8 @@ export interface ChartChanges {
   readonly edited: ReadonlyMap<Transition, string>;
   /** Transitions that take over from another one, because that one or its guard was edited or removed. */
   readonly takingOver: ReadonlySet<Transition>;
+  /** The events that no chart handled before. */
+  readonly newEvents: ReadonlySet<string>;
 }
 
 /** `changedFunctions` are the edited functions and their callers. */
@@ -59,7 +61,9 @@ export function compareCharts(
   const oldCharts = isChartEdited ? readOldCharts(root, edit) : charts;
   const textOf = ({ state, on, condition, effect }: Transition) =>
     `${state} ${on} ${conditionText(condition)} ${effect}`;
-  const known = new Set(oldCharts.flatMap((chart) => chart.transitions).map(textOf));
+  const oldTransitions = oldCharts.flatMap((chart) => chart.transitions);
+  const oldEvents = new Set(oldTransitions.map(({ on }) => on));
+  const known = new Set(oldTransitions.map(textOf));
   const transitions = charts.flatMap((chart) => chart.transitions);
   const current = new Set(transitions.map(textOf));
   const replaced = [...known].filter((text) => !current.has(text));
@@ -68,6 +72,7 @@ export function compareCharts(
     transitions,
     edited: new Map(edited.map((transition) => [transition, changeOf(textOf(transition), replaced)])),
     takingOver: new Set(charts.flatMap((chart, at) => takingOver(chart, oldCharts[at], changedFunctions))),
+    newEvents: new Set(transitions.map(({ on }) => on).filter((on) => !oldEvents.has(on))),
   };
 }
 

@@ -21,6 +21,8 @@ interface Probe {
   /** `spec/rules/quorum.ts:10`. */
   readonly location: string;
   readonly code: string;
+  /** True if nothing new happens when the condition is false. */
+  readonly mayStayTrue: boolean;
   /** The numbers of the probes around this one. */
   readonly outer: readonly number[];
 }
@@ -39,7 +41,11 @@ interface Site {
 }
 
 /** Inserts a probe wherever the edit has added code, or changed a constant that the code uses. */
-export function insertProbes(root: string, edit: SpecEdit): EditProbes {
+export function insertProbes(
+  root: string,
+  edit: SpecEdit,
+  guardsOfNewEvents: ReadonlySet<string> = new Set(),
+): EditProbes {
   const constants = [...edit.functions].filter(isConstantName);
   const usesConstant = (code: string) => constants.some((name) => code.includes(name));
   const users = protocolFunctions(root).filter(({ code }) => usesConstant(code));
@@ -61,7 +67,10 @@ export function insertProbes(root: string, edit: SpecEdit): EditProbes {
   for (const { source, sites } of files) {
     const added = sites.filter(isNew);
     if (added.length > 0)
-      sources.set(realpathSync(join(root, source.path)), withProbes(source, added, probes));
+      sources.set(
+        realpathSync(join(root, source.path)),
+        withProbes(source, added, probes, guardsOfNewEvents),
+      );
   }
   return { probes, sources };
 }
@@ -71,19 +80,24 @@ export function describeUnexercised(
   { probes }: EditProbes,
   outcomesOf: (probe: number) => number,
 ): readonly string[] {
-  const lines = probes.flatMap(({ kind, location, code, outer }, number) => {
+  const lines = probes.flatMap(({ kind, location, code, mayStayTrue, outer }, number) => {
     const seen = outcomesOf(number);
     if (seen === 0)
       return outer.every((one) => outcomesOf(one) !== 0) ? `${location}: \`${code}\` never ran` : [];
     if (kind === 'bound') return seen & TRUE ? [] : `${location}: \`${code}\` never reached its bound`;
-    if (kind === 'expression' || seen === (TRUE | FALSE)) return [];
+    if (kind === 'expression' || seen === (TRUE | FALSE) || (seen === TRUE && mayStayTrue)) return [];
     return `${location}: \`${code}\` was always ${seen === TRUE}`;
   });
   return [...new Set(lines)];
 }
 
 /** Appends the probes of the file to `probes`. `sites` has outer nodes before inner ones. */
-function withProbes(source: Source, sites: readonly Site[], probes: Probe[]): string {
+function withProbes(
+  source: Source,
+  sites: readonly Site[],
+  probes: Probe[],
+  guards: ReadonlySet<string>,
+): string {
   const first = probes.length;
   const calls: (readonly [name: string, number: number, node: ts.Node])[] = [];
   for (const [at, { kind, node }] of sites.entries()) {
@@ -92,7 +106,8 @@ function withProbes(source: Source, sites: readonly Site[], probes: Probe[]): st
       .slice(0, at)
       .flatMap((other, position) => (other.node.end >= node.end ? first + position : []));
     const location = `${source.path}:${source.lineOf(node.getStart())}`;
-    probes.push({ kind, location, code: snippet(source.textOf(node)), outer });
+    const mayStayTrue = guards.has(functionOf(node)) && isConjunct(node);
+    probes.push({ kind, location, code: snippet(source.textOf(node)), mayStayTrue, outer });
     calls.push([kind, number, node]);
     if (kind === 'bound') calls.push(['input', number, operandOfBound(node) as ts.Node]);
   }
@@ -168,6 +183,13 @@ function isTested(node: ts.Node): boolean {
   if (ts.isParenthesizedExpression(parent)) return isTested(parent);
   if (ts.isConditionalExpression(parent)) return parent.condition === node;
   return isCompound(parent) || ts.isIfStatement(parent);
+}
+
+/** True for `a` and `b` in `return a && b`. */
+function isConjunct({ parent }: ts.Node): boolean {
+  return operatorOf(parent) === Syntax.AmpersandAmpersandToken
+    ? isConjunct(parent)
+    : ts.isReturnStatement(parent);
 }
 
 /** True for the expression of a statement, and for one that its surroundings may skip, such as a default. */

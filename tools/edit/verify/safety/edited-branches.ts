@@ -55,6 +55,8 @@ export interface EditedBranches {
   readonly affected: ReadonlySet<number>;
   /** The branches that were edited in a chart. Those that were edited in the same way form a group. */
   readonly editedGroups: readonly (readonly number[])[];
+  /** The guards that only new events use. Where one is false, the server behaves as before the edit. */
+  readonly guardsOfNewEvents: ReadonlySet<string>;
   /** The limits of fields, such as `@maxBytes`, that were changed or removed. The search encodes nothing. */
   readonly editedLimits: readonly string[];
   /** See `SpecEdit`. */
@@ -87,7 +89,7 @@ export function findEditedBranches(
   const functions = protocolFunctions(root);
   const callers = callersAmong(functions);
   const reached = new Set([...edit.functions].flatMap((name) => [...callers(name)]));
-  const { transitions, edited, takingOver } = compareCharts(root, edit, reached);
+  const { transitions, edited, takingOver, newEvents } = compareCharts(root, edit, reached);
   const running = (names: ReadonlySet<string>) =>
     transitions.filter((transition) => functionsOf(transition).some((name) => names.has(name)));
   const all = new Set([...edited.keys(), ...takingOver, ...running(reached)]);
@@ -100,11 +102,15 @@ export function findEditedBranches(
   const uncoveredFiles = [...edit.before.keys()].filter((path) => testsOfUncoveredFiles.has(path));
   const isInUncoveredFile = (name: string) =>
     functions.some((one) => one.name === name && uncoveredFiles.includes(one.path));
+  const guardsOf = (isNew: boolean) =>
+    transitions.flatMap(({ on, guards }) => (newEvents.has(on) === isNew ? guards : []));
+  const otherGuards = new Set(guardsOf(false));
   return {
     affected: new Set(affected.flatMap(numberOf).sort((one, other) => one - other)),
     editedGroups: [...new Set(edited.values())].map((change) =>
       [...edited].flatMap(([transition, own]) => (own === change ? numberOf(transition) : [])),
     ),
+    guardsOfNewEvents: new Set(guardsOf(true).filter((guard) => !otherGuards.has(guard))),
     editedLimits: editedLimits(root, edit),
     lemmaFiles: edit.lemmaFiles,
     functions: edit.functions,

@@ -6,7 +6,7 @@ import { SeededRandom } from '../../tools/explore/seeded-random.ts';
 import { createActor } from '../../tools/generate/project/templates/actor.ts';
 import { type GenerateResult, generateProject, loadCompiled } from '../../tools/generate/project.ts';
 import { walkBoth } from './compared-walk.ts';
-import { compiledCharts, fileOf, refusedCharts } from './corner-cases.ts';
+import { compiledCharts, fileOf, pathCharts, refusedCharts } from './corner-cases.ts';
 import { Workshop } from './workshop.ts';
 
 /** These have effects outside their steps, so they run as actors that write to the console. */
@@ -22,6 +22,29 @@ const runningCharts: Readonly<Record<string, string>> = {
     'const view = { show: (_: unknown, value: unknown) => console.log(value) };',
     'actions: { show: view.show }',
   ),
+  impureConstants: fileOf(
+    `entry: [draw, 'show', set(Math.random()), 'show', assign({ n: Math.random() }), 'show'],
+    on: { A: { actions: [
+      draw, 'show', assign({ n: Math.random() }), 'show', 'set', 'show', 'set', 'show',
+    ] } }`,
+    `const seen = new Set<number>();
+    const draw = assign<Counter, Input, undefined, Input, never>({ n: Math.random() });
+    const set = (n: number) => assign<Counter, Input, undefined, Input, never>(() => ({ n }));`,
+    'actions: { set: set(Math.random()), show: ({ context }) => console.log(seen.add(context.n).size) }',
+  ),
+  specialTargets: `import { fromCallback, sendTo, setup } from 'xstate';
+    export const machine = setup({ actors: { listener: fromCallback(() => {}) } }).createMachine({
+      invoke: { id: 'child', src: 'listener' },
+      on: {
+        A: { actions: [sendTo('#_parent', { type: 'Up' }), sendTo('#_internal', { type: 'B' })] },
+        B: { actions: sendTo('#_child', { type: 'Down' }) },
+      },
+    });`,
+  spawnedTwice: `import { fromCallback, log, setup, spawnChild } from 'xstate';
+    export const machine = setup({ actors: { greeter: fromCallback(() => {}) } }).createMachine({
+      entry: [spawnChild('greeter'), spawnChild('greeter')],
+      on: { Hello: { actions: log('hello') } },
+    });`,
   labelOfLog: `import { createMachine, log } from 'xstate';
     export const machine = createMachine({ on: { A: { actions: log('text', 'label') } } });`,
   sendsAtEntryAndExit: `import { fromCallback, sendTo, setup } from 'xstate';
@@ -87,19 +110,38 @@ describe('a compiled chart', () => {
     }
   });
 
+  it.each(Object.keys(pathCharts))('has a path as its value: %s', async (name) => {
+    const actor = createActor((await load(name)).compiled);
+
+    actor.start();
+
+    expect(actor.getSnapshot()?.value).toMatch(/^\w+\.\w+$/);
+  });
+
   it.each(Object.keys(runningCharts))('has the effects of XState: %s', async (name) => {
     const { machine, compiled } = await load(name);
     const listener = (receive: (listen: (event: object) => void) => void) => {
       receive((event) => console.log(event));
       return () => console.log('stopped');
     };
-    const actors = { listener: xstate.fromCallback(({ receive }) => listener(receive)) };
+    const actors = {
+      listener: xstate.fromCallback(({ receive }) => listener(receive)),
+      greeter: xstate.fromCallback(({ sendBack }) => sendBack({ type: 'Hello' })),
+    };
+    const parentChart = xstate.createMachine({ on: { Up: { actions: () => console.log('parent') } } });
+    const parent = () => xstate.createActor(parentChart).start();
 
     const expected = await outputOf(() =>
-      xstate.createActor(machine.provide({ actors }), { logger: console.log }),
+      xstate.createActor(machine.provide({ actors }), { logger: console.log, parent: parent() }),
     );
     const found = await outputOf(() =>
-      createActor(compiled, { actors: { listener: (_, { receive }) => listener(receive) } }),
+      createActor(compiled, {
+        actors: {
+          listener: (_, { receive }) => listener(receive),
+          greeter: (_, { send }) => send({ type: 'Hello' }),
+        },
+        system: { parent: parent() },
+      }),
     );
 
     expect(expected).not.toEqual([]);

@@ -31,13 +31,51 @@ const history = (initial: string, last: string, more = '') =>
       ${more}
     } },
   }`);
+const hiddenMachine = fileOf("on: { A: { actions: 'a' } }", '', 'actions: { a() {} }').replace('export ', '');
 const nestedFinal = "initial: 'x', states: { x: { on: { A: 'y' } }, y: { type: 'final' } }";
 const ending = (more = '') =>
   fileOf(`initial: 'a', exit: ${count}, output: ({ context }) => { const { n } = context; return { n }; },
     states: { a: { on: { A: 'b' } }, b: { type: 'final' }, ${more} }`);
 
+const paused = (on: string, resume: string) =>
+  fileOf(`initial: 'on', states: {
+    on: { ${on}, on: { A: 'off' } },
+    off: { entry: ${count}, on: { A: '${resume}' } },
+  }`);
+const oneAndTwo = "one: { on: { B: 'two' } }, two: { on: { B: 'one' } }";
+
+/** These need no table, so their `value` must remain a path: applications may have stored it. */
+export const pathCharts: Readonly<Record<string, string>> = {
+  initialHistoryOfRoot: fileOf(`initial: 'last', states: {
+    one: { initial: 'x', entry: ${count}, states: { x: {} }, on: { A: 'two' } },
+    two: { on: { A: 'one' } },
+    last: { type: 'history', target: 'one' },
+  }`),
+  initialHistoryEnteredOnce: paused(
+    `initial: 'last', states: { ${oneAndTwo}, last: { type: 'history', target: 'one' } }`,
+    'on.last',
+  ),
+  unusedDefaultOfHistory: paused(
+    `initial: 'one', states: {
+      ${oneAndTwo}, last: { type: 'history', target: 'deep' }, deep: { type: 'history', history: 'deep' },
+    }`,
+    'on.last',
+  ),
+};
+
 /** These must take the same steps as in XState. */
 export const compiledCharts: Readonly<Record<string, string>> = {
+  ...pathCharts,
+  initialHistoryEnteredAgain: paused(
+    `initial: 'last', states: { ${oneAndTwo}, last: { type: 'history', target: 'one' } }`,
+    'on',
+  ),
+  historyOfHistory: fileOf(`initial: 'off', states: {
+    off: { on: { A: 'on.last' } },
+    on: { initial: 'one', states: {
+      ${oneAndTwo}, last: { type: 'history', target: 'other' }, other: { type: 'history', target: 'two' },
+    } },
+  }`),
   guardsWithEqualBodies: fileOf(`on: {
     A: { guard: ({ context: { n } }) => n > 1, actions: ${count} },
     B: { guard: ({ event: { n } }) => n > 1, actions: ${count} },
@@ -109,9 +147,57 @@ export const compiledCharts: Readonly<Record<string, string>> = {
     export default createMachine({ context: { n: 2 }, on: { A: {} } });`,
   providedForTests: `${fileOf("on: { A: { actions: 'count' } }", '', `actions: { count: ${count} }`)}
     export const mocked = () => machine.provide({ actions: { count: () => {} } });`,
-  providedInFunction: `${fileOf("on: { A: { actions: 'a' } }", '', 'actions: { a() {} }').replace('export ', '')}
+  providedInFunction: `${hiddenMachine}
     const complete = () => machine.provide({ actions: { a: ${count} } });
     export default complete();`,
+  providedAfterFactory: `${hiddenMachine.replace('const machine =', 'const create = () =>')}
+    export const machine = create().provide({ actions: { a: ${count} } });`,
+  providedToArgument: `${hiddenMachine}
+    function complete(base: typeof machine) {
+      const result = base.provide({ actions: { a: ${count} } });
+      return result;
+    }
+    export const whole = complete(machine);`,
+  providedBeforeOther: `${hiddenMachine}
+    const other = setup({}).createMachine({ context: { n: 7 } });
+    export const whole = machine.provide({ actions: { a: ${count} } });`,
+  providedByAssignment: `${hiddenMachine.replace('const machine', 'let machine')}
+    machine = machine.provide({ actions: { a: ${count} } });
+    export default machine;`,
+  wrappedMachine: `import { createMachine } from 'xstate';
+    const child = createMachine({ context: { n: 1 } });
+    const same = <Value>(...values: Value[]) => values[0];
+    export const machine = same(createMachine({ context: { n: 2 }, on: { A: {} } }));`,
+  providedInPart: `${hiddenMachine.replace('a() {}', `a: ${count}, b() {}`)}
+    const options: { actions: { a?: () => void; b?: () => void } } = { actions: { b() {} } };
+    export const whole = machine.provide(options);`,
+  assignedParams: fileOf(
+    "on: { A: { actions: { type: 'add', params: 9 } } }",
+    '',
+    'actions: { add: assign(({ context }, by: number) => { by %= 5; return { n: context.n + by }; }) }',
+  ),
+  stateInCheck: fileOf(`initial: 'a', states: { a: { on: { B: 'b' } }, b: {} },
+    always: { guard: ({ event }) => event.n > 2, target: '.b' },
+    on: { A: { actions: enqueueActions(({ check, enqueue }) => {
+      if (check(stateIn('a'))) enqueue.assign({ n: 0 });
+    }) } }`),
+  changedAfterEnqueue: enqueued(`({ context, enqueue }) => {
+    let step = 1;
+    const seen: number[] = [];
+    enqueue.assign({ n: step });
+    enqueue.emit({ type: 'Said', text: \`\${step} \${seen}\` });
+    enqueue.assign(({ context }) => ({ n: context.n + step + seen.length }));
+    step = 10;
+    if (context.n > 11) return;
+    for (const each of [1, 2]) {
+      enqueue.emit(() => ({ type: 'Said', text: \`\${step} \${each}\` }));
+      seen.push(step++);
+    }
+  }`),
+  spawnWithoutId: `import { fromPromise, setup, spawnChild } from 'xstate';
+    export const machine = setup({ actors: { load: fromPromise(async () => 1) } }).createMachine({
+      on: { A: { actions: spawnChild('load') } },
+    });`,
   returnedEnqueue: enqueued(`({ context, enqueue }) => {
     if (context.n === 1) return enqueue.assign({ n: 5 });
     enqueue.assign({ n: 1 });
@@ -260,11 +346,6 @@ export const refusedCharts: Readonly<Record<string, readonly [problem: string, t
   enqueueAsValue: [
     'This callback uses `enqueue`',
     enqueued('({ context, enqueue }) => context.n > 1 && enqueue.assign({ n: 0 })'),
-  ],
-  stateInCheck: [
-    'stateIn() is not supported in check()',
-    fileOf(`initial: 'a', states: { a: {} },
-      entry: enqueueActions(({ check, enqueue }) => { if (check(stateIn('a'))) enqueue.assign({ n: 0 }); })`),
   ],
   taggedLines: [
     'A tagged template with several lines',

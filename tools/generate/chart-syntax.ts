@@ -1,6 +1,7 @@
 /** Finds the locations and comments of a chart in its source code, because XState's machine has neither. */
 
 import { posix } from 'node:path';
+import { calleeOf, machineCalls, unwrapped } from './machine-calls.ts';
 import {
   type CallExpression,
   type ChartSource,
@@ -29,6 +30,8 @@ export class ChartSyntax {
   /** The file that creates the machine. */
   readonly file: SourceFile;
   readonly #source: ChartSource;
+  /** The calls of `provide`, last one first, and then that of `createMachine`. */
+  readonly #machineCalls: readonly CallExpression[];
   readonly #machine: Found | undefined;
   /** A cache of lookups by path. Most nodes are needed many times. */
   readonly #found = new Map<string, Found | undefined>();
@@ -38,6 +41,7 @@ export class ChartSyntax {
   constructor(source: ChartSource, file: SourceFile) {
     this.#source = source;
     this.file = file;
+    this.#machineCalls = machineCalls(file, [...this.#calls('provide'), ...this.#calls('createMachine')]);
     this.#machine = this.#findMachine();
   }
 
@@ -104,7 +108,7 @@ export class ChartSyntax {
   isUnreadableInSetup(path: readonly string[]): boolean {
     for (const options of this.#options) {
       if (this.#findIn(options, path) !== undefined) return false;
-      let type: Type | undefined = options.getType();
+      let type: Type | undefined = this.resolve(options).getType();
       for (const key of path) type = type?.getProperty(key)?.getTypeAtLocation(options);
       if (type !== undefined) return true;
     }
@@ -133,27 +137,11 @@ export class ChartSyntax {
    * options)`, `setup(options)`.
    */
   get #options(): readonly Node[] {
-    const machine = this.#machineCall;
-    // If this file exports the machine itself, other calls of `provide` make variants, such as for tests.
-    const isVariant = (call: Node) =>
-      machine?.getSourceFile() === this.file && isExported(machine) && !machine.getAncestors().includes(call);
-    const provided = this.#calls('provide').filter(
-      (call) => machine !== undefined && this.#isOf(call, machine) && !isVariant(call),
-    );
-    const all = [...provided.map((call) => call.getArguments()[0]), machine?.getArguments()[1]];
-    const extended = this.#setupCalls.filter((call) => calledIn(call) === 'extend');
+    const all = this.#machineCalls.map((call) => call.getArguments()[call === this.#machineCall ? 1 : 0]);
+    const extended = this.#setupCalls.filter((call) => calleeOf(call) === 'extend');
     return [...all, ...[...extended, this.#setup].map((call) => call?.getArguments()[0])].flatMap(
       (options) => options ?? [],
     );
-  }
-
-  /** True for `machine.provide(…)`, including chained calls. */
-  #isOf(call: CallExpression, machine: CallExpression): boolean {
-    const called = call.getExpression();
-    const receiver = Node.isPropertyAccessExpression(called)
-      ? this.resolve(called.getExpression())
-      : undefined;
-    return receiver === machine || (Node.isCallExpression(receiver) && this.#isOf(receiver, machine));
   }
 
   /** The location in setup() that declares a guard, an action or a delay. */
@@ -200,9 +188,7 @@ export class ChartSyntax {
       const path = posix.join(this.file.getDirectoryPath(), declaration.getModuleSpecifierValue());
       return this.#source.chartFiles.find((file) => file.getFilePath() === path) ?? [];
     });
-    return [this.file, ...imported]
-      .flatMap(callsIn)
-      .filter((call) => call.getExpression().getText().split('.').at(-1) === name);
+    return [this.file, ...imported].flatMap(callsIn).filter((call) => calleeOf(call) === name);
   }
 
   /**
@@ -210,19 +196,12 @@ export class ChartSyntax {
    * invokes.
    */
   get #machineCall(): CallExpression | undefined {
-    const calls = this.#calls('createMachine');
-    const outermost = calls.filter(
-      (call) =>
-        call.getSourceFile() === this.file &&
-        !call.getAncestors().some((each) => calls.some((other) => other === each)),
-    );
-    // A machine is declared after those that it invokes.
-    return calls.find(isExported) ?? outermost.at(-1) ?? calls[0];
+    return this.#machineCalls.at(-1);
   }
 
   /** The setup() call of this machine. It is either chained to createMachine() or stored in a constant. */
   get #setup(): CallExpression | undefined {
-    const own = this.#setupCalls.find((call) => calledIn(call) === 'setup');
+    const own = this.#setupCalls.find((call) => calleeOf(call) === 'setup');
     return own ?? this.#calls('setup')[0];
   }
 
@@ -249,7 +228,7 @@ export class ChartSyntax {
 
   #element(list: Found, position: number): Found | undefined {
     if (!Node.isArrayLiteralExpression(list.value)) return position === 0 ? list : undefined;
-    const elements = this.#spread(list.value);
+    const elements = this.elementsOf(list.value);
     // The positions after a spread of unknown length are unknown.
     const element = elements.slice(0, position + 1).some(Node.isSpreadElement)
       ? undefined
@@ -257,12 +236,11 @@ export class ChartSyntax {
     return element && { at: element, value: this.resolve(element) };
   }
 
-  /** The elements of an array literal. Spreads of other array literals are replaced by their elements. */
-  #spread(list: Node): readonly Node[] {
-    return (Node.isArrayLiteralExpression(list) ? list.getElements() : []).flatMap((element) => {
-      const inner = Node.isSpreadElement(element) ? this.resolve(element.getExpression()) : undefined;
-      return Node.isArrayLiteralExpression(inner) ? this.#spread(inner) : [element];
-    });
+  /** The elements of a list, or a single value. Spreads of array literals are replaced by their elements. */
+  elementsOf(written: Node): readonly Node[] {
+    const list = this.resolve(Node.isSpreadElement(written) ? written.getExpression() : written);
+    if (!Node.isArrayLiteralExpression(list)) return [written];
+    return list.getElements().flatMap((each) => this.elementsOf(each));
   }
 
   /** If only one key is computed, as in `after: { [5 * SECOND]: … }`, it is the one that is not found. */
@@ -337,17 +315,11 @@ export class ChartSyntax {
   }
 
   /** Resolves constants, casts and createStateConfig(). */
-  resolve(node: Node): Node {
-    if (
-      Node.isAsExpression(node) ||
-      Node.isSatisfiesExpression(node) ||
-      Node.isParenthesizedExpression(node)
-    ) {
-      return this.resolve(node.getExpression());
-    }
+  resolve(written: Node): Node {
+    const node = unwrapped(written);
     if (Node.isCallExpression(node)) {
       const [argument] = node.getArguments();
-      const isConfiguration = node.getExpression().getText().split('.').at(-1) === 'createStateConfig';
+      const isConfiguration = calleeOf(node) === 'createStateConfig';
       return isConfiguration && argument !== undefined ? this.resolve(argument) : node;
     }
     if (Node.isIdentifier(node)) {
@@ -359,14 +331,6 @@ export class ChartSyntax {
 }
 
 type Property = Exclude<ReturnType<ObjectLiteralExpression['getProperties']>[number], SpreadAssignment>;
-
-/** True for code inside an exported constant or `export default`. */
-const isExported = (node: Node) =>
-  node.getFirstAncestor(Node.isVariableDeclaration)?.isExported() ||
-  node.getAncestors().some(Node.isExportAssignment);
-
-/** The name of the called function: 'setup' for `xstate.setup(…)`. */
-const calledIn = (call: CallExpression) => call.getExpression().getText().split('.').at(-1);
 
 /** The key of a property as a string: 'update' for `[Transition.Update]`, '10000' for `10_000`. */
 export function keyOf(property: Property): string {

@@ -216,7 +216,7 @@ function effectsOf(
   if (type === 'xstate.sendTo') return [sendingOf(params)];
   if (type === 'xstate.cancel')
     return [`cancelTimer ${timerNamed(machine, params.sendId ?? '') ?? params.sendId}`];
-  if (type === 'xstate.spawnChild') return [`invoke ${params.id} ${textOf(params.input)}`];
+  if (type === 'xstate.spawnChild') return [`invoke ${params.id ?? ''} ${textOf(params.input)}`];
   // Compare without the actor's id, because XState reports it only for actors that it runs itself.
   if (type === 'xstate.stopChild') return ['stop'];
   if (type !== 'xstate.raise' || params.delay === undefined) return [];

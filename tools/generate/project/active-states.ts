@@ -5,9 +5,8 @@ import { keyOf, literalIn } from '../chart-syntax.ts';
 import { Node } from '../source.ts';
 import type { Copied, Refuse } from './copy-code.ts';
 import { type ProjectChart, quoted } from './model.ts';
-import type { Scope } from './write-code.ts';
 
-export function activeIn(model: ProjectChart, call: Node, scope: Scope, refuse: Refuse): Copied {
+export function activeIn(model: ProjectChart, call: Node, refuse: Refuse): Copied {
   const [argument] = Node.isCallExpression(call) ? call.getArguments() : [];
   const paths = argument === undefined ? [] : pathsIn(model, argument);
   const states = paths.map((path) => model.chart.states.find((each) => each.path === path));
@@ -21,10 +20,6 @@ export function activeIn(model: ProjectChart, call: Node, scope: Scope, refuse: 
       text: paths.map((path) => `isActive(${quoted(path)})`).join(' && '),
       uses: new Set(['isActive']),
     };
-  if (scope.isInline) {
-    const problem = 'stateIn() is not supported in check() of enqueueActions().';
-    refuse(call, { problem, fix: 'Use it as the guard of a transition.' });
-  }
   const tests = states.flatMap((state) => (state === undefined ? [] : leavesOf(state)));
   // After `===`, TypeScript would reject a second test of the same state in a later branch.
   return {

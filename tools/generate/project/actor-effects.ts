@@ -41,7 +41,7 @@ export function effectFor(called: string, args: readonly Node[], writer: Writer)
       return call('cancelTimer', [part(first, 'Timer')]);
     case 'spawnChild': {
       const source = { text: quoted((first && literalIn(first)) ?? first?.getText() ?? ''), uses: none };
-      const id = propertyIn(options, 'id') === undefined ? source : option('id');
+      const id = propertyIn(options, 'id') === undefined ? { text: "''", uses: none } : option('id');
       return call('invoke', [id, source, option('input')]);
     }
     default:

@@ -56,7 +56,7 @@ export class FunctionReader {
     const needsFunction = isBlock ? args.isInline : uses.has('context') && hasLaterReader(node, body);
     if (!needsFunction && !node.isAsync()) return { text, uses, isBlock };
     // The next assign() changes the variable `context`, so code that runs later needs its own.
-    const parameter = uses.has('context') ? 'context' : '';
+    const parameter = ['context', 'event'].filter((name) => uses.has(name)).join(', ');
     const head = `${node.isAsync() ? 'async ' : ''}(${parameter})`;
     return { text: `(${head} => ${isBlock ? text : bracketed(text)})(${parameter})`, uses, isBlock: false };
   }

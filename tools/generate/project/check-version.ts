@@ -1,10 +1,10 @@
 /** Detects files that the generator cannot compile at all, so that each gets a single message. */
 
+import { calleeOf } from '../machine-calls.ts';
 import type { Refusals } from '../refusal.ts';
 import { callsIn, Node, type SourceFile } from '../source.ts';
 import { isFunction } from './chart-functions.ts';
 import type { ProjectSource } from './project-source.ts';
-import { calleeOf } from './read-code.ts';
 
 /** Exports of XState 4 that version 5 does not have. */
 const oldExports = [

@@ -58,7 +58,7 @@ export class Copier {
     };
     visit(root);
     text += source.slice(end, root.getEnd());
-    return { text: isStatement(root) ? dedent(text, indentOf(source, start)) : onOneLine(text), uses };
+    return { text: isStatement(root) ? dedent(text, indentOf(root)) : onOneLine(text), uses };
   }
 
   /** Refuses a local variable that would hide one of `names` from the code that replaces `node`. */
@@ -88,7 +88,9 @@ export class Copier {
     }
     const instead = scope === undefined ? reference(this.#use(node)) : this.#inlined.get(scope)?.get(name);
     if (instead === undefined) return undefined;
-    if (scope !== undefined && isAssigned(node)) {
+    // A body with statements remains a function, which has its own copy of a whole argument.
+    const isOwn = (Node.isBodied(scope) || Node.isBodyable(scope)) && hasStatements(scope.getBody());
+    if (scope !== undefined && isAssigned(node) && (!isOwn || /\W|^undefined$/.test(instead.text))) {
       const problem = `Assigning to the parameter '${name}' is not supported.`;
       this.#refuse(node, { problem, fix: 'Copy it to a local variable first.' });
     }
@@ -122,6 +124,9 @@ function isTagged(text: Node): boolean {
   );
   return Node.isTaggedTemplateExpression(around);
 }
+
+const hasStatements = (body: Node | undefined) =>
+  Node.isBlock(body) && !body.getStatements().every(Node.isReturnStatement);
 
 function isAssigned(identifier: Identifier): boolean {
   const parent = identifier.getParent();
@@ -193,8 +198,9 @@ export function onOneLine(text: string): string {
   });
 }
 
-function indentOf(source: string, at: number): string {
-  const line = source.slice(source.lastIndexOf('\n', at - 1) + 1, at);
+export function indentOf(node: Node): string {
+  const source = node.getSourceFile().getFullText();
+  const line = source.slice(source.lastIndexOf('\n', node.getStart() - 1) + 1, node.getStart());
   return /^\s*/.exec(line)?.[0] ?? '';
 }
 

@@ -86,7 +86,11 @@ class ChartFile {
     this.#copier = new Copier(this.#outer.use, this.#outer.refuse);
     this.#types = this.#namesOfTypes();
     const shared = { code, types: this.#types, copier: this.#copier, outer: this.#outer };
-    const stateIn = (call: Node, scope: Scope) => activeIn(model, call, scope, this.#outer.refuse);
+    const stateIn = (call: Node, scope: Scope) => {
+      // The function of an enqueueActions() gets the active states only from a table.
+      if (scope.isInline && !model.isTable) this.needsTable = true;
+      return activeIn(model, call, this.#outer.refuse);
+    };
     this.#writer = new CodeWriter({ ...shared, stateIn, freeName: this.#freeName });
     const options = { model, writer: this.#writer, types: this.#types, freeName: this.#freeName };
     this.#functions = new StateFunctions(options);

@@ -3,9 +3,10 @@
 import { isUnsupported } from '../read-rules.ts';
 import { type CallExpression, Node } from '../source.ts';
 import { Body } from './body.ts';
-import type { FunctionNode, FunctionReader } from './chart-functions.ts';
+import { type FunctionNode, type FunctionReader, isFunction } from './chart-functions.ts';
 import { operand } from './code-text.ts';
-import type { Copier } from './copy-code.ts';
+import { Constants } from './constants.ts';
+import { type Copier, indentOf, scopeOf } from './copy-code.ts';
 import { argumentsIn } from './named-rules.ts';
 import type { ChartCode } from './read-code.ts';
 import type { CodeWriter, Scope } from './write-code.ts';
@@ -16,11 +17,13 @@ export interface EnqueueOptions {
   readonly reader: FunctionReader;
   readonly writer: CodeWriter;
   readonly scope: Scope;
+  readonly freeName: (name: string) => string;
 }
 
 /**
  * XState runs the actions only after the callback has returned. So the callback reads the initial context,
- * named `before`, while each action sees the changes of the previous ones.
+ * named `before`, while each action sees the changes of the previous ones. They run in place, unless one
+ * reads a local variable later than the call of `enqueue`: then they all wait in a queue.
  */
 export function enqueuedBlock(callback: FunctionNode, options: EnqueueOptions): string {
   return new EnqueuedActions(callback, options).block();
@@ -36,12 +39,39 @@ class EnqueuedActions {
   readonly #scope: Scope;
   /** The names that the callback uses for `enqueue` and `check`. */
   readonly #names: ReadonlyMap<string, string>;
+  /** The name of the queue, if the actions need one. */
+  readonly #queue: string | undefined;
 
   constructor(callback: FunctionNode, options: EnqueueOptions) {
     this.#callback = callback;
     this.#options = options;
-    this.#scope = { ...options.scope, params: undefined, declaration: [], isInline: true };
+    this.#scope = {
+      ...options.scope,
+      params: undefined,
+      declaration: [],
+      isInline: true,
+      captured: undefined,
+    };
     this.#names = namesOf(callback);
+    this.#queue = this.#hasLateReader() ? options.freeName(`${options.scope.owner}Queue`) : undefined;
+  }
+
+  /** True if a function in the arguments of `enqueue` uses a variable that the callback declares. */
+  #hasLateReader(): boolean {
+    const isEnqueue = (node: Node) =>
+      Node.isCallExpression(node) &&
+      node.getExpression().getText().split('.')[0] === this.#names.get('enqueue');
+    return this.#body.forEachDescendantAsArray().some((each) => {
+      const scope = Node.isIdentifier(each) ? scopeOf(each) : undefined;
+      if (scope === undefined || !scope.getAncestors().includes(this.#callback)) return false;
+      const between = each.getAncestors().slice(0, each.getAncestors().indexOf(scope));
+      return between.slice(0, Math.max(between.findIndex(isEnqueue), 0)).some(isFunction);
+    });
+  }
+
+  /** The statements that end the generated function. */
+  get #end(): readonly string[] {
+    return [...(this.#queue ? [`for (const action of ${this.#queue}) action();`] : []), 'return context;'];
   }
 
   get #body(): Node {
@@ -61,7 +91,9 @@ class EnqueuedActions {
     const statements = Node.isBlock(this.#body) ? text.slice(1, -1) : text;
     const lines = statements.split('\n').filter((line) => line.trim() !== '');
     const inner = lines.map((line) => (line.startsWith('  ') ? line : `  ${line.trim()}`));
-    return ['{', '  let context = before;', ...inner, '  return context;', '}'].join('\n');
+    const queue = this.#queue ? [`  const ${this.#queue}: (() => void)[] = [];`] : [];
+    const end = this.#end.map((line) => `  ${line}`);
+    return ['{', '  let context = before;', ...queue, ...inner, ...end, '}'].join('\n');
   }
 
   readonly #rewrite = (part: Node): string | undefined => {
@@ -84,12 +116,13 @@ class EnqueuedActions {
 
   /** XState ignores the result of the callback, but not the effects of computing it. */
   #return(result: Node | undefined): string {
-    if (result === undefined) return 'return context;';
+    const end = this.#end.join(' ');
+    if (result === undefined) return this.#queue ? `{ ${end} }` : end;
     const enqueued = Node.isCallExpression(result) ? this.#statements(result) : undefined;
     const text =
       enqueued?.lines(0).join(`\n${indentOf(result)}`) ??
       `void ${operand(this.#options.copier.copy(result, this.#rewrite).text)};`;
-    return `{ ${text} return context; }`;
+    return `{ ${text} ${end} }`;
   }
 
   #condition(call: CallExpression): string {
@@ -106,8 +139,9 @@ class EnqueuedActions {
 
   /** The statements of `enqueue(…)` or `enqueue.assign(…)`; undefined for other calls. */
   #statements(call: CallExpression): Body | undefined {
-    const { code, copier, writer } = this.#options;
-    const scope = this.#scope;
+    const { code, copier, writer, freeName } = this.#options;
+    const captured = this.#queue ? new Constants(freeName) : undefined;
+    const scope = { ...this.#scope, captured };
     const [called = '', method] = call.getExpression().getText().split('.');
     if (called !== this.#names.get('enqueue')) return undefined;
     const body = new Body();
@@ -122,7 +156,13 @@ class EnqueuedActions {
       }
     }
     copier.refuseHidden(call, body.uses);
-    return body;
+    if (captured === undefined) return body;
+    const queued = new Body();
+    for (const declaration of captured.declarations) queued.add(declaration);
+    queued.add(`${this.#queue}.push(() => {`);
+    queued.include(body, 1);
+    queued.add('});');
+    return queued;
   }
 }
 
@@ -138,10 +178,4 @@ function namesOf(callback: FunctionNode): ReadonlyMap<string, string> {
   return new Map(
     elements.map((each) => [each.getPropertyNameNode()?.getText() ?? each.getName(), each.getName()]),
   );
-}
-
-function indentOf(node: Node): string {
-  const text = node.getSourceFile().getFullText();
-  const start = text.lastIndexOf('\n', node.getStart() - 1) + 1;
-  return /^\s*/.exec(text.slice(start, node.getStart()))?.[0] ?? '';
 }

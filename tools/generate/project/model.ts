@@ -19,7 +19,7 @@ export interface ProjectChart {
   readonly type: string;
   /**
    * True if the chart is compiled to a table for parallel.ts: see `needsTable`. So is a chart whose
-   * eventless transitions read the event.
+   * eventless transitions read the event, or that calls `check(stateIn(…))`.
    */
   readonly isTable: boolean;
   /** The events that the chart handles, but that its declared event type does not include. */

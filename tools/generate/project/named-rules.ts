@@ -32,7 +32,7 @@ export class NamedRules {
 
   action(used: UsedCode): NamedRule {
     return this.#once('action', used, (rule) =>
-      this.#writer.withArguments(rule, () => this.#writeAction(rule)),
+      this.#writer.withArguments(rule, undefined, () => this.#writeAction(rule)),
     );
   }
 

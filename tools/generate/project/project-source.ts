@@ -4,7 +4,8 @@ import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Node, Project, type SourceFile, ts } from 'ts-morph';
-import { type CallExpression, type ChartSource, callsIn, type SourceLocation } from '../source.ts';
+import { isFactory } from '../machine-calls.ts';
+import type { ChartSource, SourceLocation } from '../source.ts';
 import { tsconfigOf } from './tsconfig.ts';
 
 const compilerOptions: ts.CompilerOptions = {
@@ -74,14 +75,10 @@ async function load(file: SourceFile): Promise<Readonly<Record<string, unknown>>
   const all: Record<string, unknown> = { ...(exported.default as object | undefined), ...exported };
   for (const factory of file.getFunctions()) {
     const make = all[factory.getName() ?? 'default'];
-    const isFactory = factory.getParameters().length === 0 && callsIn(factory).some(isCreation);
-    if (isFactory && typeof make === 'function') all[''] = make();
+    if (isFactory(factory) && typeof make === 'function') all[''] = make();
   }
   return all;
 }
-
-const isCreation = (call: CallExpression) =>
-  call.getExpression().getText().split('.').at(-1) === 'createMachine';
 
 /** Resolves the project's own files, also through `paths`, but no packages. */
 function resolve(from: string, name: string, options: ts.CompilerOptions): ts.ResolvedModule | undefined {

@@ -4,9 +4,11 @@ import type { AnyStateMachine } from 'xstate';
 import type { Guard } from '../../chart/guard.ts';
 import { type ChartSyntax, literalIn } from '../chart-syntax.ts';
 import { fixForUndeclared, undeclaredName } from '../diagnostics/suggestions.ts';
+import { calleeOf, definitionOf } from '../machine-calls.ts';
 import { type Dialect, isUnsupported, type Unsupported } from '../read-rules.ts';
 import { type CallExpression, Node } from '../source.ts';
 import { isFunction, isPlainObject, propertyIn, resultOf } from './chart-functions.ts';
+import { runsCode } from './constants.ts';
 import { onOneLine } from './copy-code.ts';
 import { refuseStateKey, refuseTransitionKey } from './supported.ts';
 
@@ -96,13 +98,9 @@ export class ChartCode implements Dialect {
     return this.#elementsOf(written).map((each) => this.#action(each));
   }
 
-  /** The elements of a list, with spreads and constants resolved. */
   #elementsOf(written: Node): readonly Node[] {
-    const node = this.#syntax.resolve(written);
-    if (Node.isSpreadElement(node)) return this.#elementsOf(node.getExpression());
-    return Node.isArrayLiteralExpression(node)
-      ? node.getElements().flatMap((each) => this.#elementsOf(each))
-      : [node];
+    const elements = this.#syntax.elementsOf(written);
+    return elements.map((each) => this.resolve(Node.isSpreadElement(each) ? each.getExpression() : each));
   }
 
   #action(node: Node): string | Unsupported {
@@ -169,13 +167,17 @@ function register(all: Map<string, UsedCode>, title: string, used: UsedCode): st
   return key;
 }
 
-/** The same text has the same meaning only in the same file and the same function. */
+/**
+ * The same text has the same meaning only in the same file and the same function. If it computes a value,
+ * such as `Math.random()`, each occurrence has its own.
+ */
 function identityOf({ node, params, args = new Map() }: UsedCode): string {
   const parts = [node, params ?? [], ...args.values()].flat();
+  const computes = [isFunction(node) ? [] : node.forEachChildAsArray(), parts.slice(1)].flat().some(runsCode);
   return JSON.stringify(
     parts.map((part: Node) => [
       part.getSourceFile().getFilePath(),
-      part.getFirstAncestor(isFunction)?.getPos(),
+      (computes ? part : part.getFirstAncestor(isFunction))?.getPos(),
       part.getText(),
     ]),
   );
@@ -192,14 +194,6 @@ function isCodeOf(action: unknown, node: Node): boolean {
 function nameIn(node: Node): string | undefined {
   const type = Node.isObjectLiteralExpression(node) ? propertyIn(node, 'type') : node;
   return type && literalIn(type);
-}
-
-/** The definition that a name refers to, following imports. */
-function definitionOf(node: Node): Node | undefined {
-  const symbol = node.getSymbol();
-  const [declared] = (symbol?.getAliasedSymbol() ?? symbol)?.getDeclarations() ?? [];
-  const value = Node.isVariableDeclaration(declared) ? declared.getInitializer() : declared;
-  return Node.isIdentifier(value) ? definitionOf(value) : value;
 }
 
 /** The action that a factory in the project returns: the `assign(…)` inside `carry('goat')`. */
@@ -220,13 +214,6 @@ function createdBy(node: Node): Pick<Required<UsedCode>, 'node' | 'factory' | 'a
 
 /** True for the name of a rule, and for an object with this name and its parameters. */
 const isName = (node: Node) => Node.isObjectLiteralExpression(node) || literalIn(node) !== undefined;
-
-/**
- * The name of the called function: 'assign' for `assign(…)` and `xstate.assign(…)`. Empty if it is no call.
- */
-export function calleeOf(node: Node): string {
-  return Node.isCallExpression(node) ? (node.getExpression().getText().split('.').at(-1) ?? '') : '';
-}
 
 const builtIn = [
   'assign',

@@ -1,6 +1,6 @@
 /** Reads one ordinary chart: its states from XState, its code and types from the source text. */
 
-import type { AnyStateMachine, AnyStateNode } from 'xstate';
+import type { AnyStateMachine } from 'xstate';
 import { type AnyChart, endsChart, lineage, listsFor } from '../chart.ts';
 import { ChartSyntax } from '../chart-syntax.ts';
 import { checkStateNames } from '../check/names.ts';
@@ -8,7 +8,7 @@ import { checkSettling } from '../check/settling.ts';
 import { refuseUnknownEvents } from '../check/states.ts';
 import { loadMachine } from '../load-machine.ts';
 import { initialPlan } from '../plan.ts';
-import { defaultOf, StateReader } from '../read-states.ts';
+import { StateReader } from '../read-states.ts';
 import type { Refusals } from '../refusal.ts';
 import type { SourceFile } from '../source.ts';
 import { LOCALS } from './body.ts';
@@ -20,6 +20,7 @@ import { camel, identifier, isReserved, nodesIn, type ProjectChart, pascal } fro
 import type { ProjectSource } from './project-source.ts';
 import { ChartCode } from './read-code.ts';
 import { type DeclaredEvents, declaredEvents } from './types-in-setup.ts';
+import { isUnusualHistory } from './unusual-history.ts';
 
 /** Returns undefined if the chart has errors that prevent all further checks. */
 export async function readProjectChart(
@@ -88,24 +89,6 @@ function needsTable(chart: AnyChart, machine: AnyStateMachine): boolean {
     hasSharedTimers(chart) ||
     nodesIn(machine.root).some((node) => isUnusualHistory(node, chart)) ||
     endsAtStart
-  );
-}
-
-/**
- * True for a history state that is initial, that leads to another one, or that leads out of its parent from
- * inside. In the last case, leaving the parent changes the target.
- */
-function isUnusualHistory(node: AnyStateNode, { branches }: AnyChart): boolean {
-  const { parent } = node;
-  if (node.type !== 'history' || parent === undefined) return false;
-  const target = defaultOf(node);
-  const leadsOut = !nodesIn(parent).some((each) => each === target && each !== parent);
-  const isTargetedFromInside = branches.some(
-    ({ source, targets, remembered }) =>
-      targets.includes(node.path.join('.')) && remembered && lineage(source).includes(remembered.state),
-  );
-  return (
-    parent.initial.target[0] === node || target?.type === 'history' || (leadsOut && isTargetedFromInside)
   );
 }
 

@@ -2,6 +2,7 @@
 
 import type { Guard } from '../../chart/guard.ts';
 import { keyOf } from '../chart-syntax.ts';
+import { calleeOf, unwrapped } from '../machine-calls.ts';
 import type { Unsupported } from '../read-rules.ts';
 import { Node } from '../source.ts';
 import { effectFor } from './actor-effects.ts';
@@ -18,13 +19,14 @@ import {
   usesWhole,
 } from './chart-functions.ts';
 import { operand, usesOf } from './code-text.ts';
+import { Constants, readsLocal, runsCode } from './constants.ts';
 import type { Copied, Copier } from './copy-code.ts';
 import { enqueuedBlock } from './enqueued-actions.ts';
 import { layOut, splitAt } from './layout.ts';
 import { pascal, quoted } from './model.ts';
 import { argumentsIn, NamedRules } from './named-rules.ts';
 import type { OuterNames } from './outer-names.ts';
-import { builtInOf, type ChartCode, calleeOf, type UsedCode, unreadable } from './read-code.ts';
+import { builtInOf, type ChartCode, type UsedCode, unreadable } from './read-code.ts';
 
 /** The scope in generated code into which the code of the chart is copied. */
 export interface Scope {
@@ -42,6 +44,14 @@ export interface Scope {
   readonly declaration?: readonly string[];
   /** True in the callback of enqueueActions(), whose local variables a helper function would not see. */
   readonly isInline?: boolean;
+  /** Receives the values of an enqueued action that runs only after the callback. */
+  readonly captured?: Constants | undefined;
+}
+
+/** Describes the function or constant that a value may need. `kind` ends its name. */
+interface Helper {
+  readonly kind: string;
+  readonly type?: string | undefined;
 }
 
 /** The types of the chart, as they are called in generated code. */
@@ -74,12 +84,13 @@ export class CodeWriter {
   readonly #options: WriterOptions;
   readonly #reader: FunctionReader;
   readonly #named: NamedRules;
-  readonly #opaque = new Map<Node, string>();
+  readonly #constants: Constants;
   /** The arguments of the factory that creates the action currently being written. */
   #parameters: ReadonlyMap<string, Node> = new Map();
 
   constructor(options: WriterOptions) {
     this.#options = options;
+    this.#constants = new Constants(options.freeName, this.functions);
     this.#reader = new FunctionReader(options.copier, options.outer.refuse);
     this.#named = new NamedRules(options, this, this.#reader);
   }
@@ -131,9 +142,7 @@ export class CodeWriter {
 
   /** The function that `node` is or names; undefined for any other code. */
   functionIn(node: Node): FunctionNode | undefined {
-    if (Node.isParenthesizedExpression(node) || Node.isAsExpression(node) || Node.isSatisfiesExpression(node))
-      return this.functionIn(node.getExpression());
-    const written = this.#argumentOf(node);
+    const written = unwrapped(this.#argumentOf(unwrapped(node)));
     const declared = Node.isIdentifier(written) ? this.#options.outer.definitionOf(written) : written;
     return declared !== undefined && isFunction(declared) ? declared : undefined;
   }
@@ -143,13 +152,7 @@ export class CodeWriter {
    * would.
    */
   #opaqueCall(node: Node, { owner, context = 'context', params = '' }: Scope, type: 'Work' | 'Test'): Copied {
-    const known = this.#opaque.get(node);
-    const name = known ?? this.#options.freeName(`${owner}${type}`);
-    if (known === undefined) {
-      const { text } = this.#options.copier.copy(node);
-      this.functions.push(layOut(`const ${name}: ${type} = ${text};`, 0).join('\n'));
-      this.#opaque.set(node, name);
-    }
+    const { text: name } = this.#constants.store(node, this.#options.copier.copy(node), owner + type, type);
     const args = context === 'context' ? context : `context: ${context}`;
     return { text: `${name}(${list(`{ ${args}, event }`, params)})`, uses: new Set(['context', 'event']) };
   }
@@ -163,7 +166,7 @@ export class CodeWriter {
     const used = this.#options.code.rules.get(name);
     if (used === undefined) return;
     if (used.name === undefined) {
-      this.withArguments(used, () => this.write(used.node, body, scope));
+      this.withArguments(used, scope, () => this.write(used.node, body, scope));
       return;
     }
     const { locals, hasParams, name: called, changesContext } = this.#named.action(used);
@@ -175,11 +178,15 @@ export class CodeWriter {
   }
 
   /** Writes an action that a factory creates. The factory's arguments replace its parameters. */
-  withArguments<Result>({ factory, args = new Map() }: UsedCode, write: () => Result): Result {
+  withArguments<Result>(
+    { factory, args = new Map() }: UsedCode,
+    scope: Scope | undefined,
+    write: () => Result,
+  ): Result {
     const before = this.#parameters;
     const { copier } = this.#options;
     const copies = [...args].map(([name, node]) => {
-      const { text, uses } = copier.copy(node);
+      const { text, uses } = this.#constant(node, scope, { kind: scope ? pascal(name) : name });
       return [name, { text: operand(text), uses }] as const;
     });
     this.#parameters = args;
@@ -209,7 +216,11 @@ export class CodeWriter {
   /** The initial context, which may be a function of `{ input }`. */
   initial(node: Node): Copied {
     const { context, input } = this.#options.types;
-    const applied = this.#evaluate(node, { fields: { input: 'input' } });
+    const applied = this.#evaluate(
+      node,
+      { fields: { input: 'input' } },
+      { kind: 'initialContext', type: context },
+    );
     if (!applied.isBlock) return applied;
     const name = this.#options.freeName('initialContext');
     const uses = applied.uses.has('input') ? ['input'] : [];
@@ -222,17 +233,18 @@ export class CodeWriter {
 
   /** The output of a chart that has terminated, which may be a function of `{ context }`. */
   output(node: Node): Copied {
-    return this.#evaluate(node, { fields: { context: 'context' }, isInline: true });
+    const type = `Required<${this.#options.types.state}>['output']`;
+    return this.#evaluate(node, { fields: { context: 'context' }, isInline: true }, { kind: 'output', type });
   }
 
   /** Returns an expression for `written`, which is either a value or a function of `{ context, event }`. */
-  value(written: Node, scope: Scope, helper: { readonly kind: string; readonly type?: string }): Copied {
-    const applied = this.#evaluate(written, argumentsIn(scope));
+  value(written: Node, scope: Scope, helper: Helper): Copied {
+    const applied = this.#evaluate(written, argumentsIn(scope), helper, scope);
     return applied.isBlock ? this.#helper(applied, scope, helper) : applied;
   }
 
   /** Wherever XState expects a value, it calls a function instead. */
-  #evaluate(written: Node, args: Arguments): Applied {
+  #evaluate(written: Node, args: Arguments, helper: Helper, scope?: Scope): Applied {
     const called = this.functionIn(written);
     if (called !== undefined) return this.#reader.apply(called, args);
     const node = this.#argumentOf(written);
@@ -241,15 +253,20 @@ export class CodeWriter {
         problem: 'The function that this expression evaluates to cannot be read from the code.',
         fix: 'Write a function here, and call the other one in it: `({ context, event }) => …`.',
       });
-    return { ...this.#options.copier.copy(node), isBlock: false };
+    return { ...this.#constant(node, scope, helper), isBlock: false };
+  }
+
+  /** XState computes a value when its action is created: as the file loads, or in the call of `enqueue`. */
+  #constant(node: Node, scope: Scope | undefined, { kind, type }: Helper): Copied {
+    const copied = this.#options.copier.copy(node);
+    const isEnqueued = scope?.isInline && node.getFirstAncestor(isFunction) !== undefined;
+    const constants = isEnqueued ? scope.captured : this.#constants;
+    if (constants === undefined || !(runsCode(node) || (isEnqueued && readsLocal(node)))) return copied;
+    return constants.store(node, copied, `${scope?.owner ?? ''}${kind}`, type);
   }
 
   /** Code with several statements becomes a function. */
-  #helper(
-    { text, uses }: Applied,
-    scope: Scope,
-    { kind, type }: { readonly kind: string; readonly type?: string },
-  ): Copied {
+  #helper({ text, uses }: Applied, scope: Scope, { kind, type }: Helper): Copied {
     const { owner, params = '', declaration = [] } = scope;
     const name = this.#options.freeName(`${owner}${kind}`);
     const locals = LOCALS.filter((local) => uses.has(local));
@@ -344,9 +361,9 @@ export class CodeWriter {
 
   /** Writes the function, and returns the parameters that it needs besides the context. */
   enqueueFunction(argument: FunctionNode, name: string, scope: Scope): readonly Local[] {
-    const { code, types, copier } = this.#options;
-    const options = { code, copier, reader: this.#reader, writer: this, scope: { ...scope, owner: name } };
-    const block = enqueuedBlock(argument, options);
+    const { types } = this.#options;
+    const options = { ...this.#options, reader: this.#reader, writer: this };
+    const block = enqueuedBlock(argument, { ...options, scope: { ...scope, owner: name } });
     const locals = LOCALS.filter((local) => local !== 'context' && usesOf(local, block).length > 0);
     const parameters = list(
       `before: ${types.context}`,
@@ -370,15 +387,18 @@ export class CodeWriter {
   }
 
   #assign(argument: Node, body: Body, scope: Scope): void {
+    const update = { kind: 'Update', type: `Partial<${this.#options.types.context}>` };
     if (!Node.isObjectLiteralExpression(argument)) {
-      const type = `Partial<${this.#options.types.context}>`;
-      const { text, uses } = this.value(argument, scope, { kind: 'Update', type });
+      const { text, uses } = this.value(argument, scope, update);
       const [, fields] = /^\{ (.*) \}$/s.exec(text) ?? [];
       body.add(`context = { ...context, ${fields ?? `...${text}`} };`, ['context', ...uses]);
       return;
     }
     const fields = argument.getProperties().map((property): Copied => {
-      if (Node.isSpreadAssignment(property)) return this.#options.copier.copy(property);
+      if (Node.isSpreadAssignment(property)) {
+        const { text, uses } = this.#constant(property.getExpression(), scope, update);
+        return { text: `...${text}`, uses };
+      }
       const key = property.getNameNode().getText();
       const type = `${this.#options.types.context}[${quoted(keyOf(property))}]`;
       const { text, uses } = this.value(codeOf(property), scope, { kind: pascal(property.getName()), type });

@@ -1,7 +1,7 @@
 /** Writes transitions: the exit actions, the transition's actions, the entry actions and the new state. */
 
 import { type Branch, type ChartState, endsChart, leavesOf, lineage } from '../chart.ts';
-import { activeLeaves, initialPlan, type Plan, planOf } from '../plan.ts';
+import { activeLeaves, initialPlan, type Plan, planOf, rememberedTargets } from '../plan.ts';
 import { Body } from './body.ts';
 import { member, type ProjectChart, propertyName, quoted } from './model.ts';
 import type { StateFunctions, StateOptions } from './state-functions.ts';
@@ -53,13 +53,12 @@ export class StateWriter {
   /** Adds the statements of a transition, ending with a `return` of the new state. */
   transition(branch: Branch, body: Body, scope: Scope, depth: number): void {
     const { remembered, target } = branch;
-    const candidates = remembered?.isDeep ? leavesOf(remembered.state) : (remembered?.state.children ?? []);
     // If the transition leaves the history state's parent, the history is recorded before it is read.
     const isLeft = activeLeaves(branch).some(
       (leaf) => remembered !== undefined && planOf(branch, leaf).left.includes(remembered.state),
     );
     const memory = isLeft ? `lastOf(${this.#variable})` : `${this.#variable}.last`;
-    for (const candidate of candidates.filter((each) => each !== target)) {
+    for (const candidate of rememberedTargets(branch).filter((each) => each !== target)) {
       const last = `${memory}${member(remembered?.state.path ?? '')}`;
       const tests = leavesOf(candidate).map(({ path }) => `${last} === ${quoted(path)}`);
       body.add(`if (${tests.join(' || ')}) {`, [this.#variable], depth);

@@ -25,7 +25,7 @@ export interface Effects<Emitted> {
   cancelTimer(timer: string): void;
   /**
    * Starts the actor `source`. Its result arrives as an event `xstate.done.actor.ID` or
-   * `xstate.error.actor.ID`.
+   * `xstate.error.actor.ID`. If `id` is empty, the actor gets a unique one.
    */
   invoke(id: string, source: string, input: unknown): void;
   /** Stops an invoked actor, and discards its result. */
@@ -120,7 +120,7 @@ class Actor<State extends AnyState, Event, Emitted, Input> implements Receiver {
   #outbox: (() => void)[] = [];
   /** The events that the current step has sent. */
   readonly #deliveries: Delivery[] = [];
-  #sent = 0;
+  #nextId = 0;
   #hasReacted = false;
   #saved = Promise.resolve();
   #state: State | undefined;
@@ -141,7 +141,7 @@ class Actor<State extends AnyState, Event, Emitted, Input> implements Receiver {
       clearTimeout(this.#timers.get(timer));
       this.#timers.delete(timer);
     },
-    invoke: (id, source, input) => this.#invoke(id, source, input),
+    invoke: (id, source, input) => this.#invoke(id || `x:${this.#nextId++}`, source, input),
     stop: (id) => {
       const running = this.#running.get(id);
       this.#running.delete(id);
@@ -149,7 +149,7 @@ class Actor<State extends AnyState, Event, Emitted, Input> implements Receiver {
       if (this.#outbox.length > 0) this.#outbox.push(() => running?.end?.());
       else running?.end?.();
     },
-    send: (to, event, delayMs, id) => this.#send({ to, event }, delayMs, id),
+    send: (to, event, delayMs, id) => this.#send({ to: this.#addressed(to), event }, delayMs, id),
     self: this,
     system: { get: (id) => this.#options.system?.[id] },
     took: (transition) => {
@@ -252,7 +252,14 @@ class Actor<State extends AnyState, Event, Emitted, Input> implements Receiver {
     });
   }
 
-  #send(delivery: Delivery, delayMs?: number, id = `send ${this.#sent++}`): void {
+  /** Resolves the special targets of XState: '#_parent', '#_internal', and '#_' before an id. */
+  #addressed(to: Delivery['to']): Delivery['to'] {
+    if (to === '#_parent') return this.#options.system?.parent;
+    if (to === '#_internal') return this;
+    return typeof to === 'string' ? to.replace(/^#_/, '') : to;
+  }
+
+  #send(delivery: Delivery, delayMs?: number, id = `send ${this.#nextId++}`): void {
     if (typeof delivery.to === 'string') delivery.to = this.#running.get(delivery.to) ?? delivery.to;
     this.#deliveries.push(delivery);
     const deliver = () => (delivery.to as Receiver).send(delivery.event);

@@ -171,6 +171,37 @@ describe('a value', () => {
   ])('%s', check);
 });
 
+describe('a field of the type', () => {
+  const wide = setup({
+    types: {
+      context: {} as { one: object; other: NonNullable<unknown> },
+      events: {} as { type: 'Set'; one: object; other: NonNullable<unknown> },
+    },
+  }).createMachine({
+    context: { one: {}, other: 1 },
+    on: { Set: { actions: assign(({ event }) => ({ one: event.one, other: event.other })) } },
+  });
+  const [objects, present, falsy] = [wide, wide, wide];
+
+  it.each<Case>([
+    [
+      '`object` is never a string',
+      system({ actors: { objects }, never: { text: (now) => typeof now.objects.context.one === 'string' } }),
+      /^(SAFE|OPEN)/,
+    ],
+    [
+      '`{}` is never null',
+      system({ actors: { present }, never: { none: (now) => now.present.context.other === null } }),
+      /^SAFE/,
+    ],
+    [
+      '`{}` may be falsy',
+      system({ actors: { falsy }, never: { none: (now) => !now.falsy.context.other } }),
+      /^UNSAFE.*other 0/s,
+    ],
+  ])('%s', check);
+});
+
 it('the keys of an event may have another order', () => {
   const keyed = setup({ types: { events: {} as { type: 'Set'; a: 1; b: 1 } } }).createMachine({
     context: { first: 'a' },

@@ -28,3 +28,12 @@ export function callSite(error: unknown): string {
   );
   return own === undefined ? '' : ` (${relative(process.cwd(), own[1] as string)}:${own[2]})`;
 }
+
+/** The call site of the running code. The traps and XState alone can fill the default ten frames. */
+export function currentCallSite(): string {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 50;
+  const error = new Error();
+  Error.stackTraceLimit = stackTraceLimit;
+  return callSite(error);
+}

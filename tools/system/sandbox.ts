@@ -6,7 +6,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { createRequire, syncBuiltinESMExports } from 'node:module';
 import { promiseHooks } from 'node:v8';
-import { callSite } from './caller.ts';
+import { currentCallSite } from './caller.ts';
 import { SystemMistake } from './system-mistake.ts';
 
 /** The first impure operation of a run. It is recorded, not thrown, because the code may catch errors. */
@@ -35,10 +35,10 @@ export function sandboxed<Result>(subject: string, code: () => Result): Result {
 /** Records an impure operation. Outside the sandbox, as in a property, it throws instead. */
 export function reportImpurity(problem: string, fix: string): void {
   const run = runs.getStore();
-  if (run === undefined) throw new SystemMistake(`A condition ${problem}${callSite(new Error())}.`, fix);
+  if (run === undefined) throw new SystemMistake(`A condition ${problem}${currentCallSite()}.`, fix);
   if (run.violation !== null) return;
   // Formatting a stack may read source maps, which must not be trapped.
-  run.violation = { problem: `${problem}${runs.exit(() => callSite(new Error()))}.`, fix };
+  run.violation = { problem: `${problem}${runs.exit(currentCallSite)}.`, fix };
 }
 
 const origins = new WeakMap<object, string>();

@@ -13,6 +13,7 @@ export type * from '../spec/messages.ts';
 export { verifiedCommit } from '../spec/rules/append-entries.ts';
 export { committedConfiguration } from '../spec/rules/configurations.ts';
 export { claimedIndex } from '../spec/rules/durability.ts';
+export { mayEvaluateCommands } from '../spec/rules/evaluation.ts';
 export type * from '../spec/rules/forced-cluster.ts';
 export { forcedCluster, formerMembers, savedConfigurations } from '../spec/rules/forced-cluster.ts';
 export { cannotBeReplaced, leadershipEndMs, ledTerm, roundIsConfirmed } from '../spec/rules/leadership.ts';

@@ -46,6 +46,11 @@ import {
   snapshotIsPossible,
   takeSnapshot,
 } from '../../spec/rules/compaction.ts';
+import {
+  dropRequestedEntries,
+  logHoldsRequestedEntries,
+  snapshotCoversRequest,
+} from '../../spec/rules/dropped-entries.ts';
 import { confirmsEntries, markDurable } from '../../spec/rules/durability.ts';
 import { refuseVote, voteIsGranted } from '../../spec/rules/elections.ts';
 import { markDiskFree, markDiskFull } from '../../spec/rules/full-disk.ts';
@@ -428,14 +433,26 @@ export function serverOnCompactionRequested(
   event: CompactionRequested,
   effects: ConnectedEffects,
 ): boolean {
+  // The snapshot covers the entries that the runtime wants out of the log. (§7)
+  if (snapshotCoversRequest(server, event) && logHoldsRequestedEntries(server, event)) {
+    effects.took(first.serverOnCompactionRequested);
+    dropRequestedEntries(server, event, effects);
+    notifyFollowersOfCompaction(server, event, effects);
+    return false;
+  }
+  // The entries are already dropped, or not applied yet.
+  if (snapshotCoversRequest(server, event)) {
+    effects.took(first.serverOnCompactionRequested + 1);
+    return false;
+  }
   // An operator or a test requested a snapshot. (§7)
   if (snapshotIsPossible(server)) {
-    effects.took(first.serverOnCompactionRequested);
+    effects.took(first.serverOnCompactionRequested + 2);
     takeSnapshot(server, event, effects);
     return false;
   }
   // A snapshot is in progress, or nothing was applied since the last one.
-  effects.took(first.serverOnCompactionRequested + 1);
+  effects.took(first.serverOnCompactionRequested + 3);
   return false;
 }
 

@@ -23,6 +23,7 @@ export type { StoredEntries } from '../spec/log-record.ts';
 export { LogRecord } from '../spec/log-record.ts';
 export type * from '../spec/messages.ts';
 export { committedConfiguration } from '../spec/rules/configurations.ts';
+export { mayEvaluateCommands } from '../spec/rules/evaluation.ts';
 export type * from '../spec/rules/forced-cluster.ts';
 export { forcedCluster, formerMembers, savedConfigurations } from '../spec/rules/forced-cluster.ts';
 export { cannotBeReplaced, leadershipEndMs, ledTerm, roundIsConfirmed } from '../spec/rules/leadership.ts';

@@ -43,6 +43,7 @@ export function snapshotEvents(role: string, state: ServerState): readonly Draft
   return [
     ...basicEvents(role, state),
     { type: 'CompactionRequested' },
+    { type: 'CompactionRequested', dropThrough: state.snapshot?.lastIncludedIndex ?? (1 as LogIndex) },
     ...writtenSnapshots(state),
     ...chunks(role, state),
     ...(role.startsWith('leader') ? chunkResponses(state) : chunkResponses(state).slice(0, 3)),

@@ -9,6 +9,7 @@ test.each([
   [['--etcd', '--quick'], { name: 'etcd', count: 3 }, false],
   [['--compare', '../other'], { name: 'compare', count: 5 }, false],
   [['--etcd', '4', '--compare', '../other'], { name: 'etcd', count: 4 }, false],
+  [['--machines', '--against', '0d10d03f'], { name: 'machines', count: 5 }, false],
   [['--json'], null, true],
 ])('%j is accepted in any order', (words, single, isJson) => {
   expect(readCommandLine(words)).toMatchObject({ single, isJson });
@@ -22,6 +23,7 @@ test.each([
   [['--compare', '../other', '--page'], /Choose one of --page and --compare/],
   [['--etcd', '--clients', '1,x'], /--clients takes a whole number of at least 1, and not "x"/],
   [['--page', '5', '6'], /too many arguments/],
+  [['--against', '0d10d03f'], /--against belongs to --machines/],
   [['5'], /"5" belongs to no flag/],
 ])('%j is refused before anything is measured', (words, reason) => {
   expect(() => readCommandLine(words)).toThrow(reason);

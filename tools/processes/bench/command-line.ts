@@ -16,6 +16,7 @@ const defaultCounts = {
   groups: 1000,
   tables: 10_000,
   locks: 5,
+  machines: 5,
   compare: 5,
 } as const;
 
@@ -50,6 +51,8 @@ export function benchCommand(): Command {
     )
     .option('--locks', 'locks of raftchart/client, etcd3 and redlock side by side, in N rounds (5)')
     .option('--redlock <folder>', 'for --locks: a folder in which ioredis and redlock are installed')
+    .option('--machines', 'typed commands of 64 callers on one key, in N rounds (5)')
+    .option('--against <commit>', 'for --machines: also measure this commit, in turns')
     .option('--megabytes <count>', 'the size of the large table for --tables', '1000')
     .option('--clients <counts>', 'numbers of clients for puts and reads without --rows', '1,64,256,1000')
     .option('--json', 'print one JSON object instead of text');
@@ -69,6 +72,8 @@ export function readCommandLine(words: readonly string[], command = benchCommand
     throw new Error(
       `"${count}" belongs to no flag. Add one of --${Object.keys(defaultCounts).join(', --')}.`,
     );
+  if (flags.against !== undefined && name !== 'machines')
+    throw new Error('--against belongs to --machines. Add that flag, or use --compare.');
   return {
     isQuick: quick === true,
     isJson: json === true,
@@ -79,6 +84,7 @@ export function readCommandLine(words: readonly string[], command = benchCommand
     /** A checkout or a commit of raftchart to compare with. */
     other: compare as string | null,
     redlock: (flags.redlock ?? null) as string | null,
+    against: (flags.against ?? null) as string | null,
     megabytes: countOf('--megabytes', String(flags.megabytes)),
     clientCounts: String(flags.clients)
       .split(',')

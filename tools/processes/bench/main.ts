@@ -12,6 +12,7 @@ import { benchGroups, linesOfGroups } from './groups-bench.ts';
 import type { LoadFigures } from './load.ts';
 import { reportLocks } from './locks-bench.ts';
 import { blockedMs } from './loop-monitor.ts';
+import { reportMachines } from './machines-bench.ts';
 import { benchPage, type Frames } from './page-bench.ts';
 import { benchRestart } from './restart-bench.ts';
 import { benchTableSize, linesOfTableSize } from './table-size-bench.ts';
@@ -137,6 +138,7 @@ const reports: Readonly<
   groups: reportGroups,
   tables: reportTables,
   locks: reportLocks,
+  machines: reportMachines,
 };
 
 async function reportAll(isQuick: boolean): Promise<Report> {

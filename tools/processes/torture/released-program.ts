@@ -1,7 +1,7 @@
 /** Builds the binaries of an earlier commit, so that servers of two versions can run in one cluster. */
 
 import { execFileSync } from 'node:child_process';
-import { mkdirSync } from 'node:fs';
+import { cpSync, mkdirSync } from 'node:fs';
 import { join, parse } from 'node:path';
 import { build } from 'esbuild';
 import { repository } from '../../build/repository.ts';
@@ -19,6 +19,18 @@ export async function buildReleasedProgram(
   if (source.endsWith('.tgz')) execFileSync('tar', ['-xzf', source, '-C', directory]);
   else checkOut(source, directory);
   return await bundleProgram(directory, module);
+}
+
+/**
+ * Bundles a module in this checkout's `tools/processes` with the library of a commit, or with that of this
+ * checkout if `commit` is null. Returns the path of the bundle.
+ */
+export function buildWithLibrary(commit: string | null, directory: string, module: string): Promise<string> {
+  mkdirSync(directory, { recursive: true });
+  if (commit !== null) checkOut(commit, directory);
+  for (const path of commit === null ? SOURCES : ['tools/processes'])
+    cpSync(join(repository, path), join(directory, path), { recursive: true });
+  return bundleProgram(directory, module);
 }
 
 /** Bundles a module in a folder with sources. Returns the path of the bundle. */

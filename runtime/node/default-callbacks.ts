@@ -6,9 +6,9 @@ export function warnOfFailure({ message }: NodeStoppedError): void {
   warn(message, 'onFailure');
 }
 
-/** Ignores the problems that do not put a replica at risk, such as a peer that is down. */
+/** Ignores the problems that do not put data at risk, such as a peer that is down. */
 export function warnOfProblem({ kind, detail }: { readonly kind: string; readonly detail: string }): void {
-  if (kind === 'replicasDiverged' || kind === 'damagedPart') warn(detail, 'onProblem');
+  if (['replicasDiverged', 'damagedPart', 'clockSkew'].includes(kind)) warn(detail, 'onProblem');
 }
 
 function warn(message: string, option: string): void {

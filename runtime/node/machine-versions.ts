@@ -1,5 +1,5 @@
 /**
- * Raises the machine version, and with it the cluster version, once all members support a later one. See
+ * Raises the machine version and the cluster version, each once all members support a later one. See
  * docs/internals/versions.md.
  */
 
@@ -7,7 +7,12 @@ import { membersOf, type NodeId } from '../../generated/vocabulary.ts';
 import type { Clock, RunningTimer } from '../raft/clock/clock.ts';
 import { RequestTimeoutError, UnsupportedVersionError } from '../raft/errors.ts';
 import type { NodeStatus } from '../raft/node-status.ts';
-import { type ClusterVersion, LATEST_CLUSTER_VERSION, WITH_TYPED_MACHINES } from './cluster-version.ts';
+import {
+  type ClusterVersion,
+  LATEST_CLUSTER_VERSION,
+  WITH_CHANGES,
+  WITH_TYPED_MACHINES,
+} from './cluster-version.ts';
 import { packageVersion } from './package-version.ts';
 import type { VersionFile } from './version-file.ts';
 import {
@@ -40,6 +45,10 @@ export interface MachineVersionsOptions {
   readonly ask: (peer: NodeId, query: Uint8Array, timeoutMs: number) => Promise<Uint8Array>;
   /** Whether this server has run since its cluster was created, and has never reached the peer. */
   readonly hasNeverRun?: (peer: NodeId) => boolean;
+  /** The peers to poll for a later cluster version. Null while this server leaves that to another one. */
+  readonly peersToPoll?: () => readonly NodeId[] | null;
+  /** False while a replay of the log may still stop this server. */
+  readonly hasReplayed?: () => boolean;
   /** Adds the servers that are no members, but that a later cluster version would lock out too. */
   readonly withOutsiders?: (members: readonly MemberVersion[]) => Promise<readonly MemberVersion[]>;
   readonly clusterVersion: ClusterVersion;
@@ -54,6 +63,9 @@ export interface VersionReport {
   readonly supported: number;
   /** How long all members must have supported the next version before the leader raises it automatically. */
   readonly delayMs: number;
+  /** The cluster version in use, and the highest that this server supports. Earlier builds omit both. */
+  readonly clusterVersion?: number;
+  readonly latestClusterVersion?: number;
   readonly members: readonly MemberVersion[];
 }
 
@@ -70,8 +82,11 @@ export class MachineVersions {
    * start.
    */
   #sinceMs = 0;
+  /** The same for the cluster version. */
+  #latestSinceMs = 0;
   #node: VersionedNode | null = null;
   #timer: RunningTimer | null = null;
+  #clusterTimer: RunningTimer | null = null;
   #isClosed = false;
 
   constructor(options: MachineVersionsOptions) {
@@ -81,7 +96,35 @@ export class MachineVersions {
   /** Call this at each start, once the directory is locked. */
   open(): void {
     const { clock, file, supported } = this.#options;
-    this.#sinceMs = clock.nowMs() - file.noteStart(supported);
+    const { forMs, latestForMs } = file.noteStart(supported);
+    this.#sinceMs = clock.nowMs() - forMs;
+    this.#latestSinceMs = clock.nowMs() - latestForMs;
+  }
+
+  /**
+   * Tries to raise the cluster version, now and then periodically, until it is the latest one. Call it again
+   * when a peer has connected, so that a new cluster has that version before its first command.
+   */
+  async followBuilds(): Promise<void> {
+    const { clock, clusterVersion, peersToPoll, withOutsiders } = this.#options;
+    this.#clusterTimer?.cancel();
+    if (this.#isClosed || clusterVersion.current >= LATEST_CLUSTER_VERSION) return;
+    this.#clusterTimer = clock.startTimer(RETRY_MS, () => void this.followBuilds());
+    const peers = this.#mayLeaveBehind(this.#own) ? (peersToPoll?.() ?? null) : null;
+    if (peers === null) return;
+    const polled = await this.#poll(peers);
+    const all = (await withOutsiders?.(polled)) ?? polled;
+    if (all.every((member) => this.#mayLeaveBehind(member))) this.#raiseCluster(all);
+  }
+
+  /** Raises the cluster version to the latest that all members support, whatever the delay or a hold says. */
+  async raiseClusterVersion(): Promise<void> {
+    this.#raiseCluster(await this.#membersOf(this.#node as VersionedNode));
+  }
+
+  /** @see VersionNegotiation */
+  allowsChanges(): boolean {
+    return this.#options.clusterVersion.current >= WITH_CHANGES;
   }
 
   /** Handles a version query from a peer. Returns null for any other query. */
@@ -106,6 +149,7 @@ export class MachineVersions {
   close(): void {
     this.#isClosed = true;
     this.#timer?.cancel();
+    this.#clusterTimer?.cancel();
   }
 
   /**
@@ -134,9 +178,9 @@ export class MachineVersions {
   }
 
   /**
-   * Raises the cluster version to WITH_TYPED_MACHINES, on any server. That needs no log entry: a peer learns
-   * the version from the handshake before it receives a message, so no earlier build gets a typed command.
-   * Rejects with UnsupportedVersionError.
+   * Raises the cluster version to WITH_TYPED_MACHINES at least, on any server. That needs no log entry: a
+   * peer learns the version from the handshake before it receives a message, so no earlier build gets a typed
+   * command. Rejects with UnsupportedVersionError.
    */
   async requireTypedMachines(peers: readonly NodeId[], hasAnnounced: (id: NodeId) => boolean): Promise<void> {
     const { clusterVersion, hasNeverRun, withOutsiders } = this.#options;
@@ -154,18 +198,22 @@ export class MachineVersions {
       supported === 0 ? !hasAnnounced(id) && !hasNoData(id) : latestClusterVersion < WITH_TYPED_MACHINES,
     );
     if (lacking.length > 0) throw new UnsupportedVersionError('a raftchart with typed machines', lacking);
-    // The directory may have been unlocked during the poll.
-    if (!this.#isClosed) clusterVersion.raise(WITH_TYPED_MACHINES);
+    // Calls in the log would bind the application to the code of its commands, so avoid them if possible.
+    const started = [this.#own, ...all.filter(({ id }) => !hasNoData(id))];
+    if (started.every((member) => this.#mayLeaveBehind(member))) this.#raiseCluster(started);
+    else this.#raiseCluster([{ latestClusterVersion: WITH_TYPED_MACHINES }]);
   }
 
   /** Queries all members. An unreachable one is reported as supporting version 0. */
   async report(): Promise<VersionReport> {
-    const { supported, delayMs } = this.#options;
+    const { supported, delayMs, clusterVersion } = this.#options;
     const node = this.#node as VersionedNode;
     return {
       version: node.status().machineVersion,
       supported,
       delayMs,
+      clusterVersion: clusterVersion.current,
+      latestClusterVersion: LATEST_CLUSTER_VERSION,
       members: await this.#membersOf(node),
     };
   }
@@ -178,15 +226,27 @@ export class MachineVersions {
   }
 
   get #own(): SupportedVersion {
-    const { supported, clock, file } = this.#options;
+    const { supported, clock, file, hasReplayed } = this.#options;
     return {
       supported,
       clusterVersion: this.#options.clusterVersion.wanted,
       latestClusterVersion: LATEST_CLUSTER_VERSION,
+      latestForMs: hasReplayed?.() === false ? undefined : clock.nowMs() - this.#latestSinceMs,
       forMs: clock.nowMs() - this.#sinceMs,
       build: packageVersion(),
       isHeld: file.isHeld,
     };
+  }
+
+  /** Whether the member no longer needs a rollback to an earlier build. */
+  #mayLeaveBehind({ latestForMs = -1, isHeld }: SupportedVersion): boolean {
+    return latestForMs >= this.#options.delayMs && !isHeld;
+  }
+
+  #raiseCluster(members: readonly Pick<SupportedVersion, 'latestClusterVersion'>[]): void {
+    const versions = members.map(({ latestClusterVersion = 1 }) => latestClusterVersion);
+    // The directory may have been unlocked during the poll.
+    if (!this.#isClosed) this.#options.clusterVersion.raise(Math.min(LATEST_CLUSTER_VERSION, ...versions));
   }
 
   /** Does nothing if there is no leader or it does not respond: `require` retries. */
@@ -225,8 +285,7 @@ export class MachineVersions {
   /** Proposes the entry that raises the machine version. */
   async #append(node: VersionedNode, version: number, supporters: readonly MemberVersion[]): Promise<void> {
     // Raise the cluster version first. That locks out builds that predate machine versions, which would
-    // ignore the entry and diverge. Peers then reconnect with the newest message layout that all of them
-    // support.
+    // ignore the entry and diverge.
     this.#options.clusterVersion.raise(Math.min(...supporters.map(({ clusterVersion }) => clusterVersion)));
     // The ids let the node reject the change if a member was added after the poll: it may run an old binary.
     const ids = supporters.map(({ id }) => id);

@@ -1,11 +1,13 @@
 /**
- * The file `version.json`: since when this server has supported its highest machine version, and whether an
- * operator has put the upgrade on hold.
+ * The file `version.json`: since when this server has supported its highest machine version and cluster
+ * version, and whether an operator has put the upgrade on hold.
  */
 
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { StorageFailedError } from '../raft/storage/storage-errors.ts';
 import { messageOf } from '../raft/value-kinds.ts';
+import { LATEST_CLUSTER_VERSION } from './cluster-version.ts';
 import { nodeFileSystem as files } from './storage/file-system.ts';
 import { replaceFileSync } from './storage/replace-file.ts';
 
@@ -14,13 +16,19 @@ interface VersionRecord {
   /** Unix time in milliseconds. */
   readonly sinceMs: number;
   readonly isHeld: boolean;
+  readonly clusterVersion: number;
+  /** 0 if the server has founded its cluster with this version, so that there is nothing to go back to. */
+  readonly clusterSinceMs: number;
 }
 
 export class VersionFile {
   readonly #path: string;
+  readonly #isFounder: boolean;
   #record: VersionRecord | null = null;
 
-  constructor(dataDir: string) {
+  /** `isFounder` is true at the first start of a member of a new cluster. */
+  constructor(dataDir: string, isFounder: boolean) {
+    this.#isFounder = isFounder;
     this.#path = join(dataDir, 'version.json');
   }
 
@@ -30,20 +38,25 @@ export class VersionFile {
 
   /**
    * Call this at each start, once the directory is locked. Returns for how many milliseconds this server has
-   * supported the version, so that restarts do not reset the upgrade delay. Returns 0 if the file is missing
-   * or unusable.
+   * supported each version, so that restarts do not reset the upgrade delay. The delay starts now if the file
+   * is missing or unusable.
    */
-  noteStart(supported: number): number {
+  noteStart(supported: number): { readonly forMs: number; readonly latestForMs: number } {
     const nowMs = Date.now();
-    this.#record = { supported, sinceMs: nowMs, isHeld: false };
     const known = this.#read();
+    const { clusterVersion, clusterSinceMs } =
+      known !== null && known.clusterVersion >= LATEST_CLUSTER_VERSION
+        ? known
+        : { clusterVersion: LATEST_CLUSTER_VERSION, clusterSinceMs: this.#isFounder ? 0 : nowMs };
+    const machine =
+      known !== null && known.supported >= supported ? known : { supported, sinceMs: nowMs, isHeld: false };
+    this.#record = { ...machine, clusterVersion, clusterSinceMs };
     try {
-      if (known !== null && known.supported >= supported) this.#record = known;
-      else this.#write(this.#record);
+      if (!isDeepStrictEqual(this.#record, known)) this.#write(this.#record);
     } catch {
       // Ignore the error: the next log write reports a full or failing disk.
     }
-    return Math.max(0, nowMs - this.#record.sinceMs);
+    return { forMs: Math.max(0, nowMs - machine.sinceMs), latestForMs: Math.max(0, nowMs - clusterSinceMs) };
   }
 
   /** Throws StorageFailedError. */
@@ -63,9 +76,10 @@ export class VersionFile {
   /** Null if there is no usable file. */
   #read(): VersionRecord | null {
     try {
-      const { supported, sinceMs, isHeld } = JSON.parse(files.readAll(this.#path).toString('utf8'));
-      const isValid = Number.isSafeInteger(supported) && Number.isFinite(sinceMs);
-      return isValid ? { supported, sinceMs, isHeld: isHeld === true } : null;
+      const content = JSON.parse(files.readAll(this.#path).toString('utf8'));
+      const { supported, sinceMs, isHeld, clusterVersion = 0, clusterSinceMs = 0 } = content;
+      const isValid = [supported, sinceMs, clusterVersion, clusterSinceMs].every(Number.isFinite);
+      return isValid ? { supported, sinceMs, isHeld: isHeld === true, clusterVersion, clusterSinceMs } : null;
     } catch {
       return null;
     }

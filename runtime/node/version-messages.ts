@@ -17,7 +17,12 @@ export interface SupportedVersion {
   readonly clusterVersion: number;
   /** The highest cluster version that its build knows. Builds that predate typed machines omit it. */
   readonly latestClusterVersion?: number;
-  /** For how many milliseconds the server has supported that machine version. */
+  /**
+   * For how many milliseconds it has supported that cluster version. Builds up to cluster version 4 omit it,
+   * and so does a server that is still replaying its log, because that may yet call for a rollback.
+   */
+  readonly latestForMs?: number | undefined;
+  /** For how many milliseconds the server has supported its highest machine version. */
   readonly forMs: number;
   /** The version of raftchart. Null if it is unknown. */
   readonly build: string | null;

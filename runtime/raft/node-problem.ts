@@ -5,12 +5,15 @@ import { formatThrown } from './format-value.ts';
 
 export interface NodeProblem {
   /**
-   * - `slowStateMachine`: the state machine blocked the event loop, which delayed votes and heartbeats.
+   * - `slowStateMachine`: the state machine, or a function of a typed machine, blocked the event loop, which
+   *   delayed votes and heartbeats.
    * - `snapshotRefused`: the state machine failed to take a snapshot, so the log cannot be compacted.
    * - `incompleteStateMachine`: the state machine implements only part of an optional feature, such as
    *   snapshot() without restore().
    * - `commandSkipped`: a committed command was written for another kind of state machine.
-   * - `replicasDiverged`: the commands of typed machines have had different effects on two members.
+   * - `replicasDiverged`: logged calls of typed commands have had different effects on two members. The
+   *   server stops.
+   * - `clockSkew`: the time of typed commands is ahead of this server's clock.
    * - `callbackFailed`: a callback threw, or its promise rejected.
    * - `diskFull`: there is no disk space for entries or a snapshot. `diskHasRoom`: there is space again.
    * - `damagedPart`: a host's replica of a shard is unreadable and will be replaced, or has stopped after a
@@ -22,6 +25,7 @@ export interface NodeProblem {
     | 'incompleteStateMachine'
     | 'commandSkipped'
     | 'replicasDiverged'
+    | 'clockSkew'
     | 'callbackFailed'
     | 'diskFull'
     | 'diskHasRoom'

@@ -29,6 +29,7 @@ import {
 } from './option-ranges.ts';
 import { type LeaseReads, leaseLimitsOf } from './requests/lease-reads.ts';
 import { defaultRequestLimits, type RequestLimits } from './requests/request-limits.ts';
+import type { CallEvaluator } from './requests/waiting-calls.ts';
 import { generatedCore, type ServerCore } from './server-core.ts';
 import type { StateMachine } from './state-machine.ts';
 import { configurationProblem } from './storage/snapshot-metadata-bytes.ts';
@@ -95,7 +96,7 @@ export interface RaftNodeOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly stateMachine: StateMachine;
-  /** The typed machines, from `defineMachine`. Every server must list the same. Default: none. */
+  /** The typed machines, from `defineMachine`. List them on every server. Default: none. */
   readonly machines?: readonly DefinedMachine[];
   /**
    * The size, in bytes, that maps and typed machines may reach. Writes that would add to it then reject with
@@ -162,7 +163,9 @@ const raftNodeOptions: TypesOf<RaftNodeOptions> = {
 };
 
 /** The application's state machine, possibly combined with built-in ones. */
-export type ExtendedMachine = StateMachine & WatchedMachine & VersionedMachine;
+export type ExtendedMachine = StateMachine &
+  WatchedMachine &
+  VersionedMachine & { readonly evaluator?: CallEvaluator | undefined };
 
 export type RaftNodeSettings = Readonly<ReturnType<typeof checkedOptions>>;
 

@@ -28,6 +28,8 @@ import {
   refuseLogWithoutSessions,
   refuseResponseWithoutSessions,
 } from './machine-checks.ts';
+import { NO_OP } from './machines/change-entry.ts';
+import { LeaderEvaluator, type LeaderEvaluatorDependencies } from './machines/leader-evaluator.ts';
 import type { Handler } from './machines/machine-handler.ts';
 import { MachineStore } from './machines/machine-store.ts';
 import { NodeSnapshotSink, NodeSnapshotSource } from './node-snapshot.ts';
@@ -40,6 +42,10 @@ interface NodeMachineOptions {
   readonly checkSize?: CommandSizeCheck | undefined;
   readonly checksum?: Checksum | undefined;
   readonly handlers?: ReadonlyMap<string, Handler>;
+  /** Default: the monotonic clock. */
+  readonly unixMs?: () => number;
+  /** Absent if the machine only applies a log, and belongs to no server. */
+  readonly member?: Pick<LeaderEvaluatorDependencies, 'id' | 'logsChanges'>;
 }
 
 export class NodeMachine implements StateMachine, VersionedMachine {
@@ -50,6 +56,7 @@ export class NodeMachine implements StateMachine, VersionedMachine {
   readonly localStore: MachineStore;
   /** The commands and queries of the typed machines, by full name. */
   readonly handlers: ReadonlyMap<string, Handler>;
+  readonly evaluator: LeaderEvaluator | undefined;
   /** False if the application has no state machine. */
   readonly hasMachine: boolean;
   /** The total time spent executing requests on `localStore`, in milliseconds. Only with `hasMachine`. */
@@ -78,8 +85,10 @@ export class NodeMachine implements StateMachine, VersionedMachine {
     machine: StateMachine,
     clock: Pick<Clock, 'defer' | 'nowMs'>,
     supported = 1,
-    { checkSize, checksum, handlers = new Map() }: NodeMachineOptions = {},
+    options: NodeMachineOptions = {},
   ) {
+    const { checkSize, checksum, handlers = new Map(), unixMs = () => clock.nowMs(), member } = options;
+    const version = () => this.version;
     this.handlers = handlers;
     this.#checkSize = checkSize;
     this.hasMachine = machine !== absentMachine;
@@ -87,16 +96,22 @@ export class NodeMachine implements StateMachine, VersionedMachine {
     this.#supported = supported;
     this.#clock = clock;
     this.localStore = new MachineStore({
-      later: (work) => clock.defer(work),
+      clock,
+      unixMs,
       checksum,
       handlers,
-      version: () => this.version,
+      version,
       onProblem: (problem) => this.#onProblem(problem),
     });
     const sessions = new SessionMachine(this.localStore);
     // Only typed commands have results of a size that the caller chooses.
     sessions.evictsSessions = (command) => decodeCall(command) !== undefined;
+    sessions.noOp = NO_OP;
+    sessions.acceptsSalt = true;
     this.#store = sessions as Required<StateMachine>;
+    const isNew = sessions.isNew.bind(sessions);
+    this.evaluator =
+      member && new LeaderEvaluator({ ...member, store: this.localStore, handlers, version, isNew });
     this.sharesBuffers = machine.sharesBuffers === true;
     if (machine.snapshot === undefined || machine.restore === undefined) return;
     this.snapshot = () => this.#takeSnapshot();

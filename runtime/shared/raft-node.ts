@@ -6,12 +6,15 @@ import { absentMachine } from '../raft/absent-machine.ts';
 import type { Clock } from '../raft/clock/clock.ts';
 import type { NodeStoppedError } from '../raft/errors.ts';
 import type { LeaderJob, WhileLeadingOptions } from '../raft/leadership/leader-jobs.ts';
+import type { NodeStatus } from '../raft/node-status.ts';
 import type { RaftNodeOptions } from '../raft/raft-node-options.ts';
 import { RaftServer } from '../raft/raft-server.ts';
 import type { Cancellation, ResponseCallbacks } from '../raft/requests/client-request.ts';
+import type { StateMachine } from '../raft/state-machine.ts';
 import type { SpaceLimits } from '../store/key-value-machine.ts';
 import { MemberLocks } from './locks/member-locks.ts';
 import { handlersOf } from './machines/define-machine.ts';
+import { LoggedCalls } from './machines/logged-calls.ts';
 import { MachineSupport, type VersionNegotiation } from './machines/machine-support.ts';
 import { isNamedJob, type NamedJobOptions, runNamedJob } from './named-job.ts';
 import { type CommandSizeCheck, NodeMachine } from './node-machine.ts';
@@ -42,21 +45,22 @@ export class RaftNode extends RaftServer {
   readonly locks: MemberLocks;
   /** The store in which `locks`, `openMap` and `openMachine` keep their data. */
   readonly sharedStore: SharedStore;
+  /** @internal Whether the option `machines` has any command or query. */
+  readonly hasTypedMachines: boolean;
   private readonly support: MachineSupport;
+  private readonly loggedCalls: LoggedCalls;
 
   /**
    * Throws InvalidOptionsError if an option is invalid. The node does nothing until `start()` is called.
    */
   constructor(options: RaftNodeOptions | TypedNodeOptions, environment: NodeEnvironment = {}) {
-    super(withStateMachine(options), (machine) => {
-      const { clock, machines, machineVersion = 1 } = options;
-      const handlers = handlersOf(machines ?? [], machineVersion);
-      const { checkSize, checksum } = environment;
-      return new NodeMachine(machine, clock, machineVersion, { checkSize, checksum, handlers });
-    });
-    const { clock, timers, id, requestLimits, stateMachine } = this.settings;
+    super(withStateMachine(options), (machine) =>
+      extendedMachine(machine, options, environment, () => this.support.logsChanges),
+    );
+    const { clock, random, timers, id, requestLimits, stateMachine } = this.settings;
     const machine = stateMachine as NodeMachine;
-    const { versions, space, wallClock = clock } = environment;
+    const { versions, space } = environment;
+    this.hasTypedMachines = machine.handlers.size > 0;
     const admission = new StoreAdmission({
       machine,
       versions,
@@ -64,8 +68,8 @@ export class RaftNode extends RaftServer {
         bytes: Math.min(options.quotaBytes ?? NO_LIMIT, space?.bytes ?? NO_LIMIT),
         indexBytes: space?.indexBytes ?? NO_LIMIT,
       },
-      requireSupport: (fullName) => this.support.require(fullName),
-      unixMs: () => wallClock.unixMs?.() ?? wallClock.nowMs(),
+      support: () => this.support,
+      random,
       submit: (kind, request) => this.submit(kind, request),
     });
     this.sharedStore = new SharedStore({
@@ -85,6 +89,7 @@ export class RaftNode extends RaftServer {
       configuration: () => (this.running?.server ?? this.status()).configuration,
       isReachable: (peer) => this.isReachable(peer),
     });
+    this.loggedCalls = this.watchLoggedCalls(machine);
     this.locks = new MemberLocks({
       clock,
       id,
@@ -104,7 +109,14 @@ export class RaftNode extends RaftServer {
    */
   get unusedState(): ServerState | null {
     if (this.running === null || this.hasLeaderJobs || this.locks.isUsed) return null;
+    if (this.loggedCalls.isCompacting) return null;
     return this.sharedStore.isWaiting || this.status().openRequests > 0 ? null : this.running.server;
+  }
+
+  override status(): NodeStatus {
+    const status = super.status();
+    const replaysCommands = this.loggedCalls.remain || (this.hasTypedMachines && !this.support.logsChanges);
+    return replaysCommands ? { ...status, replaysCommands } : status;
   }
 
   override async start(): Promise<void> {
@@ -158,12 +170,40 @@ export class RaftNode extends RaftServer {
     this.locks.stop(reason);
     this.sharedStore.stop();
     this.support.stop();
+    this.loggedCalls.stop();
   }
 
   protected override observeJobs(): void {
     super.observeJobs();
     this.locks.observe();
+    if (this.running !== null) this.loggedCalls.observe(this.running.server);
   }
+
+  private watchLoggedCalls({ localStore, snapshot }: NodeMachine): LoggedCalls {
+    return new LoggedCalls({
+      clock: this.settings.clock,
+      store: localStore,
+      // A snapshot must not preserve a replay that a later entry would show to be wrong.
+      mayCompact: () =>
+        snapshot !== undefined && this.running?.recovery.isDone === true && this.support.logsChanges,
+      compact: (dropThrough) => this.trigger({ type: 'CompactionRequested', dropThrough }),
+    });
+  }
+}
+
+function extendedMachine(
+  machine: StateMachine,
+  { id, clock, machines, machineVersion = 1 }: RaftNodeOptions | TypedNodeOptions,
+  { checkSize, checksum, wallClock = clock }: NodeEnvironment,
+  logsChanges: () => boolean,
+): NodeMachine {
+  return new NodeMachine(machine, clock, machineVersion, {
+    checkSize,
+    checksum,
+    handlers: handlersOf(machines ?? [], machineVersion),
+    unixMs: () => wallClock.unixMs?.() ?? wallClock.nowMs(),
+    member: { id, logsChanges },
+  });
 }
 
 /** Without `machines`, a missing state machine is an error, which RaftServer reports. */

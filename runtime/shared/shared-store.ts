@@ -15,11 +15,12 @@ import {
   SessionExpiredError,
 } from '../raft/sessions/client-session.ts';
 import { decodeSessionResponse, encodeCommand } from '../raft/sessions/envelope.ts';
+import { SALTED_IDS } from '../raft/sessions/session-table.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import type { KeyValueMachine } from '../store/key-value-machine.ts';
 import { encodePage } from '../store/page-query.ts';
 import { encodeRequest } from '../store/request-encoding.ts';
-import type { KeyRange, KvCommand, KvQuery } from '../store/requests.ts';
+import { type KeyRange, type KvCommand, type KvQuery, RETRIED_CALL } from '../store/requests.ts';
 import { decodeResult } from '../store/result-encoding.ts';
 import type { KvResult, Rejection } from '../store/results.ts';
 import type { Watcher } from '../store/watch/watchers.ts';
@@ -94,12 +95,14 @@ export class SharedStore {
   async change(command: KvCommand): Promise<KvResult> {
     const payload = encodeRequest(command);
     const key = command.kind === 'txn' ? comparedKey(command.comparisons) : undefined;
+    const asRetry =
+      command.kind === 'call' ? () => encodeRequest({ ...command, seenCount: RETRIED_CALL }) : undefined;
     for (;;) {
       const opening = this.#openSession();
       const session = await opening;
       if (key !== undefined) await this.#turns.turn(key, session.session);
       try {
-        const propose = async () => this.#decode(await session.propose(payload));
+        const propose = async () => this.#decode(await session.proposeMarkingRetries(payload, asRetry));
         return await (key === undefined ? propose() : this.#ownAttempts.run(key, propose));
       } catch (cause) {
         if (!(cause instanceof SessionExpiredError)) throw cause;
@@ -235,6 +238,16 @@ export class SharedStore {
   mapsOf(name: string): readonly string[] | undefined {
     const handlers = this.#dependencies.machine?.handlers;
     return handlers && ([...handlers.values()].find(({ machine }) => machine === name)?.maps ?? []);
+  }
+
+  /**
+   * @internal Call this if the next member may have another history. It may have given the id of this
+   * session to another client, unless the id is salted. The session is not closed, for the same reason.
+   */
+  async dropUnsaltedSession(): Promise<void> {
+    const opening = this.#session;
+    const { session = SALTED_IDS } = (await opening?.catch(() => undefined)) ?? {};
+    if (session < SALTED_IDS && this.#session === opening) this.#session = null;
   }
 
   /** Closes the session, so that the members can forget it. Never rejects: an open session is evicted. */

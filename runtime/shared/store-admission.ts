@@ -3,25 +3,26 @@
  * decided here and written into the request: the time, the quota and the output of a schema.
  */
 
+import type { Random } from '../raft/clock/clock.ts';
 import { closestName } from '../raft/closest-name.ts';
 import { CommandRefusedError, StoreFullError } from '../raft/errors.ts';
 import { decodeCommand as decodeEnvelope, encodeCommand } from '../raft/sessions/envelope.ts';
+import { SALTED_IDS } from '../raft/sessions/session-table.ts';
 import type { SpaceLimits } from '../store/key-value-machine.ts';
 import { decodeCall, decodeCommand, encodeRequest } from '../store/request-encoding.ts';
-import type { CallRequest, KvRequest } from '../store/requests.ts';
+import { type CallRequest, type KvRequest, RETRIED_CALL } from '../store/requests.ts';
 import { type Handler, validArgument } from './machines/machine-handler.ts';
-import type { VersionNegotiation } from './machines/machine-support.ts';
+import type { MachineSupport, VersionNegotiation } from './machines/machine-support.ts';
 import type { NodeMachine } from './node-machine.ts';
 import { textOfKey } from './store-keys.ts';
 import { forStore, withoutMark } from './store-prefix.ts';
 
 export interface StoreAdmissionDependencies {
   readonly machine: NodeMachine;
-  /** See `MachineSupport.require`. */
-  readonly requireSupport: (fullName: string) => Promise<void>;
+  readonly support: () => MachineSupport;
   readonly versions: VersionNegotiation | undefined;
   readonly quota: SpaceLimits;
-  readonly unixMs: () => number;
+  readonly random: Random;
   readonly submit: (kind: Handler['kind'], request: Uint8Array) => Promise<Uint8Array>;
 }
 
@@ -34,8 +35,12 @@ export class StoreAdmission {
 
   /** `command` has the store's prefix and a session envelope. */
   propose(command: Uint8Array): Promise<Uint8Array> {
-    const { submit } = this.#dependencies;
+    const { submit, versions, random } = this.#dependencies;
     const envelope = decodeEnvelope(withoutMark(command));
+    if (envelope?.kind === 'open' && versions?.allowsChanges() === true) {
+      const salt = Math.floor(random() * SALTED_IDS);
+      return submit('command', forStore(encodeCommand({ kind: 'open', salt })));
+    }
     if (envelope === null || !('payload' in envelope)) return submit('command', command);
     const call = decodeCall(envelope.payload);
     if (call !== undefined)
@@ -64,16 +69,18 @@ export class StoreAdmission {
 
   /** Overwrites every field that a client must not choose. */
   async #admitCall(kind: Handler['kind'], call: CallRequest): Promise<Uint8Array> {
-    const { machine, requireSupport, versions, unixMs } = this.#dependencies;
+    const { machine, versions } = this.#dependencies;
+    const support = this.#dependencies.support();
     const fullName = textOfKey(call.name);
     // During an upgrade, other members may already have a command that this one lacks.
-    if (kind === 'command' && !machine.handlers.has(fullName)) await requireSupport(fullName);
+    if (kind === 'command' && !machine.handlers.has(fullName)) support.throwIfOthersHave(fullName);
     const handler = this.#handlerOf(kind, fullName);
     const argument = await validArgument(handler, call.argument);
-    if (kind === 'command') await requireSupport(fullName);
+    if (kind === 'command' && !support.isSettled) await support.require(fullName);
     if (handler.since > machine.version) await versions?.require?.(handler.since);
-    const [, seenCount, seenDigest] = machine.localStore.progress;
-    const nowMs = Math.floor(unixMs());
+    const { count, digest: seenDigest } = machine.localStore.progress;
+    const seenCount = call.seenCount === RETRIED_CALL ? RETRIED_CALL : count;
+    const nowMs = machine.localStore.time.ownMs;
     return encodeRequest({ ...call, argument, nowMs, isStoreFull: this.#isFull, seenCount, seenDigest });
   }
 

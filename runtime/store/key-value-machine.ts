@@ -297,7 +297,7 @@ export class KeyValueMachine implements StateMachine {
    * @internal Lets a subclass execute a request of its own: a command, whose changes all get one revision, or
    * a query if `command` is null.
    */
-  protected withStore(command: Uint8Array | null, run: (store: KeyValueStore) => Uint8Array): Uint8Array {
+  protected withStore<Result>(command: Uint8Array | null, run: (store: KeyValueStore) => Result): Result {
     this.#unfinished?.finish();
     if (command === null) return run(this.#state.store);
     this.#beginCommand(command);

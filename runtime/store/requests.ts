@@ -214,10 +214,13 @@ export interface CallRequest {
   readonly nowMs: number;
   /** If true, the command is rejected if it would grow the state. */
   readonly isStoreFull: boolean;
-  /** How many commands that member had applied, and the digest of their changes. */
+  /** How many commands that member had applied, and the digest of their changes. See also RETRIED_CALL. */
   readonly seenCount: number;
   readonly seenDigest: number;
 }
+
+/** The `seenCount` with which a caller says that an earlier attempt had an unknown outcome. */
+export const RETRIED_CALL = -1;
 
 export type LeaseCommand = GrantLeaseRequest | RevokeLeaseRequest | TakeExpiryTokenRequest;
 export type LeaseQuery = LeaseRequest | LeasesRequest;

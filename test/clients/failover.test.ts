@@ -57,6 +57,18 @@ describe('a client', () => {
     },
   );
 
+  it('sends a query of a typed machine to a second member, but not to a third', async () => {
+    const cluster = await ClientCluster.open();
+    const { queries } = openMachine(cluster.connect(), counter);
+    await cluster.until(queries.count());
+    const callsOf = (member: string) => cluster.port(member).status.calls - Number(member === 'n1');
+
+    cluster.isHeld = ({ member, direction }) => direction === 'response' && callsOf(member) > 0;
+
+    await expect(cluster.until(queries.count())).rejects.toThrow('it was sent twice');
+    expect(['n1', 'n2', 'n3'].map(callsOf).toSorted()).toEqual([0, 1, 1]);
+  });
+
   it('leaves a leader that has lost its majority, although that one still responds', async () => {
     const cluster = await ClientCluster.open();
     const { commands } = openMachine(cluster.connect(), counter);
@@ -180,7 +192,8 @@ describe('a watch of a client', () => {
     expect(cluster.port('n3').status.openCalls).toBe(1);
     cluster.isLost = () => false;
     await cluster.until(prices.set('pear', 4));
-    await cluster.wait(1000);
+    // The request of n3 for a read index was lost, so the first listing times out.
+    await cluster.wait(6000);
 
     expect(watch.items.map(({ value }) => value)).toEqual([1, 2, 3, 4]);
   });

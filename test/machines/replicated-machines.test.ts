@@ -4,7 +4,6 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { z } from 'zod';
 import { type TestClusterOptions, testCluster } from '../../runtime/node/testing/test-cluster.ts';
 import { CommandRefusedError } from '../../runtime/raft/errors.ts';
-import type { NodeProblem } from '../../runtime/raft/node-problem.ts';
 import { defineMachine, map } from '../../runtime/shared/machines/define-machine.ts';
 import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
 import { openMap } from '../../runtime/shared/maps/shared-map.ts';
@@ -15,13 +14,6 @@ async function start(options: TestClusterOptions = {}) {
   onTestFinished(() => cluster.close());
   return { cluster, ...openMachine(cluster, inventory) };
 }
-
-const counterWith = (step: () => number) =>
-  defineMachine({
-    name: 'counter',
-    state: { counts: map<number>() },
-    commands: { add: ({ counts }) => counts.set('sum', (counts.get('sum') ?? 0) + step()) },
-  });
 
 it('commands take effect on every member, in the order of their calls', async () => {
   const { cluster, commands } = await start();
@@ -174,35 +166,6 @@ it('a new cluster accepts commands while one of its members is down', async () =
   expect(await openMachine(cluster, inventory).commands.restock({ sku: 'pear' })).toBe(1);
 });
 
-it('a command is refused until every member has it, and no member stops', async () => {
-  const counter = counterWith(() => 1);
-  const { cluster } = await start({ machines: [] });
-  const add = () => openMachine(cluster.node('n1'), counter).commands.add();
-  for (const id of ['n1', 'n2']) await cluster.restart(id, { machines: [counter] });
-  await expect(add()).rejects.toThrow(/needs typed machines .* restart the member n3/);
-  await cluster.restart('n3', { machines: [inventory] });
-  await expect(add()).rejects.toThrow(/needs the command counter.add.* restart the member n3/);
-  await expect(openMachine(cluster.node('n3'), counter).commands.add()).rejects.toMatchObject({
-    name: 'UnsupportedVersionError',
-    message: expect.stringContaining('restart the member n3 with that command'),
-  });
-  expect(cluster.nodes).toHaveLength(3);
-
-  await cluster.restart('n3', { machines: [counter] });
-  await add();
-
-  expect(await openMachine(cluster.node('n3'), counter).state.counts.get('sum')).toBe(1);
-});
-
-it('a member that finds an unknown command in its log stops, instead of diverging', async () => {
-  const { cluster, commands } = await start();
-  await commands.restock({ sku: 'pear' });
-
-  const failure = await new Promise((onFailure) => void cluster.restart('n2', { machines: [], onFailure }));
-
-  expect(String(failure)).toMatch(/lacks the command inventory.restock. Add it to the option machines/);
-});
-
 it('a function gets the active version, and a later function waits for its version', async () => {
   const commands = { version: (_: object, __: undefined, { version }: { version: number }) => version };
   const first = defineMachine({ name: 'app', state: {}, commands });
@@ -223,35 +186,6 @@ it('a function gets the active version, and a later function waits for its versi
 
   expect([await app.version(), await app.next()]).toEqual([2, 'ok']);
   expect(() => second.commands.next({}, undefined, { version: 1 })).toThrow(/needs machineVersion 2/);
-});
-
-it.each([
-  ['is not deterministic', Math.random, ['replicasDiverged', 'replicasDiverged']],
-  ['is deterministic', () => 1, []],
-])('the other members report whether a command %s', async (_, step, expected) => {
-  const problems: NodeProblem['kind'][] = [];
-  const counter = counterWith(step);
-  const { cluster } = await start({ machines: [counter], onProblem: ({ kind }) => problems.push(kind) });
-
-  for (let count = 0; count < 3; count += 1) await openMachine(cluster, counter).commands.add();
-  await cluster.advance(200);
-
-  expect(problems).toEqual(expected);
-});
-
-it('without callbacks, a divergence and a failure are warnings', async () => {
-  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
-  onTestFinished(() => warn.mockRestore());
-  const counter = counterWith(Math.random);
-  const { cluster } = await start({ machines: [counter] });
-
-  for (let count = 0; count < 3; count += 1) await openMachine(cluster, counter).commands.add();
-  await cluster.restart('n2', { machines: [] });
-  await cluster.advance(5000);
-
-  const warnings = warn.mock.calls.join('\n');
-  expect(warnings).toContain('A command is not deterministic');
-  expect(warnings).toContain('n2 has stopped itself');
 });
 
 it('at the quota, only locks and writes that free space are accepted', async () => {

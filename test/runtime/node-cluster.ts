@@ -7,7 +7,7 @@ import type { RaftNodeOptions } from '../../runtime/raft/raft-node-options.ts';
 import type { SnapshotSink, SnapshotSource, StateMachine } from '../../runtime/raft/state-machine.ts';
 import { MemoryStorage } from '../../runtime/raft/storage/memory-storage.ts';
 import { MemoryNetwork, type MemoryPacket } from '../../runtime/raft/transport/memory-transport.ts';
-import { RaftNode } from '../../runtime/shared/raft-node.ts';
+import { type NodeEnvironment, RaftNode } from '../../runtime/shared/raft-node.ts';
 
 /** Keeps every command as text. The answer to a command is its number, and to a query all commands so far. */
 class Journal implements StateMachine {
@@ -54,6 +54,8 @@ export class NodeCluster {
   isLost: (packet: MemoryPacket) => boolean = () => false;
   /** The speed of each connection, which keeps the order of messages; null: unlimited. */
   bytesPerMs: number | null = null;
+  /** For the nodes that are started from now on. */
+  environment: NodeEnvironment = {};
   readonly nodes = new Map<string, RaftNode>();
   readonly storages = new Map<string, MemoryStorage>();
   readonly journals = new Map<string, Journal>();
@@ -104,18 +106,21 @@ export class NodeCluster {
     const slow = this.#slowDisks.has(id) ? { completeWhen } : {};
     const storage = new MemoryStorage({ ...slow, ...(image === undefined ? {} : { image }) });
     const journal = new Journal();
-    const node = new RaftNode({
-      id,
-      voters: this.#voters,
-      storage,
-      transport: this.network.join(id as NodeId),
-      clock: this.clock,
-      random: () => this.#nextChance(),
-      stateMachine: journal,
-      onFailure: (reason) => this.failures.push(reason),
-      ...this.#options,
-      ...options,
-    });
+    const node = new RaftNode(
+      {
+        id,
+        voters: this.#voters,
+        storage,
+        transport: this.network.join(id as NodeId),
+        clock: this.clock,
+        random: () => this.#nextChance(),
+        stateMachine: journal,
+        onFailure: (reason) => this.failures.push(reason),
+        ...this.#options,
+        ...options,
+      },
+      this.environment,
+    );
     this.storages.set(id, storage);
     this.journals.set(id, journal);
     this.nodes.set(id, node);

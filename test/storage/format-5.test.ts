@@ -4,17 +4,16 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import { openHost } from '../../runtime/node/hosts/open-host.ts';
 import { openNode } from '../../runtime/node/open-node.ts';
-import { AddressBook } from '../../runtime/node/transport/address-book.ts';
 import { ApiServer } from '../../runtime/server/api/api-server.ts';
-import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { raftBackend } from '../../runtime/server/raft-backend.ts';
 import { STORE_VERSION } from '../../runtime/store/command-version.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { openTable, type TableOptions } from '../../runtime/tables/table.ts';
 import { base64 } from '../api/served.ts';
+import { peersNamed } from './released-peers.ts';
 import { newDirectory } from './storage-directory.ts';
 
 /** What the release returned before it was stopped. */
@@ -37,16 +36,6 @@ beforeEach(() => {
   execFileSync('tar', ['-xzf', fileURLToPath(new URL('format-5.tgz', import.meta.url)), '-C', directory]);
   expected = JSON.parse(readFileSync(join(directory, 'expected.json'), 'utf8'));
 });
-
-/** Free ports. The addresses in the logs are never dialed, because other programs may listen there. */
-async function peersNamed(names: readonly string[]): Promise<Record<string, string>> {
-  const first = await freePortRun(names.length);
-  const addresses = vi
-    .spyOn(AddressBook.prototype, 'addressesFor')
-    .mockImplementation((id) => [{ host: '127.0.0.1', port: first + names.indexOf(id), isGuess: false }]);
-  onTestFinished(() => addresses.mockRestore());
-  return Object.fromEntries(names.map((name, at) => [name, `127.0.0.1:${first + at}`]));
-}
 
 /** Responds to each query with all commands, separated by commas. */
 function commandList() {

@@ -31,6 +31,13 @@ async function releasedLibrary(): Promise<Library> {
   return library as Library;
 }
 
+/** A cluster that the present build has founded would start at the latest version. */
+async function upgradeFromRelease(hosts: OpenedHosts): Promise<void> {
+  for (const name of NAMES) await hosts.startWith((await releasedLibrary()).openHost, name);
+  await hosts.close();
+  await hosts.reopen();
+}
+
 it('hosts go back to the previous release until a call needs the new version, which locks it out', async () => {
   const released = await releasedLibrary();
   const hosts = await OpenedHosts.stopped({ machineVersionDelayMs: 2 ** 30 });
@@ -110,7 +117,10 @@ it('a host accepts no command that the previous release could not read, until th
   const released = await releasedLibrary();
   const hosts = await OpenedHosts.stopped();
   const peers = hosts.peersOf('h1');
-  const group = await (await hosts.start('h1', peers)).openGroup('large', { stateMachine: new Journal() });
+  await hosts.startWith(released.openHost, 'h1', peers);
+  await hosts.stop('h1');
+  const upgraded = await hosts.start('h1', peers, { machineVersionDelayMs: 2 ** 30 });
+  const group = await upgraded.openGroup('large', { stateMachine: new Journal() });
   const largest = new Uint8Array(4 * MEBIBYTE).fill(120);
 
   await expect(group.propose(largest.subarray(255))).rejects.toMatchObject({ name: 'RequestTooLargeError' });
@@ -145,7 +155,7 @@ it.each(['h1', 'h3'] as const)(
   async (known) => {
     const released = await releasedLibrary();
     const hosts = await OpenedHosts.stopped({ machineVersionDelayMs: 2 ** 30 });
-    await hosts.reopen();
+    await upgradeFromRelease(hosts);
     await whenPossible(() => hosts.table('shop', { splitBy: 'range' }));
     await hosts.join(known, released.openHost);
     await expect.poll(() => hosts.host(known).links.isReachable('h4' as NodeId)).toBe(true);
@@ -162,7 +172,7 @@ it.each(['h1', 'h3'] as const)(
 it('a host of the previous release that has only groups blocks typed commands', async () => {
   const released = await releasedLibrary();
   const hosts = await OpenedHosts.stopped({ machines: [inventory], machineVersionDelayMs: 2 ** 30 });
-  await hosts.reopen();
+  await upgradeFromRelease(hosts);
   await hosts.join('h1', released.openHost);
   await expect.poll(() => hosts.host('h1').links.isReachable('h4' as NodeId)).toBe(true);
   const discard = () => openMachine(hosts.host('h1'), inventory).commands.discard('pear');

@@ -25,7 +25,7 @@ async function raisedBy({ others, learners = [], leaderId = 'n1', delayMs = 0 }:
   const versions = new MachineVersions({
     supported: 4,
     delayMs,
-    file: { noteStart: () => 0, hold: () => undefined, isHeld: false },
+    file: { noteStart: () => ({ forMs: 0, latestForMs: 0 }), hold: () => undefined, isHeld: false },
     clusterVersion,
     clock,
     ask: async (peer) => {
@@ -76,6 +76,7 @@ it('with a delay, the version is raised once all members have supported it for t
 });
 
 const current = { supported: 1, clusterVersion: 2, latestClusterVersion: 4, forMs: 0 };
+const latest = { ...current, latestClusterVersion: 5, latestForMs: 0 };
 const earlier = { supported: 1, clusterVersion: 2, forMs: 0 };
 
 it.each([
@@ -84,7 +85,9 @@ it.each([
   ['has announced them, but was rolled back', earlier, { hasAnnounced: true }, 1],
   ['is silent', null, {}, 1],
   ['is silent, but has announced them', null, { hasAnnounced: true }, 4],
-  ['has never run', null, { hasNeverRun: true }, 4],
+  ['has never run', null, { hasNeverRun: true }, 5],
+  ['supports changes', latest, {}, 5],
+  ['supports changes, but is on hold', { ...latest, isHeld: true }, {}, 4],
   ['starts just after it has missed the query', current, { hasNeverRun: true }, 4],
   ['starts with an earlier build just after it has missed the query', earlier, { hasNeverRun: true }, 1],
 ])('typed machines and the cluster version, if a peer %s', async (_, response, known, expected) => {
@@ -93,7 +96,7 @@ it.each([
   const versions = new MachineVersions({
     supported: 1,
     delayMs: 0,
-    file: { noteStart: () => 0, hold: () => undefined, isHeld: false },
+    file: { noteStart: () => ({ forMs: 0, latestForMs: 0 }), hold: () => undefined, isHeld: false },
     clusterVersion,
     clock: new VirtualClock(),
     hasNeverRun: () => hasNeverRun,
@@ -109,5 +112,42 @@ it.each([
     .catch(({ name }) => name);
 
   expect(clusterVersion.current).toBe(expected);
-  expect(error).toBe(expected === 4 ? undefined : 'UnsupportedVersionError');
+  expect(error).toBe(expected > 1 ? undefined : 'UnsupportedVersionError');
 });
+
+const DELAY_MS = 30_000;
+const waited = { ...latest, latestForMs: DELAY_MS };
+
+it.each([
+  ['has supported it for the delay', waited, 5],
+  ['supports a still later one', { ...waited, latestClusterVersion: 9 }, 5],
+  ['has supported it for less than the delay', { ...waited, latestForMs: DELAY_MS - 1 }, 1],
+  ['is still replaying its log', { ...waited, latestForMs: undefined }, 1],
+  ['is on hold', { ...waited, isHeld: true }, 1],
+  ['has the previous release', current, 1],
+  ['is silent', null, 1],
+])(
+  'the cluster version rises by itself, after the delay, or not, if a peer %s',
+  async (_, response, expected) => {
+    const clock = new VirtualClock();
+    const clusterVersion = new ClusterVersion();
+    const versions = new MachineVersions({
+      supported: 1,
+      delayMs: DELAY_MS,
+      file: { noteStart: () => ({ forMs: 0, latestForMs: 0 }), hold: () => undefined, isHeld: false },
+      clusterVersion,
+      clock,
+      peersToPoll: () => ['n2' as NodeId],
+      ask: async () => Buffer.from(JSON.stringify(response)),
+    });
+    const versionAfter = async (ms: number) => {
+      clock.advance(ms);
+      await new Promise(setImmediate);
+      return clusterVersion.current;
+    };
+
+    await versions.followBuilds();
+
+    expect([await versionAfter(DELAY_MS - 1), await versionAfter(1)]).toEqual([1, expected]);
+  },
+);

@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import type { openNode } from '../../runtime/node/open-node.ts';
 import { CommandRefusedError } from '../../runtime/raft/errors.ts';
 import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
@@ -55,19 +55,6 @@ it('two of three new members accept commands, and the third one catches up', asy
   await expectToWork(one, other);
 
   await expectToWork(await cluster.open('n3', typed), one);
-});
-
-it('a member that is rolled back past a command warns, even without onFailure', async () => {
-  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
-  onTestFinished(() => warn.mockRestore());
-  const cluster = await OpenedNodes.prepare(['n1']);
-  const node = await cluster.open('n1', typed);
-  await expectToWork(node, node);
-  await node.stop();
-
-  await cluster.open('n1', { machines: [] });
-
-  await expect.poll(() => warn.mock.calls.join()).toContain('lacks the command inventory.restock');
 });
 
 it('hosts run typed machines, with the time of their system', async () => {

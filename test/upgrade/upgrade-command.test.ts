@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { settleIdentity } from '../../runtime/node/identity-file.ts';
 import { ApiServer } from '../../runtime/server/api/api-server.ts';
 import { raftBackend } from '../../runtime/server/raft-backend.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
@@ -66,6 +67,17 @@ it('raftchart upgrade shows the version, puts the next one on hold, and raises i
   const metrics = await (await fetch(`http://${again}/metrics`)).text();
   expect(metrics).toContain('\nraftchart_cluster_version 2\n');
   expect(metrics).toContain('\nraftchart_supported_version{bound="last"} 3\n');
+});
+
+it('raftchart upgrade shows and raises the cluster version of a cluster that an earlier build has founded', async () => {
+  const cluster = await OpenedNodes.prepare(['n1']);
+  settleIdentity(cluster.directoryOf('n1'), { id: 'n1', initialVoters: ['n1'] });
+  const endpoint = await serve(cluster);
+
+  expect(await run('--endpoints', endpoint)).toContain(
+    'Cluster version 5 is possible: it begins in 23 h 59 min',
+  );
+  expect(await run('--endpoints', endpoint, '--now')).toContain('No later version is known');
 });
 
 it('raftchart upgrade says which server it could not reach', async () => {

@@ -4,8 +4,16 @@
  */
 
 import type { Clock, Random, RunningTimer } from '../../raft/clock/clock.ts';
-import { NodeStoppedError, NoLeaderError, OutcomeUnknownError, type RaftError } from '../../raft/errors.ts';
+import {
+  NodeStoppedError,
+  NoLeaderError,
+  OutcomeUnknownError,
+  type RaftError,
+  RequestTimeoutError,
+} from '../../raft/errors.ts';
 import { checkLimits, defaultRequestLimits } from '../../raft/requests/request-limits.ts';
+import { withoutMark } from '../../shared/store-prefix.ts';
+import { decodeCall } from '../../store/request-encoding.ts';
 import { fromJson, toJson } from '../json.ts';
 import { receivedError, type SentError } from '../thread/sent-errors.ts';
 import { AccessDeniedError } from './access-denied.ts';
@@ -28,6 +36,11 @@ export interface ClusterLinkDependencies extends Omit<Hello, 'protocol'> {
   readonly requestTimeoutMs: number;
   /** Called when `reachesLeader` may have changed. */
   readonly onChange: () => void;
+  /**
+   * Called when the client has left a member. The next one may have another history, if the cluster was
+   * created again or restored: nothing tells that from a restart.
+   */
+  readonly onLeft: () => void;
 }
 
 interface Callbacks {
@@ -43,6 +56,8 @@ interface Call extends Callbacks {
   readonly dueTick: number;
   /** True while the current member has the call. */
   isSent: boolean;
+  /** True if a member has fallen silent while it had the call. */
+  hasStalled?: boolean;
 }
 
 const RANKS = { unreachable: 0, leaderless: 0, follower: 1, leader: 2 } as const;
@@ -87,7 +102,8 @@ export class ClusterLink {
 
   /**
    * Rejects with the member's error, with NoLeaderError if the call could not be sent in time, and with
-   * OutcomeUnknownError if the connection is lost during a command. Other calls go to the next member.
+   * OutcomeUnknownError if the connection is lost during a command. Other calls go to the next member, but
+   * the query of a typed machine only once: it may be what has blocked the last one.
    */
   call(kind: 'command' | 'query' | 'table', payload: Uint8Array, shard = SHARED_STORE): Promise<Uint8Array> {
     return new Promise((resolve, reject) => {
@@ -194,13 +210,18 @@ export class ClusterLink {
    * that an attempt may have taken effect, or it would treat a later rejection as proof that none has.
    */
   #recallAll(): void {
+    const left = this.#current;
     this.#current = null;
+    if (left === null) return;
+    this.#dependencies.onLeft();
     for (const [id, call] of this.#calls) {
-      if (call.isSent && call.kind === 'command') {
-        this.#calls.delete(id);
-        call.reject(connectionLost());
-      }
+      if (!call.isSent) continue;
       call.isSent = false;
+      const isStall = left.isSilent && runsUserCode(call);
+      if (call.kind === 'command' || (isStall && call.hasStalled === true)) {
+        this.#calls.delete(id);
+        call.reject(call.kind === 'command' ? connectionLost() : queryGivenUp());
+      } else if (isStall) call.hasStalled = true;
     }
   }
 
@@ -257,6 +278,16 @@ export class ClusterLink {
     );
   }
 }
+
+const runsUserCode = ({ kind, payload }: Call) =>
+  kind === 'query' && decodeCall(withoutMark(payload)) !== undefined;
+
+const queryGivenUp = () =>
+  new RequestTimeoutError(
+    'The query was given up: it was sent twice, and each time the member stalled or failed. If onProblem of a ' +
+      'member names a slow query, let that do less at a time. Otherwise try again.',
+    'refused',
+  );
 
 const connectionLost = () =>
   new OutcomeUnknownError(

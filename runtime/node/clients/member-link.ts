@@ -63,6 +63,11 @@ export class MemberLink {
     return this.#greeting === null || this.#isSuspected ? 'unreachable' : this.#greeting.role;
   }
 
+  /** True if the connection is lost, or a ping is overdue: the member may be blocked by a call. */
+  get isSilent(): boolean {
+    return this.#stream === null || (this.#awaitsGreeting && this.#silentTicks > 0);
+  }
+
   /** True if the member has rejected the client at the latest attempt. */
   get isDenied(): boolean {
     return this.#isDenied;

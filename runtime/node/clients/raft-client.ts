@@ -19,7 +19,7 @@ import { ownerTagOf } from './protocol.ts';
 import { RemoteFollower } from './remote-follower.ts';
 import type { RemoteTable } from './remote-table.ts';
 
-export interface RaftClientDependencies extends Omit<ClusterLinkDependencies, 'onChange'> {
+export interface RaftClientDependencies extends Omit<ClusterLinkDependencies, 'onChange' | 'onLeft'> {
   readonly id: string;
 }
 
@@ -52,7 +52,11 @@ export class RaftClient {
   /** @internal Use `connect`. */
   constructor(dependencies: RaftClientDependencies) {
     const { clock } = dependencies;
-    const link = new ClusterLink({ ...dependencies, onChange: () => this.#locks.observe() });
+    const link = new ClusterLink({
+      ...dependencies,
+      onChange: () => this.#locks.observe(),
+      onLeft: () => this.#forgetHistory(),
+    });
     const store = new SharedStore({
       clock,
       nameSuffix: `.${ownerTagOf(dependencies.credential)}`,
@@ -124,8 +128,17 @@ export class RaftClient {
   /** A store keeps a limited number of sessions, and an abandoned one could evict one that is in use. */
   async #closeSessions(): Promise<void> {
     if (!this.#link.reachesLeader) return;
-    const stores = [this.#store, ...[...this.#tables.values()].flatMap((table) => table.stores)];
-    await Promise.allSettled(stores.map((store) => store.close()));
+    await Promise.allSettled(this.#stores.map((store) => store.close()));
+  }
+
+  /** Drops the session ids and revisions that would mean something else in another history. */
+  #forgetHistory(): void {
+    for (const store of this.#stores) void store.dropUnsaltedSession();
+    for (const follower of this.#followers) follower.listAgain();
+  }
+
+  get #stores(): readonly SharedStore[] {
+    return [this.#store, ...[...this.#tables.values()].flatMap((table) => table.stores)];
   }
 }
 

@@ -22,7 +22,7 @@ export interface RemoteFollowerDependencies {
 
 /**
  * The reader never sees an older value after a newer one. A listing is a linearizable read, and each request
- * for changes names the revision that the reader has, which a lagging member waits for.
+ * for changes names the revision that the reader has.
  */
 export class RemoteFollower {
   readonly #keys: KeyRange;
@@ -44,6 +44,12 @@ export class RemoteFollower {
     this.#isClosed = true;
     this.#cancel();
     this.#dependencies.onClosed(this);
+  }
+
+  /** The reader then gets the difference from a new listing. */
+  listAgain(): void {
+    this.#revision = null;
+    this.#cancel();
   }
 
   /** Ends the reader, with an error unless the client was closed. */
@@ -79,9 +85,14 @@ export class RemoteFollower {
   async #pull(revision: number): Promise<void> {
     if (this.#isClosed) return;
     const request = encodeRequest(range(this.#keys, { revision }));
-    const response = await new Promise<Uint8Array>((resolve, reject) => {
-      this.#cancel = this.#dependencies.link.wait('changes', request, { resolve, reject });
+    const response = await new Promise<Uint8Array | null>((resolve, reject) => {
+      const cancel = this.#dependencies.link.wait('changes', request, { resolve, reject });
+      this.#cancel = () => {
+        cancel();
+        resolve(null);
+      };
     });
+    if (response === null || this.#revision === null) return;
     const changes = decodeResult(response);
     // Otherwise the changes were compacted. The reader gets the difference from a new listing.
     this.#revision = changes?.kind === 'range' ? changes.revision : null;

@@ -32,12 +32,24 @@ export class NegotiatedVersions implements HostVersions {
   readonly #clusterVersion: ClusterVersion;
   #directory: RaftNode | null = null;
 
-  constructor(id: NodeId, links: Links, options: Omit<MachineVersionsOptions, 'supported' | 'ask'>) {
+  constructor(
+    host: { readonly id: string; readonly peers: object },
+    links: Links,
+    options: Omit<MachineVersionsOptions, 'supported' | 'ask'>,
+  ) {
+    const id = host.id as NodeId;
+    const configured = Object.keys(host.peers) as NodeId[];
     const ask = (peer: NodeId, query: Uint8Array) => queryHost(links, peer, query);
     this.#versions = new MachineVersions({
       ...options,
       supported: TABLE_VERSION,
       ask,
+      // Hosts have no common leader, so each one polls.
+      peersToPoll: () => {
+        const known = this.#withJoined([...configured, ...links.neighbours]);
+        const peers = known.filter((peer) => peer !== id && !links.refused.includes(peer));
+        return peers.every((peer) => links.isReachable(peer)) ? peers : null;
+      },
       withOutsiders: (members) => withOutsiders(id, links, members),
     });
     this.#clusterVersion = options.clusterVersion;
@@ -69,15 +81,28 @@ export class NegotiatedVersions implements HostVersions {
     return this.#versions.require(version);
   }
 
+  followBuilds(): void {
+    void this.#versions.followBuilds();
+  }
+
+  allowsChanges(): boolean {
+    return this.#versions.allowsChanges();
+  }
+
   requireTypedMachines(peers: readonly NodeId[], hasAnnounced: (id: NodeId) => boolean): Promise<void> {
-    const joined =
-      this.#directory?.isRunning === true ? membersOf(this.#directory.status().configuration) : [];
-    const others = joined.filter((id) => id !== this.#directory?.id);
-    return this.#versions.requireTypedMachines([...new Set([...peers, ...others])], hasAnnounced);
+    return this.#versions.requireTypedMachines(this.#withJoined(peers), hasAnnounced);
   }
 
   close(): void {
     this.#versions.close();
+  }
+
+  /** Adds the other members of the directory. */
+  #withJoined(peers: readonly NodeId[]): readonly NodeId[] {
+    const joined =
+      this.#directory?.isRunning === true ? membersOf(this.#directory.status().configuration) : [];
+    const others = joined.filter((id) => id !== this.#directory?.id);
+    return [...new Set([...peers, ...others])];
   }
 }
 

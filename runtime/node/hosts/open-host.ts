@@ -19,7 +19,7 @@ import { followDirectoryMembers } from '../../tables/shared-members.ts';
 import { HostedTables } from '../clients/hosted-tables.ts';
 import { ClientListener, clientPortOptions } from '../clients/open-client-port.ts';
 import { clusterIdOf } from '../cluster-id.ts';
-import { ClusterVersion, LATEST_CLUSTER_VERSION } from '../cluster-version.ts';
+import { ClusterVersion, WITH_TYPED_MACHINES } from '../cluster-version.ts';
 import { warnOfFailure, warnOfProblem } from '../default-callbacks.ts';
 import { DiskRegister, type RegisteredProgress } from '../disks/disk-register.ts';
 import { addressOf } from '../endpoint.ts';
@@ -27,7 +27,7 @@ import { readIdentity, settleIdentity } from '../identity-file.ts';
 import { checkDataDir, type OpenNodeOptions, peersOf } from '../open-node.ts';
 import { timedFileSystem } from '../storage/disk-syncs.ts';
 import { nodeFileSystem } from '../storage/file-system.ts';
-import { SharedLog } from '../storage/shared-log/shared-log.ts';
+import { SharedLog, type SharedLogOptions } from '../storage/shared-log/shared-log.ts';
 import { backgroundClock, systemClock } from '../system-clock.ts';
 import { tlsOptions } from '../tls/tls-options.ts';
 import { TcpTransport } from '../transport/tcp-transport.ts';
@@ -71,8 +71,9 @@ export interface OpenHostOptions
   /** The replicas of a host that is silent for this long are replaced; at least 1,000. Default: 300,000. */
   readonly lostAfterMs?: number;
   /**
-   * The table version rises once all hosts have supported the next one for this many milliseconds, or when a
-   * call needs it. Until then, hosts can be rolled back to the previous release. Default: 0.
+   * The table version and the cluster version rise once all hosts have supported the next one for this many
+   * milliseconds, or when a call needs it. Until then, hosts can be rolled back to the previous release.
+   * Default: 0.
    */
   readonly machineVersionDelayMs?: number;
   /**
@@ -106,7 +107,7 @@ const SEGMENT_BYTES = 8 * 1024 * 1024;
 /** Keeps hosts and standalone nodes from connecting to each other, even with the same cluster token. */
 const CLUSTER_SUFFIX = '/hosts';
 
-/** The options with which each host was opened. */
+/** The options with which each host was opened, once it is open. */
 export const optionsOfHosts = new WeakMap<RaftHost, Pick<OpenHostOptions, 'clusterToken' | 'dataDir'>>();
 
 /**
@@ -123,27 +124,26 @@ export async function openHost(options: OpenHostOptions): Promise<RaftHost> {
   const clock = new HostClock(systemClock);
   const common = { clock, random: Math.random, onProblem };
   const register = new DiskRegister({ id: id as NodeId, dataDir, onProblem });
-  const clusterVersion = new ClusterVersion(LATEST_CLUSTER_VERSION);
+  const clusterVersion = new ClusterVersion(WITH_TYPED_MACHINES);
   const onRemoved = () => host.stopWith(new HostRemovedError(id));
   const reached = new Set<NodeId>();
-  const linking = { common, clusterId, register, clusterVersion, onRemoved, reached };
+  const onReached = (peer: NodeId) => {
+    reached.add(peer);
+    if (isFounder) versions.followBuilds();
+  };
+  const linking = { common, clusterId, register, clusterVersion, onRemoved, onReached };
   const transport = createTransport(options, linking);
   const isFounder = !joinExisting && readIdentity(dataDir) === null;
   const identity = { clusterId, nodeId: id };
   const location = { directory: dataDir, files: timedFileSystem(nodeFileSystem) };
-  const log = new SharedLog({
-    ...identity,
-    ...location,
-    codec: sealedEntryCodec(createPeerCodec(zlibChecksum)),
-    segmentBytes: SEGMENT_BYTES,
-    clock: clock.turnEnd,
-  });
-  const versions = new NegotiatedVersions(id as NodeId, transport, {
+  const log = createLog({ ...identity, ...location }, clock);
+  const versions = new NegotiatedVersions(options, transport, {
     delayMs: options.machineVersionDelayMs ?? 0,
     clusterVersion,
     clock: backgroundClock,
-    file: new VersionFile(dataDir),
+    file: new VersionFile(dataDir, isFounder),
     hasNeverRun: (peer) => isFounder && !reached.has(peer),
+    hasReplayed: () => isFounder || (optionsOfHosts.has(host) && host.hasReplayedCommands),
   });
   const host: RaftHost = new RaftHost({
     ...common,
@@ -162,11 +162,19 @@ export async function openHost(options: OpenHostOptions): Promise<RaftHost> {
     onSharedNode: (node) => void followDirectoryMembers(host, node),
     onClose: () => clients?.close(),
   });
-  optionsOfHosts.set(host, { clusterToken: options.clusterToken, dataDir });
   await start(host, { dataDir, log, register, clusterVersion, versions }, () =>
     openShared(host, options, clients, clusterId),
   );
+  optionsOfHosts.set(host, { clusterToken: options.clusterToken, dataDir });
   return host;
+}
+
+function createLog(
+  where: Omit<SharedLogOptions, 'codec' | 'segmentBytes' | 'clock'>,
+  clock: HostClock,
+): SharedLog {
+  const codec = sealedEntryCodec(createPeerCodec(zlibChecksum));
+  return new SharedLog({ ...where, codec, segmentBytes: SEGMENT_BYTES, clock: clock.turnEnd });
 }
 
 /** Commands need a majority of replicas, so a host that sends none itself must open the shared group too. */
@@ -188,12 +196,11 @@ interface TransportDependencies extends Pick<HostDisk, 'register' | 'clusterVers
   readonly clusterId: string;
   /** Called if another host says that this one was removed. */
   readonly onRemoved: () => void;
-  /** Collects the hosts to which this one has been connected. */
-  readonly reached: Set<NodeId>;
+  readonly onReached: (peer: NodeId) => void;
 }
 
 function createTransport(options: OpenHostOptions, dependencies: TransportDependencies): HostTransport {
-  const { common, clusterId, register, clusterVersion, onRemoved, reached } = dependencies;
+  const { common, clusterId, register, clusterVersion, onRemoved, onReached } = dependencies;
   const id = options.id as NodeId;
   const peers = peersOf(options);
   const onReachable = guardedCallback('onReachable', options.onReachable, common.onProblem);
@@ -219,7 +226,7 @@ function createTransport(options: OpenHostOptions, dependencies: TransportDepend
     labelOf,
     refusedPeers,
     onReachable: (peer, reachable) => {
-      if (reachable) reached.add(peer);
+      if (reachable) onReached(peer);
       else register.noticeLost(peer);
       onReachable(peer, reachable);
     },
@@ -252,8 +259,11 @@ async function start(host: RaftHost, disk: HostDisk, onConnected: () => Promise<
     // The transport registers its listener later, so this one runs first. A new cluster version is thus on
     // disk before a peer can send data that requires it.
     clusterVersion.onRaise((version) => log.raiseClusterVersion(version));
+    // A quiesced group must notice it too, to remove the calls of typed commands from its log.
+    clusterVersion.onRaise(() => host.wakeTypedMachines());
     await host.connect();
     await onConnected();
+    versions.followBuilds();
   } catch (cause) {
     await host.close();
     throw cause;

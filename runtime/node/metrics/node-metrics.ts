@@ -168,5 +168,10 @@ export async function metricsOf(node: OpenedNode): Promise<readonly Metric[]> {
     'The active version of the state machine.',
     machineVersion,
   );
-  return [...requestMetrics(measured), ...chartMetrics(measured), fullDiskMetric(status), version];
+  const replays = metric(
+    'raftchart_replays_commands',
+    'Whether this server may run typed commands from its log, so that they must not change.',
+    status.replaysCommands,
+  );
+  return [...requestMetrics(measured), ...chartMetrics(measured), fullDiskMetric(status), version, replays];
 }

@@ -12,6 +12,7 @@ import { defaultTimers, type RaftNodeOptions } from '../../raft/raft-node-option
 import type { StateMachine } from '../../raft/state-machine.ts';
 import { MemoryStorage } from '../../raft/storage/memory-storage.ts';
 import { MemoryNetwork } from '../../raft/transport/memory-transport.ts';
+import type { VersionNegotiation } from '../../shared/machines/machine-support.ts';
 import type { MapStore } from '../../shared/maps/shared-map.ts';
 import { RaftNode } from '../../shared/raft-node.ts';
 import { warnOfFailure, warnOfProblem } from '../default-callbacks.ts';
@@ -50,6 +51,8 @@ const clusterOptions: TypesOf<TestClusterOptions> = {
 
 /** `leader()` gives up after this many election timeouts. */
 const MAX_ELECTIONS = 25;
+
+const sameBuild: VersionNegotiation = { allowsChanges: () => true, requireTypedMachines: async () => {} };
 
 interface Member {
   readonly options: MemberOptions;
@@ -132,19 +135,22 @@ export class TestCluster {
     this.#throwIfClosed();
     const merged = { ...(before?.options ?? this.#options), ...options };
     const storage = new MemoryStorage(before === undefined ? {} : { image: before.storage.crash() });
-    const node = new RaftNode({
-      onFailure: warnOfFailure,
-      onProblem: warnOfProblem,
-      ...definedOptions(merged, passedOptions),
-      id,
-      voters: this.ids,
-      storage,
-      transport: this.#network.join(id),
-      clock: this.#clock,
-      random: Math.random,
-      stateMachine: merged.stateMachine?.(id) ?? absentMachine,
-      onLeader: (leaderId) => leaderId === id && this.#store.moveWatches(),
-    });
+    const node = new RaftNode(
+      {
+        onFailure: warnOfFailure,
+        onProblem: warnOfProblem,
+        ...definedOptions(merged, passedOptions),
+        id,
+        voters: this.ids,
+        storage,
+        transport: this.#network.join(id),
+        clock: this.#clock,
+        random: Math.random,
+        stateMachine: merged.stateMachine?.(id) ?? absentMachine,
+        onLeader: (leaderId) => leaderId === id && this.#store.moveWatches(),
+      },
+      { versions: sameBuild },
+    );
     this.#members.set(id, { options: merged, storage, node });
     await node.start();
     return node;

@@ -26,6 +26,7 @@ export interface ResponseCallbacks {
 
 /**
  * - `queued`: this server will propose the command, or start the read, at the end of the turn.
+ * - `waitingToRun`: this server leads, and will evaluate the command before it proposes the effect.
  * - `proposed`: the request was passed to this server's core.
  * - `waitingForLeader`: this server is not the leader, and has not forwarded the request.
  * - `forwarded`: the request was sent to the leader.
@@ -37,6 +38,7 @@ export interface ResponseCallbacks {
  */
 export type RequestState =
   | 'queued'
+  | 'waitingToRun'
   | 'proposed'
   | 'waitingForLeader'
   | 'forwarded'
@@ -48,7 +50,9 @@ export type RequestState =
 /** The allowed predecessors of each state. `answered` can follow any state. */
 const previousStates = {
   queued: ['waitingForLeader'],
-  proposed: ['queued'],
+  // From `proposed`: the entry was a no-op.
+  waitingToRun: ['queued', 'proposed'],
+  proposed: ['queued', 'waitingToRun'],
   waitingForLeader: ['proposed', 'forwarded'],
   forwarded: ['waitingForLeader'],
   waitingToApply: ['forwarded'],
@@ -104,6 +108,11 @@ export class ClientRequest {
   /** Requeues the request, because a leader may be known now. */
   queue(): void {
     this.#enter('queued');
+  }
+
+  /** `forget` is called if the request completes in this state. */
+  waitToRun(forget: () => void): void {
+    this.#enter('waitingToRun', forget);
   }
 
   propose(): void {

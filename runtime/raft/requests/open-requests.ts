@@ -101,7 +101,8 @@ export class OpenRequests {
 }
 
 /** The request has reached neither the local core nor the leader, so its outcome is 'refused'. */
-const isUnsent = (state: RequestState): boolean => state === 'queued' || state === 'waitingForLeader';
+const isUnsent = (state: RequestState): boolean =>
+  state === 'queued' || state === 'waitingToRun' || state === 'waitingForLeader';
 
 /** The error for a request that is still pending when its server stops. */
 export function errorOnStop({ state, kind }: ClientRequest, reason: NodeStoppedError): RaftError {
@@ -124,6 +125,13 @@ const delays: Readonly<Partial<Record<RequestState, string>>> = {
 };
 
 function timeoutOf({ state, kind }: ClientRequest): RaftError {
+  if (state === 'waitingToRun') {
+    return new RequestTimeoutError(
+      'Nothing was changed: the leader did not finish the earlier commands before the deadline. Send fewer at a ' +
+        'time, and check that a majority of the servers is running, then try again.',
+      'refused',
+    );
+  }
   if (isUnsent(state)) {
     return new NoLeaderError(
       `Nothing was ${kind === 'command' ? 'proposed' : 'read'}: no leader could be reached before the deadline. ` +

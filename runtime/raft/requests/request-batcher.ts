@@ -1,13 +1,21 @@
 /** Batches requests into events for the core, and routes the core's responses back to them. */
 
-import type { Answer, ClientProposal, ClientRead, LogIndex, NodeId } from '../../../generated/vocabulary.ts';
+import type {
+  Answer,
+  ClientProposal,
+  ClientRead,
+  LogIndex,
+  NodeId,
+  ServerState,
+} from '../../../generated/vocabulary.ts';
 import type { MachineScheduler } from '../effects/machine-scheduler.ts';
 import { NoRoomError, NotLeaderError, OutcomeUnknownError, QueueFullError } from '../errors.ts';
 import type { ClientRequest } from './client-request.ts';
 import { type LeaseSettings, leaseClockOf } from './lease-reads.ts';
 import type { RequestForwarder } from './request-forwarder.ts';
+import { type CallEvaluator, type EvaluatedCall, type Evaluation, WaitingCalls } from './waiting-calls.ts';
 
-const noEvents: readonly never[] = [];
+const none: readonly never[] = [];
 const noResult = new Uint8Array(0);
 
 type MachineResults = Pick<MachineScheduler, 'resultAt' | 'runQuery'>;
@@ -19,11 +27,19 @@ type MachineResults = Pick<MachineScheduler, 'resultAt' | 'runQuery'>;
 interface Batch {
   /** The token of the first request. The others have consecutive tokens. */
   readonly token: number;
-  readonly requests: readonly ClientRequest[];
+  /** Null for a command whose result no client awaits. */
+  readonly requests: readonly (ClientRequest | null)[];
+  /** By position, if the commands are the effects of calls. */
+  readonly evaluations: readonly Evaluation[];
   openCount: number;
 }
 
+interface BatcherSettings extends LeaseSettings {
+  readonly stateMachine: { readonly evaluator?: CallEvaluator | undefined };
+}
+
 export class RequestBatcher {
+  readonly #calls: WaitingCalls;
   readonly #forwarder: RequestForwarder;
   readonly #machine: MachineResults;
   /** Null if lease reads are off. */
@@ -32,7 +48,8 @@ export class RequestBatcher {
   readonly #proposed = new Map<number, Batch>();
   #nextToken = 1;
 
-  constructor(settings: LeaseSettings, forwarder: RequestForwarder, machine: MachineResults) {
+  constructor(settings: BatcherSettings, forwarder: RequestForwarder, machine: MachineResults) {
+    this.#calls = new WaitingCalls(settings.stateMachine.evaluator, settings.clock);
     this.#forwarder = forwarder;
     this.#machine = machine;
     this.#leaseClock = leaseClockOf(settings);
@@ -43,24 +60,45 @@ export class RequestBatcher {
     return this.#proposed.size > 0;
   }
 
-  /** One proposal for all commands, and one read for all queries. */
-  eventsFor(requests: readonly ClientRequest[]): readonly (ClientProposal | ClientRead)[] {
-    if (requests.length === 0) return noEvents;
-    const commands: ClientRequest[] = [];
+  /**
+   * One proposal for the commands, one for the effects of calls, and one read for all queries. Deliver them
+   * before any other event: a server that had become the leader meanwhile would append calls as they are.
+   */
+  eventsFor(
+    requests: readonly ClientRequest[],
+    server: ServerState,
+  ): readonly (ClientProposal | ClientRead)[] {
+    if (requests.length === 0 && this.#calls.isEmpty) return none;
+    const commands = this.#calls.release(server);
     const queries: ClientRequest[] = [];
     for (const request of requests) {
       request.dropIfCancelled();
       if (request.isSettled) continue;
-      if (request.kind === 'command') commands.push(request);
-      else queries.push(request);
+      if (request.kind !== 'command') queries.push(request);
+      else if (!this.#calls.hold(request, server)) commands.push(request);
     }
     const events: (ClientProposal | ClientRead)[] = [];
     if (commands.length > 0) {
       const payloads = commands.map(({ payload }) => payload);
       events.push({ type: 'ClientProposal', token: this.#propose(commands), commands: payloads });
     }
+    const evaluated = this.#calls.evaluate(server);
+    if (evaluated.length > 0) events.push(this.#proposalFor(evaluated));
     if (queries.length > 0) events.push(this.#readFor(queries));
     return events;
+  }
+
+  #proposalFor(calls: readonly EvaluatedCall[]): ClientProposal {
+    const commands: Uint8Array[] = [];
+    const requests: (ClientRequest | null)[] = [];
+    const evaluations: Evaluation[] = [];
+    for (const { request, evaluation } of calls)
+      for (const command of evaluation.commands) {
+        commands.push(command);
+        requests.push(command === evaluation.commands.at(-1) ? request : null);
+        evaluations.push(evaluation);
+      }
+    return { type: 'ClientProposal', token: this.#propose(requests, evaluations), commands };
   }
 
   /**
@@ -82,8 +120,11 @@ export class RequestBatcher {
     if (batch.openCount === 0) this.#proposed.delete(batch.token);
     const start = answer.token - batch.token;
     for (let offset = 0; offset < answer.count; offset += 1) {
-      const request = batch.requests[start + offset] as ClientRequest;
-      if (request.kind === 'command') this.#completeCommand(request, answer, offset);
+      const request = batch.requests[start + offset] ?? null;
+      const evaluation = batch.evaluations[start + offset];
+      if (request === null) continue;
+      if (evaluation !== undefined) this.#completeCall({ request, evaluation }, answer, offset);
+      else if (request.kind === 'command') this.#completeCommand(request, answer, offset);
       else this.#completeQuery(request, answer);
     }
   }
@@ -103,12 +144,19 @@ export class RequestBatcher {
   }
 
   /** Assigns consecutive tokens and returns the first. */
-  #propose(requests: readonly ClientRequest[]): number {
+  #propose(requests: Batch['requests'], evaluations: Batch['evaluations'] = none): number {
     const token = this.#nextToken;
     this.#nextToken += requests.length;
-    for (const request of requests) request.propose();
-    this.#proposed.set(token, { token, requests, openCount: requests.length });
+    for (const request of requests) request?.propose();
+    this.#proposed.set(token, { token, requests, evaluations, openCount: requests.length });
     return token;
+  }
+
+  #completeCall({ request, evaluation }: EvaluatedCall, answer: Answer, offset: number): void {
+    const result = answer.outcome === 'done' ? this.#machine.resultAt(answer.index + offset) : null;
+    if (!evaluation.end(result)) this.#completeCommand(request, answer, offset);
+    else if (request.isSettled) request.close();
+    else this.#calls.repeat(request);
   }
 
   #completeCommand(request: ClientRequest, answer: Answer, offset: number): void {

@@ -73,6 +73,8 @@ export interface SessionCall {
 interface Call {
   readonly sequence: number;
   readonly payload: Uint8Array;
+  /** Returns the payload for the attempts that follow an unknown outcome, if that is another one. */
+  readonly asRetry: (() => Uint8Array) | undefined;
   /** The error of the latest attempt that may have taken effect, or null if there was none. */
   unknown: RaftError | null;
 }
@@ -110,8 +112,13 @@ export class ClientSession {
    * take effect. After 'unknown', calling `propose` again submits a new command: use {@link prepare} to retry
    * the same one.
    */
-  async propose(payload: Uint8Array): Promise<Uint8Array> {
-    const call = this.begin(payload);
+  propose(payload: Uint8Array): Promise<Uint8Array> {
+    return this.proposeMarkingRetries(payload);
+  }
+
+  /** @internal Like `propose`, for a command that tells the leader whether it is a retry. */
+  async proposeMarkingRetries(payload: Uint8Array, asRetry?: Call['asRetry']): Promise<Uint8Array> {
+    const call = this.begin(payload, asRetry);
     try {
       return await this.sendWithRetries(call);
     } finally {
@@ -159,7 +166,7 @@ export class ClientSession {
     await this.node.propose(encodeCommand({ kind: 'close', session: this.session }));
   }
 
-  private begin(payload: Uint8Array): Call {
+  private begin(payload: Uint8Array, asRetry?: Call['asRetry']): Call {
     if (!isBytes(payload))
       throw invalidArgument(
         `Cannot propose ${kindOf(payload)} in a session: it is not a Uint8Array. Encode it first.`,
@@ -172,7 +179,7 @@ export class ClientSession {
     const sequence = this.nextSequence;
     this.nextSequence += 1;
     this.unacknowledged.set(sequence, null);
-    return { sequence, payload, unknown: null };
+    return { sequence, payload, asRetry, unknown: null };
   }
 
   /** Marks the call as finished, so that it is never sent again. Idempotent. */
@@ -211,7 +218,7 @@ export class ClientSession {
     throw call.unknown as RaftError;
   }
 
-  private envelope({ sequence, payload }: Call): Uint8Array {
+  private envelope({ sequence, payload, asRetry, unknown }: Call): Uint8Array {
     // Acknowledge only up to the oldest unfinished call. The servers discard acknowledged results, and a
     // retry of that call still needs its cached result.
     const [oldest = sequence] = this.unacknowledged.keys();
@@ -220,7 +227,7 @@ export class ClientSession {
       session: this.session,
       sequence,
       acknowledged: oldest - 1,
-      payload,
+      payload: unknown === null || asRetry === undefined ? payload : asRetry(),
     });
   }
 }

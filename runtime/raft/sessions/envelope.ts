@@ -7,7 +7,11 @@ import { atLeast, invalidArgument, type OptionTypes, validateOptions } from '../
 export type SessionCommand =
   /** No session, so no deduplication: the command is applied each time it appears in the log. */
   | { readonly kind: 'plain'; readonly payload: Uint8Array }
-  | { readonly kind: 'open' }
+  | {
+      readonly kind: 'open';
+      /** @internal A random number from which the id is derived. Only the shared store accepts it. */
+      readonly salt?: number;
+    }
   | { readonly kind: 'close'; readonly session: number }
   | {
       readonly kind: 'call';
@@ -63,7 +67,8 @@ export function encodeSessionCommand(command: SessionCommand): Uint8Array {
 }
 
 export function encodeCommand(command: SessionCommand): Uint8Array {
-  const payload = 'payload' in command ? command.payload : new Uint8Array(0);
+  const salt = 'salt' in command ? encodeNumber(command.salt) : new Uint8Array(0);
+  const payload = 'payload' in command ? command.payload : salt;
   const start = 1 + numberBytes[command.kind];
   const bytes = new Uint8Array(start + payload.length);
   bytes[0] = kinds.indexOf(command.kind);
@@ -77,13 +82,14 @@ export function encodeCommand(command: SessionCommand): Uint8Array {
 }
 
 /** Null if the bytes are not a command. The payload is a view of the bytes. */
-export function decodeCommand(bytes: Uint8Array): SessionCommand | null {
+export function decodeCommand(bytes: Uint8Array, acceptsSalt = false): SessionCommand | null {
   const kind = kinds[bytes[0] ?? -1];
   if (kind === undefined) return null;
   const start = 1 + numberBytes[kind];
   if (bytes.length < start) return null;
   const payload = bytes.subarray(start);
   if (kind === 'plain') return { kind, payload };
+  if (kind === 'open' && acceptsSalt && payload.length === 8) return { kind, salt: decodeNumber(payload) };
   if (kind !== 'call' && payload.length > 0) return null;
   if (kind === 'open') return { kind };
   const session = decodeNumber(bytes, 1);

@@ -21,7 +21,7 @@ import {
   type SessionResponse,
 } from './envelope.ts';
 import { SessionSink, SessionSource } from './session-snapshot.ts';
-import { SessionTable } from './session-table.ts';
+import { type Call, SessionTable } from './session-table.ts';
 
 export interface SessionMachineOptions {
   /**
@@ -71,6 +71,10 @@ export class SessionMachine implements StateMachine {
    * be false for any command that a release without that limit can apply, or the replicas would diverge.
    */
   evictsSessions: (command: Uint8Array) => boolean = () => false;
+  /** @internal The result of a command that has had no effect. It is not cached, so a retry is applied. */
+  noOp = new Uint8Array(0);
+  /** @internal Whether `open` may have a salt. A release without salts would skip such a command. */
+  acceptsSalt = false;
   private readonly machine: StateMachine;
   private readonly maxSessions: number;
   private table: SessionTable;
@@ -104,6 +108,11 @@ export class SessionMachine implements StateMachine {
     return this.table.count;
   }
 
+  /** @internal See `SessionTable.isNew`. */
+  isNew(call: Call): boolean {
+    return this.table.isNew(call);
+  }
+
   /** Rejects a command without a session envelope up front, instead of committing it as malformed. */
   proposalError(command: Uint8Array): RaftError | null {
     const decoded = decodeCommand(command);
@@ -117,7 +126,7 @@ export class SessionMachine implements StateMachine {
   }
 
   apply(command: Uint8Array): Uint8Array {
-    const request = decodeCommand(command);
+    const request = decodeCommand(command, this.acceptsSalt);
     if (!this.needsApply(request)) return encodeSessionResponse(this.execute(request));
     return this.record(request, this.machine.apply(request.payload));
   }
@@ -131,7 +140,7 @@ export class SessionMachine implements StateMachine {
   }
 
   private beginCommand(command: Uint8Array): Uint8Array | SlicedWork {
-    const request = decodeCommand(command);
+    const request = decodeCommand(command, this.acceptsSalt);
     if (!this.needsApply(request)) return encodeSessionResponse(this.execute(request));
     const begun = (this.machine as Required<StateMachine>).applyInSlices(request.payload);
     if (!isSlicedWork(begun)) return this.record(request, begun);
@@ -154,7 +163,7 @@ export class SessionMachine implements StateMachine {
    */
   private record(command: MachineCommand, returned: Uint8Array): Uint8Array {
     const payload = toResult(returned, this.machine);
-    if (command.kind === 'call') this.table.record(command, payload ?? nothing);
+    if (command.kind === 'call' && returned !== this.noOp) this.table.record(command, payload ?? nothing);
     while (this.table.bytes > MAX_CACHED_BYTES && this.evictsSessions(command.payload))
       this.table.evictLarge();
     return payload === null ? returned : encodeSessionResponse({ status: 'done', payload });
@@ -164,7 +173,7 @@ export class SessionMachine implements StateMachine {
   private execute(command: Exclude<SessionCommand, { kind: 'plain' }> | null): SessionResponse {
     switch (command?.kind) {
       case 'open':
-        return { status: 'done', payload: encodeNumber(this.table.open()) };
+        return { status: 'done', payload: encodeNumber(this.table.open(command.salt)) };
       case 'close':
         this.table.close(command.session);
         return { status: 'done', payload: nothing };

@@ -18,6 +18,9 @@ export interface Call {
   readonly acknowledged: number;
 }
 
+/** The first id that is derived from a salt, and the number of such ids. */
+export const SALTED_IDS = 2 ** 52;
+
 const nothing = new Uint8Array(0);
 const emptySession = (): Session => ({ acknowledged: 0, results: new Map(), bytes: 0 });
 
@@ -46,12 +49,17 @@ export class SessionTable {
     return this.#bytes;
   }
 
-  /** Returns the id of a new session. Ids start at 1 and are never reused. */
-  open(): number {
+  /**
+   * Returns the id of a new session. Without a salt, ids count from 1: they are never reused in one history,
+   * but a cluster that is created again, or restored, gives them to other clients.
+   */
+  open(salt?: number): number {
     this.#openedCount += 1;
-    this.#sessions.set(this.#openedCount, emptySession());
+    const id =
+      salt === undefined ? this.#openedCount : SALTED_IDS + ((salt + this.#openedCount) % SALTED_IDS);
+    this.#sessions.set(id, emptySession());
     if (this.#sessions.size > this.#maxSessions) this.close(this.#sessions.keys().next().value as number);
-    return this.#openedCount;
+    return id;
   }
 
   close(session: number): void {

@@ -32,8 +32,8 @@ export interface MachineOptions<Name, State, AllSchemas, Commands, Queries> {
    */
   readonly schemas?: AllSchemas;
   /**
-   * Synchronous, deterministic functions of the state, one argument and a context. If one throws, its changes
-   * are discarded, and the caller gets CommandRefusedError.
+   * Synchronous functions of the state, one argument and a context, without I/O. The leader runs them. If one
+   * throws, its changes are discarded, and the caller gets CommandRefusedError.
    */
   readonly commands: Commands & Validated<CommandState<State>, AllSchemas> & WithJsonResults<Commands>;
   /** Like `commands`, but they only read. */

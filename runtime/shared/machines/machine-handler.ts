@@ -8,7 +8,6 @@ import { statePrefix } from '../store-keys.ts';
 import { decodePlain, encodePlain } from './plain-json.ts';
 import { DraftMap, type StateDraft } from './state-draft.ts';
 
-/** The same on every server that applies a command. */
 export interface CallContext {
   /** Unix time in milliseconds, from the member that received the call. Never before an earlier command's. */
   readonly nowMs: number;
@@ -45,7 +44,7 @@ export interface Handler {
   readonly run: (state: object, argument: unknown, context: CallContext) => unknown;
 }
 
-/** These limits decide whether a command takes effect, so changing one needs a new cluster version. */
+/** These limits decide whether a logged call takes effect when it is replayed, so do not change them. */
 const MAX_RESULT_BYTES = 1024 * 1024;
 const MAX_WRITTEN_BYTES = 16 * 1024 * 1024;
 /** Sessions keep refusals in memory, so their size must not depend on the argument. */
@@ -133,7 +132,7 @@ function refusalFor(fullName: string, cause: unknown): CommandRefusedError {
   return new CommandRefusedError(fullName, detailsOf(cause), cause);
 }
 
-/** Never throws, even if a getter of the thrown value does: that would stop every server. */
+/** Never throws, even if a getter of the thrown value does: that would stop the server. */
 function detailsOf(thrown: unknown): RefusalDetails {
   try {
     const { code }: { readonly code?: unknown } = Object(thrown);

@@ -1,11 +1,12 @@
 /**
- * A replica of the shared store that also executes the calls of typed machines. Their state is ordinary keys,
- * so it needs no snapshots, sessions or watches of its own.
+ * A replica of the shared store that also applies the commands of typed machines. Their state is ordinary
+ * keys, so it needs no snapshots, sessions or watches of its own.
  */
 
 import type { Checksum } from '../../../generated/messages/byte-reader.ts';
 import { crc32 } from '../../raft/checksum.ts';
-import { CommandRefusedError } from '../../raft/errors.ts';
+import type { Clock } from '../../raft/clock/clock.ts';
+import { joinBytes } from '../../raft/join-bytes.ts';
 import type { ReportProblem } from '../../raft/node-problem.ts';
 import type { SlicedWork } from '../../raft/state-machine.ts';
 import { deletion } from '../../store/build-requests.ts';
@@ -15,21 +16,31 @@ import type { KeyValueStore, ReadableStore } from '../../store/key-value-store.t
 import { decodeCall } from '../../store/request-encoding.ts';
 import type { CallRequest } from '../../store/requests.ts';
 import { encodeResult } from '../../store/result-encoding.ts';
-import type { KvResult } from '../../store/results.ts';
-import { textOfKey } from '../store-keys.ts';
-import { type Handler, runHandler } from './machine-handler.ts';
-import { decodePlain, encodePlain } from './plain-json.ts';
-import { StateDraft } from './state-draft.ts';
-
-/** What every command records: its time, its number, and a digest of the changes of all commands so far. */
-export type Progress = readonly [nowMs: number, count: number, digest: number];
+import { bytesOfText, textOfKey } from '../store-keys.ts';
+import { CallRunner } from './call-runner.ts';
+import {
+  type Change,
+  changeIn,
+  decodeEffect,
+  type Effect,
+  isSameCommand,
+  NO_OP,
+  type Progress,
+  partKey,
+} from './change-entry.ts';
+import { CommandTime } from './command-time.ts';
+import type { Handler } from './machine-handler.ts';
+import { decodePlain } from './plain-json.ts';
+import type { StoredState } from './state-draft.ts';
 
 const PROGRESS = 'machines/progress' as ByteString;
-/** The number of recent digests that a replica keeps, to compare them with those of other members. */
+const FIRST_PART = partKey(0);
+/** The number of recent digests that a replica keeps, to compare them with those in the log. */
 const KEPT_DIGESTS = 1024;
 
 export interface MachineStoreDependencies {
-  readonly later: (work: () => void) => void;
+  readonly clock: Pick<Clock, 'defer' | 'nowMs'>;
+  readonly unixMs: () => number;
   readonly checksum?: Checksum | undefined;
   readonly handlers: ReadonlyMap<string, Handler>;
   /** The active machine version. */
@@ -38,27 +49,46 @@ export interface MachineStoreDependencies {
 }
 
 export class MachineStore extends KeyValueMachine {
+  readonly runner: CallRunner;
+  readonly time: CommandTime;
+  /** How many calls this replica has run from the log. Cluster version 4 logs calls instead of changes. */
+  replayedCalls = 0;
   readonly #dependencies: MachineStoreDependencies;
-  /** Indexed by the command's number, modulo KEPT_DIGESTS. */
+  /** The progress after recent calls, indexed by their count modulo KEPT_DIGESTS. */
   readonly #recent: Progress[] = [];
-  #hasDiverged = false;
+  #progress = progressIn(undefined);
+  /** The store to which `#progress` belongs. A restore replaces the store. */
+  #store: ReadableStore | undefined;
 
   constructor(dependencies: MachineStoreDependencies) {
-    super({ later: dependencies.later, checksum: dependencies.checksum ?? crc32 });
+    const { clock, checksum = crc32, onProblem } = dependencies;
+    super({ later: (work) => clock.defer(work), checksum });
     this.#dependencies = dependencies;
+    this.runner = new CallRunner(clock, onProblem);
+    this.time = new CommandTime(dependencies);
   }
 
   /** The progress of the last command that this replica has applied. */
   get progress(): Progress {
-    return progressIn(this.readable);
+    const store = this.readable;
+    if (store !== undefined && store !== this.#store) {
+      this.#store = store;
+      this.#progress = progressIn(store);
+    }
+    return this.#progress;
+  }
+
+  /** Lets `use` read the applied state. */
+  read<Result>(use: (state: StoredState) => Result): Result {
+    return this.withStore(null, (store) => use(stateOf(store)));
   }
 
   override apply(command: Uint8Array): Uint8Array {
-    return this.#applyCall(command) ?? super.apply(command);
+    return this.#applyTyped(command) ?? super.apply(command);
   }
 
   override applyInSlices(command: Uint8Array): Uint8Array | SlicedWork {
-    return this.#applyCall(command) ?? super.applyInSlices(command);
+    return this.#applyTyped(command) ?? super.applyInSlices(command);
   }
 
   override query(request: Uint8Array): Uint8Array {
@@ -69,80 +99,81 @@ export class MachineStore extends KeyValueMachine {
     return this.#queryCall(request) ?? super.queryInSlices(request);
   }
 
-  #applyCall(command: Uint8Array): Uint8Array | undefined {
+  #applyTyped(command: Uint8Array): Uint8Array | undefined {
     const call = decodeCall(command);
     if (call === undefined) return undefined;
-    const handler = this.#dependencies.handlers.get(textOfKey(call.name));
+    const change = changeIn(call);
+    return this.withStore(command, (store) =>
+      change === undefined ? this.#replayCall(store, call) : this.#applyChange(store, change),
+    );
+  }
+
+  #applyChange(store: KeyValueStore, change: Change): Uint8Array {
+    const { previous, version, progress, effect, partCount } = change;
+    if (previous.term === 0) this.#checkDigest(previous.count, previous.digest);
+    if (!isSameCommand(previous, this.progress) || version !== this.#dependencies.version()) return NO_OP;
+    const whole = partCount === 0 ? effect : joinBytes([...partsIn(store).slice(0, partCount), effect]);
+    const response = this.#write(store, decodeEffect(whole), progress);
+    // This also frees the parts of an earlier change whose last entry was lost, or did not apply.
+    if (store.exists(FIRST_PART))
+      for (const position of partsIn(store).keys()) store.deleteRange(deletion(partKey(position)));
+    return response;
+  }
+
+  #replayCall(store: KeyValueStore, call: CallRequest): Uint8Array {
+    const { handlers, version } = this.#dependencies;
+    const handler = handlers.get(textOfKey(call.name));
     // Other members have applied this command. To refuse it here would make this replica diverge.
     if (handler?.kind !== 'command')
       throw new Error(`this server lacks the command ${textOfKey(call.name)}. Add it to the option machines`);
-    this.#compareDigest(call);
-    return this.withStore(command, (store) => {
-      const [lastMs, count, digest] = progressIn(store);
-      const nowMs = Math.max(lastMs, call.nowMs);
-      const { response, changes } = this.#run(store, handler, { ...call, nowMs });
-      // A refused command has seen the time too, so it also records its progress.
-      const progress: Progress = [nowMs, count + 1, digestOf(digest, changes)];
-      this.#recent[progress[1] % KEPT_DIGESTS] = progress;
-      for (const [key, value] of [...changes, [PROGRESS, encodePlain(progress, 'progress')] as const]) {
-        if (value === undefined) store.deleteRange(deletion(key));
-        else store.putPlain(key, value);
-      }
-      return encodeResult(response);
-    });
+    this.#checkDigest(call.seenCount, call.seenDigest);
+    const last = this.progress;
+    const nowMs = Math.max(last.nowMs, call.nowMs);
+    const effect = this.runner.run(handler, stateOf(store), call, { nowMs, version: version() });
+    const progress = { nowMs, term: 0, count: last.count + 1, digest: digestOf(last.digest, effect) };
+    this.#recent[progress.count % KEPT_DIGESTS] = progress;
+    this.replayedCalls += 1;
+    return this.#write(store, effect, progress);
+  }
+
+  /** A refused command has seen the time too, so it also records its progress. Returns the response. */
+  #write(store: KeyValueStore, effect: Effect, progress: Progress): Uint8Array {
+    const response = responseOf(effect, store.revision);
+    for (const [key, value] of effect.writes) {
+      if (value === undefined) store.deleteRange(deletion(key));
+      else store.putPlain(key, value);
+    }
+    const { nowMs, count, digest, term } = progress;
+    // After a call, the record must have the same bytes as on a member of the previous release.
+    store.putPlain(PROGRESS, bytesOfText(`[${nowMs},${count},${digest}${term === 0 ? '' : `,${term}`}]`));
+    this.#progress = progress;
+    return response;
   }
 
   #queryCall(request: Uint8Array): Uint8Array | undefined {
     const call = decodeCall(request);
     if (call === undefined) return undefined;
-    const handler = this.#dependencies.handlers.get(textOfKey(call.name));
+    const { handlers, version } = this.#dependencies;
+    const handler = handlers.get(textOfKey(call.name));
     if (handler?.kind !== 'query') return undefined;
     return this.withStore(null, (store) => {
-      const nowMs = Math.max(progressIn(store)[0], call.nowMs);
-      return encodeResult(this.#run(store, handler, { ...call, nowMs }).response);
+      const context = { nowMs: this.time.next(this.progress.nowMs, call.nowMs), version: version() };
+      return responseOf(this.runner.run(handler, stateOf(store), call, context), store.revision);
     });
   }
 
-  /** Returns the response, and the changes to write, sorted by key as a restored snapshot has them. */
-  #run(store: KeyValueStore, handler: Handler, call: CallRequest): Outcome {
-    const draft = new StateDraft(
-      {
-        get: (key) => valueIn(store, key),
-        keys: (range, limit) => store.liveKeys(range, limit),
-        count: (range) => store.count(range),
-      },
-      handler.kind === 'command' ? 'write' : 'read',
-    );
-    const context = { nowMs: call.nowMs, version: this.#dependencies.version() };
-    const { revision } = store;
-    try {
-      const value = runHandler(handler, draft, call.argument, context);
-      if (call.isStoreFull && draft.growthBytes > 0)
-        return { response: { kind: 'refused', refusal: 'noSpace' }, changes: [] };
-      const changes = [...draft.changes].sort(([one], [other]) => (one < other ? -1 : 1));
-      return { response: { kind: 'call', revision, isRefused: false, value }, changes };
-    } catch (cause) {
-      if (!(cause instanceof CommandRefusedError)) throw cause;
-      const value = encodePlain({ reason: cause.reason, code: cause.code }, 'The refusal');
-      return { response: { kind: 'call', revision, isRefused: true, value }, changes: [] };
-    }
-  }
-
-  /** Only reports a difference, and does not stop the server: the other member may be the one at fault. */
-  #compareDigest({ seenCount, seenDigest }: CallRequest): void {
-    const [, count, digest] = this.#recent[seenCount % KEPT_DIGESTS] ?? [];
-    if (this.#hasDiverged || count !== seenCount || digest === seenDigest) return;
-    this.#hasDiverged = true;
+  /** Throws, which stops the server, if another member had another digest after this many calls. */
+  #checkDigest(count: number, digest: number): void {
+    const own = this.progress.count === count ? this.progress : this.#recent[count % KEPT_DIGESTS];
+    if (own?.count !== count || own.digest === digest) return;
     const detail =
-      `The typed machines of this server and of another member have made different changes within their first ${count} commands. ` +
-      'A command is not deterministic, or its code was changed without a new machineVersion. Correct that, then replace the members whose state is wrong.';
+      `The first ${count} typed commands have made other changes on this member than the log records. A command ` +
+      'is not deterministic, or its code was changed while the log still holds its calls. Start this member with ' +
+      'the commands that wrote the log, or else replace it: see "Upgrade from cluster version 4" in ' +
+      'docs/library/machines.md';
     this.#dependencies.onProblem({ kind: 'replicasDiverged', peer: null, detail });
+    throw new Error(detail);
   }
-}
-
-interface Outcome {
-  readonly response: KvResult;
-  readonly changes: readonly (readonly [ByteString, Uint8Array | undefined])[];
 }
 
 export function valueIn(store: ReadableStore | undefined, key: ByteString): Uint8Array | undefined {
@@ -150,14 +181,39 @@ export function valueIn(store: ReadableStore | undefined, key: ByteString): Uint
   return record && store?.valueOf(record);
 }
 
-function progressIn(store: ReadableStore | undefined): Progress {
-  const bytes = valueIn(store, PROGRESS);
-  return bytes === undefined ? [0, 0, 0] : (decodePlain(bytes) as Progress);
+function stateOf(store: KeyValueStore): StoredState {
+  return {
+    get: (key) => valueIn(store, key),
+    keys: (range, limit) => store.liveKeys(range, limit),
+    count: (range) => store.count(range),
+  };
 }
 
-function digestOf(before: number, changes: Outcome['changes']): number {
+function progressIn(store: ReadableStore | undefined): Progress {
+  const bytes = valueIn(store, PROGRESS);
+  const [nowMs = 0, count = 0, digest = 0, term = 0] = bytes ? (decodePlain(bytes) as number[]) : [];
+  return { nowMs, term, count, digest };
+}
+
+function partsIn(store: KeyValueStore): Uint8Array[] {
+  const parts: Uint8Array[] = [];
+  for (
+    let part = valueIn(store, FIRST_PART);
+    part !== undefined;
+    part = valueIn(store, partKey(parts.length))
+  )
+    parts.push(part);
+  return parts;
+}
+
+function responseOf({ outcome, value }: Effect, revision: number): Uint8Array {
+  if (outcome === 'noSpace') return encodeResult({ kind: 'refused', refusal: 'noSpace' });
+  return encodeResult({ kind: 'call', revision, isRefused: outcome === 'refused', value });
+}
+
+function digestOf(before: number, { writes }: Effect): number {
   let digest = before;
-  for (const [key, value] of changes)
+  for (const [key, value] of writes)
     for (const bytes of [bytesOf(key), value ?? new Uint8Array(0)])
       digest = (Math.imul(digest, 31) + crc32(bytes, 0, bytes.length)) >>> 0;
   return digest;

@@ -1,6 +1,6 @@
 /**
- * Keeps a command out of the log until every member has its code, because a member without it would have to
- * stop. Each member announces its commands with a plain put, which members of any release can apply.
+ * Decides whether the log holds changes or calls. A call is kept out of the log until every member has its
+ * code. Each member announces its commands with a plain put, which members of any release can apply.
  */
 
 import { type Configuration, isMajority, membersOf, type NodeId } from '../../../generated/vocabulary.ts';
@@ -16,9 +16,13 @@ import { decodePlain, encodePlain } from './plain-json.ts';
 /** How long the first command waits for members that are starting. */
 const WAIT_MS = 4000;
 const RETRY_MS = 50;
+/** Announced with the commands by every build that can apply changes. */
+const CHANGES = 'raftchart/5';
 
 /** Raises the versions that typed machines need. Both reject with UnsupportedVersionError. */
 export interface VersionNegotiation {
+  /** True once the cluster version has locked out the builds without changes and salted sessions. */
+  allowsChanges(): boolean;
   /** Locks out builds without typed machines. A peer that `hasAnnounced` them need not be reachable. */
   requireTypedMachines(peers: readonly NodeId[], hasAnnounced: (id: NodeId) => boolean): Promise<void>;
   /** Raises the machine version. The groups of a host have none. */
@@ -31,7 +35,7 @@ export interface MachineSupportDependencies {
   readonly handlers: ReadonlyMap<string, Handler>;
   readonly store: SharedStore;
   readonly localStore: MachineStore;
-  /** Undefined if all members are known to run the same build, as in memory. */
+  /** Undefined if the application has assembled the node, so that no cluster version is negotiated. */
   readonly versions: VersionNegotiation | undefined;
   /** Throws NodeStoppedError after the node has stopped. */
   readonly configuration: () => Configuration;
@@ -45,10 +49,28 @@ export class MachineSupport {
   /** Shared by all calls, so that they continue in the order in which they were made. */
   #enabling: Promise<void> | null = null;
   #retry: RunningTimer | null = null;
+  #waitingCount = 0;
   #hasStopped = false;
 
   constructor(dependencies: MachineSupportDependencies) {
     this.#dependencies = dependencies;
+  }
+
+  /**
+   * Whether a leader logs what commands did, instead of their calls. Without a cluster version, nothing locks
+   * out a member that is rolled back later, but it stops at the first change.
+   */
+  get logsChanges(): boolean {
+    const { versions, localStore, configuration } = this.#dependencies;
+    if (versions !== undefined) return versions.allowsChanges();
+    if (localStore.progress.term > 0) return true;
+    return membersOf(configuration()).every((id) => this.#commandsOf(id)?.includes(CHANGES) !== false);
+  }
+
+  /** True if `require` would resolve at once, and no earlier call is still waiting in it. */
+  get isSettled(): boolean {
+    const { versions, localStore } = this.#dependencies;
+    return this.#waitingCount === 0 && (versions?.allowsChanges() ?? localStore.progress.term > 0);
   }
 
   /** Call once the node has started. Retries until the announcement is committed. */
@@ -58,7 +80,7 @@ export class MachineSupport {
     const names = [...handlers.values()]
       .filter(({ kind }) => kind === 'command')
       .map(({ fullName }) => fullName);
-    store.attempt(put(announcementKey(id), encodePlain(names, 'commands'))).catch(() => {
+    store.attempt(put(announcementKey(id), encodePlain([...names, CHANGES], 'commands'))).catch(() => {
       if (!this.#hasStopped) this.#retry = clock.startTimer(RETRY_MS, () => this.announce());
     });
   }
@@ -68,22 +90,23 @@ export class MachineSupport {
     this.#retry?.cancel();
   }
 
-  /**
-   * Resolves if the command may enter the log, or if no member is known to have it. Rejects with a RaftError
-   * whose outcome is 'refused'.
-   */
+  /** Resolves if the command may be proposed. Rejects with a RaftError whose outcome is 'refused'. */
   async require(fullName: string): Promise<void> {
-    if (!this.#dependencies.handlers.has(fullName)) return this.#throwIfOthersHave(fullName);
     this.#enabling ??= this.#enable().catch((cause) => {
       this.#enabling = null;
       // The command has not been sent, whatever has become of the read.
       const isUnknown = cause instanceof RaftError && cause.outcome === 'unknown';
       throw isUnknown ? new RequestTimeoutError(cause.message, 'refused') : cause;
     });
-    await this.#enabling;
+    this.#waitingCount += 1;
+    try {
+      await this.#enabling;
+    } finally {
+      this.#waitingCount -= 1;
+    }
     const lacking = () =>
       membersOf(this.#dependencies.configuration()).filter(
-        (id) => this.#commandsOf(id)?.includes(fullName) === false,
+        (id) => this.#commandsOf(id)?.includes(fullName) === false && !this.logsChanges,
       );
     if (lacking().length === 0) return;
     // A member that has just restarted with the command may not have announced it yet.
@@ -91,7 +114,7 @@ export class MachineSupport {
   }
 
   /** Tells an upgrade that has not reached this member from a misspelled name. */
-  #throwIfOthersHave(fullName: string): void {
+  throwIfOthersHave(fullName: string): void {
     const { id: ownId, configuration } = this.#dependencies;
     const members = membersOf(configuration());
     const lacking = members.filter((id) => id === ownId || !this.#commandsOf(id)?.includes(fullName));
@@ -104,6 +127,7 @@ export class MachineSupport {
     // A member that is down and has never announced anything is not waited for, or a new cluster would need
     // all its members for its first command. If it returns without the machine, only a minority stops.
     const awaited = () => {
+      if (versions?.allowsChanges() === true) return [];
       const members = membersOf(configuration());
       const silent = members.filter((id) => !hasAnnounced(id));
       const hasMajority = isMajority(configuration(), new Set(members.filter(hasAnnounced)));
@@ -145,7 +169,7 @@ export class MachineSupport {
   }
 }
 
-const missingCommand = (fullName: string, lacking: readonly NodeId[]) =>
+export const missingCommand = (fullName: string, lacking: readonly string[]) =>
   new UnsupportedVersionError(
     `the command ${fullName}`,
     lacking.map((id) => ({ id, supported: 1 })),

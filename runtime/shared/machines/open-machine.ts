@@ -1,6 +1,6 @@
 /** The caller's side of a typed machine. It needs only the machine's type, and a node or a client. */
 
-import { CommandRefusedError, type RefusalDetails } from '../../raft/errors.ts';
+import { CommandRefusedError, type RaftError, RequestTimeoutError } from '../../raft/errors.ts';
 import { formatValue } from '../../raft/format-value.ts';
 import { invalidArgument } from '../../raft/option-checks.ts';
 import { kindOf, messageOf } from '../../raft/value-kinds.ts';
@@ -9,15 +9,17 @@ import type { CallResult } from '../../store/results.ts';
 import { type MapStore, type NodeWithStore, SharedMap } from '../maps/shared-map.ts';
 import { throwIfRejected } from '../shared-store.ts';
 import { isName, keyOfText, statePrefix } from '../store-keys.ts';
+import type { Refusal } from './call-runner.ts';
 import type { MachineDefinition, RemoteCalls, ValueIn } from './machine-signatures.ts';
+import { missingCommand } from './machine-support.ts';
 import { decodePlain, encodePlain } from './plain-json.ts';
 import { isReservedName } from './reserved-names.ts';
 
 export interface OpenedMachine<Definition extends MachineDefinition> {
   /**
    * Each applies a command exactly once, and resolves with its result. Rejects with CommandRefusedError if
-   * the command throws or its argument is invalid, with StoreFullError, with UnsupportedVersionError if a
-   * member lacks the command, and with the errors of `propose`, whose `outcome` says whether a retry is safe.
+   * the command throws or its argument is invalid, with StoreFullError, with UnsupportedVersionError if the
+   * leader lacks the command, and with the errors of `propose`, whose `outcome` says whether a retry is safe.
    */
   readonly commands: RemoteCalls<Definition['commands']>;
   /** Each runs a linearizable query. Rejects like a command. */
@@ -92,8 +94,14 @@ async function callMachine(store: MapStore, send: 'change' | 'read', fullName: s
   const response = await store[send](call(keyOfText(fullName), encodeArgument(fullName, argument)));
   throwIfRejected(response);
   const { isRefused, value } = response as CallResult;
-  if (isRefused) throw new CommandRefusedError(fullName, decodePlain(value) as RefusalDetails);
+  if (isRefused) throw errorFor(fullName, decodePlain(value) as Refusal);
   return decodePlain(value);
+}
+
+function errorFor(fullName: string, refusal: Refusal): RaftError {
+  if (refusal.lacking !== undefined) return missingCommand(fullName, [refusal.lacking]);
+  if (refusal.isAbandoned !== true) return new CommandRefusedError(fullName, refusal);
+  return new RequestTimeoutError(`${fullName} was given up. ${refusal.reason}`, 'refused');
 }
 
 function encodeArgument(fullName: string, argument: unknown): Uint8Array {

@@ -35,10 +35,7 @@ export type Json<Value> = unknown extends Value
 
 type JsonFields<Value> = { readonly [Key in keyof Value]: Json<Value[Key]> };
 
-/**
- * Without a limit, whether a deep value overflows the stack would depend on the server, and the replicas
- * would diverge.
- */
+/** Without a limit, a member with a smaller stack could not read a value that another one has written. */
 const MAX_DEPTH = 100;
 
 /** Undefined is encoded as no bytes. Throws TypeError, whose message calls the value `what`. */

@@ -32,14 +32,48 @@ export interface StoredState {
   count(range: KeyRange): number;
 }
 
-export class StateDraft {
+/** A state, with changes that have not been written to it. */
+export class ChangedState implements StoredState {
   /** The new value of each changed key; undefined for a deletion. */
-  readonly changes: Map<ByteString, Uint8Array | undefined> = new Map();
+  readonly changes: Map<ByteString, Uint8Array | undefined>;
   readonly stored: StoredState;
+
+  constructor(stored: StoredState, changes: ChangedState['changes']) {
+    this.stored = stored;
+    this.changes = changes;
+  }
+
+  get(key: ByteString): Uint8Array | undefined {
+    return this.changes.has(key) ? this.changes.get(key) : this.stored.get(key);
+  }
+
+  keys(range: KeyRange, limit: number): readonly ByteString[] {
+    const { stored, changes } = this;
+    const changed = this.#changedIn(range);
+    // Each change can hide one stored key, so read that many more.
+    const kept = stored.keys(range, limit + changed.length).filter((key) => !changes.has(key));
+    const written = changed.filter((key) => changes.get(key) !== undefined);
+    return [...kept, ...written].sort().slice(0, limit);
+  }
+
+  count(range: KeyRange): number {
+    const { stored, changes } = this;
+    let count = stored.count(range);
+    for (const key of this.#changedIn(range))
+      count += Number(changes.get(key) !== undefined) - Number(stored.get(key) !== undefined);
+    return count;
+  }
+
+  #changedIn({ key: start, rangeEnd }: KeyRange): readonly ByteString[] {
+    return [...this.changes.keys()].filter((key) => key >= start && key < rangeEnd);
+  }
+}
+
+export class StateDraft extends ChangedState {
   access: 'write' | 'read' | 'ended';
 
   constructor(stored: StoredState, access: 'write' | 'read') {
-    this.stored = stored;
+    super(stored, new Map());
     this.access = access;
   }
 
@@ -65,12 +99,7 @@ export class DraftMap implements StateMap<unknown> {
   }
 
   get size(): number {
-    const { stored, changes } = this.#open();
-    const range = keysWith(this.#prefix);
-    let size = stored.count(range);
-    for (const key of this.#changedIn(range))
-      size += Number(changes.get(key) !== undefined) - Number(stored.get(key) !== undefined);
-    return size;
+    return this.#open().count(keysWith(this.#prefix));
   }
 
   get(key: string): unknown {
@@ -109,7 +138,7 @@ export class DraftMap implements StateMap<unknown> {
     return this.entries().values();
   }
 
-  /** A callback that outlives its command would see a different state on each server. */
+  /** A callback that outlives its command would read a stale state, and its writes would be lost. */
   #open(): StateDraft {
     if (this.#draft.access !== 'ended') return this.#draft;
     throw new TypeError(`Cannot use ${this.#name} after the command or query has returned.`);
@@ -122,22 +151,13 @@ export class DraftMap implements StateMap<unknown> {
   }
 
   #keysIn(entries: EntryRange = {}): readonly ByteString[] {
-    const { stored, changes } = this.#open();
+    const draft = this.#open();
     const { limit, ...range } = keyRangeOf(this.#prefix, entries);
-    const changed = this.#changedIn(range);
-    // Each change can hide one stored key, so read that many more.
-    const kept = stored.keys(range, limit + changed.length).filter((key) => !changes.has(key));
-    const written = changed.filter((key) => changes.get(key) !== undefined);
-    return [...kept, ...written].sort().slice(0, limit);
-  }
-
-  #changedIn({ key: start, rangeEnd }: KeyRange): readonly ByteString[] {
-    return [...this.#draft.changes.keys()].filter((key) => key >= start && key < rangeEnd);
+    return draft.keys(range, limit);
   }
 
   #bytesAt(key: ByteString): Uint8Array | undefined {
-    const { stored, changes } = this.#open();
-    return changes.has(key) ? changes.get(key) : stored.get(key);
+    return this.#open().get(key);
   }
 
   #valueAt(key: ByteString): unknown {

@@ -1,5 +1,6 @@
 /** Buffers the changes that a reader has not consumed yet, keeping only the latest one for each key. */
 
+import { crc32 } from '../../raft/checksum.ts';
 import type { ByteString } from '../../store/byte-string.ts';
 import type { KeyValue } from '../../store/results.ts';
 import type { KeyEvent } from '../../store/watch/change-reader.ts';
@@ -31,7 +32,7 @@ export class MapChanges implements RangeReader, AsyncIterable<UnreadChange> {
   #readValue: ReadValue | undefined;
   readonly #unread = new Map<ByteString, Unread>();
   #unreadBytes = 0;
-  /** The revision of each key that the reader has seen, or will see. */
+  /** The `#versionOf` each key that the reader has seen, or will see. */
   readonly #revisions = new Map<ByteString, number>();
   /**
    * While the range is being listed again: the known keys that the listing has not returned yet. Keys that
@@ -55,7 +56,7 @@ export class MapChanges implements RangeReader, AsyncIterable<UnreadChange> {
   pairs(pairs: readonly KeyValue[], keysOnly = false): void {
     for (const pair of pairs) {
       this.#missing.delete(pair.key);
-      if (this.#revisions.get(pair.key) !== pair.modRevision) this.#put(pair, keysOnly);
+      if (this.#revisions.get(pair.key) !== this.#versionOf(pair)) this.#put(pair, keysOnly);
     }
     this.#wake();
   }
@@ -128,9 +129,20 @@ export class MapChanges implements RangeReader, AsyncIterable<UnreadChange> {
     return this.#unreadBytes > MAX_UNREAD_BYTES;
   }
 
-  #put({ key, value, modRevision }: KeyValue, lacksValue = false): void {
+  /**
+   * The revision. A client mixes in the value, because its next listing may come from a cluster that was
+   * restored or created again, and has other values at the same revisions.
+   */
+  #versionOf({ modRevision, value }: KeyValue): number {
+    return this.#readValue === undefined
+      ? modRevision + crc32(value, 0, value.length) * 2 ** 20
+      : modRevision;
+  }
+
+  #put(pair: KeyValue, lacksValue = false): void {
+    const { key, value } = pair;
     const isNew = this.#unread.get(key)?.isNew ?? !this.#revisions.has(key);
-    this.#revisions.set(key, modRevision);
+    this.#revisions.set(key, this.#versionOf(pair));
     const isReadLater = lacksValue || this.readsValuesLater;
     // Copy the value, because the store may reuse its buffer.
     this.#report({ key, value: isReadLater ? undefined : value.slice(), isNew });

@@ -18,18 +18,22 @@ const member = z.object({
   /** 0 if the member does not respond. */
   supported: z.number(),
   forMs: z.number(),
+  latestClusterVersion: z.number().optional(),
+  latestForMs: z.number().optional(),
   build: z.string().nullable(),
   isHeld: z.boolean(),
 });
-const report = z.object({
+const reportSchema = z.object({
   version: z.number(),
   supported: z.number(),
   delayMs: z.number(),
+  clusterVersion: z.number().optional(),
+  latestClusterVersion: z.number().optional(),
   members: z.array(member),
 });
 
 type Member = z.infer<typeof member>;
-export type Report = z.infer<typeof report>;
+export type Report = z.infer<typeof reportSchema>;
 
 /** Sends the request to the first server that responds. Rejects with CommandRefusedError. */
 export async function upgrade({ order, ...settings }: UpgradeSettings): Promise<void> {
@@ -38,12 +42,13 @@ export async function upgrade({ order, ...settings }: UpgradeSettings): Promise<
   const response = await tryEndpoints(
     `${order ?? 'show'} the version of the cluster`,
     settings,
-    async (endpoint, signal) => report.parse(await client.json(endpoint, '/upgrade', { body, signal })),
+    async (endpoint, signal) => reportSchema.parse(await client.json(endpoint, '/upgrade', { body, signal })),
   );
   process.stdout.write(`${linesOf(response).join('\n')}\n`);
 }
 
-export function linesOf({ version, supported, delayMs, members }: Report): readonly string[] {
+export function linesOf(report: Report): readonly string[] {
+  const { version, members } = report;
   const rows = [['MEMBER', 'RAFTCHART', 'SUPPORTS'], ...members.map(rowOf)];
   const widths = [0, 1, 2].map((column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
   const table = rows.map((row) =>
@@ -54,14 +59,27 @@ export function linesOf({ version, supported, delayMs, members }: Report): reado
     '',
     ...table.map((line) => visibleText(line.trimEnd())),
     '',
-    visibleText(version >= supported ? 'No later version is known.' : nextText(supported, delayMs, members)),
+    ...nextLines(report).map(visibleText),
   ];
+}
+
+function nextLines(report: Report): readonly string[] {
+  const { version, supported, delayMs, members, clusterVersion = 0, latestClusterVersion = 0 } = report;
+  const lines = version < supported ? [nextText('Version', supported, delayMs, members)] : [];
+  const builds = members.map((each) => ({
+    ...each,
+    supported: each.supported && (each.latestClusterVersion ?? 1),
+    forMs: each.latestForMs ?? 0,
+  }));
+  if (clusterVersion < latestClusterVersion)
+    lines.push(nextText('Cluster version', latestClusterVersion, delayMs, builds));
+  return lines.length > 0 ? lines : ['No later version is known.'];
 }
 
 const rowOf = ({ id, supported, build }: Member): readonly string[] =>
   supported === 0 ? [id, 'no answer', ''] : [id, build ?? 'earlier', `version ${supported}`];
 
-function nextText(next: number, delayMs: number, members: readonly Member[]): string {
+function nextText(kind: string, next: number, delayMs: number, members: readonly Member[]): string {
   const namesOf = (some: readonly Member[]) => some.map(({ id }) => id).join(', ');
   const older = members.filter(({ supported }) => supported > 0 && supported < next);
   const silent = members.filter(({ supported }) => supported === 0);
@@ -69,12 +87,12 @@ function nextText(next: number, delayMs: number, members: readonly Member[]): st
     ...(older.length === 0 ? [] : [`replace the binary of ${namesOf(older)}`]),
     ...(silent.length === 0 ? [] : [`start ${namesOf(silent)}`]),
   ];
-  if (steps.length > 0) return `For version ${next}, ${steps.join(', and ')}.`;
+  if (steps.length > 0) return `For ${kind.toLowerCase()} ${next}, ${steps.join(', and ')}.`;
   const holding = members.filter(({ isHeld }) => isHeld);
   const leftMs = Math.max(0, delayMs - Math.min(...members.map(({ forMs }) => forMs)));
   const begins =
     holding.length > 0
       ? `${namesOf(holding)} holds it back until \`raftchart upgrade --now\``
       : `it begins in ${durationText(leftMs)}, or with \`raftchart upgrade --now\``;
-  return `Version ${next} is possible: ${begins}. Older binaries are refused from then on.`;
+  return `${kind} ${next} is possible: ${begins}. Older binaries are refused from then on.`;
 }

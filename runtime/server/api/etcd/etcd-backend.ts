@@ -112,6 +112,8 @@ export interface ServedLeases {
 
 export interface ServedVersions {
   report(): Promise<VersionReport>;
+  /** Optional: raises the cluster version at once, to the latest one that all members support. */
+  raiseClusterVersion?(): Promise<void>;
   /**
    * Disables automatic upgrades: the version then rises only on an operator's request or when the first user
    * is added. Throws a RaftError.

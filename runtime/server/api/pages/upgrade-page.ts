@@ -29,7 +29,10 @@ export async function serveUpgrade(
       throw new ConnectError('raftchart: this server does not support store upgrades', Code.Unimplemented);
     if (request.method !== 'POST') request.resume();
     else if ((await readUpgradeRequest(request)) === 'hold') versions.hold();
-    else await node.requireVersion?.((await versions.report()).supported);
+    else {
+      await node.requireVersion?.((await versions.report()).supported);
+      await versions.raiseClusterVersion?.();
+    }
     sendJson(response, 200, await versions.report());
   } catch (thrown) {
     if (!(thrown instanceof RaftError || thrown instanceof ConnectError)) throw thrown;

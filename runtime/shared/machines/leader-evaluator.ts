@@ -1,0 +1,169 @@
+/**
+ * Turns the call of a typed command into the entries that carry its effect. A caller's response always comes
+ * from applying an entry, never from here: a deposed leader's result or refusal rests on a state that may
+ * never exist. `README.md` has the rules.
+ */
+
+import type { MachineResult } from '../../raft/effects/machine-result.ts';
+import type { CallEvaluator, Evaluation } from '../../raft/requests/waiting-calls.ts';
+import { decodeCommand as decodeEnvelope, encodeCommand } from '../../raft/sessions/envelope.ts';
+import type { Call } from '../../raft/sessions/session-table.ts';
+import { isBytes } from '../../raft/value-kinds.ts';
+import { put } from '../../store/build-requests.ts';
+import type { ByteString } from '../../store/byte-string.ts';
+import { decodeCall, encodeRequest } from '../../store/request-encoding.ts';
+import { type CallRequest, RETRIED_CALL } from '../../store/requests.ts';
+import { textOfKey } from '../store-keys.ts';
+import { forStore, hasPrefix, isForStore, withoutMark } from '../store-prefix.ts';
+import { refusedWith, SLOW_CALL_MS } from './call-runner.ts';
+import { type Change, type Effect, encodeChange, encodeEffect, NO_OP, partKey } from './change-entry.ts';
+import type { Handler } from './machine-handler.ts';
+import type { MachineStore } from './machine-store.ts';
+import { PendingChanges } from './pending-changes.ts';
+import { decodePlain, encodePlain } from './plain-json.ts';
+import type { StoredState } from './state-draft.ts';
+
+/** An entry has at most 4 MiB, and a command may write 16 MiB. */
+const PART_BYTES = 3 * 1024 * 1024;
+
+/** For a duplicate of a call. It follows no command, so it gets the cached result or is a no-op. */
+const DUPLICATE: Change = {
+  previous: { term: -1, count: 0, digest: 0 },
+  version: 0,
+  progress: { nowMs: 0, term: 0, count: 0, digest: 0 },
+  effect: new Uint8Array(0),
+  partCount: 0,
+};
+
+const ABANDONED = refusedWith({
+  reason:
+    'It was started twice, and each time the leader stalled or failed before the result was committed. Nothing ' +
+    'was changed. If onProblem of a member names a slow command, let that do less at a time. Otherwise try again.',
+  isAbandoned: true,
+});
+
+export interface LeaderEvaluatorDependencies {
+  readonly id: string;
+  readonly store: MachineStore;
+  readonly handlers: ReadonlyMap<string, Handler>;
+  readonly version: () => number;
+  /** See `SessionTable.isNew`. */
+  readonly isNew: (call: Call) => boolean;
+  /** False as long as the log must hold calls, because a member may have an earlier build. */
+  readonly logsChanges: () => boolean;
+}
+
+interface ReceivedCall {
+  /** The store's prefix and the session envelope. */
+  readonly head: Uint8Array;
+  readonly call: CallRequest;
+  readonly inSession: Call | undefined;
+}
+
+export class LeaderEvaluator implements CallEvaluator {
+  readonly #dependencies: LeaderEvaluatorDependencies;
+  readonly #pending = new PendingChanges();
+  /** How often each unfinished call has blocked this leader. */
+  readonly #stalls = new Map<string | undefined, number>();
+  /** The `count` of the latest change. If it were reused, an entry could follow the wrong predecessor. */
+  #count = 0;
+
+  constructor(dependencies: LeaderEvaluatorDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  get hasRoom(): boolean {
+    return this.#pending.hasRoom;
+  }
+
+  isCall(command: Uint8Array): boolean {
+    return callIn(command) !== undefined;
+  }
+
+  evaluate(command: Uint8Array, term: number): Evaluation {
+    const { store, logsChanges } = this.#dependencies;
+    if (!logsChanges()) return { commands: [command], end: () => false };
+    return store.read((applied) => this.#evaluate(callIn(command) as ReceivedCall, term, applied));
+  }
+
+  #evaluate({ head, call, inSession }: ReceivedCall, term: number, applied: StoredState): Evaluation {
+    const { store, isNew, version } = this.#dependencies;
+    const previous = this.#pending.tipAfter(store.progress);
+    const callId = inSession && `${inSession.session}.${inSession.sequence}`;
+    if (inSession !== undefined && (!isNew(inSession) || this.#pending.has(callId as string)))
+      return { commands: [encodeChange(head, DUPLICATE)], end: isNoOp };
+
+    const state = this.#pending.over(applied);
+    const nowMs = store.time.next(previous.nowMs, call.nowMs);
+    const run = () => this.#run(call, state, nowMs, callId);
+    const lostRuns = Number(call.seenCount === RETRIED_CALL) + (this.#stalls.get(callId) ?? 0);
+    let effect: Effect;
+    if (lostRuns === 0 || callId === undefined) effect = run();
+    else {
+      // The function may have cost the last leader its leadership, or its process. Record the second run
+      // before it starts, so that the call cannot go on from leader to leader.
+      const key = `machines/retries/${callId}` as ByteString;
+      const recorded = state.get(key);
+      if (recorded === undefined)
+        return { commands: [plainPut(key, encodePlain(term, 'The term'))], end: (result) => result !== null };
+      const second = decodePlain(recorded) === term && lostRuns === 1 ? run() : ABANDONED;
+      effect = { ...second, writes: [[key, undefined], ...second.writes] };
+    }
+
+    this.#count = Math.max(this.#count, previous.count) + 1;
+    const progress = { nowMs, term, count: this.#count, digest: 0 };
+    const encoded = encodeEffect(effect);
+    const commands = entriesOf(head, {
+      previous,
+      version: version(),
+      progress,
+      effect: encoded,
+      partCount: 0,
+    });
+    const change = { previous, progress, writes: effect.writes, callId, bytes: encoded.length };
+    this.#pending.add(change);
+    const end = (result: MachineResult | null) => {
+      this.#pending.remove(change, store.progress);
+      if (!isNoOp(result)) this.#stalls.delete(callId);
+      return isNoOp(result);
+    };
+    return { commands, end };
+  }
+
+  #run(call: CallRequest, state: StoredState, nowMs: number, callId: string | undefined): Effect {
+    const { id, store, handlers, version } = this.#dependencies;
+    const handler = handlers.get(textOfKey(call.name));
+    if (handler?.kind !== 'command')
+      return refusedWith({ reason: `The leader, ${id}, has no such command.`, lacking: id });
+    const effect = store.runner.run(handler, state, call, { nowMs, version: version() });
+    if (store.runner.tookMs >= SLOW_CALL_MS) this.#stalls.set(callId, (this.#stalls.get(callId) ?? 0) + 1);
+    return effect;
+  }
+}
+
+function callIn(command: Uint8Array): ReceivedCall | undefined {
+  if (!hasPrefix(command) || !isForStore(command)) return undefined;
+  const envelope = decodeEnvelope(withoutMark(command));
+  if (envelope === null || !('payload' in envelope)) return undefined;
+  const call = decodeCall(envelope.payload);
+  if (call === undefined) return undefined;
+  const head = command.subarray(0, command.length - envelope.payload.length);
+  return { head, call, inSession: envelope.kind === 'call' ? envelope : undefined };
+}
+
+/** The start of a large effect is stored in keys first, so that a snapshot between its entries has it too. */
+function entriesOf(head: Uint8Array, change: Change): Uint8Array[] {
+  const parts: Uint8Array[] = [];
+  let rest = change.effect;
+  for (; rest.length > PART_BYTES; rest = rest.subarray(PART_BYTES))
+    parts.push(plainPut(partKey(parts.length), rest.subarray(0, PART_BYTES)));
+  const last = parts.length === 0 ? change : { ...change, effect: rest, partCount: parts.length };
+  return [...parts, encodeChange(head, last)];
+}
+
+const plainPut = (key: ByteString, value: Uint8Array) =>
+  forStore(encodeCommand({ kind: 'plain', payload: encodeRequest(put(key, value)) }));
+
+/** The first byte of a response is the session's status. */
+const isNoOp = (result: MachineResult | null): boolean =>
+  isBytes(result) && result.length === 1 + NO_OP.length && result[1] === NO_OP[0];

@@ -1,0 +1,193 @@
+/** The leader runs commands on its pending changes, and the log carries their effects. */
+
+import { describe, expect, it } from 'vitest';
+import type { RaftNodeOptions } from '../../runtime/raft/raft-node-options.ts';
+import { defineMachine, map } from '../../runtime/shared/machines/define-machine.ts';
+import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
+import { keysWith } from '../../runtime/shared/store-keys.ts';
+import { range } from '../../runtime/store/build-requests.ts';
+import { MachineCluster } from './machine-cluster.ts';
+
+const MEBIBYTE = 2 ** 20;
+const YEAR_MS = 365 * 86_400_000;
+
+async function start(options: Partial<RaftNodeOptions> = {}) {
+  const hooks = { onRun: () => {} };
+  const queue = defineMachine({
+    name: 'queue',
+    state: { jobs: map<string>() },
+    commands: {
+      add({ jobs }, id: string) {
+        hooks.onRun();
+        jobs.set(id, 'waiting');
+        return jobs.size;
+      },
+      take({ jobs }) {
+        const [id = null] = jobs.keys({ limit: 1 });
+        if (id !== null) jobs.delete(id);
+        return id;
+      },
+      fill({ jobs }, [count, bytes]: readonly [number, number]) {
+        hooks.onRun();
+        for (let at = 0; at < count; at += 1) jobs.set(`large ${at}`, String(at % 10).repeat(bytes));
+      },
+      time: (_state, _argument, { nowMs }) => nowMs,
+    },
+    queries: {
+      digest({ jobs }) {
+        hooks.onRun();
+        return jobs.values().map((text) => `${text.at(0)}${text.at(-1)} ${text.length}`);
+      },
+    },
+  });
+  const cluster = await MachineCluster.open({ machines: [queue], ...options });
+  const on = (id: string) => openMachine(cluster.node(id), queue);
+  for (const id of cluster.nodes.keys()) await cluster.until(on(id).commands.take());
+  /** The keys that the leader has written for its own purposes. */
+  const leftovers = (id: string) =>
+    ['machines/parts/', 'machines/retries/'].flatMap((prefix) => {
+      const found = cluster.node(id).sharedStore.readLocal(range(keysWith(prefix)));
+      return found.kind === 'range' ? found.kvs.map(({ key }) => key) : ['unreadable'];
+    });
+  return { cluster, hooks, on, leftovers };
+}
+
+describe('pending changes', () => {
+  it('are seen by later commands, also in ranges and sizes, before any of them is committed', async () => {
+    const { cluster, on } = await start();
+    const { add, take } = on('n1').commands;
+    await cluster.until(add('b'));
+    const { commitIndex } = cluster.node('n1').status();
+    cluster.isLost = ({ to }) => to === 'n1';
+
+    const calls = Promise.all([add('a'), take(), take(), take(), add('b'), add('c'), take(), add('d')]);
+    await cluster.wait(20);
+
+    expect(cluster.node('n1').status()).toMatchObject({ commitIndex, lastLogIndex: commitIndex + 8 });
+    cluster.isLost = () => false;
+    expect(await cluster.until(calls)).toEqual([2, 'a', 'b', null, 1, 2, 'b', 2]);
+  });
+
+  it('are limited in bytes, however small the calls are', async () => {
+    const { cluster, on } = await start();
+    cluster.isLost = ({ to }) => to === 'n1';
+
+    const calls = Promise.all(Array.from({ length: 20 }, () => on('n1').commands.fill([1, MEBIBYTE])));
+    await cluster.wait(20);
+
+    expect(Math.round(cluster.node('n1').status().uncommittedBytes / MEBIBYTE)).toBe(8);
+    cluster.isLost = () => false;
+    expect(await cluster.until(calls)).toHaveLength(20);
+  });
+
+  it('wait for room below a low limit on uncommitted bytes, instead of being refused', async () => {
+    const { cluster, on } = await start({ flowLimits: { maxUncommittedBytes: 50_000 } });
+
+    const calls = Promise.all(Array.from({ length: 40 }, () => on('n1').commands.fill([1, 10_000])));
+
+    expect(await cluster.until(calls)).toHaveLength(40);
+  });
+});
+
+it('a command may write 16 MiB, also if a snapshot is taken between its entries', async () => {
+  const { cluster, on, leftovers } = await start({ compactionLimits: { maxBytes: 5 * MEBIBYTE } });
+  const size = MEBIBYTE - 100;
+
+  await cluster.until(on('n2').commands.fill([16, size]));
+  await expect(cluster.until(on('n2').commands.fill([17, size]))).rejects.toThrow(/the limit is 16777216/);
+  await cluster.restart('n3');
+
+  const expected = await cluster.until(on('n1').queries.digest());
+  expect(expected).toHaveLength(16);
+  expect(expected).toContain(`77 ${size}`);
+  expect(await cluster.until(on('n3').queries.digest())).toEqual(expected);
+  expect(leftovers('n3')).toEqual([]);
+  expect(cluster.failures).toEqual([]);
+});
+
+describe('a slow function', () => {
+  it('is named with its duration, once a minute unless it gets much slower', async () => {
+    const { cluster, hooks, on } = await start();
+    const durations = [30, 40, 300, 25];
+    hooks.onRun = () => {
+      cluster.blockedMs += durations.shift() ?? 0;
+    };
+
+    for (const id of ['a', 'b', 'c']) await cluster.until(on('n1').commands.add(id));
+    await cluster.until(on('n2').queries.digest());
+
+    expect(cluster.problems.map(({ kind, detail }) => `${kind}: ${detail.split('. ')[0]}`)).toEqual([
+      'slowStateMachine: The command queue.add blocked the event loop for 30 ms',
+      'slowStateMachine: The command queue.add blocked the event loop for 300 ms',
+      'slowStateMachine: The query queue.digest blocked the event loop for 25 ms',
+    ]);
+  });
+
+  it('ends the turn, so that heartbeats are sent between commands', async () => {
+    const { cluster, hooks, on } = await start();
+    const appended: number[] = [];
+    hooks.onRun = () => {
+      cluster.blockedMs += 10;
+      appended.push(cluster.node('n1').status().lastLogIndex);
+    };
+
+    await cluster.until(Promise.all(['a', 'b', 'c'].map((id) => on('n1').commands.add(id))));
+
+    expect(new Set(appended).size).toBe(3);
+  });
+
+  it.each([
+    [1, 1, 2],
+    [Number.POSITIVE_INFINITY, 'RequestTimeoutError refused', 2],
+  ])('that costs %d leaders their leadership ends with %s, after %d runs', async (losses, result, runs) => {
+    const { cluster, hooks, on, leftovers } = await start();
+    const leaders: string[] = [];
+    hooks.onRun = () => {
+      const { id } = [...cluster.nodes.values()].findLast((node) => node.status().leaderId === node.id) ?? {};
+      if (leaders.push(id as string) > losses) return;
+      cluster.isLost = ({ from, to }) => from === id || to === id;
+      cluster.clock.startTimer(1500, () => {
+        if (leaders.at(-1) === id) cluster.isLost = () => false;
+      });
+    };
+
+    const adding = on('n1').commands.add('a');
+
+    expect(await cluster.until(adding).catch(({ name, outcome }) => `${name} ${outcome}`)).toBe(result);
+    expect(leaders).toHaveLength(runs);
+    expect(await cluster.until(on('n1').state.jobs.get('a'))).toBe(result === 1 ? 'waiting' : undefined);
+    expect(leftovers('n1')).toEqual([]);
+  });
+});
+
+describe('a clock that is a year ahead', () => {
+  it('is reported, and does not move nowMs if it belongs to a follower', async () => {
+    const { cluster, on } = await start();
+    await cluster.restart('n2', {}, () => YEAR_MS);
+
+    expect(await cluster.until(on('n2').commands.time())).toBeLessThanOrEqual(cluster.clock.nowMs());
+
+    expect(cluster.problems).toMatchObject([
+      { kind: 'clockSkew', detail: expect.stringContaining('is 31536000 s ahead') },
+    ]);
+  });
+
+  it('is reported, and does not stop nowMs after the leader has corrected it', async () => {
+    const { cluster, on } = await start();
+    let offsetMs = YEAR_MS;
+    await cluster.restart('n1', {}, () => offsetMs);
+    await cluster.elect('n1');
+    const time = () => cluster.until(on('n1').commands.time());
+    const wrongMs = await time();
+    offsetMs = 0;
+
+    const beforeMs = await time();
+    await cluster.wait(1000);
+    const afterMs = await time();
+
+    expect(wrongMs).toBeGreaterThan(YEAR_MS);
+    expect(beforeMs).toBeGreaterThanOrEqual(wrongMs);
+    expect(afterMs - beforeMs).toSatisfy((ms: number) => ms >= 900 && ms < 1000);
+    expect(cluster.problems.map(({ kind }) => kind)).toEqual(['clockSkew']);
+  });
+});

@@ -1,0 +1,161 @@
+/** The cluster version rises at once in a new cluster, and after the delay in one of commit 0d10d03f. */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { LATEST_CLUSTER_VERSION } from '../../runtime/node/cluster-version.ts';
+import { openHost } from '../../runtime/node/hosts/open-host.ts';
+import { type OpenNodeOptions, openNode } from '../../runtime/node/open-node.ts';
+import { clusterVersionOf } from '../../runtime/node/storage/format-version.ts';
+import { RaftError } from '../../runtime/raft/errors.ts';
+import { defineMachine, map } from '../../runtime/shared/machines/define-machine.ts';
+import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
+import { buildReleasedProgram } from '../../tools/processes/torture/released-program.ts';
+import { whenPossible } from '../groups/opened-hosts.ts';
+import { newDirectory } from '../new-directory.ts';
+import { pollPause } from '../process/eventually.ts';
+import { OpenedNodes } from '../process/opened-nodes.ts';
+import { releasedLibrarySource } from './released-source.ts';
+
+const present = { openNode, openHost };
+type Library = typeof present;
+type Options = Pick<OpenNodeOptions, 'machines' | 'machineVersionDelayMs' | 'onFailure'>;
+
+const NAMES = ['n1', 'n2', 'n3'];
+const FOR_A_LONG_TIME = { machineVersionDelayMs: 2 ** 30 };
+
+let released: Library | undefined;
+
+async function releasedLibrary(): Promise<Library> {
+  released ??= await import(await buildReleasedProgram(releasedLibrarySource, newDirectory(), 'library.ts'));
+  return released as Library;
+}
+
+const ledgerWith = (step: number) =>
+  defineMachine({
+    name: 'ledger',
+    state: { entries: map<number>() },
+    commands: {
+      append({ entries }, id: string) {
+        entries.set(id, (entries.get(id) ?? 0) + entries.size + step);
+        return entries.get(id);
+      },
+    },
+  });
+const ledger = ledgerWith(1);
+
+async function prepare(kind: keyof Library) {
+  const prepared = await OpenedNodes.prepare(NAMES);
+  const members = new Map<string, Awaited<ReturnType<Library[typeof kind]>>>();
+  const stop = (id: string) => members.get(id)?.close({ handOver: true });
+  onTestFinished(async () => void (await Promise.all(NAMES.map(stop))));
+  const start = async (id: string, library: Library, options: Options = {}) => {
+    await stop(id);
+    const where = { id, dataDir: prepared.directoryOf(id), clusterToken: 'shop', peers: prepared.peers };
+    members.set(id, await library[kind]({ ...where, machines: [ledger], ...options }));
+  };
+  const machineOn = (id: string) => openMachine(members.get(id) as never, ledger);
+  /** The fourth byte of a slot of the vote file is its format. */
+  const versionOf = (id: string) =>
+    clusterVersionOf(readFileSync(join(prepared.directoryOf(id), 'term-and-vote'))[3] as number);
+  const replays = async (id: string) => {
+    const member = members.get(id) as NonNullable<ReturnType<typeof members.get>>;
+    return ('sharedNode' in member ? await member.sharedNode() : member).status().replaysCommands;
+  };
+  return { start, stop, machineOn, versionOf, replays };
+}
+
+type Cluster = Awaited<ReturnType<typeof prepare>>;
+
+/** Appends through all members until `end` is called. */
+function load({ machineOn }: Cluster) {
+  const acknowledged = new Map<string, number | undefined>();
+  let count = 0;
+  let isOver = false;
+  const run = async (id: string) => {
+    while (!isOver) {
+      count += 1;
+      const key = `entry ${count}`;
+      await machineOn(id)
+        .commands.append(key)
+        .then((result) => acknowledged.set(key, result), pollPause);
+    }
+  };
+  const running = Promise.all(NAMES.map(run));
+  const end = () => {
+    isOver = true;
+    return running;
+  };
+  onTestFinished(async () => void (await end()));
+  const progress = () => expect.poll(() => acknowledged.size).toBeGreaterThan(acknowledged.size + 20);
+  return { acknowledged, progress, end };
+}
+
+it.each(['openNode', 'openHost'] as const)(
+  'a new cluster of %s does not wait for the delay',
+  async (kind) => {
+    const { start, versionOf } = await prepare(kind);
+
+    for (const id of NAMES) await start(id, present, { ...FOR_A_LONG_TIME, machines: [] });
+
+    await expect.poll(() => NAMES.map(versionOf)).toEqual(NAMES.map(() => LATEST_CLUSTER_VERSION));
+  },
+);
+
+it('a founder that has not started keeps the version down, but not beyond the first typed command', async () => {
+  const { start, machineOn, versionOf, replays } = await prepare('openNode');
+  for (const id of ['n1', 'n2']) await start(id, present, FOR_A_LONG_TIME);
+  await whenPossible(() => machineOn('n1').state.entries.get('first'));
+  expect(versionOf('n1')).toBe(1);
+
+  await whenPossible(() => machineOn('n1').commands.append('first'));
+
+  expect([await replays('n1'), await replays('n2')]).toEqual([false, false]);
+});
+
+it.each(['openNode', 'openHost'] as const)(
+  'members of %s are upgraded under load, can go back during the delay, and then run no call again',
+  async (kind) => {
+    const earlier = await releasedLibrary();
+    const cluster = await prepare(kind);
+    const { start, machineOn, versionOf, replays } = cluster;
+    for (const id of NAMES) await start(id, earlier);
+    const { acknowledged, progress, end } = load(cluster);
+    const roll = async (library: Library, options: Options) => {
+      for (const id of NAMES) {
+        await progress();
+        await start(id, library, options);
+        await whenPossible(() => machineOn(id).state.entries.get('any'));
+      }
+    };
+
+    await roll(present, FOR_A_LONG_TIME);
+    await roll(earlier, {});
+    expect(NAMES.map(versionOf)).toEqual([4, 4, 4]);
+    await roll(present, {});
+    await expect.poll(() => Promise.all(NAMES.map(replays))).toEqual([false, false, false]);
+    await roll(present, { machines: [ledgerWith(1000)] });
+    await end();
+
+    for (const id of NAMES) {
+      const entries = await whenPossible(() => machineOn(id).state.entries.entries());
+      expect([...acknowledged].filter(([key, result]) => entries.get(key) !== result)).toEqual([]);
+    }
+    await expect(start('n1', earlier)).rejects.toMatchObject({ name: 'OutdatedStorageError' });
+  },
+);
+
+it('a host that lacks a logged command fails as a whole, and can still go back', async () => {
+  const earlier = await releasedLibrary();
+  const { start, machineOn } = await prepare('openHost');
+  for (const id of NAMES) await start(id, earlier);
+  await whenPossible(() => machineOn('n3').commands.append('first'));
+  for (const id of ['n1', 'n2']) await start(id, present);
+
+  const failure = await new Promise((onFailure) => void start('n3', present, { machines: [], onFailure }));
+
+  expect(failure).toBeInstanceOf(RaftError);
+  expect(String(failure)).toContain('lacks the command ledger.append');
+  await start('n3', earlier);
+  expect(await whenPossible(() => machineOn('n3').state.entries.get('first'))).toBe(1);
+});

@@ -11,12 +11,13 @@ it('clients keep their guarantees through each kind of fault', async () => {
     directory: newDirectory(),
     forMs: 0,
     clientCount: 3,
+    from: null,
     random: new SeededRandom(1, 'connect'),
     printProgress: () => {},
   });
 
   expect(result.violations).toEqual([]);
-  expect(Object.keys(result.faults)).toHaveLength(8);
+  expect(Object.keys(result.faults)).toHaveLength(10);
   expect(Math.min(result.locks, result.acknowledged, result.watchEvents)).toBeGreaterThan(0);
 });
 
@@ -24,12 +25,12 @@ describe('the history of clients', () => {
   const held = (token: number, fromMs: number, untilMs: number, mode = 'exclusive') =>
     ({ kind: 'held', name: 'job', token, mode, fromMs, untilMs }) as ClientReport;
   const watched = (value: number): ClientReport => ({ kind: 'watched', client: 'a', key: 'count', value });
-  const acknowledged = (command: string, position = 1): ClientReport => ({
+  const acknowledged = (command: string, position = 1, value = 'x'): ClientReport => ({
     kind: 'acknowledged',
     command,
-    position,
+    receipt: { position, value },
   });
-  const ledger = (count: number) => new Map([['a/1', { count, position: 1 }]]);
+  const ledger = (count: number) => new Map([['a/1', { count, position: 1, value: 'x' }]]);
 
   function violationsIn(reports: readonly ClientReport[], entries = ledger(1)): string[] {
     const violations: string[] = [];
@@ -54,9 +55,19 @@ describe('the history of clients', () => {
     ['went from 2 to 1', [watched(2), watched(1)]],
     ['is lost', [acknowledged('a/2')]],
     ['returned 2', [acknowledged('a/1', 2)]],
+    ['returned "y", but has stored "x"', [acknowledged('a/1', 1, 'y')]],
     ['refused, but applied', [{ kind: 'refused', command: 'a/1' }]],
   ])('reports "%s"', (words, reports) => {
     expect(violationsIn(reports)).toEqual([expect.stringContaining(words)]);
+  });
+
+  it('reports the third run of a stalling command', () => {
+    const violations: string[] = [];
+    const history = new ClientHistory((message) => violations.push(message));
+
+    for (const command of ['a/1', 'a/2', 'a/1', 'a/2', 'a/1']) history.addStall(command);
+
+    expect(violations).toEqual(['The stalling command a/1 ran 3 times.']);
   });
 
   it('reports a command that was applied twice', () => {

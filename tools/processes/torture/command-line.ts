@@ -46,7 +46,7 @@ export function tortureCommand(): Command {
     )
     .option(
       '--connect',
-      'instead, kill, pause and cut off programs that use raftchart/client, and members too',
+      'instead, kill, pause and cut off programs that use raftchart/client, and members too; deploy other commands',
     )
     .option('--json', 'print one JSON object instead of text')
     .option('--keep', 'keep the directory even if no violation is found')

@@ -77,7 +77,7 @@ async function runTables(settings: Settings): Promise<void> {
 }
 
 async function runClients(settings: Settings): Promise<void> {
-  const { minutes, seed, clientCount } = settings;
+  const { minutes, seed, clientCount, from } = settings;
   const directory = mkdtempSync(join(tmpdir(), 'raftchart-connect-'));
   const random = new SeededRandom(seed, 'connect');
   printProgress(`seed ${seed}, in ${directory}`);
@@ -85,6 +85,7 @@ async function runClients(settings: Settings): Promise<void> {
     directory,
     forMs: minutes * 60_000,
     clientCount,
+    from,
     random,
     printProgress,
   });

@@ -1,6 +1,6 @@
 /** Collects the reports of the clients, and checks them. */
 
-import type { LedgerEntry } from './ledger.ts';
+import type { LedgerEntry, Receipt } from './ledger.ts';
 
 /** A span in which `isHeld()` was true. A later report for the same token extends it. */
 interface Holding {
@@ -14,7 +14,7 @@ interface Holding {
 
 export type ClientReport =
   | Holding
-  | { readonly kind: 'acknowledged'; readonly command: string; readonly position: number }
+  | { readonly kind: 'acknowledged'; readonly command: string; readonly receipt: Receipt }
   | { readonly kind: 'refused'; readonly command: string }
   | { readonly kind: 'failed'; readonly error: string }
   /** Every watched key holds a counter that only increases. */
@@ -27,8 +27,10 @@ export class ClientHistory {
   readonly #violate: (message: string) => void;
   /** By token and start, so that two holders of one token are both kept. */
   readonly #holdings = new Map<string, Holding>();
-  readonly #positions = new Map<string, number>();
+  readonly #receipts = new Map<string, Receipt>();
   readonly #refused = new Set<string>();
+  /** How often each stalling command has started to run. */
+  readonly #stalls = new Map<string, number>();
   readonly #watched = new Map<string, number>();
   readonly #errors: Record<string, number> = {};
   #watchEvents = 0;
@@ -40,8 +42,9 @@ export class ClientHistory {
   get counts() {
     return {
       locks: this.#holdings.size,
-      acknowledged: this.#positions.size,
+      acknowledged: this.#receipts.size,
       refused: this.#refused.size,
+      stalled: this.#stalls.size,
       watchEvents: this.#watchEvents,
       errors: { ...this.#errors },
     };
@@ -49,11 +52,18 @@ export class ClientHistory {
 
   add(report: ClientReport): void {
     if (report.kind === 'held') this.#holdings.set(`${report.token} ${report.fromMs}`, report);
-    else if (report.kind === 'acknowledged') this.#positions.set(report.command, report.position);
+    else if (report.kind === 'acknowledged') this.#receipts.set(report.command, report.receipt);
     else if (report.kind === 'refused') this.#refused.add(report.command);
     else if (report.kind === 'failed') this.#errors[report.error] = (this.#errors[report.error] ?? 0) + 1;
     else if (report.kind === 'finished') this.finished.add(report.client);
     else this.#addWatched(report.client, report.key, report.value);
+  }
+
+  /** Call this whenever a member starts to run a command that stalls it. */
+  addStall(command: string): void {
+    const runs = (this.#stalls.get(command) ?? 0) + 1;
+    this.#stalls.set(command, runs);
+    if (runs > 2) this.#violate(`The stalling command ${command} ran ${runs} times.`);
   }
 
   /** Whether the watches of all finished clients have reached this value. */
@@ -82,17 +92,19 @@ export class ClientHistory {
     }
   }
 
-  /** `entries` is the final state of the ledger. */
+  /** `entries` is the final state of the ledger on one member. */
   checkCommands(entries: ReadonlyMap<string, LedgerEntry>): void {
     for (const [command, { count }] of entries) {
       if (count > 1) this.#violate(`The command ${command} was applied ${count} times.`);
       if (this.#refused.has(command)) this.#violate(`The command ${command} was refused, but applied.`);
     }
-    for (const [command, position] of this.#positions) {
+    for (const [command, { position, value }] of this.#receipts) {
       const entry = entries.get(command);
       if (entry === undefined) this.#violate(`The command ${command} was acknowledged, but is lost.`);
       else if (entry.count === 1 && entry.position !== position)
         this.#violate(`The command ${command} returned ${position}, but was applied as ${entry.position}.`);
+      else if (entry.count === 1 && entry.value !== value)
+        this.#violate(`The command ${command} returned "${value}", but has stored "${entry.value}".`);
     }
   }
 

@@ -10,10 +10,14 @@ import {
   openMap,
   RaftError,
 } from '../../../../runtime/node/clients/index.ts';
-import { UnsupportedVersionError } from '../../../../runtime/raft/errors.ts';
+import {
+  CommandRefusedError,
+  StoreFullError,
+  UnsupportedVersionError,
+} from '../../../../runtime/raft/errors.ts';
 import { isTransient } from '../../../../runtime/shared/named-job.ts';
 import type { ClientReport } from './client-history.ts';
-import type { ledger } from './ledger.ts';
+import type { Ledger } from './ledger.ts';
 
 export interface ClientOptions {
   readonly endpoints: readonly string[];
@@ -26,6 +30,7 @@ const id = `${process.pid}.${process.hrtime.bigint()}`;
 /** The shortest that is allowed, so that most faults outlast it. */
 const TTL_MS = 1200;
 const REPORT_MS = 100;
+const STALL_PROBABILITY = 0.002;
 
 /** All processes of a machine share this clock. */
 const nowMs = () => Number(process.hrtime.bigint()) / 1e6;
@@ -43,7 +48,7 @@ process.on('disconnect', () => process.exit());
 if (!process.connected) process.exit();
 
 const client = connect({ ...options, id });
-const { commands, state } = openMachine<typeof ledger>(client, 'ledger');
+const { commands, state } = openMachine<Ledger>(client, 'ledger');
 const counters = openMap<number>(client, 'counters');
 
 /**
@@ -79,29 +84,45 @@ const runJob = () =>
   });
 
 let sequence = 0;
-let hasAppended = false;
 
-async function append(): Promise<void> {
+function randomCommand() {
+  if (Math.random() < STALL_PROBABILITY) return commands.stall;
+  if (Math.random() < 0.3) return commands.trim;
+  return Math.random() < 0.5 ? commands.append : commands.record;
+}
+
+async function sendCommand(): Promise<void> {
   sequence += 1;
   const command = `${id}/${sequence}`;
   try {
-    reports.push({ kind: 'acknowledged', command, position: await commands.append(command) });
-    hasAppended = true;
+    reports.push({ kind: 'acknowledged', command, receipt: await randomCommand()(command) });
   } catch (error) {
     if (error instanceof RaftError && error.outcome === 'refused') reports.push({ kind: 'refused', command });
-    // The first command of a cluster is refused while a member is too slow to say which version it has.
-    if (!hasAppended && error instanceof UnsupportedVersionError) return;
     throw error;
   }
 }
 
-/** Any error that an outage does not explain ends the process, which is a violation. */
+/**
+ * The calls share the client's session, and the leader runs each on the pending writes of the earlier ones. A
+ * call that never settles keeps the client from finishing.
+ */
+const sendBurst = () => Promise.all(Array.from({ length: 4 }, () => sendCommand().catch(reportError)));
+
+/** Whether a program lacks the command, throws on purpose, or has a small quota. */
+const isFromDeploy = (error: unknown) =>
+  error instanceof UnsupportedVersionError ||
+  error instanceof StoreFullError ||
+  (error instanceof CommandRefusedError && /no such command|is careless/.test(error.reason));
+
+/** Any error that an outage or a deploy does not explain ends the process, which is a violation. */
+function reportError(error: unknown): void {
+  if (!(error instanceof LockLostError || isTransient(error) || isFromDeploy(error))) throw error;
+  reports.push({ kind: 'failed', error: (error as Error).name });
+}
+
 async function repeat(work: () => Promise<unknown>, pauseMs: number): Promise<void> {
   while (isWriting) {
-    await work().catch((error: unknown) => {
-      if (!(error instanceof LockLostError || isTransient(error))) throw error;
-      reports.push({ kind: 'failed', error: (error as Error).name });
-    });
+    await work().catch(reportError);
     await pauseUpTo(pauseMs);
   }
 }
@@ -117,7 +138,7 @@ void watch(counters.watch());
 void repeat(useLock, 400);
 void repeat(runJob, 400);
 await Promise.all([
-  repeat(append, 500),
+  repeat(sendBurst, 1500),
   repeat(() => counters.update('updates', (count = 0) => count + 1), 2000),
 ]);
 reports.push({ kind: 'finished', client: id });

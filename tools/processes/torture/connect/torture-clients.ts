@@ -1,12 +1,13 @@
 /**
  * Processes that are not members use a cluster through `connect`. Clients and members are killed, paused and
- * cut off, independently of each other, so their faults overlap.
+ * cut off, independently of each other, so their faults overlap. Members are also deployed to and replaced.
  */
 
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { connect, openMachine, openMap } from '../../../../runtime/node/clients/index.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { connect, openMap } from '../../../../runtime/node/clients/index.ts';
 import { freePortRun } from '../../../../runtime/server/command-line/start/cluster-ports.ts';
 import { isTransient } from '../../../../runtime/shared/named-job.ts';
 import { CONNECT_CLIENT, CONNECT_MEMBER } from '../../../build/built-program.ts';
@@ -15,11 +16,13 @@ import { eventually } from '../eventually.ts';
 import { LinkProxy } from '../link-proxy.ts';
 import { Network } from '../network.ts';
 import { ReportingProcess } from '../proxied-process.ts';
+import { buildWithLibrary } from '../released-program.ts';
 import { RunSteps } from '../tables/run-steps.ts';
 import type { ClientOptions } from './client.ts';
 import { ClientHistory, type ClientReport } from './client-history.ts';
-import type { ledger } from './ledger.ts';
+import { deploy, replace, upgrade } from './deploys.ts';
 import type { MemberOptions, MemberReport } from './member.ts';
+import { MemberProcess } from './member-process.ts';
 
 export interface TortureClientsOptions {
   /** For the data of the members. It is created if necessary. */
@@ -27,13 +30,15 @@ export interface TortureClientsOptions {
   /** How long to inject faults. Extended until each kind of fault has been injected. */
   readonly forMs: number;
   readonly clientCount: number;
+  /** The commit with which the members start, or null for this build. */
+  readonly from: string | null;
   readonly random: SeededRandom;
   readonly printProgress: (line: string) => void;
 }
 
 export type TortureClientsResult = Awaited<ReturnType<typeof tortureClients>>;
 
-const memberFaults = ['kill', 'pause', 'cut'] as const;
+const memberFaults = ['deploy', 'kill', 'pause', 'cut', 'replace'] as const;
 /** `deafen` lets requests through and holds the responses, so commands are applied and then sent again. */
 const clientFaults = ['kill', 'pause', 'cut', 'deafen', 'reset'] as const;
 
@@ -44,6 +49,9 @@ const PAUSE_MS = { members: 12_000, clients: 3000 };
 /** The longest duration of a fault. */
 const FAULT_MS = 4000;
 const POLL_MS = 50;
+/** How long raftchart can be rolled back after an upgrade. A restart must fit in, on a busy machine. */
+const VERSION_DELAY_MS = 30_000;
+const MEMBER_SOURCE = 'tools/processes/torture/connect/member.ts';
 
 interface Client {
   readonly process: ReportingProcess<readonly ClientReport[], 'finish'>;
@@ -52,10 +60,12 @@ interface Client {
 }
 
 export async function tortureClients(options: TortureClientsOptions) {
-  mkdirSync(options.directory, { recursive: true });
+  const { directory, from } = options;
+  mkdirSync(directory, { recursive: true });
+  const release = from && (await buildWithLibrary(from, join(directory, 'release'), MEMBER_SOURCE));
   const { network, peers } = await Network.between(NAMES);
   const firstPort = await freePortRun(NAMES.length * (1 + options.clientCount));
-  const run = new ClientsRun(options, { network, peers, firstPort });
+  const run = new ClientsRun(options, { network, peers, firstPort }, release);
   try {
     return await run.run();
   } finally {
@@ -74,18 +84,21 @@ interface Addresses {
 class ClientsRun {
   readonly #options: TortureClientsOptions;
   readonly #addresses: Addresses;
+  /** The member's program with the library of `from`. */
+  readonly #release: string | null;
   readonly #steps: RunSteps;
   readonly #history: ClientHistory;
-  readonly #members: readonly ReportingProcess<MemberReport>[];
+  readonly #members: readonly MemberProcess[];
   readonly #clients: readonly Client[];
   readonly #faults: Record<string, number> = {};
   #leader: string | null = null;
   #jobHolder: Client | undefined;
   #isOver = false;
 
-  constructor(options: TortureClientsOptions, addresses: Addresses) {
+  constructor(options: TortureClientsOptions, addresses: Addresses, release: string | null) {
     this.#options = options;
     this.#addresses = addresses;
+    this.#release = release;
     this.#steps = new RunSteps(options.printProgress);
     this.#history = new ClientHistory(this.#steps.violate);
     this.#members = NAMES.map((id, at) => this.#member(id, at));
@@ -98,6 +111,7 @@ class ClientsRun {
       for (const [member, proxy] of proxies.entries()) await proxy.listen(this.#portOf(at + 1, member));
     for (const each of this.#processes) each.start();
     await this.#steps.step('Starting members and clients', () => this.#progress());
+    await this.#steps.step('Waiting until no member replays commands', () => this.#leaveCallsBehind());
     const endMs = performance.now() + forMs;
     await Promise.all([
       this.#injectFaults(memberFaults, 'members', endMs, (...given) => this.#hitMember(...given)),
@@ -127,7 +141,7 @@ class ClientsRun {
     return NAMES.map((_, member) => `127.0.0.1:${this.#portOf(client, member)}`);
   }
 
-  #member(id: string, at: number): ReportingProcess<MemberReport> {
+  #member(id: string, at: number): MemberProcess {
     const { network, peers } = this.#addresses;
     const options: MemberOptions = {
       id,
@@ -136,12 +150,14 @@ class ClientsRun {
       clients: { listen: this.#endpointsOf(0)[at] as string, secrets: [SECRET] },
       // A member that was down then often needs a snapshot, which replaces the store under its watches.
       compactionLimits: { maxEntries: 2000, keptEntries: 10 },
+      machineVersionDelayMs: VERSION_DELAY_MS,
     };
     const onReport = (report: MemberReport) => {
-      if (report.kind === 'leader' && report.leaderId === id) this.#leader = id;
+      if (report.kind === 'leader' && report.leaderId === program.options.id) this.#leader = id;
+      if (report.kind === 'stalled') this.#history.addStall(report.command);
     };
-    const program = { path: CONNECT_MEMBER, options, proxyPorts: network.proxyPortsFor(id) };
-    return new ReportingProcess(id, program, { onReport, onCrash: this.#steps.violate });
+    const program = { path: this.#release ?? CONNECT_MEMBER, options, proxyPorts: network.proxyPortsFor(id) };
+    return new MemberProcess(program, this.#steps, onReport);
   }
 
   #client(number: number): Client {
@@ -156,6 +172,13 @@ class ClientsRun {
       proxies: NAMES.map((_, member) => new LinkProxy(this.#portOf(0, member))),
     };
     return client;
+  }
+
+  /** Commands may change only once no log holds calls. With `from`, that takes an upgrade. */
+  async #leaveCallsBehind(): Promise<void> {
+    if (this.#release !== null) await upgrade(this.#members, this.#release, this.#options.random.fork('up'));
+    for (const member of this.#members)
+      await member.ask({ kind: 'status' }, (status) => status.hasRecovered && !status.replaysCommands);
   }
 
   /** Injects each fault once, and then random ones. The clients must make progress after each. */
@@ -177,7 +200,10 @@ class ClientsRun {
     const { network } = this.#addresses;
     const any = random.pick(this.#members);
     const member = (random.chance(0.7) && this.#members.find(({ name }) => name === this.#leader)) || any;
-    await this.#inject(`${fault} member`, member, random, async (wait) => {
+    const target = fault === 'deploy' ? { name: 'one by one' } : member;
+    await this.#inject(`${fault} member`, target, random, async (wait) => {
+      if (fault === 'deploy') return await deploy(this.#members, random, wait);
+      if (fault === 'replace') return await replace(this.#members, member);
       if (fault !== 'cut') return await interrupt(fault, member, wait);
       // Its clients still reach it, and must notice that it has no leader.
       network.isolate(member.name);
@@ -235,16 +261,27 @@ class ClientsRun {
     });
     const client = connect({ endpoints: this.#endpointsOf(0), secret: SECRET });
     try {
-      const { state } = openMachine<typeof ledger>(client, 'ledger');
-      const entries = await finalRead(() => state.entries.entries());
+      const commands = await this.#checkReplicas();
       const updates = await finalRead(() => openMap<number>(client, 'counters').get('updates'));
-      history.checkCommands(entries);
       await this.#until(
-        () => history.haveWatched('commands', entries.size) && history.haveWatched('updates', updates ?? 0),
+        () => history.haveWatched('commands', commands) && history.haveWatched('updates', updates ?? 0),
       );
     } finally {
       await client.close();
     }
+  }
+
+  /** Checks each member's own replica, all at the same log index. Returns the number of applied commands. */
+  async #checkReplicas(): Promise<number> {
+    const statuses = await Promise.all(this.#members.map((member) => member.ask({ kind: 'replica' })));
+    if (new Set(statuses.map(({ lastApplied }) => lastApplied)).size > 1) return await this.#checkReplicas();
+    const [first] = statuses.map(({ replica }) => replica);
+    for (const [at, { replica }] of statuses.entries()) {
+      this.#history.checkCommands(new Map(replica?.entries));
+      if (!isDeepStrictEqual(replica, first))
+        this.#steps.violate(`The replicas of ${NAMES[0]} and ${NAMES[at]} differ.`);
+    }
+    return first?.entries.length ?? 0;
   }
 }
 
@@ -271,7 +308,7 @@ function finalRead<Result>(read: () => Promise<Result>): Promise<Result> {
 }
 
 export function textOfClients(result: TortureClientsResult): string {
-  const { locks, acknowledged, refused, watchEvents, errors, faults, violations } = result;
+  const { locks, acknowledged, refused, stalled, watchEvents, errors, faults, violations } = result;
   const listed = (counts: Readonly<Record<string, number>>) =>
     Object.entries(counts)
       .map(([name, count]) => `${name} ${count}`)
@@ -279,6 +316,7 @@ export function textOfClients(result: TortureClientsResult): string {
   return [
     `faults: ${listed(faults)}`,
     `${locks} locks held, ${acknowledged} commands acknowledged and ${refused} refused, ${watchEvents} watch events`,
+    `${stalled} commands stalled a leader`,
     `errors that clients got: ${listed(errors)}`,
     ...(violations.length === 0
       ? ['No violation was found.']

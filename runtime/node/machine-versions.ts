@@ -183,8 +183,8 @@ export class MachineVersions {
    * command. Rejects with UnsupportedVersionError.
    */
   async requireTypedMachines(peers: readonly NodeId[], hasAnnounced: (id: NodeId) => boolean): Promise<void> {
-    const { clusterVersion, hasNeverRun, withOutsiders } = this.#options;
-    if (clusterVersion.current >= WITH_TYPED_MACHINES) return;
+    const { clusterVersion, delayMs, hasNeverRun, withOutsiders } = this.#options;
+    if (this.allowsChanges()) return;
     // An outsider may have run without this server ever having reached it.
     const hasNoData = (id: NodeId) => peers.includes(id) && hasNeverRun?.(id);
     const notStarted = peers.filter(hasNoData);
@@ -197,11 +197,14 @@ export class MachineVersions {
     const lacking = all.filter(({ id, supported, latestClusterVersion = 1 }) =>
       supported === 0 ? !hasAnnounced(id) && !hasNoData(id) : latestClusterVersion < WITH_TYPED_MACHINES,
     );
-    if (lacking.length > 0) throw new UnsupportedVersionError('a raftchart with typed machines', lacking);
-    // Calls in the log would bind the application to the code of its commands, so avoid them if possible.
+    if (lacking.length > 0 && clusterVersion.current < WITH_TYPED_MACHINES)
+      throw new UnsupportedVersionError('a raftchart with typed machines', lacking);
+    // Calls in the log would bind the application to the code of its commands, so avoid them unless
+    // it has asked for time to roll back.
     const started = [this.#own, ...all.filter(({ id }) => !hasNoData(id))];
-    if (started.every((member) => this.#mayLeaveBehind(member))) this.#raiseCluster(started);
-    else this.#raiseCluster([{ latestClusterVersion: WITH_TYPED_MACHINES }]);
+    if (started.every(({ latestForMs = 0, isHeld }) => latestForMs >= delayMs && !isHeld))
+      this.#raiseCluster(started);
+    this.#raiseCluster([{ latestClusterVersion: WITH_TYPED_MACHINES }]);
   }
 
   /** Queries all members. An unreachable one is reported as supporting version 0. */

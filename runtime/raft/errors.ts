@@ -91,6 +91,9 @@ export class OutcomeUnknownError extends RaftError {
   override readonly outcome = 'unknown';
 }
 
+/** @internal The member stopped responding while it had the command, which may be what has blocked it. */
+export class MemberBlockedError extends OutcomeUnknownError {}
+
 /**
  * The request timed out after it was proposed or forwarded. A command may still take effect; a query has no
  * effect.

@@ -20,6 +20,7 @@ import {
 } from '../raft/state-machine.ts';
 import type { DiskImage } from '../raft/storage/storage.ts';
 import { messageOf } from '../raft/value-kinds.ts';
+import type { SpaceLimits } from '../store/key-value-machine.ts';
 import { decodeCall } from '../store/request-encoding.ts';
 import {
   isLogOfSessions,
@@ -42,6 +43,7 @@ interface NodeMachineOptions {
   readonly checkSize?: CommandSizeCheck | undefined;
   readonly checksum?: Checksum | undefined;
   readonly handlers?: ReadonlyMap<string, Handler>;
+  readonly quota?: SpaceLimits;
   /** Default: the monotonic clock. */
   readonly unixMs?: () => number;
   /** Absent if the machine only applies a log, and belongs to no server. */
@@ -99,6 +101,7 @@ export class NodeMachine implements StateMachine, VersionedMachine {
       clock,
       unixMs,
       checksum,
+      quota: options.quota,
       handlers,
       version,
       onProblem: (problem) => this.#onProblem(problem),

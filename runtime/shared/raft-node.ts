@@ -59,15 +59,11 @@ export class RaftNode extends RaftServer {
     );
     const { clock, random, timers, id, requestLimits, stateMachine } = this.settings;
     const machine = stateMachine as NodeMachine;
-    const { versions, space } = environment;
+    const { versions } = environment;
     this.hasTypedMachines = machine.handlers.size > 0;
     const admission = new StoreAdmission({
       machine,
       versions,
-      quota: {
-        bytes: Math.min(options.quotaBytes ?? NO_LIMIT, space?.bytes ?? NO_LIMIT),
-        indexBytes: space?.indexBytes ?? NO_LIMIT,
-      },
       support: () => this.support,
       random,
       submit: (kind, request) => this.submit(kind, request),
@@ -193,13 +189,17 @@ export class RaftNode extends RaftServer {
 
 function extendedMachine(
   machine: StateMachine,
-  { id, clock, machines, machineVersion = 1 }: RaftNodeOptions | TypedNodeOptions,
-  { checkSize, checksum, wallClock = clock }: NodeEnvironment,
+  { id, clock, machines, machineVersion = 1, quotaBytes }: RaftNodeOptions | TypedNodeOptions,
+  { checkSize, checksum, space, wallClock = clock }: NodeEnvironment,
   logsChanges: () => boolean,
 ): NodeMachine {
   return new NodeMachine(machine, clock, machineVersion, {
     checkSize,
     checksum,
+    quota: {
+      bytes: Math.min(quotaBytes ?? NO_LIMIT, space?.bytes ?? NO_LIMIT),
+      indexBytes: space?.indexBytes ?? NO_LIMIT,
+    },
     handlers: handlersOf(machines ?? [], machineVersion),
     unixMs: () => wallClock.unixMs?.() ?? wallClock.nowMs(),
     member: { id, logsChanges },

@@ -3,6 +3,7 @@
 import type { Clock } from '../raft/clock/clock.ts';
 import {
   AnswerTooLargeError,
+  MemberBlockedError,
   OutcomeUnknownError,
   RaftError,
   RequestTimeoutError,
@@ -20,7 +21,7 @@ import type { ByteString } from '../store/byte-string.ts';
 import type { KeyValueMachine } from '../store/key-value-machine.ts';
 import { encodePage } from '../store/page-query.ts';
 import { encodeRequest } from '../store/request-encoding.ts';
-import { type KeyRange, type KvCommand, type KvQuery, RETRIED_CALL } from '../store/requests.ts';
+import type { CallRequest, KeyRange, KvCommand, KvQuery } from '../store/requests.ts';
 import { decodeResult } from '../store/result-encoding.ts';
 import type { KvResult, Rejection } from '../store/results.ts';
 import type { Watcher } from '../store/watch/watchers.ts';
@@ -95,8 +96,7 @@ export class SharedStore {
   async change(command: KvCommand): Promise<KvResult> {
     const payload = encodeRequest(command);
     const key = command.kind === 'txn' ? comparedKey(command.comparisons) : undefined;
-    const asRetry =
-      command.kind === 'call' ? () => encodeRequest({ ...command, seenCount: RETRIED_CALL }) : undefined;
+    const asRetry = command.kind === 'call' ? retriesOf(command) : undefined;
     for (;;) {
       const opening = this.#openSession();
       const session = await opening;
@@ -280,6 +280,18 @@ export class SharedStore {
       throw new OutcomeUnknownError('The store returned a response that this version cannot decode.');
     return response;
   }
+}
+
+/**
+ * Most attempts with an unknown outcome have not run at all, so they count as one, and the leader counts
+ * further runs itself. It cannot count those of the schema, so each blocked member counts here.
+ */
+function retriesOf(call: CallRequest): (unknown: RaftError) => Uint8Array {
+  let blockedCount = 0;
+  return (unknown) => {
+    if (unknown instanceof MemberBlockedError) blockedCount += 1;
+    return encodeRequest({ ...call, seenCount: -Math.max(1, blockedCount) });
+  };
 }
 
 /** Retries if the outcome is unknown. That is safe, because an unused session simply expires. */

@@ -8,20 +8,22 @@ import { closestName } from '../raft/closest-name.ts';
 import { CommandRefusedError, StoreFullError } from '../raft/errors.ts';
 import { decodeCommand as decodeEnvelope, encodeCommand } from '../raft/sessions/envelope.ts';
 import { SALTED_IDS } from '../raft/sessions/session-table.ts';
-import type { SpaceLimits } from '../store/key-value-machine.ts';
+import { call as callOf } from '../store/build-requests.ts';
 import { decodeCall, decodeCommand, encodeRequest } from '../store/request-encoding.ts';
-import { type CallRequest, type KvRequest, RETRIED_CALL } from '../store/requests.ts';
+import { type CallRequest, type KvRequest, lostRunsOf } from '../store/requests.ts';
 import { type Handler, validArgument } from './machines/machine-handler.ts';
 import type { MachineSupport, VersionNegotiation } from './machines/machine-support.ts';
 import type { NodeMachine } from './node-machine.ts';
-import { textOfKey } from './store-keys.ts';
+import { keyOfText, textOfKey } from './store-keys.ts';
 import { forStore, withoutMark } from './store-prefix.ts';
+
+/** Takes the place of a call that has not been validated. */
+const callOfNothing = callOf(keyOfText(''), new Uint8Array(0));
 
 export interface StoreAdmissionDependencies {
   readonly machine: NodeMachine;
   readonly support: () => MachineSupport;
   readonly versions: VersionNegotiation | undefined;
-  readonly quota: SpaceLimits;
   readonly random: Random;
   readonly submit: (kind: Handler['kind'], request: Uint8Array) => Promise<Uint8Array>;
 }
@@ -35,7 +37,7 @@ export class StoreAdmission {
 
   /** `command` has the store's prefix and a session envelope. */
   propose(command: Uint8Array): Promise<Uint8Array> {
-    const { submit, versions, random } = this.#dependencies;
+    const { machine, submit, versions, random } = this.#dependencies;
     const envelope = decodeEnvelope(withoutMark(command));
     if (envelope?.kind === 'open' && versions?.allowsChanges() === true) {
       const salt = Math.floor(random() * SALTED_IDS);
@@ -47,7 +49,7 @@ export class StoreAdmission {
       return this.#admitCall('command', call).then((payload) =>
         submit('command', forStore(encodeCommand({ ...envelope, payload }))),
       );
-    if (this.#isFull && writesMap(decodeCommand(envelope.payload)))
+    if (machine.localStore.isFull && writesMap(decodeCommand(envelope.payload)))
       return Promise.reject(new StoreFullError());
     return submit('command', command);
   }
@@ -60,28 +62,27 @@ export class StoreAdmission {
     return this.#admitCall('query', call).then((admitted) => submit('query', forStore(admitted)));
   }
 
-  /** The history does not count: the leader compacts it, and deleting keys must make room at once. */
-  get #isFull(): boolean {
-    const { quota, machine } = this.#dependencies;
-    const { storeBytes, historyBytes, indexBytes } = machine.localStore;
-    return storeBytes - historyBytes >= quota.bytes || indexBytes - historyBytes >= quota.indexBytes;
-  }
-
   /** Overwrites every field that a client must not choose. */
   async #admitCall(kind: Handler['kind'], call: CallRequest): Promise<Uint8Array> {
     const { machine, versions } = this.#dependencies;
+    const { localStore } = machine;
     const support = this.#dependencies.support();
+    // The leader will not run such a call again. It responds with the cached result, or gives the call up.
+    if (kind === 'command' && lostRunsOf(call) > 1 && versions?.allowsChanges() === true)
+      return encodeRequest({ ...callOfNothing, seenCount: call.seenCount, nowMs: localStore.time.ownMs });
     const fullName = textOfKey(call.name);
     // During an upgrade, other members may already have a command that this one lacks.
     if (kind === 'command' && !machine.handlers.has(fullName)) support.throwIfOthersHave(fullName);
     const handler = this.#handlerOf(kind, fullName);
-    const argument = await validArgument(handler, call.argument);
+    const argument = await localStore.runner.time(handler, () => validArgument(handler, call.argument));
     if (kind === 'command' && !support.isSettled) await support.require(fullName);
     if (handler.since > machine.version) await versions?.require?.(handler.since);
-    const { count, digest: seenDigest } = machine.localStore.progress;
-    const seenCount = call.seenCount === RETRIED_CALL ? RETRIED_CALL : count;
-    const nowMs = machine.localStore.time.ownMs;
-    return encodeRequest({ ...call, argument, nowMs, isStoreFull: this.#isFull, seenCount, seenDigest });
+    const { progress, time, isFull: isStoreFull } = localStore;
+    const seen = {
+      seenCount: lostRunsOf(call) > 0 ? call.seenCount : progress.count,
+      seenDigest: progress.digest,
+    };
+    return encodeRequest({ ...call, ...seen, argument, nowMs: time.ownMs, isStoreFull });
   }
 
   #handlerOf(kind: Handler['kind'], fullName: string): Handler {

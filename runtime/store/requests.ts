@@ -214,13 +214,13 @@ export interface CallRequest {
   readonly nowMs: number;
   /** If true, the command is rejected if it would grow the state. */
   readonly isStoreFull: boolean;
-  /** How many commands that member had applied, and the digest of their changes. See also RETRIED_CALL. */
+  /** How many commands that member had applied, and the digest of their changes. See also `lostRunsOf`. */
   readonly seenCount: number;
   readonly seenDigest: number;
 }
 
-/** The `seenCount` with which a caller says that an earlier attempt had an unknown outcome. */
-export const RETRIED_CALL = -1;
+/** How often earlier attempts may have run the call. A caller sends that as a negative `seenCount`. */
+export const lostRunsOf = ({ seenCount }: CallRequest): number => Math.max(0, -seenCount);
 
 export type LeaseCommand = GrantLeaseRequest | RevokeLeaseRequest | TakeExpiryTokenRequest;
 export type LeaseQuery = LeaseRequest | LeasesRequest;

@@ -9,6 +9,7 @@ import {
   openMap,
   RequestTooLargeError,
 } from '../../runtime/node/clients/index.ts';
+import { defineMachine } from '../../runtime/shared/machines/define-machine.ts';
 import { ClientCluster, collect, counter } from './client-cluster.ts';
 
 const connectionsOf = (cluster: ClientCluster) =>
@@ -67,6 +68,33 @@ describe('a client', () => {
 
     await expect(cluster.until(queries.count())).rejects.toThrow('it was sent twice');
     expect(['n1', 'n2', 'n3'].map(callsOf).toSorted()).toEqual([0, 1, 1]);
+  });
+
+  it('does not let a schema that blocks its member run a third time', async () => {
+    let runs = 0;
+    const blocked = new Set<string>();
+    const validate = () => {
+      runs += 1;
+      blocked.add(
+        [...cluster.ports].find(([id, port]) => port.status.openCalls > 0 && !blocked.has(id))?.[0] ?? '',
+      );
+      return new Promise<{ value: unknown }>(() => {});
+    };
+    const slow = defineMachine({
+      name: 'slow',
+      state: {},
+      schemas: { run: { '~standard': { validate } } },
+      commands: { run: () => 1 },
+    });
+    const cluster: ClientCluster = await ClientCluster.open({}, { machines: [slow] });
+    cluster.environment = { versions: { allowsChanges: () => true, requireTypedMachines: async () => {} } };
+    for (const id of ['n1', 'n2', 'n3']) await cluster.kill(id).then(() => cluster.startMember(id));
+    cluster.isHeld = ({ member }) => blocked.has(member);
+
+    const running = cluster.until(openMachine(cluster.connect(), slow).commands.run());
+
+    await expect(running).rejects.toMatchObject({ name: 'RequestTimeoutError', outcome: 'refused' });
+    expect(runs).toBe(2);
   });
 
   it('leaves a leader that has lost its majority, although that one still responds', async () => {

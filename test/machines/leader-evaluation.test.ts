@@ -31,6 +31,7 @@ async function start(options: Partial<RaftNodeOptions> = {}) {
         hooks.onRun();
         for (let at = 0; at < count; at += 1) jobs.set(`large ${at}`, String(at % 10).repeat(bytes));
       },
+      store: ({ jobs }, [id, bytes]: readonly [string, number]) => jobs.set(id, 'x'.repeat(bytes)),
       time: (_state, _argument, { nowMs }) => nowMs,
     },
     queries: {
@@ -78,6 +79,15 @@ describe('pending changes', () => {
     expect(Math.round(cluster.node('n1').status().uncommittedBytes / MEBIBYTE)).toBe(8);
     cluster.isLost = () => false;
     expect(await cluster.until(calls)).toHaveLength(20);
+  });
+
+  it('cannot pass the quota by more than their limit', async () => {
+    const { cluster, on } = await start({ quotaBytes: 2 * MEBIBYTE });
+
+    const calls = Array.from({ length: 30 }, (_, at) => on('n1').commands.store([`key ${at}`, MEBIBYTE]));
+
+    const results = await cluster.until(Promise.all(calls.map((call) => call.catch(({ name }) => name))));
+    expect(results.filter((name) => name === 'StoreFullError')).toHaveLength(22);
   });
 
   it('wait for room below a low limit on uncommitted bytes, instead of being refused', async () => {
@@ -160,6 +170,43 @@ describe('a slow function', () => {
   });
 });
 
+it('a burst that takes the leader longer than the timeout of a request is applied, each call once', async () => {
+  const { cluster, hooks, on } = await start({ requestLimits: { requestTimeoutMs: 300 } });
+  cluster.bytesPerMs = 100_000;
+  let runs = 0;
+  hooks.onRun = () => {
+    runs += 1;
+  };
+  const beganMs = cluster.clock.nowMs();
+
+  await cluster.until(Promise.all(Array.from({ length: 60 }, () => on('n1').commands.fill([1, MEBIBYTE]))));
+
+  expect(cluster.clock.nowMs() - beganMs).toBeGreaterThan(600);
+  expect(runs).toBe(60);
+});
+
+it('a second change of the leader gives up only a few of many retried calls', async () => {
+  const { cluster, hooks, on } = await start();
+  const isolate = (id: string) => {
+    cluster.isLost = ({ from, to }) => from === id || to === id;
+  };
+  isolate('n1');
+  const calls = Array.from({ length: 200 }, (_, at) => on('n1').commands.add(`job ${at}`));
+  const settled = Promise.allSettled(calls);
+  await cluster.wait(1500);
+
+  hooks.onRun = () => isolate(cluster.node('n1').status().leaderId as string);
+  cluster.isLost = () => false;
+  await cluster.wait(200);
+  hooks.onRun = () => {};
+  await cluster.wait(1500);
+  cluster.isLost = () => false;
+
+  const refused = (await cluster.until(settled)).filter(({ status }) => status === 'rejected');
+  expect(refused.length).toSatisfy((count: number) => count > 0 && count <= 32);
+  expect((await cluster.until(on('n1').state.jobs.entries())).size).toBe(200 - refused.length);
+});
+
 describe('a clock that is a year ahead', () => {
   it('is reported, and does not move nowMs if it belongs to a follower', async () => {
     const { cluster, on } = await start();
@@ -170,6 +217,18 @@ describe('a clock that is a year ahead', () => {
     expect(cluster.problems).toMatchObject([
       { kind: 'clockSkew', detail: expect.stringContaining('is 31536000 s ahead') },
     ]);
+  });
+
+  it('is reported, and does not stop nowMs for the calls of followers while the leader has it', async () => {
+    const { cluster, on } = await start();
+    await cluster.restart('n1', {}, () => YEAR_MS);
+    await cluster.elect('n1');
+    const beforeMs = await cluster.until(on('n1').commands.time());
+    await cluster.wait(1000);
+
+    expect(await cluster.until(on('n2').commands.time())).toBeGreaterThanOrEqual(beforeMs + 1000);
+
+    expect(cluster.problems).toMatchObject([{ detail: expect.stringContaining('is 31536000 s behind') }]);
   });
 
   it('is reported, and does not stop nowMs after the leader has corrected it', async () => {

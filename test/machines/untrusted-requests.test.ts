@@ -81,6 +81,22 @@ it('a client cannot choose the time of a command', async () => {
   expect(await openMachine(client, inventory).commands.time()).toBeLessThan(2 ** 50);
 });
 
+it.each([
+  ['skip the schema by claiming that its call was retried', 'inventory.restock', -2],
+  ['send a change', 'raftchart/5', 0],
+  ['send a change as a retry', 'raftchart/5', -2],
+])('a client cannot %s', async (_, name, seenCount) => {
+  const client = await connect();
+  const forged = { ...call(keyOfText(name), bytesOfText('{"sku":"pear","count":-5}')), seenCount };
+
+  const response = await client.sharedStore
+    .attempt(forged)
+    .catch(({ name }) => ({ isRefused: name === 'CommandRefusedError' }));
+
+  expect(response).toMatchObject({ isRefused: true });
+  expect(await openMachine(client, inventory).state.stock.get('pear')).toBeUndefined();
+});
+
 it('the commands of maps and machines are accepted, and no mutation of them stops a member or a reader', async () => {
   const client = await connect();
   const { cluster, relay, sent } = client;

@@ -5,6 +5,7 @@
 
 import type { Clock, Random, RunningTimer } from '../../raft/clock/clock.ts';
 import {
+  MemberBlockedError,
   NodeStoppedError,
   NoLeaderError,
   OutcomeUnknownError,
@@ -56,7 +57,7 @@ interface Call extends Callbacks {
   readonly dueTick: number;
   /** True while the current member has the call. */
   isSent: boolean;
-  /** True if a member has fallen silent while it had the call. */
+  /** True if a member was blocked, or has failed, while it had the call. */
   hasStalled?: boolean;
 }
 
@@ -217,10 +218,10 @@ export class ClusterLink {
     for (const [id, call] of this.#calls) {
       if (!call.isSent) continue;
       call.isSent = false;
-      const isStall = left.isSilent && runsUserCode(call);
+      const isStall = (left.isBlocked || left.stream === null) && runsUserCode(call);
       if (call.kind === 'command' || (isStall && call.hasStalled === true)) {
         this.#calls.delete(id);
-        call.reject(call.kind === 'command' ? connectionLost() : queryGivenUp());
+        call.reject(call.kind === 'command' ? connectionLost(left.isBlocked) : queryGivenUp());
       } else if (isStall) call.hasStalled = true;
     }
   }
@@ -289,8 +290,8 @@ const queryGivenUp = () =>
     'refused',
   );
 
-const connectionLost = () =>
-  new OutcomeUnknownError(
+const connectionLost = (isBlocked: boolean) =>
+  new (isBlocked ? MemberBlockedError : OutcomeUnknownError)(
     'The connection to the member was lost before the command completed, so it may still take effect. ' +
       'Check whether it did before you try again.',
   );

@@ -63,9 +63,9 @@ export class MemberLink {
     return this.#greeting === null || this.#isSuspected ? 'unreachable' : this.#greeting.role;
   }
 
-  /** True if the connection is lost, or a ping is overdue: the member may be blocked by a call. */
-  get isSilent(): boolean {
-    return this.#stream === null || (this.#awaitsGreeting && this.#silentTicks > 0);
+  /** True if a ping is overdue, or was when the connection closed. */
+  get isBlocked(): boolean {
+    return this.#awaitsGreeting && this.#silentTicks > 0;
   }
 
   /** True if the member has rejected the client at the latest attempt. */

@@ -101,12 +101,11 @@ export class OpenRequests {
 }
 
 /** The request has reached neither the local core nor the leader, so its outcome is 'refused'. */
-const isUnsent = (state: RequestState): boolean =>
-  state === 'queued' || state === 'waitingToRun' || state === 'waitingForLeader';
+const isUnsent = (state: RequestState): boolean => state === 'queued' || state === 'waitingForLeader';
 
 /** The error for a request that is still pending when its server stops. */
 export function errorOnStop({ state, kind }: ClientRequest, reason: NodeStoppedError): RaftError {
-  if (isUnsent(state) || kind !== 'command') {
+  if (isUnsent(state) || state === 'waitingToRun' || kind !== 'command') {
     return new NodeStoppedError(reason.message, { cause: reason, outcome: 'refused' });
   }
   if (state === 'waitingToApply') {
@@ -118,6 +117,8 @@ export function errorOnStop({ state, kind }: ClientRequest, reason: NodeStoppedE
 }
 
 const delays: Readonly<Partial<Record<RequestState, string>>> = {
+  // The outcome is not called 'refused', so that the session of the call goes on waiting for its turn.
+  waitingToRun: 'The leader did not finish the earlier commands',
   proposed: 'No majority confirmed it',
   forwarded: 'The leader did not respond',
   waitingToApply: 'This server did not catch up with the leader',
@@ -125,13 +126,6 @@ const delays: Readonly<Partial<Record<RequestState, string>>> = {
 };
 
 function timeoutOf({ state, kind }: ClientRequest): RaftError {
-  if (state === 'waitingToRun') {
-    return new RequestTimeoutError(
-      'Nothing was changed: the leader did not finish the earlier commands before the deadline. Send fewer at a ' +
-        'time, and check that a majority of the servers is running, then try again.',
-      'refused',
-    );
-  }
   if (isUnsent(state)) {
     return new NoLeaderError(
       `Nothing was ${kind === 'command' ? 'proposed' : 'read'}: no leader could be reached before the deadline. ` +

@@ -73,8 +73,8 @@ export interface SessionCall {
 interface Call {
   readonly sequence: number;
   readonly payload: Uint8Array;
-  /** Returns the payload for the attempts that follow an unknown outcome, if that is another one. */
-  readonly asRetry: (() => Uint8Array) | undefined;
+  /** Returns the payload for the attempt after this unknown outcome, if that is another one. */
+  readonly asRetry: ((unknown: RaftError) => Uint8Array) | undefined;
   /** The error of the latest attempt that may have taken effect, or null if there was none. */
   unknown: RaftError | null;
 }
@@ -227,7 +227,7 @@ export class ClientSession {
       session: this.session,
       sequence,
       acknowledged: oldest - 1,
-      payload: unknown === null || asRetry === undefined ? payload : asRetry(),
+      payload: unknown === null || asRetry === undefined ? payload : asRetry(unknown),
     });
   }
 }

@@ -41,9 +41,8 @@ export class CallRunner {
   /** Changes nothing. */
   run(handler: Handler, state: StoredState, call: CallRequest, context: CallContext): Effect {
     const draft = new StateDraft(state, handler.kind === 'command' ? 'write' : 'read');
-    const beganMs = this.#clock.nowMs();
     try {
-      const value = runHandler(handler, draft, call.argument, context);
+      const value = this.time(handler, () => runHandler(handler, draft, call.argument, context));
       if (call.isStoreFull && draft.growthBytes > 0)
         return { outcome: 'noSpace', value: new Uint8Array(0), writes: [] };
       const writes = [...draft.changes].sort(([one], [other]) => (one < other ? -1 : 1));
@@ -51,6 +50,14 @@ export class CallRunner {
     } catch (cause) {
       if (!(cause instanceof CommandRefusedError)) throw cause;
       return refusedWith({ reason: cause.reason, code: cause.code });
+    }
+  }
+
+  /** Measures the function or the schema of a handler. */
+  time<Result>(handler: Handler, run: () => Result): Result {
+    const beganMs = this.#clock.nowMs();
+    try {
+      return run();
     } finally {
       this.tookMs = this.#clock.nowMs() - beganMs;
       if (this.tookMs >= SLOW_CALL_MS) this.#report(handler, beganMs);

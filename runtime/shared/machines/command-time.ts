@@ -5,6 +5,8 @@ import type { ReportProblem } from '../../raft/node-problem.ts';
 
 /** Clocks that differ by more than this are reported. */
 const MAX_SKEW_MS = 10_000;
+/** A call may have waited, while later ones were run. */
+const MAX_AGE_MS = 60_000;
 /** While `nowMs` is ahead it runs this much slower, as NTP slews a clock: durations stay nearly right. */
 const SLEW_RATE = 0.9;
 const REPORT_INTERVAL_MS = 60_000;
@@ -35,7 +37,8 @@ export class CommandTime {
     const { ownMs } = this;
     if (lastMs > ownMs + MAX_SKEW_MS) return this.#slew(lastMs, ownMs);
     this.#ahead = null;
-    if (receivedMs <= ownMs + MAX_SKEW_MS) return Math.max(lastMs, receivedMs);
+    const isPlausible = receivedMs <= ownMs + MAX_SKEW_MS && receivedMs >= lastMs - MAX_AGE_MS;
+    if (isPlausible) return Math.max(lastMs, receivedMs);
     this.#report('The member that received a call', receivedMs - ownMs, "The call got this member's time.");
     return Math.max(lastMs, ownMs);
   }
@@ -54,8 +57,8 @@ export class CommandTime {
     if (clock.nowMs() - this.#reportedMs < REPORT_INTERVAL_MS) return;
     this.#reportedMs = clock.nowMs();
     const detail =
-      `${subject} is ${Math.round(aheadMs / 1000)} s ahead of the clock of this member. ${remedy} ` +
-      'Synchronize the clocks of all members.';
+      `${subject} is ${Math.round(Math.abs(aheadMs) / 1000)} s ${aheadMs > 0 ? 'ahead of' : 'behind'} the clock of ` +
+      `this member. ${remedy} Synchronize the clocks of all members.`;
     onProblem({ kind: 'clockSkew', peer: null, detail });
   }
 }

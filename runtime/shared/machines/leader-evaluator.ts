@@ -12,7 +12,7 @@ import { isBytes } from '../../raft/value-kinds.ts';
 import { put } from '../../store/build-requests.ts';
 import type { ByteString } from '../../store/byte-string.ts';
 import { decodeCall, encodeRequest } from '../../store/request-encoding.ts';
-import { type CallRequest, RETRIED_CALL } from '../../store/requests.ts';
+import { type CallRequest, lostRunsOf } from '../../store/requests.ts';
 import { textOfKey } from '../store-keys.ts';
 import { forStore, hasPrefix, isForStore, withoutMark } from '../store-prefix.ts';
 import { refusedWith, SLOW_CALL_MS } from './call-runner.ts';
@@ -25,6 +25,8 @@ import type { StoredState } from './state-draft.ts';
 
 /** An entry has at most 4 MiB, and a command may write 16 MiB. */
 const PART_BYTES = 3 * 1024 * 1024;
+/** If this leader fails too, every call whose retry it has recorded is given up, whether it has run or not. */
+const MAX_UNCOMMITTED_RETRIES = 16;
 
 /** For a duplicate of a call. It follows no command, so it gets the cached result or is a no-op. */
 const DUPLICATE: Change = {
@@ -67,13 +69,14 @@ export class LeaderEvaluator implements CallEvaluator {
   readonly #stalls = new Map<string | undefined, number>();
   /** The `count` of the latest change. If it were reused, an entry could follow the wrong predecessor. */
   #count = 0;
+  #uncommittedRetries = 0;
 
   constructor(dependencies: LeaderEvaluatorDependencies) {
     this.#dependencies = dependencies;
   }
 
   get hasRoom(): boolean {
-    return this.#pending.hasRoom;
+    return this.#pending.hasRoom && this.#uncommittedRetries < MAX_UNCOMMITTED_RETRIES;
   }
 
   isCall(command: Uint8Array): boolean {
@@ -96,7 +99,7 @@ export class LeaderEvaluator implements CallEvaluator {
     const state = this.#pending.over(applied);
     const nowMs = store.time.next(previous.nowMs, call.nowMs);
     const run = () => this.#run(call, state, nowMs, callId);
-    const lostRuns = Number(call.seenCount === RETRIED_CALL) + (this.#stalls.get(callId) ?? 0);
+    const lostRuns = lostRunsOf(call) + (this.#stalls.get(callId) ?? 0);
     let effect: Effect;
     if (lostRuns === 0 || callId === undefined) effect = run();
     else {
@@ -104,8 +107,7 @@ export class LeaderEvaluator implements CallEvaluator {
       // before it starts, so that the call cannot go on from leader to leader.
       const key = `machines/retries/${callId}` as ByteString;
       const recorded = state.get(key);
-      if (recorded === undefined)
-        return { commands: [plainPut(key, encodePlain(term, 'The term'))], end: (result) => result !== null };
+      if (recorded === undefined) return this.#recordRetry(key, term);
       const second = decodePlain(recorded) === term && lostRuns === 1 ? run() : ABANDONED;
       effect = { ...second, writes: [[key, undefined], ...second.writes] };
     }
@@ -130,12 +132,23 @@ export class LeaderEvaluator implements CallEvaluator {
     return { commands, end };
   }
 
+  #recordRetry(key: ByteString, term: number): Evaluation {
+    this.#uncommittedRetries += 1;
+    const end = (result: MachineResult | null) => {
+      this.#uncommittedRetries -= 1;
+      return result !== null;
+    };
+    return { commands: [plainPut(key, encodePlain(term, 'The term'))], end };
+  }
+
   #run(call: CallRequest, state: StoredState, nowMs: number, callId: string | undefined): Effect {
     const { id, store, handlers, version } = this.#dependencies;
     const handler = handlers.get(textOfKey(call.name));
     if (handler?.kind !== 'command')
       return refusedWith({ reason: `The leader, ${id}, has no such command.`, lacking: id });
-    const effect = store.runner.run(handler, state, call, { nowMs, version: version() });
+    // Small calls with large effects may all have been admitted before the first one has filled the store.
+    const checked = store.isFull ? { ...call, isStoreFull: true } : call;
+    const effect = store.runner.run(handler, state, checked, { nowMs, version: version() });
     if (store.runner.tookMs >= SLOW_CALL_MS) this.#stalls.set(callId, (this.#stalls.get(callId) ?? 0) + 1);
     return effect;
   }

@@ -11,7 +11,7 @@ import type { ReportProblem } from '../../raft/node-problem.ts';
 import type { SlicedWork } from '../../raft/state-machine.ts';
 import { deletion } from '../../store/build-requests.ts';
 import { type ByteString, bytesOf } from '../../store/byte-string.ts';
-import { KeyValueMachine } from '../../store/key-value-machine.ts';
+import { KeyValueMachine, type SpaceLimits } from '../../store/key-value-machine.ts';
 import type { KeyValueStore, ReadableStore } from '../../store/key-value-store.ts';
 import { decodeCall } from '../../store/request-encoding.ts';
 import type { CallRequest } from '../../store/requests.ts';
@@ -42,6 +42,7 @@ export interface MachineStoreDependencies {
   readonly clock: Pick<Clock, 'defer' | 'nowMs'>;
   readonly unixMs: () => number;
   readonly checksum?: Checksum | undefined;
+  readonly quota?: SpaceLimits | undefined;
   readonly handlers: ReadonlyMap<string, Handler>;
   /** The active machine version. */
   readonly version: () => number;
@@ -76,6 +77,14 @@ export class MachineStore extends KeyValueMachine {
       this.#progress = progressIn(store);
     }
     return this.#progress;
+  }
+
+  /** The history does not count: the leader compacts it, and deleting keys must make room at once. */
+  get isFull(): boolean {
+    const { quota } = this.#dependencies;
+    if (quota === undefined) return false;
+    const { storeBytes, historyBytes, indexBytes } = this;
+    return storeBytes - historyBytes >= quota.bytes || indexBytes - historyBytes >= quota.indexBytes;
   }
 
   /** Lets `use` read the applied state. */

@@ -23,7 +23,10 @@ const CHANGES = 'raftchart/5';
 export interface VersionNegotiation {
   /** True once the cluster version has locked out the builds without changes and salted sessions. */
   allowsChanges(): boolean;
-  /** Locks out builds without typed machines. A peer that `hasAnnounced` them need not be reachable. */
+  /**
+   * Call it before the first typed command. Locks out builds without typed machines, and if possible those
+   * without changes. A peer that `hasAnnounced` typed machines need not be reachable.
+   */
   requireTypedMachines(peers: readonly NodeId[], hasAnnounced: (id: NodeId) => boolean): Promise<void>;
   /** Raises the machine version. The groups of a host have none. */
   require?(version: number): Promise<void>;
@@ -122,7 +125,7 @@ export class MachineSupport {
   }
 
   async #enable(): Promise<void> {
-    const { id: ownId, configuration, isReachable, versions } = this.#dependencies;
+    const { id: ownId, configuration, isReachable, localStore, versions } = this.#dependencies;
     const hasAnnounced = (id: NodeId) => this.#commandsOf(id) !== undefined;
     // A member that is down and has never announced anything is not waited for, or a new cluster would need
     // all its members for its first command. If it returns without the machine, only a minority stops.
@@ -140,7 +143,7 @@ export class MachineSupport {
         (ids) => `restart the member ${ids} with that option`,
       );
     const peers = membersOf(configuration()).filter((id) => id !== ownId);
-    await versions?.requireTypedMachines(peers, hasAnnounced);
+    if (localStore.progress.count === 0) await versions?.requireTypedMachines(peers, hasAnnounced);
   }
 
   /** Tests the condition on an up-to-date replica, until it holds or WAIT_MS have passed. */

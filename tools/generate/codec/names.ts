@@ -41,7 +41,7 @@ export function printChoices(printer: Printer, records: readonly RecordShape[]):
   const constants = records.flatMap((record) =>
     record.fields.flatMap((field) => {
       const shape = innermost(field.shape);
-      if (shape.kind !== 'choice') return [];
+      if (shape.kind !== 'choice' || field.constant !== undefined) return [];
       const values = shape.values.map((value) => `'${value}'`).join(', ');
       const type = castName(printer, shape.cast) ?? `${printer.type(record.declared)}['${field.name}']`;
       const item = field.shape.kind === 'list' && shape.cast === null ? `${type}[number]` : type;

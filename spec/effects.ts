@@ -57,7 +57,7 @@ export type Refusal =
   | 'transferring'
   /** The target of the transfer has no vote, or is the leader already. */
   | 'unfitTarget'
-  /** The target of the transfer did not take over within an election timeout. */
+  /** The target of the transfer is still applying its log, or did not take over in time. */
   | 'targetLags'
   /** Too many bytes are not committed yet. */
   | 'backlogFull';

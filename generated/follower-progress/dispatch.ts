@@ -8,6 +8,7 @@ import type {
   FollowerEvent,
   HeartbeatDue,
   LogCompacted,
+  ReadinessReported,
   RoundConfirmed,
 } from '../../spec/followers.ts';
 import type { AppendEntriesResponse, InstallSnapshotResponse } from '../../spec/messages.ts';
@@ -17,6 +18,7 @@ import {
   followerProgressOnEntriesAppended,
   followerProgressOnInstallSnapshotResponse,
   followerProgressOnLogCompacted,
+  followerProgressOnReadinessReported,
   followerProgressOnRoundConfirmed,
 } from './follower-progress.ts';
 import {
@@ -62,6 +64,8 @@ export function dispatch(
       return dispatchHeartbeatDue(followerProgress, event, effects, server);
     case 'RoundConfirmed':
       return dispatchRoundConfirmed(followerProgress, event, effects, server);
+    case 'ReadinessReported':
+      return dispatchReadinessReported(followerProgress, event, effects, server);
     case 'CatchUpRoundBegan':
       return dispatchCatchUpRoundBegan(followerProgress, event, effects, server);
     case 'LogCompacted':
@@ -135,6 +139,15 @@ function dispatchRoundConfirmed(
   server: DeepReadonly<ServerState>,
 ): boolean {
   return followerProgressOnRoundConfirmed(followerProgress, event, effects, server);
+}
+
+function dispatchReadinessReported(
+  followerProgress: FollowerProgress,
+  event: ReadinessReported,
+  effects: StepEffects,
+  server: DeepReadonly<ServerState>,
+): boolean {
+  return followerProgressOnReadinessReported(followerProgress, event, effects, server);
 }
 
 function dispatchCatchUpRoundBegan(

@@ -6,10 +6,12 @@ import type {
   CatchUpRoundBegan,
   EntriesAppended,
   LogCompacted,
+  ReadinessReported,
   RoundConfirmed,
 } from '../../spec/followers.ts';
 import type { AppendEntriesResponse, InstallSnapshotResponse } from '../../spec/messages.ts';
 import { endCatchUpRound, recordReadRound } from '../../spec/rules/progress/answers.ts';
+import { recordReadiness, requireReadiness } from '../../spec/rules/progress/readiness.ts';
 import type { ServerState } from '../../spec/state.ts';
 import * as first from './numbers.ts';
 import type { FollowerProgress, StepEffects } from './role.ts';
@@ -77,6 +79,22 @@ export function followerProgressOnCatchUpRoundBegan(
 ): boolean {
   effects.took('follower', followerProgress.id, first.followerProgressOnCatchUpRoundBegan);
   endCatchUpRound(followerProgress, event, effects, server);
+  requireReadiness(followerProgress);
+  return false;
+}
+
+/**
+ * The follower has reported whether its state machine keeps up.
+ * @thesis §4.2.1
+ */
+export function followerProgressOnReadinessReported(
+  followerProgress: FollowerProgress,
+  event: ReadinessReported,
+  effects: StepEffects,
+  _server: DeepReadonly<ServerState>,
+): boolean {
+  effects.took('follower', followerProgress.id, first.followerProgressOnReadinessReported);
+  recordReadiness(followerProgress, event);
   return false;
 }
 

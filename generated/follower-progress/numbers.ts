@@ -9,6 +9,7 @@ export const followerProgressOnAppendEntriesResponse = list(1);
 export const followerProgressOnInstallSnapshotResponse = list(1);
 export const followerProgressOnRoundConfirmed = list(1);
 export const followerProgressOnCatchUpRoundBegan = list(1);
+export const followerProgressOnReadinessReported = list(1);
 export const followerProgressOnLogCompacted = list(1);
 export const probeAlways = list(1);
 export const probeOnAppendEntriesResponse = list(2);

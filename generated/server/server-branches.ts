@@ -303,6 +303,17 @@ export const serverBranches: readonly Omit<Branch, 'number'>[] = [
   },
   {
     state: '',
+    on: 'MachineLagChanged',
+    guard: null,
+    target: null,
+    reenter: false,
+    actions: ['recordMachineLag'],
+    looksAgain: false,
+    why: 'The state machine has fallen behind, or has caught up.',
+    citation: 'thesis §3.10',
+  },
+  {
+    state: '',
     on: 'DiskFilled',
     guard: null,
     target: null,

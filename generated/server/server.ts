@@ -11,6 +11,7 @@ import type {
   EntriesSaved,
   FollowerTimeout,
   HeartbeatRequested,
+  MachineLagChanged,
   PeerUnreachable,
   ReconfigurationRequested,
   SnapshotFailed,
@@ -63,6 +64,7 @@ import {
   refuseOldSnapshot,
 } from '../../spec/rules/install-snapshot.ts';
 import { oldLeaseMayBeInForce, waitOutOldLease } from '../../spec/rules/leases.ts';
+import { recordMachineLag } from '../../spec/rules/readiness.ts';
 import { notifyFollowersOfCompaction } from '../../spec/rules/replication.ts';
 import { adoptTerm, termIsNewer, termIsOlder } from '../../spec/rules/terms.ts';
 import { enterFollower, enterFollowerHearing, exitInsideServer } from './enter-exit.ts';
@@ -353,6 +355,20 @@ export function serverOnEntriesApplied(
   }
   // The entries were already reported, or a snapshot has replaced them.
   effects.took(first.serverOnEntriesApplied + 1);
+  return false;
+}
+
+/**
+ * The state machine has fallen behind, or has caught up.
+ * @thesis §3.10
+ */
+export function serverOnMachineLagChanged(
+  server: Server,
+  event: MachineLagChanged,
+  effects: ConnectedEffects,
+): boolean {
+  effects.took(first.serverOnMachineLagChanged);
+  recordMachineLag(server, event);
   return false;
 }
 

@@ -17,6 +17,7 @@ import {
 } from '../../generated/vocabulary.ts';
 import { ChartTimers } from './effects/chart-timers.ts';
 import { DiskWatch } from './effects/disk-watch.ts';
+import { MachineLag } from './effects/machine-lag.ts';
 import type { MachineScheduler } from './effects/machine-scheduler.ts';
 import type { MachineWatch } from './effects/machine-watch.ts';
 import { OrderedEffects } from './effects/ordered-effects.ts';
@@ -79,7 +80,15 @@ export function bootServer(dependencies: BootDependencies, image: DiskImage) {
   const state = bootServerState({ ...settings, ...image });
   transport.setPeers(state.configuration.addresses);
   const server = core.start(state, effects);
-  return { server, effects, sends, timers, snapshots, recovery: new Recovery(server), disk };
+  const recovery = new Recovery(server);
+  const lag = new MachineLag({
+    server,
+    recovery,
+    clock,
+    maxWaitMs: settings.timers.electionTimeoutMs,
+    onEvent,
+  });
+  return { server, effects, sends, timers, snapshots, recovery, lag, disk };
 }
 
 /** The last entry that the state machine and all followers have. */

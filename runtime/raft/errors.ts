@@ -76,7 +76,9 @@ const rejectionMessages: Readonly<Record<Refusal, string>> = {
   transferring: 'leadership is being transferred. Ask the next leader.',
   unfitTarget: 'the target is not a voter, or is the leader. Name another voter.',
   backlogFull: 'the leader has too many uncommitted bytes. Wait for answers, then try again.',
-  targetLags: 'the target did not catch up within an election timeout. Try again, or name another voter.',
+  targetLags:
+    'the target is still applying its log, or did not catch up within an election timeout. Try again, or ' +
+    'name another voter.',
 };
 
 /** No leader could be reached before the deadline. The command was never proposed. */

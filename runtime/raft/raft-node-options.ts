@@ -59,6 +59,9 @@ export function validateTrigger(event: unknown): void {
   );
 }
 
+/** The default of CloseOptions.timeoutMs. */
+export const CLOSE_MS = 5000;
+
 export interface CloseOptions {
   /**
    * Transfers leadership before stopping, so that the others need not wait for an election timeout. Default:

@@ -120,6 +120,17 @@ export class RaftNode extends RaftServer {
     this.support.announce();
   }
 
+  /**
+   * Whether this server can serve requests, and could lead: it is connected to a leader, has reapplied its
+   * log since the start, keeps up with the committed entries, and has disk space. False before start and
+   * after stop. In a rolling restart, wait for it before you stop the next server.
+   */
+  isReady(): boolean {
+    if (this.running === null) return false;
+    const { server, recovery, disk } = this.running;
+    return this.reachesLeader() && recovery.isDone && !server.machineIsBehind && !disk.isFull;
+  }
+
   /** @internal What a client needs to know to time its locks as the members do. */
   get lockTiming(): { readonly electionTimeoutMs: number; readonly clockDrift: number } {
     const { timers, leaseLimits } = this.settings;

@@ -47,6 +47,8 @@ export class FakeNode implements EtcdBackend {
   /** If false, the server has restarted and applied nothing yet. Without a leader it rejects local reads. */
   hasRecovered = true;
   diskIsFull = false;
+  isBehind = false;
+  readonly isReady = () => !this.isBehind && !this.diskIsFull;
   announcesItself = false;
   members: ServedMember[] = [memberOf(n1, 'n1', { peerUrls: ['http://127.0.0.1:2380'] }), memberOf(2n, 'n2')];
   followers: ServedFollower[] = [];

@@ -73,6 +73,22 @@ it('a server with a full disk is live but not ready, and reports it in its statu
   expect((await page('/metrics'))[1]).toContain('\nraftchart_disk_full 0\n');
 });
 
+it('a server that is still applying its log is live but not ready, even if a read succeeds', async () => {
+  served.node.isBehind = true;
+
+  expect(await page('/livez')).toEqual([200, 'ok\n']);
+  expect(await page('/readyz')).toEqual([
+    503,
+    expect.stringContaining('[-]linearizable_read failed: this server is still applying its log'),
+  ]);
+});
+
+it('a full disk fails no other check than its own', async () => {
+  served.node.diskIsFull = true;
+
+  expect(await page('/readyz?exclude=disk_space')).toEqual([200, 'ok\n']);
+});
+
 it('a learner is not ready', async () => {
   served.node.members = [memberOf(n1, 'n1', { isLearner: true })];
 

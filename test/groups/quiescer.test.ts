@@ -101,6 +101,22 @@ describe('an idle group', () => {
     await untilAllRest(hosts, ['orders']);
   });
 
+  it('counts as ready, unlike a group without a leader or a closed host', async () => {
+    const hosts = await OpenedHosts.open();
+    const host = hosts.host('h1');
+    await hosts.group('orders');
+    await untilAllRest(hosts, ['orders']);
+    expect([host.isReady(), host.isResting('orders')]).toEqual([true, true]);
+
+    const lonely = await host.openGroup('opened only here');
+    expect(host.isReady()).toBe(false);
+    await lonely.close();
+    await eventually('h1 is ready', () => host.isReady());
+
+    await hosts.stop('h1');
+    expect(host.isReady()).toBe(false);
+  });
+
   it('catches up a returning host even without a request, as a voter and as a learner', async () => {
     const hosts = await OpenedHosts.open();
     const [one] = (await hosts.group('orders')) as [RaftNode, RaftNode, RaftNode];

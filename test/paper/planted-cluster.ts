@@ -200,6 +200,7 @@ function plantFollowers(state: ServerState, { match = {}, next = {}, confirmed =
       snapshotOffset: 0,
       catchUpTargetIndex: 0 as LogIndex,
       isCaughtUp: false,
+      readiness: 'ready',
     });
   }
   state.followers = followers;

@@ -37,6 +37,17 @@ afterEach(async () => {
 });
 
 describe('a server whose disk is full', () => {
+  it('is not ready, although it hears the leader', async () => {
+    const cluster = await clusterOf(3);
+    await put(cluster, 'n1', 'first', 100);
+    expect(cluster.node('n3').isReady()).toBe(true);
+
+    fill(cluster, 'n3', true);
+    await put(cluster, 'n1', 'second');
+
+    expect(cluster.node('n3').isReady()).toBe(false);
+  });
+
   it('gives up leadership, so that the other servers continue (thesis §10.2.1)', async () => {
     const cluster = await clusterOf(3);
 

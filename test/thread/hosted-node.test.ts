@@ -38,6 +38,18 @@ describe('a node in a thread', () => {
     expect((await first.leaders().next()).value).toMatchObject({ leaderId });
   });
 
+  it('is ready once it has a leader and has applied its log, and not after it has stopped', async () => {
+    const cluster = await HostedNodes.prepare('n1', 'n2');
+    const node = await cluster.open('n1');
+    expect(await node.isReady()).toBe(false);
+
+    await cluster.open('n2');
+    await expect.poll(() => node.isReady()).toBe(true);
+
+    await node.stop();
+    expect(await node.isReady()).toBe(false);
+  });
+
   it('responds to many requests in one turn, each with its own buffer', async () => {
     const node = await (await HostedNodes.prepare('n1')).open('n1');
     const proposals = Array.from({ length: 300 }, (_, position) => node.propose(bytesOf(`c${position}`)));

@@ -69,6 +69,7 @@ const typesWithRules: ReadonlySet<string> = new Set<ServerEvent['type']>([
   'TransferRequested',
   'EntriesSaved',
   'EntriesApplied',
+  'MachineLagChanged',
   'DiskFilled',
   'DiskFreed',
   'SnapshotSaved',

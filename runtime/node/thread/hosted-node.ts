@@ -131,6 +131,11 @@ export class HostedNode implements OpenedNode {
     return this.#call('status', undefined);
   }
 
+  /** See `RaftNode.isReady`. Resolves with false after the node has stopped. */
+  isReady(): Promise<boolean> {
+    return this.#call('isReady', undefined).catch(() => false);
+  }
+
   /**
    * Whether the peer is connected, as last reported by the node's thread. False after the node has stopped.
    */

@@ -58,6 +58,7 @@ const calls: NodeThread = {
   nextChange: (range) => watches.next(node().sharedStore, range),
   endChanges: (id) => watches.close(id),
   status: () => node().status(),
+  isReady: () => node().isReady(),
   clientPortStatus: async () => await clientPorts.get(node())?.(),
   trigger: (event) => node().trigger(event),
   stop: () => node().stop(),

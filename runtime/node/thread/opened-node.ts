@@ -21,11 +21,13 @@ type CommonMethods = Pick<
   | typeof Symbol.asyncDispose
 >;
 
-/** Code that awaits `status()` and `trigger()` works with either kind of node. */
+/** Code that awaits `status()`, `isReady()` and `trigger()` works with either kind of node. */
 export interface OpenedNode extends CommonMethods, NodeWithStore {
   readonly locks: Pick<Locks, 'request' | 'query'>;
   /** Throws or rejects with NodeStoppedError after the node has stopped. */
   status(): NodeStatus | Promise<NodeStatus>;
+  /** See `RaftNode.isReady`. */
+  isReady(): boolean | Promise<boolean>;
   /** See `RaftNode.trigger`. */
   trigger(event: NodeTrigger): void | Promise<void>;
 }

@@ -102,6 +102,7 @@ export interface NodeThread {
   nextChange(range: FollowedRange): Promise<UnreadChange | null>;
   endChanges(id: number): void;
   status(): NodeStatus;
+  isReady(): boolean;
   clientPortStatus(): Promise<ClientPortStatus | undefined>;
   trigger(event: NodeTrigger): void;
   stop(): Promise<void>;

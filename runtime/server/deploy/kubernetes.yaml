@@ -123,6 +123,7 @@ spec:
             httpGet: { path: /readyz, port: client }
             timeoutSeconds: 10
             failureThreshold: 360
+          # Fails while the server is applying its log, so a rolling update waits until it could lead.
           readinessProbe:
             httpGet: { path: /readyz, port: client }
             timeoutSeconds: 10

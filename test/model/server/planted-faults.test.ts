@@ -40,7 +40,7 @@ function withOtherPrevLogIndex(effect: EffectCall): EffectCall {
 
 /** The number of the branch by which a follower becomes a pre-candidate. */
 const stands =
-  serverTable.branches.find(({ state, on }) => state === 'follower' && on === 'after electionTimeout')
+  serverTable.branches.filter(({ state, on }) => state === 'follower' && on === 'after electionTimeout')[1]
     ?.number ?? -1;
 
 const differs = ' in the chart, .* in generated code';

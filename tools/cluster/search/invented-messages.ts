@@ -133,6 +133,7 @@ function rejection(type: RejectionType, from: NodeId, term: Term): ServerMessage
       matchIndex: 0,
       conflictTerm: 0,
       conflictIndex: 0,
+      readiness: 'ready',
     } as ServerMessage;
   if (type === 'InstallSnapshotResponse')
     return { ...stale, lastIncludedIndex: 0, offset: 0, installed: false } as ServerMessage;

@@ -35,7 +35,7 @@ interface ServerHistory {
 type Fields = Readonly<Record<string, unknown>>;
 type TracedEffect = StepLine['orders'][number];
 
-const environmentEvents = new Set(['DiskFilled', 'DiskFreed', 'PeerUnreachable']);
+const environmentEvents = new Set(['DiskFilled', 'DiskFreed', 'MachineLagChanged', 'PeerUnreachable']);
 /**
  * The events that report the end of a disk write. The last two occur only in traces of the explorer, which do
  * not record what was written.

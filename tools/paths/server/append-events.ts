@@ -161,5 +161,6 @@ function appendResponse(state: ServerState, from: NodeId, prevIndex: number, suc
     conflictIndex: 0 as LogIndex,
     readRound: state.readRound,
     session: state.followers.get(from)?.session ?? 1,
+    readiness: 'ready' as const,
   };
 }

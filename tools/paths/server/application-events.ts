@@ -31,6 +31,19 @@ export function applicationEvents(role: string, state: ServerState): readonly Dr
   ];
 }
 
+/** Events for a state machine that falls behind, on this server or on a follower. */
+export function readinessEvents(role: string, state: ServerState): readonly Draft[] {
+  const index = lastLogIndex(state);
+  const own: Draft[] = [allSaved(state), { type: 'MachineLagChanged', isBehind: !state.machineIsBehind }];
+  if (!role.startsWith('leader')) return [...own, ...applicationEvents(role, state)];
+  const readinesses = ['ready', 'starting', 'behind'] as const;
+  return [
+    ...own,
+    ...readinesses.map((readiness) => ({ ...appendResponse(state, n2, index), readiness })),
+    { type: 'TransferRequested', token: 400, target: n2 },
+  ];
+}
+
 export const isApplying = ({ lastApplied, applyingIndex }: ServerState) => lastApplied < applyingIndex;
 
 /** While entries are being applied, offers only the completion event, so that a graph can go deeper. */

@@ -120,5 +120,6 @@ export function appendResponse(
     conflictIndex: 0 as LogIndex,
     readRound: 0,
     session: state.followers.get(from)?.session ?? 1,
+    readiness: 'ready',
   };
 }

@@ -58,9 +58,10 @@ function responses(state: ServerState): readonly Draft[] {
     terms.flatMap((term): readonly Draft[] => {
       const base = { from: n2, term, readRound, session };
       const position = { prevLogIndex: index, matchIndex: index, conflictIndex: 0 as LogIndex };
+      const accepted = { success: true, conflictTerm: 0 as Term, readiness: 'ready' } as const;
       const chunk = { lastIncludedIndex: 1 as LogIndex, offset: 0, installed: false };
       return [
-        { type: 'AppendEntriesResponse', ...base, ...position, success: true, conflictTerm: 0 as Term },
+        { type: 'AppendEntriesResponse', ...base, ...position, ...accepted },
         { type: 'InstallSnapshotResponse', ...base, ...chunk },
       ];
     }),

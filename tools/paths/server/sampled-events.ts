@@ -33,6 +33,7 @@ const listedTypes: ReadonlySet<EventType> = new Set<EventType>([
   'TransferRequested',
   'EntriesSaved',
   'EntriesApplied',
+  'MachineLagChanged',
   'DiskFilled',
   'DiskFreed',
   'CompactionRequested',

@@ -59,6 +59,8 @@ export interface EtcdBackend {
   /** Optional: the traffic with a member since the start. */
   trafficWith?(memberId: bigint): ServedTraffic | undefined;
   status(): ServedNodeStatus;
+  /** Optional: see `RaftNode.isReady`. Without it, a linearizable read alone decides. */
+  isReady?(): boolean;
   /** Optional: yields whenever the leader changes, until the node stops. Without it, `status` is polled. */
   leaders?(): AsyncIterable<unknown>;
   /** Optional: the status fields for a response header. Cheaper than `status`. */

@@ -20,6 +20,16 @@ const dataCorruption: Check = async (node) => {
  */
 const serializableRead: Check = async (node) => void node.status();
 
+/**
+ * Readiness is checked after the read, which waits out an election. A full disk is left to `disk_space`, so
+ * that it can be excluded.
+ */
+const linearizableRead: Check = async (node) => {
+  await healthRead(node);
+  if (node.isReady?.() === false && node.status().diskIsFull !== true)
+    throw new Error('this server is still applying its log, or has lost its leader');
+};
+
 const nonLearner: Check = async (node) => {
   const { memberId, members } = node.status();
   if (members.some(({ id, isLearner }) => id === memberId && isLearner))
@@ -40,7 +50,7 @@ const checksOf: Readonly<Record<string, Readonly<Record<string, Check>>>> = {
   '/readyz': {
     data_corruption: dataCorruption,
     serializable_read: serializableRead,
-    linearizable_read: (node) => healthRead(node),
+    linearizable_read: linearizableRead,
     non_learner: nonLearner,
     [DISK_SPACE]: diskSpace,
   },

@@ -50,15 +50,8 @@ export async function serve(settings: ServeSettings): Promise<void> {
   const membership = await Promise.race([findingMembership, stopReason]);
   // A server that is still waiting for its peers has not opened anything that needs closing.
   if (typeof membership === 'string') return void log.info({ event: 'stopped' }, `Stopped: ${membership}`);
-  let onLeader = () => {};
-  const hasLeader = new Promise<void>((resolve) => {
-    onLeader = resolve;
-  });
-  const opening = openServer({ settings, membership, log, onLeader });
-  void Promise.all([opening, hasLeader]).then(
-    () => notifySystemd('READY=1', log),
-    () => undefined,
-  );
+  const opening = openServer({ settings, membership, log });
+  void opening.then(({ node, ending }) => notifyWhenReady(node, ending.signal, log)).catch(() => undefined);
   const removal = opening.then(({ node, ending }) => untilRemoved(node, settings.token, ending.signal));
   let isMember = true;
   const wasRemoved = removal.then(() => {
@@ -94,6 +87,14 @@ async function close(server: OpenServer, settings: ServeSettings, log: Logger): 
   await Promise.all([...ports, ...metricsPorts].map((port) => port.close(FINISH_CALLS_MS)));
   await node.stop();
   await trace?.close();
+}
+
+const READY_POLL_MS = 20;
+
+/** `systemctl restart` returns at this message, so a rolling restart relies on it. Rejects on abort. */
+async function notifyWhenReady(node: RaftNode, signal: AbortSignal, log: Logger): Promise<void> {
+  while (!node.isReady()) await delay(READY_POLL_MS, undefined, { signal, ref: false });
+  await notifySystemd('READY=1', log);
 }
 
 async function notifySystemd(state: string, log: Logger): Promise<void> {

@@ -14,6 +14,7 @@ import type { StateMachine } from '../raft/state-machine.ts';
 import type { SpaceLimits } from '../store/key-value-machine.ts';
 import { MemberLocks } from './locks/member-locks.ts';
 import { handlersOf } from './machines/define-machine.ts';
+import { KeptChanges } from './machines/kept-changes.ts';
 import { LoggedCalls } from './machines/logged-calls.ts';
 import { MachineSupport, type VersionNegotiation } from './machines/machine-support.ts';
 import { isNamedJob, type NamedJobOptions, runNamedJob } from './named-job.ts';
@@ -49,6 +50,7 @@ export class RaftNode extends RaftServer {
   readonly hasTypedMachines: boolean;
   private readonly support: MachineSupport;
   private readonly loggedCalls: LoggedCalls;
+  private readonly keptChanges = new KeptChanges();
 
   /**
    * Throws InvalidOptionsError if an option is invalid. The node does nothing until `start()` is called.
@@ -183,7 +185,11 @@ export class RaftNode extends RaftServer {
   protected override observeJobs(): void {
     super.observeJobs();
     this.locks.observe();
-    if (this.running !== null) this.loggedCalls.observe(this.running.server);
+    if (this.running === null || !this.hasTypedMachines) return;
+    const { server } = this.running;
+    this.loggedCalls.observe(server);
+    const dropThrough = this.keptChanges.excessIn(server);
+    if (dropThrough !== null) this.trigger({ type: 'CompactionRequested', dropThrough });
   }
 
   private watchLoggedCalls({ localStore, snapshot }: NodeMachine): LoggedCalls {

@@ -115,6 +115,19 @@ it('a command may write 16 MiB, also if a snapshot is taken between its entries'
   expect(cluster.failures).toEqual([]);
 });
 
+it('a snapshot leaves at most 64 MiB of changes in the log', async () => {
+  const { cluster, on } = await start();
+  await cluster.until(Promise.all(Array.from({ length: 70 }, () => on('n1').commands.fill([1, MEBIBYTE]))));
+
+  // The snapshot is then small, because the history has been compacted.
+  await cluster.wait(300);
+  cluster.node('n1').trigger({ type: 'CompactionRequested' });
+  await cluster.wait(2000);
+
+  const log = cluster.storages.get('n1')?.crash().log ?? [];
+  expect(log.filter(({ command }) => command.length > MEBIBYTE)).toHaveLength(63);
+});
+
 describe('a slow function', () => {
   it('is named with its duration, once a minute unless it gets much slower', async () => {
     const { cluster, hooks, on } = await start();

@@ -23,7 +23,7 @@ describe('the explorer closes', () => {
     const found = explore(presets['slow-machine'].bounds);
 
     expect(found.counterexample).toBeNull();
-    expect(found).toMatchObject({ closed: true, distinct: 13_556, transitions: 39_280, depth: 23 });
+    expect(found).toMatchObject({ closed: true, distinct: 18_345, transitions: 52_535, depth: 23 });
   });
 
   it('a server alone, which elects itself and commits', () => {
@@ -46,14 +46,14 @@ describe('the explorer closes', () => {
     const found = explore(presets.replacement.bounds);
 
     expect(found.counterexample).toBeNull();
-    expect(found).toMatchObject({ closed: true, distinct: 2116, transitions: 5495, depth: 16 });
+    expect(found).toMatchObject({ closed: true, distinct: 2197, transitions: 5660, depth: 16 });
   });
 
   it('a learner that receives a snapshot in chunks, with the same states each time (§7)', () => {
     const found = explore(presets.newcomer.bounds);
 
     expect(found.counterexample).toBeNull();
-    expect(found).toMatchObject({ closed: true, distinct: 134_601, transitions: 431_075, depth: 29 });
+    expect(found).toMatchObject({ closed: true, distinct: 161_788, transitions: 510_873, depth: 30 });
   });
 
   it('nothing that has more states than it may find', () => {

@@ -21,7 +21,7 @@ async function explorerWith(id: string): Promise<typeof explore> {
 }
 
 const replacement = { bounds: presets.replacement.bounds, maxStates: 10_000 };
-const newcomer = { bounds: presets.newcomer.bounds, maxStates: 20_000 };
+const newcomer = { bounds: presets.newcomer.bounds, maxStates: 40_000 };
 /** Two membership changes in a row. A server votes on the second without having received the first. */
 const twoChanges = {
   bounds: { ...presets.replacement.bounds, servers: 3, elections: 2, changes: 2 },

@@ -113,7 +113,8 @@ export class RaftNode extends RaftServer {
 
   override status(): NodeStatus {
     const status = super.status();
-    const replaysCommands = this.loggedCalls.remain || (this.hasTypedMachines && !this.support.logsChanges);
+    const hasCalls = () => this.running !== null && this.loggedCalls.remainIn(this.running.server);
+    const replaysCommands = this.hasTypedMachines && (!this.support.logsChanges || hasCalls());
     return replaysCommands ? { ...status, replaysCommands } : status;
   }
 

@@ -96,6 +96,16 @@ it('at version 5 the calls leave the log, so neither a restart nor a new member 
   expect([await sumOn(cluster, 'n2'), await sumOn(cluster, 'n4')]).toEqual([3, 3]);
 });
 
+it('a member reports the calls in its log before it has applied them', async () => {
+  const cluster = await withCalls(1);
+  cluster.clusterVersion = 5;
+  cluster.isLost = ({ to }) => to === 'n2';
+
+  await cluster.restart('n2');
+
+  expect(cluster.node('n2').status()).toMatchObject({ lastApplied: 0, replaysCommands: true });
+});
+
 it('a change that was computed before an earlier call was applied is computed again', async () => {
   const cluster = await withCalls(1);
   const { commands } = openMachine(cluster.node('n1'), counter);

@@ -44,7 +44,7 @@ export interface Change {
 }
 
 /** The name of a real command has a dot. */
-const CHANGE_NAME = 'raftchart/5' as ByteString;
+export const CHANGE_NAME = 'raftchart/5' as ByteString;
 
 /** The result of a change that did not apply. No result of the store is encoded like this. */
 export const NO_OP = Uint8Array.of(255);

@@ -16,7 +16,15 @@ import { type CallRequest, lostRunsOf } from '../../store/requests.ts';
 import { textOfKey } from '../store-keys.ts';
 import { forStore, hasPrefix, isForStore, withoutMark } from '../store-prefix.ts';
 import { refusedWith, SLOW_CALL_MS } from './call-runner.ts';
-import { type Change, type Effect, encodeChange, encodeEffect, NO_OP, partKey } from './change-entry.ts';
+import {
+  CHANGE_NAME,
+  type Change,
+  type Effect,
+  encodeChange,
+  encodeEffect,
+  NO_OP,
+  partKey,
+} from './change-entry.ts';
 import type { Handler } from './machine-handler.ts';
 import type { MachineStore } from './machine-store.ts';
 import { PendingChanges } from './pending-changes.ts';
@@ -152,6 +160,12 @@ export class LeaderEvaluator implements CallEvaluator {
     if (store.runner.tookMs >= SLOW_CALL_MS) this.#stalls.set(callId, (this.#stalls.get(callId) ?? 0) + 1);
     return effect;
   }
+}
+
+/** Whether the command of a log entry is a call, which every replica runs. */
+export function isLoggedCall(command: Uint8Array): boolean {
+  const name = callIn(command)?.call.name;
+  return name !== undefined && name !== CHANGE_NAME;
 }
 
 function callIn(command: Uint8Array): ReceivedCall | undefined {

@@ -3,16 +3,20 @@
  * restart or a new member runs them again, with whatever code it has.
  */
 
-import type { LogIndex, ServerState } from '../../../generated/vocabulary.ts';
+import { type LogEntry, type LogIndex, LogRecord, type ServerState } from '../../../generated/vocabulary.ts';
 import type { Clock, RunningTimer } from '../../raft/clock/clock.ts';
+import { isLoggedCall } from './leader-evaluator.ts';
+import type { MachineStore } from './machine-store.ts';
 
 const FIRST_RETRY_MS = 50;
 /** A snapshot may take long, or fail on a full disk. */
 const MAX_RETRY_MS = 10_000;
+/** A longer backlog of unapplied entries is assumed to have a call, so that `status` stays fast. */
+const MAX_SCANNED_ENTRIES = 256;
 
 export interface LoggedCallsDependencies {
   readonly clock: Clock;
-  readonly store: { readonly replayedCalls: number };
+  readonly store: Pick<MachineStore, 'replayedCalls' | 'progress'>;
   /** True if no further call enters the log, and the state can be saved in a snapshot. */
   readonly mayCompact: () => boolean;
   readonly compact: (dropThrough: LogIndex) => void;
@@ -30,8 +34,13 @@ export class LoggedCalls {
     this.#dependencies = dependencies;
   }
 
-  get remain(): boolean {
-    return this.#lastIndex !== null;
+  /** Includes calls that are not applied yet: after a restart, or while the commit index is unknown. */
+  remainIn({ log, logStart, lastApplied }: ServerState): boolean {
+    if (this.#lastIndex !== null) return true;
+    // No call follows a change in the log.
+    if (this.#dependencies.store.progress.term > 0) return false;
+    const start = Math.max(0, lastApplied - logStart.index);
+    return log.length - start > MAX_SCANNED_ENTRIES || log.slice(start).some(mayBeCall);
   }
 
   get isCompacting(): boolean {
@@ -57,3 +66,7 @@ export class LoggedCalls {
     this.#timer?.cancel();
   }
 }
+
+/** Does not read from the disk, which may fail. */
+const mayBeCall = (entry: LogEntry): boolean =>
+  entry.kind === 'command' && ((entry instanceof LogRecord && entry.isOnDisk) || isLoggedCall(entry.command));

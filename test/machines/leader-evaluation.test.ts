@@ -146,6 +146,24 @@ describe('a slow function', () => {
     ]);
   });
 
+  it('does not start again in a new session, if its own expires while it runs', async () => {
+    const { cluster, hooks, on } = await start();
+    let runs = 0;
+    hooks.onRun = () => {
+      runs += 1;
+      cluster.blockedMs += 30;
+    };
+
+    cluster.isLost = ({ to }) => to === 'n1';
+    const added = on('n1').commands.add('a');
+    void cluster.node('n1').sharedStore.close();
+    await cluster.wait(20);
+    cluster.isLost = () => false;
+
+    await expect(cluster.until(added)).rejects.toMatchObject({ name: 'SessionExpiredError' });
+    expect(runs).toBe(1);
+  });
+
   it('ends the turn, so that heartbeats are sent between commands', async () => {
     const { cluster, hooks, on } = await start();
     const appended: number[] = [];

@@ -154,7 +154,11 @@ export class RequestBatcher {
 
   #completeCall({ request, evaluation }: EvaluatedCall, answer: Answer, offset: number): void {
     const result = answer.outcome === 'done' ? this.#machine.resultAt(answer.index + offset) : null;
-    if (!evaluation.end(result)) this.#completeCommand(request, answer, offset);
+    const isHidden = evaluation.hides?.(result) === true;
+    const mustRepeat = evaluation.end(result);
+    if (isHidden)
+      request.fail(new OutcomeUnknownError('The session expired while a slow command was running.'));
+    else if (!mustRepeat) this.#completeCommand(request, answer, offset);
     else if (request.isSettled) request.close();
     else this.#calls.repeat(request);
   }

@@ -26,6 +26,8 @@ export interface Evaluation {
    * is no result for the caller, and the call must be evaluated again.
    */
   end(result: MachineResult | null): boolean;
+  /** Whether the caller must get an unknown outcome instead of this result. Call this before `end`. */
+  hides?(result: MachineResult | null): boolean;
 }
 
 export interface EvaluatedCall {

@@ -6,7 +6,11 @@
 
 import type { MachineResult } from '../../raft/effects/machine-result.ts';
 import type { CallEvaluator, Evaluation } from '../../raft/requests/waiting-calls.ts';
-import { decodeCommand as decodeEnvelope, encodeCommand } from '../../raft/sessions/envelope.ts';
+import {
+  decodeCommand as decodeEnvelope,
+  decodeSessionResponse,
+  encodeCommand,
+} from '../../raft/sessions/envelope.ts';
 import type { Call } from '../../raft/sessions/session-table.ts';
 import { isBytes } from '../../raft/value-kinds.ts';
 import { put } from '../../store/build-requests.ts';
@@ -101,8 +105,11 @@ export class LeaderEvaluator implements CallEvaluator {
     const { store, isNew, version } = this.#dependencies;
     const previous = this.#pending.tipAfter(store.progress);
     const callId = inSession && `${inSession.session}.${inSession.sequence}`;
+    // A caller that learns that its session has expired repeats the call in a new one, where its stalls are
+    // not counted. After an unknown outcome it does not.
+    const hides = (result: MachineResult | null) => isExpired(result) && this.#stalls.delete(callId);
     if (inSession !== undefined && (!isNew(inSession) || this.#pending.has(callId as string)))
-      return { commands: [encodeChange(head, DUPLICATE)], end: isNoOp };
+      return { commands: [encodeChange(head, DUPLICATE)], end: isNoOp, hides };
 
     const state = this.#pending.over(applied);
     const nowMs = store.time.next(previous.nowMs, call.nowMs);
@@ -137,7 +144,7 @@ export class LeaderEvaluator implements CallEvaluator {
       if (!isNoOp(result)) this.#stalls.delete(callId);
       return isNoOp(result);
     };
-    return { commands, end };
+    return { commands, end, hides };
   }
 
   #recordRetry(key: ByteString, term: number): Evaluation {
@@ -194,3 +201,6 @@ const plainPut = (key: ByteString, value: Uint8Array) =>
 /** The first byte of a response is the session's status. */
 const isNoOp = (result: MachineResult | null): boolean =>
   isBytes(result) && result.length === 1 + NO_OP.length && result[1] === NO_OP[0];
+
+const isExpired = (result: MachineResult | null): boolean =>
+  isBytes(result) && result.length === 1 && decodeSessionResponse(result).status === 'expired';

@@ -1,19 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import {
-  inexpressibleBugs,
-  injectableBugs,
-  injectableHostBugs,
-  namedBugs,
-} from '../../tools/cluster/bugs/all-bugs.ts';
+import { allInjectableBugs, inexpressibleBugs, namedBugs } from '../../tools/cluster/bugs/all-bugs.ts';
 import { namedMutants } from '../../tools/edit/mutate/all-mutants.ts';
 
 const root = join(import.meta.dirname, '../..');
 const read = (path: string) => readFileSync(join(root, path), 'utf8');
 
 test('every known bug can be made in the current sources', () => {
-  const bugs = [...new Set([...namedBugs, ...injectableBugs.values(), ...injectableHostBugs.values()])];
+  const bugs = [...new Set([...namedBugs, ...allInjectableBugs.values()])];
 
   const mutants = namedMutants(bugs, read);
 

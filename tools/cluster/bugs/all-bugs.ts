@@ -2,6 +2,7 @@
 
 import { candidacyBugs } from './candidacy-bugs.ts';
 import { clientBugs } from './client-bugs.ts';
+import { deployBugs } from './deploy-bugs.ts';
 import { electionBugs } from './election-bugs.ts';
 import { hostBugs } from './host-bugs.ts';
 import type { KnownBug } from './known-bug.ts';
@@ -38,6 +39,13 @@ export const injectableBugs: ReadonlyMap<string, KnownBug> = new Map(
 export const injectableHostBugs: ReadonlyMap<string, KnownBug> = new Map(
   hostBugs.map((bug) => [bug.id, bug]),
 );
+
+/** The bugs that the simulator must detect with `--deploys`, keyed by id. */
+export const injectableDeployBugs: ReadonlyMap<string, KnownBug> = new Map(
+  deployBugs.map((bug) => [bug.id, bug]),
+);
+
+export const allInjectableBugs = new Map([...injectableBugs, ...injectableHostBugs, ...injectableDeployBugs]);
 
 /** Numbered bugs that cannot be injected into this implementation. */
 export const inexpressibleBugs: readonly Pick<KnownBug, 'id' | 'why'>[] = [

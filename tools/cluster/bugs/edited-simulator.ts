@@ -20,9 +20,10 @@ export interface EditedHostSimulator {
   readonly simulateHosts: typeof simulateHosts;
 }
 
-export async function editSimulator(bug: KnownBug): Promise<EditedSimulator> {
+/** See `loadEdited` for `kept`. */
+export async function editSimulator(bug: KnownBug, kept?: LoadedModules): Promise<EditedSimulator> {
   const entries = ['tools/cluster/simulate/simulation.ts', 'spec/server-changes.ts'];
-  return (await loadWith(bug, entries)) as EditedSimulator;
+  return (await loadWith(bug, entries, kept)) as EditedSimulator;
 }
 
 const keptForHosts: LoadedModules = new Map();

@@ -2,7 +2,7 @@
 
 import { type ChildProcess, fork } from 'node:child_process';
 import { runTasks } from '../../build/worker-pool.ts';
-import { injectableBugs, injectableHostBugs } from '../bugs/all-bugs.ts';
+import { allInjectableBugs } from '../bugs/all-bugs.ts';
 import type { EditedHostSimulator, EditedSimulator } from '../bugs/edited-simulator.ts';
 import type { KnownBug } from '../bugs/known-bug.ts';
 import type { Settings } from './command-line.ts';
@@ -48,7 +48,7 @@ async function hostSimulatorWith(injectedBug: string | null): Promise<typeof sim
 type Edit = 'editSimulator' | 'editHostSimulator';
 
 function editedOnce(name: string, edit: Edit): Promise<object> {
-  const bug = (injectableBugs.get(name) ?? injectableHostBugs.get(name)) as KnownBug;
+  const bug = allInjectableBugs.get(name) as KnownBug;
   const known = edited.get(`${edit} ${name}`) ?? editedSimulator(bug, edit);
   edited.set(`${edit} ${name}`, known);
   return known;

@@ -1,6 +1,6 @@
 /** Measures how many seeds it takes to find each injected bug. */
 
-import { injectableBugs, injectableHostBugs } from '../bugs/all-bugs.ts';
+import { injectableBugs, injectableDeployBugs, injectableHostBugs } from '../bugs/all-bugs.ts';
 import { runBatch, type SeedResult, type Task } from './batch.ts';
 import type { Settings } from './command-line.ts';
 
@@ -21,7 +21,8 @@ interface BugDetection {
 
 /** Runs every injected bug with every seed. */
 export async function measureInjectedBugs(settings: Settings): Promise<readonly BugDetection[]> {
-  const bugs = settings.limits.hosts === undefined ? injectableBugs : injectableHostBugs;
+  const { hosts, deploys } = settings.limits;
+  const bugs = deploys ? injectableDeployBugs : hosts === undefined ? injectableBugs : injectableHostBugs;
   const chosen = settings.injectedBug === null ? [...bugs.keys()] : [settings.injectedBug];
   const tasks: Task[] = chosen.flatMap((injectedBug) =>
     Array.from({ length: settings.runs }, (_, offset) => ({ seed: settings.seed + offset, injectedBug })),

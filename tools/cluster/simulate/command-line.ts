@@ -3,7 +3,7 @@
 import { availableParallelism } from 'node:os';
 import { type Command, Option } from 'commander';
 import { listOf, oneOf, scriptCommand, wholeNumber } from '../../build/script-command.ts';
-import { injectableBugs, injectableHostBugs } from '../bugs/all-bugs.ts';
+import { allInjectableBugs, injectableDeployBugs, injectableHostBugs } from '../bugs/all-bugs.ts';
 import { faultClasses } from './faults.ts';
 import type { PlanLimits } from './plan.ts';
 
@@ -28,8 +28,8 @@ export interface Settings {
   readonly isWorker: boolean;
 }
 
-const bugNames = [...injectableBugs.keys(), ...injectableHostBugs.keys()];
-const notWithHosts = ['shrink', 'without'];
+const bugNames = [...allInjectableBugs.keys()];
+const notWithHosts = ['shrink', 'without', 'deploys'];
 const count = wholeNumber(0);
 
 export function simulateCommand(): Command {
@@ -37,9 +37,14 @@ export function simulateCommand(): Command {
     .description('Runs whole clusters in simulated time, injects faults, and checks all invariants.')
     .option('--seed <N>', 'the first seed (1)', count)
     .option('--runs <N>', 'the number of seeds (100; 1 with --trace)', count)
-    .option('--ticks <N>', 'duration of fault injection, in simulated ms (10000; 30000 with hosts)', count)
+    .option(
+      '--ticks <N>',
+      'duration of fault injection, in simulated ms (10000; hosts 30000; deploys 3000)',
+      count,
+    )
     .addOption(new Option('--groups', 'run hosts with many groups').conflicts(notWithHosts))
     .addOption(new Option('--tables', 'run hosts with many groups and a table').conflicts(notWithHosts))
+    .option('--deploys', 'add typed machines whose programs change between restarts')
     .option('--json', 'print one JSON object instead of text')
     .option('--shrink', 'shrink the first failing run')
     .option('--trace <file>', 'write a trace of one seed')
@@ -72,16 +77,13 @@ type Flags = Partial<PlainFlags> &
 export function readCommandLine(given: readonly string[], command = simulateCommand()): Settings {
   const flags = command.parse(given, { from: 'user' }).opts<Flags>();
   const injectedBug = flags.injectBug ?? flags.plant ?? null;
-  if (injectedBug !== null && !bugNames.includes(injectedBug))
-    throw new Error(`--inject-bug has no bug "${injectedBug}". Choose one from the list below.`);
   const limits = limitsOf(flags);
-  const { hosts } = limits;
-  if (hosts === undefined && injectableHostBugs.has(injectedBug ?? ''))
-    throw new Error(`${injectedBug} is a bug of hosts. Add --tables.`);
+  const { hosts, deploys } = limits;
+  if (injectedBug !== null) checkBug(injectedBug, limits);
   return {
     seed: flags.seed ?? 1,
     runs: flags.runs ?? (flags.trace === undefined ? 100 : 1),
-    ticks: flags.ticks ?? (hosts === undefined ? 10_000 : 30_000),
+    ticks: flags.ticks ?? (deploys ? 3000 : hosts === undefined ? 10_000 : 30_000),
     limits,
     injectedBug,
     json: flags.json ?? false,
@@ -95,12 +97,21 @@ export function readCommandLine(given: readonly string[], command = simulateComm
   };
 }
 
+function checkBug(name: string, { hosts, deploys }: PlanLimits): void {
+  if (!bugNames.includes(name))
+    throw new Error(`--inject-bug has no bug "${name}". Choose one from the list below.`);
+  if (hosts === undefined && injectableHostBugs.has(name))
+    throw new Error(`${name} is a bug of hosts. Add --tables.`);
+  if (deploys !== true && injectableDeployBugs.has(name))
+    throw new Error(`${name} is a bug of typed machines. Add --deploys.`);
+}
+
 function limitsOf(flags: Flags): PlanLimits {
-  const { only, without, clients, servers, onlyHarm } = flags;
+  const { only, without, clients, servers, onlyHarm, deploys } = flags;
   const hosts = (['tables', 'groups'] as const).find((name) => flags[name] === true);
   if (hosts !== undefined && servers !== undefined && servers < 3)
     throw new Error(`With --${hosts}, --servers takes a number from 3 to 31, not ${servers}.`);
-  const limits = Object.entries({ only, without, clients, servers, onlyHarm, hosts });
+  const limits = Object.entries({ only, without, clients, servers, onlyHarm, hosts, deploys });
   return Object.fromEntries(limits.filter(([, value]) => value !== undefined));
 }
 
@@ -113,6 +124,7 @@ export function replayLine(
 ): string {
   const parts = [`npm run simulate -- --seed ${seed} --runs 1 --ticks ${ticks}`];
   if (limits.hosts !== undefined) parts.push(`--${limits.hosts}`);
+  if (limits.deploys === true) parts.push('--deploys');
   if (limits.only !== undefined) parts.push(`--only '${limits.only.join(',')}'`);
   if (limits.without !== undefined && limits.without.length > 0)
     parts.push(`--without ${limits.without.join(',')}`);

@@ -6,6 +6,7 @@
 import { lastIndexOf, sameMembers } from '../../../spec/cluster-view.ts';
 import { isJoint, votes } from '../../../spec/rules/membership.ts';
 import { formatConfiguration } from '../../trace/format-message.ts';
+import type { DeployClients } from './deploys/deploy-clients.ts';
 import { latestOf, type Membership } from './membership.ts';
 import type { Nemesis } from './nemesis.ts';
 import type { Operator } from './operator.ts';
@@ -28,6 +29,7 @@ export interface FaultFreePhase {
 export interface HealingDependencies {
   readonly nemesis: Nemesis;
   readonly clients: SimulatedClients;
+  readonly typedClients: DeployClients | null;
   readonly operator: Operator;
   readonly membership: Membership;
 }
@@ -65,6 +67,8 @@ export class Healing implements FaultFreePhase {
     if (this.#hasCurrentLeader(reached) && this.#hasProgress()) this.#dependencies.clients.stop();
     if (this.#hasConverged(reached)) {
       for (const { machine } of reached) machine?.recordNow();
+      if (plan.deploys && new Set(reached.map(({ node }) => node?.sharedStore.revision)).size > 1)
+        this.#world.fail('replicas differ', null, 'The same log has left different revisions of the store.');
       return true;
     }
     const late = timeline.tick - this.#catchUpTicks - this.#beganTick;
@@ -90,9 +94,14 @@ export class Healing implements FaultFreePhase {
     return served >= 3;
   }
 
+  get #openCalls(): number {
+    const { clients, typedClients } = this.#dependencies;
+    return clients.openCount + (typedClients?.openCount ?? 0);
+  }
+
   #hasConverged(reached: readonly SimulatedServer[]): boolean {
     const { clients, operator } = this.#dependencies;
-    const openCount = clients.openCount + clients.leaseCount + operator.openCount;
+    const openCount = this.#openCalls + clients.leaseCount + operator.openCount;
     if (this.#leaderTick === null || openCount > 0 || !this.#hasProgress()) return false;
     return !operator.owesVote(reached) && this.#disagreement(reached) === null;
   }
@@ -125,7 +134,7 @@ export class Healing implements FaultFreePhase {
     if (!this.#hasProgress()) fail('L1', 'No progress');
     else if (leader !== undefined && isJoint(leader.state.configuration))
       fail('L3', 'A joint configuration is not left');
-    else if (clients.openCount > 0) fail('L4', `${clients.openCount} calls are not answered`);
+    else if (this.#openCalls > 0) fail('L4', `${this.#openCalls} calls are not answered`);
     else if (clients.leaseCount > 0) fail('L5', `${clients.leaseCount} leases have not ended`);
     else if (operator.openCount > 0) fail('L4', `${operator.openCount} operators wait`);
     else if (operator.owesVote(reached)) fail('L4', 'A learner was not promoted');

@@ -6,6 +6,7 @@
 import type { CompactionLimits, FlowLimits } from '../../../generated/vocabulary.ts';
 import type { LeaseReads } from '../../../runtime/raft/requests/lease-reads.ts';
 import { SeededRandom } from '../../explore/seeded-random.ts';
+import { type DeployPlan, drawDeploys } from './deploys/deploy-plan.ts';
 import { type Fault, type FaultClass, faultClasses } from './faults.ts';
 import {
   drawLeaseFaults,
@@ -106,6 +107,8 @@ export interface Plan {
    * `storeLeases`.
    */
   readonly usesLocks?: true;
+  /** Only with `--deploys`: the servers also run typed machines, whose programs change. */
+  readonly deploys?: DeployPlan;
   /**
    * The state machine needs 1 to `mostTicks` ticks for some commands, and blocks its server. Absent in most
    * seeds.
@@ -162,6 +165,8 @@ export interface PlanLimits {
   readonly onlyHarm?: boolean;
   /** Runs hosts with many groups instead of one cluster, and with `tables` also a table. */
   readonly hosts?: 'groups' | 'tables';
+  /** Adds typed machines whose programs change between restarts. */
+  readonly deploys?: boolean;
 }
 
 /** These classes have their own random streams, so they do not affect the rest of a seed's plan. */
@@ -241,7 +246,7 @@ function drawUsualPlan(random: SeededRandom, ticks: number, limits: PlanLimits):
 /** The features that only some runs use. */
 interface Extras {
   readonly leases: Leases | null;
-  readonly plan: Pick<Plan, 'sessions' | 'storeLeases' | 'usesLocks' | 'sizes'>;
+  readonly plan: Pick<Plan, 'sessions' | 'storeLeases' | 'usesLocks' | 'sizes' | 'deploys'>;
   /**
    * The clock drift that leases of any kind tolerate. Null if there are no leases, in which case clocks may
    * also jump.
@@ -252,6 +257,8 @@ interface Extras {
 /** Each feature has a random stream of its own. */
 function drawExtras(random: SeededRandom, options: ScheduleOptions, limits: PlanLimits): Extras {
   const leases = drawLeases(random.fork('leases'), options);
+  const deploys = limits.deploys === true ? drawDeploys(random.fork('deploys')) : null;
+  if (deploys !== null) return { leases, plan: { deploys }, leaseDrift: leases?.clockDrift ?? null };
   const sessions = drawSessions(random.fork('sessions'));
   const sizes = drawSizes(random.fork('sizes'), options);
   if (sessions !== null)
@@ -396,7 +403,7 @@ const LEAST_PIECE_WITH_LOCKS = 2048;
 function drawCompaction(
   random: SeededRandom,
   isOff: boolean,
-  { usesLocks, sizes }: Pick<Plan, 'usesLocks' | 'sizes'>,
+  { usesLocks, sizes, deploys }: Extras['plan'],
 ): CompactionLimits {
   const maxEntries = random.pick([4, 12, 40, 150]);
   const maxBytes = random.pick([200, 2000, never, never]);
@@ -404,7 +411,7 @@ function drawCompaction(
   const drawnPieceBytes = random.pick([64, 256, 256, 2048, 1 << 20]);
   const leastPieceBytes =
     usesLocks === true ? LEAST_PIECE_WITH_LOCKS : 4 * (sizes?.requestLimits.maxRequestBytes ?? 0);
-  const pieceBytes = Math.max(drawnPieceBytes, leastPieceBytes);
+  const pieceBytes = Math.max(drawnPieceBytes, leastPieceBytes, deploys?.leastPieceBytes ?? 0);
   if (isOff) return { maxEntries: never, maxBytes: never, keptEntries, pieceBytes };
   return { maxEntries, maxBytes, keptEntries, pieceBytes };
 }

@@ -64,6 +64,14 @@ export class SimulatedClients {
     for (const client of this.#randoms.keys()) this.#think(client);
   }
 
+  get targets(): readonly SimulatedServer[] {
+    return this.#targets();
+  }
+
+  get isStopped(): boolean {
+    return this.#isStopped;
+  }
+
   /** The number of store leases that have not ended. */
   get leaseCount(): number {
     return this.#leases?.openCount ?? 0;

@@ -9,6 +9,7 @@ import {
   type ServerState,
 } from '../../../generated/vocabulary.ts';
 import type { NodeStatus } from '../../../runtime/raft/node-status.ts';
+import type { RaftNodeOptions } from '../../../runtime/raft/raft-node-options.ts';
 import type { DiskImage } from '../../../runtime/raft/storage/storage.ts';
 import {
   DamagedStorageError,
@@ -22,6 +23,7 @@ import { isJoint, simpleConfiguration } from '../../../spec/rules/membership.ts'
 import type { SeededRandom } from '../../explore/seeded-random.ts';
 import type { AppliedCommands } from './applied-commands.ts';
 import type { ClusterWatch } from './cluster-watch.ts';
+import type { Programs } from './deploys/programs.ts';
 import { Life } from './life.ts';
 import { type CoreObserver, observedCore } from './observed-core.ts';
 import { PausableProcess } from './pausable-process.ts';
@@ -40,6 +42,8 @@ export interface ServerDependencies {
   readonly network: SimulatedNetwork;
   readonly watch: ClusterWatch;
   readonly applied: AppliedCommands;
+  /** Null in runs without deploys. */
+  readonly programs: Programs | null;
   /** The ids of all servers, members or not. */
   readonly names: readonly NodeId[];
   /** The members of the first configuration. */
@@ -122,6 +126,7 @@ export class SimulatedServer extends PausableProcess implements Port {
     });
     this.node = this.#makeNode(life, this.#transport);
     this.expiry = this.#makeExpiry(life, this.node);
+    this.#dependencies.programs?.watch(this.node, life);
     world.timeline.settleLonger();
     this.node.start().catch((cause: unknown) => this.#stopped(life, cause));
   }
@@ -229,12 +234,14 @@ export class SimulatedServer extends PausableProcess implements Port {
   }
 
   #makeNode(life: Life, transport: SimulatedTransport): RaftNode {
-    const { world, applied } = this.#dependencies;
+    const { world, applied, programs } = this.#dependencies;
     const { plan } = world;
     const core = world.makeCore();
     const random = this.#random.fork(`life/${life.number}`);
     this.machine = new WatchedMachine({ world, applied, server: this }, life);
-    return new RaftNode({
+    const program = programs?.deploy(this, life);
+    const options: RaftNodeOptions = {
+      ...program?.options,
       id: this.id,
       voters: this.#voters,
       storage: new SimulatedStorage(this.disk, life, world),
@@ -254,7 +261,8 @@ export class SimulatedServer extends PausableProcess implements Port {
       ...(plan.leaseReads === null ? {} : { leaseReads: plan.leaseReads }),
       onFailure: (reason) => this.#stopped(life, reason.cause),
       core: observedCore(this.#observer(life), world.trace?.coreOf(core) ?? core),
-    });
+    };
+    return new RaftNode(options, program?.environment);
   }
 
   #makeExpiry(life: Life, node: RaftNode): LeaseExpiry | null {

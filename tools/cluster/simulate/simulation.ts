@@ -4,6 +4,8 @@ import type { NodeId } from '../../../generated/vocabulary.ts';
 import type { ServerCore } from '../../../runtime/raft/server-core.ts';
 import { AppliedCommands } from './applied-commands.ts';
 import { ClusterWatch } from './cluster-watch.ts';
+import { DeployClients } from './deploys/deploy-clients.ts';
+import { Programs } from './deploys/programs.ts';
 import { type FaultFreePhase, Healing, StableLeaderCheck } from './healing.ts';
 import { checkHistory, type Operation } from './history.ts';
 import { Membership } from './membership.ts';
@@ -62,7 +64,7 @@ export async function simulate(plan: Plan, options: SimulationOptions = {}): Pro
     failure: world.failure,
     ticks: world.timeline.tick,
     steps: watch.steps,
-    commands: applied.count,
+    commands: applied.count + (cluster.typedClients?.appliedCount ?? 0),
     digest: watch.digest,
     branchCounts: watch.branchCounts,
     history: clients.history.operations,
@@ -124,6 +126,7 @@ function assemble(world: World) {
   const network = new SimulatedNetwork(world);
   const watch = new ClusterWatch(world);
   const applied = new AppliedCommands(world);
+  const programs = plan.deploys === undefined ? null : new Programs(world, network);
   const occasions = {
     onDeath: (server: SimulatedServer) => {
       clients.lose(server);
@@ -140,6 +143,7 @@ function assemble(world: World) {
     network,
     watch,
     applied,
+    programs,
     names,
     voters,
     serverOf,
@@ -150,11 +154,12 @@ function assemble(world: World) {
   );
   const clients = new SimulatedClients(world, servers, applied);
   const membership = new Membership(watch, servers, voters);
+  const typedClients = programs && new DeployClients(world, { programs, membership, servers, clients });
   const operator = new Operator(world, servers, membership);
   const nemesis = new Nemesis({ world, servers, network, membership, operator });
   for (const server of servers) {
     network.add(server);
     watch.add(server);
   }
-  return { network, watch, applied, servers, clients, membership, operator, nemesis };
+  return { network, watch, applied, servers, clients, typedClients, membership, operator, nemesis };
 }

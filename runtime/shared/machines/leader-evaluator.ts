@@ -37,7 +37,7 @@ import type { StoredState } from './state-draft.ts';
 
 /** An entry has at most 4 MiB, and a command may write 16 MiB. */
 const PART_BYTES = 3 * 1024 * 1024;
-/** If this leader fails too, every call whose retry it has recorded is given up, whether it has run or not. */
+/** If this leader fails too, each call whose retry it recorded is given up, whether it has run or not. */
 const MAX_UNCOMMITTED_RETRIES = 16;
 
 /** For a duplicate of a call. It follows no command, so it gets the cached result or is a no-op. */

@@ -92,9 +92,15 @@ describe('pending changes', () => {
 
   it('wait for room below a low limit on uncommitted bytes, instead of being refused', async () => {
     const { cluster, on } = await start({ flowLimits: { maxUncommittedBytes: 50_000 } });
+    const fill = () => on('n1').commands.fill([1, 10_000]);
+    cluster.isLost = ({ to }) => to === 'n1';
+    const first = fill();
+    await cluster.wait(20);
 
-    const calls = Promise.all(Array.from({ length: 40 }, () => on('n1').commands.fill([1, 10_000])));
+    const calls = Promise.all([first, ...Array.from({ length: 39 }, fill)]);
+    await cluster.wait(20);
 
+    cluster.isLost = () => false;
     expect(await cluster.until(calls)).toHaveLength(40);
   });
 });

@@ -42,7 +42,7 @@ export function readinessOf({ machineIsBehind, lastApplied, commitIndex, logStar
 /** Tells the follower's chart if the response reports a change. @thesis §4.2.1 */
 export function noteReadiness(
   { followers }: ServerState,
-  { from, readiness }: AppendEntriesResponse,
+  { from, readiness = 'ready' }: AppendEntriesResponse,
   effects: ServerEffects,
 ): void {
   if (followers.get(from)?.readiness === readiness) return;

@@ -1,7 +1,6 @@
 /** A server whose state machine is far behind its log does not lead, and does not count as caught up. */
 
 import { describe, expect, test } from 'vitest';
-import type { AppendEntriesResponse } from '../../spec/messages.ts';
 import { leaderMayRest } from '../../spec/rules/rest.ts';
 import type { NodeId } from '../../spec/vocabulary.ts';
 import {
@@ -112,7 +111,7 @@ describe('a leader', () => {
   test('takes a follower of an earlier release, which reports nothing, as ready (thesis §4.2.1)', () => {
     const { readiness: _, ...response } = accepted({ matchIndex: 1 });
 
-    const leading = settled('ready').step(response as AppendEntriesResponse);
+    const leading = settled('ready').step(response);
 
     expect(caughtUpOf(leading.timeout('minimumElectionTimeout'))).toEqual(['n2']);
   });

@@ -10,6 +10,5 @@ export function recordReadiness(follower: FollowerProgress, { readiness }: Readi
 
 /** A catch-up round counts only if the follower's latest response said that it is ready. @thesis §4.2.1 */
 export function requireReadiness(follower: FollowerProgress): void {
-  // A transport without the codec passes on the response of an earlier release without the field.
-  if (follower.readiness === 'starting' || follower.readiness === 'behind') follower.isCaughtUp = false;
+  if (follower.readiness !== 'ready') follower.isCaughtUp = false;
 }

@@ -2,7 +2,7 @@
 
 import { type GeneratedFile, Printer } from '../printer.ts';
 import type { Field, FieldShape, MessageShapes, RecordShape } from './message-shapes.ts';
-import { choiceName, inMessages, innermost } from './names.ts';
+import { choiceName, inMessages, innermost, valueOfField } from './names.ts';
 
 export function emitChecks(shapes: MessageShapes): GeneratedFile {
   const all = [...shapes.messages, ...shapes.records];
@@ -39,7 +39,7 @@ function printRecord(printer: Printer, record: RecordShape): void {
   const fields = printer.type(inMessages('field-checks', 'Fields'));
   const checks = record.fields.map((field) => {
     return check(printer, field.shape, {
-      value: `fields.${field.name}`,
+      value: valueOfField('fields', field),
       field: `'${field.name}'`,
       owner: record,
       name: field.name,

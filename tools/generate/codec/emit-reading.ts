@@ -100,8 +100,11 @@ export function literal(record: RecordShape): string {
 }
 
 function readExpression(printer: Printer, record: RecordShape, field: Field): string {
-  const { name, shape, constant } = field;
-  if (constant !== undefined) return `${constant} as ${printer.type(record.declared)}['${name}']`;
+  const { name, shape, constant, isOptional } = field;
+  if (constant !== undefined) {
+    const type = printer.type(record.declared);
+    return `${constant} as ${isOptional === true ? `Required<${type}>` : type}['${name}']`;
+  }
   if (shape.kind === 'list') {
     return `read${pascal(name)}Of${record.name}(reader${shapeHoldsSeal(shape) ? ', checksum' : ''})`;
   }

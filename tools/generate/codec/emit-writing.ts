@@ -8,7 +8,7 @@ import {
   type RecordShape,
   withSeals,
 } from './message-shapes.ts';
-import { choiceName, inMessages, printChoices, recordFunction, sealFunction } from './names.ts';
+import { choiceName, inMessages, printChoices, recordFunction, sealFunction, valueOfField } from './names.ts';
 
 export function emitWriting(shapes: MessageShapes): GeneratedFile {
   const all = withSeals(shapes);
@@ -66,7 +66,7 @@ export function printRecordWriting(printer: Printer, record: RecordShape, before
 export function writeFields(printer: Printer, record: RecordShape, owner: string): readonly string[] {
   const sent = record.fields.filter(({ constant }) => constant === undefined);
   return sent.flatMap((field) =>
-    writeValue(printer, field.shape, `${owner}.${field.name}`, choiceName(record, field.name)),
+    writeValue(printer, field.shape, valueOfField(owner, field), choiceName(record, field.name)),
   );
 }
 

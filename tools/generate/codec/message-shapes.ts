@@ -20,6 +20,8 @@ export interface Field {
   readonly shape: FieldShape;
   /** Undefined if all versions of the cluster send the field. */
   readonly versions?: FieldVersions | undefined;
+  /** True if a message may leave the field out, and so send its default. */
+  readonly isOptional?: boolean;
   /** The value of a field that this layout does not send, as code. */
   readonly constant?: string;
 }

@@ -2,7 +2,7 @@
 
 import { kebab, pascal } from '../emit/names.ts';
 import type { Importable, Printer } from '../printer.ts';
-import { type Cast, type FieldShape, holdsSeal, type RecordShape } from './message-shapes.ts';
+import { type Cast, type Field, type FieldShape, holdsSeal, type RecordShape } from './message-shapes.ts';
 
 /** A symbol of a file of generated/messages. */
 export function inMessages(file: string, name: string): Importable {
@@ -58,4 +58,9 @@ export function castName(printer: Printer, cast: Cast): string | null {
 
 export function innermost(shape: FieldShape): FieldShape {
   return shape.kind === 'list' || shape.kind === 'nullable' ? innermost(shape.item) : shape;
+}
+
+/** The code that reads a field of `owner`, or its default if it is left out. */
+export function valueOfField(owner: string, { name, isOptional, versions }: Field): string {
+  return isOptional === true ? `(${owner}.${name} ?? ${versions?.missing})` : `${owner}.${name}`;
 }

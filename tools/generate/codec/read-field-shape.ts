@@ -17,13 +17,20 @@ interface Bounds {
 
 type Result = FieldShape | undefined;
 
+/** An optional field with `@since` and `@default` is always sent: with that value, if it is left out. */
+export function isOptionalWithoutDefault(field: Node): boolean {
+  const isOptional = Node.isPropertySignature(field) && field.hasQuestionToken();
+  const tags = docOf(field).tags.map(({ name }) => name);
+  return isOptional && !(tags.includes('since') && tags.includes('default'));
+}
+
 export function readFieldShape(types: MessageTypes, property: Node): Result {
   if (!Node.isPropertySignature(property)) return undefined;
-  if (property.hasQuestionToken()) {
+  if (isOptionalWithoutDefault(property)) {
     return types.refuse(
       property,
       `${property.getName()} is optional.`,
-      'Write T | null: every field is always sent.',
+      'Write T | null, or tag it @since and @default: every field is always sent.',
     );
   }
   const node = property.getTypeNode();

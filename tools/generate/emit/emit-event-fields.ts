@@ -3,11 +3,12 @@
  */
 
 import type { Chart } from '../chart.ts';
+import { isOptionalWithoutDefault } from '../codec/read-field-shape.ts';
 import { UNION } from '../codec/read-message-shapes.ts';
 import { type GeneratedFile, Printer } from '../printer.ts';
 import { readAlphabet } from '../read-alphabet.ts';
 import { Refusals } from '../refusal.ts';
-import { docOf, Node, type SpecSource, type Type } from '../source.ts';
+import { docOf, type Node, type SpecSource, type Type } from '../source.ts';
 
 /** Throws ChartRefused if an event has a field that a trace cannot contain. */
 export function emitEventFields(source: SpecSource, charts: readonly Chart[]): GeneratedFile {
@@ -83,7 +84,7 @@ class FieldTypeTexts {
       const [field] = property.getDeclarations();
       if (field === undefined || !isIncluded(property.getName())) return [];
       const text = this.#text(property.getTypeAtLocation(field), field);
-      const isOptional = Node.isPropertySignature(field) && field.hasQuestionToken();
+      const isOptional = isOptionalWithoutDefault(field);
       return `${property.getName()}: ${isOptional ? `{ kind: 'optional', item: ${text} }` : text},`;
     });
     return `{${fields.join('\n')}}`;

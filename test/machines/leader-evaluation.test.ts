@@ -2,10 +2,15 @@
 
 import { describe, expect, it } from 'vitest';
 import type { RaftNodeOptions } from '../../runtime/raft/raft-node-options.ts';
+import { openSession } from '../../runtime/raft/sessions/client-session.ts';
+import { encodeCommand } from '../../runtime/raft/sessions/envelope.ts';
 import { defineMachine, map } from '../../runtime/shared/machines/define-machine.ts';
 import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
-import { keysWith } from '../../runtime/shared/store-keys.ts';
-import { range } from '../../runtime/store/build-requests.ts';
+import { keyOfText, keysWith } from '../../runtime/shared/store-keys.ts';
+import { forStore } from '../../runtime/shared/store-prefix.ts';
+import { call, put, range } from '../../runtime/store/build-requests.ts';
+import { encodeRequest } from '../../runtime/store/request-encoding.ts';
+import { bytesOf } from '../runtime/node-cluster.ts';
 import { MachineCluster } from './machine-cluster.ts';
 
 const MEBIBYTE = 2 ** 20;
@@ -167,6 +172,33 @@ describe('a slow function', () => {
     cluster.isLost = () => false;
 
     await expect(cluster.until(added)).rejects.toMatchObject({ name: 'SessionExpiredError' });
+    expect(runs).toBe(1);
+  });
+
+  it('does not run again if the core has refused the effect of its second run', async () => {
+    const { cluster, hooks } = await start({ flowLimits: { maxUncommittedBytes: 50_000 } });
+    const { sharedStore } = cluster.node('n1');
+    const propose = (command: Uint8Array) => sharedStore.relay('command', forStore(command));
+    const { session } = await cluster.until(openSession({ propose }));
+    const payload = encodeRequest({ ...call(keyOfText('queue.fill'), bytesOf('[1,60000]')), seenCount: -1 });
+    const retry = encodeCommand({ kind: 'call', session, sequence: 1, acknowledged: 0, payload });
+    let runs = 0;
+    hooks.onRun = () => {
+      runs += 1;
+      cluster.blockedMs += 30;
+    };
+    // Once the retry is recorded, another entry stays uncommitted.
+    sharedStore.onCommand = () => {
+      sharedStore.onCommand = () => {};
+      cluster.isLost = ({ to }) => to === 'n1';
+      void sharedStore.attempt(put(keyOfText('other'), bytesOf('1')));
+    };
+    await expect(cluster.until(propose(retry))).rejects.toMatchObject({ name: 'QueueFullError' });
+    cluster.isLost = () => false;
+    await cluster.wait(200);
+
+    await cluster.until(propose(retry));
+
     expect(runs).toBe(1);
   });
 

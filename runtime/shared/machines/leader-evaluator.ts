@@ -141,7 +141,8 @@ export class LeaderEvaluator implements CallEvaluator {
     this.#pending.add(change);
     const end = (result: MachineResult | null) => {
       this.#pending.remove(change, store.progress);
-      if (!isNoOp(result)) this.#stalls.delete(callId);
+      // If the core has refused the second run, its record still names this term, and would allow a third.
+      if (result === null ? lostRuns === 0 : !isNoOp(result)) this.#stalls.delete(callId);
       return isNoOp(result);
     };
     return { commands, end, hides };

@@ -85,7 +85,9 @@ export class DeployClients {
     }
     const store = random.pick(this.#stores);
     if (random.chance(0.1)) void store.close();
-    for (let left = random.between(1, 4); left > 0 && this.openCount < MAX_OPEN_CALLS; left -= 1)
+    // Each timeout appends another attempt. More calls would outrun a log with one entry per round trip.
+    const maxOpen = Math.min(MAX_OPEN_CALLS, plan.requestTimeoutMs / 4);
+    for (let left = random.between(1, 4); left > 0 && this.openCount < maxOpen; left -= 1)
       void this.#call(store);
     if (programs.allowsChanges || this.appliedCount < (plan.deploys?.loggedCalls ?? 0)) return;
     // Switch while these calls are in flight, so that the first change is computed before they are applied.

@@ -14,7 +14,7 @@ const SEEDS = 200;
 /** Each bug, the check that finds it, and the seed at which the search begins, to save time. */
 const stories = [
   ['predecessor-not-checked', 'wrong state', 4],
-  ['count-rewinds', 'wrong state', 12],
+  ['count-rewinds', 'wrong state', 91],
   ['refusal-skips-log', 'I15', 4],
   ['duplicate-gets-pending-result', 'I15', 26],
   ['no-op-is-cached', 'L4', 9],

@@ -154,11 +154,9 @@ export class RequestBatcher {
 
   #completeCall({ request, evaluation }: EvaluatedCall, answer: Answer, offset: number): void {
     const result = answer.outcome === 'done' ? this.#machine.resultAt(answer.index + offset) : null;
-    const isHidden = evaluation.hides?.(result) === true;
-    const mustRepeat = evaluation.end(result);
-    if (isHidden)
-      request.fail(new OutcomeUnknownError('The session expired while a slow command was running.'));
-    else if (!mustRepeat) this.#completeCommand(request, answer, offset);
+    const next = evaluation.end(result);
+    if (next === 'respond') this.#completeCommand(request, answer, offset);
+    else if (next === 'lost') request.fail(new OutcomeUnknownError('The result of a slow command was lost.'));
     else if (request.isSettled) request.close();
     else this.#calls.repeat(request);
   }

@@ -22,12 +22,10 @@ export interface Evaluation {
   /** The commands to append, in one proposal. The result of the last one is the caller's. */
   readonly commands: readonly Uint8Array[];
   /**
-   * Call this once the core has responded, with the result if the command was applied. Returns true if that
-   * is no result for the caller, and the call must be evaluated again.
+   * Call this once the core has responded, with the result if the command was applied. Says whether the
+   * caller gets that response or an unknown outcome, or the call must be evaluated again.
    */
-  end(result: MachineResult | null): boolean;
-  /** Whether the caller must get an unknown outcome instead of this result. Call this before `end`. */
-  hides?(result: MachineResult | null): boolean;
+  end(result: MachineResult | null): 'respond' | 'repeat' | 'lost';
 }
 
 export interface EvaluatedCall {

@@ -10,7 +10,7 @@ import { encodePlain } from './plain-json.ts';
 import { StateDraft, type StoredState } from './state-draft.ts';
 
 /** A function that takes this long delays heartbeats, which are due every 50 ms by default. */
-export const SLOW_CALL_MS = 20;
+const SLOW_CALL_MS = 20;
 const REPORT_INTERVAL_MS = 60_000;
 
 /** What the caller gets. A released client ignores the last two fields, and throws CommandRefusedError. */
@@ -26,8 +26,8 @@ export function refusedWith(refusal: Refusal): Effect {
 }
 
 export class CallRunner {
-  /** How long the latest function took. */
-  tookMs = 0;
+  /** How many functions have been slow so far. */
+  slowCalls = 0;
   readonly #clock: Pick<Clock, 'nowMs'>;
   readonly #onProblem: ReportProblem;
   /** The latest report about each function. */
@@ -59,14 +59,14 @@ export class CallRunner {
     try {
       return run();
     } finally {
-      this.tookMs = this.#clock.nowMs() - beganMs;
-      if (this.tookMs >= SLOW_CALL_MS) this.#report(handler, beganMs);
+      const tookMs = this.#clock.nowMs() - beganMs;
+      if (tookMs >= SLOW_CALL_MS) this.#noteSlowCall(handler, beganMs, tookMs);
     }
   }
 
-  /** Once a minute for each function. A short pause must not hide a much longer one that follows it. */
-  #report(handler: Handler, atMs: number): void {
-    const { tookMs } = this;
+  /** Reports each function once a minute. A short pause must not hide a much longer one that follows it. */
+  #noteSlowCall(handler: Handler, atMs: number, tookMs: number): void {
+    this.slowCalls += 1;
     const last = this.#reported.get(handler);
     if (last !== undefined && atMs - last.atMs < REPORT_INTERVAL_MS && tookMs < 2 * last.tookMs) return;
     this.#reported.set(handler, { atMs, tookMs });

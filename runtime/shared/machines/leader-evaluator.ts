@@ -19,7 +19,7 @@ import { decodeCall, encodeRequest } from '../../store/request-encoding.ts';
 import { type CallRequest, lostRunsOf } from '../../store/requests.ts';
 import { textOfKey } from '../store-keys.ts';
 import { forStore, hasPrefix, isForStore, withoutMark } from '../store-prefix.ts';
-import { refusedWith, SLOW_CALL_MS } from './call-runner.ts';
+import { refusedWith } from './call-runner.ts';
 import {
   CHANGE_NAME,
   type Change,
@@ -32,7 +32,7 @@ import {
 import type { Handler } from './machine-handler.ts';
 import type { MachineStore } from './machine-store.ts';
 import { PendingChanges } from './pending-changes.ts';
-import { decodePlain, encodePlain } from './plain-json.ts';
+import { encodePlain } from './plain-json.ts';
 import type { StoredState } from './state-draft.ts';
 
 /** An entry has at most 4 MiB, and a command may write 16 MiB. */
@@ -77,8 +77,9 @@ interface ReceivedCall {
 export class LeaderEvaluator implements CallEvaluator {
   readonly #dependencies: LeaderEvaluatorDependencies;
   readonly #pending = new PendingChanges();
-  /** How often each unfinished call has blocked this leader. */
-  readonly #stalls = new Map<string | undefined, number>();
+  /** The calls whose retry this leader has recorded in `#term`, until they have a result or a slow run. */
+  readonly #mayRetry = new Set<string | undefined>();
+  #term = 0;
   /** The `count` of the latest change. If it were reused, an entry could follow the wrong predecessor. */
   #count = 0;
   #uncommittedRetries = 0;
@@ -97,38 +98,37 @@ export class LeaderEvaluator implements CallEvaluator {
 
   evaluate(command: Uint8Array, term: number): Evaluation {
     const { store, logsChanges } = this.#dependencies;
-    if (!logsChanges()) return { commands: [command], end: () => false };
-    return store.read((applied) => this.#evaluate(callIn(command) as ReceivedCall, term, applied));
+    if (!logsChanges()) return { commands: [command], end: () => 'respond' };
+    if (term !== this.#term) this.#mayRetry.clear();
+    this.#term = term;
+    return store.read((applied) => this.#evaluate(callIn(command) as ReceivedCall, applied));
   }
 
-  #evaluate({ head, call, inSession }: ReceivedCall, term: number, applied: StoredState): Evaluation {
+  #evaluate({ head, call, inSession }: ReceivedCall, applied: StoredState): Evaluation {
     const { store, isNew, version } = this.#dependencies;
     const previous = this.#pending.tipAfter(store.progress);
     const callId = inSession && `${inSession.session}.${inSession.sequence}`;
-    // A caller that learns that its session has expired repeats the call in a new one, where its stalls are
-    // not counted. After an unknown outcome it does not.
-    const hides = (result: MachineResult | null) => isExpired(result) && this.#stalls.delete(callId);
     if (inSession !== undefined && (!isNew(inSession) || this.#pending.has(callId as string)))
-      return { commands: [encodeChange(head, DUPLICATE)], end: isNoOp, hides };
+      return { commands: [encodeChange(head, DUPLICATE)], end: (result) => nextStep(result, false) };
 
     const state = this.#pending.over(applied);
     const nowMs = store.time.next(previous.nowMs, call.nowMs);
-    const run = () => this.#run(call, state, nowMs, callId);
-    const lostRuns = lostRunsOf(call) + (this.#stalls.get(callId) ?? 0);
+    const lostRuns = lostRunsOf(call);
+    const slowCalls = store.runner.slowCalls;
     let effect: Effect;
-    if (lostRuns === 0 || callId === undefined) effect = run();
+    if (lostRuns === 0 || callId === undefined) effect = this.#run(call, state, nowMs);
     else {
       // The function may have cost the last leader its leadership, or its process. Record the second run
       // before it starts, so that the call cannot go on from leader to leader.
-      const key = `machines/retries/${callId}` as ByteString;
-      const recorded = state.get(key);
-      if (recorded === undefined) return this.#recordRetry(key, term);
-      const second = decodePlain(recorded) === term && lostRuns === 1 ? run() : ABANDONED;
-      effect = { ...second, writes: [[key, undefined], ...second.writes] };
+      if (state.get(retryKey(callId)) === undefined) return this.#recordRetry(callId);
+      const second = lostRuns === 1 && this.#mayRetry.has(callId) ? this.#run(call, state, nowMs) : ABANDONED;
+      effect = { ...second, writes: [[retryKey(callId), undefined], ...second.writes] };
     }
+    const wasSlow = store.runner.slowCalls > slowCalls;
+    if (wasSlow) this.#mayRetry.delete(callId);
 
     this.#count = Math.max(this.#count, previous.count) + 1;
-    const progress = { nowMs, term, count: this.#count, digest: 0 };
+    const progress = { nowMs, term: this.#term, count: this.#count, digest: 0 };
     const encoded = encodeEffect(effect);
     const commands = entriesOf(head, {
       previous,
@@ -141,34 +141,43 @@ export class LeaderEvaluator implements CallEvaluator {
     this.#pending.add(change);
     const end = (result: MachineResult | null) => {
       this.#pending.remove(change, store.progress);
-      // If the core has refused the second run, its record still names this term, and would allow a third.
-      if (result === null ? lostRuns === 0 : !isNoOp(result)) this.#stalls.delete(callId);
-      return isNoOp(result);
+      if (lostRuns > 0 && !isNoOp(result)) this.#mayRetry.delete(callId);
+      return nextStep(result, wasSlow);
     };
-    return { commands, end, hides };
+    return { commands, end };
   }
 
-  #recordRetry(key: ByteString, term: number): Evaluation {
+  #recordRetry(callId: string): Evaluation {
+    this.#mayRetry.add(callId);
     this.#uncommittedRetries += 1;
     const end = (result: MachineResult | null) => {
       this.#uncommittedRetries -= 1;
-      return result !== null;
+      return result === null ? 'respond' : 'repeat';
     };
-    return { commands: [plainPut(key, encodePlain(term, 'The term'))], end };
+    return { commands: [plainPut(retryKey(callId), encodePlain(true, 'The record'))], end };
   }
 
-  #run(call: CallRequest, state: StoredState, nowMs: number, callId: string | undefined): Effect {
+  #run(call: CallRequest, state: StoredState, nowMs: number): Effect {
     const { id, store, handlers, version } = this.#dependencies;
     const handler = handlers.get(textOfKey(call.name));
     if (handler?.kind !== 'command')
       return refusedWith({ reason: `The leader, ${id}, has no such command.`, lacking: id });
     // Small calls with large effects may all have been admitted before the first one has filled the store.
     const checked = store.isFull ? { ...call, isStoreFull: true } : call;
-    const effect = store.runner.run(handler, state, checked, { nowMs, version: version() });
-    if (store.runner.tookMs >= SLOW_CALL_MS) this.#stalls.set(callId, (this.#stalls.get(callId) ?? 0) + 1);
-    return effect;
+    return store.runner.run(handler, state, checked, { nowMs, version: version() });
   }
 }
+
+/**
+ * A slow run that has had no effect counts as lost. Otherwise nothing would count it: this leader would
+ * repeat it after a no-op, and the caller would in a new session.
+ */
+function nextStep(result: MachineResult | null, wasSlow: boolean): ReturnType<Evaluation['end']> {
+  if (wasSlow && (isNoOp(result) || isExpired(result))) return 'lost';
+  return isNoOp(result) ? 'repeat' : 'respond';
+}
+
+const retryKey = (callId: string) => `machines/retries/${callId}` as ByteString;
 
 /** Whether the command of a log entry is a call, which every replica runs. */
 export function isLoggedCall(command: Uint8Array): boolean {

@@ -93,8 +93,8 @@ export class OutcomeUnknownError extends RaftError {
   override readonly outcome = 'unknown';
 }
 
-/** @internal The member stopped responding while it had the command, which may be what has blocked it. */
-export class MemberBlockedError extends OutcomeUnknownError {}
+/** @internal The client has left the member that had the command, which may have blocked or killed it. */
+export class MemberLeftError extends OutcomeUnknownError {}
 
 /**
  * The request timed out after it was proposed or forwarded. A command may still take effect; a query has no
@@ -267,6 +267,11 @@ export class CommandFailedError extends RaftError {
     );
     this.index = index;
   }
+}
+
+/** A server has run the logged calls of typed commands with another effect than the cluster, and stops. */
+export class ReplayDivergedError extends RaftError {
+  override readonly name = 'ReplayDivergedError';
 }
 
 /** The state machine failed to take a snapshot, so the log is not compacted. */

@@ -3,7 +3,7 @@
 import type { Clock } from '../raft/clock/clock.ts';
 import {
   AnswerTooLargeError,
-  MemberBlockedError,
+  MemberLeftError,
   OutcomeUnknownError,
   RaftError,
   RequestTimeoutError,
@@ -284,13 +284,13 @@ export class SharedStore {
 
 /**
  * Most attempts with an unknown outcome have not run at all, so they count as one, and the leader counts
- * further runs itself. It cannot count those of the schema, so each blocked member counts here.
+ * further runs itself. It cannot count those of the schema, so each member that was left counts.
  */
 function retriesOf(call: CallRequest): (unknown: RaftError) => Uint8Array {
-  let blockedCount = 0;
+  let leftCount = 0;
   return (unknown) => {
-    if (unknown instanceof MemberBlockedError) blockedCount += 1;
-    return encodeRequest({ ...call, seenCount: -Math.max(1, blockedCount) });
+    if (unknown instanceof MemberLeftError) leftCount += 1;
+    return encodeRequest({ ...call, seenCount: -Math.max(1, leftCount) });
   };
 }
 

@@ -5,7 +5,7 @@
 
 import type { Clock, Random, RunningTimer } from '../../raft/clock/clock.ts';
 import {
-  MemberBlockedError,
+  MemberLeftError,
   NodeStoppedError,
   NoLeaderError,
   OutcomeUnknownError,
@@ -13,6 +13,7 @@ import {
   RequestTimeoutError,
 } from '../../raft/errors.ts';
 import { checkLimits, defaultRequestLimits } from '../../raft/requests/request-limits.ts';
+import { isCall } from '../../shared/machines/received-call.ts';
 import { withoutMark } from '../../shared/store-prefix.ts';
 import { decodeCall } from '../../store/request-encoding.ts';
 import { fromJson, toJson } from '../json.ts';
@@ -57,12 +58,14 @@ interface Call extends Callbacks {
   readonly dueTick: number;
   /** True while the current member has the call. */
   isSent: boolean;
-  /** True if a member was blocked, or has failed, while it had the call. */
-  hasStalled?: boolean;
+  /** True if an earlier member may have run the call. */
+  mayHaveRun?: boolean;
 }
 
 const RANKS = { unreachable: 0, leaderless: 0, follower: 1, leader: 2 } as const;
 const MAX_ID = 2 ** 32 - 1;
+/** Longer than an election. */
+const LEADER_ONLY_TICKS = 25;
 
 export class ClusterLink {
   readonly #dependencies: ClusterLinkDependencies;
@@ -72,6 +75,11 @@ export class ClusterLink {
   #greeting: Greeting | null = null;
   #lastId = 0;
   #tick = 0;
+  /**
+   * Until this tick, calls of typed machines are sent only to a leader. They may be sent twice, and a stop
+   * at a follower on the way to the next leader would use up the second time.
+   */
+  #leaderOnlyUntil = 0;
   #timer: RunningTimer;
   #closing: NodeStoppedError | null = null;
 
@@ -153,6 +161,7 @@ export class ClusterLink {
   }
 
   #send(id: number, call: Call): void {
+    if (this.#tick < this.#leaderOnlyUntil && this.#rank < RANKS.leader && runsUserCode(call)) return;
     call.isSent = true;
     this.#current?.stream?.send(call.kind, id, call.payload, call.shard);
   }
@@ -214,15 +223,20 @@ export class ClusterLink {
     const left = this.#current;
     this.#current = null;
     if (left === null) return;
-    this.#dependencies.onLeft();
+    const { onLeft, requestTimeoutMs } = this.#dependencies;
+    onLeft();
+    if (this.#members.length > 1)
+      this.#leaderOnlyUntil = this.#tick + Math.min(LEADER_ONLY_TICKS, requestTimeoutMs / TICK_MS / 2);
+    // A member that responds, and knows no leader, has only held its calls.
+    const mayHaveRun = left.role !== 'leaderless';
     for (const [id, call] of this.#calls) {
       if (!call.isSent) continue;
       call.isSent = false;
-      const isStall = (left.isBlocked || left.stream === null) && runsUserCode(call);
-      if (call.kind === 'command' || (isStall && call.hasStalled === true)) {
+      const isRun = mayHaveRun && call.kind === 'query' && runsUserCode(call);
+      if (call.kind === 'command' || (isRun && call.mayHaveRun === true)) {
         this.#calls.delete(id);
-        call.reject(call.kind === 'command' ? connectionLost(left.isBlocked) : queryGivenUp());
-      } else if (isStall) call.hasStalled = true;
+        call.reject(call.kind === 'command' ? connectionLost(mayHaveRun) : queryGivenUp());
+      } else if (isRun) call.mayHaveRun = true;
     }
   }
 
@@ -280,8 +294,10 @@ export class ClusterLink {
   }
 }
 
-const runsUserCode = ({ kind, payload }: Call) =>
-  kind === 'query' && decodeCall(withoutMark(payload)) !== undefined;
+function runsUserCode({ kind, payload }: Call): boolean {
+  if (kind === 'query') return decodeCall(withoutMark(payload)) !== undefined;
+  return kind === 'command' && isCall(payload);
+}
 
 const queryGivenUp = () =>
   new RequestTimeoutError(
@@ -290,8 +306,8 @@ const queryGivenUp = () =>
     'refused',
   );
 
-const connectionLost = (isBlocked: boolean) =>
-  new (isBlocked ? MemberBlockedError : OutcomeUnknownError)(
+const connectionLost = (mayHaveRun: boolean) =>
+  new (mayHaveRun ? MemberLeftError : OutcomeUnknownError)(
     'The connection to the member was lost before the command completed, so it may still take effect. ' +
       'Check whether it did before you try again.',
   );

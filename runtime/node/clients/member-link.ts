@@ -63,11 +63,6 @@ export class MemberLink {
     return this.#greeting === null || this.#isSuspected ? 'unreachable' : this.#greeting.role;
   }
 
-  /** True if a ping is overdue, or was when the connection closed. */
-  get isBlocked(): boolean {
-    return this.#awaitsGreeting && this.#silentTicks > 0;
-  }
-
   /** True if the member has rejected the client at the latest attempt. */
   get isDenied(): boolean {
     return this.#isDenied;

@@ -6,33 +6,22 @@
 
 import type { MachineResult } from '../../raft/effects/machine-result.ts';
 import type { CallEvaluator, Evaluation } from '../../raft/requests/waiting-calls.ts';
-import {
-  decodeCommand as decodeEnvelope,
-  decodeSessionResponse,
-  encodeCommand,
-} from '../../raft/sessions/envelope.ts';
+import { decodeSessionResponse, encodeCommand } from '../../raft/sessions/envelope.ts';
 import type { Call } from '../../raft/sessions/session-table.ts';
 import { isBytes } from '../../raft/value-kinds.ts';
 import { put } from '../../store/build-requests.ts';
 import type { ByteString } from '../../store/byte-string.ts';
-import { decodeCall, encodeRequest } from '../../store/request-encoding.ts';
+import { encodeRequest } from '../../store/request-encoding.ts';
 import { type CallRequest, lostRunsOf } from '../../store/requests.ts';
 import { textOfKey } from '../store-keys.ts';
-import { forStore, hasPrefix, isForStore, withoutMark } from '../store-prefix.ts';
+import { forStore } from '../store-prefix.ts';
 import { refusedWith } from './call-runner.ts';
-import {
-  CHANGE_NAME,
-  type Change,
-  type Effect,
-  encodeChange,
-  encodeEffect,
-  NO_OP,
-  partKey,
-} from './change-entry.ts';
+import { type Change, type Effect, encodeChange, encodeEffect, NO_OP, partKey } from './change-entry.ts';
 import type { Handler } from './machine-handler.ts';
 import type { MachineStore } from './machine-store.ts';
 import { PendingChanges } from './pending-changes.ts';
 import { encodePlain } from './plain-json.ts';
+import { callIn, type ReceivedCall } from './received-call.ts';
 import type { StoredState } from './state-draft.ts';
 
 /** An entry has at most 4 MiB, and a command may write 16 MiB. */
@@ -65,13 +54,6 @@ export interface LeaderEvaluatorDependencies {
   readonly isNew: (call: Call) => boolean;
   /** False as long as the log must hold calls, because a member may have an earlier build. */
   readonly logsChanges: () => boolean;
-}
-
-interface ReceivedCall {
-  /** The store's prefix and the session envelope. */
-  readonly head: Uint8Array;
-  readonly call: CallRequest;
-  readonly inSession: Call | undefined;
 }
 
 export class LeaderEvaluator implements CallEvaluator {
@@ -178,22 +160,6 @@ function nextStep(result: MachineResult | null, wasSlow: boolean): ReturnType<Ev
 }
 
 const retryKey = (callId: string) => `machines/retries/${callId}` as ByteString;
-
-/** Whether the command of a log entry is a call, which every replica runs. */
-export function isLoggedCall(command: Uint8Array): boolean {
-  const name = callIn(command)?.call.name;
-  return name !== undefined && name !== CHANGE_NAME;
-}
-
-function callIn(command: Uint8Array): ReceivedCall | undefined {
-  if (!hasPrefix(command) || !isForStore(command)) return undefined;
-  const envelope = decodeEnvelope(withoutMark(command));
-  if (envelope === null || !('payload' in envelope)) return undefined;
-  const call = decodeCall(envelope.payload);
-  if (call === undefined) return undefined;
-  const head = command.subarray(0, command.length - envelope.payload.length);
-  return { head, call, inSession: envelope.kind === 'call' ? envelope : undefined };
-}
 
 /** The start of a large effect is stored in keys first, so that a snapshot between its entries has it too. */
 function entriesOf(head: Uint8Array, change: Change): Uint8Array[] {

@@ -5,8 +5,8 @@
 
 import { type LogEntry, type LogIndex, LogRecord, type ServerState } from '../../../generated/vocabulary.ts';
 import type { Clock, RunningTimer } from '../../raft/clock/clock.ts';
-import { isLoggedCall } from './leader-evaluator.ts';
 import type { MachineStore } from './machine-store.ts';
+import { isCall } from './received-call.ts';
 
 const FIRST_RETRY_MS = 50;
 /** A snapshot may take long, or fail on a full disk. */
@@ -69,4 +69,4 @@ export class LoggedCalls {
 
 /** Does not read from the disk, which may fail. */
 const mayBeCall = (entry: LogEntry): boolean =>
-  entry.kind === 'command' && ((entry instanceof LogRecord && entry.isOnDisk) || isLoggedCall(entry.command));
+  entry.kind === 'command' && ((entry instanceof LogRecord && entry.isOnDisk) || isCall(entry.command));

@@ -19,15 +19,19 @@ interface VersionRecord {
   readonly clusterVersion: number;
   /** 0 if the server has founded its cluster with this version, so that there is nothing to go back to. */
   readonly clusterSinceMs: number;
+  /** The number of this build's last start. Earlier builds count their starts, but leave this file alone. */
+  readonly startCount: number;
 }
 
 export class VersionFile {
   readonly #path: string;
   readonly #isFounder: boolean;
+  readonly #disk: Pick<VersionRecord, 'startCount'>;
   #record: VersionRecord | null = null;
 
   /** `isFounder` is true at the first start of a member of a new cluster. */
-  constructor(dataDir: string, isFounder: boolean) {
+  constructor(dataDir: string, isFounder: boolean, disk: Pick<VersionRecord, 'startCount'>) {
+    this.#disk = disk;
     this.#isFounder = isFounder;
     this.#path = join(dataDir, 'version.json');
   }
@@ -39,18 +43,19 @@ export class VersionFile {
   /**
    * Call this at each start, once the directory is locked. Returns for how many milliseconds this server has
    * supported each version, so that restarts do not reset the upgrade delay. The delay starts now if the file
-   * is missing or unusable.
+   * is missing or unusable, and for the cluster version also after a rollback.
    */
   noteStart(supported: number): { readonly forMs: number; readonly latestForMs: number } {
     const nowMs = Date.now();
     const known = this.#read();
+    const { startCount } = this.#disk;
     const { clusterVersion, clusterSinceMs } =
-      known !== null && known.clusterVersion >= LATEST_CLUSTER_VERSION
+      known !== null && known.clusterVersion >= LATEST_CLUSTER_VERSION && startCount <= known.startCount + 1
         ? known
         : { clusterVersion: LATEST_CLUSTER_VERSION, clusterSinceMs: this.#isFounder ? 0 : nowMs };
     const machine =
       known !== null && known.supported >= supported ? known : { supported, sinceMs: nowMs, isHeld: false };
-    this.#record = { ...machine, clusterVersion, clusterSinceMs };
+    this.#record = { ...machine, clusterVersion, clusterSinceMs, startCount };
     try {
       if (!isDeepStrictEqual(this.#record, known)) this.#write(this.#record);
     } catch {
@@ -77,9 +82,9 @@ export class VersionFile {
   #read(): VersionRecord | null {
     try {
       const content = JSON.parse(files.readAll(this.#path).toString('utf8'));
-      const { supported, sinceMs, isHeld, clusterVersion = 0, clusterSinceMs = 0 } = content;
-      const isValid = [supported, sinceMs, clusterVersion, clusterSinceMs].every(Number.isFinite);
-      return isValid ? { supported, sinceMs, isHeld: isHeld === true, clusterVersion, clusterSinceMs } : null;
+      const { supported, sinceMs, isHeld, clusterVersion = 0, clusterSinceMs = 0, startCount = 0 } = content;
+      const numbers = { supported, sinceMs, clusterVersion, clusterSinceMs, startCount };
+      return Object.values(numbers).every(Number.isFinite) ? { ...numbers, isHeld: isHeld === true } : null;
     } catch {
       return null;
     }

@@ -86,6 +86,7 @@ export class RaftNode extends RaftServer {
       localStore: machine.localStore,
       configuration: () => (this.running?.server ?? this.status()).configuration,
       isReachable: (peer) => this.isReachable(peer),
+      stopWith: (cause) => this.stopWith(cause),
     });
     this.loggedCalls = this.watchLoggedCalls(machine);
     this.locks = new MemberLocks({
@@ -130,8 +131,13 @@ export class RaftNode extends RaftServer {
    */
   isReady(): boolean {
     if (this.running === null) return false;
-    const { server, recovery, disk } = this.running;
-    return this.reachesLeader() && recovery.isDone && !server.machineIsBehind && !disk.isFull;
+    const { server, disk } = this.running;
+    return this.reachesLeader() && this.hasReplayed && !server.machineIsBehind && !disk.isFull;
+  }
+
+  /** @internal False while the replay of the log is under way, or may still turn out to be wrong. */
+  get hasReplayed(): boolean {
+    return this.running?.recovery.isDone === true && (!this.hasTypedMachines || this.support.isReplayChecked);
   }
 
   /** @internal What a client needs to know to time its locks as the members do. */
@@ -198,8 +204,7 @@ export class RaftNode extends RaftServer {
       clock: this.settings.clock,
       store: localStore,
       // A snapshot must not preserve a replay that a later entry would show to be wrong.
-      mayCompact: () =>
-        snapshot !== undefined && this.running?.recovery.isDone === true && this.support.logsChanges,
+      mayCompact: () => snapshot !== undefined && this.hasReplayed && this.support.logsChanges,
       compact: (dropThrough) => this.trigger({ type: 'CompactionRequested', dropThrough }),
     });
   }

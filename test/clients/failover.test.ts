@@ -70,6 +70,20 @@ describe('a client', () => {
     expect(['n1', 'n2', 'n3'].map(callsOf).toSorted()).toEqual([0, 1, 1]);
   });
 
+  it('keeps the second run of a typed call for the next leader, but uses a follower in the end', async () => {
+    const cluster = await ClientCluster.open();
+    const { commands } = openMachine(cluster.connect(), counter);
+    await cluster.until(commands.add(1));
+    const followerCalls = () => cluster.port('n2').status.calls + cluster.port('n3').status.calls;
+    cluster.isHeld = ({ member }) => member === 'n1';
+
+    const adding = commands.add(1);
+    await cluster.wait(2500);
+
+    expect(followerCalls()).toBe(0);
+    expect(await cluster.until(adding)).toBe(2);
+  });
+
   it('does not let a schema that blocks its member run a third time', async () => {
     let runs = 0;
     const blocked = new Set<string>();

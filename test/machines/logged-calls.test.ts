@@ -68,12 +68,31 @@ it('a member whose replay contradicts the log stops, and resumes with the code t
   expect(await sumOn(cluster, 'n2')).toBe(2);
 });
 
-it('the first change checks the replay of the last call, even after a snapshot', async () => {
+it('a member that replays only the last call differently stops too, and is never ready', async () => {
   const cluster = await withCalls(1);
+  cluster.clusterVersion = 5;
+
   await cluster.restart('n2', { machines: [counterWith(() => 2)] });
+  for (let passedMs = 0; passedMs < 2000; passedMs += 1) {
+    expect(cluster.node('n2').isReady()).toBe(false);
+    await cluster.wait(1);
+  }
+
+  expect(String(cluster.failures)).toMatch(/^[^,]*n2 has stopped itself.* other changes on this member/);
+  await cluster.restart('n2');
+  expect(await sumOn(cluster, 'n2')).toBe(1);
+});
+
+it('the first change stops a member on which the last call had another effect', async () => {
+  let step = 1;
+  const cluster = await withCalls(1);
+  await cluster.restart('n2', { machines: [counterWith(() => step)] });
+  await cluster.wait(1000);
+  step = 2;
+  await add(cluster);
   cluster.clusterVersion = 5;
   await cluster.wait(2000);
-  await cluster.restart('n2');
+  expect(cluster.failures).toEqual([]);
 
   await add(cluster);
   await cluster.wait(1000);

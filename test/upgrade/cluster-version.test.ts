@@ -62,7 +62,9 @@ async function prepare(kind: keyof Library) {
     const member = members.get(id) as NonNullable<ReturnType<typeof members.get>>;
     return ('sharedNode' in member ? await member.sharedNode() : member).status().replaysCommands;
   };
-  return { start, stop, machineOn, versionOf, replays };
+  const delayStartOf = (id: string): number =>
+    JSON.parse(readFileSync(join(prepared.directoryOf(id), 'version.json'), 'utf8')).clusterSinceMs;
+  return { start, stop, machineOn, versionOf, replays, delayStartOf };
 }
 
 type Cluster = Awaited<ReturnType<typeof prepare>>;
@@ -142,6 +144,24 @@ it.each(['openNode', 'openHost'] as const)(
       expect([...acknowledged].filter(([key, result]) => entries.get(key) !== result)).toEqual([]);
     }
     await expect(start('n1', earlier)).rejects.toMatchObject({ name: 'OutdatedStorageError' });
+  },
+);
+
+it.each(['openNode', 'openHost'] as const)(
+  'the delay of %s continues after a restart, and starts anew after a rollback',
+  async (kind) => {
+    const earlier = await releasedLibrary();
+    const { start, delayStartOf } = await prepare(kind);
+    await start('n1', earlier);
+    await start('n1', present);
+    const firstMs = delayStartOf('n1');
+
+    await start('n1', present);
+    expect(delayStartOf('n1')).toBe(firstMs);
+    await start('n1', earlier);
+    await start('n1', present);
+
+    expect(delayStartOf('n1')).toBeGreaterThan(firstMs);
   },
 );
 

@@ -67,6 +67,11 @@ export class DiskRegister implements PeerScreening {
     this.#memory = new DiskMemory(this.#own?.others ?? {});
   }
 
+  /** How often any build has started in this directory; 0 if that is not known. */
+  get startCount(): number {
+    return this.#own?.startCount ?? 0;
+  }
+
   /** Attaches the node whose log is on the disk. */
   follow(node: RegisteredNode): void {
     this.#node = node;

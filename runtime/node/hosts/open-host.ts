@@ -141,7 +141,7 @@ export async function openHost(options: OpenHostOptions): Promise<RaftHost> {
     delayMs: options.machineVersionDelayMs ?? 0,
     clusterVersion,
     clock: backgroundClock,
-    file: new VersionFile(dataDir, isFounder),
+    file: new VersionFile(dataDir, isFounder, register),
     hasNeverRun: (peer) => isFounder && !reached.has(peer),
     hasReplayed: () => isFounder || (optionsOfHosts.has(host) && host.hasReplayedCommands),
   });

@@ -4,7 +4,7 @@
 
 import type { EntriesApplied, LogEntry, LogIndex } from '../../../generated/vocabulary.ts';
 import type { Clock } from '../clock/clock.ts';
-import { CommandFailedError, RaftError, UnusableAnswerError } from '../errors.ts';
+import { CommandFailedError, RaftError, ReplayDivergedError, UnusableAnswerError } from '../errors.ts';
 import { raisesVersion, type VersionedMachine } from '../machine-version.ts';
 import { SharedBuffer } from '../shared-buffer.ts';
 import { isSlicedWork, type SlicedWork, type StateMachine } from '../state-machine.ts';
@@ -168,7 +168,7 @@ export class EntryApplier {
     try {
       returned = this.#work === null ? this.#beginCommand(command) : this.#workOn(this.#work);
     } catch (cause) {
-      throw new CommandFailedError({ index, command }, cause);
+      throw cause instanceof ReplayDivergedError ? cause : new CommandFailedError({ index, command }, cause);
     }
     if (returned === null && this.#work !== null) return null;
     const { isAwaited, stateMachine, watch } = this.#dependencies;

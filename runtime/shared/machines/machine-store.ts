@@ -6,6 +6,7 @@
 import type { Checksum } from '../../../generated/messages/byte-reader.ts';
 import { crc32 } from '../../raft/checksum.ts';
 import type { Clock } from '../../raft/clock/clock.ts';
+import { ReplayDivergedError } from '../../raft/errors.ts';
 import { joinBytes } from '../../raft/join-bytes.ts';
 import type { ReportProblem } from '../../raft/node-problem.ts';
 import type { SlicedWork } from '../../raft/state-machine.ts';
@@ -33,7 +34,7 @@ import type { Handler } from './machine-handler.ts';
 import { decodePlain } from './plain-json.ts';
 import type { StoredState } from './state-draft.ts';
 
-const PROGRESS = 'machines/progress' as ByteString;
+export const PROGRESS = 'machines/progress' as ByteString;
 const FIRST_PART = partKey(0);
 /** The number of recent digests that a replica keeps, to compare them with those in the log. */
 const KEPT_DIGESTS = 1024;
@@ -57,7 +58,7 @@ export class MachineStore extends KeyValueMachine {
   readonly #dependencies: MachineStoreDependencies;
   /** The progress after recent calls, indexed by their count modulo KEPT_DIGESTS. */
   readonly #recent: Progress[] = [];
-  #progress = progressIn(undefined);
+  #progress = decodeProgress(undefined);
   /** The store to which `#progress` belongs. A restore replaces the store. */
   #store: ReadableStore | undefined;
 
@@ -74,7 +75,7 @@ export class MachineStore extends KeyValueMachine {
     const store = this.readable;
     if (store !== undefined && store !== this.#store) {
       this.#store = store;
-      this.#progress = progressIn(store);
+      this.#progress = decodeProgress(valueIn(store, PROGRESS));
     }
     return this.#progress;
   }
@@ -119,7 +120,7 @@ export class MachineStore extends KeyValueMachine {
 
   #applyChange(store: KeyValueStore, change: Change): Uint8Array {
     const { previous, version, progress, effect, partCount } = change;
-    if (previous.term === 0) this.#checkDigest(previous.count, previous.digest);
+    if (previous.term === 0) this.checkDigest(previous.count, previous.digest);
     if (!isSameCommand(previous, this.progress) || version !== this.#dependencies.version()) return NO_OP;
     const whole = partCount === 0 ? effect : joinBytes([...partsIn(store).slice(0, partCount), effect]);
     const response = this.#write(store, decodeEffect(whole), progress);
@@ -135,7 +136,7 @@ export class MachineStore extends KeyValueMachine {
     // Other members have applied this command. To refuse it here would make this replica diverge.
     if (handler?.kind !== 'command')
       throw new Error(`this server lacks the command ${textOfKey(call.name)}. Add it to the option machines`);
-    this.#checkDigest(call.seenCount, call.seenDigest);
+    this.checkDigest(call.seenCount, call.seenDigest);
     const last = this.progress;
     const nowMs = Math.max(last.nowMs, call.nowMs);
     const effect = this.runner.run(handler, stateOf(store), call, { nowMs, version: version() });
@@ -171,17 +172,17 @@ export class MachineStore extends KeyValueMachine {
     });
   }
 
-  /** Throws, which stops the server, if another member had another digest after this many calls. */
-  #checkDigest(count: number, digest: number): void {
+  /** Throws ReplayDivergedError if another member had another digest after this many calls. */
+  checkDigest(count: number, digest: number): void {
     const own = this.progress.count === count ? this.progress : this.#recent[count % KEPT_DIGESTS];
     if (own?.count !== count || own.digest === digest) return;
     const detail =
-      `The first ${count} typed commands have made other changes on this member than the log records. A command ` +
+      `The first ${count} typed commands have made other changes on this member than on another. A command ` +
       'is not deterministic, or its code was changed while the log still holds its calls. Start this member with ' +
       'the commands that wrote the log, or else replace it: see "Upgrade from cluster version 4" in ' +
       'docs/library/machines.md';
     this.#dependencies.onProblem({ kind: 'replicasDiverged', peer: null, detail });
-    throw new Error(detail);
+    throw new ReplayDivergedError(detail);
   }
 }
 
@@ -198,8 +199,7 @@ function stateOf(store: KeyValueStore): StoredState {
   };
 }
 
-function progressIn(store: ReadableStore | undefined): Progress {
-  const bytes = valueIn(store, PROGRESS);
+export function decodeProgress(bytes: Uint8Array | undefined): Progress {
   const [nowMs = 0, count = 0, digest = 0, term = 0] = bytes ? (decodePlain(bytes) as number[]) : [];
   return { nowMs, term, count, digest };
 }

@@ -1,16 +1,21 @@
 /**
  * Decides whether the log holds changes or calls. A call is kept out of the log until every member has its
- * code. Each member announces its commands with a plain put, which members of any release can apply.
+ * code. Each member announces its commands with a transaction, which members of any release can apply.
  */
 
 import { type Configuration, isMajority, membersOf, type NodeId } from '../../../generated/vocabulary.ts';
 import type { Clock, RunningTimer } from '../../raft/clock/clock.ts';
-import { RaftError, RequestTimeoutError, UnsupportedVersionError } from '../../raft/errors.ts';
-import { put } from '../../store/build-requests.ts';
+import {
+  RaftError,
+  ReplayDivergedError,
+  RequestTimeoutError,
+  UnsupportedVersionError,
+} from '../../raft/errors.ts';
+import { onlyKey, put, range } from '../../store/build-requests.ts';
 import type { SharedStore } from '../shared-store.ts';
 import { keyOfText } from '../store-keys.ts';
 import type { Handler } from './machine-handler.ts';
-import { type MachineStore, valueIn } from './machine-store.ts';
+import { decodeProgress, type MachineStore, PROGRESS, valueIn } from './machine-store.ts';
 import { decodePlain, encodePlain } from './plain-json.ts';
 
 /** How long the first command waits for members that are starting. */
@@ -43,6 +48,7 @@ export interface MachineSupportDependencies {
   /** Throws NodeStoppedError after the node has stopped. */
   readonly configuration: () => Configuration;
   readonly isReachable: (id: NodeId) => boolean;
+  readonly stopWith: (cause: RaftError) => void;
 }
 
 export class MachineSupport {
@@ -54,6 +60,7 @@ export class MachineSupport {
   #retry: RunningTimer | null = null;
   #waitingCount = 0;
   #hasStopped = false;
+  #hasCompared = false;
 
   constructor(dependencies: MachineSupportDependencies) {
     this.#dependencies = dependencies;
@@ -76,16 +83,39 @@ export class MachineSupport {
     return this.#waitingCount === 0 && (versions?.allowsChanges() ?? localStore.progress.term > 0);
   }
 
+  /** False while the state rests on logged calls, and has not been compared with the leader's. */
+  get isReplayChecked(): boolean {
+    const { count, term } = this.#dependencies.localStore.progress;
+    return this.#hasCompared || count === 0 || term > 0;
+  }
+
   /** Call once the node has started. Retries until the announcement is committed. */
   announce(): void {
-    const { id, clock, handlers, store } = this.#dependencies;
+    const { clock, stopWith } = this.#dependencies;
+    this.#announceOnce().catch((cause) => {
+      if (cause instanceof ReplayDivergedError) stopWith(cause);
+      else if (!this.#hasStopped) this.#retry = clock.startTimer(RETRY_MS, () => this.announce());
+    });
+  }
+
+  /** No entry holds the digest of the last logged call, so the leader's result has to supply it. */
+  async #announceOnce(): Promise<void> {
+    const { id, handlers, store, localStore } = this.#dependencies;
     if (handlers.size === 0) return;
     const names = [...handlers.values()]
       .filter(({ kind }) => kind === 'command')
       .map(({ fullName }) => fullName);
-    store.attempt(put(announcementKey(id), encodePlain([...names, CHANGES], 'commands'))).catch(() => {
-      if (!this.#hasStopped) this.#retry = clock.startTimer(RETRY_MS, () => this.announce());
-    });
+    const announcement = put(announcementKey(id), encodePlain([...names, CHANGES], 'commands'));
+    const success = [range(onlyKey(PROGRESS)), announcement];
+    const result = await store.attempt({ kind: 'txn', comparisons: [], success, failure: [] });
+    const [found] = result.kind === 'txn' ? result.answers : [];
+    const { count, digest, term } = decodeProgress(found?.kind === 'range' ? found.kvs[0]?.value : undefined);
+    if (count > 0 && term === 0) {
+      // The result may arrive before this replica has applied the entries before it.
+      await store.read({ kind: 'size' });
+      localStore.checkDigest(count, digest);
+    }
+    this.#hasCompared = true;
   }
 
   stop(): void {
@@ -176,7 +206,7 @@ export const missingCommand = (fullName: string, lacking: readonly string[]) =>
   new UnsupportedVersionError(
     `the command ${fullName}`,
     lacking.map((id) => ({ id, supported: 1 })),
-    (ids) => `restart the member ${ids} with that command in the option machines`,
+    (ids) => `restart the member ${ids} with that command in the option machines, or else stop calling it`,
   );
 
 const announcementKey = (id: NodeId) => keyOfText(`machines/members/${id}`);

@@ -72,7 +72,7 @@ export class SessionMachine implements StateMachine {
    */
   evictsSessions: (command: Uint8Array) => boolean = () => false;
   /** @internal The result of a command that has had no effect. It is not cached, so a retry is applied. */
-  noOp = new Uint8Array(0);
+  noOp: Uint8Array = new Uint8Array(0);
   /** @internal Whether `open` may have a salt. A release without salts would skip such a command. */
   acceptsSalt = false;
   private readonly machine: StateMachine;

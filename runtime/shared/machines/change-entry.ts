@@ -47,7 +47,7 @@ export interface Change {
 export const CHANGE_NAME = 'raftchart/5' as ByteString;
 
 /** The result of a change that did not apply. No result of the store is encoded like this. */
-export const NO_OP = Uint8Array.of(255);
+export const NO_OP: Uint8Array = Uint8Array.of(255);
 
 export const partKey = (position: number) => `machines/parts/${position}` as ByteString;
 

@@ -31,7 +31,7 @@ const firstSeeds: Readonly<Record<string, number>> = {
   'answers-swapped': 3,
   'answers-of-earlier-session': 145,
   'second-change-under-way': 36,
-  'new-half-decides-alone': 181,
+  'new-half-decides-alone': 2,
   'successor-stays-joint': 12,
   'snapshot-restores-new-half': 71,
   'restart-forgets-configurations': 2,

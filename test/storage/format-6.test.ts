@@ -85,7 +85,7 @@ it('a node whose command was changed stops, instead of serving another past', as
     (onFailure) => void openNodes(peers, { machines: [shopWith(2)], onFailure }),
   );
 
-  expect(String(failure)).toContain('have made other changes on this member than the log records');
+  expect(String(failure)).toContain('have made other changes on this member than on another');
 });
 
 it('three hosts have their table and their map', async () => {

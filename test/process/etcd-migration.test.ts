@@ -292,11 +292,12 @@ describe('a damaged snapshot of etcd', () => {
     });
   const { branch, leaf } = PAGE_KIND;
 
-  function dropLastChildButOne(page: Buffer): void {
+  /** A single child may hold just the last changes of a revision, whose loss only the hash shows. */
+  function keepOnlyLastChild(page: Buffer): void {
     const count = page.readUInt16LE(PAGE.countAt);
     const last = PAGE.headerBytes + ELEMENT_BYTES * (count - 1);
-    page.copyWithin(last - ELEMENT_BYTES, last, last + ELEMENT_BYTES);
-    page.writeUInt16LE(count - 1, PAGE.countAt);
+    page.copyWithin(PAGE.headerBytes, last, last + ELEMENT_BYTES);
+    page.writeUInt16LE(1, PAGE.countAt);
   }
 
   test('is refused by its hash', () => {
@@ -313,7 +314,7 @@ describe('a damaged snapshot of etcd', () => {
     [/should have \d+ pages/, inMeta((page) => page.writeUInt32LE(2 ** 31, META.pageCountAt))],
     [/refers to page 1,/, inMeta((page) => page.writeUInt32LE(1, META.rootAt))],
     [/page \d+ is used twice/, inEach(branch, (page) => page.copy(page, 24, 0, 8))],
-    [/a change of revision \d+ is missing/, inEach(branch, dropLastChildButOne)],
+    [/a change of revision \d+ is missing/, inEach(branch, keepOnlyLastChild)],
     [/page \d+ has the id 0/, inEach(leaf, (page) => page.fill(0, 0, 8))],
     [/claims to span/, inEach(leaf, (page) => page.fill(255, PAGE.overflowAt, PAGE.headerBytes))],
     [/more elements than fit/, inEach(leaf, (page) => page.fill(255, PAGE.countAt, PAGE.overflowAt))],

@@ -1,7 +1,8 @@
 /** Runtime type checks for the options of `openNode` and `openNodeInThread`. */
 
 import type { TypesOf } from '../raft/option-checks.ts';
-import { MAX_TIMER_MS, numericOptions, quotaRange, versionRange } from '../raft/option-ranges.ts';
+import { MAX_TIMER_MS, numericOptions, versionRange } from '../raft/option-ranges.ts';
+import { quotaBytesRange } from '../shared/store-quota.ts';
 import { clientPortOptions } from './clients/open-client-port.ts';
 import { deprecatedNodeOptions } from './deprecated-options.ts';
 import type { OpenNodeOptions } from './open-node.ts';
@@ -22,7 +23,7 @@ export const openNodeOptions: TypesOf<OpenNodeOptions> = {
   clients: { options: clientPortOptions },
   stateMachine: 'any',
   machines: 'list',
-  quotaBytes: quotaRange,
+  quotaBytes: quotaBytesRange,
   machineVersion: versionRange,
   machineVersionDelayMs: { least: 0, most: MAX_TIMER_MS, whole: false },
   priorities: 'object',

@@ -7,6 +7,7 @@ import type { Clock } from '../raft/clock/clock.ts';
 import type { NodeStoppedError } from '../raft/errors.ts';
 import type { LeaderJob, WhileLeadingOptions } from '../raft/leadership/leader-jobs.ts';
 import type { NodeStatus } from '../raft/node-status.ts';
+import { validateNumber } from '../raft/option-checks.ts';
 import type { RaftNodeOptions } from '../raft/raft-node-options.ts';
 import { RaftServer } from '../raft/raft-server.ts';
 import type { Cancellation, ResponseCallbacks } from '../raft/requests/client-request.ts';
@@ -22,6 +23,7 @@ import { type CommandSizeCheck, NodeMachine } from './node-machine.ts';
 import { SharedStore } from './shared-store.ts';
 import { StoreAdmission } from './store-admission.ts';
 import { forMachine } from './store-prefix.ts';
+import { quotaBytesRange } from './store-quota.ts';
 
 const NO_LIMIT = Number.POSITIVE_INFINITY;
 
@@ -216,6 +218,7 @@ function extendedMachine(
   { checkSize, checksum, space, wallClock = clock }: NodeEnvironment,
   logsChanges: () => boolean,
 ): NodeMachine {
+  validateNumber('quotaBytes', quotaBytes ?? NO_LIMIT, quotaBytesRange);
   return new NodeMachine(machine, clock, machineVersion, {
     checkSize,
     checksum,

@@ -9,13 +9,16 @@ import { CommandRefusedError, StoreFullError } from '../raft/errors.ts';
 import { decodeCommand as decodeEnvelope, encodeCommand } from '../raft/sessions/envelope.ts';
 import { SALTED_IDS } from '../raft/sessions/session-table.ts';
 import { call as callOf } from '../store/build-requests.ts';
+import type { ByteString } from '../store/byte-string.ts';
 import { decodeCall, decodeCommand, encodeRequest } from '../store/request-encoding.ts';
-import { type CallRequest, type KvRequest, lostRunsOf } from '../store/requests.ts';
+import { type CallRequest, type KvRequest, lostRunsOf, type PutRequest } from '../store/requests.ts';
 import { type Handler, validArgument } from './machines/machine-handler.ts';
 import type { MachineSupport, VersionNegotiation } from './machines/machine-support.ts';
+import type { StoredState } from './machines/state-draft.ts';
 import type { NodeMachine } from './node-machine.ts';
-import { keyOfText, textOfKey } from './store-keys.ts';
+import { afterPrefix, keyOfText, keysWith, textOfKey } from './store-keys.ts';
 import { forStore, withoutMark } from './store-prefix.ts';
+import { growthOf } from './store-quota.ts';
 
 /** Takes the place of a call that has not been validated. */
 const callOfNothing = callOf(keyOfText(''), new Uint8Array(0));
@@ -37,7 +40,7 @@ export class StoreAdmission {
 
   /** `command` has the store's prefix and a session envelope. */
   propose(command: Uint8Array): Promise<Uint8Array> {
-    const { machine, submit, versions, random } = this.#dependencies;
+    const { submit, versions, random } = this.#dependencies;
     const envelope = decodeEnvelope(withoutMark(command));
     if (envelope?.kind === 'open' && versions?.allowsChanges() === true) {
       const salt = Math.floor(random() * SALTED_IDS);
@@ -49,9 +52,10 @@ export class StoreAdmission {
       return this.#admitCall('command', call).then((payload) =>
         submit('command', forStore(encodeCommand({ ...envelope, payload }))),
       );
-    if (machine.localStore.isFull && writesMap(decodeCommand(envelope.payload)))
-      return Promise.reject(new StoreFullError());
-    return submit('command', command);
+    const request = decodeCommand(envelope.payload);
+    const write = mapPutIn(request);
+    if (write === undefined) return submit('command', command);
+    return this.#proposeMapPut(command, write, request?.kind === 'txn');
   }
 
   /** `query` has the store's prefix. */
@@ -60,6 +64,24 @@ export class StoreAdmission {
     const call = decodeCall(withoutMark(query));
     if (call === undefined) return submit('query', query);
     return this.#admitCall('query', call).then((admitted) => submit('query', forStore(admitted)));
+  }
+
+  async #proposeMapPut(command: Uint8Array, { key, value }: PutRequest, isConditional: boolean) {
+    const { machine, submit } = this.#dependencies;
+    const { localStore } = machine;
+    const { quota } = localStore;
+    const resizes = [{ key, before: localStore.readable?.latest(key)?.length, after: value.length }];
+    // A claim that creates a key is conditional, or two workers could both win it.
+    const isClaim = () => isConditional && localStore.read((state) => hasMinorityOfKeys(state, key));
+    if (!quota.admits(resizes, quota.isFull, isClaim)) throw new StoreFullError();
+    // A write that shrinks a value may fail, so it makes no room in advance.
+    const growthBytes = Math.max(0, growthOf(resizes));
+    quota.pendingBytes += growthBytes;
+    try {
+      return await submit('command', command);
+    } finally {
+      quota.pendingBytes -= growthBytes;
+    }
   }
 
   /** Overwrites every field that a client must not choose. */
@@ -77,12 +99,12 @@ export class StoreAdmission {
     const argument = await localStore.runner.time(handler, () => validArgument(handler, call.argument));
     if (kind === 'command' && !support.isSettled) await support.require(fullName);
     if (handler.since > machine.version) await versions?.require?.(handler.since);
-    const { progress, time, isFull: isStoreFull } = localStore;
+    const { progress, time, quota } = localStore;
     const seen = {
       seenCount: lostRunsOf(call) > 0 ? call.seenCount : progress.count,
       seenDigest: progress.digest,
     };
-    return encodeRequest({ ...call, ...seen, argument, nowMs: time.ownMs, isStoreFull });
+    return encodeRequest({ ...call, ...seen, argument, nowMs: time.ownMs, isStoreFull: quota.isFull });
   }
 
   #handlerOf(kind: Handler['kind'], fullName: string): Handler {
@@ -99,7 +121,13 @@ export class StoreAdmission {
 }
 
 /** Locks are exempt from the quota, because a full store must not take them from their holders. */
-function writesMap(request: KvRequest | undefined): boolean {
-  if (request?.kind === 'txn') return [...request.success, ...request.failure].some(writesMap);
-  return request?.kind === 'put' && request.key.startsWith('map/');
+function mapPutIn(request: KvRequest | undefined): PutRequest | undefined {
+  const write = request?.kind === 'txn' ? request.success[0] : request;
+  return write?.kind === 'put' && write.key.startsWith('map/') ? write : undefined;
+}
+
+/** Whether the map of the key has less than half of the entries of all maps. */
+function hasMinorityOfKeys(state: StoredState, key: ByteString): boolean {
+  const prefix = key.slice(0, key.length - (afterPrefix('map', key)?.length ?? 0));
+  return 2 * state.count(keysWith(prefix)) < state.count(keysWith('map/'));
 }

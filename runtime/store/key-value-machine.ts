@@ -240,6 +240,11 @@ export class KeyValueMachine implements StateMachine {
     return this.#state.store.bytes;
   }
 
+  /** @internal `storeBytes` without the gaps between values. */
+  get bytesInUse(): number {
+    return this.#state.store.bytesInUse;
+  }
+
   /** @internal The approximate memory of old versions and deleted keys. */
   get historyBytes(): number {
     return this.#state.store.historyBytes;

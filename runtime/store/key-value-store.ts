@@ -22,7 +22,7 @@ import { putAt, VisibleVersions, versionAt } from './version-reading.ts';
 /** The approximate memory overhead of a key in the index and the hash table. */
 export const KEY_BYTES = 60;
 /** Approximate memory of a version without its value. */
-const VERSION_BYTES = 120;
+export const VERSION_BYTES = 120;
 const NO_VALUE = new Uint8Array(0);
 
 /** The subset of the store that single-key reads need. */
@@ -268,6 +268,11 @@ export class KeyValueStore {
     return this.indexBytes + this.#arena.heldBytes;
   }
 
+  /** {@link bytes} without the unused parts of the chunks that hold the values. */
+  get bytesInUse(): number {
+    return this.indexBytes + this.#arena.liveBytes;
+  }
+
   /** The part of {@link bytes} that is used by old versions in memory and by deleted keys. */
   get historyBytes(): number {
     return this.#arena.olderBytes + this.#older.count * VERSION_BYTES + this.#deletedKeyBytes;
@@ -285,8 +290,7 @@ export class KeyValueStore {
 
   size(): SizeResult {
     const { isSwept, bytes } = this;
-    const bytesInUse = this.indexBytes + this.#arena.liveBytes;
-    return { kind: 'size', ...this.readView, bytes, bytesInUse, isSwept };
+    return { kind: 'size', ...this.readView, bytes, bytesInUse: this.bytesInUse, isSwept };
   }
 
   /** The first `limit` keys of `[start, end)` in order, including deleted keys that still have versions. */

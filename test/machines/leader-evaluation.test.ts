@@ -86,13 +86,13 @@ describe('pending changes', () => {
     expect(await cluster.until(calls)).toHaveLength(20);
   });
 
-  it('cannot pass the quota by more than their limit', async () => {
+  it('count towards the quota', async () => {
     const { cluster, on } = await start({ quotaBytes: 2 * MEBIBYTE });
 
     const calls = Array.from({ length: 30 }, (_, at) => on('n1').commands.store([`key ${at}`, MEBIBYTE]));
 
     const results = await cluster.until(Promise.all(calls.map((call) => call.catch(({ name }) => name))));
-    expect(results.filter((name) => name === 'StoreFullError')).toHaveLength(22);
+    expect(results.filter((name) => name === 'StoreFullError')).toHaveLength(28);
   });
 
   it('wait for room below a low limit on uncommitted bytes, instead of being refused', async () => {

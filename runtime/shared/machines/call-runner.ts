@@ -21,6 +21,8 @@ export interface Refusal extends RefusalDetails {
   readonly isAbandoned?: boolean;
 }
 
+export const NO_SPACE: Effect = { outcome: 'noSpace', value: new Uint8Array(0), writes: [] };
+
 export function refusedWith(refusal: Refusal): Effect {
   return { outcome: 'refused', value: encodePlain(refusal, 'The refusal'), writes: [] };
 }
@@ -43,8 +45,8 @@ export class CallRunner {
     const draft = new StateDraft(state, handler.kind === 'command' ? 'write' : 'read');
     try {
       const value = this.time(handler, () => runHandler(handler, draft, call.argument, context));
-      if (call.isStoreFull && draft.growthBytes > 0)
-        return { outcome: 'noSpace', value: new Uint8Array(0), writes: [] };
+      // Logged calls are replayed by this rule, so it must not change. A leader asks `StoreQuota` instead.
+      if (call.isStoreFull && draft.growthBytes > 0) return NO_SPACE;
       const writes = [...draft.changes].sort(([one], [other]) => (one < other ? -1 : 1));
       return { outcome: 'done', value, writes };
     } catch (cause) {

@@ -13,9 +13,10 @@ import { put } from '../../store/build-requests.ts';
 import type { ByteString } from '../../store/byte-string.ts';
 import { encodeRequest } from '../../store/request-encoding.ts';
 import { type CallRequest, lostRunsOf } from '../../store/requests.ts';
-import { textOfKey } from '../store-keys.ts';
+import { keysWith, statePrefix, textOfKey } from '../store-keys.ts';
 import { forStore } from '../store-prefix.ts';
-import { refusedWith } from './call-runner.ts';
+import { growthOf, type Resize } from '../store-quota.ts';
+import { NO_SPACE, refusedWith } from './call-runner.ts';
 import { type Change, type Effect, encodeChange, encodeEffect, NO_OP, partKey } from './change-entry.ts';
 import type { Handler } from './machine-handler.ts';
 import type { MachineStore } from './machine-store.ts';
@@ -120,8 +121,11 @@ export class LeaderEvaluator implements CallEvaluator {
       partCount: 0,
     });
     const change = { previous, progress, writes: effect.writes, callId, bytes: encoded.length };
+    const growthBytes = growthOf(resizesOf(effect, state));
+    store.quota.pendingBytes += growthBytes;
     this.#pending.add(change);
     const end = (result: MachineResult | null) => {
+      store.quota.pendingBytes -= growthBytes;
       this.#pending.remove(change, store.progress);
       if (lostRuns > 0 && !isNoOp(result)) this.#mayRetry.delete(callId);
       return nextStep(result, wasSlow);
@@ -144,10 +148,25 @@ export class LeaderEvaluator implements CallEvaluator {
     const handler = handlers.get(textOfKey(call.name));
     if (handler?.kind !== 'command')
       return refusedWith({ reason: `The leader, ${id}, has no such command.`, lacking: id });
+    const context = { nowMs, version: version() };
+    const effect = store.runner.run(handler, state, { ...call, isStoreFull: false }, context);
     // Small calls with large effects may all have been admitted before the first one has filled the store.
-    const checked = store.isFull ? { ...call, isStoreFull: true } : call;
-    return store.runner.run(handler, state, checked, { nowMs, version: version() });
+    const isFull = call.isStoreFull || store.quota.isFull;
+    const fits = store.quota.admits(resizesOf(effect, state), isFull, (key) =>
+      isInSmallerMap(key, handler, state),
+    );
+    return fits ? effect : NO_SPACE;
   }
+}
+
+const resizesOf = ({ writes }: Effect, state: StoredState): Resize[] =>
+  writes.map(([key, value]) => ({ key, before: state.get(key)?.length, after: value?.length }));
+
+/** Whether another map of the machine has more entries than that of the key. */
+function isInSmallerMap(key: ByteString, { machine, maps }: Handler, state: StoredState): boolean {
+  const prefixes = maps.map((name) => statePrefix(machine, name));
+  const counts = prefixes.map((prefix) => state.count(keysWith(prefix)));
+  return counts[prefixes.findIndex((prefix) => key.startsWith(prefix))] !== Math.max(...counts);
 }
 
 /**

@@ -18,6 +18,7 @@ import { decodeCall } from '../../store/request-encoding.ts';
 import type { CallRequest } from '../../store/requests.ts';
 import { encodeResult } from '../../store/result-encoding.ts';
 import { bytesOfText, textOfKey } from '../store-keys.ts';
+import { StoreQuota } from '../store-quota.ts';
 import { CallRunner } from './call-runner.ts';
 import {
   type Change,
@@ -53,6 +54,7 @@ export interface MachineStoreDependencies {
 export class MachineStore extends KeyValueMachine {
   readonly runner: CallRunner;
   readonly time: CommandTime;
+  readonly quota: StoreQuota;
   /** How many calls this replica has run from the log. Cluster version 4 logs calls instead of changes. */
   replayedCalls = 0;
   readonly #dependencies: MachineStoreDependencies;
@@ -67,6 +69,7 @@ export class MachineStore extends KeyValueMachine {
     super({ later: (work) => clock.defer(work), checksum });
     this.#dependencies = dependencies;
     this.runner = new CallRunner(clock, onProblem);
+    this.quota = new StoreQuota(this, dependencies.quota);
     this.time = new CommandTime(dependencies);
   }
 
@@ -78,14 +81,6 @@ export class MachineStore extends KeyValueMachine {
       this.#progress = decodeProgress(valueIn(store, PROGRESS));
     }
     return this.#progress;
-  }
-
-  /** The history does not count: the leader compacts it, and deleting keys must make room at once. */
-  get isFull(): boolean {
-    const { quota } = this.#dependencies;
-    if (quota === undefined) return false;
-    const { storeBytes, historyBytes, indexBytes } = this;
-    return storeBytes - historyBytes >= quota.bytes || indexBytes - historyBytes >= quota.indexBytes;
   }
 
   /** Lets `use` read the applied state. */

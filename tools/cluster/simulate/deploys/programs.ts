@@ -68,13 +68,13 @@ export class Programs {
           check.onApplied(server.id, check.observe(server.id, state), version),
       },
     });
-    // Each member has its own quota. One that is over it admits only calls that do not grow the state.
-    const quotaBytes = this.#random.chance(0.1) ? 2000 : 2 ** 30;
+    // Each member has its own quota. One that is over it refuses calls that add data.
+    const space = { bytes: this.#random.chance(0.1) ? 2000 : 2 ** 30, indexBytes: 2 ** 30 };
     // A fault-free phase forces the switch, because a logged call may wait 4 s for a broken member.
     const allowsChanges = () => (this.allowsChanges ||= this.#world.healed);
     return {
-      options: { machines: [app], machineVersion: 1000, quotaBytes },
-      environment: { versions: { allowsChanges, requireTypedMachines: () => Promise.resolve() } },
+      options: { machines: [app], machineVersion: 1000 },
+      environment: { space, versions: { allowsChanges, requireTypedMachines: () => Promise.resolve() } },
     };
   }
 

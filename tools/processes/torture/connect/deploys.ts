@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import type { RequestedChange } from '../../../../runtime/raft/requests/requested-changes.ts';
+import { quotaBytesRange } from '../../../../runtime/shared/store-quota.ts';
 import { CONNECT_MEMBER } from '../../../build/built-program.ts';
 import type { SeededRandom } from '../../../explore/seeded-random.ts';
 import { programs } from './ledger.ts';
@@ -20,7 +21,7 @@ export async function deploy(members: Members, random: SeededRandom, wait: () =>
     const program = random.below(programs.length);
     for (const member of reached) await member.restart(random.pick(SIGNALS), { program, quotaBytes });
   };
-  await rollOut(random.chance(0.5) ? bytes : Number.MAX_SAFE_INTEGER);
+  await rollOut(random.chance(0.5) ? Math.max(bytes, quotaBytesRange.least) : Number.MAX_SAFE_INTEGER);
   await wait();
   await rollOut(Number.MAX_SAFE_INTEGER);
 }

@@ -39,6 +39,7 @@ export { TracingCore, type TracingOptions } from './raft/trace/tracing-core.ts';
 export { MemoryNetwork } from './raft/transport/memory-transport.ts';
 export type { Transport, TransportEvents } from './raft/transport/transport.ts';
 export { TransportFailedError } from './raft/transport/transport.ts';
+export { AbortError, type CallOptions } from './shared/abort.ts';
 export type { Lock, LockMode } from './shared/locks/lock.ts';
 export type { LockInfo, LockSnapshot } from './shared/locks/lock-query.ts';
 export type { LockJob, LockOptions, Locks } from './shared/locks/locks.ts';

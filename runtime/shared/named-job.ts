@@ -12,9 +12,11 @@ import {
   RequestTimeoutError,
 } from '../raft/errors.ts';
 import { validateJob } from '../raft/leadership/job-arguments.ts';
-import { outcomeOf } from '../raft/leadership/job-run.ts';
+import { type JobOutcome, outcomeOf } from '../raft/leadership/job-run.ts';
 import type { LeaderJob } from '../raft/leadership/leader-jobs.ts';
 import { invalidArgument, type TypesOf, validateOptions } from '../raft/option-checks.ts';
+import { AbortError } from './abort.ts';
+import type { Lock } from './locks/lock.ts';
 import type { Locks } from './locks/locks.ts';
 
 export interface NamedJobOptions {
@@ -22,9 +24,11 @@ export interface NamedJobOptions {
   readonly name: string;
   /** How long after its process fails the job moves to another one. See `LockOptions`. Default: 10,000. */
   readonly ttlMs?: number;
+  /** Aborts the job's signal. The call rejects with AbortError as soon as the job is not running. */
+  readonly signal?: AbortSignal | undefined;
 }
 
-const namedJobOptions: TypesOf<NamedJobOptions> = { name: 'any', ttlMs: 'any' };
+const namedJobOptions: TypesOf<NamedJobOptions> = { name: 'any', ttlMs: 'any', signal: 'any' };
 
 export interface NamedJobDependencies {
   readonly locks: Pick<Locks, 'request'>;
@@ -60,20 +64,22 @@ export async function runNamedJob<Result>(
       "Cannot run whileLeading without a name: only a node's leader can. Pass a name, such as { name: 'billing' }.",
     );
   validateOptions('whileLeading', options, namedJobOptions);
-  const { name, ttlMs } = options;
+  const { name, ttlMs, signal } = options;
+  let hasRun = false;
   for (;;) {
     // The job's outcome is wrapped, because its own errors, such as a NoLeaderError from one of its
     // commands, must not be taken for those of the request.
     const run = await locks
-      .request(name, ttlMs === undefined ? {} : { ttlMs }, async (lock) => ({
-        outcome: await outcomeOf(() => job(lock)),
-        isAborted: lock.signal.aborted,
-      }))
+      .request(name, ttlMs === undefined ? { signal } : { ttlMs, signal }, async (lock) => {
+        hasRun = true;
+        return { outcome: await runJob(job, lock, signal), isAborted: lock.signal.aborted };
+      })
       .catch((error: unknown) => {
-        if (isClosed(error)) return 'closed';
+        if (isClosed(error) || signal?.aborted) return 'closed';
         if (error instanceof LockLostError || isTransient(error)) return 'again';
         throw error;
       });
+    if (signal?.aborted) throw new AbortError(signal.reason, hasRun ? 'unknown' : 'refused');
     if (run === 'closed') return undefined;
     if (run === 'again') await new Promise<void>((resolve) => clock.startTimer(RETRY_MS, resolve));
     else if ('result' in run.outcome) return run.outcome.result as Result;
@@ -81,6 +87,18 @@ export async function runNamedJob<Result>(
     else if (run.isAborted) return undefined;
     else throw run.outcome.error;
   }
+}
+
+/** The job's signal follows both the lock's and the caller's. */
+async function runJob(job: LeaderJob<unknown>, lock: Lock, signal?: AbortSignal): Promise<JobOutcome> {
+  if (signal == null) return await outcomeOf(() => job(lock));
+  const either = new AbortController();
+  const abort = () => either.abort((lock.signal.aborted ? lock.signal : signal).reason);
+  for (const each of [lock.signal, signal]) each.addEventListener('abort', abort);
+  if (lock.signal.aborted || signal.aborted) abort();
+  const outcome = await outcomeOf(() => job({ ...lock, signal: either.signal }));
+  signal.removeEventListener('abort', abort);
+  return outcome;
 }
 
 /** True if the application has closed the node or client; false if a fatal error has stopped it. */

@@ -70,13 +70,13 @@ export class RaftNode extends RaftServer {
       versions,
       support: () => this.support,
       random,
-      submit: (kind, request) => this.submit(kind, request),
+      submit: (kind, request, abort) => this.submit(kind, request, abort),
     });
     this.sharedStore = new SharedStore({
       clock,
       machine,
-      propose: (command) => admission.propose(command),
-      read: (query) => admission.read(query),
+      propose: (command, abort) => admission.propose(command, abort),
+      read: (query, abort) => admission.read(query, abort),
       leads: () => this.running !== null && ledTerm(this.running.server) !== null,
     });
     this.support = new MachineSupport({

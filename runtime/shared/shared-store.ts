@@ -25,6 +25,7 @@ import type { CallRequest, KeyRange, KvCommand, KvQuery } from '../store/request
 import { decodeResult } from '../store/result-encoding.ts';
 import type { KvResult, Rejection } from '../store/results.ts';
 import type { Watcher } from '../store/watch/watchers.ts';
+import type { Abort } from './abort.ts';
 import { HistoryCompactor, type HistoryLimits } from './history-compactor.ts';
 import { attemptIn, comparedKey, KeyTurns, OwnAttempts } from './key-turns.ts';
 import type { NodeMachine } from './node-machine.ts';
@@ -39,8 +40,8 @@ export interface SharedStoreDependencies {
   /** The local replica. Without one, the store can be changed and read, but not followed. */
   readonly machine?: { readonly localStore: KeyValueMachine } & Pick<NodeMachine, 'watchStore'> &
     Partial<Pick<NodeMachine, 'handlers'>>;
-  readonly propose: (command: Uint8Array) => Promise<Uint8Array>;
-  readonly read: (query: Uint8Array) => Promise<Uint8Array>;
+  readonly propose: (command: Uint8Array, abort?: Abort) => Promise<Uint8Array>;
+  readonly read: (query: Uint8Array, abort?: Abort) => Promise<Uint8Array>;
   /** Whether this server is the leader, which compacts the history. Default: always true. */
   readonly leads?: () => boolean;
   /** The end of each `uniqueName`. Default: none. */
@@ -93,16 +94,17 @@ export class SharedStore {
   }
 
   /** Applies the command exactly once. Rejects with a RaftError, like `ClientSession.propose`. */
-  async change(command: KvCommand): Promise<KvResult> {
+  async change(command: KvCommand, abort?: Abort): Promise<KvResult> {
     const payload = encodeRequest(command);
     const key = command.kind === 'txn' ? comparedKey(command.comparisons) : undefined;
     const asRetry = command.kind === 'call' ? retriesOf(command) : undefined;
+    const node = { propose: (bytes: Uint8Array) => this.relay('command', forStore(bytes), abort) };
     for (;;) {
       const opening = this.#openSession();
       const session = await opening;
       if (key !== undefined) await this.#turns.turn(key, session.session);
       try {
-        const propose = async () => this.#decode(await session.proposeMarkingRetries(payload, asRetry));
+        const propose = async () => this.#decode(await session.proposeMarkingRetries(payload, asRetry, node));
         return await (key === undefined ? propose() : this.#ownAttempts.run(key, propose));
       } catch (cause) {
         if (!(cause instanceof SessionExpiredError)) throw cause;
@@ -125,16 +127,16 @@ export class SharedStore {
   }
 
   /** A linearizable read: it reflects every change that was acknowledged before this call. */
-  async read(query: KvQuery): Promise<KvResult> {
-    return this.#decode(await this.#dependencies.read(forStore(encodeRequest(query))));
+  async read(query: KvQuery, abort?: Abort): Promise<KvResult> {
+    return this.#decode(await this.relay('query', forStore(encodeRequest(query)), abort));
   }
 
   /** Like `read`, but limits the response to about `maxBytes`; see `encodePage`. */
-  async readPage(query: KvQuery, maxBytes: number): Promise<KvResult> {
-    const response = this.#decode(await this.#dependencies.read(forStore(encodePage(query, maxBytes))));
+  async readPage(query: KvQuery, maxBytes: number, abort?: Abort): Promise<KvResult> {
+    const response = this.#decode(await this.relay('query', forStore(encodePage(query, maxBytes)), abort));
     // A host with an older version cannot decode page queries. Fall back to the limit on the number of pairs.
     return response.kind === 'refused' && response.refusal === 'malformed'
-      ? await this.read(query)
+      ? await this.read(query, abort)
       : response;
   }
 
@@ -159,10 +161,11 @@ export class SharedStore {
     if (this.#history !== undefined) this.#history.limits = limits;
   }
 
-  /** Executes an encoded command or query that another process has forwarded. */
-  relay(kind: 'command' | 'query', bytes: Uint8Array): Promise<Uint8Array> {
+  /** Executes an encoded command or query, which another process may have forwarded. */
+  relay(kind: 'command' | 'query', bytes: Uint8Array, abort?: Abort): Promise<Uint8Array> {
     const { propose, read } = this.#dependencies;
-    return kind === 'command' ? propose(bytes) : read(bytes);
+    const send = kind === 'command' ? propose : read;
+    return abort === undefined ? send(bytes) : abort.send(kind, () => send(bytes, abort));
   }
 
   /** True while a change is yielding to other processes that contend for its key. */

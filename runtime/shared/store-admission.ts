@@ -12,6 +12,7 @@ import { call as callOf } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import { decodeCall, decodeCommand, encodeRequest } from '../store/request-encoding.ts';
 import { type CallRequest, type KvRequest, lostRunsOf, type PutRequest } from '../store/requests.ts';
+import type { Abort } from './abort.ts';
 import { type Handler, validArgument } from './machines/machine-handler.ts';
 import type { MachineSupport, VersionNegotiation } from './machines/machine-support.ts';
 import type { StoredState } from './machines/state-draft.ts';
@@ -28,7 +29,7 @@ export interface StoreAdmissionDependencies {
   readonly support: () => MachineSupport;
   readonly versions: VersionNegotiation | undefined;
   readonly random: Random;
-  readonly submit: (kind: Handler['kind'], request: Uint8Array) => Promise<Uint8Array>;
+  readonly submit: (kind: Handler['kind'], request: Uint8Array, abort?: Abort) => Promise<Uint8Array>;
 }
 
 export class StoreAdmission {
@@ -39,7 +40,7 @@ export class StoreAdmission {
   }
 
   /** `command` has the store's prefix and a session envelope. */
-  propose(command: Uint8Array): Promise<Uint8Array> {
+  propose(command: Uint8Array, abort?: Abort): Promise<Uint8Array> {
     const { submit, versions, random } = this.#dependencies;
     const envelope = decodeEnvelope(withoutMark(command));
     if (envelope?.kind === 'open' && versions?.allowsChanges() === true) {
@@ -50,25 +51,28 @@ export class StoreAdmission {
     const call = decodeCall(envelope.payload);
     if (call !== undefined)
       return this.#admitCall('command', call).then((payload) =>
-        submit('command', forStore(encodeCommand({ ...envelope, payload }))),
+        submit('command', forStore(encodeCommand({ ...envelope, payload })), abort),
       );
     const request = decodeCommand(envelope.payload);
     const write = mapPutIn(request);
-    if (write === undefined) return submit('command', command);
-    return this.#proposeMapPut(command, write, request?.kind === 'txn');
+    if (write === undefined) return submit('command', command, abort);
+    return this.#proposeMapPut(write, request?.kind === 'txn', () => submit('command', command, abort));
   }
 
   /** `query` has the store's prefix. */
-  read(query: Uint8Array): Promise<Uint8Array> {
+  read(query: Uint8Array, abort?: Abort): Promise<Uint8Array> {
     const { submit } = this.#dependencies;
     const call = decodeCall(withoutMark(query));
-    if (call === undefined) return submit('query', query);
-    return this.#admitCall('query', call).then((admitted) => submit('query', forStore(admitted)));
+    if (call === undefined) return submit('query', query, abort);
+    return this.#admitCall('query', call).then((admitted) => submit('query', forStore(admitted), abort));
   }
 
-  async #proposeMapPut(command: Uint8Array, { key, value }: PutRequest, isConditional: boolean) {
-    const { machine, submit } = this.#dependencies;
-    const { localStore } = machine;
+  async #proposeMapPut(
+    { key, value }: PutRequest,
+    isConditional: boolean,
+    submit: () => Promise<Uint8Array>,
+  ) {
+    const { localStore } = this.#dependencies.machine;
     const { quota } = localStore;
     const resizes = [{ key, before: localStore.readable?.latest(key)?.length, after: value.length }];
     // A claim that creates a key is conditional, or two workers could both win it.
@@ -78,7 +82,7 @@ export class StoreAdmission {
     const growthBytes = Math.max(0, growthOf(resizes));
     quota.pendingBytes += growthBytes;
     try {
-      return await submit('command', command);
+      return await submit();
     } finally {
       quota.pendingBytes -= growthBytes;
     }

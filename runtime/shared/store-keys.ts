@@ -111,7 +111,9 @@ export interface EntryRange {
   readonly limit?: number | undefined;
 }
 
-const entryRangeOptions: TypesOf<EntryRange> = {
+/** `signal` is for `SharedMap.entries`. */
+const entryRangeOptions: TypesOf<EntryRange & { signal: unknown }> = {
+  signal: 'unlisted',
   from: 'text',
   to: 'text',
   limit: { least: 1, most: Number.MAX_SAFE_INTEGER, whole: true },

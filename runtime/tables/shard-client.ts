@@ -1,6 +1,7 @@
 /** Sends a table's requests to one shard, each guarded by the shard state that this host last saw. */
 
 import { isBytes } from '../raft/value-kinds.ts';
+import type { Abort } from '../shared/abort.ts';
 import { type SharedStore, throwIfRejected } from '../shared/shared-store.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import type { Comparison, Operation, RangeRequest } from '../store/requests.ts';
@@ -68,11 +69,14 @@ export class ShardClient {
     shardKey: string,
     request: (owned: ShardRange) => RangeRequest,
     pageBytes?: number,
+    abort?: Abort,
   ): Promise<ShardResponse | undefined> {
     return this.#send(shardKey, (isCurrent, owned) => {
       const success = [request(owned)];
       const query = { kind: 'txn', comparisons: [isCurrent], success, failure: [readState] } as const;
-      return pageBytes === undefined ? this.store.read(query) : this.store.readPage(query, pageBytes);
+      return pageBytes === undefined
+        ? this.store.read(query, abort)
+        : this.store.readPage(query, pageBytes, abort);
     });
   }
 
@@ -84,7 +88,7 @@ export class ShardClient {
    * The same transaction checks that the shard's key range still equals the cached one. So no row is written
    * outside the range, even if the shard is split concurrently.
    */
-  change(shardKey: string, operation: Operation): Promise<ShardResponse | undefined> {
+  change(shardKey: string, operation: Operation, abort?: Abort): Promise<ShardResponse | undefined> {
     const rows = rowsIn(operation);
     const bytes = rows.reduce(
       (sum, { key, value }) => sum + key.length + (isBytes(value) ? value.length : 0),
@@ -95,9 +99,9 @@ export class ShardClient {
       if (hasPut(operation)) this.#checkSpace();
       const check = { kind: 'txn', comparisons: [isCurrent], success: [], failure: [readState] } as const;
       const outside = rows.map(({ key }) => shardKeyOfRow(key)).find((each) => !includes(owned, each));
-      if (outside === undefined) return await this.store.change({ ...check, success: [operation] });
+      if (outside === undefined) return await this.store.change({ ...check, success: [operation] }, abort);
       // The cached range may be stale: a merge may have extended it. Check before rejecting the change.
-      const response = await this.store.read(check);
+      const response = await this.store.read(check, abort);
       if (response.kind === 'txn' && response.succeeded) throw new SeparatedKeys(outside);
       return response;
     };

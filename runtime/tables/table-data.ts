@@ -4,6 +4,7 @@ import { NoLeaderError, RaftError, RequestTimeoutError, RequestTooLargeError } f
 import { formatValue } from '../raft/format-value.ts';
 import { invalidArgument, type TypesOf, validateOptions } from '../raft/option-checks.ts';
 import { defaultRequestLimits } from '../raft/requests/request-limits.ts';
+import { abortable, type CallOptions } from '../shared/abort.ts';
 import { decode, encode } from '../shared/maps/map-values.ts';
 import { isName, keyOfText, MAX_NAME_BYTES } from '../shared/store-keys.ts';
 import { deletion, onlyKey, put, range } from '../store/build-requests.ts';
@@ -30,14 +31,14 @@ export interface TableRouting {
   nowMs(): number;
 }
 
-export interface EntriesOptions {
+export interface EntriesOptions extends CallOptions {
   /** The inclusive lower bound. Only for range-sharded tables. Default: the start of the table. */
   readonly from?: string;
   /** The exclusive upper bound. Only for range-sharded tables. Default: the end of the table. */
   readonly to?: string;
 }
 
-const entriesOptions: TypesOf<EntriesOptions> = { from: 'text', to: 'text' };
+const entriesOptions: TypesOf<EntriesOptions> = { from: 'text', to: 'text', signal: 'any' };
 
 export interface TableChange<Value> {
   /** 1 to 1,024 bytes of UTF-8. */
@@ -82,25 +83,27 @@ export class TableData<Value> {
   }
 
   /** Resolves with the key's value, or undefined. Reflects every change acknowledged before this call. */
-  async get(key: string): Promise<Value | undefined> {
+  async get(key: string, options?: CallOptions): Promise<Value | undefined> {
     const shardKey = this.shardKeyOf(key);
-    const { response } = await this.#route(shardKey, (shard) =>
-      shard.read(shardKey, () => range(onlyKey(rowKey(shardKey)))),
+    const { response } = await abortable('get', options, (abort) =>
+      this.#route(shardKey, (shard) =>
+        shard.read(shardKey, () => range(onlyKey(rowKey(shardKey))), undefined, abort),
+      ),
     );
     const [pair] = response.kind === 'range' ? response.kvs : [];
     return pair && decode<Value>(pair.value);
   }
 
   /** Creates or overwrites the key. Rejects with InvalidOptionsError if JSON cannot represent the value. */
-  async set(key: string, value: Value): Promise<void> {
+  async set(key: string, value: Value, options?: CallOptions): Promise<void> {
     const shardKey = this.shardKeyOf(key);
-    await this.#change(shardKey, put(rowKey(shardKey), encode(value)));
+    await this.#change(shardKey, put(rowKey(shardKey), encode(value)), options);
   }
 
   /** Resolves with true if the key existed. */
-  async delete(key: string): Promise<boolean> {
+  async delete(key: string, options?: CallOptions): Promise<boolean> {
     const shardKey = this.shardKeyOf(key);
-    const { response } = await this.#change(shardKey, deletion(rowKey(shardKey)));
+    const { response } = await this.#change(shardKey, deletion(rowKey(shardKey)), options);
     return response.kind === 'deleteRange' && response.deleted > 0;
   }
 
@@ -108,8 +111,13 @@ export class TableData<Value> {
    * Sets the key to `next` if its value is `expected`, and resolves with whether it did. Values are compared
    * as JSON strings. In both arguments, `undefined` means that the key does not exist.
    */
-  compareAndSet(key: string, expected: Value | undefined, next: Value | undefined): Promise<boolean> {
-    return this.changeAll([{ key, expected, value: next }]);
+  compareAndSet(
+    key: string,
+    expected: Value | undefined,
+    next: Value | undefined,
+    options?: CallOptions,
+  ): Promise<boolean> {
+    return this.changeAll([{ key, expected, value: next }], options);
   }
 
   /**
@@ -120,7 +128,7 @@ export class TableData<Value> {
    * rejects with that error if a split has separated a key without the delimiter from the others. Rejects
    * with RequestTooLargeError above 127 changes or 4 MiB, and with InvalidOptionsError if a key occurs twice.
    */
-  async changeAll(changes: readonly TableChange<Value>[]): Promise<boolean> {
+  async changeAll(changes: readonly TableChange<Value>[], options?: CallOptions): Promise<boolean> {
     if (!Array.isArray(changes))
       throw invalidArgument(`Cannot make the changes ${formatValue(changes)}: they are not an array.`);
     for (const change of changes) validateOptions('changeAll', change, changeOptions);
@@ -135,7 +143,11 @@ export class TableData<Value> {
       'expected' in change ? [hasExpected(rowKey(this.shardKeyOf(change.key)), change.expected)] : [],
     );
     try {
-      const { response } = await this.#change(shardKey, { kind: 'txn', comparisons, success, failure: [] });
+      const { response } = await this.#change(
+        shardKey,
+        { kind: 'txn', comparisons, success, failure: [] },
+        options,
+      );
       return (response as TxnResult).succeeded;
     } catch (cause) {
       throw cause instanceof SeparatedKeys ? this.#separated(shardKey, cause.shardKey) : cause;
@@ -151,16 +163,23 @@ export class TableData<Value> {
     options: EntriesOptions = {},
   ): AsyncGenerator<{ key: string; value: Value }, void, undefined> {
     validateOptions('entries', options, entriesOptions);
-    const { from, to } = options;
+    const { from, to, signal } = options;
     const { splitBy } = this.#record;
     if (splitBy === 'hash' && (from !== undefined || to !== undefined))
       throw invalidArgument(
         `Cannot read a range of the table "${this.name}": it is split by hash, so its keys have no order. Omit from and to.`,
       );
     const end = to === undefined ? null : keyOfText(to);
-    for await (const rows of scanTable(this.access, { start: keyOfText(from ?? ''), end }))
-      for (const { key, value } of rows)
-        yield { key: keyAt(this.#record, shardKeyOfRow(key)), value: decode(value) };
+    const pages = scanTable(this.access, { start: keyOfText(from ?? ''), end });
+    const nextPage = () => abortable('entries', { signal }, () => pages.next());
+    try {
+      for (let page = await nextPage(); page.done !== true; page = await nextPage())
+        for (const { key, value } of page.value)
+          if (!signal?.aborted) yield { key: keyAt(this.#record, shardKeyOfRow(key)), value: decode(value) };
+    } finally {
+      // Releases the scan's hold, but only after a page that is still being read.
+      void pages.return();
+    }
   }
 
   /** @internal For scans, backups and restores. */
@@ -180,8 +199,10 @@ export class TableData<Value> {
     return record;
   }
 
-  #change(shardKey: ByteString, operation: Operation): Promise<ShardResponse> {
-    return this.#route(shardKey, (shard) => shard.change(shardKey, operation));
+  #change(shardKey: ByteString, operation: Operation, options?: CallOptions): Promise<ShardResponse> {
+    return abortable('a change of a table', options, (abort) =>
+      this.#route(shardKey, (shard) => shard.change(shardKey, operation, abort)),
+    );
   }
 
   /** Routes a request to the shard that owns the key, and retries while a migration leaves it unowned. */

@@ -4,6 +4,7 @@ import type { RaftHost } from '../groups/raft-host.ts';
 import { formatValue } from '../raft/format-value.ts';
 import { invalidArgument, type TypesOf, validateOptions } from '../raft/option-checks.ts';
 import { definedOptions } from '../raft/passed-options.ts';
+import { abortable, type CallOptions, signalIn } from '../shared/abort.ts';
 import { createTable, raiseCopies } from './create-table.ts';
 import { HostTables } from './host-tables.ts';
 import { type AbortOptions, checkDestination, migrateManually, signalOf } from './manual-migration.ts';
@@ -20,7 +21,7 @@ import {
   type TableRecord,
 } from './table-record.ts';
 
-export interface TableOptions {
+export interface TableOptions extends CallOptions {
   /**
    * How keys are assigned to shards. `range`: each shard holds a contiguous key range, so keys can be scanned
    * in order. `hash`: keys are spread evenly, even if they are sequential, but there are no range scans.
@@ -39,6 +40,7 @@ export interface TableOptions {
 }
 
 const tableOptions: TypesOf<TableOptions> = {
+  signal: 'any',
   splitBy: 'any',
   keepTogether: 'text',
   copies: { least: 1, most: 7, whole: true },
@@ -63,7 +65,7 @@ export async function openTable<Value>(
     throw invalidArgument(
       "Cannot open a table without the option splitBy. Pass { splitBy: 'range' } or { splitBy: 'hash' }.",
     );
-  const { splitBy, keepTogether = null } = options;
+  const { splitBy, keepTogether } = options;
   checkTableName(name);
   if (splitBy !== 'range' && splitBy !== 'hash')
     throw invalidArgument(`Cannot split a table by ${formatValue(splitBy)}. Choose 'range' or 'hash'.`);
@@ -71,6 +73,21 @@ export async function openTable<Value>(
     throw invalidArgument(
       'Cannot use an empty string as keepTogether. Pass a delimiter, or omit the option.',
     );
+  const open = () => openOrCreate<Value>(host, name, options);
+  // An abort ends only the wait: the table may still be created.
+  return await abortable(
+    'openTable',
+    { signal: options.signal },
+    (abort) => abort?.send('command', open) ?? open(),
+  );
+}
+
+async function openOrCreate<Value>(
+  host: RaftHost,
+  name: string,
+  options: TableOptions,
+): Promise<Table<Value>> {
+  const { splitBy, keepTogether = null } = options;
   const tables = await HostTables.of(host);
   const known = await tables.latestRecord(name);
   const record = known === undefined || known.isDropped ? await createTable(tables, name, options) : known;
@@ -132,9 +149,10 @@ export class Table<Value> extends TableData<Value> {
    * true when the split is complete, or with false if a shard already starts there. Clients can read and
    * write meanwhile. Like `merge` and `move`, it rejects with MigrationCancelledError if the shard that is to
    * receive the keys loses its quorum, and with RequestTimeoutError if the migration can neither go on nor be
-   * cancelled for lack of a quorum.
+   * cancelled for lack of a quorum. All three treat an abort alike: see `move`.
    */
-  async split(key: string): Promise<boolean> {
+  async split(key: string, options?: CallOptions): Promise<boolean> {
+    const signal = signalIn('split', options);
     const shardKey = splitKeyFor(this.#record, this.shardKeyOf(key));
     const id = await this.#newShardId();
     return await this.#migrate((record) => {
@@ -143,16 +161,16 @@ export class Table<Value> extends TableData<Value> {
         id,
         members: new Placement(this.#tables.view()).allocate(copies),
       });
-    });
+    }, signal);
   }
 
   /**
    * Merges the shard that contains `key` into the preceding one. Resolves with true when the merge is
    * complete, or with false if there is no preceding shard.
    */
-  async merge(key: string): Promise<boolean> {
+  async merge(key: string, options?: CallOptions): Promise<boolean> {
     const shardKey = this.shardKeyOf(key);
-    return await this.#migrate((record) => planMerge(record, shardKey));
+    return await this.#migrate((record) => planMerge(record, shardKey), signalIn('merge', options));
   }
 
   /**

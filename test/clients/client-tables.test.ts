@@ -193,3 +193,28 @@ it('a host relays only the commands of a table, and no mutation of them damages 
   expect(items.length).toBeGreaterThan(3);
   expect(items.filter(({ key }) => key >= 'm')).toEqual([]);
 });
+
+it('calls and scans of a table can be aborted, on a client and on a host', async () => {
+  const { hosts, client } = await hostsWithClient();
+  const [onHost] = await hosts.table<number>('orders', { splitBy: 'range' });
+  const onClient = await whenPossible(() => openTable<number>(client, 'orders'));
+  await whenPossible(() => Promise.all(['a', 'b'].map((key) => onHost.set(key, 1))));
+
+  for (const orders of [onClient, onHost]) {
+    const stop = new AbortController();
+    const { signal } = stop;
+    const scan = orders.entries({ signal });
+    await scan.next();
+    const calls = [
+      orders.get('a', { signal }),
+      orders.set('a', 2, { signal }),
+      orders.delete('a', { signal }),
+    ];
+    const opening = openTable(client, 'orders', { signal });
+    stop.abort();
+
+    const ends = await Promise.allSettled([...calls, opening, scan.next()]);
+    expect(ends).toMatchObject(ends.map(() => ({ reason: { name: 'AbortError', outcome: 'refused' } })));
+    expect(await whenPossible(() => orders.get('a'))).toBe(1);
+  }
+});

@@ -11,13 +11,16 @@ type Opened = OpenedMachine<typeof inventory>;
 
 it('a caller gets the argument and result types of the definition', () => {
   type Order = { readonly id: string; readonly sku: string; readonly count: number };
-  expectTypeOf<Opened['commands']['reserve']>().toEqualTypeOf<(order: Order) => Promise<number>>();
+  expectTypeOf<Parameters<Opened['commands']['reserve']>>().toEqualTypeOf<[order: Order]>();
+  expectTypeOf<Opened['commands']['reserve']>().returns.toEqualTypeOf<Promise<number>>();
   expectTypeOf<Opened['queries']['skus']>().returns.toEqualTypeOf<Promise<string[]>>();
   expectTypeOf<Opened['state']['stock']['get']>().returns.toEqualTypeOf<Promise<number | undefined>>();
 
   void (async ({ commands, queries, state }: Opened) => {
     await commands.restock({ sku: 'pear' });
     await commands.time();
+    await commands.time(undefined, { signal: AbortSignal.abort() });
+    await Promise.all([{ sku: 'pear' }].map(commands.restock));
     await queries.skus();
     await queries.holdCount();
     // @ts-expect-error There is no such command.

@@ -90,3 +90,18 @@ it('counts map writes towards the limit on outstanding bytes before they reach t
   );
   await first;
 });
+
+it('aborts a call in the thread of the node too, and watches one key', async () => {
+  const cluster = await HostedNodes.prepare('n1', 'n2');
+  const carts = openMap<Cart>(await cluster.open('n1'), 'carts');
+  const stop = new AbortController();
+  const setting = carts.set('ann', pear, { signal: stop.signal });
+
+  stop.abort();
+
+  await expect(setting).rejects.toMatchObject({ name: 'AbortError' });
+  await cluster.open('n2');
+  for (const key of ['abe', 'bob']) await carts.set(key, plum, { signal: new AbortController().signal });
+  expect([...(await carts.entries()).keys()]).toEqual(['abe', 'bob']);
+  expect((await carts.watch({ key: 'bob' }).next()).value).toEqual({ key: 'bob', value: plum });
+});

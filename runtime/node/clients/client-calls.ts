@@ -5,6 +5,7 @@ import { OutcomeUnknownError, QueueFullError, RaftError } from '../../raft/error
 import { invalidArgument } from '../../raft/option-checks.ts';
 import { checkLimits, defaultRequestLimits, type RequestLimits } from '../../raft/requests/request-limits.ts';
 import { messageOf } from '../../raft/value-kinds.ts';
+import { Abort } from '../../shared/abort.ts';
 import { isLockKey } from '../../shared/locks/lock-commands.ts';
 import type { RaftNode } from '../../shared/raft-node.ts';
 import { readBatch } from '../../shared/range-follower.ts';
@@ -66,6 +67,8 @@ interface OpenCall {
   readonly bytes: number;
   /** Ends the wait. Undefined for a request, which counts against the limits until it has completed. */
   cancel?: () => void;
+  /** Lets the node drop a request that it has not yet proposed or run. */
+  readonly abort: Abort;
 }
 
 export class ClientCalls {
@@ -95,14 +98,21 @@ export class ClientCalls {
   receive(frame: Frame): boolean {
     const { kind, id, payload } = frame;
     if (kind === 'cancel') {
-      if (this.#open.get(id)?.cancel !== undefined) this.#end(id);
+      const cancelled = this.#open.get(id);
+      if (cancelled?.cancel !== undefined) this.#end(id);
+      // Without its listeners, which would end the request while the node still holds it.
+      else if (cancelled !== undefined) cancelled.abort.aborted = true;
       return true;
     }
     const isWait = kind === 'turn' || kind === 'changes';
     const isCall = isWait || kind === 'command' || kind === 'query' || kind === 'table';
     if (!isCall || id === NO_CALL || this.#open.has(id)) return false;
     this.#dependencies.totals.calls += 1;
-    const call: OpenCall = { budget: isWait ? kind : 'request', bytes: isWait ? 0 : payload.length };
+    const call: OpenCall = {
+      budget: isWait ? kind : 'request',
+      bytes: isWait ? 0 : payload.length,
+      abort: new Abort(),
+    };
     const rejection = this.#checkLimits(call.budget, frame);
     this.#open.set(id, call);
     this.#counts[call.budget] += 1;
@@ -154,7 +164,7 @@ export class ClientCalls {
     }
   }
 
-  #relay({ kind, shard, payload }: Frame): Promise<Uint8Array> {
+  #relay({ kind, id, shard, payload }: Frame): Promise<Uint8Array> {
     const { node, tables, owner } = this.#dependencies;
     if (kind === 'table' || shard !== SHARED_STORE) {
       if (tables === null)
@@ -162,7 +172,7 @@ export class ClientCalls {
       return kind === 'table' ? tables.record(payload) : tables.relay(kind as 'command', shard, payload);
     }
     const lock = checkSharedRequest(kind as 'command', payload, owner);
-    const relay = () => node.sharedStore.relay(kind as 'command', payload);
+    const relay = () => node.sharedStore.relay(kind as 'command', payload, this.#open.get(id)?.abort);
     return lock === null ? relay() : this.#lockRequests.run(lock, relay);
   }
 

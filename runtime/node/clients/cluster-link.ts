@@ -13,6 +13,7 @@ import {
   RequestTimeoutError,
 } from '../../raft/errors.ts';
 import { checkLimits, defaultRequestLimits } from '../../raft/requests/request-limits.ts';
+import type { Abort } from '../../shared/abort.ts';
 import { isCall } from '../../shared/machines/received-call.ts';
 import { withoutMark } from '../../shared/store-prefix.ts';
 import { decodeCall } from '../../store/request-encoding.ts';
@@ -114,14 +115,23 @@ export class ClusterLink {
    * OutcomeUnknownError if the connection is lost during a command. Other calls go to the next member, but
    * the query of a typed machine only once: it may be what has blocked the last one.
    */
-  call(kind: 'command' | 'query' | 'table', payload: Uint8Array, shard = SHARED_STORE): Promise<Uint8Array> {
+  call(
+    kind: 'command' | 'query' | 'table',
+    payload: Uint8Array,
+    shard = SHARED_STORE,
+    abort?: Abort,
+  ): Promise<Uint8Array> {
     return new Promise((resolve, reject) => {
       // A member would close the connection on a larger frame, and so fail all other calls too.
       const request = { kind: kind === 'command' ? kind : 'query', payload } as const;
       const tooLarge = checkLimits(request, defaultRequestLimits, { requestCount: 0, byteCount: 0 });
       if (tooLarge !== null) return reject(tooLarge);
       const dueTick = this.#tick + Math.ceil(this.#dependencies.requestTimeoutMs / TICK_MS);
-      this.#add({ kind, shard, payload, dueTick, isSent: false, resolve, reject });
+      const call = { kind, shard, payload, dueTick, isSent: false, resolve, reject };
+      const id = this.#add(call);
+      abort?.listeners.push(() => {
+        if (this.#cancel(id, call) && kind === 'command' && !call.isSent) abort.commandCount -= 1;
+      });
     });
   }
 
@@ -130,11 +140,7 @@ export class ClusterLink {
     const dueTick = Number.POSITIVE_INFINITY;
     const call = { kind, shard: SHARED_STORE, payload, dueTick, isSent: false, ...callbacks };
     const id = this.#add(call);
-    return () => {
-      if (this.#calls.get(id) !== call) return;
-      this.#calls.delete(id);
-      if (call.isSent) this.#current?.stream?.send('cancel', id);
-    };
+    return () => void this.#cancel(id, call);
   }
 
   close(reason: NodeStoppedError): void {
@@ -158,6 +164,13 @@ export class ClusterLink {
     else this.#calls.set(id, call);
     if (this.reachesLeader) this.#send(id, call);
     return id;
+  }
+
+  /** Returns false if the call has already ended. */
+  #cancel(id: number, call: Call): boolean {
+    if (this.#calls.get(id) !== call) return false;
+    if (call.isSent) this.#current?.stream?.send('cancel', id);
+    return this.#calls.delete(id);
   }
 
   #send(id: number, call: Call): void {

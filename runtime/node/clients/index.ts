@@ -5,6 +5,7 @@ export * from '../../raft/errors.ts';
 export type { Leadership } from '../../raft/leadership/job-run.ts';
 export type { LeaderJob } from '../../raft/leadership/leader-jobs.ts';
 export { SessionExpiredError } from '../../raft/sessions/client-session.ts';
+export { AbortError, type CallOptions } from '../../shared/abort.ts';
 export type { Lock, LockMode } from '../../shared/locks/lock.ts';
 export type { LockInfo, LockSnapshot } from '../../shared/locks/lock-query.ts';
 export type { LockJob, LockOptions } from '../../shared/locks/locks.ts';

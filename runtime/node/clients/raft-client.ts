@@ -7,6 +7,7 @@ import type { LeaderJob } from '../../raft/leadership/leader-jobs.ts';
 import { invalidArgument, type TypesOf, validateOptions } from '../../raft/option-checks.ts';
 import { MAX_TIMER_MS } from '../../raft/option-ranges.ts';
 import { kindOf } from '../../raft/value-kinds.ts';
+import { abortable, type CallOptions } from '../../shared/abort.ts';
 import type { LockTurns } from '../../shared/locks/lock-request.ts';
 import { Locks } from '../../shared/locks/locks.ts';
 import type { MapStore } from '../../shared/maps/shared-map.ts';
@@ -15,7 +16,7 @@ import { SharedStore } from '../../shared/shared-store.ts';
 import { bytesOf } from '../../store/byte-string.ts';
 import type { TableData } from '../../tables/table-data.ts';
 import { ClusterLink, type ClusterLinkDependencies } from './cluster-link.ts';
-import { ownerTagOf } from './protocol.ts';
+import { ownerTagOf, SHARED_STORE } from './protocol.ts';
 import { RemoteFollower } from './remote-follower.ts';
 import type { RemoteTable } from './remote-table.ts';
 
@@ -60,8 +61,8 @@ export class RaftClient {
     const store = new SharedStore({
       clock,
       nameSuffix: `.${ownerTagOf(dependencies.credential)}`,
-      propose: (command) => link.call('command', command),
-      read: (query) => link.call('query', query),
+      propose: (command, abort) => link.call('command', command, SHARED_STORE, abort),
+      read: (query, abort) => link.call('query', query, SHARED_STORE, abort),
     });
     const onClosed = (follower: RemoteFollower) => void this.#followers.delete(follower);
     this.#clock = clock;
@@ -70,8 +71,8 @@ export class RaftClient {
     this.#locks = locksOn(link, store, dependencies);
     this.locks = this.#locks;
     this.sharedStore = {
-      read: (query) => store.read(query),
-      change: (command) => store.change(command),
+      read: (query, abort) => store.read(query, abort),
+      change: (command, abort) => store.change(command, abort),
       follow: (keys, reader) => {
         const follower = new RemoteFollower(keys, reader, { clock, link, store, onClosed });
         this.#followers.add(follower);
@@ -171,8 +172,13 @@ function locksOn(link: ClusterLink, store: SharedStore, dependencies: RaftClient
  * Opens a table that a host has created. It has the methods of a host's table that read and change entries.
  * Rejects with InvalidOptionsError if there is no such table, or if the members are not hosts.
  */
-export async function openTable<Value>(client: RaftClient, name: string): Promise<TableData<Value>> {
-  if (client instanceof RaftClient) return await client.openTable(name);
+export async function openTable<Value>(
+  client: RaftClient,
+  name: string,
+  options?: CallOptions,
+): Promise<TableData<Value>> {
+  if (client instanceof RaftClient)
+    return await abortable('openTable', options, () => client.openTable(name));
   throw invalidArgument(
     `Cannot open a table on ${kindOf(client)}. Pass the result of connect(). For a host, import openTable ` +
       "from 'raftchart/node'.",

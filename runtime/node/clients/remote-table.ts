@@ -3,6 +3,7 @@
 import type { Clock } from '../../raft/clock/clock.ts';
 import { NoLeaderError } from '../../raft/errors.ts';
 import { invalidArgument } from '../../raft/option-checks.ts';
+import type { Abort } from '../../shared/abort.ts';
 import { SharedStore } from '../../shared/shared-store.ts';
 import { ShardClient } from '../../tables/shard-client.ts';
 import { checkTableName, TableData, type TableRouting } from '../../tables/table-data.ts';
@@ -67,8 +68,8 @@ export class RemoteTable implements TableRouting {
   }
 
   #clientOf(id: number): ShardClient {
-    const send = (kind: 'command' | 'query') => (bytes: Uint8Array) =>
-      this.#link.call(kind, bytes, id).catch(async (error: unknown) => {
+    const send = (kind: 'command' | 'query') => (bytes: Uint8Array, abort?: Abort) =>
+      this.#link.call(kind, bytes, id, abort).catch(async (error: unknown) => {
         // The shard may have been replaced. `TableData` routes again if the record no longer lists it.
         if (error instanceof NoLeaderError && this.#link.reachesLeader) await this.#refresh();
         throw error;

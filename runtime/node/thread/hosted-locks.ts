@@ -4,6 +4,7 @@ import { LockLostError } from '../../raft/errors.ts';
 import { validateSignal } from '../../raft/leadership/job-arguments.ts';
 import type { Leadership } from '../../raft/leadership/job-run.ts';
 import { validateOptions } from '../../raft/option-checks.ts';
+import { abortable, type CallOptions } from '../../shared/abort.ts';
 import type { LockSnapshot } from '../../shared/locks/lock-query.ts';
 import { type LockOptions, type Locks, lockOptions, validateMode } from '../../shared/locks/locks.ts';
 import { type HostedJobs, resultOf } from './hosted-jobs.ts';
@@ -31,8 +32,8 @@ export class HostedLocks implements Pick<Locks, 'request' | 'query'> {
   }
 
   /** See `Locks.query`. */
-  query(name?: string): Promise<LockSnapshot> {
-    return this.#call('queryLocks', name);
+  async query(name?: string, options?: CallOptions): Promise<LockSnapshot> {
+    return await abortable('locks.query', options, () => this.#call('queryLocks', name));
   }
 
   async #request(name: string, given: LockOptions, job?: AnyJob): Promise<unknown> {

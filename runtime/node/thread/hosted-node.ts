@@ -33,7 +33,7 @@ export class HostedNode implements OpenedNode {
   /** The store in which `openMap` keeps its data. */
   readonly sharedStore = new HostedStore(
     (name, argument) => this.#call(name, argument),
-    (name, payload) => this.#request(name, payload),
+    (name, payload, id) => this.#request(name, payload, id),
   );
   readonly #id: string;
   readonly #limits: RequestLimits;
@@ -196,6 +196,7 @@ export class HostedNode implements OpenedNode {
   async #request(
     name: 'propose' | 'read' | 'readLocal' | 'readStore' | 'changeStore',
     payload: Uint8Array,
+    abortId?: number,
   ): Promise<Uint8Array> {
     if (this.#stopReason !== null) throw this.#stopped();
     const kind = callsWithEffect.includes(name) ? 'command' : 'query';
@@ -206,6 +207,9 @@ export class HostedNode implements OpenedNode {
     this.#requestCount += 1;
     this.#byteCount += byteLength;
     try {
+      // A view would take its whole buffer along.
+      if (abortId !== undefined)
+        return await this.#thread.call(name as 'readStore', { id: abortId, payload: payload.slice() });
       // Copy a query, because the caller may reuse its buffer before the channel sends it.
       return await this.#thread.call(name, kind === 'query' ? new Uint8Array(payload) : payload);
     } finally {

@@ -1,5 +1,6 @@
 /** Application thread: the proxy for the store behind the maps of a node that runs in a worker thread. */
 
+import type { Abort } from '../../shared/abort.ts';
 import type { UnreadChange } from '../../shared/maps/map-changes.ts';
 import type { MapStore } from '../../shared/maps/shared-map.ts';
 import type { RangeReader } from '../../shared/range-follower.ts';
@@ -9,11 +10,11 @@ import { decodeResult } from '../../store/result-encoding.ts';
 import type { KvResult } from '../../store/results.ts';
 import type { CallNode } from './thread-calls.ts';
 
-type Call = CallNode<'nextChange' | 'endChanges'>;
+type Call = CallNode<'nextChange' | 'endChanges' | 'abortRequest'>;
 /**
  * Sends a request to the node's thread. Unlike a `Call`, it counts towards the limits on pending requests.
  */
-type Request = (name: 'readStore' | 'changeStore', payload: Uint8Array) => Promise<Uint8Array>;
+type Request = (name: 'readStore' | 'changeStore', payload: Uint8Array, id?: number) => Promise<Uint8Array>;
 
 const nothing = new Uint8Array(0);
 /** Placeholders for the version fields of a pair, which readers of maps do not use. */
@@ -23,18 +24,19 @@ export class HostedStore implements MapStore {
   readonly #call: Call;
   readonly #request: Request;
   #followerCount = 0;
+  #abortableCount = 0;
 
   constructor(call: Call, request: Request) {
     this.#request = request;
     this.#call = call;
   }
 
-  async read(query: KvQuery): Promise<KvResult> {
-    return decodeResult(await this.#request('readStore', encodeRequest(query))) as KvResult;
+  async read(query: KvQuery, abort?: Abort): Promise<KvResult> {
+    return decodeResult(await this.#send('readStore', encodeRequest(query), abort)) as KvResult;
   }
 
-  async change(command: KvCommand): Promise<KvResult> {
-    return decodeResult(await this.#request('changeStore', encodeRequest(command))) as KvResult;
+  async change(command: KvCommand, abort?: Abort): Promise<KvResult> {
+    return decodeResult(await this.#send('changeStore', encodeRequest(command), abort)) as KvResult;
   }
 
   follow(range: KeyRange, reader: RangeReader): { close(): void } {
@@ -56,6 +58,15 @@ export class HostedStore implements MapStore {
     };
     void pass();
     return { close };
+  }
+
+  #send(name: Parameters<Request>[0], payload: Uint8Array, abort: Abort | undefined): Promise<Uint8Array> {
+    if (abort === undefined) return this.#request(name, payload);
+    this.#abortableCount += 1;
+    const id = this.#abortableCount;
+    // This fails after stop(), when the request has ended anyway.
+    abort.listeners.push(() => void this.#call('abortRequest', id).catch(() => undefined));
+    return abort.send(name === 'changeStore' ? 'command' : 'query', () => this.#request(name, payload, id));
   }
 }
 

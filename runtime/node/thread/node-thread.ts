@@ -11,12 +11,13 @@ import type { RaftNode } from '../../shared/raft-node.ts';
 import { clientPorts } from '../clients/open-client-port.ts';
 import { openNode } from '../open-node.ts';
 import { RemoteJobs } from './remote-jobs.ts';
-import { changeStore, RangeWatches, readStore } from './remote-store.ts';
+import { RangeWatches, StoreRequests } from './remote-store.ts';
 import { errorToSend } from './sent-errors.ts';
 import type { ApplicationThread, NodeThread, ThreadStart } from './thread-calls.ts';
 import { ThreadChannel, type ThreadPort } from './thread-channel.ts';
 
 let openedNode: RaftNode | null = null;
+const requests = new StoreRequests();
 const watches = new RangeWatches();
 
 function node(): RaftNode {
@@ -53,8 +54,9 @@ const calls: NodeThread = {
   requestLock: (lock) => jobs.lock(node(), lock),
   withdrawLock: (id) => jobs.withdrawLock(id),
   queryLocks: (name) => node().locks.query(name),
-  readStore: (query) => readStore(node().sharedStore, query),
-  changeStore: (command) => changeStore(node().sharedStore, command),
+  readStore: (query) => requests.read(node().sharedStore, query),
+  changeStore: (command) => requests.change(node().sharedStore, command),
+  abortRequest: (id) => requests.abort(id),
   nextChange: (range) => watches.next(node().sharedStore, range),
   endChanges: (id) => watches.close(id),
   status: () => node().status(),

@@ -1,19 +1,36 @@
 /** Node thread: serves the store behind maps to the application thread. */
 
+import { Abort } from '../../shared/abort.ts';
 import { MapChanges, type UnreadChange } from '../../shared/maps/map-changes.ts';
 import type { SharedStore } from '../../shared/shared-store.ts';
 import { decodeCommand, decodeQuery } from '../../store/request-encoding.ts';
 import type { KvCommand, KvQuery } from '../../store/requests.ts';
 import { encodeResult } from '../../store/result-encoding.ts';
-import type { FollowedRange } from './thread-calls.ts';
+import type { KvResult } from '../../store/results.ts';
+import type { FollowedRange, StoreRequest } from './thread-calls.ts';
 
-/** `query` was encoded by this process, so decoding cannot fail. */
-export async function readStore(store: SharedStore, query: Uint8Array): Promise<Uint8Array> {
-  return encodeResult(await store.read(decodeQuery(query) as KvQuery));
-}
+export class StoreRequests {
+  readonly #aborts = new Map<number, Abort>();
 
-export async function changeStore(store: SharedStore, command: Uint8Array): Promise<Uint8Array> {
-  return encodeResult(await store.change(decodeCommand(command) as KvCommand));
+  /** The request was encoded by this process, so decoding cannot fail. */
+  read(store: SharedStore, request: StoreRequest): Promise<Uint8Array> {
+    return this.#run(request, (query, abort) => store.read(decodeQuery(query) as KvQuery, abort));
+  }
+
+  change(store: SharedStore, request: StoreRequest): Promise<Uint8Array> {
+    return this.#run(request, (command, abort) => store.change(decodeCommand(command) as KvCommand, abort));
+  }
+
+  abort(id: number): void {
+    this.#aborts.get(id)?.abort();
+  }
+
+  async #run(request: StoreRequest, send: (payload: Uint8Array, abort?: Abort) => Promise<KvResult>) {
+    if (!('id' in request)) return encodeResult(await send(request));
+    const abort = new Abort();
+    this.#aborts.set(request.id, abort);
+    return encodeResult(await send(request.payload, abort).finally(() => this.#aborts.delete(request.id)));
+  }
 }
 
 interface Watch {

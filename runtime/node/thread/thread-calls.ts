@@ -77,6 +77,9 @@ export interface SentLock {
  */
 export type LockCallOutcome = 'returned' | 'failed' | 'taken' | 'withdrawn' | 'lost';
 
+/** Only a request that can be aborted has an id, because plain bytes cross threads much faster. */
+export type StoreRequest = Uint8Array | { readonly id: number; readonly payload: Uint8Array };
+
 /** A key range that the application watches. */
 export interface FollowedRange {
   readonly id: number;
@@ -96,8 +99,9 @@ export interface NodeThread {
   withdrawLock(id: number): void;
   queryLocks(name: string | undefined): Promise<LockSnapshot>;
   /** Requests to the store behind maps, and their responses, use the store's binary encoding. */
-  readStore(query: Uint8Array): Promise<Uint8Array>;
-  changeStore(command: Uint8Array): Promise<Uint8Array>;
+  readStore(query: StoreRequest): Promise<Uint8Array>;
+  changeStore(command: StoreRequest): Promise<Uint8Array>;
+  abortRequest(id: number): void;
   /** Waits for the next unread change. Returns null when the node has stopped. */
   nextChange(range: FollowedRange): Promise<UnreadChange | null>;
   endChanges(id: number): void;

@@ -116,11 +116,18 @@ export class ClientSession {
     return this.proposeMarkingRetries(payload);
   }
 
-  /** @internal Like `propose`, for a command that tells the leader whether it is a retry. */
-  async proposeMarkingRetries(payload: Uint8Array, asRetry?: Call['asRetry']): Promise<Uint8Array> {
+  /**
+   * @internal Like `propose`, for a command that tells the leader whether it is a retry. `node` sends the
+   * attempts of this call.
+   */
+  async proposeMarkingRetries(
+    payload: Uint8Array,
+    asRetry?: Call['asRetry'],
+    node = this.node,
+  ): Promise<Uint8Array> {
     const call = this.begin(payload, asRetry);
     try {
-      return await this.sendWithRetries(call);
+      return await this.sendWithRetries(call, node);
     } finally {
       this.end(call, 0);
     }
@@ -197,10 +204,10 @@ export class ClientSession {
   /**
    * Sends the call with retries. Marks it as finished on success, or on an error that a retry would repeat.
    */
-  private async sendWithRetries(call: Call): Promise<Uint8Array> {
+  private async sendWithRetries(call: Call, node = this.node): Promise<Uint8Array> {
     for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt += 1) {
       try {
-        const { status, payload } = readResponse(await this.node.propose(this.envelope(call)));
+        const { status, payload } = readResponse(await node.propose(this.envelope(call)));
         if (status !== 'done') throw new SessionExpiredError(call.unknown === null ? 'refused' : 'unknown');
         this.end(call, RESPONSE_OVERHEAD_BYTES + payload.length);
         return payload;

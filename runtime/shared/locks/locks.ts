@@ -5,6 +5,7 @@ import { formatValue } from '../../raft/format-value.ts';
 import { validateSignal } from '../../raft/leadership/job-arguments.ts';
 import { invalidArgument, type TypesOf, validateOptions } from '../../raft/option-checks.ts';
 import type { ByteString } from '../../store/byte-string.ts';
+import { abortable, type CallOptions } from '../abort.ts';
 import type { SharedStore } from '../shared-store.ts';
 import { isName, keysWith, MAX_NAME_BYTES } from '../store-keys.ts';
 import type { Lock, LockMode } from './lock.ts';
@@ -130,12 +131,13 @@ export class Locks {
    * Lists the held and the pending requests of all processes: for the lock `name`, or else for all locks. It
    * is a linearizable read. Rejects with InvalidOptionsError for an invalid name, and like `read`.
    */
-  async query(name?: string): Promise<LockSnapshot> {
+  async query(name?: string, options?: CallOptions): Promise<LockSnapshot> {
     if (name !== undefined) checkName('query', name);
     if (this.#closing !== null) throw this.#closing;
-    return await queryLocks(
-      this.#dependencies.store,
-      name === undefined ? allLocks : keysWith(lockPrefix(name)),
+    const { store } = this.#dependencies;
+    const keys = name === undefined ? allLocks : keysWith(lockPrefix(name));
+    return await abortable('locks.query', options, (abort) =>
+      queryLocks({ readPage: (query, maxBytes) => store.readPage(query, maxBytes, abort) }, keys),
     );
   }
 

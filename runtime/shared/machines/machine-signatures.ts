@@ -1,5 +1,6 @@
 /** The static types of typed machines: what a definition may contain, and what its callers get. */
 
+import type { CallOptions } from '../abort.ts';
 import type { CallContext, StandardSchema } from './machine-handler.ts';
 import type { Json } from './plain-json.ts';
 import type { ReadonlyStateMap, StateMap } from './state-draft.ts';
@@ -71,13 +72,18 @@ export type DirectCalls<State, All, AllSchemas> = {
 /** The functions as `openMachine` offers them. */
 export type RemoteCalls<Direct> = {
   readonly [Name in keyof Direct]: Direct[Name] extends (...parameters: infer All) => infer Result
-    ? (
-        ...argument: All extends [unknown, infer Argument, ...unknown[]]
-          ? [argument: Argument]
-          : [argument?: All[1]]
-      ) => Promise<Result>
+    ? RemoteCall<
+        All extends [unknown, infer Argument, ...unknown[]] ? [argument: Argument] : [argument?: All[1]],
+        Result
+      >
     : never;
 };
+
+/** With an optional parameter instead of the overload, `ids.map(commands.finish)` would not compile. */
+interface RemoteCall<Arguments extends unknown[], Result> {
+  (argument: Arguments[0], options: CallOptions | undefined): Promise<Result>;
+  (...argument: Arguments): Promise<Result>;
+}
 
 /** Any result of `defineMachine`. */
 export interface MachineDefinition {

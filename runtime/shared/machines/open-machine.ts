@@ -6,6 +6,7 @@ import { invalidArgument } from '../../raft/option-checks.ts';
 import { kindOf, messageOf } from '../../raft/value-kinds.ts';
 import { call } from '../../store/build-requests.ts';
 import type { CallResult } from '../../store/results.ts';
+import { abortable, type CallOptions } from '../abort.ts';
 import { type MapStore, type NodeWithStore, SharedMap } from '../maps/shared-map.ts';
 import { throwIfRejected } from '../shared-store.ts';
 import { isName, keyOfText, statePrefix } from '../store-keys.ts';
@@ -20,6 +21,7 @@ export interface OpenedMachine<Definition extends MachineDefinition> {
    * Each applies a command exactly once, and resolves with its result. Rejects with CommandRefusedError if
    * the command throws or its argument is invalid, with StoreFullError, with UnsupportedVersionError if the
    * leader lacks the command, and with the errors of `propose`, whose `outcome` says whether a retry is safe.
+   * `{ signal }` follows the argument, which is `undefined` for a command that has none.
    */
   readonly commands: RemoteCalls<Definition['commands']>;
   /** Each runs a linearizable query. Rejects like a command. */
@@ -52,7 +54,10 @@ export function openMachine<Definition extends MachineDefinition>(
       `Cannot open the machine "${name}" on ${kindOf(node)}. Pass the result of await openNode() or connect().`,
     );
   const callsOf = (send: 'change' | 'read') =>
-    byName((member) => (argument: unknown) => callMachine(store, send, `${name}.${member}`, argument));
+    byName(
+      (member) => (argument: unknown, options?: unknown) =>
+        callMachine(store, send, `${name}.${member}`, { argument, options }),
+    );
   const openStateMap = (member: string) => {
     checkMapName(
       name,
@@ -63,7 +68,7 @@ export function openMachine<Definition extends MachineDefinition>(
   };
   const state = byName(
     (member): Pick<SharedMap<unknown>, 'get' | 'entries' | 'watch'> => ({
-      get: async (key) => await openStateMap(member).get(key),
+      get: async (key, options) => await openStateMap(member).get(key, options),
       entries: async (page) => await openStateMap(member).entries(page),
       watch: (options) => openStateMap(member).watch(options),
     }),
@@ -90,8 +95,18 @@ function checkMapName(machine: string, name: string, known: readonly string[] | 
   );
 }
 
-async function callMachine(store: MapStore, send: 'change' | 'read', fullName: string, argument: unknown) {
-  const response = await store[send](call(keyOfText(fullName), encodeArgument(fullName, argument)));
+async function callMachine(
+  store: MapStore,
+  send: 'change' | 'read',
+  fullName: string,
+  { argument, options }: Record<'argument' | 'options', unknown>,
+) {
+  const request = call(keyOfText(fullName), encodeArgument(fullName, argument));
+  // A function that is used as a callback, as in `ids.map(commands.finish)`, gets other arguments too.
+  const hasSignal = 'signal' in Object(options) || 'aborted' in Object(options);
+  const response = await abortable(fullName, hasSignal ? (options as CallOptions) : undefined, (abort) =>
+    store[send](request, abort),
+  );
   throwIfRejected(response);
   const { isRefused, value } = response as CallResult;
   if (isRefused) throw errorFor(fullName, decodePlain(value) as Refusal);

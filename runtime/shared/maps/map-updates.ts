@@ -8,12 +8,14 @@ import { RequestTooLargeError } from '../../raft/errors.ts';
 import type { JobOutcome } from '../../raft/leadership/job-run.ts';
 import { deletion, ifUnchanged, onlyKey, put, range } from '../../store/build-requests.ts';
 import type { ByteString } from '../../store/byte-string.ts';
+import type { Abort } from '../abort.ts';
 import { throwIfRejected } from '../shared-store.ts';
 import { decode, isSame, updatedValue } from './map-values.ts';
 import type { MapStore, MapUpdate } from './shared-map.ts';
 
 interface Update {
   readonly change: MapUpdate<unknown>;
+  readonly abort: Abort | undefined;
   readonly resolve: (value: unknown) => void;
   readonly reject: (error: unknown) => void;
 }
@@ -58,9 +60,9 @@ export class MapUpdates {
   }
 
   /** Settles like `SharedMap.update`. */
-  run(key: ByteString, change: MapUpdate<unknown>): Promise<unknown> {
+  run(key: ByteString, change: MapUpdate<unknown>, abort?: Abort): Promise<unknown> {
     return new Promise((resolve, reject) => {
-      const update = { change, resolve, reject };
+      const update = { change, abort, resolve, reject };
       const waiting = this.#waiting.get(key);
       if (waiting === undefined) void this.#runAll(key, [update]);
       else waiting.push(update);
@@ -76,10 +78,15 @@ export class MapUpdates {
       updates = [...updates, ...waiting.splice(0)];
       const outcomes = new Map<Update, JobOutcome>();
       try {
-        const found = await this.#read(key);
+        // A request that serves several updates must outlast the abort of one.
+        const abort = updates.length === 1 ? updates[0]?.abort : undefined;
+        const found = await this.#read(key, abort);
+        updates = updates.filter((update) => update.abort?.aborted !== true);
         const bytes = this.#callAll(key, { updates, found, outcomes });
         updates = [...outcomes.keys()];
-        if (!(await this.#compareAndSwap(key, found, bytes))) continue;
+        for (const { abort: each } of updates)
+          if (each !== undefined && each !== abort) each.commandCount += 1;
+        if (!(await this.#compareAndSwap(key, found, bytes, abort))) continue;
         for (const [update, outcome] of outcomes) settle(update, outcome);
       } catch (error) {
         this.#fail(key, { updates, outcomes }, error);
@@ -133,29 +140,34 @@ export class MapUpdates {
    * awaiting another update of the same key.
    */
   #runAlone(key: ByteString, update: Update, call?: Call): void {
-    this.#retryLoop(key, update.change, call).then(update.resolve, update.reject);
+    this.#retryLoop(key, update, call).then(update.resolve, update.reject);
   }
 
-  async #retryLoop(key: ByteString, change: MapUpdate<unknown>, first?: Call): Promise<unknown> {
+  async #retryLoop(key: ByteString, { change, abort }: Update, first?: Call): Promise<unknown> {
     for (let call = first; ; call = undefined) {
-      const { found, value, result } = call ?? callWith(await this.#read(key), change);
+      const { found, value, result } = call ?? callWith(await this.#read(key, abort), change);
       const next = await result;
-      if (await this.#compareAndSwap(key, found, updatedValue(found.bytes, value, next))) return next;
+      if (await this.#compareAndSwap(key, found, updatedValue(found.bytes, value, next), abort)) return next;
     }
   }
 
-  async #read(key: ByteString): Promise<Found> {
-    const response = await this.#store.read(range(onlyKey(key)));
+  async #read(key: ByteString, abort?: Abort): Promise<Found> {
+    const response = await this.#store.read(range(onlyKey(key)), abort);
     throwIfRejected(response);
     const pair = response.kind === 'range' ? response.kvs[0] : undefined;
     return { bytes: pair?.value, revision: pair?.modRevision ?? 0 };
   }
 
   /** Resolves with false if the key has changed since it was read. */
-  async #compareAndSwap(key: ByteString, found: Found, bytes: Uint8Array | undefined): Promise<boolean> {
+  async #compareAndSwap(
+    key: ByteString,
+    found: Found,
+    bytes: Uint8Array | undefined,
+    abort?: Abort,
+  ): Promise<boolean> {
     if (isSame(found.bytes, bytes)) return true;
     const operation = bytes === undefined ? deletion(key) : put(key, bytes);
-    const response = await this.#store.change(ifUnchanged(key, found.revision, operation));
+    const response = await this.#store.change(ifUnchanged(key, found.revision, operation), abort);
     throwIfRejected(response);
     return response.kind === 'txn' && response.succeeded;
   }

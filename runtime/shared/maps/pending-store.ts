@@ -5,8 +5,8 @@ import type { MapStore } from './shared-map.ts';
 /** Each call waits for `opened`, and rejects with its error. A watch ends instead. */
 export function pendingStore(opened: () => Promise<MapStore>): MapStore {
   return {
-    change: async (command) => (await opened()).change(command),
-    read: async (query) => (await opened()).read(query),
+    change: async (command, abort) => (await opened()).change(command, abort),
+    read: async (query, abort) => (await opened()).read(query, abort),
     follow(range, reader) {
       let follower: ReturnType<MapStore['follow']> | undefined;
       let isClosed = false;

@@ -5,8 +5,9 @@ import { invalidArgument, type TypesOf, validateOptions } from '../../raft/optio
 import { kindOf } from '../../raft/value-kinds.ts';
 import { deletion, ifAbsent, ifEqual, onlyKey, put, range } from '../../store/build-requests.ts';
 import type { ByteString } from '../../store/byte-string.ts';
-import type { KeyRange } from '../../store/requests.ts';
+import type { KeyRange, KvCommand } from '../../store/requests.ts';
 import type { KvResult } from '../../store/results.ts';
+import { abortable, type CallOptions } from '../abort.ts';
 import type { RangeReader } from '../range-follower.ts';
 import { type SharedStore, throwIfRejected } from '../shared-store.ts';
 import {
@@ -46,9 +47,13 @@ export type MapUpdate<Value> = (
 export interface MapWatchOptions {
   /** Ends the iteration, without an error. */
   readonly signal?: AbortSignal;
+  /** Watches only this key. */
+  readonly key?: string | undefined;
+  /** Watches only the keys that start with this string. */
+  readonly prefix?: string | undefined;
 }
 
-const watchOptions: TypesOf<MapWatchOptions> = { signal: 'any' };
+const watchOptions: TypesOf<MapWatchOptions> = { signal: 'any', key: 'any', prefix: 'any' };
 
 /**
  * Returns the map with this name (1 to 1,024 bytes of UTF-8). A map exists on every server, and need not be
@@ -67,7 +72,7 @@ export function openMap<Value>(node: NodeWithStore, name: string): SharedMap<Val
  * All methods except `watch` are linearizable, and each change is applied exactly once. A key has 1 to 1,024
  * bytes of UTF-8, and a change is limited to 4 MiB. The methods reject with InvalidOptionsError for an
  * invalid argument, and with the errors of the node's `propose` and `read`, whose `outcome` says whether a
- * retry is safe.
+ * retry is safe. Their last argument can have a `signal`.
  */
 export class SharedMap<Value> {
   readonly name: string;
@@ -83,25 +88,29 @@ export class SharedMap<Value> {
   }
 
   /** Resolves with the key's value, or undefined. Reflects every change acknowledged before this call. */
-  async get(key: string): Promise<Value | undefined> {
-    const response = await this.#store.read(range(onlyKey(this.#keyOf(key))));
+  async get(key: string, options?: CallOptions): Promise<Value | undefined> {
+    const request = range(onlyKey(this.#keyOf(key)));
+    const response = await abortable('get', options, (abort) => this.#store.read(request, abort));
     return this.#entriesIn(response).get(key);
   }
 
   /** A consistent snapshot of all entries, or of one page of them, sorted by key. */
-  async entries(page: EntryRange = {}): Promise<Map<string, Value>> {
-    const request = range(keyRangeOf(this.#prefix, page), { limit: page.limit ?? 0 });
-    return this.#entriesIn(await this.#store.read(request));
+  async entries(options: EntryRange & CallOptions = {}): Promise<Map<string, Value>> {
+    const request = range(keyRangeOf(this.#prefix, options), { limit: options.limit ?? 0 });
+    const { signal } = options;
+    return this.#entriesIn(
+      await abortable('entries', { signal }, (abort) => this.#store.read(request, abort)),
+    );
   }
 
   /** Creates or overwrites the key. Rejects with InvalidOptionsError if JSON cannot represent the value. */
-  async set(key: string, value: Value): Promise<void> {
-    throwIfRejected(await this.#store.change(put(this.#keyOf(key), encode(value))));
+  async set(key: string, value: Value, options?: CallOptions): Promise<void> {
+    throwIfRejected(await this.#change('set', put(this.#keyOf(key), encode(value)), options));
   }
 
   /** Resolves with true if the key existed. */
-  async delete(key: string): Promise<boolean> {
-    const response = await this.#store.change(deletion(this.#keyOf(key)));
+  async delete(key: string, options?: CallOptions): Promise<boolean> {
+    const response = await this.#change('delete', deletion(this.#keyOf(key)), options);
     throwIfRejected(response);
     return response.kind === 'deleteRange' && response.deleted > 0;
   }
@@ -111,14 +120,19 @@ export class SharedMap<Value> {
    * `undefined` means that the key does not exist. Values are compared as JSON strings, so pass what `get`
    * returned, or an object with its properties in the same order.
    */
-  async compareAndSet(key: string, expected: Value | undefined, next: Value | undefined): Promise<boolean> {
+  async compareAndSet(
+    key: string,
+    expected: Value | undefined,
+    next: Value | undefined,
+    options?: CallOptions,
+  ): Promise<boolean> {
     const name = this.#keyOf(key);
     const operation = next === undefined ? deletion(name) : put(name, encode(next));
     const command =
       expected === undefined
         ? ifAbsent(onlyKey(name), operation)
         : ifEqual(name, encode(expected), operation);
-    const response = await this.#store.change(command);
+    const response = await this.#change('compareAndSet', command, options);
     throwIfRejected(response);
     return response.kind === 'txn' && response.succeeded;
   }
@@ -129,13 +143,16 @@ export class SharedMap<Value> {
    * concurrently, `change` is called again with the new value, so it should have no side effects. It may
    * return a promise. If it throws, the map is unchanged and the call rejects with the same error.
    */
-  async update(key: string, change: MapUpdate<Value>): Promise<Value | undefined> {
+  async update(key: string, change: MapUpdate<Value>, options?: CallOptions): Promise<Value | undefined> {
     const name = this.#keyOf(key);
     if (typeof change !== 'function')
       throw invalidArgument(
         `Cannot update the key "${key}": the change is ${kindOf(change)}. Pass a function that returns the new value.`,
       );
-    return (await this.#updates.run(name, change as MapUpdate<unknown>)) as Value | undefined;
+    const updating = abortable('update', options, (abort) =>
+      this.#updates.run(name, change as MapUpdate<unknown>, abort),
+    );
+    return (await updating) as Value | undefined;
   }
 
   /**
@@ -147,7 +164,7 @@ export class SharedMap<Value> {
     const { signal } = options;
     validateSignal('watch', signal);
     const changes = new MapChanges();
-    const follower = this.#store.follow(keysWith(this.#prefix), changes);
+    const follower = this.#store.follow(this.#watchedKeys(options), changes);
     // After an abort the caller may never resume the generator, in which case `finally` would not run.
     const end = () => {
       changes.stopped();
@@ -164,6 +181,16 @@ export class SharedMap<Value> {
       signal?.removeEventListener('abort', end);
       follower.close();
     }
+  }
+
+  #change(call: string, command: KvCommand, options: CallOptions | undefined): Promise<KvResult> {
+    return abortable(call, options, (abort) => this.#store.change(command, abort));
+  }
+
+  #watchedKeys({ key, prefix = '' }: MapWatchOptions): KeyRange {
+    if (key === undefined) return keysWith(prefix === '' ? this.#prefix : this.#keyOf(prefix));
+    if (prefix !== '') throw invalidArgument('Cannot watch both a key and a prefix. Pass one of them.');
+    return { key: this.#keyOf(key), rangeEnd: `${this.#keyOf(key)}\0` as ByteString };
   }
 
   #keyOf(key: string): ByteString {

@@ -1,0 +1,97 @@
+/** Lets an AbortSignal end a call of a map, typed machine, lock or table, on any kind of process. */
+
+import { type Outcome, RaftError } from '../raft/errors.ts';
+import { validateSignal } from '../raft/leadership/job-arguments.ts';
+import { invalidArgument, validateOptions } from '../raft/option-checks.ts';
+
+export interface CallOptions {
+  /** Makes the call reject with AbortError at once. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The caller's signal was aborted. `cause` is its reason, and `outcome` says whether a retry is safe. */
+export class AbortError extends RaftError {
+  override readonly name = 'AbortError';
+  constructor(cause: unknown, outcome: Outcome) {
+    const advice =
+      outcome === 'refused' ? 'Nothing was changed.' : 'It may take effect: read before you retry it.';
+    super(`The call was aborted by its signal. ${advice}`, { cause, outcome });
+  }
+}
+
+/**
+ * Unwinds the work of an aborted call, whose caller already has its error. It is no RaftError, so that
+ * nothing retries it, or takes it for an outage that concerns other calls.
+ */
+const unwinding = new Error('The call was aborted.');
+
+/** Travels with the requests of one call. */
+export class Abort {
+  aborted = false;
+  /** How many commands have been sent for the call. */
+  commandCount = 0;
+  /** Each releases what a request holds. */
+  readonly listeners: (() => void)[] = [];
+
+  abort(): void {
+    this.aborted = true;
+    for (const listener of this.listeners) listener();
+  }
+
+  /** Settles like `request`, but rejects once the call is aborted, and then sends nothing more. */
+  send<Result>(kind: 'command' | 'query', request: () => Promise<Result>): Promise<Result> {
+    return new Promise((resolve, reject) => {
+      if (this.aborted) return reject(unwinding);
+      if (kind === 'command') this.commandCount += 1;
+      this.listeners.push(() => reject(unwinding));
+      request().then(resolve, reject);
+    });
+  }
+}
+
+/** Throws InvalidOptionsError. Ignores the index that `keys.map(method)` passes in the place of options. */
+export function signalIn(call: string, options: CallOptions | undefined): AbortSignal | undefined {
+  if (typeof options !== 'object' || options === null) return undefined;
+  if ('aborted' in options) throw invalidArgument(`Cannot run ${call} with a bare signal. Pass { signal }.`);
+  validateOptions<CallOptions>(call, options, { signal: 'any' });
+  validateSignal(call, options.signal);
+  return options.signal ?? undefined;
+}
+
+/** Settles like `run`, unless the signal is aborted first. Without a signal, `run` gets no Abort. */
+export function abortable<Result>(
+  call: string,
+  options: CallOptions | undefined,
+  run: (abort?: Abort) => Promise<Result>,
+): Promise<Result> {
+  const signal = signalIn(call, options);
+  if (signal === undefined) return run();
+  if (signal.aborted) return Promise.reject(new AbortError(signal.reason, 'refused'));
+  return new Promise((resolve, reject) => {
+    const abort = new Abort();
+    const running = run(abort);
+    const stopListening = onAbort(signal, () => {
+      abort.abort();
+      reject(new AbortError(signal.reason, abort.commandCount > 0 ? 'unknown' : 'refused'));
+    });
+    running.finally(stopListening).then(resolve, reject);
+  });
+}
+
+const listenersBySignal = new WeakMap<AbortSignal, { all: Set<() => void>; callAll: () => void }>();
+
+/**
+ * Returns a function that removes the listener. All calls share one listener of the signal, because Node
+ * warns of a leak at the eleventh, and searches them all to add another.
+ */
+function onAbort(signal: AbortSignal, listener: () => void): () => void {
+  const { all = new Set<() => void>(), callAll = () => all.forEach((each) => void each()) } =
+    listenersBySignal.get(signal) ?? {};
+  listenersBySignal.set(signal, { all, callAll });
+  signal.addEventListener('abort', callAll);
+  all.add(listener);
+  return () => {
+    all.delete(listener);
+    if (all.size === 0) signal.removeEventListener('abort', callAll);
+  };
+}

@@ -10,7 +10,7 @@ import { put, range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import type { Comparison, KeyRange, PutRequest } from '../store/requests.ts';
 import type { RangeResult, TxnResult } from '../store/results.ts';
-import { type HostRecord, HostRemovedError, type HostsRecord } from './host-record.ts';
+import { type HostRecord, HostRemovedError, type HostsRecord, type SharedChange } from './host-record.ts';
 import type { Desired, DirectoryMember } from './planner/cluster-view.ts';
 import { changeIf, singleKeyRange } from './shard-state.ts';
 import { activeShards, type TableRecord } from './table-record.ts';
@@ -47,17 +47,21 @@ export class Directory implements Desired {
     return this.#hosts.sharedVoters;
   }
 
+  get sharedChange(): HostsRecord['sharedChange'] {
+    return this.#hosts.sharedChange;
+  }
+
   /** The members of the directory's group. Throws NodeStoppedError once it has stopped. */
   get members(): readonly DirectoryMember[] {
     const { configuration, committedConfiguration } = this.node.status();
-    const voters = [configuration, committedConfiguration].flatMap((each) => [
-      ...each.voters,
-      ...each.oldVoters,
-    ]);
+    const lists = [configuration, committedConfiguration].flatMap(({ voters, oldVoters }) =>
+      oldVoters.length === 0 ? [voters] : [voters, oldVoters],
+    );
     return membersOf(configuration).map((name) => ({
       name,
       address: configuration.addresses.find(({ id }) => id === name)?.address ?? '',
-      isVoter: voters.includes(name),
+      isVoter: lists.some((voters) => voters.includes(name)),
+      isVoteChanging: new Set(lists.map((voters) => voters.includes(name))).size > 1,
     }));
   }
 
@@ -95,6 +99,11 @@ export class Directory implements Desired {
   /** Makes all hosts open the shared group. The first list is final. */
   proposeSharedVoters(voters: readonly string[]): Promise<void> {
     return this.#changeHostsField('sharedVoters', (known) => known ?? voters);
+  }
+
+  /** Updates the announcement to the shared group atomically, as `changeHosts` does. */
+  changeShared(next: (known: SharedChange | undefined) => SharedChange | undefined): Promise<void> {
+    return this.#changeHostsField('sharedChange', next);
   }
 
   /** Allocates ids that no shard has had. */

@@ -18,6 +18,15 @@ export interface HostsRecord {
   readonly hosts: readonly HostRecord[];
   /** The initial voters of the shared group. Absent until all hosts are to open that group. */
   readonly sharedVoters?: readonly string[];
+  readonly sharedChange?: SharedChange | undefined;
+}
+
+/** While the directory has the voters `from`, the shared group is to have the voters `to`. */
+export interface SharedChange {
+  readonly from: readonly string[];
+  readonly to: readonly string[];
+  /** Set by the leader of the shared group, once it has committed these voters. */
+  readonly isDone: boolean;
 }
 
 /** The hosts, with one of them added or updated. A new host is active. */

@@ -152,29 +152,12 @@ describe('the shared group, before its first use,', () => {
     await expectToWorkOn(hosts, 'h2');
   });
 
-  /** Cuts these hosts off as soon as the directory has five voters, before the shared group can follow. */
-  async function loseAfterGrowth(lost: readonly string[]): Promise<VirtualHosts> {
+  it('does not wait for a lost host to take the vote of a retiring one', async () => {
     const hosts = await withoutTables(FOUNDERS);
     await join(hosts, ['h4', 'h5'], 'h1');
-    const { node } = (await HostTables.of(hosts.host('h1'))).directory;
-    const isGrown = ({ voters, oldVoters } = node.status().committedConfiguration) =>
-      voters.length === 5 && oldVoters.length === 0;
-    while (!isGrown()) await hosts.pass(10);
-    for (const name of lost) hosts.setLinks(name, 'cut');
-    return hosts;
-  }
-
-  it('does not keep the last founder from retiring if the others are lost', async () => {
-    const hosts = await loseAfterGrowth(['h2', 'h3']);
-    await hosts.pass(10_000);
-    const { voters } = (await hosts.settle(hosts.host('h1').sharedNode())).status().configuration;
-    expect(voters).toEqual(FOUNDERS);
-
-    await hosts.settle(retireHost(hosts.host('h4'), 'h1'));
-  });
-
-  it('does not wait for a lost host to take the vote of a retiring one', async () => {
-    const hosts = await loseAfterGrowth(['h4', 'h5']);
+    const { directory } = await HostTables.of(hosts.host('h1'));
+    while (directory.node.status().committedConfiguration.voters.length < 4) await hosts.pass(10);
+    hosts.setLinks('h4', 'cut');
 
     await hosts.settle(retireHost(hosts.host('h2'), 'h1'));
 

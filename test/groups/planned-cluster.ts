@@ -121,6 +121,8 @@ export class PlannedCluster {
           this.directory = kind === 'remove' ? others : [...others, member];
         }
         return;
+      case 'announce':
+        throw new Error('These hosts report no shared group, so the planner must not wait for one.');
       case 'cancel':
         return this.#change(step.table, (record) => requestCancellation(record, step.number));
       case 'drop':

@@ -60,6 +60,11 @@ function takeStep(
       return directory.node.reconfigure(step.changes);
     case 'transferLeadership':
       return directory.node.transferLeadership(step.host);
+    case 'announce':
+      // A deposed leader must not redirect the shared group while its successor changes the directory.
+      return directory.changeShared((known) =>
+        directory.node.status().leaderId === directory.node.id ? step.change : known,
+      );
     case 'register':
       return directory.changeHosts((hosts) => withHost(hosts, { name: step.host, address: step.address }));
     case 'remove':

@@ -168,6 +168,15 @@ export const stories: readonly Story[] = [
     planOf: (seed) => life(seed, [lose, { kind: 'remove', host: 0 }, join]),
   },
   {
+    promise: 'locks and maps survive the loss of the only founder as soon as the directory does',
+    ...{ bug: 'shared-group-trails', check: 'L2', firstSeed: 7 },
+    planOf: (seed) => ({
+      ...life(seed, []),
+      life: { founders: 1, steps: [{ kind: 'join', host: 1 }, { kind: 'join', host: 2 }, lose, join] },
+      ticks: 3000,
+    }),
+  },
+  {
     promise: 'the planner is quiet once the hosts are balanced',
     ...{ bug: 'planner-never-quiet', check: 'rest' },
     planOf: (seed) => ({ ...life(seed, [join]), workTicks: 8000, usualDelayTicks: 30 }),

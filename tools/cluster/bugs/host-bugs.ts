@@ -135,6 +135,14 @@ const lifeBugs: readonly KnownBug[] = [
     to: '',
   },
   {
+    id: 'shared-group-trails',
+    name: 'the directory changes its voters without waiting for the group of locks and maps',
+    why: 'A loss of hosts that the directory survives takes all locks and maps with it.',
+    path: `${planner}/shared-group.ts`,
+    from: '!canFollow(view)',
+    to: 'true',
+  },
+  {
     id: 'planner-never-quiet',
     name: 'the planner moves a replica to a host that has only one fewer',
     why: 'Shards move back and forth for ever.',

@@ -1,5 +1,6 @@
 /** Clients that use locks, `whileLeading` and maps, rarely enough for their groups to quiesce in between. */
 
+import { type RaftHost, SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
 import type { Leadership } from '../../../../runtime/raft/leadership/job-run.ts';
 import { openMap } from '../../../../runtime/shared/maps/shared-map.ts';
 import type { RaftNode } from '../../../../runtime/shared/raft-node.ts';
@@ -15,9 +16,9 @@ export const LOCK_TTLS_MS = [1200, 10_000] as const;
 /** How often a job checks that it is still the only holder. */
 const ACT_TICKS = 100;
 
-interface Job {
+interface Job<Node = RaftNode> {
   readonly program: HostProgram;
-  readonly node: RaftNode;
+  readonly node: Node;
   readonly check: LockCheck;
   readonly ticks: number;
 }
@@ -26,6 +27,8 @@ export class GroupClients {
   readonly #workload: Workload;
   /** By the name of the group. */
   readonly #checks = new Map<string, LockCheck>();
+  /** The keys whose writes the shared group has acknowledged. Each is written once. */
+  readonly #acknowledged: string[] = [];
 
   constructor(workload: Workload) {
     const { world } = workload;
@@ -37,6 +40,11 @@ export class GroupClients {
       const thinkTicks = group.use === 'rivals' ? MAX_THINK_TICKS / 10 : MAX_THINK_TICKS;
       workload.repeat(group.name, thinkTicks, (program, random) => this.#use(group, program, random));
     }
+    if (world.plan.life === null) return;
+    const check = new LockCheck(world);
+    workload.repeat(SHARED_GROUP, MAX_THINK_TICKS / 5, (program, random) =>
+      this.#useShared(check, program, random),
+    );
   }
 
   /** Holds a lock for longer than its TTL. Resolves with true if it was never lost. */
@@ -55,6 +63,30 @@ export class GroupClients {
     return typeof outcome === 'string' ? null : outcome.result;
   }
 
+  /** Fails the run if this host cannot read a write that the shared group has acknowledged. */
+  async checkSharedMap(program: HostProgram): Promise<void> {
+    const expected = [...this.#acknowledged];
+    if (expected.length === 0) return;
+    const read = () => Promise.all(expected.map((key) => openMap(program.host, 'map').get(key)));
+    const outcome = await program.call('read the shared map', read);
+    const lost = expected.find((key, at) => typeof outcome === 'string' || outcome.result[at] !== key);
+    if (lost !== undefined) this.#workload.world.fail('shared', program.host.id, `The key ${lost} is lost.`);
+  }
+
+  async #useShared(check: LockCheck, program: HostProgram, random: SeededRandom): Promise<void> {
+    // The host may not have opened its log yet.
+    if (program.table === null) return;
+    const { host } = program;
+    const key = `${this.#workload.world.timeline.tick}`;
+    const outcome = await program.call('set', () => openMap(host, 'map').set(key, key));
+    if (typeof outcome === 'string') return;
+    this.#acknowledged.push(key);
+    await this.#lock(
+      { program, node: host, check, ticks: random.between(1, 300) },
+      random.pick(LOCK_TTLS_MS),
+    );
+  }
+
   async #use({ name, use }: PlannedGroup, program: HostProgram, random: SeededRandom): Promise<void> {
     if (!program.nodes.has(name)) return;
     const job = this.#jobIn(name, program, random.between(1, random.pick([300, 3000])));
@@ -69,7 +101,7 @@ export class GroupClients {
     return { program, node, check, ticks };
   }
 
-  #lock(job: Job, ttlMs: number) {
+  #lock(job: Job<RaftNode | RaftHost>, ttlMs: number) {
     const request = () => job.node.locks.request('job', { ttlMs }, (lock) => this.#work(job, lock));
     return job.program.call('lock', request);
   }
@@ -88,7 +120,7 @@ export class GroupClients {
   }
 
   /** Resolves with true if the job held the lock or the leadership throughout. */
-  async #work({ program, check, ticks }: Job, held: Leadership): Promise<boolean> {
+  async #work({ program, check, ticks }: Job<unknown>, held: Leadership): Promise<boolean> {
     const { timeline } = this.#workload.world;
     const holder = { id: program.host.id };
     const isHeld = () => program.life.isAlive && held.isHeld();

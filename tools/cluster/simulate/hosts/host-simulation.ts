@@ -225,8 +225,9 @@ class HostsRun {
 
   async #readAll(): Promise<unknown> {
     if (this.#world.failure !== null) return null;
-    const reads = this.#programs.map((program) => {
+    const reads = this.#programs.map(async (program) => {
       program.isUndisturbed = true;
+      await this.#groupClients.checkSharedMap(program);
       return Promise.all([this.#tableClients?.readAll(program), this.#groupClients.readMaps(program)]);
     });
     return await this.#finish(Promise.all(reads), 'The data cannot be read.');

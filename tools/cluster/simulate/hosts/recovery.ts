@@ -4,7 +4,7 @@
  */
 
 import { isMajority, type NodeId } from '../../../../generated/vocabulary.ts';
-import { DIRECTORY, SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
+import { DIRECTORY } from '../../../../runtime/groups/raft-host.ts';
 import { SHARD_GROUP_PREFIX } from '../../../../runtime/tables/host-tables.ts';
 import { activeShards, type TableRecord } from '../../../../runtime/tables/table-record.ts';
 import { isLeader, lastIndexOf } from '../../../../spec/cluster-view.ts';
@@ -120,24 +120,15 @@ export class Recovery {
     return kept === undefined ? null : `${kept.id} still has ${kept.name}, which is retired.`;
   }
 
-  /** Whether each group would keep a majority without this host. */
+  /** Whether the directory and all shards would keep a majority without this host. */
   toleratesLossOf(host: SimulatedHost): boolean {
     const left = this.#present.filter((other) => other !== host).map(({ id }): string => id);
     const survives = (members: readonly string[]) =>
       2 * members.filter((member) => left.includes(member)).length > members.length;
-    const { groups, hosts } = this.#dependencies;
-    const stableVoters = (name: string) => {
-      const state = groups.byName.get(name)?.replicas.find(isLeader)?.state;
-      return state !== undefined && state.commitIndex === lastIndexOf(state)
-        ? state.configuration.voters
-        : [];
-    };
-    const founders = hosts.filter(({ joinsLater }) => !joinsLater).map(({ id }) => id);
-    return [
-      stableVoters(DIRECTORY),
-      groups.byName.has(SHARED_GROUP) ? stableVoters(SHARED_GROUP) : founders,
-      ...this.records.flatMap(activeShards).map(({ members }) => members),
-    ].every(survives);
+    const state = this.#dependencies.groups.byName.get(DIRECTORY)?.replicas.find(isLeader)?.state;
+    if (state === undefined || state.commitIndex < lastIndexOf(state)) return false;
+    const shards = this.records.flatMap(activeShards).map(({ members }) => members);
+    return [state.configuration.voters, ...shards].every(survives);
   }
 
   /** The latest record of each table that any host has seen. */

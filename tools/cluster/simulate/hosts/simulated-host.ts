@@ -9,6 +9,7 @@ import {
   type OpenGroupOptions,
   RaftHost,
   type RaftHostDependencies,
+  SHARED_GROUP,
 } from '../../../../runtime/groups/raft-host.ts';
 import type { DiskRegister } from '../../../../runtime/node/disks/disk-register.ts';
 import { labelOf } from '../../../../runtime/node/hosts/group-label.ts';
@@ -122,6 +123,7 @@ export class SimulatedHost extends PausableProcess implements LinkEnd {
       });
       if (life.isAlive) this.link = link;
       await host.connect();
+      if (host.groupNames.includes(SHARED_GROUP)) await host.sharedNode();
     });
   }
 

@@ -142,6 +142,11 @@ export class RaftNode extends RaftServer {
     return this.running?.recovery.isDone === true && (!this.hasTypedMachines || this.support.isReplayChecked);
   }
 
+  /** @internal True once the cluster version has locked out the builds that log calls, and earlier ones. */
+  get logsChanges(): boolean {
+    return this.support.logsChanges;
+  }
+
   /** @internal What a client needs to know to time its locks as the members do. */
   get lockTiming(): { readonly electionTimeoutMs: number; readonly clockDrift: number } {
     const { timers, leaseLimits } = this.settings;

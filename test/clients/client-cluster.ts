@@ -4,6 +4,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { onTestFinished } from 'vitest';
 import { type ClientLimits, defaultClientLimits } from '../../runtime/node/clients/client-calls.ts';
 import { ClientPort } from '../../runtime/node/clients/client-port.ts';
+import { MemberAddresses } from '../../runtime/node/clients/member-addresses.ts';
 import {
   type Connection,
   type ConnectionEvents,
@@ -45,6 +46,8 @@ export interface PortSettings {
   readonly maxConnections?: number;
   readonly limits?: Partial<ClientLimits>;
   readonly cluster?: string;
+  /** The address that a member advertises. Default: none, as in a released member. */
+  readonly advertise?: (id: string) => string;
 }
 
 /** One direction of a connection. Like TCP, it keeps the order, and delays bytes instead of losing them. */
@@ -84,13 +87,17 @@ export class ClientCluster extends NodeCluster {
   }
 
   /** Replaces the member's port. */
-  openPort(id: string, { secrets, maxConnections = 100, limits, cluster = 'test' }: PortSettings): void {
+  openPort(
+    id: string,
+    { secrets, maxConnections = 100, limits, cluster = 'test', advertise }: PortSettings,
+  ): void {
     this.ports.get(id)?.close();
     const port = new ClientPort({
       clock: this.clock,
       node: this.node(id),
       tables: null,
       cluster,
+      addresses: advertise ? new MemberAddresses(this.node(id), () => advertise(id)) : { refresh: () => [] },
       secrets: secrets ?? null,
       maxConnections,
       limits: { ...defaultClientLimits, ...limits },
@@ -117,7 +124,8 @@ export class ClientCluster extends NodeCluster {
     const endpoints = new Map((options.members ?? MEMBERS).map((member) => [member, this.dial(id, member)]));
     const random = () => this.#random.fraction();
     const defaults = { clock: this.clock, random, secret: undefined, requestTimeoutMs: 5000 };
-    return new RaftClient({ ...defaults, id, credential: id, endpoints, ...options });
+    const dialler = (address: string) => this.dial(id, address);
+    return new RaftClient({ ...defaults, id, credential: id, endpoints, dialler, ...options });
   }
 
   /** A connection that sends only what the test says. With `hello`, it first sends that. */

@@ -14,6 +14,7 @@ import type { ClientPortOptions } from '../../runtime/node/clients/open-client-p
 import { nodeMetrics } from '../../runtime/node/metrics/node-metrics.ts';
 import { openNode } from '../../runtime/node/open-node.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
+import type { ByteString } from '../../runtime/store/byte-string.ts';
 import { newDirectory } from '../new-directory.ts';
 import { HUNG_MS } from '../process/eventually.ts';
 import { certificateDirectory, certificateFrom, makeAuthority } from '../tls/test-certificates.ts';
@@ -91,11 +92,29 @@ describe('with TLS', () => {
   });
 });
 
+it('a client verifies the certificate at a learned address for the host of that address', async () => {
+  const { certFile, keyFile, trustedCaFile } = certificateDirectory(makeAuthority());
+  const { open, client, options } = await member({ tls: { certFile, keyFile } });
+  // The certificate is valid for 127.0.0.1 only.
+  const advertise = options.clients.listen.replace('127.0.0.1', '127.0.0.2');
+  const first = await open({ clients: { ...options.clients, advertise } });
+  const prices = openMap(client({ tls: { trustedCaFile }, requestTimeoutMs: 100 }), 'prices');
+  await expect.poll(() => prices.get('pear').catch(String)).toBeUndefined();
+  const published = `clients/addresses/n1/${options.peers.n1}` as ByteString;
+  await expect.poll(() => first.sharedStore.mayHave(published)).toBe(true);
+
+  await first.stop();
+  await open({ clients: { ...options.clients, listen: advertise } });
+
+  await expect.poll(() => prices.get('pear').catch(String)).toMatch(/127\.0\.0\.2:\d+: .*certificate/);
+});
+
 describe('openNode', () => {
   it.each([
     [{ listen: '0.0.0.0:1' }, 'without authentication'],
     [{ listen: '0.0.0.0:1', tls: { selfSigned: true } }, 'without authentication'],
     [{ listen: undefined }, 'that is not an address'],
+    [{ advertise: 'shop.example' }, 'clients.advertise'],
     [{ secrets: [] }, 'at least one secret'],
     [{ secrets: 'secret' }, 'at least one secret'],
     [{ secrets: [undefined] }, 'check that the variable is set'],

@@ -6,6 +6,7 @@ import type { RaftNode } from '../../shared/raft-node.ts';
 import { fromJson, toJson } from '../json.ts';
 import { ClientCalls, type ClientLimits } from './client-calls.ts';
 import type { HostedTables } from './hosted-tables.ts';
+import type { MemberAddresses } from './member-addresses.ts';
 import {
   type Frame,
   FrameStream,
@@ -25,6 +26,7 @@ export interface ClientPortDependencies {
   /** Null if the member is not a host. */
   readonly tables: HostedTables | null;
   readonly cluster: string;
+  readonly addresses: Pick<MemberAddresses, 'refresh'>;
   /** Null if no secret is required. */
   readonly secrets: readonly string[] | null;
   readonly maxConnections: number;
@@ -52,6 +54,9 @@ const MAX_SILENT_SWEEPS = 12;
 /** For all clients together. Above it, the client with the most unread responses is disconnected. */
 const MAX_UNSENT_BYTES = 512 * 1024 * 1024;
 
+/** How often to look for added, removed and moved members. */
+const REFRESH_MS = 250;
+
 type UncheckedHello = Readonly<Record<string, unknown>>;
 
 interface Client {
@@ -74,7 +79,9 @@ export class ClientPort {
   readonly #disconnects = { denied: 0, full: 0, protocol: 0, silent: 0, slow: 0 };
   #unsentBytes = 0;
   #greeting: Uint8Array;
+  #leaderId: string | null = null;
   #sweep: RunningTimer;
+  #refresh: RunningTimer | undefined;
 
   constructor(dependencies: ClientPortDependencies) {
     this.#dependencies = dependencies;
@@ -82,6 +89,7 @@ export class ClientPort {
     this.#greeting = this.#greetingFor(null);
     this.#sweep = dependencies.clock.startTimer(SWEEP_MS, () => this.#closeSilent());
     void this.#announceLeaders();
+    this.#announceMembers();
   }
 
   get status(): ClientPortStatus {
@@ -118,6 +126,7 @@ export class ClientPort {
 
   close(): void {
     this.#sweep.cancel();
+    this.#refresh?.cancel();
     for (const { stream } of this.#clients) stream.close('');
   }
 
@@ -198,17 +207,26 @@ export class ClientPort {
     this.#announce(null);
   }
 
+  /** A busy client sends no pings, so it would not hear of new members until this one fails. */
+  #announceMembers(): void {
+    this.#refresh = this.#dependencies.clock.startTimer(REFRESH_MS, () => this.#announceMembers());
+    this.#announce(this.#leaderId);
+  }
+
   #announce(leaderId: string | null): void {
+    const before = this.#greeting;
+    this.#leaderId = leaderId;
     this.#greeting = this.#greetingFor(leaderId);
+    if (Buffer.compare(before, this.#greeting) === 0) return;
     for (const { stream, calls } of this.#clients)
       if (calls !== null) stream.send('greeting', NO_CALL, this.#greeting);
   }
 
   #greetingFor(leaderId: string | null): Uint8Array {
-    const { node, cluster } = this.#dependencies;
+    const { node, cluster, addresses } = this.#dependencies;
     const known = leaderId === node.id ? 'leader' : 'follower';
     const role = leaderId === null ? 'leaderless' : known;
-    return toJson({ cluster, role, ...node.lockTiming } satisfies Greeting);
+    return toJson({ cluster, role, ...node.lockTiming, members: addresses.refresh() } satisfies Greeting);
   }
 }
 

@@ -1,6 +1,6 @@
 /**
  * Sends a client's calls to one member at a time, preferably the leader. While it is not connected to the
- * leader, it keeps a connection to every endpoint, so that a dead one does not delay the failover.
+ * leader, it keeps a connection to every known member, so that a dead one does not delay the failover.
  */
 
 import type { Clock, Random, RunningTimer } from '../../raft/clock/clock.ts';
@@ -20,21 +20,20 @@ import { decodeCall } from '../../store/request-encoding.ts';
 import { fromJson, toJson } from '../json.ts';
 import { receivedError, type SentError } from '../thread/sent-errors.ts';
 import { AccessDeniedError } from './access-denied.ts';
-import { MemberLink, TICK_MS } from './member-link.ts';
+import { type Endpoints, KnownMembers } from './known-members.ts';
+import { type MemberLink, SUSPECT_TICKS, TICK_MS } from './member-link.ts';
 import {
   type CallKind,
   type Frame,
   type Greeting,
   type Hello,
-  type OpenConnection,
   PROTOCOL_VERSION,
   SHARED_STORE,
 } from './protocol.ts';
 
-export interface ClusterLinkDependencies extends Omit<Hello, 'protocol'> {
+export interface ClusterLinkDependencies extends Omit<Hello, 'protocol'>, Endpoints {
   readonly clock: Clock;
   readonly random: Random;
-  readonly endpoints: ReadonlyMap<string, OpenConnection>;
   /** How long a call waits for a member that has a leader. */
   readonly requestTimeoutMs: number;
   /** Called when `reachesLeader` may have changed. */
@@ -65,12 +64,14 @@ interface Call extends Callbacks {
 
 const RANKS = { unreachable: 0, leaderless: 0, follower: 1, leader: 2 } as const;
 const MAX_ID = 2 ** 32 - 1;
-/** Longer than an election. */
-const LEADER_ONLY_TICKS = 25;
+/** Longer than an election, even with a split vote. */
+const LEADER_ONLY_ELECTION_TIMEOUTS = 6;
+/** The longest pause between two tries of a load balancer: without any usable member, and with a follower. */
+const MAX_SEARCH_PAUSE_TICKS = { unserved: 5, served: 300 };
 
 export class ClusterLink {
   readonly #dependencies: ClusterLinkDependencies;
-  readonly #members: readonly MemberLink[];
+  readonly #members: KnownMembers;
   readonly #calls = new Map<number, Call>();
   #current: MemberLink | null = null;
   #greeting: Greeting | null = null;
@@ -81,22 +82,24 @@ export class ClusterLink {
    * at a follower on the way to the next leader would use up the second time.
    */
   #leaderOnlyUntil = 0;
+  /** Since this tick, the client has had a member of this rank. */
+  #since = { tick: 0, rank: 0 };
   #timer: RunningTimer;
   #closing: NodeStoppedError | null = null;
 
   constructor(dependencies: ClusterLinkDependencies) {
-    const { clock, random, endpoints, secret, credential } = dependencies;
+    const { clock, random, secret, credential } = dependencies;
     this.#dependencies = dependencies;
     const common = {
       clock,
       random,
       hello: toJson({ protocol: PROTOCOL_VERSION, secret, credential } satisfies Hello),
-      checkGreeting: (greeting: Greeting) => this.#checkGreeting(greeting),
+      checkGreeting: (greeting: Greeting, member: MemberLink) => this.#checkGreeting(greeting, member),
       onResponse: (member: MemberLink, frame: Frame) => this.#receive(member, frame),
       onChange: (member: MemberLink) => this.#onChange(member),
     };
-    this.#members = [...endpoints].map(([endpoint, open]) => new MemberLink(endpoint, { ...common, open }));
-    for (const member of this.#members) member.dial();
+    this.#members = new KnownMembers(dependencies, common);
+    for (const member of this.#members.all) member.dial();
     this.#timer = clock.startTimer(TICK_MS, () => this.#onTick());
   }
 
@@ -146,13 +149,24 @@ export class ClusterLink {
   close(reason: NodeStoppedError): void {
     this.#closing ??= reason;
     this.#timer.cancel();
-    for (const member of this.#members) member.stream?.close('');
+    for (const member of this.#members.all) member.stream?.close('');
     this.#recallAll();
     this.#failUnsent(() => reason);
   }
 
   get #rank(): number {
     return RANKS[this.#current?.role ?? 'unreachable'];
+  }
+
+  get #expectsLeader(): boolean {
+    return this.#tick < this.#leaderOnlyUntil && this.#rank < RANKS.leader;
+  }
+
+  /** Leaving a follower that has typed calls, as it may behind a load balancer, uses up their second run. */
+  #isBetter(member: MemberLink): boolean {
+    if (RANKS[member.role] <= this.#rank) return false;
+    if (!this.reachesLeader || !this.#expectsLeader) return true;
+    return ![...this.#calls.values()].some((call) => call.isSent && runsUserCode(call));
   }
 
   #add(call: Call): number {
@@ -174,7 +188,7 @@ export class ClusterLink {
   }
 
   #send(id: number, call: Call): void {
-    if (this.#tick < this.#leaderOnlyUntil && this.#rank < RANKS.leader && runsUserCode(call)) return;
+    if (this.#expectsLeader && this.#members.hasAlternatives && runsUserCode(call)) return;
     call.isSent = true;
     this.#current?.stream?.send(call.kind, id, call.payload, call.shard);
   }
@@ -194,10 +208,12 @@ export class ClusterLink {
   }
 
   /** Session ids and revisions mean something else in another cluster, so the first one is binding. */
-  #checkGreeting(greeting: Greeting): string | null {
+  #checkGreeting(greeting: Greeting, member: MemberLink): string | null {
     if (this.#greeting !== null && this.#greeting.cluster !== greeting.cluster)
       return 'it belongs to another cluster than the member that responded first';
     this.#greeting = greeting;
+    const { members, role } = greeting;
+    this.#members.learn(members, role === 'leader' || (role === 'follower' && member === this.#current));
     return null;
   }
 
@@ -205,8 +221,8 @@ export class ClusterLink {
     if (this.#closing !== null) return;
     if (member === this.#current && member.stream === null) this.#recallAll();
     // A follower is chosen only at the next tick, so that the leader has time to respond.
-    if (member.role === 'leader' && this.#rank < RANKS.leader) this.#switchTo(member);
-    if (this.#members.every(({ isDenied }) => isDenied)) this.#failUnsent(() => this.#denied());
+    if (member.role === 'leader' && this.#isBetter(member)) this.#switchTo(member);
+    if (this.#members.all.every(({ isDenied }) => isDenied)) this.#failUnsent(() => this.#denied());
     this.#settle();
   }
 
@@ -221,7 +237,8 @@ export class ClusterLink {
   /** Sends the calls that were waiting for a member, and opens or closes the other connections. */
   #settle(): void {
     if (this.reachesLeader) for (const [id, call] of this.#calls) if (!call.isSent) this.#send(id, call);
-    for (const member of this.#members) {
+    if (this.#rank < RANKS.leader) this.#members.update(this.#current);
+    for (const member of this.#members.all) {
       if (this.#rank < RANKS.leader) member.dial();
       else if (member !== this.#current) member.stream?.close('');
     }
@@ -238,8 +255,8 @@ export class ClusterLink {
     if (left === null) return;
     const { onLeft, requestTimeoutMs } = this.#dependencies;
     onLeft();
-    if (this.#members.length > 1)
-      this.#leaderOnlyUntil = this.#tick + Math.min(LEADER_ONLY_TICKS, requestTimeoutMs / TICK_MS / 2);
+    const electionMs = LEADER_ONLY_ELECTION_TIMEOUTS * (this.#greeting?.electionTimeoutMs ?? 0);
+    this.#leaderOnlyUntil = this.#tick + Math.min(electionMs, requestTimeoutMs / 2) / TICK_MS;
     // A member that responds, and knows no leader, has only held its calls.
     const mayHaveRun = left.role !== 'leaderless';
     for (const [id, call] of this.#calls) {
@@ -259,12 +276,31 @@ export class ClusterLink {
     let dueBytes: number | null = null;
     for (const { isSent, dueTick, payload } of this.#calls.values())
       if (isSent && Number.isFinite(dueTick)) dueBytes = Math.max(dueBytes ?? 0, payload.length);
-    for (const member of this.#members) member.tick(member === this.#current ? dueBytes : null);
+    for (const member of this.#members.all) member.tick(member === this.#current ? dueBytes : null);
+    if (this.#since.rank !== this.#rank) this.#since = { tick: this.#tick, rank: this.#rank };
     if (this.#rank === RANKS.leader) return;
-    const best = this.#members.reduce((one, other) => (RANKS[other.role] > RANKS[one.role] ? other : one));
-    if (RANKS[best.role] > this.#rank) this.#switchTo(best);
+    const best = this.#members.all.reduce((one, other) =>
+      RANKS[other.role] > RANKS[one.role] ? other : one,
+    );
+    if (this.#isBetter(best)) this.#switchTo(best);
+    this.#redialBalancers();
     this.#settle();
     this.#failUnsent(({ dueTick }) => (dueTick < this.#tick ? this.#timeoutError() : null));
+  }
+
+  /** Another connection may lead to a better member. The longer the search has failed, the slower it gets. */
+  #redialBalancers(): void {
+    const { all, given } = this.#members;
+    const pauseTicks = (this.#tick - this.#since.tick) / 4;
+    const maxTicks = MAX_SEARCH_PAUSE_TICKS[this.reachesLeader ? 'served' : 'unserved'];
+    for (const member of all) {
+      if (member === this.#current || RANKS[member.role] > this.#rank) continue;
+      // A handshake may just be slow, so one link waits for it as long as the client has no other member.
+      const patience =
+        this.#current === null && given.includes(member) ? Infinity : SUSPECT_TICKS + pauseTicks;
+      const dueTicks = member.role === 'unreachable' ? patience : Math.min(pauseTicks, maxTicks);
+      if (member.ageTicks >= dueTicks && this.#members.mayBeBalancer(member)) member.stream?.close('');
+    }
   }
 
   /**
@@ -272,11 +308,12 @@ export class ClusterLink {
    * that rejects it may only lack a new secret, and its jobs and watches must outlast the others' outage.
    */
   #timeoutError(): RaftError {
-    const denials = this.#members.filter(({ isDenied }) => isDenied).length;
-    const isDenied = this.#greeting === null ? denials > 0 : denials > this.#members.length / 2;
-    return isDenied && this.#members.every(({ role }) => role === 'unreachable')
-      ? this.#denied()
-      : this.#unreachable();
+    const { all, given } = this.#members;
+    // Advertised addresses may all be unreachable from here, so they count only if they reject the client.
+    const counted = all.filter((member) => member.isDenied || given.includes(member));
+    const denials = counted.filter(({ isDenied }) => isDenied).length;
+    const isDenied = this.#greeting === null ? denials > 0 : denials > counted.length / 2;
+    return isDenied && all.every(({ role }) => role === 'unreachable') ? this.#denied() : this.#unreachable();
   }
 
   #failUnsent(errorFor: (call: Call) => RaftError | null): void {
@@ -289,7 +326,9 @@ export class ClusterLink {
   }
 
   #problems(): string {
-    return this.#members.map(({ endpoint, problem }) => `${endpoint}: ${problem}`).join('; ');
+    return [...new Set(this.#members.all.map(({ endpoint, problem }) => `${endpoint}: ${problem}`))].join(
+      '; ',
+    );
   }
 
   #unreachable(): NoLeaderError {

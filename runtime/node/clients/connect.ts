@@ -7,7 +7,7 @@ import { invalidArgument, type TypesOf, validateOptions } from '../../raft/optio
 import { MAX_TIMER_MS } from '../../raft/option-ranges.ts';
 import { defaultRequestLimits } from '../../raft/requests/request-limits.ts';
 import { isName, MAX_NAME_BYTES } from '../../shared/store-keys.ts';
-import { addressOf } from '../endpoint.ts';
+import { addressIn, addressOf, isThisMachine } from '../endpoint.ts';
 import { systemClock } from '../system-clock.ts';
 import { readTrustedAuthority } from '../tls/certificate-files.ts';
 import { TlsCredentials } from '../tls/credentials.ts';
@@ -19,7 +19,7 @@ import { RaftClient } from './raft-client.ts';
 import { socketConnection } from './socket-connection.ts';
 
 export interface ConnectOptions {
-  /** The client ports of the members, as 'host:port'. List all, so that the client can reach any leader. */
+  /** The client ports of some members, or a load balancer, as 'host:port'. The client learns the others. */
   readonly endpoints: readonly string[];
   /** One of the `secrets` of the client ports. Default: none. */
   readonly secret?: string | undefined;
@@ -61,8 +61,15 @@ export function connect(options: ConnectOptions): RaftClient {
   const endpoints = new Map(
     endpointsIn(options).map((endpoint) => [endpoint, dialler(addressOf('a member', endpoint), tls)]),
   );
+  const isLocal = options.endpoints.some((endpoint) => isThisMachine(addressOf('a member', endpoint).host));
+  // A learned address is verified like an endpoint: the member's certificate must be valid for its host.
+  const learned = (text: string) => {
+    const address = addressIn(text);
+    // The loopback address of a remote member would lead to some other program on this machine.
+    return address && (isLocal || !isThisMachine(address.host)) ? dialler(address, tls) : undefined;
+  };
   const system = { clock: systemClock, random: Math.random, credential: randomUUID() };
-  return new RaftClient({ ...system, id, endpoints, secret, requestTimeoutMs });
+  return new RaftClient({ ...system, id, endpoints, dialler: learned, secret, requestTimeoutMs });
 }
 
 function endpointsIn({ endpoints }: ConnectOptions): readonly string[] {

@@ -12,7 +12,7 @@ export const TICK_MS = 100;
 /** After this much silence a ping is sent: early if a response is due, and otherwise as a keep-alive. */
 const PING_TICKS = { busy: 2, idle: 20 };
 /** If a ping is unanswered for this long, the client looks for another member. */
-const SUSPECT_TICKS = 10;
+export const SUSPECT_TICKS = 10;
 /** If a ping or the first `hello` is unanswered for this long, the connection is closed. */
 const DEAD_TICKS = 50;
 const MAX_BACKOFF_TICKS = 10;
@@ -29,7 +29,7 @@ export interface MemberLinkDependencies {
   readonly open: OpenConnection;
   readonly hello: Uint8Array;
   /** Returns the reason to reject the member, or null. */
-  readonly checkGreeting: (greeting: Greeting) => string | null;
+  readonly checkGreeting: (greeting: Greeting, member: MemberLink) => string | null;
   readonly onResponse: (member: MemberLink, frame: Frame) => void;
   /** Called when `role` may have changed, and when the connection is closed. */
   readonly onChange: (member: MemberLink) => void;
@@ -45,6 +45,7 @@ export class MemberLink {
   #failures = 0;
   #backoffTicks = 0;
   #silentTicks = 0;
+  #ageTicks = 0;
   #awaitsGreeting = false;
   #isSuspected = false;
 
@@ -63,6 +64,11 @@ export class MemberLink {
     return this.#greeting === null || this.#isSuspected ? 'unreachable' : this.#greeting.role;
   }
 
+  /** How long ago the connection was dialled. */
+  get ageTicks(): number {
+    return this.#ageTicks;
+  }
+
   /** True if the member has rejected the client at the latest attempt. */
   get isDenied(): boolean {
     return this.#isDenied;
@@ -79,6 +85,7 @@ export class MemberLink {
     if (this.#stream !== null || this.#backoffTicks > 0) return;
     const { open, clock, hello } = this.#dependencies;
     this.#silentTicks = 0;
+    this.#ageTicks = 0;
     this.#awaitsGreeting = true;
     this.#stream = new FrameStream(open, clock, {
       onOpen: () => this.#stream?.send('hello', NO_CALL, hello),
@@ -94,6 +101,7 @@ export class MemberLink {
     if (this.#backoffTicks > 0) this.#backoffTicks -= 1;
     if (this.#stream === null) return;
     this.#silentTicks += 1;
+    this.#ageTicks += 1;
     const lateTicks = this.#silentTicks - (dueBytes ?? 0) / BYTES_PER_TICK;
     if (!this.#awaitsGreeting) this.#pingAfter(dueBytes === null ? PING_TICKS.idle : PING_TICKS.busy);
     else if (lateTicks >= DEAD_TICKS) this.#stream.close('it does not respond');
@@ -129,7 +137,7 @@ export class MemberLink {
   }
 
   #onGreeting(greeting: Greeting): void {
-    const rejection = this.#dependencies.checkGreeting(greeting);
+    const rejection = this.#dependencies.checkGreeting(greeting, this);
     if (rejection !== null) return this.#stream?.close(rejection);
     this.#stream?.limitPayloads(MAX_RESPONSE_BYTES);
     this.#greeting = greeting;

@@ -1,11 +1,11 @@
 /** The option `clients` of a member: listens for clients on a TCP port, with or without TLS. */
 
 import { once } from 'node:events';
-import { createServer, type Server, type Socket } from 'node:net';
+import { createServer, isIP, type Server, type Socket } from 'node:net';
 import { invalidArgument, type TypesOf, withDefaults } from '../../raft/option-checks.ts';
 import { TransportFailedError } from '../../raft/transport/transport.ts';
 import { messageOf } from '../../raft/value-kinds.ts';
-import { addressOf, hostAndPort, isThisMachine } from '../endpoint.ts';
+import { addressIn, addressOf, hostAndPort, isThisMachine } from '../endpoint.ts';
 import { openFiles } from '../open-files.ts';
 import { backgroundClock } from '../system-clock.ts';
 import { TlsCredentials } from '../tls/credentials.ts';
@@ -15,6 +15,7 @@ import type { PeerAddress } from '../transport/tcp-transport-options.ts';
 import type { TransportProblem } from '../transport/transport-problem.ts';
 import { type ClientLimits, defaultClientLimits } from './client-calls.ts';
 import { ClientPort, type ClientPortDependencies, type ClientPortStatus } from './client-port.ts';
+import { MAX_ADDRESS_BYTES, MemberAddresses } from './member-addresses.ts';
 import { type Connection, type ConnectionEvents, checkSecret, MAX_REQUEST_BYTES } from './protocol.ts';
 import { socketConnection } from './socket-connection.ts';
 
@@ -22,6 +23,11 @@ import { socketConnection } from './socket-connection.ts';
 export interface ClientPortOptions {
   /** The address to listen on for clients, as 'host:port'. */
   readonly listen: string;
+  /**
+   * The address at which clients reach this member, as 'host:port'. Other members pass it on to their
+   * clients. Default: the host of this member's peer address, with the port of `listen`.
+   */
+  readonly advertise?: string;
   /**
    * The certificate of this member. With `trustedCaFile`, clients need a certificate from that CA. Do not use
    * the CA of the peers, or any client could act as a peer. Default: no TLS.
@@ -50,6 +56,7 @@ const limitOptions: TypesOf<ClientLimits> = {
 
 export const clientPortOptions: TypesOf<ClientPortOptions> = {
   listen: 'text',
+  advertise: 'text',
   tls: { options: tlsOptions },
   secrets: 'any',
   maxConnections: count,
@@ -85,6 +92,7 @@ export class ClientListener {
     this.#onProblem = onProblem;
     this.#address = addressOf('the client port (clients.listen)', options.listen ?? '');
     checkAuthentication(options, this.#address);
+    if (options.advertise != null) checkAdvertised(options.advertise);
     this.#acceptor = options.tls == null ? null : this.#acceptorFor(options.tls);
   }
 
@@ -93,7 +101,8 @@ export class ClientListener {
     const { secrets, maxConnections = DEFAULT_MAX_CONNECTIONS, limitsPerClient } = this.#options;
     const limits = withDefaults(defaultClientLimits, limitsPerClient);
     const settings = { clock: backgroundClock, secrets: secrets ?? null, maxConnections, limits };
-    const port = new ClientPort({ ...member, ...settings });
+    const addresses = new MemberAddresses(member.node, (peerAddress) => this.#advertised(peerAddress));
+    const port = new ClientPort({ ...member, ...settings, addresses });
     const server = createServer({ noDelay: true }, (socket) => this.#accept(port, socket));
     this.#port = port;
     this.#server = server;
@@ -116,6 +125,14 @@ export class ClientListener {
     const server = this.#server;
     this.#port?.close();
     if (server !== null) await new Promise((resolve) => server.close(resolve));
+  }
+
+  #advertised(peerAddress: string): string {
+    const { host, port } = this.#address;
+    const peerHost = addressIn(peerAddress)?.host ?? host;
+    // A name is what a certificate has. But another IP address than the one in `listen` cannot be right.
+    const isBound = isIP(peerHost) !== 0 && !['0.0.0.0', '::'].includes(host);
+    return this.#options.advertise ?? hostAndPort({ host: isBound ? host : peerHost, port });
   }
 
   #accept(port: ClientPort, socket: Socket): void {
@@ -157,6 +174,14 @@ export class ClientListener {
 
 /** Lets `raftchart serve` tell this port from the peer port, and name the right flag. */
 export class ClientPortError extends TransportFailedError {}
+
+function checkAdvertised(address: string): void {
+  addressOf('the client port (clients.advertise)', address);
+  if (Buffer.byteLength(address) > MAX_ADDRESS_BYTES)
+    throw invalidArgument(
+      `Cannot use clients.advertise: it has over ${MAX_ADDRESS_BYTES} bytes. Shorten it.`,
+    );
+}
 
 function checkAuthentication({ secrets, tls }: ClientPortOptions, address: PeerAddress): void {
   if (secrets != null) {

@@ -50,12 +50,14 @@ export interface Hello {
 export const ownerTagOf = (credential: string): string =>
   createHash('sha256').update(credential).digest('base64url').slice(0, 12);
 
-/** The response to `hello` and `ping`. A member also sends it when it learns of a change of the leader. */
+/** The response to `hello` and `ping`. A member also sends it when it learns of a new leader or member. */
 export interface Greeting {
   readonly cluster: string;
   readonly role: 'leader' | 'follower' | 'leaderless';
   readonly electionTimeoutMs: number;
   readonly clockDrift: number;
+  /** The client addresses of the members, as far as they are known. Released members do not send them. */
+  readonly members?: readonly string[];
 }
 
 export interface TableRequest {

@@ -3,17 +3,17 @@
 
 export type { OpenGroupOptions, RaftHost } from '../groups/raft-host.ts';
 export * from '../index.ts';
-export type { ClientLimits } from '../node/clients/client-calls.ts';
-export type { ClientPortOptions } from '../node/clients/open-client-port.ts';
-export type { ServedFaults } from '../node/faults.ts';
-export { type BackupOptions, type BackupProgress, backUpTable } from '../node/hosts/backup/back-up-table.ts';
-export { BackupFileError } from '../node/hosts/backup/backup-file.ts';
+export { type BackupOptions, type BackupProgress, backUpTable } from '../node/backup/back-up-table.ts';
+export { BackupFileError } from '../node/backup/backup-file.ts';
 export {
   type RestoreOptions,
   type RestoreProgress,
   type RestoreResult,
   restoreTable,
-} from '../node/hosts/backup/restore-table.ts';
+} from '../node/backup/restore-table.ts';
+export type { ClientLimits } from '../node/clients/client-calls.ts';
+export type { ClientPortOptions } from '../node/clients/open-client-port.ts';
+export type { ServedFaults } from '../node/faults.ts';
 export { type OpenHostOptions, openHost } from '../node/hosts/open-host.ts';
 export { hostHealth } from '../node/metrics/host-health.ts';
 export { type HostMetricsOptions, hostMetrics } from '../node/metrics/host-metrics.ts';

@@ -3,8 +3,8 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { BackupReader, type Section, writeBackup } from '../../runtime/node/hosts/backup/backup-file.ts';
-import { chooseSections } from '../../runtime/node/hosts/backup/choose-sections.ts';
+import { BackupReader, type Section, writeBackup } from '../../runtime/node/backup/backup-file.ts';
+import { chooseSections } from '../../runtime/node/backup/choose-sections.ts';
 import { defaultRequestLimits } from '../../runtime/raft/requests/request-limits.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import { rowKey } from '../../runtime/tables/shard-state.ts';

@@ -21,7 +21,7 @@ function saveCommand(): Command {
     .requiredOption('--data-dir <path>', 'the directory of the stopped host')
     .exitOverride()
     .action(async (outputDir: string, { dataDir }: { readonly dataDir: string }) => {
-      const { saveTables } = await loadForCommand(() => import('../../node/hosts/backup/save-tables.ts'));
+      const { saveTables } = await loadForCommand(() => import('../../node/backup/save-tables.ts'));
       const tables = await saveTables({ dataDir, outputDir, onProgress: say }).catch((thrown) => {
         throw explainFailure(thrown, dataDir);
       });

@@ -1,7 +1,7 @@
 /** Decides from which section each key range of a table is restored. See README.md. */
 
-import type { ByteString } from '../../../store/byte-string.ts';
-import { includes, type ShardRange } from '../../../tables/table-record.ts';
+import type { ByteString } from '../../store/byte-string.ts';
+import { includes, type ShardRange } from '../../tables/table-record.ts';
 import type { Section } from './backup-file.ts';
 
 export interface ChosenRange<Source> extends ShardRange {

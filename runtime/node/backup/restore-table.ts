@@ -1,21 +1,21 @@
 /** Creates a table from a backup, or from the files that were saved from the hosts of a lost cluster. */
 
 import { randomUUID } from 'node:crypto';
-import { TABLE_VERSION } from '../../../groups/host-versions.ts';
-import { RaftHost } from '../../../groups/raft-host.ts';
-import { OutcomeUnknownError } from '../../../raft/errors.ts';
-import { formatValue } from '../../../raft/format-value.ts';
-import { validateSignal } from '../../../raft/leadership/job-arguments.ts';
-import { invalidArgument, type TypesOf, validateOptions } from '../../../raft/option-checks.ts';
-import { kindOf } from '../../../raft/value-kinds.ts';
-import { textOfKey } from '../../../shared/store-keys.ts';
-import type { ByteString } from '../../../store/byte-string.ts';
-import { createTable } from '../../../tables/create-table.ts';
-import { startDropIf } from '../../../tables/drop-table.ts';
-import { HostTables } from '../../../tables/host-tables.ts';
-import { Table } from '../../../tables/table.ts';
-import { checkTableName } from '../../../tables/table-data.ts';
-import { includes, type ShardRange, type TableRecord } from '../../../tables/table-record.ts';
+import { TABLE_VERSION } from '../../groups/host-versions.ts';
+import { RaftHost } from '../../groups/raft-host.ts';
+import { OutcomeUnknownError } from '../../raft/errors.ts';
+import { formatValue } from '../../raft/format-value.ts';
+import { validateSignal } from '../../raft/leadership/job-arguments.ts';
+import { invalidArgument, type TypesOf, validateOptions } from '../../raft/option-checks.ts';
+import { kindOf } from '../../raft/value-kinds.ts';
+import { textOfKey } from '../../shared/store-keys.ts';
+import type { ByteString } from '../../store/byte-string.ts';
+import { createTable } from '../../tables/create-table.ts';
+import { startDropIf } from '../../tables/drop-table.ts';
+import { HostTables } from '../../tables/host-tables.ts';
+import { Table } from '../../tables/table.ts';
+import { checkTableName } from '../../tables/table-data.ts';
+import { includes, type ShardRange, type TableRecord } from '../../tables/table-record.ts';
 import { type BackupHeader, BackupReader, type ShardsHeader, type StoredSection } from './backup-file.ts';
 import { type ChosenRange, chooseSections } from './choose-sections.ts';
 import { writeRows } from './write-rows.ts';

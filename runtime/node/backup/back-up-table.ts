@@ -7,14 +7,14 @@ import {
   OutcomeUnknownError,
   QueueFullError,
   RequestTimeoutError,
-} from '../../../raft/errors.ts';
-import { formatValue } from '../../../raft/format-value.ts';
-import { validateSignal } from '../../../raft/leadership/job-arguments.ts';
-import { invalidArgument, type TypesOf, validateOptions } from '../../../raft/option-checks.ts';
-import { kindOf } from '../../../raft/value-kinds.ts';
-import type { ByteString } from '../../../store/byte-string.ts';
-import { Table } from '../../../tables/table.ts';
-import { ShardScan, type TableAccess } from '../../../tables/table-scan.ts';
+} from '../../raft/errors.ts';
+import { formatValue } from '../../raft/format-value.ts';
+import { validateSignal } from '../../raft/leadership/job-arguments.ts';
+import { invalidArgument, type TypesOf, validateOptions } from '../../raft/option-checks.ts';
+import { kindOf } from '../../raft/value-kinds.ts';
+import type { ByteString } from '../../store/byte-string.ts';
+import { Table } from '../../tables/table.ts';
+import { ShardScan, type TableAccess } from '../../tables/table-scan.ts';
 import { type BackupWriter, headerOf, writeBackup } from './backup-file.ts';
 
 export interface BackupProgress {

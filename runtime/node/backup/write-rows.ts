@@ -1,14 +1,14 @@
 /** Writes the rows of a backup to a table that is being restored. */
 
 import { setTimeout as pause } from 'node:timers/promises';
-import { RequestTooLargeError } from '../../../raft/errors.ts';
-import { ifUnchanged, put } from '../../../store/build-requests.ts';
-import type { Operation } from '../../../store/requests.ts';
-import type { KeyValue, RangeResult } from '../../../store/results.ts';
-import { SeparatedKeys, type ShardClient } from '../../../tables/shard-client.ts';
-import { changeIf, readState, rowKey, stateIn } from '../../../tables/shard-state.ts';
-import { includes } from '../../../tables/table-record.ts';
-import type { TableAccess } from '../../../tables/table-scan.ts';
+import { RequestTooLargeError } from '../../raft/errors.ts';
+import { ifUnchanged, put } from '../../store/build-requests.ts';
+import type { Operation } from '../../store/requests.ts';
+import type { KeyValue, RangeResult } from '../../store/results.ts';
+import { SeparatedKeys, type ShardClient } from '../../tables/shard-client.ts';
+import { changeIf, readState, rowKey, stateIn } from '../../tables/shard-state.ts';
+import { includes } from '../../tables/table-record.ts';
+import type { TableAccess } from '../../tables/table-scan.ts';
 import { isTransient, MAX_ATTEMPTS, RETRY_MS } from './back-up-table.ts';
 import type { Row } from './backup-file.ts';
 

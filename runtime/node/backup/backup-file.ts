@@ -4,14 +4,14 @@ import { randomBytes } from 'node:crypto';
 import { type FileHandle, open, rename, rm, stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { RaftError } from '../../../raft/errors.ts';
-import { messageOf } from '../../../raft/value-kinds.ts';
-import { ByteReader } from '../../../store/byte-reader.ts';
-import type { ByteString } from '../../../store/byte-string.ts';
-import { ByteWriter } from '../../../store/byte-writer.ts';
-import { shardKeyOfRow } from '../../../tables/shard-state.ts';
-import { copiesOfTable, type ShardRange, type TableRecord } from '../../../tables/table-record.ts';
-import { nodeFileSystem } from '../../storage/file-system.ts';
+import { RaftError } from '../../raft/errors.ts';
+import { messageOf } from '../../raft/value-kinds.ts';
+import { ByteReader } from '../../store/byte-reader.ts';
+import type { ByteString } from '../../store/byte-string.ts';
+import { ByteWriter } from '../../store/byte-writer.ts';
+import { shardKeyOfRow } from '../../tables/shard-state.ts';
+import { copiesOfTable, type ShardRange, type TableRecord } from '../../tables/table-record.ts';
+import { nodeFileSystem } from '../storage/file-system.ts';
 
 /** A backup file cannot be written or read, or is damaged. */
 export class BackupFileError extends RaftError {

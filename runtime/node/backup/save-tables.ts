@@ -2,41 +2,41 @@
 
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import { createPeerCodec } from '../../../../generated/messages/peer-codec.ts';
-import type { NodeId } from '../../../../generated/vocabulary.ts';
-import { TABLE_VERSION } from '../../../groups/host-versions.ts';
-import { DIRECTORY } from '../../../groups/raft-host.ts';
-import { absentMachine } from '../../../raft/absent-machine.ts';
-import { restoreStateMachine } from '../../../raft/effects/guarded-snapshots.ts';
-import { DamagedSnapshotError } from '../../../raft/errors.ts';
-import { raisesVersion } from '../../../raft/machine-version.ts';
-import { invalidArgument } from '../../../raft/option-checks.ts';
-import { sealedEntryCodec } from '../../../raft/storage/entry-codec.ts';
-import { DamagedStorageError } from '../../../raft/storage/storage-errors.ts';
-import { decode } from '../../../shared/maps/map-values.ts';
-import { NodeMachine } from '../../../shared/node-machine.ts';
-import { keysWith, prefixOf, textOfKey } from '../../../shared/store-keys.ts';
-import { range } from '../../../store/build-requests.ts';
-import type { ByteString } from '../../../store/byte-string.ts';
-import { DEFAULT_PAGE_BYTES, encodePage } from '../../../store/page-query.ts';
-import type { KeyRange, RangeRequest } from '../../../store/requests.ts';
-import { decodeResult } from '../../../store/result-encoding.ts';
-import type { KvResult, RangeResult } from '../../../store/results.ts';
-import { SHARD_GROUP_PREFIX } from '../../../tables/host-tables.ts';
-import { readState, rowsOf, stateIn } from '../../../tables/shard-state.ts';
+import { createPeerCodec } from '../../../generated/messages/peer-codec.ts';
+import type { NodeId } from '../../../generated/vocabulary.ts';
+import { TABLE_VERSION } from '../../groups/host-versions.ts';
+import { DIRECTORY } from '../../groups/raft-host.ts';
+import { absentMachine } from '../../raft/absent-machine.ts';
+import { restoreStateMachine } from '../../raft/effects/guarded-snapshots.ts';
+import { DamagedSnapshotError } from '../../raft/errors.ts';
+import { raisesVersion } from '../../raft/machine-version.ts';
+import { invalidArgument } from '../../raft/option-checks.ts';
+import { sealedEntryCodec } from '../../raft/storage/entry-codec.ts';
+import { DamagedStorageError } from '../../raft/storage/storage-errors.ts';
+import { decode } from '../../shared/maps/map-values.ts';
+import { NodeMachine } from '../../shared/node-machine.ts';
+import { keysWith, prefixOf, textOfKey } from '../../shared/store-keys.ts';
+import { range } from '../../store/build-requests.ts';
+import type { ByteString } from '../../store/byte-string.ts';
+import { DEFAULT_PAGE_BYTES, encodePage } from '../../store/page-query.ts';
+import type { KeyRange, RangeRequest } from '../../store/requests.ts';
+import { decodeResult } from '../../store/result-encoding.ts';
+import type { KvResult, RangeResult } from '../../store/results.ts';
+import { SHARD_GROUP_PREFIX } from '../../tables/host-tables.ts';
+import { readState, rowsOf, stateIn } from '../../tables/shard-state.ts';
 import {
   activeShards,
   type Migration,
   type ShardRange,
   type TableRecord,
-} from '../../../tables/table-record.ts';
-import { makeDirectory } from '../../storage/file-system.ts';
-import { readDirectory, type StoredData } from '../../storage/read-directory.ts';
-import { hasGroups, readGroup } from '../../storage/shared-log/read-group.ts';
-import { withoutSizeLimit } from '../../storage/shared-log/record-size.ts';
-import { SharedLog } from '../../storage/shared-log/shared-log.ts';
-import { systemClock } from '../../system-clock.ts';
-import { zlibChecksum } from '../../transport/zlib-checksum.ts';
+} from '../../tables/table-record.ts';
+import { makeDirectory } from '../storage/file-system.ts';
+import { readDirectory, type StoredData } from '../storage/read-directory.ts';
+import { hasGroups, readGroup } from '../storage/shared-log/read-group.ts';
+import { withoutSizeLimit } from '../storage/shared-log/record-size.ts';
+import { SharedLog } from '../storage/shared-log/shared-log.ts';
+import { systemClock } from '../system-clock.ts';
+import { zlibChecksum } from '../transport/zlib-checksum.ts';
 import { type BackupWriter, headerOf, type Section, writeBackup } from './backup-file.ts';
 
 export interface SavedTable {

@@ -39,8 +39,3 @@ export function initialVotersId(names: readonly string[]): string {
   const sorted = JSON.stringify([...names].sort());
   return createHash('sha256').update(sorted).digest('hex').slice(0, DIGEST_LENGTH);
 }
-
-/** The name that `raftchart snapshot restore` adds to the initial voters. `digest` is that of the file. */
-export const restoredMarker = (digest: string, suffix: string) => `snapshot-${digest.slice(0, 32)}${suffix}`;
-
-export const isRestoredMarker = (name: string) => /^snapshot-[0-9a-f]{32}/.test(name);

@@ -11,6 +11,18 @@ export function warnOfProblem({ kind, detail }: { readonly kind: string; readonl
   if (['replicasDiverged', 'damagedPart', 'clockSkew'].includes(kind)) warn(detail, 'onProblem');
 }
 
+const PROGRESS_INTERVAL_MS = 2000;
+
+/** For a start that takes long. Prints at most one line every two seconds, and none during the first two. */
+export function progressOnStderr(): (line: string) => void {
+  let lastMs = performance.now();
+  return (line) => {
+    if (performance.now() - lastMs < PROGRESS_INTERVAL_MS) return;
+    lastMs = performance.now();
+    console.error(`raftchart: ${line}`);
+  };
+}
+
 function warn(message: string, option: string): void {
   process.emitWarning(message, {
     type: 'RaftchartWarning',

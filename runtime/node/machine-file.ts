@@ -4,6 +4,7 @@
  */
 
 import { join } from 'node:path';
+import { absentMachine } from '../raft/absent-machine.ts';
 import { InvalidOptionsError } from '../raft/errors.ts';
 import { sessionsOf } from '../raft/sessions/session-machine.ts';
 import type { StateMachine } from '../raft/state-machine.ts';
@@ -16,8 +17,8 @@ import { replaceFileSync } from './storage/replace-file.ts';
 const NONE = 'no state machine';
 const PLAIN = 'a plain state machine';
 
-function kindOfMachine(machine: StateMachine | undefined): string {
-  if (machine === undefined) return NONE;
+export function kindOfMachine(machine: StateMachine | undefined): string {
+  if (machine === undefined || machine === absentMachine) return NONE;
   const sessions = sessionsOf(machine);
   if (sessions === undefined) return PLAIN;
   return `${kindOfMachine(sessions.machine)} in a SessionMachine with maxSessions ${sessions.maxSessions}`;

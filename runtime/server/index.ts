@@ -3,8 +3,11 @@
 
 export type { OpenGroupOptions, RaftHost } from '../groups/raft-host.ts';
 export * from '../index.ts';
+export { type BackUpOptions, type BackUpProgress, backUp } from '../node/backup/back-up.ts';
 export { type BackupOptions, type BackupProgress, backUpTable } from '../node/backup/back-up-table.ts';
+export type { BackupContents } from '../node/backup/backup-contents.ts';
 export { BackupFileError } from '../node/backup/backup-file.ts';
+export { type RestoreBackupOptions, restoreBackup } from '../node/backup/restore-backup.ts';
 export {
   type RestoreOptions,
   type RestoreProgress,

@@ -121,6 +121,11 @@ export class NodeMachine implements StateMachine, VersionedMachine {
     this.restore = () => this.#beginRestore();
   }
 
+  /** The application's state machine. */
+  get wrapped(): StateMachine {
+    return this.#machine;
+  }
+
   /** Calls `onUse` once: when the store is first used, or immediately if it has been used already. */
   whenStoreIsUsed(onUse: () => void): void {
     if (this.#isUsed) onUse();

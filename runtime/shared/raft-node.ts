@@ -4,10 +4,11 @@ import type { Checksum } from '../../generated/messages/byte-reader.ts';
 import { ledTerm, type ServerState } from '../../generated/vocabulary.ts';
 import { absentMachine } from '../raft/absent-machine.ts';
 import type { Clock } from '../raft/clock/clock.ts';
+import { takeSnapshot } from '../raft/effects/guarded-snapshots.ts';
 import type { NodeStoppedError } from '../raft/errors.ts';
 import type { LeaderJob, WhileLeadingOptions } from '../raft/leadership/leader-jobs.ts';
 import type { NodeStatus } from '../raft/node-status.ts';
-import { validateNumber } from '../raft/option-checks.ts';
+import { invalidArgument, validateNumber } from '../raft/option-checks.ts';
 import type { RaftNodeOptions } from '../raft/raft-node-options.ts';
 import { RaftServer } from '../raft/raft-server.ts';
 import type { Cancellation, ResponseCallbacks } from '../raft/requests/client-request.ts';
@@ -135,6 +136,25 @@ export class RaftNode extends RaftServer {
     if (this.running === null) return false;
     const { server, disk } = this.running;
     return this.reachesLeader() && this.hasReplayed && !server.machineIsBehind && !disk.isFull;
+  }
+
+  /**
+   * @internal Starts a snapshot that has every command that was acknowledged before this call. The caller must
+   * close it. Rejects like `read`, and with InvalidOptionsError if the state machine has no snapshots.
+   */
+  async captureState() {
+    const { clock, stateMachine } = this.settings;
+    const machine = stateMachine as NodeMachine;
+    if (machine.snapshot === undefined)
+      throw invalidArgument(
+        `Cannot back up ${this.id}: its state machine lacks snapshot() or restore(). Add both.`,
+      );
+    await this.sharedStore.read({ kind: 'size' });
+    while (this.isRunning && this.machine.isMidCommand())
+      await new Promise<void>((next) => clock.defer(next));
+    const status = this.status();
+    const source = takeSnapshot(machine, { time: (_call, run) => run() });
+    return { status, source, stateMachine: machine.wrapped };
   }
 
   /** @internal False while the replay of the log is under way, or may still turn out to be wrong. */

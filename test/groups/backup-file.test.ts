@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { BackupReader, type Section, writeBackup } from '../../runtime/node/backup/backup-file.ts';
 import { chooseSections } from '../../runtime/node/backup/choose-sections.ts';
+import { checkFiles } from '../../runtime/node/backup/restore-table.ts';
 import { defaultRequestLimits } from '../../runtime/raft/requests/request-limits.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import { rowKey } from '../../runtime/tables/shard-state.ts';
@@ -21,16 +22,13 @@ function section(
   return { start: start as ByteString, end: end as ByteString | null, shard, epoch, term, index };
 }
 
-async function keysIn(path: string): Promise<readonly string[]> {
-  const reader = await BackupReader.open(path);
-  try {
+function keysIn(path: string): Promise<readonly string[]> {
+  return BackupReader.using([path], async (readers) => {
     const keys: string[] = [];
-    for (const each of (await reader.verify(() => undefined)).sections)
-      for await (const { rows } of reader.rowsOf(each)) keys.push(...rows.map(({ key }) => key));
+    for (const each of (await checkFiles(readers, {})).flatMap(({ sections }) => sections))
+      for await (const { rows } of each.file.rowsOf(each)) keys.push(...rows.map(({ key }) => key));
     return keys;
-  } finally {
-    await reader.close();
-  }
+  });
 }
 
 async function written(directory: string): Promise<string> {

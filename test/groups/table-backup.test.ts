@@ -214,7 +214,7 @@ describe('the tables of stopped hosts', () => {
       outputDir: newDirectory(),
       onProgress: () => undefined,
     };
-    const [table] = await saveTables(options);
+    const [table] = (await saveTables(options)).tables;
     return table?.file as string;
   }
 

@@ -67,8 +67,13 @@ export async function backUpTable<Value>(
     throw invalidArgument(`Cannot write a backup to ${formatValue(file)}. Pass the path of a file.`);
   const { access, name } = table;
   return await writeBackup(file, headerOf(name, access.record()), (writer) =>
-    new Backup(access, writer, options).run(),
+    copyTable(access, writer, options),
   );
+}
+
+/** Writes the sections of the table. */
+export function copyTable(table: TableAccess, writer: BackupWriter, options: BackupOptions = {}) {
+  return new Backup(table, writer, options).run();
 }
 
 class Backup {

@@ -1,10 +1,11 @@
-/** Writes and reads the backup file of a table. README.md describes the format. */
+/** Writes and reads backup files. README.md describes the format. */
 
 import { randomBytes } from 'node:crypto';
-import { type FileHandle, open, rename, rm, stat } from 'node:fs/promises';
+import { open, rename, rm, stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { RaftError } from '../../raft/errors.ts';
+import type { SnapshotSource } from '../../raft/state-machine.ts';
 import { messageOf } from '../../raft/value-kinds.ts';
 import { ByteReader } from '../../store/byte-reader.ts';
 import type { ByteString } from '../../store/byte-string.ts';
@@ -34,6 +35,32 @@ export interface ShardsHeader {
   readonly cluster: string;
 }
 
+/** The first header of a file with everything that a node or host stores. Groups and tables follow. */
+export interface Manifest {
+  readonly member: string;
+  /** Only from a host. */
+  readonly cluster: string | undefined;
+  readonly createdMs: number;
+  /** What the cluster has, and this file leaves out. */
+  readonly missing: readonly ItemName[];
+}
+
+/** The name of a group or of a table. */
+export type ItemName = Pick<GroupHeader, 'group'> | Pick<BackupHeader, 'name'>;
+
+/** Precedes the snapshot of a Raft group. A node's has the name of the shared group of hosts. */
+export interface GroupHeader {
+  readonly group: string;
+  /** The position of the snapshot in the log. */
+  readonly term: number;
+  readonly index: number;
+  readonly voters: readonly string[];
+  /** The kind of the byte-level state machine, as in `state-machine.json`. */
+  readonly machine: string;
+}
+
+type Header = BackupHeader | ShardsHeader | Manifest | GroupHeader;
+
 /** Describes the rows of one key range. Stored as JSON, so the field names are fixed. */
 export interface Section extends ShardRange {
   readonly epoch: number;
@@ -43,13 +70,24 @@ export interface Section extends ShardRange {
   readonly index: number;
 }
 
-export interface StoredSection extends Section {
+/** Consecutive frames of a file. */
+interface Extent {
   readonly file: BackupReader;
-  /** The offset of its first frame. */
   readonly offset: number;
-  /** The size of its frames of rows. */
   readonly bytes: number;
 }
+
+/** The extent has its frames of rows. */
+export interface StoredSection extends Section, Extent {}
+
+/** A header. The extent has the frames up to the next one. */
+export interface StoredItem<Kind = Header> extends Extent {
+  readonly header: Kind;
+  readonly sections: readonly StoredSection[];
+}
+
+export const isOfAllShards = (item: StoredItem): item is StoredItem<ShardsHeader> =>
+  Object.keys(item.header).join() === 'cluster';
 
 export interface Row {
   readonly key: ByteString;
@@ -57,9 +95,11 @@ export interface Row {
 }
 
 const NAME = 'RAFTTABLE';
-const PREFACE = Buffer.from(`${NAME}\x01`, 'latin1');
+/** The last byte is the format. */
+const PREFACES = { table: Buffer.from(`${NAME}\x01`), whole: Buffer.from(`${NAME}\x02`) };
+const PREFACE_BYTES = NAME.length + 1;
 /** A kind is stored as its index in this list, so only append to it. */
-const KINDS = ['header', 'rows', 'section', 'end'] as const;
+const KINDS = ['header', 'rows', 'section', 'end', 'chunk'] as const;
 type Kind = (typeof KINDS)[number];
 const HEAD_BYTES = 5;
 const CHECKSUM_BYTES = 4;
@@ -75,14 +115,16 @@ function checksumOf(bytes: Uint8Array, offset: number): number {
   return crc32(bytes, offset % 2 ** 32);
 }
 
+/** Writes the bytes at an offset, which is the end of the file or an earlier one. The file then ends there. */
+export type BackupSink = (bytes: Uint8Array, offset: number) => Promise<void>;
+
 /**
- * Creates or replaces `path` with what `fill` writes. The file is renamed into place once it is durable, so a
- * crash or an error never leaves a partial backup under that name.
+ * Creates or replaces `path` with what `fill` writes to the file `temporary`. That is renamed into place once
+ * it is durable, so a crash or an error never leaves a partial backup under that name.
  */
-export async function writeBackup<Result>(
+export async function replaceBackup<Result>(
   path: string,
-  header: BackupHeader | ShardsHeader,
-  fill: (writer: BackupWriter) => Promise<Result>,
+  fill: (sink: BackupSink, temporary: string) => Promise<Result>,
 ): Promise<Result> {
   const temporary = `${path}.${randomBytes(4).toString('hex')}.part`;
   const failed = (cause: unknown): never => {
@@ -90,11 +132,16 @@ export async function writeBackup<Result>(
     throw new BackupFileError(message, { cause });
   };
   const file = await open(temporary, 'wx', 0o600).catch(failed);
+  let end = 0;
+  const write: BackupSink = async (bytes, offset) => {
+    if (offset < end) await file.truncate(offset);
+    end = offset + bytes.length;
+    for (let at = 0; at < bytes.length; )
+      at += (await file.write(bytes, at, bytes.length - at, offset + at)).bytesWritten;
+  };
   try {
-    const writer = new BackupWriter(file, failed);
-    await writer.begin(header);
-    const result = await fill(writer);
-    await writer.end();
+    const result = await fill((bytes, offset) => write(bytes, offset).catch(failed), temporary);
+    await file.datasync().catch(failed);
     await rename(temporary, path).catch(failed);
     await nodeFileSystem.flushDirectory(dirname(resolve(path))).catch(failed);
     return result;
@@ -104,22 +151,46 @@ export async function writeBackup<Result>(
   }
 }
 
+/** Like `replaceBackup`, with a writer that has written the header. */
+export function writeBackup<Result>(
+  path: string,
+  header: Header,
+  fill: (writer: BackupWriter) => Promise<Result>,
+): Promise<Result> {
+  return replaceBackup(path, async (sink) => {
+    const writer = new BackupWriter(sink);
+    await writer.begin(header);
+    const result = await fill(writer);
+    await writer.end();
+    return result;
+  });
+}
+
 export class BackupWriter {
-  readonly #file: FileHandle;
-  readonly #failed: (cause: unknown) => never;
+  readonly #sink: BackupSink;
   #offset = 0;
   /** Where the rows of the current section start. */
   #sectionOffset = 0;
 
-  constructor(file: FileHandle, failed: (cause: unknown) => never) {
-    this.#file = file;
-    this.#failed = failed;
+  constructor(sink: BackupSink) {
+    this.#sink = sink;
   }
 
-  async begin(header: BackupHeader | ShardsHeader): Promise<void> {
-    await this.#append(PREFACE);
+  async begin(header: Header): Promise<void> {
+    await this.#append('member' in header ? PREFACES.whole : PREFACES.table);
+    await this.beginItem(header);
+  }
+
+  /** In a file that begins with a manifest, starts the next group or table. */
+  async beginItem(header: Header): Promise<void> {
     await this.#appendFrame('header', Buffer.from(JSON.stringify(header)));
     this.#sectionOffset = this.#offset;
+  }
+
+  /** Empty chunks are written too: waiting for the write lets the server work between time slices. */
+  async addSnapshot(source: SnapshotSource): Promise<void> {
+    for (let chunk = source.next(); chunk !== null; chunk = source.next())
+      await this.#appendFrame('chunk', chunk);
   }
 
   /** Takes one page of a shard's rows, with the keys that they have in its store. Returns their size. */
@@ -151,10 +222,8 @@ export class BackupWriter {
     this.#offset = this.#sectionOffset;
   }
 
-  async end(): Promise<void> {
-    await this.#appendFrame('end', new Uint8Array(0));
-    await this.#file.truncate(this.#offset).catch(this.#failed);
-    await this.#file.datasync().catch(this.#failed);
+  end(): Promise<void> {
+    return this.#appendFrame('end', new Uint8Array(0));
   }
 
   #appendFrame(kind: Kind, content: Uint8Array): Promise<void> {
@@ -168,11 +237,8 @@ export class BackupWriter {
   }
 
   async #append(bytes: Buffer): Promise<void> {
-    for (let at = 0; at < bytes.length; ) {
-      const written = await this.#file.write(bytes, at, bytes.length - at, this.#offset).catch(this.#failed);
-      at += written.bytesWritten;
-      this.#offset += written.bytesWritten;
-    }
+    await this.#sink(bytes, this.#offset);
+    this.#offset += bytes.length;
   }
 }
 
@@ -183,42 +249,61 @@ interface Frame {
   readonly next: number;
 }
 
+/** The subset of Node's FileHandle that a reader uses. */
+export interface ReadableFile {
+  read(bytes: Buffer, at: number, length: number, offset: number): Promise<{ readonly bytesRead: number }>;
+}
+
 /** All methods reject with BackupFileError. */
 export class BackupReader {
   readonly path: string;
   readonly size: number;
-  readonly #file: FileHandle;
+  readonly #file: ReadableFile;
 
-  private constructor(path: string, file: FileHandle, size: number) {
+  constructor(path: string, file: ReadableFile, size: number) {
     this.path = path;
     this.size = size;
     this.#file = file;
   }
 
-  static async open(path: string): Promise<BackupReader> {
+  /** Opens the files for as long as `use` runs. */
+  static async using<Result>(
+    paths: readonly string[],
+    use: (readers: readonly BackupReader[]) => Promise<Result>,
+  ): Promise<Result> {
+    const [path, ...rest] = paths;
+    if (path === undefined) return await use([]);
     const failed = (cause: unknown) => unreadable(path, cause);
     const { size } = await stat(path).catch(failed);
-    return new BackupReader(path, await open(path, 'r').catch(failed), size);
+    const file = await open(path, 'r').catch(failed);
+    const reader = new BackupReader(path, file, size);
+    return await BackupReader.using(rest, (others) => use([reader, ...others])).finally(() => file.close());
   }
 
   /** Reads the whole file and checks every frame. Calls `onRead` with the offset after each. */
-  async verify(onRead: (offset: number) => void) {
+  async verify(onRead: (offset: number) => void): Promise<readonly StoredItem[]> {
     await this.#checkPreface();
-    let frame = await this.#frameAt(PREFACE.length);
-    if (frame.kind !== 'header') throw this.#damaged(PREFACE.length, 'the header is missing');
-    const header: BackupHeader | ShardsHeader = JSON.parse(frame.content.toString());
-    const sections: StoredSection[] = [];
-    for (let offset = frame.next; frame.kind !== 'end'; ) {
-      const at = frame.next;
-      frame = await this.#frameAt(at);
-      onRead(frame.next);
-      if (frame.kind !== 'section') continue;
-      const section: Section = JSON.parse(frame.content.toString());
-      sections.push({ ...section, file: this, offset, bytes: at - offset });
-      offset = frame.next;
+    const items: StoredItem[] = [];
+    let frame = await this.#frameAt(PREFACE_BYTES);
+    if (frame.kind !== 'header') throw this.#damaged(PREFACE_BYTES, 'the header is missing');
+    while (frame.kind === 'header') {
+      const header: Header = JSON.parse(frame.content.toString());
+      const sections: StoredSection[] = [];
+      const start = frame.next;
+      let [offset, at] = [start, start];
+      do {
+        at = frame.next;
+        frame = await this.#frameAt(at);
+        onRead(frame.next);
+        if (frame.kind !== 'section') continue;
+        const section: Section = JSON.parse(frame.content.toString());
+        sections.push({ ...section, file: this, offset, bytes: at - offset });
+        offset = frame.next;
+      } while (frame.kind !== 'header' && frame.kind !== 'end');
+      items.push({ header, sections, file: this, offset: start, bytes: at - start });
     }
     if (frame.next < this.size) throw this.#damaged(frame.next, 'data follows its end');
-    return { header, sections };
+    return items;
   }
 
   /** Yields the rows of a section, frame by frame, with their shard keys. Checks each frame again. */
@@ -234,19 +319,25 @@ export class BackupReader {
     }
   }
 
-  close(): Promise<void> {
-    return this.#file.close();
+  /** Yields the snapshot of a group. Checks each frame again. */
+  async *chunksOf({ offset, bytes }: StoredItem): AsyncGenerator<Uint8Array> {
+    for (let at = offset; at < offset + bytes; ) {
+      const { content, next } = await this.#frameAt(at);
+      // Not the Buffer itself, whose `slice` does not copy as the store expects.
+      yield new Uint8Array(content.buffer, content.byteOffset, content.length);
+      at = next;
+    }
   }
 
   async #checkPreface(): Promise<void> {
-    const preface = await this.#read(0, PREFACE.length);
-    if (preface.equals(PREFACE)) return;
+    const preface = await this.#read(0, PREFACE_BYTES);
+    if (Object.values(PREFACES).some((known) => preface.equals(known))) return;
     throw new BackupFileError(
-      preface.length === PREFACE.length && preface.toString('latin1').startsWith(NAME)
+      preface.length === PREFACE_BYTES && preface.toString('latin1').startsWith(NAME)
         ? `Cannot read the backup ${this.path}: it has format ${preface.at(-1)}, which this version does not ` +
             'know. Restore it with the version of raftchart that wrote it.'
-        : `Cannot read the backup ${this.path}: it is not the backup of a table. Name a file that ` +
-            'backUpTable or raftchart tables save has written.',
+        : `Cannot read the backup ${this.path}: it is not a backup of the library. Name a file that ` +
+            'backUp, backUpTable, raftchart admin backup or raftchart tables save has written.',
     );
   }
 

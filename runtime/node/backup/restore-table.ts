@@ -16,7 +16,13 @@ import { HostTables } from '../../tables/host-tables.ts';
 import { Table } from '../../tables/table.ts';
 import { checkTableName } from '../../tables/table-data.ts';
 import { includes, type ShardRange, type TableRecord } from '../../tables/table-record.ts';
-import { type BackupHeader, BackupReader, type ShardsHeader, type StoredSection } from './backup-file.ts';
+import {
+  type BackupHeader,
+  BackupReader,
+  isOfAllShards,
+  type StoredItem,
+  type StoredSection,
+} from './backup-file.ts';
 import { type ChosenRange, chooseSections } from './choose-sections.ts';
 import { writeRows } from './write-rows.ts';
 
@@ -73,18 +79,15 @@ export async function restoreTable(
   options: RestoreOptions = {},
 ): Promise<RestoreResult> {
   validateArguments(host, name, files, options);
-  const readers: BackupReader[] = [];
-  try {
-    for (const file of files) readers.push(await BackupReader.open(file));
-    const { header, ranges } = await checkFiles(readers, options);
-    const missing = ranges
-      .filter(({ source }) => source === undefined)
-      .map((range) => describe(header, range));
+  return await BackupReader.using(files, async (readers) => {
+    const items = await checkFiles(readers, options);
+    // The backup of a whole cluster has all tables under their names.
+    const isWhole = items.some(({ header }) => 'member' in header);
+    const sources = sourcesOf(items, isWhole ? name : undefined);
+    const { missing } = sources;
     if (missing.length > 0 && options.allowMissing !== true) throw missingRanges(name, missing);
-    return { keys: await restore(await HostTables.of(host), { name, header, ranges }, options), missing };
-  } finally {
-    await Promise.all(readers.map((reader) => reader.close()));
-  }
+    return { keys: await fillTable(await HostTables.of(host), name, sources, options), missing };
+  });
 }
 
 function validateArguments(host: unknown, name: string, files: unknown, options: RestoreOptions): void {
@@ -97,64 +100,84 @@ function validateArguments(host: unknown, name: string, files: unknown, options:
     throw invalidArgument(`Cannot restore from ${formatValue(files)}. Pass an array of one or more paths.`);
 }
 
-async function checkFiles(readers: readonly BackupReader[], { signal, onProgress }: RestoreOptions) {
+export async function checkFiles(readers: readonly BackupReader[], { signal, onProgress }: RestoreOptions) {
   const totalBytes = readers.reduce((sum, { size }) => sum + size, 0);
   let bytes = 0;
-  const files: CheckedFile[] = [];
+  const items: StoredItem[] = [];
   for (const reader of readers) {
-    const file = await reader.verify((offset) => {
+    const onRead = (offset: number) => {
       onProgress?.({ phase: 'checking', bytes: bytes + offset, totalBytes });
       signal?.throwIfAborted();
-    });
-    files.push({ ...file, path: reader.path });
+    };
+    items.push(...(await reader.verify(onRead)));
     bytes += reader.size;
   }
-  return combine(files);
+  return items;
 }
 
-interface CheckedFile {
-  readonly path: string;
-  readonly header: BackupHeader | ShardsHeader;
-  readonly sections: readonly StoredSection[];
-}
-
-function combine(files: readonly CheckedFile[]) {
-  const named = files.flatMap(({ path, header }) => ('name' in header ? [{ path, header }] : []));
-  const [first] = named;
-  if (first === undefined)
-    throw invalidArgument(
-      `Cannot restore from ${files[0]?.path} alone: its host had lost the directory, which says to which ` +
-        "table each shard belongs. Add the table's files that raftchart tables save wrote on other hosts.",
-    );
-  const { origin, cluster } = first.header;
-  // Epochs order the rows only within one table of one cluster, and backups have none.
-  const fits = ({ header }: CheckedFile) =>
-    header === first.header ||
-    (origin !== undefined && ('name' in header ? header.origin === origin : header.cluster === cluster));
-  const other = files.find((file) => !fits(file));
-  if (other !== undefined)
-    throw invalidArgument(
-      `Cannot restore from both ${first.path} and ${other.path}: they were not saved from the ` +
-        'same table. Pass one backup, or the files that raftchart tables save has written for one table.',
-    );
-  const shards = new Set(named.flatMap(({ header }) => header.shards ?? []));
-  const own = files.flatMap(({ header, sections }) =>
-    sections.filter(({ shard }) => 'name' in header || shards.has(shard)),
-  );
-  return { header: first.header, ranges: chooseSections(own) };
-}
-
-interface Restore {
-  readonly name: string;
+/** Where the files have each key range of a table. */
+export interface TableSources extends Pick<RestoreResult, 'missing'> {
   readonly header: BackupHeader;
   readonly ranges: readonly Source[];
+  readonly bytes: number;
+}
+
+/** Without a name, all files must belong to one table. */
+export function sourcesOf(items: readonly StoredItem[], name: string | undefined): TableSources {
+  const named = items.filter(
+    (item): item is StoredItem<BackupHeader> =>
+      'name' in item.header && item.header.name === (name ?? item.header.name),
+  );
+  const unnamed = items.filter(isOfAllShards);
+  const [first] = named;
+  if (first === undefined) throw noTable(items, name);
+  const { header } = first;
+  const { origin, cluster } = header;
+  // Epochs order the rows only within one table of one cluster. Backups have none, but each is complete.
+  const other =
+    named.find(
+      (item) => item !== first && (item.header.origin !== origin || (origin ?? name) === undefined),
+    ) ?? unnamed.find((item) => item.header.cluster !== cluster);
+  if (other !== undefined)
+    throw invalidArgument(
+      `Cannot restore from both ${first.file.path} and ${other.file.path}: they were not saved from the ` +
+        'same table. Pass one backup, or the files that raftchart tables save has written for one table.',
+    );
+  const shards = new Set(named.flatMap((item) => item.header.shards ?? []));
+  const ranges = chooseSections([
+    ...(origin === undefined ? [first] : named).flatMap(({ sections }) => sections),
+    ...unnamed.flatMap(({ sections }) => sections.filter(({ shard }) => shards.has(shard))),
+  ]);
+  const missing = ranges.filter(({ source }) => source === undefined).map((range) => describe(header, range));
+  return {
+    header,
+    ranges,
+    missing,
+    bytes: ranges.reduce((sum, { source }) => sum + (source?.bytes ?? 0), 0),
+  };
+}
+
+function noTable(items: readonly StoredItem[], name: string | undefined) {
+  const path = items[0]?.file.path;
+  return invalidArgument(
+    name === undefined
+      ? `Cannot restore from ${path} alone: its host had lost the directory, which says to which ` +
+          "table each shard belongs. Add the table's files that raftchart tables save wrote on other hosts."
+      : `Cannot restore the table "${name}": ${path} has no table of that name. raftchart admin verify lists its tables.`,
+  );
 }
 
 /**
  * The record is marked until the table is full, so that no host opens half a table, even after a crash. The
  * mark is unique, so a restore that a later one has replaced neither publishes nor drops the other's table.
  */
-async function restore(tables: HostTables, { name, header, ranges }: Restore, options: RestoreOptions) {
+export async function fillTable(
+  tables: HostTables,
+  name: string,
+  sources: TableSources,
+  options: RestoreOptions,
+) {
+  const { header, ranges } = sources;
   // A host of the previous release would ignore the mark.
   await tables.requireVersion(TABLE_VERSION);
   await startDropIf(tables, name, (record) => record.restoring !== undefined);
@@ -168,7 +191,7 @@ async function restore(tables: HostTables, { name, header, ranges }: Restore, op
   try {
     const { firstVersion } = await createTable(tables, name, tableOptions, layout);
     if (!isOurs(tables.record(name))) throw tableExists(name);
-    filled = { keys: await fill(new Table(tables, name), ranges, options), firstVersion };
+    filled = { keys: await fill(new Table(tables, name), sources, options), firstVersion };
     let isPublished = false;
     await tables.change(name, (record) => {
       isPublished = isOurs(record) && record?.isDropped !== true;
@@ -193,8 +216,11 @@ async function restore(tables: HostTables, { name, header, ranges }: Restore, op
 }
 
 /** Resolves with the number of keys. */
-async function fill({ access }: Table<unknown>, ranges: readonly Source[], options: RestoreOptions) {
-  const totalBytes = ranges.reduce((sum, { source }) => sum + (source?.bytes ?? 0), 0);
+async function fill(
+  { access }: Table<unknown>,
+  { ranges, bytes: totalBytes }: TableSources,
+  options: RestoreOptions,
+) {
   const waiting = [...ranges];
   const failures: unknown[] = [];
   let [keys, bytes] = [0, 0];

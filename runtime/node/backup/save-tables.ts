@@ -3,25 +3,17 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { createPeerCodec } from '../../../generated/messages/peer-codec.ts';
-import type { NodeId } from '../../../generated/vocabulary.ts';
-import { TABLE_VERSION } from '../../groups/host-versions.ts';
-import { DIRECTORY } from '../../groups/raft-host.ts';
-import { absentMachine } from '../../raft/absent-machine.ts';
-import { restoreStateMachine } from '../../raft/effects/guarded-snapshots.ts';
-import { DamagedSnapshotError } from '../../raft/errors.ts';
-import { raisesVersion } from '../../raft/machine-version.ts';
+import { DIRECTORY, OWN_GROUPS, SHARED_GROUP } from '../../groups/raft-host.ts';
+import { InvalidOptionsError } from '../../raft/errors.ts';
 import { invalidArgument } from '../../raft/option-checks.ts';
 import { sealedEntryCodec } from '../../raft/storage/entry-codec.ts';
-import { DamagedStorageError } from '../../raft/storage/storage-errors.ts';
+import { codeOf, messageOf } from '../../raft/value-kinds.ts';
 import { decode } from '../../shared/maps/map-values.ts';
-import { NodeMachine } from '../../shared/node-machine.ts';
 import { keysWith, prefixOf, textOfKey } from '../../shared/store-keys.ts';
 import { range } from '../../store/build-requests.ts';
 import type { ByteString } from '../../store/byte-string.ts';
-import { DEFAULT_PAGE_BYTES, encodePage } from '../../store/page-query.ts';
-import type { KeyRange, RangeRequest } from '../../store/requests.ts';
-import { decodeResult } from '../../store/result-encoding.ts';
-import type { KvResult, RangeResult } from '../../store/results.ts';
+import type { KeyRange } from '../../store/requests.ts';
+import type { RangeResult } from '../../store/results.ts';
 import { SHARD_GROUP_PREFIX } from '../../tables/host-tables.ts';
 import { readState, rowsOf, stateIn } from '../../tables/shard-state.ts';
 import {
@@ -30,14 +22,17 @@ import {
   type ShardRange,
   type TableRecord,
 } from '../../tables/table-record.ts';
+import { kindOfMachine } from '../machine-file.ts';
 import { makeDirectory } from '../storage/file-system.ts';
 import { readDirectory, type StoredData } from '../storage/read-directory.ts';
-import { hasGroups, readGroup } from '../storage/shared-log/read-group.ts';
+import { hasGroups } from '../storage/shared-log/read-group.ts';
 import { withoutSizeLimit } from '../storage/shared-log/record-size.ts';
 import { SharedLog } from '../storage/shared-log/shared-log.ts';
 import { systemClock } from '../system-clock.ts';
 import { zlibChecksum } from '../transport/zlib-checksum.ts';
+import { labelOf } from './backup-contents.ts';
 import { type BackupWriter, headerOf, type Section, writeBackup } from './backup-file.ts';
+import { isDamage, type Replica, replay, replayIfIntact, type StoppedReplicas } from './replay-replica.ts';
 
 export interface SavedTable {
   /** Null if the host's replica of the directory is damaged. The file then has the shards of all tables. */
@@ -49,22 +44,29 @@ export interface SavedTable {
   readonly shards: number;
 }
 
-export interface SaveTablesOptions {
-  readonly dataDir: string;
+export interface SavedGroups {
+  readonly file: string;
+  readonly items: readonly string[];
+  /** Each names a group that was left out, and says why. */
+  readonly skipped: readonly string[];
+}
+
+export interface SaveTablesOptions extends Pick<StoppedReplicas, 'dataDir' | 'machines'> {
   /** Created if it is missing. */
   readonly outputDir: string;
   /** Receives a line for each replica, also for a damaged one, which is skipped. */
   readonly onProgress: (line: string) => void;
 }
 
+type StoppedHost = SaveTablesOptions & StoppedReplicas;
+
 const ROWS_PER_PAGE = 500;
 
 /**
- * Writes one file for each table. Applies each replica's whole log: the commit index is not stored, so
- * possibly uncommitted entries are included. Does not modify the data directory. Rejects with the errors of
- * `readDirectory`, and with BackupFileError.
+ * Writes one file for each table, and one for all other groups. Does not modify the data directory. Rejects with
+ * the errors of `readDirectory`, and with BackupFileError.
  */
-export async function saveTables(options: SaveTablesOptions): Promise<readonly SavedTable[]> {
+export async function saveTables(options: SaveTablesOptions) {
   if (!hasGroups(options.dataDir)) throw noTables(options.dataDir);
   const codec = sealedEntryCodec(createPeerCodec(zlibChecksum));
   const save = async (data: StoredData) => {
@@ -72,62 +74,62 @@ export async function saveTables(options: SaveTablesOptions): Promise<readonly S
     const log = new SharedLog({ directory: options.dataDir, clusterId, nodeId, codec, clock: systemClock });
     const host = { ...options, identity: { clusterId, nodeId }, log };
     log.load(data);
-    if (!log.groups.has(DIRECTORY)) throw noTables(options.dataDir);
     makeDirectory(options.outputDir);
-    const directory = await replayIfIntact(host, DIRECTORY);
-    if (directory === undefined) return [await saveWithoutDirectory(host)];
-    const saved: SavedTable[] = [];
-    for (const [name, record] of recordsIn(directory))
-      if (record.isDropped !== true && record.restoring === undefined)
-        saved.push(await saveTable(host, name, record));
-    return saved;
+    const tables = log.groups.has(DIRECTORY) ? await saveAllTables(host) : [];
+    return { tables, groups: await saveGroups(host, tables) };
   };
   // The shared log finds out which groups are affected by lost records.
   return await readDirectory(options.dataDir, withoutSizeLimit(codec), save, () => undefined);
 }
 
-interface StoppedHost extends SaveTablesOptions {
-  readonly identity: Pick<StoredData, 'clusterId' | 'nodeId'>;
-  readonly log: SharedLog;
+async function saveAllTables(host: StoppedHost): Promise<readonly SavedTable[]> {
+  const directory = await replayIfIntact(host, DIRECTORY);
+  if (directory === undefined) return [await saveWithoutDirectory(host)];
+  const saved: SavedTable[] = [];
+  for (const [name, record] of recordsIn(directory))
+    if (record.isDropped !== true && record.restoring === undefined)
+      saved.push(await saveTable(host, name, record));
+  return saved;
 }
 
-/** The state of a replica after the last entry of its log. */
-interface Replica extends Pick<Section, 'term' | 'index'> {
-  readonly read: (request: RangeRequest) => KvResult | undefined;
-}
+type ShardReplica = Pick<Replica, 'read' | 'term' | 'index'> & Pick<Section, 'shard'>;
 
-type ShardReplica = Replica & Pick<Section, 'shard'>;
-
-function replay({ dataDir, identity, log }: StoppedHost, name: string): Promise<Replica> {
-  return readGroup({ directory: dataDir, identity, log, name }, async (storage) => {
-    const stateMachine = new NodeMachine(
-      absentMachine,
-      { nowMs: () => 0, defer: (work) => work() },
-      TABLE_VERSION,
+/**
+ * Saves the shared group and the application's groups in one file. It names the tables as missing, so that a
+ * restore without their files is refused.
+ */
+async function saveGroups(host: StoppedHost, tables: readonly SavedTable[]): Promise<SavedGroups | null> {
+  const { clusterId: cluster, nodeId: member } = host.identity;
+  const names = [...host.log.groups.keys()].filter(
+    (name) => name === SHARED_GROUP || !name.startsWith(OWN_GROUPS),
+  );
+  if (names.length === 0) return null;
+  const replicas = new Map<string, Replica>();
+  const skipped: string[] = [];
+  for (const group of names)
+    await replay(host, group).then(
+      (replica) => replicas.set(group, replica),
+      (cause: unknown) => skipped.push(`${labelOf({ group })}: ${reasonToSkip(cause)}`),
     );
-    const { snapshot, log: entries } = storage.image;
-    const id = identity.nodeId as NodeId;
-    if (snapshot !== null)
-      await restoreStateMachine({ id, storage, clock: systemClock, stateMachine }, snapshot);
-    let last = { term: snapshot?.lastIncludedTerm ?? 0, index: snapshot?.lastIncludedIndex ?? 0 };
-    for (const entry of entries) {
-      if (entry.index <= last.index) continue;
-      if (raisesVersion(entry)) stateMachine.applyVersion(entry.command);
-      if (entry.kind === 'command') stateMachine.apply(entry.command);
-      last = entry;
+  const missing = [
+    ...names.filter((group) => !replicas.has(group)).map((group) => ({ group })),
+    ...tables.flatMap(({ name }) => (name === null ? [] : [{ name }])),
+  ];
+  const file = join(host.outputDir, `${fileNameOf(member)}.backup`);
+  await writeBackup(file, { member, cluster, createdMs: Date.now(), missing }, async (writer) => {
+    for (const [group, { term, index, voters, snapshot }] of replicas) {
+      await writer.beginItem({ group, term, index, voters, machine: kindOfMachine(undefined) });
+      await writer.addSnapshot(snapshot());
     }
-    const read = (request: RangeRequest) =>
-      decodeResult(stateMachine.localStore.query(encodePage(request, DEFAULT_PAGE_BYTES)));
-    return { term: last.term, index: last.index, read };
   });
+  return { file, items: [...replicas.keys()].map((group) => labelOf({ group })), skipped };
 }
 
-/** Resolves with undefined if the replica is damaged. */
-function replayIfIntact(host: StoppedHost, name: string): Promise<Replica | undefined> {
-  return replay(host, name).catch((cause: unknown) => {
-    if (cause instanceof DamagedStorageError || cause instanceof DamagedSnapshotError) return undefined;
-    throw cause;
-  });
+function reasonToSkip(cause: unknown): string {
+  if (isDamage(cause)) return 'the replica is damaged. Another host may have an intact one.';
+  if (cause instanceof InvalidOptionsError) return 'only its own stateMachine can read it.';
+  if (codeOf(cause) !== '') throw cause;
+  return `its log has calls of typed commands (${messageOf(cause)}). Name their module with --machines.`;
 }
 
 /** Yields nothing if the revision was compacted. Revision 0 is the latest one. */
@@ -191,7 +193,11 @@ async function saveShards(
       continue;
     }
     const outgoing = migrations.find(({ from }) => from === shard);
-    const keys = await saveReplica(writer, { ...replica, shard }, outgoing);
+    const keys = await saveReplica(
+      writer,
+      { read: replica.read, term: replica.term, index: replica.index, shard },
+      outgoing,
+    );
     counts.keys += keys;
     counts.replicas += 1;
     host.onProgress(`${title} has ${keys} keys.`);
@@ -244,7 +250,7 @@ function fileNameOf(name: string): string {
 
 function noTables(dataDir: string) {
   return invalidArgument(
-    `Cannot save the tables in ${dataDir}: it is not the data directory of a host with tables. Correct ` +
+    `Cannot save the tables in ${dataDir}: it is not the data directory of a host. Correct ` +
       '--data-dir. For a server of raftchart serve, use raftchart snapshot save.',
   );
 }

@@ -16,18 +16,21 @@ import { seedKeyIndexes } from '../../store/key-index.ts';
 import { HostRemovedError } from '../../tables/host-record.ts';
 import { HostTables } from '../../tables/host-tables.ts';
 import { followDirectoryMembers } from '../../tables/shared-members.ts';
+import { hasStagedBackup, useStagedBackup } from '../backup/restore-backup.ts';
+import { restoreGroups, restoreTables } from '../backup/start-restored.ts';
 import { HostedTables } from '../clients/hosted-tables.ts';
 import { ClientListener, clientPortOptions } from '../clients/open-client-port.ts';
 import { clusterIdOf } from '../cluster-id.ts';
-import { ClusterVersion, WITH_TYPED_MACHINES } from '../cluster-version.ts';
-import { warnOfFailure, warnOfProblem } from '../default-callbacks.ts';
+import { ClusterVersion, LATEST_CLUSTER_VERSION, WITH_TYPED_MACHINES } from '../cluster-version.ts';
+import { progressOnStderr, warnOfFailure, warnOfProblem } from '../default-callbacks.ts';
 import { DiskRegister, type RegisteredProgress } from '../disks/disk-register.ts';
 import { addressOf } from '../endpoint.ts';
 import { readIdentity, settleIdentity } from '../identity-file.ts';
 import { checkDataDir, type OpenNodeOptions, peersOf } from '../open-node.ts';
 import { timedFileSystem } from '../storage/disk-syncs.ts';
 import { nodeFileSystem } from '../storage/file-system.ts';
-import { SharedLog, type SharedLogOptions } from '../storage/shared-log/shared-log.ts';
+import type { StorageIdentity } from '../storage/log/segment-header.ts';
+import { SharedLog } from '../storage/shared-log/shared-log.ts';
 import { backgroundClock, systemClock } from '../system-clock.ts';
 import { tlsOptions } from '../tls/tls-options.ts';
 import { TcpTransport } from '../transport/tcp-transport.ts';
@@ -134,9 +137,7 @@ export async function openHost(options: OpenHostOptions): Promise<RaftHost> {
   const linking = { common, clusterId, register, clusterVersion, onRemoved, onReached };
   const transport = createTransport(options, linking);
   const isFounder = !joinExisting && readIdentity(dataDir) === null;
-  const identity = { clusterId, nodeId: id };
-  const location = { directory: dataDir, files: timedFileSystem(nodeFileSystem) };
-  const log = createLog({ ...identity, ...location }, clock);
+  const { log, storage } = createStorage(dataDir, { clusterId, nodeId: id }, clock, register);
   const versions = new NegotiatedVersions(options, transport, {
     delayMs: options.machineVersionDelayMs ?? 0,
     clusterVersion,
@@ -149,32 +150,59 @@ export async function openHost(options: OpenHostOptions): Promise<RaftHost> {
     ...common,
     ...definedOptions(options, ['lostAfterMs', 'machines']),
     id,
+    clusterId,
     joinExisting,
     peers: options.peers,
     backgroundClock,
     transport,
     versions,
     checksum: zlibChecksum,
-    storage: new HostFiles({ ...location, identity, log }, register),
+    storage,
     quota: hostQuota(options.quotaBytes),
     onFailure: guardedCallback('onFailure', options.onFailure ?? warnOfFailure, onProblem),
     onGroupFailure: warnOfFailure,
     onSharedNode: (node) => void followDirectoryMembers(host, node),
     onClose: () => clients?.close(),
   });
-  await start(host, { dataDir, log, register, clusterVersion, versions }, () =>
-    openShared(host, options, clients, clusterId),
-  );
+  await start(host, { dataDir, log, register, clusterVersion, versions }, async () => {
+    await connect(host, options, { storage, clusterVersion });
+    await openShared(host, options, clients, clusterId);
+  });
   optionsOfHosts.set(host, { clusterToken: options.clusterToken, dataDir });
   return host;
 }
 
-function createLog(
-  where: Omit<SharedLogOptions, 'codec' | 'segmentBytes' | 'clock'>,
+function createStorage(
+  directory: string,
+  identity: StorageIdentity,
   clock: HostClock,
-): SharedLog {
+  register: DiskRegister,
+) {
+  const location = { directory, files: timedFileSystem(nodeFileSystem) };
   const codec = sealedEntryCodec(createPeerCodec(zlibChecksum));
-  return new SharedLog({ ...where, codec, segmentBytes: SEGMENT_BYTES, clock: clock.turnEnd });
+  const log = new SharedLog({
+    ...identity,
+    ...location,
+    codec,
+    segmentBytes: SEGMENT_BYTES,
+    clock: clock.turnEnd,
+  });
+  return { log, storage: new HostFiles({ ...location, identity, log }, register) };
+}
+
+/** If the data directory has a backup, this starts a new cluster from it. */
+function connect(
+  host: RaftHost,
+  options: OpenHostOptions,
+  { storage, clusterVersion }: { readonly storage: HostFiles; readonly clusterVersion: ClusterVersion },
+): Promise<void> {
+  if (!hasStagedBackup(options.dataDir)) return host.connect();
+  return useStagedBackup(options, async (backup) => {
+    clusterVersion.raise(LATEST_CLUSTER_VERSION);
+    await restoreGroups(storage, backup, { ...options, nowMs: Date.now() });
+    await host.connect();
+    await restoreTables(host, backup, progressOnStderr());
+  });
 }
 
 /** Commands need a majority of replicas, so a host that sends none itself must open the shared group too. */
@@ -245,7 +273,7 @@ interface HostDisk {
  * Opens the log before connecting, because each new connection reports the state of the disk to the peer.
  * Closes the host on failure.
  */
-async function start(host: RaftHost, disk: HostDisk, onConnected: () => Promise<void>): Promise<void> {
+async function start(host: RaftHost, disk: HostDisk, onOpened: () => Promise<void>): Promise<void> {
   const { dataDir, log, register, clusterVersion, versions } = disk;
   seedKeyIndexes(Math.random);
   try {
@@ -261,8 +289,7 @@ async function start(host: RaftHost, disk: HostDisk, onConnected: () => Promise<
     clusterVersion.onRaise((version) => log.raiseClusterVersion(version));
     // A quiesced group must notice it too, to remove the calls of typed commands from its log.
     clusterVersion.onRaise(() => host.wakeTypedMachines());
-    await host.connect();
-    await onConnected();
+    await onOpened();
     versions.followBuilds();
   } catch (cause) {
     await host.close();

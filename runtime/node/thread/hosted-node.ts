@@ -13,6 +13,8 @@ import { type CloseOptions, closeOptions, type NodeTrigger } from '../../raft/ra
 import { checkLimits, defaultRequestLimits, type RequestLimits } from '../../raft/requests/request-limits.ts';
 import type { RequestedChange } from '../../raft/requests/requested-changes.ts';
 import { isNamedJob, type NamedJobOptions, runNamedJob } from '../../shared/named-job.ts';
+import type { BackUpOptions } from '../backup/back-up.ts';
+import type { BackupContents } from '../backup/backup-contents.ts';
 import { clientPorts } from '../clients/open-client-port.ts';
 import { systemClock } from '../system-clock.ts';
 import type { ApplicationCallbacks } from './application-callbacks.ts';
@@ -43,6 +45,8 @@ export class HostedNode implements OpenedNode {
   readonly #jobs = new HostedJobs();
   readonly #leaderChanges = new LeaderChanges();
   readonly #reachable = new Set<string>();
+  /** The `onProgress` of each running backup, by id. */
+  readonly #backups: BackUpOptions['onProgress'][] = [];
   #requestCount = 0;
   #byteCount = 0;
   #isOpen = false;
@@ -148,6 +152,22 @@ export class HostedNode implements OpenedNode {
     return this.#call('trigger', event);
   }
 
+  /** @internal Use `backUp`. */
+  async backUpInThread(file: string, { signal, onProgress }: BackUpOptions): Promise<BackupContents> {
+    signal?.throwIfAborted();
+    const id = this.#backups.push(onProgress) - 1;
+    const abort = () => this.#thread.notify('abortBackUp', id);
+    signal?.addEventListener('abort', abort);
+    try {
+      return await this.#call('backUp', { id, file });
+    } catch (cause) {
+      throw signal?.aborted === true ? signal.reason : cause;
+    } finally {
+      signal?.removeEventListener('abort', abort);
+      this.#backups[id] = undefined;
+    }
+  }
+
   /** See `RaftNode.stop`. The worker thread is terminated as soon as no job is running. */
   stop(): Promise<void> {
     this.#end(new NodeStoppedError(`Server ${this.#id} was stopped. Ask another one.`));
@@ -176,6 +196,7 @@ export class HostedNode implements OpenedNode {
     return {
       runJob: (start) => this.#jobs.start(start),
       abortJob: ({ id, reason }) => this.#jobs.abort(id, receivedError(reason) as NodeStoppedError),
+      onBackUpProgress: ({ id, progress }) => this.#backups[id]?.(progress),
       leaderChanged: ({ leaderId, term }) => this.#leaderChanges.observe({ leaderId, currentTerm: term }),
       onLeader,
       onReachable: ([peer, reachable]) => {

@@ -9,6 +9,8 @@ import type { LockSnapshot } from '../../shared/locks/lock-query.ts';
 import type { LockOptions } from '../../shared/locks/locks.ts';
 import type { UnreadChange } from '../../shared/maps/map-changes.ts';
 import type { KeyRange } from '../../store/requests.ts';
+import type { BackUpProgress } from '../backup/back-up.ts';
+import type { BackupContents } from '../backup/backup-contents.ts';
 import type { ClientPortStatus } from '../clients/client-port.ts';
 import type { OpenNodeOptions } from '../open-node.ts';
 import type { TransportProblem } from '../transport/transport-problem.ts';
@@ -105,6 +107,8 @@ export interface NodeThread {
   /** Waits for the next unread change. Returns null when the node has stopped. */
   nextChange(range: FollowedRange): Promise<UnreadChange | null>;
   endChanges(id: number): void;
+  backUp(backup: { readonly id: number; readonly file: string }): Promise<BackupContents>;
+  abortBackUp(id: number): void;
   status(): NodeStatus;
   isReady(): boolean;
   clientPortStatus(): Promise<ClientPortStatus | undefined>;
@@ -125,6 +129,7 @@ export interface ApplicationThread {
   runJob(start: JobStart): Promise<JobEnd>;
   /** Aborts the job's signal: the node is closing, or the leadership or lock is lost. */
   abortJob(abort: { readonly id: number; readonly reason: SentError }): void;
+  onBackUpProgress(report: { readonly id: number; readonly progress: BackUpProgress }): void;
   leaderChanged(leader: KnownLeader): void;
   onLeader(leaderId: string | null): void;
   onReachable(connection: readonly [peer: string, reachable: boolean]): void;

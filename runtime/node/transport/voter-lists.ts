@@ -4,7 +4,7 @@
  */
 
 import type { NodeId } from '../../../generated/vocabulary.ts';
-import { isRestoredMarker } from '../cluster-id.ts';
+import { isRestoredMarker } from '../../raft/restored-marker.ts';
 import { hostAndPort } from '../endpoint.ts';
 import { fromJson, toJson } from '../json.ts';
 import type { TlsCredentials } from '../tls/credentials.ts';
@@ -97,7 +97,8 @@ const restoredText = (peer: string, own: Bootstrap, theirs: Bootstrap) =>
   `This server and ${peer} refuse each other, because they were not restored from the same snapshot with ` +
   `the same flags. This server began with ${described(own)}, and the other one with ${described(theirs)}. ` +
   'Stop each server that is wrong, move its data directory away, and run raftchart snapshot restore with ' +
-  'the same file, --initial-cluster and --bump-revision as on the others.';
+  'the same file, --initial-cluster and --bump-revision as on the others. For a program with the library, ' +
+  'run raftchart admin restore with the same file, and use the same peers.';
 
 const snapshotOf = ({ initialVoters }: Bootstrap) => initialVoters.find(isRestoredMarker);
 

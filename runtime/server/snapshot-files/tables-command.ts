@@ -1,4 +1,5 @@
-/** `raftchart tables`: recovers the tables of a cluster that has lost its majority. */
+/** `raftchart tables`: recovers the data of a cluster of hosts that has lost its majority. */
+import { pathToFileURL } from 'node:url';
 import { Command } from 'commander';
 import { StorageLockedError } from '../../raft/storage/storage-errors.ts';
 import { codeOf, messageOf } from '../../raft/value-kinds.ts';
@@ -7,42 +8,59 @@ import { loadForCommand } from '../command-line/load-command.ts';
 
 export function tablesCommand(): Command {
   return new Command('tables')
-    .description('Save the tables of a stopped host. To back up a running cluster, call backUpTable.')
+    .description('Save the data of a stopped host. To back up a running cluster, run raftchart admin backup.')
     .exitOverride()
     .addCommand(saveCommand());
+}
+
+interface SaveFlags {
+  readonly dataDir: string;
+  readonly machines?: readonly string[];
 }
 
 function saveCommand(): Command {
   return new Command('save')
     .argument('<output-dir>')
     .description(
-      'Write one file per table with the replicas of a stopped host, including possibly uncommitted entries.',
+      'Write the replicas of a stopped host, including possibly uncommitted entries: one file per table, and ' +
+        'one with maps, typed machines and groups.',
     )
     .requiredOption('--data-dir <path>', 'the directory of the stopped host')
+    .option('--machines <modules...>', 'the modules that export the typed machines, for cluster version 4')
     .exitOverride()
-    .action(async (outputDir: string, { dataDir }: { readonly dataDir: string }) => {
-      const { saveTables } = await loadForCommand(() => import('../../node/backup/save-tables.ts'));
-      const tables = await saveTables({ dataDir, outputDir, onProgress: say }).catch((thrown) => {
-        throw explainFailure(thrown, dataDir);
-      });
-      const lines = tables.map(({ name, file, keys, replicas, shards }) =>
-        name === null
-          ? `The directory of tables is damaged on this host. Saved the shards of all tables to ${file}: ` +
-            `${keys} keys in ${replicas} replicas. Add this file to those of each table.`
-          : `Saved "${name}" to ${file}: ${keys} keys in ${replicas} replicas. The table has ${shards} shards.`,
-      );
-      const next = 'Save every other host that is left, then pass all files of a table to restoreTable.';
-      process.stdout.write(
-        `${[...lines, tables.length > 0 ? next : 'This host knows no table.'].join('\n')}\n`,
-      );
-    });
+    .action(save);
+}
+
+async function save(outputDir: string, { dataDir, machines: modules = [] }: SaveFlags): Promise<void> {
+  const { saveTables } = await loadForCommand(() => import('../../node/backup/save-tables.ts'));
+  const { loadMachines } = await loadForCommand(() => import('../../node/load-machines.ts'));
+  const machines = (await Promise.all(modules.map((path) => loadMachines(pathToFileURL(path).href)))).flat();
+  const { tables, groups } = await saveTables({ dataDir, outputDir, machines, onProgress: say }).catch(
+    (thrown) => {
+      throw explainFailure(thrown, dataDir);
+    },
+  );
+  const lines = tables.map(({ name, file, keys, replicas, shards }) =>
+    name === null
+      ? `The directory of tables is damaged on this host. Saved the shards of all tables to ${file}: ` +
+        `${keys} keys in ${replicas} replicas. Add this file to those of each table.`
+      : `Saved "${name}" to ${file}: ${keys} keys in ${replicas} replicas. The table has ${shards} shards.`,
+  );
+  if (tables.length === 0) lines.push('This host knows no table.');
+  if (groups === null) lines.push('This host has no maps, typed machines or groups.');
+  for (const item of groups?.items ?? []) lines.push(`Saved ${item} to ${groups?.file}.`);
+  for (const skipped of groups?.skipped ?? []) lines.push(`NOT SAVED: ${skipped}`);
+  lines.push('Save every other host that is left, then pass all files to raftchart admin restore.');
+  process.stdout.write(`${lines.join('\n')}\n`);
 }
 
 function explainFailure(thrown: unknown, dataDir: string): unknown {
   const refused = (reason: string) =>
     new CommandRefusedError(`Cannot save the tables in ${dataDir}: ${reason}`, { cause: thrown });
   if (thrown instanceof StorageLockedError)
-    return refused('a host is using it. Stop the host, or back up the running cluster with backUpTable.');
+    return refused(
+      'a host is using it. Stop the host, or back up the running cluster with raftchart admin backup.',
+    );
   if (codeOf(thrown) === '') return thrown;
   return refused(`${messageOf(thrown)}. Check the paths, and run this command as the user of the host.`);
 }

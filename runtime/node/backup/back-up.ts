@@ -1,0 +1,144 @@
+/** Backs up everything that a node or a cluster of hosts stores, while clients use it. */
+
+import type { NodeId } from '../../../generated/vocabulary.ts';
+import { DIRECTORY, OWN_GROUPS, RaftHost, SHARED_GROUP } from '../../groups/raft-host.ts';
+import { formatValue } from '../../raft/format-value.ts';
+import { validateSignal } from '../../raft/leadership/job-arguments.ts';
+import { invalidArgument, type TypesOf, validateOptions } from '../../raft/option-checks.ts';
+import { kindOf } from '../../raft/value-kinds.ts';
+import { RaftNode } from '../../shared/raft-node.ts';
+import { HostTables } from '../../tables/host-tables.ts';
+import { Table } from '../../tables/table.ts';
+import { fromJson } from '../json.ts';
+import { kindOfMachine } from '../machine-file.ts';
+import { copyTable } from './back-up-table.ts';
+import { type BackupContents, checkBackup, labelOf } from './backup-contents.ts';
+import { type BackupSink, BackupWriter, headerOf, replaceBackup } from './backup-file.ts';
+
+export interface BackUpProgress {
+  /** What is being written, such as 'the table "orders"'. */
+  readonly item: string;
+  /** The items that are complete, and how many there are. */
+  readonly items: number;
+  readonly totalItems: number;
+  /** The size of the file so far. */
+  readonly bytes: number;
+}
+
+export interface BackUpOptions {
+  /** On a host: backs up the rest, even if some of your groups are not open there. Default: false. */
+  readonly allowMissing?: boolean | undefined;
+  /** Ends the backup, which then rejects with the signal's reason. */
+  readonly signal?: AbortSignal | undefined;
+  readonly onProgress?: ((progress: BackUpProgress) => void) | undefined;
+}
+
+const backUpOptions: TypesOf<BackUpOptions> = { allowMissing: 'flag', signal: 'any', onProgress: 'function' };
+
+/** A node in a worker thread writes its backup there. */
+interface NodeInThread {
+  backUpInThread(file: string, options: BackUpOptions): Promise<BackupContents>;
+}
+
+/**
+ * Writes the maps, the typed machines and the snapshot of the `stateMachine` to `file`, all at one point of
+ * the log, and then checks the file. On a host, it adds every table and group. The backup has every write
+ * that was acknowledged before this call. `file` is complete or unchanged afterwards.
+ *
+ * Rejects with BackupFileError if the file cannot be written, with InvalidOptionsError if data would be left
+ * out, and with the errors of `read`. See docs/library/backup.md.
+ */
+export async function backUp(
+  source: RaftHost | Pick<RaftNode, 'reconfigure'>,
+  file: string,
+  options: BackUpOptions = {},
+): Promise<BackupContents> {
+  validateOptions('backUp', options, backUpOptions);
+  validateSignal('backUp', options.signal);
+  if (typeof file !== 'string' || file === '')
+    throw invalidArgument(`Cannot write a backup to ${formatValue(file)}. Pass the path of a file.`);
+  if (source instanceof RaftNode || source instanceof RaftHost)
+    return await replaceBackup(file, async (sink, written) => {
+      await streamBackup(source, sink, options);
+      return await checkBackup([written]);
+    });
+  const inThread: Partial<NodeInThread> = Object(source);
+  if (inThread.backUpInThread !== undefined) return await inThread.backUpInThread(file, options);
+  throw invalidArgument(
+    `Cannot back up ${kindOf(source)}. Pass the result of await openNode() or openHost().`,
+  );
+}
+
+/** Like `backUp`, but passes the bytes of the file to `sink`. */
+export async function streamBackup(source: RaftNode | RaftHost, sink: BackupSink, options: BackUpOptions) {
+  const { signal, onProgress, allowMissing } = options;
+  const { groups, tables, missing } =
+    source instanceof RaftHost
+      ? await dataOf(source)
+      : { groups: new Map([[SHARED_GROUP, source]]), tables: [], missing: [] };
+  if (missing.length > 0 && allowMissing !== true) throw missingGroups(source.id, missing);
+  let progress = { item: 'the header', items: -1, totalItems: groups.size + tables.length };
+  const writer = new BackupWriter((bytes, offset) => {
+    signal?.throwIfAborted();
+    if (progress.items >= 0) onProgress?.({ ...progress, bytes: offset + bytes.length });
+    return sink(bytes, offset);
+  });
+  const beginItem = (item: string) => {
+    progress = { ...progress, item, items: progress.items + 1 };
+  };
+  const cluster = source instanceof RaftHost ? source.clusterId : undefined;
+  await writer.begin({
+    member: source.id,
+    cluster,
+    createdMs: Date.now(),
+    missing: missing.map((group) => ({ group })),
+  });
+  for (const [group, node] of groups) {
+    beginItem(labelOf({ group }));
+    await copyGroup(group, node, writer);
+  }
+  for (const { name, access } of tables) {
+    beginItem(labelOf({ name }));
+    await writer.beginItem(headerOf(name, access.record()));
+    await copyTable(access, writer);
+  }
+  await writer.end();
+}
+
+async function copyGroup(group: string, node: RaftNode, writer: BackupWriter): Promise<void> {
+  const { source, status, stateMachine } = await node.captureState();
+  try {
+    const { currentTerm: term, lastApplied: index, configuration } = status;
+    const machine = kindOfMachine(stateMachine);
+    await writer.beginItem({ group, term, index, voters: configuration.voters, machine });
+    await writer.addSnapshot(source);
+  } finally {
+    source.close();
+  }
+}
+
+async function dataOf(host: RaftHost) {
+  const names = await groupsOfCluster(host);
+  const groups = new Map([...host.openNodes].filter(([name]) => !name.startsWith(OWN_GROUPS)));
+  if (names.includes(SHARED_GROUP)) groups.set(SHARED_GROUP, await host.sharedNode());
+  const missing = names.filter((name) => !name.startsWith(OWN_GROUPS) && !groups.has(name));
+  if (!names.includes(DIRECTORY)) return { groups, missing, tables: [] };
+  const tables = await HostTables.of(host);
+  await tables.directory.refresh();
+  const records = [...tables.directory.tables].filter(([, record]) => !record.isDropped && !record.restoring);
+  return { groups, missing, tables: records.map(([name]) => new Table(tables, name)) };
+}
+
+/** A group need not have a replica on this host. A host that is down, or runs an earlier release, adds none. */
+async function groupsOfCluster({ links, groupNames }: RaftHost): Promise<readonly string[]> {
+  const ask = (peer: NodeId) => links.calls.call(peer, 'groups', new Uint8Array(0)).then(fromJson, () => []);
+  const others = await Promise.all(links.neighbours.filter((peer) => links.isReachable(peer)).map(ask));
+  return [...new Set([...groupNames, ...(others.flat() as string[])])];
+}
+
+function missingGroups(host: string, names: readonly string[]) {
+  return invalidArgument(
+    `Cannot back up everything on ${host}: these groups are not open there: ${names.map(formatValue).join(', ')}. ` +
+      'Use a host that has them all. Or set allowMissing (--allow-missing), and back up their hosts too.',
+  );
+}

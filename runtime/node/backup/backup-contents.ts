@@ -1,0 +1,83 @@
+/** Checks the files of a backup, and finds the newest copy of each group and table in them. */
+
+import { createHash } from 'node:crypto';
+import { SHARED_GROUP } from '../../groups/raft-host.ts';
+import { formatValue } from '../../raft/format-value.ts';
+import { invalidArgument } from '../../raft/option-checks.ts';
+import {
+  BackupReader,
+  type GroupHeader,
+  type ItemName,
+  isOfAllShards,
+  type StoredItem,
+} from './backup-file.ts';
+import { checkFiles, type RestoreOptions, sourcesOf, type TableSources } from './restore-table.ts';
+
+export interface BackupContents {
+  /** When the backup began, in Unix milliseconds. Null for the files of single tables. */
+  readonly createdMs: number | null;
+  /** What it has, such as 'the table "orders"', and the size of that in the file. */
+  readonly items: readonly { readonly item: string; readonly bytes: number }[];
+  /** The groups, tables and key ranges that the cluster had, and the backup lacks. */
+  readonly missing: readonly string[];
+}
+
+export interface Backup extends BackupContents {
+  readonly groups: ReadonlyMap<string, StoredItem<GroupHeader>>;
+  readonly tables: readonly TableSources[];
+  /** The same for the same files, in any order and under any names. */
+  readonly digest: string;
+}
+
+export function labelOf(header: ItemName): string {
+  if ('name' in header) return `the table ${formatValue(header.name)}`;
+  return header.group === SHARED_GROUP ? 'maps and machines' : `the group ${formatValue(header.group)}`;
+}
+
+/** Reads the files completely. Rejects with BackupFileError, or InvalidOptionsError if they do not match. */
+export function checkBackup(files: readonly string[], options: RestoreOptions = {}): Promise<BackupContents> {
+  return BackupReader.using(files, async (readers) => {
+    const { createdMs, items, missing } = await readBackup(readers, options);
+    return { createdMs, items, missing };
+  });
+}
+
+export async function readBackup(readers: readonly BackupReader[], options: RestoreOptions): Promise<Backup> {
+  const stored = await checkFiles(readers, options);
+  const manifests = stored.flatMap(({ header }) => ('member' in header ? [header] : []));
+  const [first] = manifests;
+  if (
+    manifests.some(
+      (each) => each !== first && (each.cluster === undefined || each.cluster !== first?.cluster),
+    )
+  )
+    throw invalidArgument(
+      'Cannot combine these backups: they are not from the hosts of one cluster. Pass a single backup.',
+    );
+  // The latest log wins, as in an election.
+  const copies = stored
+    .filter((item): item is StoredItem<GroupHeader> => 'group' in item.header)
+    .sort(({ header: one }, { header: other }) => one.term - other.term || one.index - other.index);
+  const groups = new Map(copies.map((item) => [item.header.group, item]));
+  const names = new Set(stored.flatMap(({ header }) => ('name' in header ? [header.name] : [])));
+  // Without any name, `sourcesOf` explains why these shards cannot be used.
+  const isNameless = names.size === 0 && stored.some(isOfAllShards);
+  const tables = (isNameless ? [undefined] : [...names]).map((name) => sourcesOf(stored, name));
+  const missing = manifests
+    .flatMap((manifest) => manifest.missing)
+    .filter((item) => ('name' in item ? !names.has(item.name) : !groups.has(item.group)));
+  const description = stored.map(({ header, bytes }) => JSON.stringify([header, bytes])).sort();
+  return {
+    groups,
+    tables,
+    createdMs: first === undefined ? null : Math.min(...manifests.map(({ createdMs }) => createdMs)),
+    items: [...groups.values(), ...tables].map(({ header, bytes }) => ({ item: labelOf(header), bytes })),
+    missing: [
+      ...new Set(missing.map(labelOf)),
+      ...tables.flatMap(({ header, missing }) =>
+        missing.length > 0 ? [`key ranges of ${labelOf(header)}`] : [],
+      ),
+    ],
+    digest: createHash('sha256').update(description.join()).digest('hex'),
+  };
+}

@@ -1,0 +1,85 @@
+/** Rebuilds the state of a replica from the data directory of a stopped host. */
+
+import { type NodeId, savedConfigurations } from '../../../generated/vocabulary.ts';
+import { TABLE_VERSION } from '../../groups/host-versions.ts';
+import { absentMachine } from '../../raft/absent-machine.ts';
+import { restoreStateMachine } from '../../raft/effects/guarded-snapshots.ts';
+import { DamagedSnapshotError } from '../../raft/errors.ts';
+import { raisesVersion } from '../../raft/machine-version.ts';
+import type { SnapshotSource } from '../../raft/state-machine.ts';
+import { DamagedStorageError } from '../../raft/storage/storage-errors.ts';
+import { handlersOf } from '../../shared/machines/define-machine.ts';
+import type { MachineDefinition } from '../../shared/machines/machine-signatures.ts';
+import { NodeMachine } from '../../shared/node-machine.ts';
+import { DEFAULT_PAGE_BYTES, encodePage } from '../../store/page-query.ts';
+import type { RangeRequest } from '../../store/requests.ts';
+import { decodeResult } from '../../store/result-encoding.ts';
+import type { KvResult } from '../../store/results.ts';
+import type { StoredData } from '../storage/read-directory.ts';
+import { readGroup } from '../storage/shared-log/read-group.ts';
+import type { SharedLog } from '../storage/shared-log/shared-log.ts';
+import { systemClock } from '../system-clock.ts';
+import type { GroupHeader } from './backup-file.ts';
+
+export interface StoppedReplicas {
+  readonly dataDir: string;
+  readonly identity: Pick<StoredData, 'clusterId' | 'nodeId'>;
+  readonly log: SharedLog;
+  /** Needed only for a log of cluster version 4, which has the calls of typed commands. */
+  readonly machines?: readonly MachineDefinition[];
+}
+
+/** The state of a replica after the last entry of its log. */
+export interface Replica extends Pick<GroupHeader, 'term' | 'index' | 'voters'> {
+  readonly read: (request: RangeRequest) => KvResult | undefined;
+  readonly snapshot: () => SnapshotSource;
+}
+
+/** Applies the whole log: the commit index is not stored, so possibly uncommitted entries are included. */
+export function replay(
+  { dataDir, identity, log, machines = [] }: StoppedReplicas,
+  name: string,
+): Promise<Replica> {
+  return readGroup({ directory: dataDir, identity, log, name }, async (storage) => {
+    const stateMachine = new NodeMachine(
+      absentMachine,
+      { nowMs: () => 0, defer: (work) => work() },
+      TABLE_VERSION,
+      {
+        handlers: handlersOf(machines, 1),
+      },
+    );
+    const { snapshot, log: entries } = storage.image;
+    const id = identity.nodeId as NodeId;
+    if (snapshot !== null)
+      await restoreStateMachine({ id, storage, clock: systemClock, stateMachine }, snapshot);
+    let last = { term: snapshot?.lastIncludedTerm ?? 0, index: snapshot?.lastIncludedIndex ?? 0 };
+    for (const entry of entries) {
+      if (entry.index <= last.index) continue;
+      if (raisesVersion(entry)) stateMachine.applyVersion(entry.command);
+      if (entry.kind === 'command') stateMachine.apply(entry.command);
+      last = entry;
+    }
+    return {
+      term: last.term,
+      index: last.index,
+      voters:
+        savedConfigurations({ id, ...storage.image }).at(-1)?.voters ??
+        log.groups.get(name)?.initialVoters ??
+        [],
+      read: (request) => decodeResult(stateMachine.localStore.query(encodePage(request, DEFAULT_PAGE_BYTES))),
+      snapshot: stateMachine.snapshot as () => SnapshotSource,
+    };
+  });
+}
+
+export const isDamage = (cause: unknown) =>
+  cause instanceof DamagedStorageError || cause instanceof DamagedSnapshotError;
+
+/** Resolves with undefined if the replica is damaged. */
+export function replayIfIntact(host: StoppedReplicas, name: string): Promise<Replica | undefined> {
+  return replay(host, name).catch((cause: unknown) => {
+    if (isDamage(cause)) return undefined;
+    throw cause;
+  });
+}

@@ -1,0 +1,33 @@
+/** Turns the backup that `restoreBackup` has put into a data directory into the files of a node. */
+
+import { createPeerCodec } from '../../../generated/messages/peer-codec.ts';
+import { SHARED_GROUP } from '../../groups/raft-host.ts';
+import type { StateMachine } from '../../raft/state-machine.ts';
+import { sealedEntryCodec } from '../../raft/storage/entry-codec.ts';
+import { clusterIdOf } from '../cluster-id.ts';
+import { LATEST_CLUSTER_VERSION } from '../cluster-version.ts';
+import type { ForcedClusterOptions } from '../forced-cluster/force-cluster.ts';
+import { settleIdentity } from '../identity-file.ts';
+import { FileStorage } from '../storage/file-storage.ts';
+import { zlibChecksum } from '../transport/zlib-checksum.ts';
+import { useStagedBackup } from './restore-backup.ts';
+import { checkFitsNode, initialVotersOf, restoreGroup } from './start-restored.ts';
+
+export function restoreNode(options: ForcedClusterOptions & { readonly stateMachine?: StateMachine }) {
+  const { id, dataDir, clusterToken, peers } = options;
+  return useStagedBackup(options, async (backup) => {
+    checkFitsNode(backup, options.stateMachine ?? undefined);
+    const codec = sealedEntryCodec(createPeerCodec(zlibChecksum));
+    const clusterId = clusterIdOf(clusterToken);
+    const storage = new FileStorage({ directory: dataDir, clusterId, nodeId: id, codec });
+    const { snapshot } = await storage.open();
+    try {
+      const member = { id, peers, nowMs: Date.now() };
+      settleIdentity(dataDir, { id, initialVoters: initialVotersOf(backup, member) });
+      storage.raiseClusterVersion(LATEST_CLUSTER_VERSION);
+      if (snapshot === null) await restoreGroup(storage, SHARED_GROUP, backup, member);
+    } finally {
+      await storage.close();
+    }
+  });
+}

@@ -1,0 +1,136 @@
+/**
+ * The first start of a restored cluster. Fencing tokens continue from the time of day, which two members would
+ * read differently. So only the first voter of each group writes a snapshot, and the others receive it.
+ */
+
+import type { HostStorage } from '../../groups/host-storage.ts';
+import { TABLE_VERSION } from '../../groups/host-versions.ts';
+import { DIRECTORY, type RaftHost, SHARED_GROUP } from '../../groups/raft-host.ts';
+import { absentMachine } from '../../raft/absent-machine.ts';
+import { invalidArgument } from '../../raft/option-checks.ts';
+import { restoredMarker } from '../../raft/restored-marker.ts';
+import type { SnapshotSource, StateMachine } from '../../raft/state-machine.ts';
+import type { Storage } from '../../raft/storage/storage.ts';
+import { openMap } from '../../shared/maps/shared-map.ts';
+import { NodeSnapshotSource } from '../../shared/node-snapshot.ts';
+import { writeRestoredGroup } from '../../shared/restored-group.ts';
+import { HostTables } from '../../tables/host-tables.ts';
+import { kindOfMachine } from '../machine-file.ts';
+import { zlibChecksum } from '../transport/zlib-checksum.ts';
+import { isTransient, RETRY_MS } from './back-up-table.ts';
+import { type Backup, labelOf } from './backup-contents.ts';
+import { fillTable } from './restore-table.ts';
+
+export interface NewMember {
+  readonly id: string;
+  readonly peers: Readonly<Record<string, string>>;
+  /** The Unix time. */
+  readonly nowMs: number;
+}
+
+/** No cluster gives out fencing tokens this fast for long, so the time stays ahead of all earlier ones. */
+const TOKENS_PER_MS = 1000;
+/** How far this clock may be behind that of the member that wrote the backup. */
+const MAX_SKEW_MS = 60_000;
+/** Leaves as many tokens again below 2^53. The time reaches it in the year 2112. */
+const MAX_TOKEN_FLOOR = 2 ** 52;
+
+export const initialVotersOf = (backup: Backup, { peers }: NewMember) =>
+  [...Object.keys(peers), restoredMarker(backup.digest)].sort();
+
+/** Throws InvalidOptionsError unless a node with this state machine can take all of the backup. */
+export function checkFitsNode(backup: Backup, stateMachine: StateMachine | undefined): void {
+  if (backup.groups.has(SHARED_GROUP) && backup.items.length === 1) return checkMachine(backup, stateMachine);
+  throw invalidArgument(
+    `Cannot start a node from this backup: it has ${backup.items.map(({ item }) => item).join(', ')}. Use openHost.`,
+  );
+}
+
+function checkMachine(backup: Backup, stateMachine: StateMachine | undefined): void {
+  const [none, given] = [kindOfMachine(undefined), kindOfMachine(stateMachine)];
+  const { machine = none } = backup.groups.get(SHARED_GROUP)?.header ?? {};
+  if (machine === none || machine === given) return;
+  throw invalidArgument(
+    `Cannot start from this backup with ${given}: it was written for ${machine}. Use openNode with the same ` +
+      'stateMachine as before.',
+  );
+}
+
+/** The storage must be open and have no snapshot. A group that is not in the backup starts empty. */
+export async function restoreGroup(storage: Storage, name: string, backup: Backup, member: NewMember) {
+  const { id, peers, nowMs } = member;
+  const item = backup.groups.get(name);
+  // One of the application's groups keeps its hosts if they all still exist.
+  const old = name === SHARED_GROUP ? [] : (item?.header.voters ?? []);
+  const voters = old.length > 0 && old.every((voter) => voter in peers) ? old : Object.keys(peers);
+  if (voters.toSorted()[0] !== id) return;
+  const tokenFloor = Math.floor(nowMs * TOKENS_PER_MS);
+  const isBehind = nowMs < (backup.createdMs ?? 0) - MAX_SKEW_MS || tokenFloor <= (item?.header.index ?? 0);
+  if (isBehind || tokenFloor > MAX_TOKEN_FLOOR)
+    throw invalidArgument(
+      `Cannot restore the backup on ${id}: its clock shows ${new Date(nowMs).toISOString()}, which does not ` +
+        'fit the time of the backup. Fencing tokens depend on it, so correct the clock, and start again.',
+    );
+  await writeRestoredGroup(storage, {
+    chunks: item?.file.chunksOf(item) ?? emptySnapshot(name === DIRECTORY ? TABLE_VERSION : 1),
+    voters: Object.fromEntries(voters.map((voter) => [voter, peers[voter] ?? ''])),
+    tokenFloor,
+    checksum: zlibChecksum,
+  });
+}
+
+function* emptySnapshot(version: number) {
+  const source = NodeSnapshotSource.of(absentMachine.snapshot?.() as SnapshotSource, null, version);
+  for (let chunk = source.next(); chunk !== null; chunk = source.next()) yield chunk;
+}
+
+/** Call this before the host opens a group. The marker keeps a host that was not restored out of them all. */
+export async function restoreGroups(hostStorage: HostStorage, backup: Backup, member: NewMember) {
+  checkMachine(backup, undefined);
+  const names = [SHARED_GROUP, ...backup.groups.keys(), ...(backup.tables.length > 0 ? [DIRECTORY] : [])];
+  for (const name of new Set(names)) {
+    const storage = hostStorage.storageOf(name, initialVotersOf(backup, member), () => undefined);
+    try {
+      if ((await storage.open()).snapshot === null) await restoreGroup(storage, name, backup, member);
+    } finally {
+      await storage.close();
+    }
+  }
+}
+
+/**
+ * The first host writes the tables through the running cluster. All hosts wait for that, because `openTable`
+ * would create an empty table meanwhile. It waits for a quorum for as long as it takes.
+ */
+export async function restoreTables(host: RaftHost, backup: Backup, report: (line: string) => void) {
+  if (backup.tables.length === 0) return;
+  const tables = await HostTables.of(host);
+  const restored = openMap<true>(tables.directory.node, 'restored');
+  const [first] = Object.keys(host.peers).sort();
+  for (const sources of backup.tables) {
+    const { name } = sources.header;
+    const attempt = async () => {
+      if ((await restored.get(name)) === true) return true;
+      report(`Waiting for ${first} to restore ${labelOf({ name })}.`);
+      if (host.id !== first) return false;
+      const record = await tables.latestRecord(name);
+      // A complete table is that of an attempt that has failed at the very end.
+      if (record === undefined || record.isDropped || record.restoring !== undefined)
+        await fillTable(tables, name, sources, {
+          onProgress: ({ bytes, totalBytes }) =>
+            report(`Restoring ${labelOf({ name })}: ${Math.floor((100 * bytes) / totalBytes)}%`),
+        });
+      await restored.set(name, true);
+      return true;
+    };
+    const explain = (cause: unknown) => {
+      if (!isTransient(cause)) throw cause;
+      report(
+        `The restore needs ${first} and a majority of the hosts. Restore the same files there, and start them.`,
+      );
+      return false;
+    };
+    while (!(await attempt().catch(explain)))
+      await new Promise<void>((resolve) => host.clock.startTimer(RETRY_MS, resolve));
+  }
+}

@@ -1,0 +1,78 @@
+/** Writes the first snapshot of a Raft group that is restored from a backup. */
+
+import type { Checksum } from '../../generated/messages/byte-reader.ts';
+import { type LogIndex, type NodeId, simpleConfiguration, type Term } from '../../generated/vocabulary.ts';
+import { SessionMachine } from '../raft/sessions/session-machine.ts';
+import type { SnapshotSource, StateMachine } from '../raft/state-machine.ts';
+import type { Storage } from '../raft/storage/storage.ts';
+import { deletion } from '../store/build-requests.ts';
+import { KeyValueMachine } from '../store/key-value-machine.ts';
+import { allLocks } from './locks/lock-commands.ts';
+import { NodeSnapshotSink, NodeSnapshotSource } from './node-snapshot.ts';
+import { keysWith } from './store-keys.ts';
+
+export interface RestoredGroup {
+  /** The snapshot of a NodeMachine. The chunks must stay valid. */
+  readonly chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
+  /** The address of each voter, by id. */
+  readonly voters: Readonly<Record<string, string>>;
+  /** All fencing tokens of the group will be higher than this. */
+  readonly tokenFloor: number;
+  readonly checksum: Checksum;
+}
+
+const TERM = 1 as Term;
+
+/**
+ * A job's fencing token is a log index, and a lock's is a revision, so both start at `tokenFloor`. The
+ * storage must be open and have no log. After a crash it has the whole snapshot or none.
+ */
+export async function writeRestoredGroup(storage: Storage, group: RestoredGroup): Promise<void> {
+  const source = await restoredSnapshot(group);
+  const index = group.tokenFloor as LogIndex;
+  const members = simpleConfiguration(Object.keys(group.voters) as NodeId[]);
+  const addresses = members.addresses.map(({ id }) => ({ id, address: group.voters[id] ?? '' }));
+  await storage.write({ termAndVote: { currentTerm: TERM, votedFor: null }, logStart: null, entries: [] });
+  const writer = storage.createSnapshot({
+    lastIncludedIndex: index,
+    lastIncludedTerm: TERM,
+    configuration: { ...members, addresses },
+  });
+  for (let chunk = source.next(); chunk !== null; chunk = source.next()) await writer.append(chunk);
+  await writer.commit();
+  await storage.write({ termAndVote: null, logStart: { index, term: TERM, keepsRest: false }, entries: [] });
+}
+
+/** The application's own snapshot is copied, so its code is not needed. The store's sessions are dropped. */
+async function restoredSnapshot({ chunks, tokenFloor, checksum }: RestoredGroup): Promise<SnapshotSource> {
+  const store = new RestoredStore({ checksum });
+  const withSessions = () => new SessionMachine(store) as Required<StateMachine>;
+  const own: Uint8Array[] = [];
+  const ignore = () => undefined;
+  let version = 1;
+  const sink = new NodeSnapshotSink({
+    machine: { write: (chunk) => void own.push(chunk), finish: ignore, abandon: ignore },
+    openStore: () => withSessions().restore(),
+    onStoreRestored: ignore,
+    checkSupported: ignore,
+    onVersion: (restored) => {
+      version = restored;
+    },
+  });
+  for await (const chunk of chunks) sink.write(chunk);
+  sink.finish();
+  store.leaveOldCluster(tokenFloor);
+  const machine = { next: () => own.shift() ?? null, close: ignore };
+  return NodeSnapshotSource.of(machine, withSessions().snapshot(), version);
+}
+
+class RestoredStore extends KeyValueMachine {
+  /** A lock request that stayed would get its turn with an old token, lower than some that were given since. */
+  leaveOldCluster(revision: number): void {
+    this.withStore(new Uint8Array(0), (store) => {
+      for (const keys of [allLocks, keysWith('machines/members/')])
+        store.deleteRange({ ...deletion(keys.key), ...keys });
+      store.skipRevisions(revision - store.revision);
+    });
+  }
+}

@@ -15,6 +15,7 @@ export {
   restoreTable,
 } from '../node/backup/restore-table.ts';
 export type { ClientLimits } from '../node/clients/client-calls.ts';
+export type { AdminAccess } from '../node/clients/client-port.ts';
 export type { ClientPortOptions } from '../node/clients/open-client-port.ts';
 export type { ServedFaults } from '../node/faults.ts';
 export { type OpenHostOptions, openHost } from '../node/hosts/open-host.ts';

@@ -6,6 +6,7 @@ import { EXIT_USAGE } from '../../runtime/server/command-line/command-errors.ts'
 import { serveCommand, startCommand } from '../../runtime/server/command-line/server-commands.ts';
 import { addSnapshotCommands } from '../../runtime/server/snapshot-files/snapshot-commands.ts';
 import { tablesCommand } from '../../runtime/server/snapshot-files/tables-command.ts';
+import { adminCommand } from './admin/admin-command.ts';
 import { authCommand } from './auth-command.ts';
 import { judgeCommand, validateTraceCommand } from './judging-commands.ts';
 import { projectCommands, runInKit, runsOwnRaft } from './project-commands.ts';
@@ -32,6 +33,7 @@ export async function runCommandLine({ entryPoint, words }: Invocation): Promise
   program.addCommand(startCommand({ entryPoint, inspect: startInspector }, end));
   program.addCommand(serveCommand());
   addSnapshotCommands(program, entryPoint);
+  program.addCommand(adminCommand(end));
   program.addCommand(tablesCommand());
   program.addCommand(judgeCommand(end));
   program.addCommand(validateTraceCommand(end));

@@ -62,7 +62,7 @@ export async function restoreGroup(storage: Storage, name: string, backup: Backu
   const item = backup.groups.get(name);
   // One of the application's groups keeps its hosts if they all still exist.
   const old = name === SHARED_GROUP ? [] : (item?.header.voters ?? []);
-  const voters = old.length > 0 && old.every((voter) => voter in peers) ? old : Object.keys(peers);
+  const voters = old.length > 0 && old.every((voter) => Object.hasOwn(peers, voter)) ? old : Object.keys(peers);
   if (voters.toSorted()[0] !== id) return;
   const tokenFloor = Math.floor(nowMs * TOKENS_PER_MS);
   const isBehind = nowMs < (backup.createdMs ?? 0) - MAX_SKEW_MS || tokenFloor <= (item?.header.index ?? 0);

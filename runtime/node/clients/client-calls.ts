@@ -1,10 +1,9 @@
 /** The calls of one admitted client. The member keeps nothing else for it, so any member can take over. */
 
 import type { Clock } from '../../raft/clock/clock.ts';
-import { OutcomeUnknownError, QueueFullError, RaftError } from '../../raft/errors.ts';
+import { QueueFullError, type RaftError } from '../../raft/errors.ts';
 import { invalidArgument } from '../../raft/option-checks.ts';
 import { checkLimits, defaultRequestLimits, type RequestLimits } from '../../raft/requests/request-limits.ts';
-import { messageOf } from '../../raft/value-kinds.ts';
 import { Abort } from '../../shared/abort.ts';
 import { isLockKey } from '../../shared/locks/lock-commands.ts';
 import type { RaftNode } from '../../shared/raft-node.ts';
@@ -15,7 +14,7 @@ import { decodeQuery } from '../../store/request-encoding.ts';
 import { encodeResult } from '../../store/result-encoding.ts';
 import type { Watcher } from '../../store/watch/watchers.ts';
 import { toJson } from '../json.ts';
-import { errorToSend } from '../thread/sent-errors.ts';
+import { failureToSend } from '../thread/sent-errors.ts';
 import type { HostedTables } from './hosted-tables.ts';
 import { LockRequestLimit, tooManyLockRequests } from './lock-request-limit.ts';
 import { type Frame, type FrameStream, NO_CALL, SHARED_STORE } from './protocol.ts';
@@ -229,15 +228,10 @@ export class ClientCalls {
     this.#stream.send('result', id, response);
   }
 
-  /** The stack and the cause describe this process, and are not for clients. */
   #fail(id: number, thrown: unknown): void {
-    const error =
-      thrown instanceof RaftError
-        ? thrown
-        : new OutcomeUnknownError(`The member has failed to execute the call: ${messageOf(thrown)}`);
     this.#dependencies.totals.failedCalls += 1;
     this.#end(id);
-    this.#stream.send('error', id, toJson({ ...errorToSend(error), stack: undefined, cause: undefined }));
+    this.#stream.send('error', id, toJson(failureToSend(thrown)));
   }
 
   #end(id: number): void {

@@ -1,8 +1,10 @@
 /** The client port of a member: admits clients, limits their number, and tells them about the leader. */
 
 import { createHash, timingSafeEqual } from 'node:crypto';
+import type { RaftHost } from '../../groups/raft-host.ts';
 import type { Clock, RunningTimer } from '../../raft/clock/clock.ts';
 import type { RaftNode } from '../../shared/raft-node.ts';
+import { AdminCalls } from '../admin/admin-calls.ts';
 import { fromJson, toJson } from '../json.ts';
 import { ClientCalls, type ClientLimits } from './client-calls.ts';
 import type { HostedTables } from './hosted-tables.ts';
@@ -19,6 +21,22 @@ import {
   PROTOCOL_VERSION,
 } from './protocol.ts';
 
+/** Who may run `raftchart admin`. An operator needs one of the secrets, or one of the certificates. */
+export interface AdminAccess {
+  /** Each has 1 to 256 characters, and must not be a secret of clients. */
+  readonly secrets?: readonly string[];
+  /** The common names of client certificates. They need `tls.trustedCaFile`. */
+  readonly commonNames?: readonly string[];
+}
+
+/** What the TLS handshake has found out. */
+export interface Handshake {
+  /** The reason to reject the client whatever it sends. */
+  readonly denial?: string;
+  /** That of the client's certificate, if it was verified. */
+  readonly commonName?: unknown;
+}
+
 export interface ClientPortDependencies {
   readonly clock: Clock;
   /** Its store has the locks, maps and typed machines. */
@@ -29,6 +47,8 @@ export interface ClientPortDependencies {
   readonly addresses: Pick<MemberAddresses, 'refresh'>;
   /** Null if no secret is required. */
   readonly secrets: readonly string[] | null;
+  /** Default: the port has no commands for operators. */
+  readonly admin?: (AdminAccess & { readonly member: RaftNode | RaftHost }) | undefined;
   readonly maxConnections: number;
   readonly limits: ClientLimits;
 }
@@ -62,16 +82,14 @@ type UncheckedHello = Readonly<Record<string, unknown>>;
 interface Client {
   readonly stream: FrameStream;
   /** Null until the client is admitted. */
-  calls: ClientCalls | null;
-  /** The reason to reject the client whatever it sends, or null. */
-  readonly denial: () => string | null;
+  calls: ClientCalls | AdminCalls | null;
+  readonly handshake: () => Handshake;
   isDenied: boolean;
   silentSweeps: number;
 }
 
 export class ClientPort {
   readonly #dependencies: ClientPortDependencies;
-  readonly #digests: readonly Uint8Array[] | null;
   readonly #clients = new Set<Client>();
   /** The clients that have not been admitted, oldest first. */
   readonly #pending = new Set<Client>();
@@ -85,7 +103,6 @@ export class ClientPort {
 
   constructor(dependencies: ClientPortDependencies) {
     this.#dependencies = dependencies;
-    this.#digests = dependencies.secrets?.map(digestOf) ?? null;
     this.#greeting = this.#greetingFor(null);
     this.#sweep = dependencies.clock.startTimer(SWEEP_MS, () => this.#closeSilent());
     void this.#announceLeaders();
@@ -102,8 +119,8 @@ export class ClientPort {
     };
   }
 
-  /** `hasFiles` is false if the process is short of file descriptors. `denial` is asked at the `hello`. */
-  accept(open: OpenConnection, { hasFiles = true, denial = (): string | null => null } = {}): void {
+  /** `hasFiles` is false if the process is short of file descriptors. `handshake` is asked at the `hello`. */
+  accept(open: OpenConnection, { hasFiles = true, handshake = (): Handshake => ({}) } = {}): void {
     const stream = new FrameStream(open, this.#dependencies.clock, {
       // Before `hello`, bytes do not count: trickling them must not keep a connection open.
       onData: () => {
@@ -114,7 +131,7 @@ export class ClientPort {
       onClose: () => this.#forget(client),
     });
     stream.limitPayloads(MAX_HELLO_BYTES);
-    const client: Client = { stream, calls: null, denial, isDenied: false, silentSweeps: 0 };
+    const client: Client = { stream, calls: null, handshake, isDenied: false, silentSweeps: 0 };
     this.#clients.add(client);
     this.#pending.add(client);
     if (hasFiles && this.#clients.size <= this.#dependencies.maxConnections) return;
@@ -140,7 +157,7 @@ export class ClientPort {
 
   #greet(client: Client, hello: UncheckedHello): void {
     const { stream } = client;
-    const reason = client.denial() ?? this.#checkHello(hello);
+    const reason = this.#checkHello(hello, client.handshake());
     if (reason !== null) {
       // The connection is closed once this has been written, so each guess of the secret costs a connection.
       client.isDenied = true;
@@ -148,22 +165,28 @@ export class ClientPort {
     }
     this.#pending.delete(client);
     const owner = ownerTagOf(hello.credential as string);
-    client.calls = new ClientCalls(stream, { ...this.#dependencies, owner, totals: this.#totals });
+    const { admin } = this.#dependencies;
+    client.calls =
+      hello.isAdmin === true && admin !== undefined
+        ? new AdminCalls(stream, admin.member)
+        : new ClientCalls(stream, { ...this.#dependencies, owner, totals: this.#totals });
     stream.limitPayloads(MAX_REQUEST_BYTES);
     stream.send('greeting', NO_CALL, this.#greeting);
   }
 
   /** Returns the reason to reject the client, or null. */
-  #checkHello({ protocol, secret, credential }: UncheckedHello): string | null {
+  #checkHello(hello: UncheckedHello, { denial, commonName }: Handshake): string | null {
+    const { protocol, secret, credential, isAdmin } = hello;
+    const { secrets, admin } = this.#dependencies;
+    if (denial !== undefined) return denial;
     if (protocol !== PROTOCOL_VERSION || typeof credential !== 'string')
       return `it supports only version ${PROTOCOL_VERSION} of the protocol`;
-    if (this.#digests === null) return null;
-    if (typeof secret !== 'string') return 'it requires a secret';
-    // Digests have equal lengths, and all are compared, so the time reveals nothing about any secret.
-    const given = digestOf(secret);
-    return this.#digests.filter((known) => timingSafeEqual(known, given)).length > 0
-      ? null
-      : 'the secret is wrong';
+    if (isAdmin !== true) return secrets === null ? null : checkSecretAmong(secrets, secret);
+    if (admin === undefined) return 'it has no option clients.admin';
+    if (admin.commonNames?.some((name) => name === commonName) === true) return null;
+    return admin.secrets == null
+      ? "it requires an operator's certificate"
+      : checkSecretAmong(admin.secrets, secret);
   }
 
   #onUnsent(client: Client, bytes: number): void {
@@ -226,8 +249,18 @@ export class ClientPort {
     const { node, cluster, addresses } = this.#dependencies;
     const known = leaderId === node.id ? 'leader' : 'follower';
     const role = leaderId === null ? 'leaderless' : known;
-    return toJson({ cluster, role, ...node.lockTiming, members: addresses.refresh() } satisfies Greeting);
+    const members = addresses.refresh();
+    return toJson({ cluster, role, ...node.lockTiming, members, hasAdmin: true } satisfies Greeting);
   }
+}
+
+function checkSecretAmong(secrets: readonly string[], secret: unknown): string | null {
+  if (typeof secret !== 'string') return 'it requires a secret';
+  // Digests have equal lengths, and all are compared, so the time reveals nothing about any secret.
+  const given = digestOf(secret);
+  return secrets.filter((known) => timingSafeEqual(digestOf(known), given)).length > 0
+    ? null
+    : 'the secret is wrong';
 }
 
 const digestOf = (secret: string) => createHash('sha256').update(secret).digest();

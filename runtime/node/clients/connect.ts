@@ -81,7 +81,7 @@ function endpointsIn({ endpoints }: ConnectOptions): readonly string[] {
   );
 }
 
-function credentialsOf(tls: NonNullable<ConnectOptions['tls']> | null): DialCredentials | null {
+export function credentialsOf(tls: NonNullable<ConnectOptions['tls']> | null): DialCredentials | null {
   if (tls === null) return null;
   const { certFile, keyFile, trustedCaFile, minVersion, maxVersion, ciphers, ...others } = tls as Partial<
     TlsFiles & SelfSignedTls
@@ -105,7 +105,7 @@ function credentialsOf(tls: NonNullable<ConnectOptions['tls']> | null): DialCred
   };
 }
 
-function dialler(address: PeerAddress, tls: DialCredentials | null): OpenConnection {
+export function dialler(address: PeerAddress, tls: DialCredentials | null): OpenConnection {
   let attempts = 0;
   return (events) => {
     const socket = dial(address, {

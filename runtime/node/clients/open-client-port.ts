@@ -2,9 +2,11 @@
 
 import { once } from 'node:events';
 import { createServer, isIP, type Server, type Socket } from 'node:net';
+import type { RaftHost } from '../../groups/raft-host.ts';
 import { invalidArgument, type TypesOf, withDefaults } from '../../raft/option-checks.ts';
 import { TransportFailedError } from '../../raft/transport/transport.ts';
 import { messageOf } from '../../raft/value-kinds.ts';
+import type { RaftNode } from '../../shared/raft-node.ts';
 import { addressIn, addressOf, hostAndPort, isThisMachine } from '../endpoint.ts';
 import { openFiles } from '../open-files.ts';
 import { backgroundClock } from '../system-clock.ts';
@@ -14,7 +16,13 @@ import { isSelfSigned, type TlsOptions, tlsOptions } from '../tls/tls-options.ts
 import type { PeerAddress } from '../transport/tcp-transport-options.ts';
 import type { TransportProblem } from '../transport/transport-problem.ts';
 import { type ClientLimits, defaultClientLimits } from './client-calls.ts';
-import { ClientPort, type ClientPortDependencies, type ClientPortStatus } from './client-port.ts';
+import {
+  type AdminAccess,
+  ClientPort,
+  type ClientPortDependencies,
+  type ClientPortStatus,
+  type Handshake,
+} from './client-port.ts';
 import { MAX_ADDRESS_BYTES, MemberAddresses } from './member-addresses.ts';
 import { type Connection, type ConnectionEvents, checkSecret, MAX_REQUEST_BYTES } from './protocol.ts';
 import { socketConnection } from './socket-connection.ts';
@@ -38,6 +46,8 @@ export interface ClientPortOptions {
    * without downtime. Without `tls`, the secret crosses the network in the clear. Default: none is required.
    */
   readonly secrets?: readonly string[];
+  /** Enables the commands of `raftchart admin`. Default: none. See docs/library/operations.md. */
+  readonly admin?: AdminAccess;
   /** Default: 10,000, or fewer if the process may not open that many files. */
   readonly maxConnections?: number;
   /** The limits for each connection. See docs/library/clients.md. */
@@ -59,6 +69,7 @@ export const clientPortOptions: TypesOf<ClientPortOptions> = {
   advertise: 'text',
   tls: { options: tlsOptions },
   secrets: 'any',
+  admin: { options: { secrets: 'any', commonNames: 'list' } satisfies TypesOf<AdminAccess> },
   maxConnections: count,
   limitsPerClient: { options: limitOptions },
 };
@@ -81,8 +92,8 @@ export class ClientListener {
   readonly #onProblem: (problem: TransportProblem) => void;
   readonly #address: PeerAddress;
   readonly #acceptor: TlsAcceptor | null;
-  /** Called with the socket that carries the frames, and with the reason to reject the client, if any. */
-  readonly #onHandshake = new WeakMap<Socket, (socket: Socket, denial: string | null) => void>();
+  /** Called with the socket that carries the frames, and with the result of the handshake. */
+  readonly #onHandshake = new WeakMap<Socket, (socket: Socket, handshake: Handshake) => void>();
   #server: Server | null = null;
   #port: ClientPort | null = null;
 
@@ -97,12 +108,17 @@ export class ClientListener {
   }
 
   /** `owner` is what the application has opened. Rejects with TransportFailedError. */
-  async listen(owner: object, member: Member): Promise<void> {
-    const { secrets, maxConnections = DEFAULT_MAX_CONNECTIONS, limitsPerClient } = this.#options;
+  async listen(owner: RaftNode | RaftHost, member: Member): Promise<void> {
+    const { secrets, maxConnections = DEFAULT_MAX_CONNECTIONS, limitsPerClient, admin } = this.#options;
     const limits = withDefaults(defaultClientLimits, limitsPerClient);
     const settings = { clock: backgroundClock, secrets: secrets ?? null, maxConnections, limits };
     const addresses = new MemberAddresses(member.node, (peerAddress) => this.#advertised(peerAddress));
-    const port = new ClientPort({ ...member, ...settings, addresses });
+    const port = new ClientPort({
+      ...member,
+      ...settings,
+      addresses,
+      admin: admin == null ? undefined : { ...admin, member: owner },
+    });
     const server = createServer({ noDelay: true }, (socket) => this.#accept(port, socket));
     this.#port = port;
     this.#server = server;
@@ -138,13 +154,13 @@ export class ClientListener {
   #accept(port: ClientPort, socket: Socket): void {
     const files = openFiles();
     socket.once('close', () => files.closed());
-    let denial: string | null = null;
+    let handshake: Handshake = {};
     const open = (events: ConnectionEvents): Connection => {
       if (this.#acceptor === null) return socketConnection(socket, events, '');
       // The port counts the connection from now on, so that unfinished handshakes are limited too.
       let secure: Connection | undefined;
-      this.#onHandshake.set(socket, (carrier, reason) => {
-        denial = reason;
+      this.#onHandshake.set(socket, (carrier, result) => {
+        handshake = result;
         secure = socketConnection(carrier, events, '');
         carrier.resume();
       });
@@ -156,7 +172,7 @@ export class ClientListener {
         close: () => (secure === undefined ? socket.destroy() : secure.close()),
       };
     };
-    port.accept(open, { hasFiles: files.opened(), denial: () => denial });
+    port.accept(open, { hasFiles: files.opened(), handshake: () => handshake });
   }
 
   #acceptorFor(tls: TlsOptions): TlsAcceptor {
@@ -164,10 +180,15 @@ export class ClientListener {
     return new TlsAcceptor({
       credentials: new TlsCredentials(tls, onProblem),
       handshakeMs: HANDSHAKE_MS,
-      onSecure: (socket, accepted) => this.#onHandshake.get(accepted)?.(socket, null),
-      onPlain: (socket) => this.#onHandshake.get(socket)?.(socket, 'it requires TLS'),
+      onSecure: (socket, accepted) =>
+        this.#onHandshake.get(accepted)?.(socket, {
+          commonName: socket.authorized && socket.getPeerCertificate().subject?.CN,
+        }),
+      onPlain: (socket) => this.#onHandshake.get(socket)?.(socket, { denial: 'it requires TLS' }),
       onUntrusted: (socket, { reason }, accepted) =>
-        this.#onHandshake.get(accepted)?.(socket, `it does not accept the client's certificate: ${reason}`),
+        this.#onHandshake.get(accepted)?.(socket, {
+          denial: `it does not accept the client's certificate: ${reason}`,
+        }),
     });
   }
 }
@@ -183,15 +204,31 @@ function checkAdvertised(address: string): void {
     );
 }
 
-function checkAuthentication({ secrets, tls }: ClientPortOptions, address: PeerAddress): void {
-  if (secrets != null) {
-    if (!Array.isArray(secrets) || secrets.length === 0)
-      throw invalidArgument(
-        'Cannot use clients.secrets: it must be a list of at least one secret. Correct it.',
-      );
-    for (const secret of secrets) checkSecret('clients.secrets', secret);
-  }
+function checkSecrets(option: string, secrets: unknown): void {
+  if (secrets == null) return;
+  if (!Array.isArray(secrets) || secrets.length === 0)
+    throw invalidArgument(`Cannot use ${option}: it must be a list of at least one secret. Correct it.`);
+  for (const secret of secrets) checkSecret(option, secret);
+}
+
+function checkAdmin(
+  { secrets, commonNames }: AdminAccess,
+  ofClients: readonly string[],
+  hasCertificates: boolean,
+) {
+  checkSecrets('clients.admin.secrets', secrets);
+  const refuse = (reason: string) => invalidArgument(`Cannot use clients.admin: ${reason}`);
+  if (secrets == null && commonNames == null) throw refuse('it admits nobody. Set secrets or commonNames.');
+  if (secrets?.some((secret) => ofClients.includes(secret)))
+    throw refuse('clients have one of its secrets too, and could remove members. Choose another.');
+  if (commonNames != null && !hasCertificates)
+    throw refuse('no CA verifies its commonNames. Set clients.tls.trustedCaFile.');
+}
+
+function checkAuthentication({ secrets, tls, admin }: ClientPortOptions, address: PeerAddress): void {
+  checkSecrets('clients.secrets', secrets);
   const hasCertificates = tls != null && !isSelfSigned(tls) && tls.trustedCaFile != null;
+  if (admin != null) checkAdmin(admin, secrets ?? [], hasCertificates);
   if (secrets != null || hasCertificates || isThisMachine(address.host)) return;
   throw invalidArgument(
     `Cannot listen for clients on ${hostAndPort(address)} without authentication: any machine that reaches it ` +

@@ -16,6 +16,7 @@ export const PROTOCOL_VERSION = 1;
 const KINDS = [
   ...['hello', 'ping', 'cancel', 'command', 'query', 'turn', 'changes', 'table'],
   ...['greeting', 'result', 'error'],
+  ...['admin', 'progress', 'entry', 'chunk'],
 ] as const;
 
 export type FrameKind = (typeof KINDS)[number];
@@ -41,6 +42,8 @@ export interface Hello {
   readonly secret?: string | undefined;
   /** A random string that only this client knows. */
   readonly credential: string;
+  /** Asks for the commands of operators, instead of the calls of clients. */
+  readonly isAdmin?: boolean;
 }
 
 /**
@@ -58,6 +61,8 @@ export interface Greeting {
   readonly clockDrift: number;
   /** The client addresses of the members, as far as they are known. Released members do not send them. */
   readonly members?: readonly string[];
+  /** Earlier releases ignore `isAdmin`, and omit this. */
+  readonly hasAdmin?: boolean;
 }
 
 export interface TableRequest {

@@ -5,7 +5,7 @@ import { formatThrown } from '../../raft/format-value.ts';
 import { NoSessionsError, SessionExpiredError } from '../../raft/sessions/client-session.ts';
 import * as storageErrors from '../../raft/storage/storage-errors.ts';
 import { TransportFailedError } from '../../raft/transport/transport.ts';
-import { isBytes, isError } from '../../raft/value-kinds.ts';
+import { isBytes, isError, messageOf } from '../../raft/value-kinds.ts';
 import { NoSpaceError } from '../../tables/table-errors.ts';
 
 export type SentError = SentInstance | { readonly value: unknown };
@@ -54,6 +54,15 @@ export function errorToSend(error: unknown): SentError {
     fields: Object.entries(others).filter(([, value]) => canBeSent(value)),
     cause: cause === undefined ? undefined : errorToSend(cause),
   };
+}
+
+/** For a client. The stack and the cause describe this process, and are left out. */
+export function failureToSend(thrown: unknown): SentError {
+  const error =
+    thrown instanceof errors.RaftError
+      ? thrown
+      : new errors.OutcomeUnknownError(`The member has failed to execute the call: ${messageOf(thrown)}`);
+  return { ...errorToSend(error), stack: undefined, cause: undefined };
 }
 
 /** An unknown class is replaced by the nearest known one that it extends. */

@@ -1,0 +1,170 @@
+/** Sends an operator's command to the client ports of a cluster, until a member takes it. */
+
+import { setTimeout as pause } from 'node:timers/promises';
+import {
+  NoLeaderError,
+  NotLeaderError,
+  OutcomeUnknownError,
+  ReconfigurationRefusedError,
+} from '../../raft/errors.ts';
+import { AccessDeniedError } from '../clients/access-denied.ts';
+import { type ConnectOptions, credentialsOf, dialler } from '../clients/connect.ts';
+import { type Frame, FrameStream, type Hello, NO_CALL, PROTOCOL_VERSION } from '../clients/protocol.ts';
+import { addressOf } from '../endpoint.ts';
+import { fromJson, toJson } from '../json.ts';
+import { systemClock } from '../system-clock.ts';
+import { receivedError, type SentError } from '../thread/sent-errors.ts';
+import { OFFSET_BYTES } from './admin-calls.ts';
+import type { AdminOutput, AdminRequest } from './admin-commands.ts';
+
+export type AdminOptions = Pick<ConnectOptions, 'endpoints' | 'secret' | 'tls'>;
+
+/** How long to look for a member that takes the command. It outlasts an election. */
+const SEARCH_MS = 5000;
+const RETRY_MS = 200;
+const PING_MS = 1000;
+/** A member is given up after this many pings without a response: soon, unless it has the command. */
+const MAX_SILENT_PINGS = { connecting: 2, running: 15 };
+const MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
+const CALL_ID = 1;
+
+/** The member has not taken the command. The message completes "ENDPOINT: …". */
+class PassedOver extends Error {}
+
+/**
+ * Rejects with the member's error, with AccessDeniedError, or with NoLeaderError if no member takes the command
+ * within `searchMs`. `output` may start again if a member passes the command over.
+ */
+export async function askCluster<Result>(
+  options: AdminOptions,
+  request: AdminRequest,
+  output: Partial<AdminOutput> = {},
+  searchMs = SEARCH_MS,
+): Promise<Result> {
+  const problems = new Map<string, Error | null>(options.endpoints.map((endpoint) => [endpoint, null]));
+  const learn = (endpoint: string) => problems.has(endpoint) || problems.set(endpoint, null);
+  for (const endMs = performance.now() + searchMs; ; await pause(RETRY_MS)) {
+    // The iteration also visits the endpoints that are learned meanwhile.
+    for (const endpoint of problems.keys())
+      try {
+        return (await askMember(endpoint, options, request, { ...output, learn })) as Result;
+      } catch (cause) {
+        if (!isPassedOver(cause)) throw cause;
+        problems.set(endpoint, cause);
+      }
+    const list = [...problems].map(([endpoint, cause]) => `${endpoint}: ${cause?.message}`).join('; ');
+    const isAdmitted = (cause: unknown) =>
+      !(cause instanceof PassedOver || cause instanceof AccessDeniedError);
+    const causes = [...problems.values()];
+    if (causes.some((cause) => cause instanceof AccessDeniedError) && !causes.some(isAdmitted))
+      throw new AccessDeniedError(
+        `Cannot run ${request.command} (${list}). Use a secret or certificate of the members' option clients.admin.`,
+      );
+    if (performance.now() >= endMs)
+      throw new NoLeaderError(
+        `Cannot run ${request.command} (${list}). Check that a majority of the members is running, and that ` +
+          'the endpoints are their client ports.',
+      );
+  }
+}
+
+function isPassedOver(cause: unknown): cause is Error {
+  if (cause instanceof ReconfigurationRefusedError) return cause.reason !== 'impossibleChange';
+  return [PassedOver, AccessDeniedError, NotLeaderError, NoLeaderError].some((kind) => cause instanceof kind);
+}
+
+async function askMember(
+  endpoint: string,
+  { secret, tls }: AdminOptions,
+  request: AdminRequest,
+  output: Partial<AdminOutput> & { readonly learn: (endpoint: string) => void },
+): Promise<unknown> {
+  const connection = new AdminConnection(endpoint, { secret, tls });
+  const cancel = () => connection.stream.send('cancel', CALL_ID);
+  output.signal?.addEventListener('abort', cancel);
+  try {
+    const { kind, payload } = await connection.next();
+    const greeting = Object(fromJson(payload));
+    if (kind !== 'greeting') throw new AccessDeniedError(greeting.reason);
+    if (greeting.hasAdmin !== true) throw new AccessDeniedError('its release has no commands for operators');
+    for (const other of greeting.endpoints ?? []) output.learn(other);
+    connection.begin(request);
+    for (;;) {
+      const { kind, payload } = await connection.next();
+      if (kind === 'result') return fromJson(payload);
+      if (kind === 'error') throw receivedError(fromJson(payload) as SentError);
+      if (kind === 'progress') output.progress?.(fromJson(payload) as string);
+      if (kind === 'entry') await output.entry?.(Object(fromJson(payload)));
+      if (kind === 'chunk')
+        await output.chunk?.(
+          payload.subarray(OFFSET_BYTES),
+          Buffer.from(payload.slice(0, OFFSET_BYTES)).readDoubleLE(),
+        );
+    }
+  } finally {
+    output.signal?.removeEventListener('abort', cancel);
+    connection.stream.close('');
+  }
+}
+
+/** Reads from the socket only while the caller waits for a frame, so a slow disk slows the member down. */
+class AdminConnection {
+  readonly stream: FrameStream;
+  readonly #frames: Frame[] = [];
+  #phase: keyof typeof MAX_SILENT_PINGS = 'connecting';
+  #silentPings = 0;
+  #closing: string | null = null;
+  /** Null unless `next` waits. */
+  #wake: (() => void) | null = null;
+
+  constructor(endpoint: string, { secret, tls }: Omit<AdminOptions, 'endpoints'>) {
+    const hello: Hello = { protocol: PROTOCOL_VERSION, secret, credential: '', isAdmin: true };
+    const open = dialler(addressOf('a member', endpoint), credentialsOf(tls ?? null));
+    const pings = setInterval(() => this.#ping(), PING_MS);
+    this.stream = new FrameStream(open, systemClock, {
+      onOpen: () => this.stream.send('hello', NO_CALL, toJson(hello)),
+      onData: () => {
+        this.#silentPings = 0;
+      },
+      onFrame: (frame) => {
+        this.#frames.push({ ...frame, payload: frame.payload.slice() });
+        this.stream.setPaused(true);
+        this.#wake?.();
+      },
+      onClose: (reason) => {
+        clearInterval(pings);
+        this.#closing = reason;
+        this.#wake?.();
+      },
+    });
+    this.stream.limitPayloads(MAX_RESPONSE_BYTES);
+  }
+
+  begin(request: AdminRequest): void {
+    this.#phase = 'running';
+    this.stream.send('admin', CALL_ID, toJson(request));
+  }
+
+  async next(): Promise<Frame> {
+    while (this.#frames.length === 0) {
+      if (this.#closing !== null && this.#phase === 'connecting') throw new PassedOver(this.#closing);
+      if (this.#closing !== null)
+        throw new OutcomeUnknownError(
+          `The member was lost during the command: ${this.#closing}. A change may still take effect, so check ` +
+            'the status. Then try again.',
+        );
+      this.stream.setPaused(false);
+      await new Promise<void>((resolve) => {
+        this.#wake = resolve;
+      });
+      this.#wake = null;
+    }
+    return this.#frames.shift() as Frame;
+  }
+
+  #ping(): void {
+    if (this.#wake !== null) this.#silentPings += 1;
+    if (this.#silentPings > MAX_SILENT_PINGS[this.#phase]) this.stream.close('it does not respond');
+    else if (this.#phase === 'running') this.stream.send('ping', NO_CALL);
+  }
+}

@@ -1,0 +1,138 @@
+/** What a member does for `raftchart admin`. Requests and results are JSON. */
+
+import { isMajority, membersOf, simpleConfiguration } from '../../../generated/vocabulary.ts';
+import { RaftHost } from '../../groups/raft-host.ts';
+import { NotLeaderError } from '../../raft/errors.ts';
+import { formatValue } from '../../raft/format-value.ts';
+import { invalidArgument } from '../../raft/option-checks.ts';
+import type { RaftNode } from '../../shared/raft-node.ts';
+import { removeHost, retireHost } from '../../tables/host-operations.ts';
+import { HostTables } from '../../tables/host-tables.ts';
+import { streamBackup } from '../backup/back-up.ts';
+import type { BackupSink } from '../backup/backup-file.ts';
+import { addressOf } from '../endpoint.ts';
+import { adminStatus } from './admin-status.ts';
+import { collectionsOf, type EntriesRequest, type Entry, sendEntries } from './stored-keys.ts';
+
+export type AdminRequest =
+  /** With `atLeader`, another member rejects, because only the leader knows how far the followers are. */
+  | { readonly command: 'status'; readonly atLeader: boolean }
+  | { readonly command: 'backup'; readonly allowMissing: boolean | undefined }
+  | { readonly command: 'list' }
+  | ({ readonly command: 'get' } & EntriesRequest)
+  | { readonly command: 'add-member'; readonly id: string; readonly address: string }
+  | { readonly command: 'remove-member' | 'retire-host'; readonly id: string }
+  | { readonly command: 'remove-host'; readonly id: string; readonly allowDataLoss: boolean };
+
+/** `entry` and `chunk` wait for a slow operator, and reject once the connection is closed. */
+export interface AdminOutput {
+  /** Aborted if the operator cancels the command. */
+  readonly signal: AbortSignal;
+  readonly progress: (line: string) => void;
+  readonly entry: (entry: Entry) => Promise<void>;
+  readonly chunk: BackupSink;
+}
+
+const PROGRESS_INTERVAL_MS = 500;
+
+/** Rejects with NotLeaderError if another member must be asked. */
+export async function runAdminCommand(
+  member: RaftNode | RaftHost,
+  request: AdminRequest,
+  output: AdminOutput,
+) {
+  switch (request.command) {
+    case 'status':
+      return await adminStatus(member, request.atLeader);
+    case 'backup':
+      await streamBackup(member, output.chunk, {
+        allowMissing: request.allowMissing,
+        onProgress: ({ item, items, totalItems }) =>
+          output.progress(`Saving ${item} (${items + 1} of ${totalItems})`),
+      });
+      return {};
+    case 'list':
+      return await collectionsOf(member);
+    case 'get':
+      return await sendEntries(member, request, output.entry);
+    case 'add-member':
+      return await addMember(leaderOf(member), request);
+    case 'remove-member':
+      return await removeMember(leaderOf(member), request.id);
+    case 'retire-host':
+      return await retire(hostOf(member), request.id, output);
+    case 'remove-host':
+      await removeHost(hostOf(member), request.id, { allowDataLoss: request.allowDataLoss });
+      return {};
+    default:
+      throw invalidArgument(
+        `Cannot run this command on ${member.id}: it runs an earlier release. Upgrade it.`,
+      );
+  }
+}
+
+function leaderOf(member: RaftNode | RaftHost): RaftNode {
+  if (member instanceof RaftHost)
+    throw invalidArgument(
+      `Cannot change the members: ${member.id} is a host. To add a host, start it with joinExisting: true. To ` +
+        'take one out, use retire-host or remove-host.',
+    );
+  const { leaderId } = member.status();
+  if (leaderId === member.id) return member;
+  throw new NotLeaderError(leaderId === null ? 'it knows no leader' : `the leader is ${leaderId}`);
+}
+
+function hostOf(member: RaftNode | RaftHost): RaftHost {
+  if (member instanceof RaftHost) return member;
+  throw invalidArgument(`Cannot take out a host: ${member.id} is a node, not a host. Use remove-member.`);
+}
+
+/** It votes only once it has caught up, so a wrong address cannot cost the quorum. */
+async function addMember(leader: RaftNode, { id, address }: { id: string; address: string }) {
+  addressOf(`the member ${formatValue(id)}`, address);
+  if (membersOf(leader.status().configuration).some((known) => known === id))
+    throw invalidArgument(
+      `Cannot add ${id}: it is a member already. A new disk needs an id that was never used.`,
+    );
+  await leader.reconfigure([{ kind: 'addFutureVoter', id, address }]);
+  return {};
+}
+
+async function removeMember(leader: RaftNode, id: string) {
+  const { configuration } = leader.status();
+  const members = membersOf(configuration);
+  if (!members.some((known) => known === id))
+    throw invalidArgument(
+      `Cannot remove ${formatValue(id)}: the members are ${members.join(', ')}. Correct the id.`,
+    );
+  const voters = configuration.voters.filter((voter) => voter !== id);
+  const live = voters.filter((voter) => voter === leader.id || leader.isReachable(voter));
+  if (!isMajority(simpleConfiguration(voters), new Set(live)))
+    throw invalidArgument(
+      `Cannot remove ${id}: ${live.length} of the ${voters.length} other voters are running, which is no ` +
+        'majority. First start or remove those that are down, or add a member.',
+    );
+  await leader.reconfigure([{ kind: 'remove', id }]);
+  return {};
+}
+
+async function retire(host: RaftHost, id: string, { signal, progress }: AdminOutput) {
+  // It would stop before it could report the end.
+  if (id === host.id) throw new NotLeaderError('it is the host that retires');
+  const tables = await HostTables.of(host);
+  const timer = setInterval(() => {
+    const shards = [...tables.directory.tables.values()].flatMap(({ parts }) => parts);
+    progress(
+      `Retiring ${id}: ${shards.filter(({ members }) => members.includes(id)).length} replicas are left`,
+    );
+  }, PROGRESS_INTERVAL_MS);
+  try {
+    await retireHost(host, id, { signal });
+    return { isRetired: true };
+  } catch (cause) {
+    if (cause === signal.reason) return { isRetired: false };
+    throw cause;
+  } finally {
+    clearInterval(timer);
+  }
+}

@@ -1,0 +1,176 @@
+/** Runs the commands of `raftchart admin`. Results go to stdout, and progress to stderr. */
+
+import { type AdminOptions, askCluster } from '../../../runtime/node/admin/admin-client.ts';
+import type { AdminOutput, AdminRequest } from '../../../runtime/node/admin/admin-commands.ts';
+import type { AdminStatus } from '../../../runtime/node/admin/admin-status.ts';
+import type { Collection, Entry } from '../../../runtime/node/admin/stored-keys.ts';
+import { checkBackup } from '../../../runtime/node/backup/backup-contents.ts';
+import { replaceBackup } from '../../../runtime/node/backup/backup-file.ts';
+import { restoreBackup } from '../../../runtime/node/backup/restore-backup.ts';
+import type { RestoreProgress } from '../../../runtime/node/backup/restore-table.ts';
+import { readTextFile } from '../../../runtime/node/read-text-file.ts';
+import { NoLeaderError } from '../../../runtime/raft/errors.ts';
+import { jsonLine, visibleText } from '../../../runtime/raft/trace/visible-text.ts';
+import { messageOf } from '../../../runtime/raft/value-kinds.ts';
+import { CommandRefusedError } from '../../../runtime/server/command-line/command-errors.ts';
+import { Output } from '../../terminal/output.ts';
+import { StatusLine } from '../../terminal/status-line.ts';
+import { bytesText } from '../top/table.ts';
+import { columns, contentsLines, statusLines } from './admin-tables.ts';
+
+interface Flags {
+  readonly json?: boolean;
+  readonly endpoints: string;
+  readonly secretFile?: string;
+  readonly cacert?: string;
+  readonly cert?: string;
+  readonly key?: string;
+  readonly tls?: boolean;
+  readonly prefix: string;
+  readonly limit: number;
+  readonly dataDir: string;
+  readonly allowMissing?: boolean;
+  readonly allowDataLoss?: boolean;
+}
+
+interface Report {
+  readonly json: unknown;
+  readonly lines: readonly string[];
+  readonly hasFailed?: boolean;
+}
+
+const progress = new StatusLine();
+const show = (line: string) => progress.show(visibleText(line));
+const onProgress = ({ bytes, totalBytes }: RestoreProgress) =>
+  show(`Checking the backup: ${Math.floor((100 * bytes) / totalBytes)}%`);
+
+const actions = {
+  async status(_: [], flags: Flags): Promise<Report> {
+    const atLeader = askCluster<AdminStatus>(optionsOf(flags), { command: 'status', atLeader: true }, {}, 0);
+    const status = await atLeader.catch((cause: unknown) => {
+      if (!(cause instanceof NoLeaderError)) throw cause;
+      return askCluster<AdminStatus>(optionsOf(flags), { command: 'status', atLeader: false }, {}, 0);
+    });
+    return { json: status, lines: statusLines(status), hasFailed: status.problems.length > 0 };
+  },
+
+  async list(_: [], flags: Flags): Promise<Report> {
+    const collections = await ask<readonly Collection[]>(flags, { command: 'list' });
+    const rows = collections.map(({ kind, name, keys }) => [kind, name, keys]);
+    return { json: collections, lines: columns(['KIND', 'NAME', 'KEYS'], rows) };
+  },
+
+  async get([kind, name, key]: [Collection['kind'], string, string?], flags: Flags): Promise<Report> {
+    const { prefix, limit } = flags;
+    // The next member sends all entries again if one loses its leader halfway.
+    const values = new Map<string, unknown>();
+    const entry = async (each: Entry) => show(`Reading: ${values.set(each.key, each.value).size} keys`);
+    const request = { command: 'get', kind, name, key, prefix, limit } as const;
+    const { hasMore } = await ask<{ hasMore: boolean }>(flags, request, { entry });
+    const entries = [...values].map(([key, value]) => ({ key, value }));
+    const rows = entries.map(({ key, value }) => [key, JSON.stringify(value)]);
+    const hasFailed = key !== undefined && entries.length === 0;
+    const more = hasMore ? ['', 'There are more keys. Raise --limit, or use --prefix.'] : [];
+    const lines = hasFailed
+      ? [`The ${kind} ${name} has no key ${key}.`]
+      : [...columns(['KEY', 'VALUE'], rows), ...more];
+    return { json: { entries, hasMore }, lines, hasFailed };
+  },
+
+  async 'add-member'([id, address]: [string, string], flags: Flags): Promise<Report> {
+    await ask(flags, { command: 'add-member', id, address });
+    const next = 'Start it with an empty dataDir and joinExisting: true. It votes once it has caught up.';
+    return { json: { added: id }, lines: [`Added ${id}. ${next}`] };
+  },
+
+  async 'remove-member'([id]: [string], flags: Flags): Promise<Report> {
+    await ask(flags, { command: 'remove-member', id });
+    return {
+      json: { removed: id },
+      lines: [`Removed ${id}. Stop it if it is running, and delete its dataDir.`],
+    };
+  },
+
+  async 'retire-host'([id]: [string], flags: Flags): Promise<Report> {
+    const interruption = new AbortController();
+    process.once('SIGINT', () => interruption.abort());
+    const output = { signal: interruption.signal, progress: show };
+    const { isRetired } = await ask<{ isRetired: boolean }>(flags, { command: 'retire-host', id }, output);
+    const line = isRetired
+      ? `Retired ${id}. Shut it down, and delete its dataDir.`
+      : `${id} is active again.`;
+    return { json: { retired: isRetired ? id : null }, lines: [line], hasFailed: !isRetired };
+  },
+
+  async 'remove-host'([id]: [string], flags: Flags): Promise<Report> {
+    await ask(flags, { command: 'remove-host', id, allowDataLoss: flags.allowDataLoss === true });
+    return { json: { removed: id }, lines: [`Removed ${id}. raftchart admin status shows the repair.`] };
+  },
+
+  async backup([file]: [string], flags: Flags): Promise<Report> {
+    const contents = await replaceBackup(file, async (sink, written) => {
+      let step = '';
+      await ask(
+        flags,
+        { command: 'backup', allowMissing: flags.allowMissing },
+        {
+          progress: (line) => {
+            step = line;
+          },
+          chunk: (bytes, offset) => sink(bytes, offset).then(() => show(`${step}: ${bytesText(offset)}`)),
+        },
+      );
+      return await checkBackup([written], { onProgress });
+    });
+    return { json: contents, lines: [...contentsLines(contents), '', `Saved and checked ${file}.`] };
+  },
+
+  async verify([files]: [string[]]): Promise<Report> {
+    const contents = await checkBackup(files, { onProgress });
+    return { json: contents, lines: [...contentsLines(contents), '', 'The files are intact.'] };
+  },
+
+  async restore([files]: [string[]], { dataDir, allowMissing = false }: Flags): Promise<Report> {
+    const contents = await restoreBackup(files, dataDir, { allowMissing, onProgress });
+    const next = 'Do the same for every other member, and only then start them all.';
+    return { json: contents, lines: [...contentsLines(contents), '', `${dataDir} has the backup. ${next}`] };
+  },
+};
+
+export type AdminAction = keyof typeof actions;
+
+/** Resolves with the exit code. */
+export async function runAction(name: AdminAction, words: unknown[], flags: Flags): Promise<number> {
+  const { json, lines, hasFailed } = await actions[name](words as never, flags).finally(() =>
+    progress.clear(),
+  );
+  const output = new Output(process.stdout);
+  for (const line of flags.json ? [jsonLine(json)] : lines.map(visibleText)) await output.writeLine(line);
+  await output.flush();
+  return hasFailed === true ? 1 : 0;
+}
+
+function ask<Result>(flags: Flags, request: AdminRequest, output?: Partial<AdminOutput>): Promise<Result> {
+  return askCluster(optionsOf(flags), request, output);
+}
+
+/** No flag takes the secret itself, because other users can see the command line. */
+function optionsOf({ endpoints, secretFile, cacert, cert, key, tls }: Flags): AdminOptions {
+  if ((cert === undefined) !== (key === undefined))
+    throw new CommandRefusedError('--cert and --key belong together. Give both.');
+  const files = { trustedCaFile: cacert, ...(cert && key && { certFile: cert, keyFile: key }) };
+  return {
+    endpoints: endpoints.split(',').map((endpoint) => endpoint.trim()),
+    secret: secretFile === undefined ? process.env.RAFTCHART_ADMIN_SECRET : secretIn(secretFile),
+    tls: tls === true || (cacert ?? cert) !== undefined ? files : undefined,
+  };
+}
+
+function secretIn(path: string): string {
+  try {
+    return readTextFile(path).trim();
+  } catch (cause) {
+    const message = `Cannot use --secret-file ${path}: ${messageOf(cause)}. Name a readable file with the secret.`;
+    throw new CommandRefusedError(message, { cause });
+  }
+}

@@ -1,0 +1,78 @@
+/** Formats the results of `raftchart admin` for people. */
+
+import type { AdminStatus } from '../../../runtime/node/admin/admin-status.ts';
+import type { BackupContents } from '../../../runtime/node/backup/backup-contents.ts';
+import { visibleText } from '../../../runtime/raft/trace/visible-text.ts';
+import { padded, widthOf } from '../../terminal/text-width.ts';
+import { bytesText } from '../top/table.ts';
+
+const CELLS = new Map<unknown, string>([
+  [true, 'yes'],
+  [false, 'no'],
+  [null, '-'],
+]);
+
+export function columns(titles: readonly string[], rows: readonly (readonly unknown[])[]): string[] {
+  const lines = [titles, ...rows].map((row) =>
+    row.map((cell) => CELLS.get(cell) ?? visibleText(String(cell))),
+  );
+  // The last column is not measured: it may have values of megabytes.
+  const widths = titles
+    .slice(0, -1)
+    .map((_, at) => lines.reduce((width, line) => Math.max(width, widthOf(line[at] ?? '')), 0));
+  return lines.map((line) =>
+    line.map((cell, at) => (at in widths ? padded(cell, widths[at] ?? 0) : cell)).join('  '),
+  );
+}
+
+export function statusLines(status: AdminStatus): string[] {
+  const { member, leader, term, storeBytes, members, hosts, tables = [], isSettled, problems } = status;
+  const memberRows = members.map(({ id, role, address, isConnected, lag }) => [
+    id,
+    role,
+    address,
+    isConnected,
+    lag,
+  ]);
+  const hostRows = hosts?.map(({ name, state, health, isVoter, replicas, bytes, quotaBytes }) => {
+    return [name, state, health, isVoter, replicas, `${bytesText(bytes)} of ${bytesText(quotaBytes)}`];
+  });
+  const tableRows = tables.map(({ name, copies, parts }) => {
+    const fewest = Math.min(...parts.map(({ liveCopies }) => liveCopies));
+    const bytes = parts.reduce((sum, shard) => sum + shard.bytes, 0);
+    return [
+      name,
+      parts.length,
+      `${fewest} of ${copies}`,
+      parts.filter(({ movingTo }) => movingTo).length,
+      bytesText(bytes),
+    ];
+  });
+  const verdict =
+    isSettled === false ? 'No problems, but replicas or votes are still moving.' : 'No problems.';
+  return [
+    `As ${member} sees it: term ${term}, ${leader === null ? 'no leader' : `${leader} leads`}, ` +
+      `${bytesText(storeBytes)} in maps and machines`,
+    '',
+    ...columns(['MEMBER', 'ROLE', 'ADDRESS', 'CONNECTED', 'LAG'], memberRows),
+    ...(hostRows
+      ? ['', ...columns(['HOST', 'STATE', 'HEALTH', 'VOTER', 'REPLICAS', 'MEMORY'], hostRows)]
+      : []),
+    ...(tables.length > 0
+      ? ['', ...columns(['TABLE', 'SHARDS', 'LIVE COPIES', 'MOVING', 'SIZE'], tableRows)]
+      : []),
+    '',
+    ...(problems.length > 0 ? problems : [verdict]),
+  ];
+}
+
+export function contentsLines({ createdMs, items, missing }: BackupContents): string[] {
+  return [
+    ...(createdMs === null ? [] : [`Backup of ${new Date(createdMs).toISOString()}`, '']),
+    ...columns(
+      ['CONTENTS', 'SIZE'],
+      items.map(({ item, bytes }) => [item, bytesText(bytes)]),
+    ),
+    ...missing.map((item) => `NOT INCLUDED: ${item}`),
+  ];
+}

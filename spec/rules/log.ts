@@ -70,7 +70,8 @@ export function firstIndexOfTerm(state: Reading, term: Term): LogIndex {
   let low: number = state.logStart.index;
   let high = lastLogIndex(state) + 1;
   while (low < high) {
-    const middle = (low + high) >>> 1;
+    // Not `>>> 1`: indexes can exceed 32 bits.
+    const middle = low + Math.floor((high - low) / 2);
     if (termAt(state, middle as LogIndex) < term) low = middle + 1;
     else high = middle;
   }

@@ -17,6 +17,15 @@ test.each([
   expect(firstIndexOfTerm(server, term as Term)).toBe(index);
 });
 
+test.each([2 ** 31, 2 ** 52])(
+  'the search for a term also works in a log that starts at %i (§5.3)',
+  (start) => {
+    const late = { ...server, logStart: { index: start as LogIndex, term: 1 as Term } };
+
+    expect(firstIndexOfTerm(late, 3 as Term)).toBe(start + 3);
+  },
+);
+
 test('an empty log has last index 0 and last term 0 (§5.4.1)', () => {
   const empty = follower().server;
 

@@ -122,8 +122,8 @@ const root = posix.dirname(import.meta.dirname.replaceAll('\\', '/'));
 const onlyAsSource = /^tools\/(inspect\/page|generate|edit|project|cluster\/bugs)\//;
 
 /**
- * With `--mode compiled`, tests import what `tsc -b` has written to dist/, as users do. From the sources, vitest
- * compiles each module again for each project, and reads each imported name through a getter.
+ * With `--mode compiled`, tests import what `tsc -b` has written to dist/, as users do. From the sources,
+ * vitest compiles each module again for each project, and reads each imported name through a getter.
  */
 const compiledModules: Plugin = {
   name: 'compiled-modules',
@@ -182,7 +182,8 @@ export default defineConfig(({ mode }) => ({
     sequence: { sequencer: LongFilesFirst },
     projects: projects.map((project, index) => ({
       extends: true as const,
-      // Each project reads this file anew, and needs the mode for that. `protocol` always imports the sources.
+      // Each project reads this file anew, and needs the mode for that. `protocol` always imports the
+      // sources.
       ...(project.name !== 'protocol' && { mode }),
       test: { ...project, exclude: projects.slice(0, index).flatMap(({ include }) => include) },
     })),

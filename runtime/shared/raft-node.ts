@@ -139,8 +139,8 @@ export class RaftNode extends RaftServer {
   }
 
   /**
-   * @internal Starts a snapshot that has every command that was acknowledged before this call. The caller must
-   * close it. Rejects like `read`, and with InvalidOptionsError if the state machine has no snapshots.
+   * @internal Starts a snapshot that has every command that was acknowledged before this call. The caller
+   * must close it. Rejects like `read`, and with InvalidOptionsError if the state machine has no snapshots.
    */
   async captureState() {
     const { clock, stateMachine } = this.settings;

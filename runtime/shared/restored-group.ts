@@ -67,7 +67,9 @@ async function restoredSnapshot({ chunks, tokenFloor, checksum }: RestoredGroup)
 }
 
 class RestoredStore extends KeyValueMachine {
-  /** A lock request that stayed would get its turn with an old token, lower than some that were given since. */
+  /**
+   * A lock request that stayed would get its turn with an old token, lower than some that were given since.
+   */
   leaveOldCluster(revision: number): void {
     this.withStore(new Uint8Array(0), (store) => {
       for (const keys of [allLocks, keysWith('machines/members/')])

@@ -110,6 +110,15 @@ describe('on nodes', () => {
   });
 });
 
+it('`raftchart snapshot save` says that it leaves out the maps of a node', async () => {
+  const { cluster, nodes } = await withKeys('n1');
+  await nodes[0].stop();
+
+  const { stderr } = await run('snapshot', 'save', newFile(), '--data-dir', cluster.dataDirOf('n1'));
+
+  expect(stderr).toContain('does NOT include the maps');
+});
+
 describe('on hosts', () => {
   async function withTable(...founders: string[]) {
     const cluster = await LibraryCluster.prepare(...founders);
@@ -129,7 +138,7 @@ describe('on hosts', () => {
     await expect.poll(() => tablesStatus(joined)).toMatchObject({ isSettled: true });
 
     expect((await admin('status')).text).toMatch(/^h4 +active +live.*^carts +\d+ +1 of 1/ms);
-    expect((await admin('remove-host', 'h1')).text).toContain('it is running');
+    expect((await admin('remove-host', 'h1')).text).toContain('it is running. Call retire-host');
     expect((await admin('remove-member', 'h1')).text).toContain('use retire-host or remove-host');
     expect(await json('retire-host', 'h1')).toEqual({ retired: 'h1' });
     await hosts[0].close();
@@ -216,7 +225,7 @@ describe('access', () => {
   });
 
   it.each([
-    [{}, 'it admits nobody'],
+    [{}, 'it admits no operator'],
     [{ secrets: [CLIENT_SECRET] }, 'clients have one of its secrets too'],
     [{ secrets: [undefined] }, 'check that the variable is set'],
     [{ commonNames: ['operator'] }, 'no CA verifies'],

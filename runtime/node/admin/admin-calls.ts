@@ -1,4 +1,6 @@
-/** The connection of an operator to the client port. It runs one command at a time, and streams its output. */
+/**
+ * The connection of an operator to the client port. It runs one command at a time, and streams its output.
+ */
 
 import type { RaftHost } from '../../groups/raft-host.ts';
 import type { RaftNode } from '../../shared/raft-node.ts';

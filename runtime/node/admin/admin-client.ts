@@ -32,8 +32,8 @@ const CALL_ID = 1;
 class PassedOver extends Error {}
 
 /**
- * Rejects with the member's error, with AccessDeniedError, or with NoLeaderError if no member takes the command
- * within `searchMs`. `output` may start again if a member passes the command over.
+ * Rejects with the member's error, with AccessDeniedError, or with NoLeaderError if no member takes the
+ * command within `searchMs`. `output` may start again if a member passes the command over.
  */
 export async function askCluster<Result>(
   options: AdminOptions,

@@ -129,7 +129,9 @@ async function dataOf(host: RaftHost) {
   return { groups, missing, tables: records.map(([name]) => new Table(tables, name)) };
 }
 
-/** A group need not have a replica on this host. A host that is down, or runs an earlier release, adds none. */
+/**
+ * A group need not have a replica on this host. A host that is down, or runs an earlier release, adds none.
+ */
 async function groupsOfCluster({ links, groupNames }: RaftHost): Promise<readonly string[]> {
   const ask = (peer: NodeId) => links.calls.call(peer, 'groups', new Uint8Array(0)).then(fromJson, () => []);
   const others = await Promise.all(links.neighbours.filter((peer) => links.isReachable(peer)).map(ask));

@@ -115,7 +115,9 @@ function checksumOf(bytes: Uint8Array, offset: number): number {
   return crc32(bytes, offset % 2 ** 32);
 }
 
-/** Writes the bytes at an offset, which is the end of the file or an earlier one. The file then ends there. */
+/**
+ * Writes the bytes at an offset, which is the end of the file or an earlier one. The file then ends there.
+ */
 export type BackupSink = (bytes: Uint8Array, offset: number) => Promise<void>;
 
 /**

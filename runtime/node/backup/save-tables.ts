@@ -63,8 +63,8 @@ type StoppedHost = SaveTablesOptions & StoppedReplicas;
 const ROWS_PER_PAGE = 500;
 
 /**
- * Writes one file for each table, and one for all other groups. Does not modify the data directory. Rejects with
- * the errors of `readDirectory`, and with BackupFileError.
+ * Writes one file for each table, and one for all other groups. Does not modify the data directory. Rejects
+ * with the errors of `readDirectory`, and with BackupFileError.
  */
 export async function saveTables(options: SaveTablesOptions) {
   if (!hasGroups(options.dataDir)) throw noTables(options.dataDir);

@@ -1,6 +1,6 @@
 /**
- * The first start of a restored cluster. Fencing tokens continue from the time of day, which two members would
- * read differently. So only the first voter of each group writes a snapshot, and the others receive it.
+ * The first start of a restored cluster. Fencing tokens continue from the time of day, which two members
+ * would read differently. So only the first voter of each group writes a snapshot, and the others receive it.
  */
 
 import type { HostStorage } from '../../groups/host-storage.ts';
@@ -62,7 +62,8 @@ export async function restoreGroup(storage: Storage, name: string, backup: Backu
   const item = backup.groups.get(name);
   // One of the application's groups keeps its hosts if they all still exist.
   const old = name === SHARED_GROUP ? [] : (item?.header.voters ?? []);
-  const voters = old.length > 0 && old.every((voter) => Object.hasOwn(peers, voter)) ? old : Object.keys(peers);
+  const voters =
+    old.length > 0 && old.every((voter) => Object.hasOwn(peers, voter)) ? old : Object.keys(peers);
   if (voters.toSorted()[0] !== id) return;
   const tokenFloor = Math.floor(nowMs * TOKENS_PER_MS);
   const isBehind = nowMs < (backup.createdMs ?? 0) - MAX_SKEW_MS || tokenFloor <= (item?.header.index ?? 0);
@@ -87,7 +88,7 @@ function* emptySnapshot(version: number) {
 /** Call this before the host opens a group. The marker keeps a host that was not restored out of them all. */
 export async function restoreGroups(hostStorage: HostStorage, backup: Backup, member: NewMember) {
   checkMachine(backup, undefined);
-  const names = [SHARED_GROUP, ...backup.groups.keys(), ...(backup.tables.length > 0 ? [DIRECTORY] : [])];
+  const names = [DIRECTORY, SHARED_GROUP, ...backup.groups.keys()];
   for (const name of new Set(names)) {
     const storage = hostStorage.storageOf(name, initialVotersOf(backup, member), () => undefined);
     try {

@@ -17,11 +17,13 @@ import { codeOf, messageOf } from '../../raft/value-kinds.ts';
 import { NodeMachine } from '../../shared/node-machine.ts';
 import { STORE_VERSION } from '../../store/command-version.ts';
 import { KeyValueMachine } from '../../store/key-value-machine.ts';
-import { encodeResult } from '../../store/result-encoding.ts';
+import { encodeRequest } from '../../store/request-encoding.ts';
+import { decodeResult, encodeResult } from '../../store/result-encoding.ts';
 import { snapshotBlobs } from '../api/etcd/services/snapshot-blobs.ts';
 import { newSecret } from '../backend/new-secret.ts';
-import { CommandRefusedError } from '../command-line/command-errors.ts';
+import { CommandRefusedError, say } from '../command-line/command-errors.ts';
 import { dataDirError } from '../command-line/serve/start-failure.ts';
+import { hasLibraryData, WITHOUT_LIBRARY_DATA } from './library-data.ts';
 import { replaceFile } from './replace-file.ts';
 
 const MALFORMED = Buffer.from(encodeResult({ kind: 'refused', refusal: 'malformed' }));
@@ -65,6 +67,8 @@ async function machineFrom(storage: StoredData): Promise<KeyValueMachine> {
     if (entry.kind !== 'command') continue;
     if (MALFORMED.equals(stateMachine.apply(entry.command))) throw foreignCommand(entry);
   }
+  if (hasLibraryData((request) => decodeResult(stateMachine.localStore.query(encodeRequest(request)))))
+    say(WITHOUT_LIBRARY_DATA);
   return machine;
 }
 

@@ -97,7 +97,7 @@ function openedFile(path: string): number {
 function unknownFormat(path: string): CommandRefusedError {
   return new CommandRefusedError(
     `Cannot read ${path}: it is not a raftchart snapshot, nor one of etcd. ` +
-      'Use a file that etcdctl snapshot save has written.',
+      'Use a file that etcdctl snapshot save has written. For a backup of the library, use raftchart admin.',
   );
 }
 

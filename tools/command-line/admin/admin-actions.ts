@@ -9,14 +9,14 @@ import { replaceBackup } from '../../../runtime/node/backup/backup-file.ts';
 import { restoreBackup } from '../../../runtime/node/backup/restore-backup.ts';
 import type { RestoreProgress } from '../../../runtime/node/backup/restore-table.ts';
 import { readTextFile } from '../../../runtime/node/read-text-file.ts';
-import { NoLeaderError } from '../../../runtime/raft/errors.ts';
+import { NoLeaderError, RaftError } from '../../../runtime/raft/errors.ts';
 import { jsonLine, visibleText } from '../../../runtime/raft/trace/visible-text.ts';
 import { messageOf } from '../../../runtime/raft/value-kinds.ts';
 import { CommandRefusedError } from '../../../runtime/server/command-line/command-errors.ts';
 import { Output } from '../../terminal/output.ts';
 import { StatusLine } from '../../terminal/status-line.ts';
 import { bytesText } from '../top/table.ts';
-import { columns, contentsLines, statusLines } from './admin-tables.ts';
+import { columns, contentsLines, statusLines, withCommandNames } from './admin-tables.ts';
 
 interface Flags {
   readonly json?: boolean;
@@ -151,7 +151,10 @@ export async function runAction(name: AdminAction, words: unknown[], flags: Flag
 }
 
 function ask<Result>(flags: Flags, request: AdminRequest, output?: Partial<AdminOutput>): Promise<Result> {
-  return askCluster(optionsOf(flags), request, output);
+  return askCluster<Result>(optionsOf(flags), request, output).catch((cause: unknown) => {
+    if (cause instanceof RaftError) cause.message = withCommandNames(cause.message);
+    throw cause;
+  });
 }
 
 /** No flag takes the secret itself, because other users can see the command line. */

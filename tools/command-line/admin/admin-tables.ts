@@ -62,9 +62,13 @@ export function statusLines(status: AdminStatus): string[] {
       ? ['', ...columns(['TABLE', 'SHARDS', 'LIVE COPIES', 'MOVING', 'SIZE'], tableRows)]
       : []),
     '',
-    ...(problems.length > 0 ? problems : [verdict]),
+    ...(problems.length > 0 ? problems.map(withCommandNames) : [verdict]),
   ];
 }
+
+/** The library's advice names its functions, which an operator cannot call. */
+export const withCommandNames = (advice: string) =>
+  advice.replace(/\b(retire|remove)Host\b/g, '$1-host').replace('allowDataLoss: true', '--allow-data-loss');
 
 export function contentsLines({ createdMs, items, missing }: BackupContents): string[] {
   return [

@@ -1,4 +1,6 @@
-/** What an operator does to the members of `--connect`: deploys, an upgrade of raftchart, and replacements. */
+/**
+ * What an operator does to the members of `--connect`: deploys, an upgrade of raftchart, and replacements.
+ */
 
 import { join } from 'node:path';
 import type { RequestedChange } from '../../../../runtime/raft/requests/requested-changes.ts';

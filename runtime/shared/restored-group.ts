@@ -72,7 +72,7 @@ class RestoredStore extends KeyValueMachine {
    */
   leaveOldCluster(revision: number): void {
     this.withStore(new Uint8Array(0), (store) => {
-      for (const keys of [allLocks, keysWith('machines/members/')])
+      for (const keys of [allLocks, keysWith('machines/members/'), keysWith('clients/addresses/')])
         store.deleteRange({ ...deletion(keys.key), ...keys });
       store.skipRevisions(revision - store.revision);
     });

@@ -1,4 +1,6 @@
-/** `connect` and the option `clients`, on real sockets. Each cluster has one member, so it has no elections. */
+/**
+ * `connect` and the option `clients`, on real sockets. Each cluster has one member, so it has no elections.
+ */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';

@@ -61,6 +61,15 @@ describe('on nodes', () => {
     expect((await admin('remove-member', 'n1')).text).toContain('the members are n2, n3, n4');
   });
 
+  it('finds the leader through a follower', async () => {
+    const { cluster, nodes } = await withKeys('n1', 'n2', 'n3');
+
+    for (const { id } of nodes)
+      await expect
+        .poll(() => operatorOf(cluster, [id]).json('status'))
+        .toSatisfy(({ member, leader }) => member === leader);
+  });
+
   it('shows the status without a quorum', async () => {
     const { nodes, admin } = await withKeys('n1', 'n2');
 

@@ -8,9 +8,16 @@ import {
   ReconfigurationRefusedError,
 } from '../../raft/errors.ts';
 import { AccessDeniedError } from '../clients/access-denied.ts';
-import { type ConnectOptions, credentialsOf, dialler } from '../clients/connect.ts';
-import { type Frame, FrameStream, type Hello, NO_CALL, PROTOCOL_VERSION } from '../clients/protocol.ts';
-import { addressOf } from '../endpoint.ts';
+import { type ConnectOptions, diallersOf } from '../clients/connect.ts';
+import {
+  type Frame,
+  FrameStream,
+  type Greeting,
+  type Hello,
+  NO_CALL,
+  type OpenConnection,
+  PROTOCOL_VERSION,
+} from '../clients/protocol.ts';
 import { fromJson, toJson } from '../json.ts';
 import { systemClock } from '../system-clock.ts';
 import { receivedError, type SentError } from '../thread/sent-errors.ts';
@@ -41,18 +48,35 @@ export async function askCluster<Result>(
   output: Partial<AdminOutput> = {},
   searchMs = SEARCH_MS,
 ): Promise<Result> {
-  const problems = new Map<string, Error | null>(options.endpoints.map((endpoint) => [endpoint, null]));
-  const learn = (endpoint: string) => problems.has(endpoint) || problems.set(endpoint, null);
-  for (const endMs = performance.now() + searchMs; ; await pause(RETRY_MS)) {
-    // The iteration also visits the endpoints that are learned meanwhile.
-    for (const endpoint of problems.keys())
+  const { endpoints, dialler } = diallersOf(options);
+  const problems = new Map<string, Error>();
+  let cluster: string | undefined;
+  const onGreeting = (greeting: Greeting) => {
+    cluster ??= greeting.cluster;
+    if (cluster !== greeting.cluster) throw new PassedOver('it belongs to another cluster');
+    for (const address of greeting.members ?? []) {
+      const open = endpoints.has(address) || problems.has(address) ? undefined : dialler(address);
+      if (open !== undefined) endpoints.set(address, open);
+    }
+  };
+  for (let endMs: number | undefined; ; await pause(RETRY_MS)) {
+    // The iteration also visits the addresses that are learned meanwhile.
+    for (const [endpoint, open] of endpoints)
       try {
-        return (await askMember(endpoint, options, request, { ...output, learn })) as Result;
+        return (await askMember(
+          new AdminConnection(open, options.secret),
+          request,
+          output,
+          onGreeting,
+        )) as Result;
       } catch (cause) {
         if (!isPassedOver(cause)) throw cause;
         problems.set(endpoint, cause);
+        // Behind a load balancer, such addresses would use up the time in which it leads to the leader.
+        if (cause instanceof PassedOver && !options.endpoints.includes(endpoint)) endpoints.delete(endpoint);
       }
-    const list = [...problems].map(([endpoint, cause]) => `${endpoint}: ${cause?.message}`).join('; ');
+    endMs ??= performance.now() + searchMs;
+    const list = [...problems].map(([endpoint, cause]) => `${endpoint}: ${cause.message}`).join('; ');
     const isAdmitted = (cause: unknown) =>
       !(cause instanceof PassedOver || cause instanceof AccessDeniedError);
     const causes = [...problems.values()];
@@ -74,12 +98,11 @@ function isPassedOver(cause: unknown): cause is Error {
 }
 
 async function askMember(
-  endpoint: string,
-  { secret, tls }: AdminOptions,
+  connection: AdminConnection,
   request: AdminRequest,
-  output: Partial<AdminOutput> & { readonly learn: (endpoint: string) => void },
+  output: Partial<AdminOutput>,
+  onGreeting: (greeting: Greeting) => void,
 ): Promise<unknown> {
-  const connection = new AdminConnection(endpoint, { secret, tls });
   const cancel = () => connection.stream.send('cancel', CALL_ID);
   output.signal?.addEventListener('abort', cancel);
   try {
@@ -87,7 +110,7 @@ async function askMember(
     const greeting = Object(fromJson(payload));
     if (kind !== 'greeting') throw new AccessDeniedError(greeting.reason);
     if (greeting.hasAdmin !== true) throw new AccessDeniedError('its release has no commands for operators');
-    for (const other of greeting.endpoints ?? []) output.learn(other);
+    onGreeting(greeting);
     connection.begin(request);
     for (;;) {
       const { kind, payload } = await connection.next();
@@ -117,9 +140,8 @@ class AdminConnection {
   /** Null unless `next` waits. */
   #wake: (() => void) | null = null;
 
-  constructor(endpoint: string, { secret, tls }: Omit<AdminOptions, 'endpoints'>) {
+  constructor(open: OpenConnection, secret: string | undefined) {
     const hello: Hello = { protocol: PROTOCOL_VERSION, secret, credential: '', isAdmin: true };
-    const open = dialler(addressOf('a member', endpoint), credentialsOf(tls ?? null));
     const pings = setInterval(() => this.#ping(), PING_MS);
     this.stream = new FrameStream(open, systemClock, {
       onOpen: () => this.stream.send('hello', NO_CALL, toJson(hello)),

@@ -57,6 +57,12 @@ export function connect(options: ConnectOptions): RaftClient {
     throw invalidArgument(
       `Cannot use ${formatValue(id)} as the id of a client: it must be a well-formed string of 1 to ${MAX_NAME_BYTES} bytes.`,
     );
+  const system = { clock: systemClock, random: Math.random, credential: randomUUID() };
+  return new RaftClient({ ...system, id, ...diallersOf(options), secret, requestTimeoutMs });
+}
+
+/** How to dial each endpoint, and an address that a member has named. Throws InvalidOptionsError. */
+export function diallersOf(options: ConnectOptions) {
   const tls = credentialsOf(options.tls ?? null);
   const endpoints = new Map(
     endpointsIn(options).map((endpoint) => [endpoint, dialler(addressOf('a member', endpoint), tls)]),
@@ -68,8 +74,7 @@ export function connect(options: ConnectOptions): RaftClient {
     // The loopback address of a remote member would lead to some other program on this machine.
     return address && (isLocal || !isThisMachine(address.host)) ? dialler(address, tls) : undefined;
   };
-  const system = { clock: systemClock, random: Math.random, credential: randomUUID() };
-  return new RaftClient({ ...system, id, endpoints, dialler: learned, secret, requestTimeoutMs });
+  return { endpoints, dialler: learned };
 }
 
 function endpointsIn({ endpoints }: ConnectOptions): readonly string[] {
@@ -81,7 +86,7 @@ function endpointsIn({ endpoints }: ConnectOptions): readonly string[] {
   );
 }
 
-export function credentialsOf(tls: NonNullable<ConnectOptions['tls']> | null): DialCredentials | null {
+function credentialsOf(tls: NonNullable<ConnectOptions['tls']> | null): DialCredentials | null {
   if (tls === null) return null;
   const { certFile, keyFile, trustedCaFile, minVersion, maxVersion, ciphers, ...others } = tls as Partial<
     TlsFiles & SelfSignedTls
@@ -105,7 +110,7 @@ export function credentialsOf(tls: NonNullable<ConnectOptions['tls']> | null): D
   };
 }
 
-export function dialler(address: PeerAddress, tls: DialCredentials | null): OpenConnection {
+function dialler(address: PeerAddress, tls: DialCredentials | null): OpenConnection {
   let attempts = 0;
   return (events) => {
     const socket = dial(address, {

@@ -218,7 +218,8 @@ function checkAdmin(
 ) {
   checkSecrets('clients.admin.secrets', secrets);
   const refuse = (reason: string) => invalidArgument(`Cannot use clients.admin: ${reason}`);
-  if (secrets == null && commonNames == null) throw refuse('it admits no operator. Set secrets or commonNames.');
+  if (secrets == null && commonNames == null)
+    throw refuse('it admits no operator. Set secrets or commonNames.');
   if (secrets?.some((secret) => ofClients.includes(secret)))
     throw refuse('clients have one of its secrets too, and could remove members. Choose another.');
   if (commonNames != null && !hasCertificates)

@@ -5,6 +5,7 @@ import {
   NoLeaderError,
   NotLeaderError,
   OutcomeUnknownError,
+  type RaftError,
   ReconfigurationRefusedError,
 } from '../../raft/errors.ts';
 import { AccessDeniedError } from '../clients/access-denied.ts';
@@ -76,20 +77,23 @@ export async function askCluster<Result>(
         if (cause instanceof PassedOver && !options.endpoints.includes(endpoint)) endpoints.delete(endpoint);
       }
     endMs ??= performance.now() + searchMs;
-    const list = [...problems].map(([endpoint, cause]) => `${endpoint}: ${cause.message}`).join('; ');
-    const isAdmitted = (cause: unknown) =>
-      !(cause instanceof PassedOver || cause instanceof AccessDeniedError);
-    const causes = [...problems.values()];
-    if (causes.some((cause) => cause instanceof AccessDeniedError) && !causes.some(isAdmitted))
-      throw new AccessDeniedError(
-        `Cannot run ${request.command} (${list}). Use a secret or certificate of the members' option clients.admin.`,
-      );
-    if (performance.now() >= endMs)
-      throw new NoLeaderError(
-        `Cannot run ${request.command} (${list}). Check that a majority of the members is running, and that ` +
-          'the endpoints are their client ports.',
-      );
+    const failure = failureOf(request, problems);
+    if (failure instanceof AccessDeniedError || performance.now() >= endMs) throw failure;
   }
+}
+
+/** An endpoint that is down must not hide a wrong secret. */
+function failureOf({ command }: AdminRequest, problems: ReadonlyMap<string, Error>): RaftError {
+  const list = [...problems].map(([endpoint, cause]) => `${endpoint}: ${cause.message}`).join('; ');
+  const responses = [...problems.values()].filter((cause) => !(cause instanceof PassedOver));
+  if (responses.length > 0 && responses.every((cause) => cause instanceof AccessDeniedError))
+    return new AccessDeniedError(
+      `Cannot run ${command} (${list}). Use a secret or certificate of the members' option clients.admin.`,
+    );
+  return new NoLeaderError(
+    `Cannot run ${command} (${list}). Check that a majority of the members is running, and that the ` +
+      'endpoints are their client ports.',
+  );
 }
 
 function isPassedOver(cause: unknown): cause is Error {

@@ -86,7 +86,7 @@ function bytesAround(record: object): Uint8Array {
 }
 
 /** The size of the seal that begins at `start`. */
-function sealLength(bytes: Uint8Array, start: number): number {
+export function sealLength(bytes: Uint8Array, start: number): number {
   const low = (bytes[start] as number) | ((bytes[start + 1] as number) << 8);
   const high = (bytes[start + 2] as number) | ((bytes[start + 3] as number) << 8);
   return SEAL_BYTES + low + high * 0x1_0000;

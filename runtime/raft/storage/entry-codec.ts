@@ -2,7 +2,7 @@
 
 import { isMessageRefusal } from '../../../generated/messages/message-refusal.ts';
 import type { PeerCodec } from '../../../generated/messages/peer-codec.ts';
-import { sealedLength } from '../../../generated/messages/sealer.ts';
+import { sealedLength, sealLength } from '../../../generated/messages/sealer.ts';
 import type { LogEntry } from '../../../generated/vocabulary.ts';
 
 /** A decoded entry; `next` is the offset of the byte after it. */
@@ -33,6 +33,11 @@ export interface EntryCodec {
    */
   sealedLength?(entry: LogEntry): number;
   /**
+   * Optional, and faster than `open` for bytes that are already verified: returns the offset after the entry
+   * that starts at `offset`. The command must be the end of the entry.
+   */
+  endOf?(bytes: Uint8Array, offset: number): number;
+  /**
    * Decodes the entry that starts at `offset` and must end at or before `end`. The command may be a view of
    * `bytes`, so do not modify them afterwards. Never throws.
    */
@@ -44,6 +49,7 @@ export function sealedEntryCodec(codec: PeerCodec): EntryCodec {
   return {
     sealed: (entry) => codec.sealLogEntry(entry),
     sealedLength,
+    endOf: (bytes, offset) => offset + sealLength(bytes, offset),
     copySealed: (entries, copy) => codec.copyLogEntry(entries, copy),
     open: (bytes, offset, end) => {
       const entry = codec.openLogEntry(bytes, offset, end);
@@ -52,4 +58,9 @@ export function sealedEntryCodec(codec: PeerCodec): EntryCodec {
       return { entry, next: offset + sealedLength(entry) };
     },
   };
+}
+
+/** The `length` bytes before `end`. Never a Buffer, whose `slice` would not copy. */
+export function viewBefore(bytes: Uint8Array, end: number, length: number): Uint8Array {
+  return new Uint8Array(bytes.buffer, bytes.byteOffset + end - length, length);
 }

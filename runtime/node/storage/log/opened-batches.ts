@@ -1,6 +1,6 @@
 /** Reads batches back from the log, with read-ahead and a cache, because entries are needed in sequence. */
 
-import type { EntryCodec, OpenedEntry } from '../../../raft/storage/entry-codec.ts';
+import { type EntryCodec, type OpenedEntry, viewBefore } from '../../../raft/storage/entry-codec.ts';
 import { DamagedStorageError, StorageFailedError } from '../../../raft/storage/storage-errors.ts';
 import { messageOf } from '../../../raft/value-kinds.ts';
 import { type FileSystem, readFullySync } from '../file-system.ts';
@@ -84,13 +84,16 @@ export class OpenedBatches {
     const isCached = this.#cache.has(sequence) || this.#previousCache.has(sequence);
     const isAlone = this.#isShared && !isInSequence && !isCached;
     const alone = isAlone ? this.#readAlone(location, start, commandBytes) : null;
-    const { entry, next } = alone ?? this.#readWithBatch(location, start);
+    const { entry, next } = alone ?? this.#readWithBatch(location, start, commandBytes);
     this.#lastCommand = { sequence, start, next, command: entry.command };
     return entry.command;
   }
 
-  #readWithBatch(location: BatchLocation, start: number): OpenedEntry {
+  #readWithBatch(location: BatchLocation, start: number, commandBytes: number) {
     const batch = this.read(location);
+    // The checksum of the batch covers the entry, so it need not be verified and decoded again.
+    const next = this.#codec.endOf?.(batch, start);
+    if (next !== undefined) return { entry: { command: viewBefore(batch, next, commandBytes) }, next };
     const opened = this.#codec.open(batch, start, batch.length);
     return 'refusal' in opened ? changed(location, opened.refusal) : opened;
   }

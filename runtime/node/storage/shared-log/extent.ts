@@ -1,7 +1,7 @@
 /** An extent is a run of consecutive entries of one group, stored within one record of the shared log. */
 
 import { type LogEntry, LogRecord, type StoredEntries } from '../../../../generated/vocabulary.ts';
-import type { EntryCodec } from '../../../raft/storage/entry-codec.ts';
+import { type EntryCodec, viewBefore } from '../../../raft/storage/entry-codec.ts';
 import { DamagedStorageError } from '../../../raft/storage/storage-errors.ts';
 import type { SealedEntries } from './group-record.ts';
 
@@ -19,8 +19,11 @@ class StoredRecord implements StoredEntries {
     return this.#record.command;
   }
 
-  commandAt(start: number): Uint8Array {
+  commandAt(start: number, commandBytes: number): Uint8Array {
     const bytes = this.read();
+    // The host's log has verified the record.
+    const end = this.#codec.endOf?.(bytes, start);
+    if (end !== undefined) return viewBefore(bytes, end, commandBytes);
     return openedAt(this.#codec, this.#record, bytes, start).entry.command;
   }
 }

@@ -22,6 +22,7 @@ import type { MachineScheduler } from './effects/machine-scheduler.ts';
 import type { MachineWatch } from './effects/machine-watch.ts';
 import { OrderedEffects } from './effects/ordered-effects.ts';
 import { PacedSends } from './effects/paced-sends.ts';
+import { ReplayCost } from './effects/replay-budget.ts';
 import { SnapshotCoordinator } from './effects/snapshot-coordinator.ts';
 import { invariantError } from './errors.ts';
 import type { RaftNodeSettings } from './raft-node-options.ts';
@@ -35,6 +36,8 @@ export interface BootDependencies {
   readonly watch: MachineWatch;
   readonly onAnswer: (answer: Answer) => void;
   readonly onSentAhead: (to: NodeId, message: ServerMessage) => void;
+  /** See `ReplayCostDependencies`. */
+  readonly mayCompact: () => boolean;
   /** Delivers an event to the core. */
   readonly onEvent: (event: ServerEvent | Timeout) => void;
   /** Stops the node. */
@@ -88,7 +91,10 @@ export function bootServer(dependencies: BootDependencies, image: DiskImage) {
     maxWaitMs: settings.timers.electionTimeoutMs,
     onEvent,
   });
-  return { server, effects, sends, timers, snapshots, recovery, lag, disk };
+  const replay = settings.limitsReplay
+    ? new ReplayCost({ ...dependencies, server, recovery, snapshots })
+    : null;
+  return { server, effects, sends, timers, snapshots, recovery, lag, disk, replay };
 }
 
 /** The last entry that the state machine and all followers have. */

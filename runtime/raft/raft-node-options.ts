@@ -118,7 +118,10 @@ export interface RaftNodeOptions {
   readonly batchLimits?: Partial<BatchLimits>;
   /** Default: 256 messages and 8 MiB in flight to each follower, and 64 MiB uncommitted. */
   readonly flowLimits?: Partial<FlowLimits>;
-  /** When to take a snapshot and compact the log, if `stateMachine` supports snapshots. */
+  /**
+   * When to take a snapshot and compact the log, if `stateMachine` supports snapshots. Unless `maxEntries` or
+   * `maxBytes` is set, a snapshot is also taken when the log would be slow to replay.
+   */
   readonly compactionLimits?: Partial<CompactionLimits>;
   /**
    * An integer leadership priority per server; the map must be the same on every server. The highest is
@@ -217,6 +220,7 @@ export function checkedOptions(options: RaftNodeOptions) {
     batchLimits: withDefaults(defaultBatchLimits, options.batchLimits),
     flowLimits: withDefaults(defaultFlowLimits, options.flowLimits),
     compactionLimits: compactionLimitsOf(options),
+    limitsReplay: limitsReplay(options),
     priorities: preferredServers(options.priorities ?? {}),
     requestLimits: withDefaults(defaultRequestLimits, options.requestLimits),
     leaseLimits: leaseLimitsOf(options.leaseReads ?? undefined, timers),
@@ -260,6 +264,11 @@ function compactionLimitsOf({ stateMachine, compactionLimits }: RaftNodeOptions)
   const limits = withDefaults(defaultCompactionLimits, compactionLimits);
   if (hasSnapshots(stateMachine)) return limits;
   return { ...limits, maxEntries: Number.MAX_SAFE_INTEGER, maxBytes: Number.MAX_SAFE_INTEGER };
+}
+
+/** A program that sets its own limits gets snapshots at those limits only. */
+function limitsReplay({ stateMachine, compactionLimits: limits }: RaftNodeOptions): boolean {
+  return hasSnapshots(stateMachine) && limits?.maxEntries == null && limits?.maxBytes == null;
 }
 
 /** The longest server name that the peer message codec accepts. */

@@ -43,6 +43,8 @@ async function begin(stateMachine?: StateMachine): Promise<NodeProblem[]> {
       },
       restore: () => ({ write: () => {}, finish: () => {}, abandon: () => {} }),
     },
+    // Otherwise the slow commands would cause a snapshot, which is slow too.
+    compactionLimits: { maxEntries: 1000 },
     onProblem: (problem) => problems.push(problem),
   });
   await cluster.elect('n1');

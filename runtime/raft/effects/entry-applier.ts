@@ -30,8 +30,13 @@ export interface EntryApplierDependencies {
 }
 
 const noResult = new Uint8Array(0);
+/** What a replay costs beyond applying: it reads, verifies and decodes the log at startup, and on use. */
+const READ_ENTRY_MS = 0.003;
+const READ_BYTE_MS = 0.000_003;
 
 export class EntryApplier {
+  /** The estimated time to replay all entries that were applied since the start. */
+  replayMs = 0;
   readonly #dependencies: EntryApplierDependencies;
   readonly #budget: TurnBudget;
   /**
@@ -122,7 +127,10 @@ export class EntryApplier {
     this.#isApplying = false;
     // A command may have stopped the node.
     if (this.#waiting.length === 0) this.#abandonWork();
-    if (this.#hasRunCommand) watch.note(clock.nowMs() - beganMs, () => this.#describeSlice());
+    if (!this.#hasRunCommand) return failure;
+    const tookMs = clock.nowMs() - beganMs;
+    this.replayMs += tookMs;
+    watch.note(tookMs, () => this.#describeSlice());
     return failure;
   }
 
@@ -171,6 +179,7 @@ export class EntryApplier {
       throw cause instanceof ReplayDivergedError ? cause : new CommandFailedError({ index, command }, cause);
     }
     if (returned === null && this.#work !== null) return null;
+    this.replayMs += READ_ENTRY_MS + command.length * READ_BYTE_MS;
     const { isAwaited, stateMachine, watch } = this.#dependencies;
     const result = toResult(returned, isAwaited() ? stateMachine : unawaited);
     if (result === null) return new UnusableAnswerError(kindOf(returned));

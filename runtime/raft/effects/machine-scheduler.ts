@@ -21,6 +21,10 @@ export class MachineScheduler {
     this.#queries = new QueryRunner({ stateMachine, clock, watch, isMidCommand: this.isMidCommand });
   }
 
+  get replayMs(): number {
+    return this.#applier.replayMs;
+  }
+
   enqueue(entries: readonly LogEntry[]): void {
     this.#applier.enqueue(entries);
   }

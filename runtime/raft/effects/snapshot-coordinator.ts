@@ -12,19 +12,22 @@ import type {
 import type { Clock } from '../clock/clock.ts';
 import { SnapshotRefusedError } from '../errors.ts';
 import type { ReportProblem } from '../node-problem.ts';
-import type { StateMachine } from '../state-machine.ts';
+import type { SnapshotSource, StateMachine } from '../state-machine.ts';
 import type { Storage } from '../storage/storage.ts';
 import { DiskFullError } from '../storage/storage-errors.ts';
 import type { DiskWatch } from './disk-watch.ts';
 import { beginRestore, takeSnapshot } from './guarded-snapshots.ts';
 import type { MachineWatch } from './machine-watch.ts';
 import { SnapshotJob } from './snapshot-job.ts';
+import { SLICE_MS } from './turn-budget.ts';
 
 /**
  * The pause after each `BURST_BYTES` that a local snapshot writes (see snapshot-job.ts). It limits the
- * snapshot to about a tenth of the event loop's time.
+ * snapshot to about a tenth of the event loop's time, unless `hurry` allows more.
  */
 const PAUSE_MS = 8;
+/** The estimated time to checksum, write and sync a byte of a snapshot. */
+export const SNAPSHOT_BYTE_MS = 0.000_001;
 
 export interface SnapshotCoordinatorDependencies {
   readonly storage: Storage;
@@ -43,6 +46,11 @@ export interface SnapshotCoordinatorDependencies {
 }
 
 export class SnapshotCoordinator {
+  /** What the latest local snapshot has cost so far. */
+  costMs = 0;
+  /** The cost up to which that snapshot need not wait for its pauses and writes. */
+  #allowedMs = 0;
+  #isHurrying = false;
   readonly #dependencies: SnapshotCoordinatorDependencies;
   /** The newest snapshot on the disk, which readSnapshot reads. */
   #committed: SnapshotMetadata | null;
@@ -97,6 +105,26 @@ export class SnapshotCoordinator {
     this.#work();
   }
 
+  /** Lets the local snapshot that is being written do this much more work without pauses. */
+  hurry(workMs: number): void {
+    this.#allowedMs += workMs;
+    if (this.#isHurrying || this.costMs >= this.#allowedMs) return;
+    this.#isHurrying = true;
+    this.#dependencies.clock.defer(() => this.#readAhead());
+  }
+
+  #readAhead(): void {
+    this.#isHurrying = false;
+    const job = this.#job;
+    if (job === null) return;
+    const untilMs = Math.min(this.#allowedMs, this.costMs + SLICE_MS);
+    try {
+      while (this.costMs < untilMs) if (!job.readAhead()) return;
+    } catch (cause) {
+      this.#handleFailure(job, cause);
+    }
+  }
+
   #restoreNow(): void {
     this.#isRestoring = false;
     try {
@@ -112,7 +140,7 @@ export class SnapshotCoordinator {
    * twice, so the request fails and the core issues a new one.
    */
   #takeRequested(metadata: SnapshotMetadata): void {
-    const { isMidCommand, stateMachine, watch, onEvent } = this.#dependencies;
+    const { isMidCommand, onEvent } = this.#dependencies;
     if (isMidCommand()) {
       this.#requestIsStale = true;
       return;
@@ -123,10 +151,26 @@ export class SnapshotCoordinator {
       return onEvent({ type: 'CompactionRequested' });
     }
     try {
-      this.#begin(new SnapshotJob(metadata, { source: takeSnapshot(stateMachine, watch) }));
+      this.#begin(new SnapshotJob(metadata, { source: this.#openSource() }));
     } catch (cause) {
       this.#reportFailure(metadata, cause);
     }
+  }
+
+  /** Begins a local snapshot, and measures its cost. */
+  #openSource(): SnapshotSource {
+    const { stateMachine, watch, clock } = this.#dependencies;
+    const beganMs = clock.nowMs();
+    const source = takeSnapshot(stateMachine, watch);
+    this.costMs = clock.nowMs() - beganMs;
+    this.#allowedMs = 0;
+    const next = () => {
+      const chunkBeganMs = clock.nowMs();
+      const chunk = source.next();
+      this.costMs += clock.nowMs() - chunkBeganMs + (chunk?.length ?? 0) * SNAPSHOT_BYTE_MS;
+      return chunk;
+    };
+    return { next, close: source.close };
   }
 
   /**

@@ -21,6 +21,8 @@ export interface JobCalls {
 
 /** A local snapshot pauses after this many bytes, which take about a millisecond to write. */
 const BURST_BYTES = 256 * 1024;
+/** What was read ahead is appended at once, which takes about a millisecond per MiB. */
+const MAX_AHEAD_BYTES = 4 * 1024 * 1024;
 
 export class SnapshotJob {
   readonly metadata: SnapshotMetadata;
@@ -34,6 +36,9 @@ export class SnapshotJob {
   #sink: SnapshotSink | null = null;
   /** Received from the leader, and not written yet. */
   readonly #chunks: Uint8Array[] = [];
+  /** Its first `#aheadBytes` were read ahead, and are not written yet. */
+  #ahead = new Uint8Array(0);
+  #aheadBytes = 0;
   #hasEnded = false;
   #isDiscarded = false;
 
@@ -54,6 +59,23 @@ export class SnapshotJob {
 
   endChunks(): void {
     this.#hasEnded = true;
+  }
+
+  /**
+   * Reads a chunk of a local snapshot, even during a write or a pause. Returns false if there is nothing to
+   * read for now. Throws state machine errors.
+   */
+  readAhead(): boolean {
+    const chunk = this.#aheadBytes < MAX_AHEAD_BYTES ? this.#readSource() : null;
+    if (chunk === null) return false;
+    const before = this.#ahead.subarray(0, this.#aheadBytes);
+    this.#aheadBytes += chunk.length;
+    if (this.#aheadBytes > this.#ahead.length) {
+      this.#ahead = new Uint8Array(2 * this.#aheadBytes);
+      this.#ahead.set(before);
+    }
+    this.#ahead.set(chunk, before.length);
+    return chunk.length > 0;
   }
 
   /** Replaces the state of the state machine. For errors, see `beginRestore`. */
@@ -81,14 +103,21 @@ export class SnapshotJob {
   /** Returns null if no chunk is available yet. */
   #nextChunk(): Uint8Array | null {
     if ('source' in this.#kind) {
-      const chunk = this.#kind.source.next();
-      if (chunk === null) this.#hasEnded = true;
-      return chunk;
+      const ahead = this.#ahead.subarray(0, this.#aheadBytes);
+      this.#aheadBytes = 0;
+      return ahead.length > 0 ? ahead : this.#readSource();
     }
     const chunk = this.#chunks.shift();
     if (chunk === undefined) return null;
     this.#sink ??= this.#kind.openSink();
     this.#sink.write(chunk);
+    return chunk;
+  }
+
+  #readSource(): Uint8Array | null {
+    if (!('source' in this.#kind) || this.#hasEnded) return null;
+    const chunk = this.#kind.source.next();
+    this.#hasEnded = chunk === null;
     return chunk;
   }
 

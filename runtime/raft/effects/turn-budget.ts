@@ -3,7 +3,7 @@
 import type { Clock } from '../clock/clock.ts';
 
 /** How long one kind of work may run before it yields to the event loop. */
-const SLICE_MS = 5;
+export const SLICE_MS = 5;
 
 export class TurnBudget {
   readonly #clock: Clock;

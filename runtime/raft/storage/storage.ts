@@ -66,6 +66,8 @@ export interface Storage {
    *   covers. Nothing was changed, but the server must stop.
    */
   write(batch: SaveBatch): Promise<void> | void;
+  /** @internal The same object for all servers that share a log, and therefore restart together. */
+  readonly sharedLog?: object;
   /** A hint that the commands up to this index will probably not be read again, and need no memory. */
   evict?(index: number): void;
   /**

@@ -36,6 +36,7 @@ export interface GroupStorageOptions {
 }
 
 export class GroupStorage implements Storage {
+  readonly sharedLog: object;
   readonly #options: GroupStorageOptions;
   #snapshots: SnapshotDirectory | null = null;
   #log: GroupLog | null = null;
@@ -45,6 +46,7 @@ export class GroupStorage implements Storage {
   #pendingWrite: Promise<void> | null = null;
 
   constructor(options: GroupStorageOptions) {
+    this.sharedLog = options.log;
     this.#options = options;
   }
 

@@ -32,7 +32,7 @@ export function benchCommand(): Command {
     .argument('[N]', 'size of the benchmark that a flag selects')
     .option('--quick', 'measure the core, the cluster and comparisons for a shorter time')
     .option('--catch-up', 'a follower that is N entries (1000000) behind catches up under load')
-    .option('--restart', 'a server starts with N entries (1000000) after its last snapshot')
+    .option('--restart', 'a killed server starts with a log of N entries (1000000), and with N/10 records')
     .option('--watched', 'the cost of watching a cluster in the inspector, in N rounds (7)')
     .option('--page', 'the inspector opens a trace of N steps (100000) and scrubs through it')
     .option(
@@ -53,7 +53,7 @@ export function benchCommand(): Command {
     .option('--redlock <folder>', 'for --locks: a folder in which ioredis and redlock are installed')
     .option('--machines', 'typed commands of 64 callers on one key, in N rounds (5)')
     .option('--against <commit>', 'for --machines: also measure this commit, in turns')
-    .option('--megabytes <count>', 'the size of the large table for --tables', '1000')
+    .option('--megabytes <count>', 'the size of the large table for --tables', '3000')
     .option('--clients <counts>', 'numbers of clients for puts and reads without --rows', '1,64,256,1000')
     .option('--json', 'print one JSON object instead of text');
 }

@@ -57,6 +57,12 @@ async function reportRestart(entries: number): Promise<Report> {
     line('time until it serves a read', Math.round(figures.seconds * 1000), 'ms'),
     line('CPU time until then', Math.round(figures.processorSeconds * 1000), 'ms'),
     line('resident memory at that point', figures.memoryBytes, 'bytes'),
+    `\nCPU time until a read is served, after kill -9 with ${number.format(figures.records)} records of 1 KB`,
+    ...(['machine', 'map'] as const).flatMap((name) =>
+      Object.entries(figures[name]).map(([how, { processorSeconds }]) =>
+        line(`${name}, ${how}`, Math.round(processorSeconds * 1000), 'ms'),
+      ),
+    ),
   ];
   return { figures, lines };
 }

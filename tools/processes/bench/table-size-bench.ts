@@ -12,6 +12,8 @@ import { withServers } from './with-servers.ts';
 const VALUE_BYTES = 989;
 const KEYS_PER_MEGABYTE = 1000;
 const SPREAD_MEGABYTES = 60;
+/** The host with the large table is killed as soon as it has acknowledged this much. */
+const KILLED_MEGABYTES = 1000;
 
 export class TablesHost extends ForkedHost<TablesRequest, TablesReport> {
   constructor(options: TablesHostOptions) {
@@ -28,9 +30,17 @@ export class TablesHost extends ForkedHost<TablesRequest, TablesReport> {
     return this.request({ kind: 'settle' }, 'settled');
   }
 
-  async load(megabytes: number) {
-    await this.request({ kind: 'fill', keys: megabytes * KEYS_PER_MEGABYTE, bytes: VALUE_BYTES }, 'filled');
-    return await this.settle();
+  /** Writes the rows between these sizes of the table. */
+  load(fromMegabytes: number, megabytes: number) {
+    const [first, keys] = [fromMegabytes * KEYS_PER_MEGABYTE, megabytes * KEYS_PER_MEGABYTE];
+    return this.request({ kind: 'fill', first, keys, bytes: VALUE_BYTES }, 'filled');
+  }
+
+  /** Kills the process, and returns the CPU time of the next one until all shards serve reads. */
+  async restart(): Promise<number> {
+    await this.kill();
+    await this.start();
+    return (await this.request({ kind: 'read' }, 'read')).cpuMs;
   }
 }
 
@@ -38,27 +48,34 @@ export type TableSizeFigures = Awaited<ReturnType<typeof benchTableSize>>;
 
 export async function benchTableSize(megabytes: number) {
   const small = await benchOneHost(Math.ceil(megabytes / 10));
-  const large = await benchOneHost(megabytes);
+  const large = await benchOneHost(megabytes, Math.min(KILLED_MEGABYTES, megabytes));
   return { small, large, spread: await benchSpreading(Math.min(SPREAD_MEGABYTES, megabytes)) };
 }
 
-async function benchOneHost(megabytes: number) {
+async function benchOneHost(megabytes: number, killedMegabytes = 0) {
   const peers = { h1: `127.0.0.1:${await freePortRun(1)}` };
   const create = (folder: string) =>
     [new TablesHost({ id: 'h1', dataDir: join(folder, 'h1'), peers, splitBy: 'hash', copies: 1 })] as const;
   return await withServers(create, async ([host]) => {
     progress(`loading ${megabytes} MB into one host`);
     const empty = await host.settle();
-    const loaded = await host.load(megabytes);
+    const killed = killedMegabytes > 0 ? await killWhileLoading(host, killedMegabytes) : null;
+    await host.load(killedMegabytes, megabytes);
+    const loaded = await host.settle();
     const { residentBytes, peakBytes, shards } = loaded;
-    const loadCpuMs = loaded.cpuMs - empty.cpuMs;
+    const loadCpuMs = loaded.cpuMs - empty.cpuMs + (killed === null ? 0 : killed.cpuMs - killed.restartCpuMs);
     const cost = `${seconds(loadCpuMs)} of CPU time, ${memory(residentBytes, megabytes)} resident`;
     progress(`restarting with ${megabytes} MB, which took ${cost}`);
-    await host.kill();
-    await host.start();
-    const restarted = await host.settle();
-    return { megabytes, shards, loadCpuMs, residentBytes, peakBytes, restartCpuMs: restarted.cpuMs };
+    const restartCpuMs = await host.restart();
+    return { megabytes, shards, loadCpuMs, residentBytes, peakBytes, restartCpuMs, killed };
   });
+}
+
+async function killWhileLoading(host: TablesHost, megabytes: number) {
+  const { cpuMs } = await host.load(0, megabytes);
+  const restartCpuMs = await host.restart();
+  progress(`killed after ${megabytes} MB and ${seconds(cpuMs)}, restarted in ${seconds(restartCpuMs)}`);
+  return { megabytes, cpuMs, restartCpuMs };
 }
 
 async function benchSpreading(megabytes: number) {
@@ -81,7 +98,8 @@ async function benchSpreading(megabytes: number) {
   return await withServers(create, async ([first]) => {
     const host = first as TablesHost;
     progress(`loading ${megabytes} MB into three hosts`);
-    await host.load(megabytes);
+    await host.load(0, megabytes);
+    await host.settle();
     progress('three more hosts join');
     const beganMs = performance.now();
     const joining = () => names.slice(3).map((id) => hostOf(id, [id, 'h1']));
@@ -104,6 +122,7 @@ export function linesOfTableSize({ small, large, spread }: TableSizeFigures): re
     'One host with a hash table, rows of 1,000 bytes',
     line(small),
     line(large),
+    `Killed while loading, at ${large.killed?.megabytes} MB: restart ${seconds(large.killed?.restartCpuMs ?? 0)} of CPU time.`,
     `Loading ${large.megabytes} MB took ${(large.loadCpuMs / small.loadCpuMs).toFixed(1)} times the CPU time of ${small.megabytes} MB.`,
     `${spread.megabytes} MB spread from three hosts to six in ${seconds(spread.tookMs)}. They have ${spread.replicas.join(', ')} replicas.`,
   ];

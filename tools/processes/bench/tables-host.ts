@@ -4,7 +4,7 @@ import { readdirSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { RaftError } from '../../../runtime/index.ts';
 import { openHost } from '../../../runtime/node/hosts/open-host.ts';
-import { openTable, type Table } from '../../../runtime/tables/table.ts';
+import { openTable } from '../../../runtime/tables/table.ts';
 import { tablesStatus } from '../../../runtime/tables/tables-status.ts';
 import type { TablesHostOptions, TablesReport, TablesRequest } from './tables-messages.ts';
 
@@ -12,6 +12,7 @@ const { splitBy, copies = 3, ...options }: TablesHostOptions = JSON.parse(proces
 const report = (message: TablesReport) => process.send?.(message);
 let value = 'x'.repeat(256);
 const FILLED_AT_A_TIME = 100;
+const READ_KEYS = 1000;
 const POLL_MS = 500;
 /** A table counts as settled after this long, so that the figures include the snapshots that follow. */
 const QUIET_MS = 5000;
@@ -19,21 +20,28 @@ const QUIET_MS = 5000;
 const BUSY_SHARE = 0.5;
 
 const host = await openHost({ ...options, clusterToken: 'bench' });
-/** The other hosts may start later, so the first attempts may find no leader. */
-const open = (): Promise<Table<string>> =>
-  openTable<string>(host, 'bench', { splitBy, copies }).catch((cause) =>
-    cause instanceof RaftError && cause.outcome !== undefined ? open() : Promise.reject(cause),
+/** The first attempts may find no leader, because other hosts start later or a log is being replayed. */
+const retried = <Result>(call: () => Promise<Result>): Promise<Result> =>
+  call().catch((cause) =>
+    cause instanceof RaftError && cause.outcome !== undefined ? retried(call) : Promise.reject(cause),
   );
-const table = await open();
+const table = await retried(() => openTable<string>(host, 'bench', { splitBy, copies }));
 const keyOf = (at: number) => String(at).padStart(9, '0');
+const cpuMs = ({ user, system } = process.cpuUsage()) => (user + system) / 1000;
 
-async function fill(keys: number, bytes: number): Promise<TablesReport> {
+async function fill(keys: number, bytes: number, first = 0): Promise<TablesReport> {
   value = 'x'.repeat(bytes);
-  const client = async (first: number) => {
-    for (let at = first; at < keys; at += FILLED_AT_A_TIME) await table.set(keyOf(at), value);
+  const client = async (own: number) => {
+    for (let at = own; at < keys; at += FILLED_AT_A_TIME) await table.set(keyOf(at), value);
   };
-  await Promise.all(Array.from({ length: FILLED_AT_A_TIME }, (_, first) => client(first)));
-  return { kind: 'filled' };
+  await Promise.all(Array.from({ length: FILLED_AT_A_TIME }, (_, at) => client(first + at)));
+  return { kind: 'filled', cpuMs: cpuMs() };
+}
+
+/** The keys are so many that each shard of a hash table has one. */
+async function read(): Promise<TablesReport> {
+  await Promise.all(Array.from({ length: READ_KEYS }, (_, at) => retried(() => table.get(keyOf(at)))));
+  return { kind: 'read', cpuMs: cpuMs() };
 }
 
 /** Snapshots are paced, so they leave the event loop mostly idle. */
@@ -55,13 +63,12 @@ async function settle(): Promise<TablesReport> {
     if (!isSettled || !hasRecovered) plannedMs = performance.now();
     if (!isSettled || !hasRecovered || isBusy) sinceMs = performance.now();
     if (performance.now() - sinceMs < QUIET_MS) continue;
-    const { userCPUTime, systemCPUTime, maxRSS } = process.resourceUsage();
     return {
       kind: 'settled',
       settledMs: performance.now() - plannedMs,
-      cpuMs: (userCPUTime + systemCPUTime) / 1000,
+      cpuMs: cpuMs(),
       residentBytes: process.memoryUsage.rss(),
-      peakBytes: maxRSS * 1024,
+      peakBytes: process.resourceUsage().maxRSS * 1024,
       shards: tables[0]?.parts.length ?? 0,
       replicas: hosts.map(({ replicas }) => replicas),
     };
@@ -97,7 +104,8 @@ async function split(at: number): Promise<TablesReport> {
 }
 
 process.on('message', async (request: TablesRequest) => {
-  if (request.kind === 'fill') report(await fill(request.keys, request.bytes));
+  if (request.kind === 'fill') report(await fill(request.keys, request.bytes, request.first));
+  else if (request.kind === 'read') report(await read());
   else if (request.kind === 'settle') report(await settle());
   else if (request.kind === 'write') report(await write(request.keys, request.clients));
   else if (request.kind === 'split') report(await split(request.at));

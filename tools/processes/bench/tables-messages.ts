@@ -10,8 +10,10 @@ export interface TablesHostOptions {
 }
 
 export type TablesRequest =
-  /** Sets each of the keys once, to a string of this length. */
-  | { readonly kind: 'fill'; readonly keys: number; readonly bytes: number }
+  /** Sets each key from `first` up to `keys` once, to a string of this length. */
+  | { readonly kind: 'fill'; readonly first?: number; readonly keys: number; readonly bytes: number }
+  /** Reads from every shard. */
+  | { readonly kind: 'read' }
   /** Waits until every shard responds and the planner is quiet. */
   | { readonly kind: 'settle' }
   /** Clients set keys, one request at a time each, until they are stopped. */
@@ -22,7 +24,9 @@ export type TablesRequest =
 
 export type TablesReport =
   | { readonly kind: 'opened' }
-  | { readonly kind: 'filled' }
+  /** The CPU time since the start of the process. */
+  | { readonly kind: 'filled'; readonly cpuMs: number }
+  | { readonly kind: 'read'; readonly cpuMs: number }
   | {
       readonly kind: 'settled';
       /** How long the table had been settled when the figures were taken. */

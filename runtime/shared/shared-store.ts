@@ -98,7 +98,7 @@ export class SharedStore {
     const payload = encodeRequest(command);
     const key = command.kind === 'txn' ? comparedKey(command.comparisons) : undefined;
     const asRetry = command.kind === 'call' ? retriesOf(command) : undefined;
-    const node = { propose: (bytes: Uint8Array) => this.relay('command', forStore(bytes), abort) };
+    const node = { propose: (bytes: Uint8Array) => this.#send('command', forStore(bytes), abort) };
     for (;;) {
       const opening = this.#openSession();
       const session = await opening;
@@ -128,12 +128,12 @@ export class SharedStore {
 
   /** A linearizable read: it reflects every change that was acknowledged before this call. */
   async read(query: KvQuery, abort?: Abort): Promise<KvResult> {
-    return this.#decode(await this.relay('query', forStore(encodeRequest(query)), abort));
+    return this.#decode(await this.#send('query', forStore(encodeRequest(query)), abort));
   }
 
   /** Like `read`, but limits the response to about `maxBytes`; see `encodePage`. */
   async readPage(query: KvQuery, maxBytes: number, abort?: Abort): Promise<KvResult> {
-    const response = this.#decode(await this.relay('query', forStore(encodePage(query, maxBytes)), abort));
+    const response = this.#decode(await this.#send('query', forStore(encodePage(query, maxBytes)), abort));
     // A host with an older version cannot decode page queries. Fall back to the limit on the number of pairs.
     return response.kind === 'refused' && response.refusal === 'malformed'
       ? await this.read(query, abort)
@@ -161,11 +161,10 @@ export class SharedStore {
     if (this.#history !== undefined) this.#history.limits = limits;
   }
 
-  /** Executes an encoded command or query, which another process may have forwarded. */
+  /** Executes an encoded command or query that another process has forwarded. */
   relay(kind: 'command' | 'query', bytes: Uint8Array, abort?: Abort): Promise<Uint8Array> {
     const { propose, read } = this.#dependencies;
-    const send = kind === 'command' ? propose : read;
-    return abort === undefined ? send(bytes) : abort.send(kind, () => send(bytes, abort));
+    return kind === 'command' ? propose(bytes, abort) : read(bytes, abort);
   }
 
   /** True while a change is yielding to other processes that contend for its key. */
@@ -264,6 +263,11 @@ export class SharedStore {
     const { machine } = this.#dependencies;
     if (machine === undefined) throw new TypeError('This process has no replica of the store.');
     return machine.localStore;
+  }
+
+  /** Unlike `relay`, it does not wait for the node after an abort, so that the session can move on. */
+  #send(kind: 'command' | 'query', bytes: Uint8Array, abort: Abort | undefined): Promise<Uint8Array> {
+    return abort?.send(kind, () => this.relay(kind, bytes, abort)) ?? this.relay(kind, bytes);
   }
 
   #openSession(): Promise<ClientSession> {

@@ -67,25 +67,20 @@ export class StoreAdmission {
     return this.#admitCall('query', call).then((admitted) => submit('query', forStore(admitted), abort));
   }
 
-  async #proposeMapPut(
-    { key, value }: PutRequest,
-    isConditional: boolean,
-    submit: () => Promise<Uint8Array>,
-  ) {
+  #proposeMapPut({ key, value }: PutRequest, isConditional: boolean, submit: () => Promise<Uint8Array>) {
     const { localStore } = this.#dependencies.machine;
     const { quota } = localStore;
     const resizes = [{ key, before: localStore.readable?.latest(key)?.length, after: value.length }];
     // A claim that creates a key is conditional, or two workers could both win it.
     const isClaim = () => isConditional && localStore.read((state) => hasMinorityOfKeys(state, key));
-    if (!quota.admits(resizes, quota.isFull, isClaim)) throw new StoreFullError();
+    if (!quota.admits(resizes, quota.isFull, isClaim)) return Promise.reject(new StoreFullError());
     // A write that shrinks a value may fail, so it makes no room in advance.
     const growthBytes = Math.max(0, growthOf(resizes));
     quota.pendingBytes += growthBytes;
-    try {
-      return await submit();
-    } finally {
+    if (growthBytes === 0) return submit();
+    return submit().finally(() => {
       quota.pendingBytes -= growthBytes;
-    }
+    });
   }
 
   /** Overwrites every field that a client must not choose. */

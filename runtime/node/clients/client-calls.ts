@@ -98,9 +98,8 @@ export class ClientCalls {
     const { kind, id, payload } = frame;
     if (kind === 'cancel') {
       const cancelled = this.#open.get(id);
+      cancelled?.abort.abort();
       if (cancelled?.cancel !== undefined) this.#end(id);
-      // Without its listeners, which would end the request while the node still holds it.
-      else if (cancelled !== undefined) cancelled.abort.aborted = true;
       return true;
     }
     const isWait = kind === 'turn' || kind === 'changes';

@@ -59,14 +59,22 @@ describe('a member that is added', () => {
 
   it.each([
     [[]],
-    [[url, 'http://b:2']],
+    [[url, 'http://b']],
     [['unix://a:2380']],
     [['http://a']],
     [['http://a:0']],
     [[`http://${'a'.repeat(250)}:1`]],
-  ])('needs exactly one URL with a port: not %j', async (peerURLs) => {
+  ])('needs URLs with a port: not %j', async (peerURLs) => {
     const text = 'etcdserver: given member URLs are invalid';
     await expect(cluster.memberAdd({ peerURLs })).rejects.toMatchObject({ code: 3, rawMessage: text });
+  });
+
+  it('gets one of several URLs as its address', async () => {
+    const { member } = await cluster.memberAdd({
+      peerURLs: ['http://127.0.0.1:9', 'http://z:9', 'http://y:9'],
+    });
+
+    expect(member?.peerURLs).toEqual(['http://y:9']);
   });
 
   it('is listed under the name that it has announced', async () => {

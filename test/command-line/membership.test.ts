@@ -1,7 +1,9 @@
 import { pino } from 'pino';
-import { expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { type Endpoint, hostAndPort } from '../../runtime/node/endpoint.ts';
 import { settleIdentity } from '../../runtime/node/identity-file.ts';
-import { openPeerQueryPort } from '../../runtime/node/transport/peer-query-port.ts';
+import { openNode } from '../../runtime/node/open-node.ts';
+import { encodeMembers } from '../../runtime/server/api/peers/peer-queries.ts';
 import { membershipOf } from '../../runtime/server/command-line/serve/membership.ts';
 import type { ServeSettings } from '../../runtime/server/command-line/settings/serve-settings.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
@@ -24,38 +26,56 @@ it.each([
   expect([id, lines]).toEqual(['n1', warnings]);
 });
 
-it('a server that joins with a wrong token learns that the others belong to another cluster', async () => {
-  const member = { host: '127.0.0.1', port: await freePortRun(1) };
-  const onPeerQuery = async () => new Uint8Array(0);
-  const close = await openPeerQueryPort({ listen: member, clusterId: 'right', onPeerQuery });
-  const lines: string[] = [];
-  const log = pino({ level: 'info' }, { write: (line: string) => void lines.push(line) });
+const silent = pino({ level: 'silent' });
+
+/** A member of the cluster with this token, which has added a server at `addedUrl`. */
+async function memberOf(clusterToken: string, addedUrl: string) {
+  const address = { host: '127.0.0.1', port: await freePortRun(1) };
+  const dataDir = newDirectory();
+  const problems: unknown[] = [];
+  const node = await openNode({
+    id: 'n1',
+    dataDir,
+    clusterToken,
+    peers: { n1: hostAndPort(address) },
+    onPeerQuery: async () => encodeMembers([{ nodeId: 'added', peerUrls: [addedUrl], hasRun: false }]),
+    onProblem: (problem) => problems.push(problem),
+  });
+  onTestFinished(() => node.stop());
+  return { address, dataDir, problems };
+}
+
+function joiningWith(members: readonly Endpoint[]): ServeSettings {
   const ownAddress = { host: '127.0.0.1', port: 1 };
-  const cluster = new Map(Object.entries({ n1: member, n2: ownAddress }));
-  const settings = {
-    name: 'n2',
-    dataDir: '/proc/none',
-    token: 'wrong',
-    isExisting: true,
-    cluster,
-    ownAddress,
-  };
+  const cluster = new Map([...members, ownAddress].map((address, at) => [`n${at}`, address]));
+  const own = { name: `n${members.length}`, dataDir: '/proc/none', ownAddress };
+  return { ...own, token: 'raftchart', isExisting: true, cluster } as unknown as ServeSettings;
+}
+
+it('a new member takes the token of the cluster that has added it, which reports no problem', async () => {
+  const other = await memberOf('other', 'http://127.0.0.1:2');
+  const own = await memberOf('own', 'http://127.0.0.1:1');
+
+  const membership = await membershipOf(joiningWith([other.address, own.address]), silent);
+
+  expect(membership).toMatchObject({ id: 'added', clusterToken: 'own' });
+  expect(own.problems).toEqual([]);
+});
+
+it('a server does not join a cluster that has not added it', async () => {
+  const other = await memberOf('other', 'http://127.0.0.1:2');
   // The deadline is computed from 1970, so the first attempt is also the last.
   vi.spyOn(Date, 'now').mockReturnValueOnce(0);
 
-  const joining = membershipOf(settings as unknown as ServeSettings, log);
+  const joining = membershipOf(joiningWith([other.address]), silent);
 
-  await expect(joining).rejects.toThrow(
-    `Cannot join the cluster "wrong": the servers at http://127.0.0.1:${member.port} belong to another cluster. ` +
-      'Give --initial-cluster-token the value that they have, or correct --initial-cluster.',
-  );
-  expect(lines).toEqual([expect.stringContaining(`127.0.0.1:${member.port}: it belongs to another cluster`)]);
-  expect(lines.map((line) => JSON.parse(line))).toMatchObject([
-    {
-      level: 40,
-      event: 'queryFailed',
-      reason: 'wrongCluster',
-    },
-  ]);
-  await close();
+  await expect(joining).rejects.toThrow('its members are at http://127.0.0.1:2, and none is at');
+});
+
+it("a server does not take the token from the directory of a library's node", async () => {
+  const { address, dataDir } = await memberOf('library', '');
+
+  const { clusterToken } = await membershipOf({ ...joiningWith([address]), dataDir }, silent);
+
+  expect(clusterToken).toBe('raftchart');
 });

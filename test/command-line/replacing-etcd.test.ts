@@ -314,7 +314,7 @@ describe('timers', () => {
   it.each([
     ['1m', 60_000],
     ['1ms', 100],
-    ['0', 2_147_483_647],
+    ['0', 600_000],
   ])('--experimental-watch-progress-notify-interval %s is %d ms', (text, watchProgressMs) => {
     const flag = { 'experimental-watch-progress-notify-interval': text };
 

@@ -252,21 +252,14 @@ describe('a server refuses', () => {
     expect(output).toContain('raftchart: Cannot use the data directory /proc/raftchart/n1: ');
   });
 
-  it('data that another process uses, or that belongs to another cluster', async () => {
+  it('data that another process uses', async () => {
     const { words, dataDir } = await aloneFlags();
     const { words: others } = await aloneFlags();
     const server = await running(words);
 
     const locked = await rejection([...others, '--data-dir', dataDir]);
-    server.child.kill('SIGTERM');
-    await server.ended;
-    const foreign = await rejection([...words, '--initial-cluster-token', 'other']);
 
     expect(locked).toContain(`Cannot open ${dataDir}: process ${server.child.pid} is using it and is alive.`);
-    expect(foreign).toMatch(
-      /^raftchart: Cannot use .* for server n1 of cluster other.* it belongs to server n1 of /,
-    );
-    expect(foreign).toContain('Set --initial-cluster-token to the value with which this data was written');
   });
 
   it('a corrupt log, and reports the path, offset, expected and actual values, and what to do', async () => {

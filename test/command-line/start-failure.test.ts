@@ -96,7 +96,7 @@ describe('a data directory that cannot be used', () => {
     expect(startFailure(full, settings)).toBe(full);
   });
 
-  it('because it belongs to another cluster names both clusters and the cluster token flag', () => {
+  it('because it belongs to another cluster names both clusters, and the flag to change', () => {
     const foreign = new ForeignStorageError({
       path: '/data/n1',
       expected: 'server n1 of cluster x',
@@ -106,7 +106,6 @@ describe('a data directory that cannot be used', () => {
     const text = textOf(startFailure(foreign, settings));
 
     expect(text).toContain('for server n1 of cluster x: it belongs to server n1 of cluster y.');
-    expect(text).toContain('Set --initial-cluster-token to the value with which this data was written');
-    expect(text).toContain('or use a --data-dir other than /data/n1 for a new server.');
+    expect(text).toContain('Use a --data-dir other than /data/n1, or start the program');
   });
 });

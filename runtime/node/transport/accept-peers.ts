@@ -3,6 +3,7 @@
 import { once } from 'node:events';
 import type { Server, Socket } from 'node:net';
 import { TransportFailedError } from '../../raft/transport/transport.ts';
+import { canonicalHost } from '../endpoint.ts';
 import type { TlsCredentials } from '../tls/credentials.ts';
 import { TlsAcceptor } from '../tls/tls-acceptor.ts';
 import type { EarlyRejection } from './incoming-connection.ts';
@@ -39,7 +40,7 @@ export function acceptPeersWithTls({
     onPlain: (socket) => onPeer(socket, WITHOUT_TLS),
     onUntrusted: (socket, failure) => onPeer(socket, { refusal: 'untrustedCertificate', ...failure }),
     onFailure: ({ cause, reason, next }, address) => {
-      const where = address === undefined ? '' : ` at ${address}`;
+      const where = address === undefined ? '' : ` at ${canonicalHost(address)}`;
       onFailure?.(`The TLS handshake with another server${where} failed: ${reason}. ${next}.`, cause);
     },
   });

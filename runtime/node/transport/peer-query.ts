@@ -13,6 +13,7 @@ import { hostAndPort } from '../endpoint.ts';
 import type { TlsCredentials } from '../tls/credentials.ts';
 import { dial, dialFailure } from './dial.ts';
 import { FrameAssembler } from './frame-assembler.ts';
+import { ANONYMOUS, decodeReply, encodeHello } from './handshake.ts';
 import type { PeerAddress } from './tcp-transport-options.ts';
 
 /** 'RCHQ', read as a little-endian number. */
@@ -124,6 +125,30 @@ export function sendPeerQuery(
       new TransportFailedError(`Cannot query the server at ${hostAndPort(address)}: ${reason}.`),
     );
   }
+  return exchange(frame, { address, timeoutMs, tls }, decodeResponse);
+}
+
+type Destination = Pick<PeerQueryOptions, 'address' | 'timeoutMs' | 'tls'>;
+
+/**
+ * Returns the cluster id of the server at the address. It sends a hello instead of a query, because every
+ * release names its cluster when it rejects one. Rejects with TransportFailedError.
+ */
+export function clusterIdAt(destination: Destination): Promise<string> {
+  const names = { clusterId: ANONYMOUS, from: ANONYMOUS, to: ANONYMOUS };
+  const hello = encodeHello({ ...names, asMember: false, address: '', initialVotersId: '' });
+  return exchange(hello, destination, (...frame) => {
+    const reply = decodeReply(...frame);
+    return typeof reply === 'object' && 'clusterId' in reply ? reply.clusterId : new Error(NOT_RAFTCHART);
+  });
+}
+
+/** Sends one frame on a new connection, and decodes the first frame that comes back. */
+function exchange<Response>(
+  frame: Uint8Array,
+  { address, timeoutMs, tls = null }: Destination,
+  decode: (bytes: Uint8Array, start: number, end: number) => Response | Error,
+): Promise<Response> {
   return new Promise((resolve, reject) => {
     let timer: NodeJS.Timeout | undefined;
     const onConnecting = () => {
@@ -145,7 +170,7 @@ export function sendPeerQuery(
     });
     socket.on('data', (chunk) => {
       const tooLarge = assembler.push(chunk, (bytes, start, end) => {
-        const response = decodeResponse(bytes, start, end);
+        const response = decode(bytes, start, end);
         if (isError(response)) fail(response.message, response);
         else resolve(response);
         socket.destroy();

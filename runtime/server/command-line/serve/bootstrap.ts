@@ -18,6 +18,7 @@ import {
   encodePeerQuery,
 } from '../../api/peers/peer-queries.ts';
 import type { ServeSettings } from '../settings/serve-settings.ts';
+import { bindAddress } from './dual-stack.ts';
 import { logQueryFailures } from './query-failures.ts';
 
 /** Settings for peer queries before this server has joined its cluster. */
@@ -44,7 +45,7 @@ export async function clusterHasBegun(
   const others = [...cluster].filter(([other]) => other !== name);
   const initialVoters = simpleConfiguration([...cluster.keys()] as NodeId[]);
   const closePort = await openPeerQueryPort({
-    listen: listenPeers,
+    listen: await bindAddress(listenPeers, settings),
     clusterId: clusterIdOf(token),
     onPeerQuery: respondNotStarted,
     tls: settings.queryTls ?? null,

@@ -9,16 +9,19 @@ import type { Logger } from 'pino';
 import { clusterIdOf } from '../../../node/cluster-id.ts';
 import { addressIn, type Endpoint, hostAndPort, sameEndpoint, urlOf } from '../../../node/endpoint.ts';
 import { readIdentity } from '../../../node/identity-file.ts';
-import { rejectionOf, sendPeerQuery } from '../../../node/transport/peer-query.ts';
+import { clusterIdAt, rejectionOf, sendPeerQuery } from '../../../node/transport/peer-query.ts';
 import { decodeMembers, encodePeerQuery, type PeerMembers } from '../../api/peers/peer-queries.ts';
 import { CommandRefusedError } from '../command-errors.ts';
 import type { ServeSettings } from '../settings/serve-settings.ts';
 import { clusterHasBegun, type QueryingSettings } from './bootstrap.ts';
 import { logQueryFailures } from './query-failures.ts';
+import { storedToken } from './stored-token.ts';
 
 export interface Membership {
   /** This server's node id. */
   readonly id: string;
+  /** From the settings only for a new cluster; otherwise from the data directory or the members. */
+  readonly clusterToken: string;
   /** True if it was added to an existing cluster. */
   readonly joinExisting: boolean;
   /** Peer addresses by node id, including this server's. */
@@ -47,13 +50,16 @@ export async function membershipOf(
     if (id !== settings.name && initialVoters.includes(settings.name))
       log.warn({ event: 'otherName', id }, otherNameText(settings, id));
     const peers = addressesFor(settings, id, initialVoters);
-    return { id, joinExisting: initialVoters.length === 0, peers, seeds: seedsIn(settings) };
+    const clusterToken = storedToken(settings.dataDir) ?? settings.token;
+    if (clusterToken !== settings.token)
+      log.info({ event: 'storedToken' }, `Using the cluster token "${clusterToken}" of the data directory`);
+    return { id, clusterToken, joinExisting: initialVoters.length === 0, peers, seeds: seedsIn(settings) };
   }
   if (settings.forcesNewCluster) throw nothingToForce(settings);
   if (settings.isExisting) return await joinCluster(settings, log);
   await throwIfDiskLost(settings, log);
   const peers = addressesFor(settings, settings.name, [...settings.cluster.keys()]);
-  return { id: settings.name, joinExisting: false, peers, seeds: [] };
+  return { id: settings.name, clusterToken: settings.token, joinExisting: false, peers, seeds: [] };
 }
 
 const otherNameText = ({ name, dataDir }: ServeSettings, id: string) =>
@@ -84,57 +90,65 @@ async function joinCluster(settings: QueryingSettings & ServeSettings, log: Logg
   const logFailure = logQueryFailures(log, 'info');
   let isWaiting = false;
   for (const deadlineMs = Date.now() + WAIT_MS; ; ) {
-    const responses = await fetchMembers(settings, logFailure);
-    const { members } = responses;
-    const member = members?.find(({ peerUrls }) => peerUrls.some((url) => isAt(url, settings.ownAddress)));
-    if (members !== null && member !== undefined) {
+    const responses = await fetchMembers(settings, (address) => clusterAt(address, settings), logFailure);
+    for (const { members, token } of responses) {
+      const member = members.find(({ peerUrls }) => peerUrls.some((url) => isAt(url, settings.ownAddress)));
+      if (member === undefined) continue;
       if (member.hasRun) throw lostDisk(settings, member.nodeId);
       log.info({ event: 'joining', id: member.nodeId }, `Joining the cluster as ${member.nodeId}`);
       const known = members.map(({ nodeId, peerUrls }) => [nodeId, hostAndPortOf(peerUrls[0] ?? '')]);
       const peers = { ...Object.fromEntries(known.filter(([, address]) => addressIn(address ?? ''))) };
       return {
         id: member.nodeId,
+        clusterToken: token,
         joinExisting: true,
         peers: { ...peers, [member.nodeId]: hostAndPort(settings.ownAddress) },
         seeds: seedsIn(settings),
       };
     }
-    if (Date.now() >= deadlineMs) throw cannotJoin(settings, responses);
-    if (!isWaiting) log.info({ event: 'looking' }, waitingText(settings, responses));
+    const members = responses[0]?.members;
+    if (Date.now() >= deadlineMs) throw cannotJoin(settings, members);
+    if (!isWaiting) log.info({ event: 'looking' }, waitingText(settings, members));
     isWaiting = true;
     await delay(RETRY_MS);
   }
 }
 
-function waitingText({ ownAddress }: ServeSettings, { members }: MemberResponses): string {
+function waitingText({ ownAddress }: ServeSettings, members: PeerMembers | undefined): string {
   const reason =
-    members === null
+    members === undefined
       ? 'No server has sent the list of members yet'
       : `The cluster has no member at ${urlOf(ownAddress)} yet`;
   return `${reason}; retrying for ${WAIT_MS / 1000} s`;
 }
 
-interface MemberResponses {
-  /** Null if no server has responded, or none of them has a leader. */
+interface MembersResponse {
+  readonly token: string;
   readonly members: PeerMembers | null;
-  /** The servers that belong to another cluster. */
-  readonly foreignServers: readonly Endpoint[];
 }
 
+/** Asks the other servers. The result lacks those that do not respond, or have no leader. */
 async function fetchMembers(
-  settings: QueryingSettings & ServeSettings,
+  settings: ServeSettings,
+  ask: (address: Endpoint) => Promise<MembersResponse>,
   onFailure: (thrown: unknown) => void,
-): Promise<MemberResponses> {
-  const foreignServers: Endpoint[] = [];
-  const responses = othersIn(settings).map((address) =>
-    membersAt(address, settings).catch((thrown: unknown) => {
-      onFailure(thrown);
-      if (rejectionOf(thrown) === 'wrongCluster') foreignServers.push(address);
-      return null;
-    }),
-  );
-  const members = (await Promise.all(responses)).find((response) => response !== null) ?? null;
-  return { members, foreignServers };
+) {
+  const responses = await Promise.all(othersIn(settings).map((address) => ask(address).catch(onFailure)));
+  return responses.flatMap((one) => (one?.members ? [{ token: one.token, members: one.members }] : []));
+}
+
+/**
+ * Asks for the members, whatever the cluster's token is: `etcdctl member add` prints none. This server cannot
+ * end up in a wrong cluster, because it joins only one that has added its peer address.
+ */
+async function clusterAt(address: Endpoint, settings: QueryingSettings): Promise<MembersResponse> {
+  try {
+    return { token: settings.token, members: await membersAt(address, settings) };
+  } catch (thrown) {
+    if (rejectionOf(thrown) !== 'wrongCluster') throw thrown;
+    const token = await clusterIdAt({ address, timeoutMs: QUERY_TIMEOUT_MS, tls: settings.queryTls ?? null });
+    return { token, members: await membersAt(address, { ...settings, token }) };
+  }
 }
 
 const othersIn = ({ cluster, name }: ServeSettings): readonly Endpoint[] =>
@@ -161,10 +175,11 @@ async function throwIfDiskLost(settings: QueryingSettings & ServeSettings, log: 
     `The cluster exists already; asking its leader whether ${settings.name} has run in it before`,
   );
   const logFailure = logQueryFailures(log, 'info');
+  const ask = async (address: Endpoint) => ({ ...settings, members: await membersAt(address, settings) });
   for (const deadlineMs = Date.now() + WAIT_MS; Date.now() < deadlineMs; await delay(RETRY_MS)) {
-    const { members } = await fetchMembers(settings, logFailure);
-    if (members === null) continue;
-    const member = members.find(({ nodeId }) => nodeId === settings.name);
+    const [response] = await fetchMembers(settings, ask, logFailure);
+    if (response === undefined) continue;
+    const member = response.members.find(({ nodeId }) => nodeId === settings.name);
     if (member === undefined) throw notMember(settings);
     if (member.hasRun) throw lostDisk(settings, member.nodeId);
     return;
@@ -205,24 +220,14 @@ function nothingToForce({ name, dataDir }: ServeSettings): CommandRefusedError {
   );
 }
 
-function cannotJoin(
-  settings: ServeSettings,
-  { members, foreignServers }: MemberResponses,
-): CommandRefusedError {
-  const { name, ownAddress, token } = settings;
-  if (members !== null) {
+function cannotJoin(settings: ServeSettings, members: PeerMembers | undefined): CommandRefusedError {
+  const { name, ownAddress } = settings;
+  if (members !== undefined) {
     const known = members.flatMap(({ peerUrls }) => peerUrls).join(', ');
     return new CommandRefusedError(
       `Cannot join the cluster: its members are at ${known}, and none is at ${urlOf(ownAddress)}.\n` +
         `Add this server first (etcdctl member add ${name} --peer-urls=${urlOf(ownAddress)}), then start ` +
         'it.',
-    );
-  }
-  if (foreignServers.length > 0) {
-    return new CommandRefusedError(
-      `Cannot join the cluster "${token}": the servers at ${foreignServers.map(urlOf).join(', ')} belong ` +
-        'to another cluster. Give --initial-cluster-token the value that they have, or correct ' +
-        '--initial-cluster.',
     );
   }
   return new CommandRefusedError(

@@ -52,7 +52,9 @@ export async function serve(settings: ServeSettings): Promise<void> {
   if (typeof membership === 'string') return void log.info({ event: 'stopped' }, `Stopped: ${membership}`);
   const opening = openServer({ settings, membership, log });
   void opening.then(({ node, ending }) => notifyWhenReady(node, ending.signal, log)).catch(() => undefined);
-  const removal = opening.then(({ node, ending }) => untilRemoved(node, settings.token, ending.signal));
+  const removal = opening.then(({ node, ending }) =>
+    untilRemoved(node, membership.clusterToken, ending.signal),
+  );
   let isMember = true;
   const wasRemoved = removal.then(() => {
     isMember = false;

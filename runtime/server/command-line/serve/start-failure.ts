@@ -91,9 +91,7 @@ function peerPortError(thrown: TransportFailedError, { name, listenPeers }: Serv
 function foreignDataError(thrown: ForeignStorageError, { dataDir }: ServeSettings): RaftError {
   return new CommandRefusedError(
     `Cannot use ${thrown.path} for ${thrown.expected}: it belongs to ${thrown.actual}. ` +
-      'Set --initial-cluster-token to the value with which this data was written or restored, ' +
-      'restore the snapshot again with the right token, ' +
-      `or use a --data-dir other than ${dataDir} for a new server.`,
+      `Use a --data-dir other than ${dataDir}, or start the program that has written this data.`,
     { cause: thrown },
   );
 }

@@ -1,13 +1,14 @@
 /** Parses --initial-cluster: n1=http://a:2380,n2=http://b:2380 */
 
 import { canonicalHost, type Endpoint, endpointOf, hostAndPort, urlProblem } from '../../../node/endpoint.ts';
+import { preferredPeerUrl } from '../../api/peers/preferred-peer-url.ts';
 import { InvalidValueError } from './setting-value.ts';
 
 export type ClusterList = ReadonlyMap<string, Endpoint>;
 
 const member = /^([^=]*)=(.*)$/;
 
-/** Throws InvalidValueError. */
+/** As in etcd, a name is repeated for each further URL of a server. Throws InvalidValueError. */
 export function clusterListOf(list: string): ClusterList {
   const cluster = new Map<string, Endpoint>();
   const nameOfAddress = new Map<string, string>();
@@ -16,15 +17,13 @@ export function clusterListOf(list: string): ClusterList {
     if (given === '') throw new InvalidValueError(`"${part}" is not of the form name=http://host:port`);
     const name = nameOf(given);
     const endpoint = peerUrlOf(url);
-    if (cluster.has(name))
-      throw new InvalidValueError(`it lists ${name} twice. Give every server its own name`);
     const address = hostAndPort({ host: canonicalHost(endpoint.host), port: endpoint.port });
     const other = nameOfAddress.get(address);
-    if (other !== undefined)
+    if (other !== undefined && other !== name)
       throw new InvalidValueError(
         `it gives ${address} to both ${other} and ${name}. Give every server its own address`,
       );
-    cluster.set(name, endpoint);
+    cluster.set(name, preferredPeerUrl([cluster.get(name) ?? endpoint, endpoint]) as Endpoint);
     nameOfAddress.set(address, name);
   }
   return cluster;
@@ -45,8 +44,8 @@ export function peerUrlOf(url: string): Endpoint {
 }
 
 /**
- * Validates a server name or a cluster token. The length is limited because both are stored in the header of
- * every data file. Throws InvalidValueError.
+ * Validates a server name. The length is limited because it is stored in the header of every data file.
+ * Throws InvalidValueError.
  */
 export function nameOf(text: string): string {
   if (/^[^\s,=]+$/.test(text) && Buffer.byteLength(text) <= 64) return text;

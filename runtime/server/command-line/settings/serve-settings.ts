@@ -1,12 +1,12 @@
 /** The settings of `raftchart serve`, parsed and checked for contradictions. */
 
-import { type Endpoint, isThisMachine, urlOf } from '../../../node/endpoint.ts';
+import { type Endpoint, isThisMachine, sameEndpoint, urlOf } from '../../../node/endpoint.ts';
 import type { AutoCompaction } from '../../api/etcd/background/auto-compactor.ts';
 import { CommandRefusedError } from '../command-errors.ts';
 import type { GatheredSettings } from './gathered-settings.ts';
 import { msOfDuration } from './go-duration.ts';
 import { libraryPortOf } from './library-port.ts';
-import { addressesOf, isEveryAddress } from './server-addresses.ts';
+import { addressesOf, isEveryAddress, type ServerAddresses } from './server-addresses.ts';
 import { type ParsedSettings, type Setting, settingNames, settingTable } from './setting-table.ts';
 import { readSetting } from './setting-type.ts';
 import { InvalidValueError, type SettingNote } from './setting-value.ts';
@@ -37,7 +37,7 @@ export function serveSettings(gathered: GatheredSettings) {
     notes: [
       ...gathered.notes,
       ...notesOnOwnAddress(addresses.ownAddress),
-      ...notesOnPeerUrls(parsed, addresses.listenPeers),
+      ...notesOnPeerUrls(parsed, addresses),
       ...notesOnTls(gathered, parsed, (tls.clientTls ?? tls.peerTls) !== null),
     ],
   };
@@ -74,13 +74,17 @@ function notesOnOwnAddress(ownAddress: Endpoint): readonly SettingNote[] {
   return [{ level: 'warn', text }];
 }
 
-function notesOnPeerUrls(parsed: ParsedSettings, used: Endpoint): readonly SettingNote[] {
-  const unused = (parsed['listen-peer-urls'] ?? []).filter((url) => url !== used);
-  const reason = `raftchart listens for peers on one address, ${urlOf(used)}`;
-  return unused.map((url) => ({
-    level: 'warn',
-    text: `${urlOf(url)} in --listen-peer-urls has no effect: ${reason}.`,
-  }));
+function notesOnPeerUrls(parsed: ParsedSettings, addresses: ServerAddresses): readonly SettingNote[] {
+  const notesOn = (flag: 'listen-peer-urls' | 'initial-advertise-peer-urls', used: Endpoint) => {
+    const urls = parsed[flag] ?? [];
+    const unused = urls.length === 1 ? [] : urls.filter((url) => !sameEndpoint(url, used));
+    const reason = `raftchart uses one address for peers, ${urlOf(used)}`;
+    return unused.map((url) => `${urlOf(url)} in --${flag} has no effect: ${reason}.`);
+  };
+  return [
+    ...notesOn('listen-peer-urls', addresses.listenPeers),
+    ...notesOn('initial-advertise-peer-urls', addresses.ownAddress),
+  ].map((text) => ({ level: 'warn', text }));
 }
 
 function timersOf(gathered: GatheredSettings, parsed: ParsedSettings) {
@@ -94,7 +98,7 @@ function timersOf(gathered: GatheredSettings, parsed: ParsedSettings) {
 
 function othersOf(gathered: GatheredSettings, parsed: ParsedSettings) {
   const { name, priorities, 'auto-compaction-mode': mode } = parsed;
-  const retention = parsed['auto-compaction-retention'];
+  const retention = parsed['auto-compaction-retention'] || '0';
   const { source = '--auto-compaction-retention' } = gathered.get('auto-compaction-retention') ?? {};
   return {
     name,
@@ -105,6 +109,7 @@ function othersOf(gathered: GatheredSettings, parsed: ParsedSettings) {
     isExisting: parsed['initial-cluster-state'] === 'existing',
     /** True if this server becomes the only member of its cluster. */
     forcesNewCluster: parsed['force-new-cluster'],
+    /** The token for a new cluster. A member of an existing one uses that of its `Membership`. */
     token: parsed['initial-cluster-token'],
     priorities: priorities ?? {},
     leaseReads: parsed['read-mode'] === 'lease' ? { clockDrift: parsed['clock-drift'] / 100 } : null,

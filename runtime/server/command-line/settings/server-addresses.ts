@@ -11,6 +11,7 @@ import {
   sameEndpoint,
   urlOf,
 } from '../../../node/endpoint.ts';
+import { preferredPeerUrl } from '../../api/peers/preferred-peer-url.ts';
 import { CommandRefusedError } from '../command-errors.ts';
 import type { ClusterList } from './cluster-list.ts';
 import type { GatheredSettings } from './gathered-settings.ts';
@@ -29,8 +30,9 @@ export function addressesOf(gathered: GatheredSettings, parsed: ParsedSettings) 
   const cluster = parsed['initial-cluster'];
   const listed = cluster?.get(name);
   if (cluster !== undefined && listed === undefined) throw notListed(gathered, name, cluster);
-  const advertised = parsed['initial-advertise-peer-urls'];
-  checkSameAddress(name, advertised, listed);
+  const advertisedUrls = parsed['initial-advertise-peer-urls'] ?? [];
+  checkSameAddress(name, advertisedUrls, listed);
+  const advertised = preferredPeerUrl(advertisedUrls);
   const listens = chooseListenUrl(parsed['listen-peer-urls'] ?? [], listed ?? advertised);
   const ownAddress = listed ?? advertised ?? reachable(listens) ?? { host: '127.0.0.1', port: 2380 };
   const listenPeers = listens ?? ownAddress;
@@ -52,17 +54,13 @@ export function addressesOf(gathered: GatheredSettings, parsed: ParsedSettings) 
 
 /**
  * Peers dial only the advertised address, so one URL is enough. etcd is often given a loopback URL beside it.
- * Throws CommandRefusedError if it is not clear which URL receives the connections to that address.
+ * Returns the URL that most likely receives the connections to that address.
  */
 function chooseListenUrl(urls: readonly Endpoint[], own: Endpoint | undefined): Endpoint | undefined {
-  if (urls.length <= 1) return urls[0];
-  const exact = own && urls.find((url) => sameEndpoint(url, own));
-  const [external, ...others] = urls.filter(({ host }) => !isThisMachine(host));
-  if (exact !== undefined || (external !== undefined && others.length === 0)) return exact ?? external;
-  throw new CommandRefusedError(
-    'Cannot use --listen-peer-urls: it lists several URLs, but only one peer URL is supported. Keep the one ' +
-      'at which the other servers reach this one.',
-  );
+  const atPort = urls.filter(({ port }) => port === own?.port);
+  const exact = own && atPort.find((url) => sameEndpoint(url, own));
+  const wildcard = atPort.find(({ host }) => isEveryAddress(host));
+  return exact ?? wildcard ?? preferredPeerUrl(atPort) ?? preferredPeerUrl(urls);
 }
 
 function reachable(listens: Endpoint | undefined): Endpoint | undefined {
@@ -79,10 +77,11 @@ function notListed(gathered: GatheredSettings, name: string, cluster: ClusterLis
   );
 }
 
-function checkSameAddress(own: string, advertised: Endpoint | undefined, listed: Endpoint | undefined): void {
-  if (advertised === undefined || listed === undefined || mayBeSame(advertised, listed)) return;
+function checkSameAddress(own: string, advertised: readonly Endpoint[], listed: Endpoint | undefined): void {
+  if (advertised.length === 0 || listed === undefined) return;
+  if (advertised.some((url) => mayBeSame(url, listed))) return;
   throw new CommandRefusedError(
-    `Cannot start server "${own}": --initial-advertise-peer-urls is ${urlOf(advertised)}, but ` +
+    `Cannot start server "${own}": --initial-advertise-peer-urls is ${advertised.map(urlOf)}, but ` +
       `--initial-cluster lists ${urlOf(listed)}. Make them the same, ` +
       'or leave out --initial-advertise-peer-urls.',
   );

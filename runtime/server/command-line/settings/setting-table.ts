@@ -8,14 +8,16 @@ import {
   authToken,
   cipherSuites,
   clusterList,
+  clusterToken,
   duration,
+  interval,
+  limit,
   name,
   oneOf,
   optionalPath,
   optionalUrls,
   origins,
   path,
-  peerUrl,
   peerUrls,
   priorityList,
   quota,
@@ -83,17 +85,17 @@ export const settingTable = {
     text: 'the address for other servers (default: the one in --initial-cluster); one of a list is used',
   },
   'initial-advertise-peer-urls': {
-    type: peerUrl,
-    text: 'the address at which other servers reach this one, as in --initial-cluster',
+    type: peerUrls,
+    text: 'the address at which other servers reach this one, as in --initial-cluster; one of a list is used',
   },
   'initial-cluster': {
     type: clusterList,
     text: 'the initial voters, the same list on each server (default: only this server)',
   },
   'initial-cluster-token': {
-    type: name('token'),
+    type: clusterToken,
     initial: 'raftchart',
-    text: 'a unique name for the cluster, the same on all its servers; 1 to 64 characters',
+    text: 'a unique name for a new cluster, the same on all initial voters. Used only at their first start',
   },
   'initial-cluster-state': {
     type: oneOf('state', ['new', 'existing']),
@@ -198,12 +200,11 @@ export const settingTable = {
     text: 'how long a gRPC client may take to acknowledge the PING before it is disconnected',
   },
   'watch-progress-notify-interval': {
-    type: duration,
-    initial: '10m',
+    ...interval('10m'),
     text: 'interval of progress notifications for idle watchers that request them; at least 100ms',
   },
   'max-learners': {
-    type: wholeNumber('count', 1, 64),
+    type: wholeNumber('count', 0, Number.MAX_SAFE_INTEGER),
     initial: '1',
     text: 'maximum number of learners (non-voting members)',
   },
@@ -213,8 +214,7 @@ export const settingTable = {
     text: 'simple: a token expires when unused for --auth-token-ttl; jwt,ttl=5m: after a fixed time',
   },
   'auth-token-ttl': {
-    type: wholeNumber('seconds', 1, MAX_TTL_SECONDS),
-    initial: '300',
+    ...limit('seconds', 300, MAX_TTL_SECONDS),
     text: 'how long an unused auth token stays valid',
   },
   cors: {
@@ -223,8 +223,7 @@ export const settingTable = {
     text: 'allowed CORS origins, separated by commas; * means all',
   },
   'snapshot-count': {
-    type: wholeNumber('entries', 1, MAX_ENTRIES),
-    initial: '1000000',
+    ...limit('entries', 1_000_000, MAX_ENTRIES),
     text: 'take a snapshot and compact the log after at most this many entries',
   },
   'snapshot-log-bytes': {
@@ -243,7 +242,7 @@ export const settingTable = {
     text: 'space quota, capped by memory; 0 means 2 GiB; a negative value means limited by memory only',
   },
   'auto-compaction-mode': {
-    type: oneOf('mode', ['periodic', 'revision']),
+    type: oneOf('mode', ['periodic', 'revision'], { '': 'periodic' }),
     initial: 'periodic',
     text: 'periodic: keep history for a duration; revision: keep a number of revisions',
   },
@@ -267,7 +266,7 @@ export const settingTable = {
     text: 'let local clients inject partitions and timeouts at /faults, for demos and tests',
   },
   'log-level': {
-    type: oneOf('level', ['debug', 'info', 'warn', 'error', 'fatal'], { panic: 'fatal' }),
+    type: oneOf('level', ['debug', 'info', 'warn', 'error', 'fatal'], { dpanic: 'fatal', panic: 'fatal' }),
     initial: 'info',
     text: 'debug, info, warn, error or fatal',
   },

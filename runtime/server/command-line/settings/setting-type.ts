@@ -1,5 +1,6 @@
 /** Setting types. Each parses a string or explains why it is invalid. */
 
+import { createHash } from 'node:crypto';
 import type { Endpoint } from '../../../node/endpoint.ts';
 import type { TlsVersion } from '../../../node/tls/tls-options.ts';
 import { MAX_PRIORITY } from '../../../raft/option-ranges.ts';
@@ -55,11 +56,35 @@ export const optionalPath: SettingType<string | undefined> = {
 
 export const name = (placeholder: string): SettingType<string> => ({ placeholder, read: nameOf });
 
+/** The longest token that the headers of the data files hold. */
+const MAX_TOKEN_BYTES = 64;
+
+/** Any string, as in etcd. One that is empty or too long to be a cluster id is replaced by its digest. */
+export const clusterToken: SettingType<string> = {
+  placeholder: 'token',
+  read: (given) =>
+    given !== '' && Buffer.byteLength(given) <= MAX_TOKEN_BYTES
+      ? given
+      : createHash('sha256').update(given).digest('hex'),
+};
+
 export const wholeNumber = (placeholder: string, min: number, max: number): SettingType<number> => ({
   placeholder,
   read(given) {
     if (/^\d{1,15}$/.test(given) && Number(given) >= min && Number(given) <= max) return Number(given);
     throw new InvalidValueError(`"${given}" is not a whole number from ${min} to ${max}`);
+  },
+});
+
+/** One of etcd's unsigned 64-bit numbers. 0 selects the default, and a value above `max` means `max`. */
+export const limit = (placeholder: string, initial: number, max = Number.MAX_SAFE_INTEGER) => ({
+  initial: `${initial}`,
+  type: {
+    placeholder,
+    read(given: string): number {
+      if (/^\d{1,20}$/.test(given)) return Math.min(Number(given) || initial, max);
+      throw new InvalidValueError(`"${given}" is not a whole number`);
+    },
   },
 });
 
@@ -86,11 +111,11 @@ const switchOf = (bare: string, yes: RegExp, no: RegExp): SettingType<boolean> =
   },
 });
 
-/** Accepts yes and no, and etcd's true and false. */
-export const yesOrNo = switchOf('yes', /^(yes|true)$/i, /^(no|false)$/i);
+/** Accepts yes and no, and Go's spellings of true and false. */
+export const yesOrNo = switchOf('yes', /^(yes|true|t|1)$/i, /^(no|false|f|0)$/i);
 /**
- * Like {@link yesOrNo}, but also accepts on, off, t, f, 1, 0 and the empty string. Released versions accept
- * these for --force-new-cluster.
+ * Like {@link yesOrNo}, but also accepts on, off and the empty string. Released versions accept these
+ * for --force-new-cluster.
  */
 export const anySwitch = switchOf('true', /^(yes|true|on|t|1)$/i, /^(no|false|off|f|0|)$/i);
 
@@ -107,6 +132,12 @@ export const duration: SettingType<number> = {
   },
 };
 
+/** Like {@link duration}, but 0 selects the default. */
+export const interval = (initial: string) => ({
+  initial,
+  type: { ...duration, read: (given: string) => duration.read(/^0+[a-z]*$/.test(given) ? initial : given) },
+});
+
 /** A list, separated by commas. */
 function listOf<Value>(
   { placeholder, read }: SettingType<Value>,
@@ -119,16 +150,6 @@ function listOf<Value>(
 export const url: SettingType<Endpoint> = { placeholder: 'urls', read: urlOfText };
 export const urls = listOf(url);
 export const optionalUrls = listOf(url, (part) => part !== '');
-
-export const peerUrl: SettingType<Endpoint> = {
-  placeholder: 'url',
-  read(given) {
-    if (!given.includes(',')) return peerUrlOf(given);
-    throw new InvalidValueError(
-      `"${given}" lists several URLs, but only one peer URL is supported. Keep one of them`,
-    );
-  },
-};
 
 export const peerUrls = listOf({ placeholder: 'urls', read: peerUrlOf });
 
@@ -168,7 +189,7 @@ const DEFAULT_QUOTA_BYTES = 2 * 1024 ** 3;
 export const quota: SettingType<number | null> = {
   placeholder: 'bytes',
   read(given) {
-    if (/^-?\d{1,15}$/.test(given)) return Number(given) < 0 ? null : Number(given) || DEFAULT_QUOTA_BYTES;
+    if (/^-?\d{1,19}$/.test(given)) return Number(given) < 0 ? null : Number(given) || DEFAULT_QUOTA_BYTES;
     throw new InvalidValueError(`"${given}" is not a whole number of bytes`);
   },
 };

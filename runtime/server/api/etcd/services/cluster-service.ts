@@ -10,6 +10,7 @@ import {
   type MemberChangeOutcome,
   type MemberChangeRequest,
 } from '../../peers/peer-queries.ts';
+import { preferredPeerUrl } from '../../peers/preferred-peer-url.ts';
 import * as rpc from '../../protocol/rpc_pb.ts';
 import type { BackendClient, Call } from '../backend-client.ts';
 import { etcdError } from '../etcd-errors.ts';
@@ -129,14 +130,11 @@ function isDone(request: MemberChangeRequest, id: bigint, members: readonly List
     : member !== undefined;
 }
 
-/**
- * Returns the normalized peer URL. Throws etcd's error unless there is exactly one valid URL, because a
- * raftchart server has only one peer address.
- */
+/** Returns the normalized URL that becomes the member's address. Throws etcd's error if any is invalid. */
 function peerUrlOf(urls: readonly string[]): string {
-  const [url] = urls;
-  const isGood =
-    url !== undefined && urls.length === 1 && url.length <= LONGEST_URL && urlProblem(url) === null;
-  if (!isGood || endpointOf(url).port === 0) throw etcdError('badMemberUrls');
-  return urlOf(endpointOf(url));
+  const isValid = (url: string) =>
+    url.length <= LONGEST_URL && urlProblem(url) === null && endpointOf(url).port !== 0;
+  const preferred = urls.every(isValid) ? preferredPeerUrl(urls.map(endpointOf)) : undefined;
+  if (preferred === undefined) throw etcdError('badMemberUrls');
+  return urlOf(preferred);
 }

@@ -1,5 +1,6 @@
 /** Warns the operator about clients whose TLS handshake fails. */
 
+import { canonicalHost } from '../../../../node/endpoint.ts';
 import type { TlsFailure } from '../../../../node/tls/tls-failure.ts';
 
 /** At most one warning per hour for each cause, because clients keep retrying. */
@@ -39,7 +40,7 @@ export function logRejectedClients(
     }
     if (last === undefined && warned.size >= MAX_CAUSES) return;
     warned.set(cause, { atMs: nowMs, others: 0 });
-    const origin = address === undefined ? '' : ` It connected from ${address}.`;
+    const origin = address === undefined ? '' : ` It connected from ${canonicalHost(address)}.`;
     const others = last?.others ?? 0;
     const count =
       others === 0 ? '' : ` ${others} others were refused for this reason since the last warning.`;

@@ -100,10 +100,10 @@ it('a client verifies the certificate at a learned address for the host of that 
   // The certificate is valid for 127.0.0.1 only.
   const advertise = options.clients.listen.replace('127.0.0.1', '127.0.0.2');
   const first = await open({ clients: { ...options.clients, advertise } });
-  const prices = openMap(client({ tls: { trustedCaFile }, requestTimeoutMs: 100 }), 'prices');
-  await expect.poll(() => prices.get('pear').catch(String)).toBeUndefined();
   const published = `clients/addresses/n1/${options.peers.n1}` as ByteString;
   await expect.poll(() => first.sharedStore.mayHave(published)).toBe(true);
+  const prices = openMap(client({ tls: { trustedCaFile }, requestTimeoutMs: 100 }), 'prices');
+  await expect.poll(() => prices.get('pear').catch(String)).toBeUndefined();
 
   await first.stop();
   await open({ clients: { ...options.clients, listen: advertise } });

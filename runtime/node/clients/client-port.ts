@@ -163,6 +163,8 @@ export class ClientPort {
       client.isDenied = true;
       return stream.send('error', NO_CALL, toJson({ reason }));
     }
+    // This member may fail before the next refresh, and be the only one that the client knows.
+    this.#announce(this.#leaderId);
     this.#pending.delete(client);
     const owner = ownerTagOf(hello.credential as string);
     const { admin } = this.#dependencies;

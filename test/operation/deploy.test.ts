@@ -73,7 +73,8 @@ it('three new leaders, as in a rolling restart, cause no alert, and four do', ()
 it('all settings exist, and the systemd unit has the exit code of a removed member', () => {
   const texts = readdirSync(folder).map(textOf).join('\n');
 
-  const variables = new Set(texts.match(/(?<=\bRAFTCHART_)[A-Z_]+/g));
+  // The variables of `raftchart admin` are not settings of the server.
+  const variables = new Set(texts.match(/(?<=\bRAFTCHART_)(?!ADMIN_)[A-Z_]+/g));
   const settings = [...variables].map((name) => name.toLowerCase().replaceAll('_', '-'));
 
   expect(settings.filter((name) => !settingNames.some((known) => known === name))).toEqual([]);

@@ -37,7 +37,8 @@ type Inventory = Readonly<Record<string, string | undefined>>;
 const COLLECTIONS = [
   '/api/v1/namespaces',
   '/api/v1/namespaces/default/services',
-  '/apis/apps/v1/namespaces/default/statefulsets',
+  '/api/v1/namespaces/server/services',
+  '/apis/apps/v1/namespaces/server/statefulsets',
   '/apis/scheduling.k8s.io/v1/priorityclasses',
   '/apis/rbac.authorization.k8s.io/v1/clusterroles',
   CONFIG_MAPS,
@@ -132,32 +133,36 @@ async function create(path: string, object: object): Promise<void> {
   expect(isRepeated ? [201, 409] : [201], body).toContain(code);
 }
 
-async function createRestrictedPod(spec: { readonly volumes: readonly object[] }): Promise<void> {
+/** Creates the objects of a manifest, and a pod of each template, under the `restricted` standard. */
+async function applyRestricted(file: string, namespace: string): Promise<number> {
   const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' };
-  await create('/api/v1/namespaces', { metadata: { name: 'restricted', labels } });
-  // No controller runs that would create the service account and the volume.
-  await create('/api/v1/namespaces/restricted/serviceaccounts', { metadata: { name: 'default' } });
-  const volumes = [...spec.volumes, { name: 'data', persistentVolumeClaim: { claimName: 'data' } }];
-  await create('/api/v1/namespaces/restricted/pods', {
-    metadata: { name: 'pod' },
-    spec: { ...spec, volumes },
-  });
+  await create('/api/v1/namespaces', { metadata: { name: namespace, labels } });
+  // No controller runs that would create the service account, the pods and their volumes.
+  await create(`/api/v1/namespaces/${namespace}/serviceaccounts`, { metadata: { name: 'default' } });
+  const manifest = readFileSync(join(repository, 'runtime/server/deploy', file), 'utf8');
+  let pods = 0;
+  for (const object of parseAllDocuments(manifest).map((document) => document.toJS())) {
+    const api = object.apiVersion === 'v1' ? '/api/v1' : `/apis/${object.apiVersion}`;
+    const collection = `${api}/namespaces/${namespace}/${object.kind.toLowerCase()}s`;
+    await create(`${collection}?fieldValidation=Strict`, object);
+    const { template, volumeClaimTemplates = [] } = object.spec?.jobTemplate?.spec ?? object.spec ?? {};
+    if (template === undefined) continue;
+    const claims = volumeClaimTemplates.map(({ metadata: { name } }: KubernetesObject) => ({
+      name,
+      persistentVolumeClaim: { claimName: name },
+    }));
+    const spec = { ...template.spec, volumes: [...template.spec.volumes, ...claims] };
+    await create(`/api/v1/namespaces/${namespace}/pods`, { metadata: { name: `pod-${++pods}` }, spec });
+  }
+  return pods;
 }
 
-test('Kubernetes accepts the manifests, and reads lists from its cache', async () => {
-  const manifests = readFileSync(join(repository, 'runtime/server/deploy/kubernetes.yaml'), 'utf8');
-  const paths: Readonly<Record<string, string>> = {
-    Service: '/api/v1/namespaces/default/services',
-    ConfigMap: CONFIG_MAPS,
-    StatefulSet: '/apis/apps/v1/namespaces/default/statefulsets',
-    PodDisruptionBudget: '/apis/policy/v1/namespaces/default/poddisruptionbudgets',
-  };
+test('Kubernetes accepts the manifest for a program that uses the library', async () => {
+  expect(await applyRestricted('kubernetes-library.yaml', 'library')).toBe(3);
+});
 
-  for (const document of parseAllDocuments(manifests)) {
-    const object = document.toJS();
-    await create(`${paths[object.kind]}?fieldValidation=Strict`, object);
-    if (object.kind === 'StatefulSet') await createRestrictedPod(object.spec.template.spec);
-  }
+test('Kubernetes accepts the manifests, and reads lists from its cache', async () => {
+  expect(await applyRestricted('kubernetes.yaml', 'server')).toBe(1);
 
   // Kubernetes falls back to the store if its cache does not catch up within three seconds.
   const metricsAfterList = async () => {

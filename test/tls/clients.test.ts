@@ -5,11 +5,13 @@ import { request } from 'node:https';
 import { connect, type DetailedPeerCertificate } from 'node:tls';
 import { Etcd3, type IOptions } from 'etcd3';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { type IssuedCertificate, issueCertificate } from '../../runtime/node/tls/certificate.ts';
+import { readTrustedAuthority } from '../../runtime/node/tls/certificate-files.ts';
 import type { TlsOptions } from '../../runtime/node/tls/tls-options.ts';
 import { ApiServer } from '../../runtime/server/api/api-server.ts';
 import { FakeNode } from '../api/fake-node.ts';
 import { serve } from '../api/served.ts';
-import { certificateDirectory, certificateFrom, makeAuthority } from './test-certificates.ts';
+import { certificateDirectory, certificateFrom, inDays, makeAuthority } from './test-certificates.ts';
 
 interface ClientCertificate {
   readonly ca: string;
@@ -63,6 +65,45 @@ describe('npm’s etcd3', () => {
     const { server } = await serve({ tls: { certFile, keyFile } });
 
     await etcdClient(server.address, { ca: authority.cert }).put('greeting').value('hello');
+  });
+});
+
+describe('with only an intermediate CA in the CA file', () => {
+  const [ours, sibling] = ['ours', 'sibling'].map((name) =>
+    issueCertificate({ name, hosts: [], notAfter: inDays(1), issuer: authority, isAuthority: true }),
+  ) as [IssuedCertificate, IssuedCertificate];
+
+  async function handshake({ cert, key }: IssuedCertificate, chain = '') {
+    const warnings: string[] = [];
+    const tls = certificateDirectory(ours);
+    const { server } = await serve({ tls, onWarning: (warning) => warnings.push(warning) });
+    const etcd = etcdClient(server.address, {
+      ca: readTrustedAuthority(tls.trustedCaFile),
+      cert: cert + chain,
+      key,
+    });
+    return await etcd
+      .put('a')
+      .value('b')
+      .then(
+        () => 'admitted',
+        () => warnings.join(),
+      );
+  }
+
+  it('both sides trust its certificates', async () => {
+    expect(await handshake(certificateFrom(ours))).toBe('admitted');
+  });
+
+  it('a certificate of its sibling or of its root is refused', async () => {
+    expect(await handshake(certificateFrom(sibling), sibling.cert + authority.cert)).toContain(
+      'unknown authority',
+    );
+    expect(await handshake(certificateFrom(authority))).toContain('unknown authority');
+  });
+
+  it('an expired certificate is refused', async () => {
+    expect(await handshake(certificateFrom(ours, 'client', -1))).toContain('has expired');
   });
 });
 

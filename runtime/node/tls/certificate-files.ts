@@ -33,12 +33,29 @@ export function readCertificates({ certFile, keyFile, trustedCaFile, crlFile }: 
   return trustedCaFile === undefined ? own : { ...own, ca: readTrustedAuthority(trustedCaFile) };
 }
 
-/** Returns the CA certificates in PEM. Throws like `readCertificates`. */
+/** Returns the CA certificates in PEM, each as a trust anchor. Throws like `readCertificates`. */
 export function readTrustedAuthority(path: string): string {
   const ca = readPem(path, 'trusted authority');
   const blocks = certificateBlocks(ca);
-  for (const block of blocks.length === 0 ? [ca.text] : blocks) certificateIn(ca, block);
-  return ca.text;
+  const certificates = (blocks.length === 0 ? [ca.text] : blocks).map((block) => certificateIn(ca, block));
+  const intermediates = certificates.filter(({ issuer, subject }) => issuer !== subject);
+  // OpenSSL keeps the first copy of a certificate. Other TLS libraries skip the form that they do not know.
+  return [...intermediates.map(asTrustAnchor), ca.text].join('');
+}
+
+/** OpenSSL's X509_CERT_AUX in DER: the certificate is trusted for serverAuth and for clientAuth. */
+const TRUSTED_USES = Buffer.from('3016301406082b0601050507030106082b06010505070302', 'hex');
+
+/**
+ * Go trusts every certificate in a CA file. OpenSSL wants a chain up to a self-signed one, unless a
+ * certificate is marked like this. Node's `allowPartialTrustChain` would do the same, but its TLS servers
+ * ignore it.
+ */
+function asTrustAnchor({ raw }: X509Certificate): string {
+  const lines = Buffer.concat([raw, TRUSTED_USES])
+    .toString('base64')
+    .replace(/.{64}(?=.)/g, '$&\n');
+  return `-----BEGIN TRUSTED CERTIFICATE-----\n${lines}\n-----END TRUSTED CERTIFICATE-----\n`;
 }
 
 function readRevoked(path: string): ReadonlySet<bigint> {

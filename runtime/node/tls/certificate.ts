@@ -20,6 +20,8 @@ export interface CertificateRequest {
   readonly notAfter: Date;
   /** Default: the certificate is self-signed. */
   readonly issuer?: IssuedCertificate;
+  /** Whether it can issue others. Default: only if it is self-signed. */
+  readonly isAuthority?: boolean;
 }
 
 const SEQUENCE = 0x30;
@@ -32,9 +34,8 @@ const SUBJECT_ALTERNATIVE_NAME = Buffer.from('551d11', 'hex');
 const BASIC_CONSTRAINTS = Buffer.from('551d13', 'hex');
 const DAY_MS = 86_400_000;
 
-/** A self-signed certificate is also a CA, and can issue others. */
 export function issueCertificate(request: CertificateRequest): IssuedCertificate {
-  const { name, hosts, notAfter, issuer } = request;
+  const { name, hosts, notAfter, issuer, isAuthority = issuer === undefined } = request;
   const { notBefore = new Date(Math.min(Date.now(), notAfter.getTime()) - DAY_MS) } = request;
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
   const algorithm = der(SEQUENCE, der(OBJECT_ID, ECDSA_WITH_SHA256));
@@ -48,7 +49,7 @@ export function issueCertificate(request: CertificateRequest): IssuedCertificate
     der(SEQUENCE, time(notBefore), time(notAfter)),
     nameOf(name),
     publicKey.export({ type: 'spki', format: 'der' }),
-    der(0xa3, der(SEQUENCE, ...(issuer === undefined ? [authority()] : []), ...alternativeNames(hosts))),
+    der(0xa3, der(SEQUENCE, ...(isAuthority ? [authority()] : []), ...alternativeNames(hosts))),
   );
   const signature = sign('sha256', content, issuer === undefined ? privateKey : createPrivateKey(issuer.key));
   const certificate = der(SEQUENCE, content, algorithm, der(0x03, Buffer.of(0), signature));

@@ -22,6 +22,7 @@ const unknownAuthority = ['its certificate is signed by an unknown authority', S
 /** The reason and the fix for each Node error code. A null reason means that Node's message is better. */
 const causes: Readonly<Record<string, readonly [reason: string | null, next: string]>> = {
   ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE: noCertificate,
+  // Node's code for a missing certificate. OpenSSL's own, for a trusted CA that is no anchor, cannot occur.
   UNABLE_TO_GET_ISSUER_CERT: noCertificate,
   UNABLE_TO_GET_ISSUER_CERT_LOCALLY: unknownAuthority,
   UNABLE_TO_VERIFY_LEAF_SIGNATURE: unknownAuthority,
@@ -32,7 +33,7 @@ const causes: Readonly<Record<string, readonly [reason: string | null, next: str
   CERT_NOT_YET_VALID: ['its certificate is not valid yet', RENEW],
   INVALID_PURPOSE: [
     'its certificate does not permit this key usage',
-    'Issue one with extendedKeyUsage=serverAuth,clientAuth, or without this extension',
+    'Issue one with extendedKeyUsage=serverAuth,clientAuth and keyUsage=digitalSignature, or without them',
   ],
   ERR_SSL_TLSV1_ALERT_UNKNOWN_CA: [
     'it does not trust the CA of our certificate',

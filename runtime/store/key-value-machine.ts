@@ -31,7 +31,7 @@ import {
 } from './request-size.ts';
 import type { HashRequest, KvCommand, KvQuery, KvRequest } from './requests.ts';
 import { encodePutResult, encodeResult } from './result-encoding.ts';
-import type { Rejection } from './results.ts';
+import type { Rejection, TxnResult } from './results.ts';
 import { commandInSlices, queryInSlices, type SlicedRequest } from './sliced-request.ts';
 import { KeyValueRestoration } from './snapshot-sink.ts';
 import { KeyValueSnapshot } from './snapshot-source.ts';
@@ -111,6 +111,11 @@ export class KeyValueMachine implements StateMachine {
   readonly sharesBuffers = true;
   /** The watchers on this server. */
   readonly watchers: Watchers;
+  /**
+   * @internal Lets this server learn the result of a transaction whose proposal has timed out. The key is the
+   * `limit` of the range that is the transaction's first operation on failure.
+   */
+  readonly awaitedTxns = new Map<number, (result: TxnResult) => void>();
   #state = emptyState();
   readonly #later: KeyValueMachineOptions['later'];
   readonly #checksum: Checksum;
@@ -220,6 +225,7 @@ export class KeyValueMachine implements StateMachine {
       this.#state = state;
       this.#useStore();
       this.leases.observer = this.#leaseObserver;
+      this.#leaseObserver?.onRestored?.();
       this.watchers.restart();
     };
     return new KeyValueRestoration(this.#checksum, onRestored, this.#files);
@@ -357,7 +363,10 @@ export class KeyValueMachine implements StateMachine {
   }
 
   #applyNow(request: KvCommand): Uint8Array {
-    const result = encodeResult(execute(this.#state, request));
+    const executed = execute(this.#state, request);
+    const [tagged] = request.kind === 'txn' && this.awaitedTxns.size > 0 ? request.failure : [];
+    if (tagged?.kind === 'range' && executed.kind === 'txn') this.awaitedTxns.get(tagged.limit)?.(executed);
+    const result = encodeResult(executed);
     this.#endCommand(request.kind);
     if (request.kind === 'compact') this.#sweep();
     return result;

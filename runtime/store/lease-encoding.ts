@@ -13,6 +13,7 @@ const REVOKE_LEASE = 14;
 const TAKE_EXPIRY_TOKEN = 15;
 const LEASE = 16;
 const LEASES = 17;
+const LEASE_TIMES = 21;
 
 export function writeLeaseRequest(writer: ByteWriter, request: LeaseCommand | LeaseQuery): void {
   switch (request.kind) {
@@ -26,6 +27,15 @@ export function writeLeaseRequest(writer: ByteWriter, request: LeaseCommand | Le
       return writer.integer(request.expiryToken);
     case 'takeExpiryToken':
       return writer.byte(TAKE_EXPIRY_TOKEN);
+    case 'leaseTimes':
+      writer.byte(LEASE_TIMES);
+      writer.integer(request.expiryToken);
+      writer.count(request.leases.length);
+      for (const { id, remainingMs } of request.leases) {
+        writer.int64(id);
+        writer.integer(remainingMs);
+      }
+      return;
     case 'lease':
       writer.byte(LEASE);
       writer.int64(request.id);
@@ -42,6 +52,10 @@ export function readLeaseCommand(reader: ByteReader, kind: number): LeaseCommand
   if (kind === TAKE_EXPIRY_TOKEN) return { kind: 'takeExpiryToken' };
   if (kind === REVOKE_LEASE)
     return { kind: 'revokeLease', id: reader.int64(), expiryToken: reader.integer() };
+  if (kind === LEASE_TIMES) {
+    const readLease = () => ({ id: reader.int64(), remainingMs: reader.integer() });
+    return { kind: 'leaseTimes', expiryToken: reader.integer(), leases: readItems(reader, readLease) };
+  }
   if (kind !== GRANT_LEASE) return undefined;
   const request = { kind: 'grantLease', id: reader.int64(), ttl: reader.integer() } as const;
   if (request.id === 0n || request.ttl < 1) reader.reject();

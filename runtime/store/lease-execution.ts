@@ -34,6 +34,11 @@ export function executeLeaseRequest(store: KeyValueStore, request: LeaseCommand 
       return revoke(store, request);
     case 'takeExpiryToken':
       return { kind: 'expiryToken', revision, token: leases.takeExpiryToken() };
+    case 'leaseTimes':
+      if (request.expiryToken !== leases.expiryToken) return { kind: 'refused', refusal: 'outdatedToken' };
+      for (const { id, remainingMs } of request.leases)
+        if (leases.get(id) !== undefined) leases.observer?.onTime?.(id, remainingMs);
+      return { kind: 'done', revision };
     case 'lease':
       return readLease(store, request);
     case 'leases':

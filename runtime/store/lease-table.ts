@@ -23,10 +23,13 @@ export interface Lease {
   keys: OrderedKeys | undefined;
 }
 
-/** Notified when a command grants or revokes a lease, but not when a restore replaces the leases. */
+/** Notified of the commands about leases. A restore replaces the leases without a grant or revocation. */
 export interface LeaseObserver {
   onGranted(lease: Lease): void;
   onRevoked(lease: Lease): void;
+  /** See `LeaseTimesRequest`. */
+  onTime?(id: bigint, remainingMs: number): void;
+  onRestored?(): void;
 }
 
 export class LeaseTable {

@@ -1,7 +1,7 @@
 /**
  * Encodes requests. The first byte is the kind. The kinds are stored in the log, so never change them; only
- * add new ones. Kinds 1 to 4 are in `operation-encoding.ts`, 13 to 17 in `lease-encoding.ts`, 18 and 19 in
- * `auth/`, and 255 in `page-query.ts`.
+ * add new ones. Kinds 1 to 4 are in `operation-encoding.ts`, 13 to 17 and 21 in `lease-encoding.ts`, 18 and
+ * 19 in `auth/`, and 255 in `page-query.ts`.
  */
 
 import { SharedBuffer } from '../raft/shared-buffer.ts';
@@ -76,6 +76,7 @@ function encode(request: KvRequest): Uint8Array {
     case 'grantLease':
     case 'revokeLease':
     case 'takeExpiryToken':
+    case 'leaseTimes':
     case 'lease':
     case 'leases':
       writeLeaseRequest(writer, request);

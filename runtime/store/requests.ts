@@ -183,6 +183,19 @@ export interface TakeExpiryTokenRequest {
   readonly kind: 'takeExpiryToken';
 }
 
+/**
+ * Tells all servers how long leases have left. It changes no replicated state, and needs cluster version 5.
+ * It is rejected unless it has the current `expiryToken`.
+ */
+export interface LeaseTimesRequest {
+  readonly kind: 'leaseTimes';
+  readonly expiryToken: number;
+  /** `remainingMs` is RENEWED if the leader is about to renew the lease, perhaps many times. */
+  readonly leases: readonly { readonly id: bigint; readonly remainingMs: number }[];
+}
+
+export const RENEWED = -1;
+
 /** Reads a lease and one page of its attached keys. */
 export interface LeaseRequest {
   readonly kind: 'lease';
@@ -222,7 +235,11 @@ export interface CallRequest {
 /** How often earlier attempts may have run the call. A caller sends that as a negative `seenCount`. */
 export const lostRunsOf = ({ seenCount }: CallRequest): number => Math.max(0, -seenCount);
 
-export type LeaseCommand = GrantLeaseRequest | RevokeLeaseRequest | TakeExpiryTokenRequest;
+export type LeaseCommand =
+  | GrantLeaseRequest
+  | RevokeLeaseRequest
+  | TakeExpiryTokenRequest
+  | LeaseTimesRequest;
 export type LeaseQuery = LeaseRequest | LeasesRequest;
 
 /** Commands change the store, and go through the log. */

@@ -9,6 +9,7 @@ import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import type { KvRequest } from '../../runtime/store/requests.ts';
 import { decodeResult } from '../../runtime/store/result-encoding.ts';
 import type { KvResult } from '../../runtime/store/results.ts';
+import { wholeOf, writeAll } from '../contracts/snapshot-pieces.ts';
 import { grant, key, keysOf, put, range, revoke } from '../kv/kv-driver.ts';
 import { NodeCluster } from '../runtime/node-cluster.ts';
 import { FakeNode } from './fake-node.ts';
@@ -27,6 +28,7 @@ class LeasedCluster extends NodeCluster {
   aheadMs = 0;
   /** The rate of the lease clocks. */
   speed = 1;
+  logsTimes = true;
   /** The time just before lease 7 was granted. */
   grantedMs = 0;
 
@@ -55,7 +57,10 @@ class LeasedCluster extends NodeCluster {
         status,
       };
       this.machines.set(id, machine);
-      this.expiries.set(id, new LeaseExpiry({ node: backend, machine, clock, minTtl: 1 }));
+      this.expiries.set(
+        id,
+        new LeaseExpiry({ node: backend, machine, clock, minTtl: 1, logsTimes: () => this.logsTimes }),
+      );
     }
   }
 
@@ -95,8 +100,9 @@ afterEach(async () => {
 });
 
 /** n1 is the leader, and key `a` is attached to lease 7, which has a TTL of 10 seconds. */
-async function leasedCluster(): Promise<LeasedCluster> {
+async function leasedCluster(logsTimes = true): Promise<LeasedCluster> {
   const cluster = new LeasedCluster();
+  cluster.logsTimes = logsTimes;
   clusters.push(cluster);
   await cluster.start();
   await cluster.elect('n1');
@@ -145,18 +151,49 @@ describe('a lease', () => {
     expect(cluster.keys('n1')).toEqual(['a']);
   });
 
-  it('gets its full TTL again from a new leader', async () => {
+  it('expires although the leader changes more often than its TTL, also after a renewal', async () => {
     const cluster = await leasedCluster();
-    await cluster.pass(9500);
-    await cluster.elect('n2');
+    await cluster.renew('n1', 7n);
+    const keys: number[] = [];
 
-    await cluster.pass(9900);
-    const before = cluster.keys('n1');
-    await cluster.pass(500 + LATE_MS);
+    for (const id of ['n2', 'n3', 'n1', 'n2'] as const) {
+      await cluster.elect(id);
+      await cluster.pass(3000);
+      keys.push(cluster.keys('n1').length);
+    }
 
-    expect(before).toEqual(['a']);
-    expect(cluster.keys('n1')).toEqual([]);
+    expect(keys).toEqual([1, 1, 1, 0]);
   });
+
+  it('is not expired early by a server that has skipped its renewal with a snapshot', async () => {
+    const cluster = await leasedCluster();
+    await cluster.pass(8000);
+    const machine = cluster.machines.get('n2') as KeyValueMachine;
+
+    writeAll(machine.restore(), [wholeOf(machine.snapshot())]);
+    await cluster.elect('n2');
+    await cluster.pass(9000);
+
+    expect(cluster.keys('n1')).toEqual(['a']);
+  });
+
+  it.each([true, false])(
+    'gets its full TTL from a new leader after a renewal; times are logged: %s',
+    async (logs) => {
+      const cluster = await leasedCluster(logs);
+      await cluster.pass(9000);
+      await cluster.renew('n1', 7n);
+      cluster.logsTimes = true;
+      await cluster.elect('n2');
+
+      await cluster.pass(9900);
+      const before = cluster.keys('n1');
+      await cluster.pass(500 + LATE_MS);
+
+      expect(before).toEqual(['a']);
+      expect(cluster.keys('n1')).toEqual([]);
+    },
+  );
 
   it('is not revoked by a former leader after the current one has renewed it', async () => {
     const cluster = await leasedCluster();
@@ -191,14 +228,14 @@ describe('a lease', () => {
     expect([undefined, 'failed']).toContain(await renewal);
   });
 
-  it('gets its full TTL again after a process pause, because renewals may still be unread', async () => {
+  it('is extended by a process pause, because renewals may still be unread, but not restarted', async () => {
     const cluster = await leasedCluster();
     await cluster.pass(5000);
     cluster.aheadMs = 60_000;
 
-    await cluster.pass(9900);
+    await cluster.pass(4900);
     const before = cluster.keys('n1');
-    await cluster.pass(100 + LATE_MS);
+    await cluster.pass(350 + LATE_MS);
 
     expect(before).toEqual(['a']);
     expect(cluster.keys('n1')).toEqual([]);

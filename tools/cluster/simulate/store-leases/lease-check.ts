@@ -62,7 +62,7 @@ export class StoreLeaseCheck {
    */
   take(request: KvRequest, answer: KvResult): boolean {
     if (request.kind === 'put') return request.lease !== 0n;
-    if (request.kind === 'takeExpiryToken') return true;
+    if (request.kind === 'takeExpiryToken' || request.kind === 'leaseTimes') return true;
     if (request.kind !== 'grantLease' && request.kind !== 'revokeLease') return false;
     if (answer.kind === 'refused') return true;
     const lease = this.#known(request.id);

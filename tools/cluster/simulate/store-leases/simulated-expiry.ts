@@ -20,16 +20,17 @@ export function simulatedExpiry({ node, machine, clock, msPerTick }: ExpiryOptio
       read: (query) => node.read(query),
       status: () => {
         const { id, leaderId, currentTerm: term } = node.status();
-        return { memberId: OWN_ID, leaderId: leaderId === id ? OWN_ID : null, term };
+        return { memberId: OWN_ID, leaderId: leaderId === null ? null : BigInt(leaderId === id), term };
       },
     },
     machine,
     clock: fasterClock(clock, msPerTick),
     minTtl: 1,
+    logsTimes: () => true,
   });
 }
 
-/** Any member id will do, because `LeaseExpiry` only checks whether the leader's id is its own. */
+/** `LeaseExpiry` only checks whether there is a leader, and whether its id is this one. */
 const OWN_ID = 1n;
 
 function fasterClock(clock: Clock, factor: number): Clock {

@@ -118,6 +118,10 @@ export class FakeNode implements EtcdBackend {
     this.#machine.onVersion(version);
   }
 
+  get awaitedTxns() {
+    return this.#machine.awaitedTxns;
+  }
+
   get watchers() {
     return this.#machine.watchers;
   }

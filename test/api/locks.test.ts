@@ -2,7 +2,7 @@
 import { type Client, createClient } from '@connectrpc/connect';
 import { createGrpcTransport } from '@connectrpc/connect-node';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { NoLeaderError } from '../../runtime/raft/errors.ts';
+import { NoLeaderError, OutcomeUnknownError } from '../../runtime/raft/errors.ts';
 import { Lease } from '../../runtime/server/api/protocol/lease_pb.ts';
 import { Lock } from '../../runtime/server/api/protocol/lock_pb.ts';
 import { KV } from '../../runtime/server/api/protocol/rpc_pb.ts';
@@ -52,7 +52,7 @@ describe('a lock', () => {
   it('can be taken again with the same lease', async () => {
     const first = await lock.lock({ name, lease: 7n });
 
-    expect(await lock.lock({ name, lease: 7n })).toEqual(first);
+    expect((await lock.lock({ name, lease: 7n })).key).toEqual(first.key);
   });
 
   it('gets a lease of 60 seconds from the server if the call has none', async () => {
@@ -170,6 +170,53 @@ describe('a call that waits for a lock', () => {
   it('fails immediately if its lease does not exist', async () => {
     await expect(lock.lock({ name, lease: 99n })).rejects.toMatchObject(error);
   });
+});
+
+describe('a call whose put has an unknown outcome', () => {
+  /** Fails a call for lease 7. The server's next proposal, which starts the clean-up, waits for `resume`. */
+  async function failedCall(isApplied: boolean) {
+    const { node } = served;
+    const propose = node.propose.bind(node);
+    let release = () => {};
+    const released = new Promise<void>((resolve) => {
+      release = resolve;
+    });
+    vi.spyOn(node, 'propose')
+      .mockImplementationOnce(async (command) => {
+        if (isApplied) await propose(command);
+        throw new OutcomeUnknownError('lost');
+      })
+      .mockImplementationOnce((command) => released.then(() => propose(command)));
+    await expect(lock.lock({ name, lease: 7n })).rejects.toThrow('request timed out');
+    return async () => {
+      release();
+      await expect.poll(() => node.awaitedTxns.size).toBe(0);
+    };
+  }
+  const holders = async () =>
+    (await kv.range({ key: Buffer.from('job/'), rangeEnd: Buffer.from('job0') })).kvs.map(({ key }) =>
+      textOf(key),
+    );
+
+  it('leaves no key', async () => {
+    const resume = await failedCall(true);
+
+    await resume();
+
+    expect(await keys.events(2)).toEqual(['put job/7= @2', 'delete job/7 @3']);
+  });
+
+  it.each([true, false])(
+    'does not take the lock from its retry, if the put was applied: %s',
+    async (isApplied) => {
+      const resume = await failedCall(isApplied);
+      await lock.lock({ name, lease: 7n });
+
+      await resume();
+
+      expect(await holders()).toEqual(['job/7']);
+    },
+  );
 });
 
 it.each(['v3', 'v3beta', 'v3alpha'])('the gateway serves the calls under /%s/lock', async (version) => {

@@ -38,9 +38,9 @@ describe('a server that has restarted without a leader', () => {
   });
 
   it('reports its status, with the revision marked as unknown', async () => {
-    const { header, errors } = await clientOf(Maintenance).status({});
+    const { header, errors, dbSize, dbSizeInUse } = await clientOf(Maintenance).status({});
 
-    expect(header?.revision).toBe(0n);
+    expect([header?.revision, dbSize, dbSizeInUse]).toEqual([1n, 1n, 1n]);
     expect(errors).toEqual(['etcdserver: no leader', expect.stringContaining('its revision is unknown')]);
   });
 

@@ -1,5 +1,5 @@
 import { Code, ConnectError } from '@connectrpc/connect';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { Passwords } from '../../runtime/server/api/etcd/auth/passwords.ts';
 
 it('a hash matches its password only, and does not contain it', async () => {
@@ -46,7 +46,7 @@ it('password checks are rejected while too many bytes are queued', async () => {
 });
 
 it('a cancelled password check leaves the queue immediately, and the others keep their order', async () => {
-  const passwords = new Passwords(3);
+  const passwords = new Passwords(3, 1);
   const client = new AbortController();
   const ended: string[] = [];
   const note = (name: string) => () => ended.push(name);
@@ -59,6 +59,30 @@ it('a cancelled password check leaves the queue immediately, and the others keep
   await Promise.all([first, third, passwords.hash('fourth').then(note('fourth'))]);
 
   expect(ended).toEqual(['abandoned', 'first', 'third', 'fourth']);
+});
+
+it('a slow password check does not hold up the next one', async () => {
+  const [passwords, client] = [new Passwords(100, 2), new AbortController()];
+  const slow = passwords.matches('password', Buffer.from(`$2a$14$${'a'.repeat(53)}`), client.signal);
+  const fast = passwords.matches('password', Buffer.from(`$2a$04$${'a'.repeat(53)}`));
+
+  const first = await Promise.race([slow.then(() => 'slow'), fast.then(() => 'fast')]);
+  client.abort();
+
+  expect(first).toBe('fast');
+});
+
+it('logins in a row use one thread', async () => {
+  const passwords = new Passwords();
+  const hash = await passwords.hash('password', undefined, 'bcrypt');
+  const onWorker = vi.fn();
+  process.on('worker', onWorker);
+
+  for (const password of ['password', 'wrong'])
+    expect(await passwords.matches(password, hash)).toBe(password === 'password');
+
+  process.off('worker', onWorker);
+  expect(onWorker).not.toHaveBeenCalled();
 });
 
 it('verifying a bcrypt hash does not block the event loop, and stops when the client cancels', async () => {

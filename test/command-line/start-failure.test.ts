@@ -46,6 +46,7 @@ const settings: ServeSettings = {
   tracePath: null,
   isWatchable: false,
   allowsFaults: false,
+  savesEtcdSnapshots: false,
 };
 
 /** An operating system error. */

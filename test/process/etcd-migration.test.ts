@@ -11,6 +11,7 @@ import { zlibChecksum } from '../../runtime/node/transport/zlib-checksum.ts';
 import { KeyValueSchema } from '../../runtime/server/api/protocol/kv_pb.ts';
 import { Lease } from '../../runtime/server/api/protocol/lease_pb.ts';
 import { Auth, KV } from '../../runtime/server/api/protocol/rpc_pb.ts';
+import { StoredRoleSchema } from '../../runtime/server/api/protocol/storage_pb.ts';
 import { CommandRefusedError } from '../../runtime/server/command-line/command-errors.ts';
 import {
   ELEMENT_BYTES,
@@ -227,6 +228,28 @@ const snapshotOf = ({ state }: ReturnType<typeof read>) =>
 test('the database of a stopped etcd gives the same data as its snapshot, but needs --skip-hash-check', () => {
   expect(() => read(saved.database, false)).toThrow('--skip-hash-check');
   expect(snapshotOf(read(saved.database))).toEqual(snapshotOf(read(readFileSync(ofEtcd), false)));
+});
+
+test('permissions that grant nothing in etcd are dropped, and their role is named', () => {
+  const ranges = [
+    ['', '\0'],
+    ['', 'z'],
+    ['b', 'a'],
+    ['b', 'b'],
+    ['a', 'b'],
+  ] as const;
+  const permissions = ranges.map(([key, rangeEnd]) => ({ key: bytes(key), rangeEnd: bytes(rangeEnd) }));
+  const role = toBinary(StoredRoleSchema, create(StoredRoleSchema, { name: bytes('old'), permissions }));
+  const content = Buffer.alloc(1 << 20);
+  const length = writeBoltFile(
+    { [BUCKET.changes]: [], [BUCKET.meta]: [], [BUCKET.roles]: [[bytes('old'), role]] },
+    (position, page) => void page.copy(content, position),
+  );
+
+  const { state, warnings } = read(content.subarray(0, length));
+
+  expect([...state.auth.roles.values()]).toEqual([[{ type: 'read', key: 'a', rangeEnd: 'b' }]]);
+  expect(warnings).toEqual(Array(4).fill(expect.stringContaining('The role "old" loses')));
 });
 
 // etcdutl comes with etcd 3.5, which conda-forge lacks, so this writes what its --bump-revision leaves.

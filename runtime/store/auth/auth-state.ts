@@ -258,9 +258,7 @@ export class AuthState implements ReadableAuth {
 
   /** Replaces any existing permission for the same range. */
   #grantPermission(role: ByteString, permission: Permission): Rejection | undefined {
-    const { key, rangeEnd } = permission;
-    if (key === '' || (rangeEnd !== '' && rangeEnd !== '\0' && rangeEnd <= key))
-      return 'invalidAuthManagement';
+    if (!isValidRange(permission)) return 'invalidAuthManagement';
     const permissions = this.#roles.get(role);
     if (permissions === undefined) return 'roleMissing';
     const others = permissions.filter((each) => !isSameRange(each, permission));
@@ -302,6 +300,11 @@ function withoutRole(user: User, role: ByteString): User {
 
 const isSameRange = (one: KeyRange, other: KeyRange) =>
   one.key === other.key && one.rangeEnd === other.rangeEnd;
+
+/** Whether a permission can be granted for this range, which must not be empty or inverted. */
+export function isValidRange({ key, rangeEnd }: KeyRange): boolean {
+  return key !== '' && (rangeEnd === '' || rangeEnd === '\0' || rangeEnd > key);
+}
 
 function comparePermissions(one: Permission, other: Permission): number {
   if (one.key !== other.key) return one.key < other.key ? -1 : 1;

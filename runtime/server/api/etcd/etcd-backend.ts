@@ -7,7 +7,7 @@ import type { SnapshotSource } from '../../../raft/state-machine.ts';
 import type { Access, ReadableAuth } from '../../../store/auth/auth-state.ts';
 import type { Caller } from '../../../store/auth/caller.ts';
 import type { ReadableStore } from '../../../store/key-value-store.ts';
-import type { Rejection } from '../../../store/results.ts';
+import type { Rejection, TxnResult } from '../../../store/results.ts';
 import type { Watchers } from '../../../store/watch/watchers.ts';
 
 export interface EtcdBackend {
@@ -27,6 +27,10 @@ export interface EtcdBackend {
   readLocal(query: Uint8Array, signal?: Cancellation): Uint8Array | Promise<Uint8Array>;
   /** Returns a snapshot of the applied state of this server. The caller closes it. */
   snapshot(): SnapshotSource;
+  /** Optional: converts the file of `etcdctl snapshot save` to etcd's format. */
+  readonly convertSnapshot?: ConvertSnapshot | undefined;
+  /** Optional: see `KeyValueMachine.awaitedTxns`. */
+  readonly awaitedTxns?: Map<number, (result: TxnResult) => void>;
   /**
    * Changes the members; this server must be the leader. Resolves when the change is committed. Rejects with
    * NotLeaderError, ReconfigurationRefusedError or an error whose outcome is 'unknown'.
@@ -95,6 +99,12 @@ export interface EtcdBackend {
   /** Lease expiry. Without it, calls to the Lease service are rejected. */
   readonly leases?: ServedLeases;
 }
+
+/** `blobs` takes a snapshot and yields its file. The result throws a ConnectError. */
+export type ConvertSnapshot = (
+  blobs: () => AsyncIterable<Uint8Array>,
+  signal: AbortSignal,
+) => AsyncIterable<{ readonly blob: Uint8Array; readonly isLast: boolean }>;
 
 /** Tracks the deadlines of the store's leases, on the leader only. Both methods reject with a RaftError. */
 export interface ServedLeases {

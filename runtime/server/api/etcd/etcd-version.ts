@@ -9,3 +9,8 @@ export const ETCD_VERSION = '3.5.30';
  * The etcd version reported as `etcdcluster` in `/version`. It is unrelated to raftchart's cluster version.
  */
 export const ETCD_CLUSTER_VERSION = '3.5.0';
+
+/**
+ * The size of a store for clients. Even an empty one of etcd has pages, and its etcdctl divides by the size.
+ */
+export const reportedBytes = (bytes: number): number => Math.max(bytes, 1);

@@ -129,6 +129,7 @@ function othersOf(gathered: GatheredSettings, parsed: ParsedSettings) {
       maxBytes: parsed['snapshot-log-bytes'],
       keptEntries: parsed['snapshot-catchup-entries'],
     },
+    savesEtcdSnapshots: parsed['snapshot-format'] === 'etcd',
     /** The store's size limit, or null if it is limited only by memory. */
     quotaBytes: parsed['quota-backend-bytes'],
     /** Null if the history is compacted only on request. */

@@ -236,6 +236,11 @@ export const settingTable = {
     initial: '5000',
     text: 'number of entries that are kept for slow followers',
   },
+  'snapshot-format': {
+    type: oneOf('format', ['raftchart', 'etcd']),
+    initial: 'raftchart',
+    text: 'etcd: etcdctl snapshot save yields a file for etcdutl, and new passwords are hashed with bcrypt',
+  },
   'quota-backend-bytes': {
     type: quota,
     initial: '0',

@@ -1,6 +1,8 @@
 /** The buckets and keys in the database of etcd 3.4 to 3.6. Integers are big-endian, so that they sort. */
+
 import { type DescMessage, fromBinary, type MessageShape } from '@bufbuild/protobuf';
 import { messageOf } from '../../../raft/value-kinds.ts';
+import type { ByteString } from '../../../store/byte-string.ts';
 import type { BoltEntry } from '../bolt/bolt-reader.ts';
 import { DamagedFileError } from '../file-reader.ts';
 
@@ -73,3 +75,6 @@ export function decodeRecord<Schema extends DescMessage>(
     });
   }
 }
+
+/** A name or key, for a message. */
+export const quoted = (name: ByteString) => JSON.stringify(Buffer.from(name, 'latin1').toString());

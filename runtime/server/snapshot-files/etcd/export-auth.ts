@@ -8,17 +8,15 @@ import { messageOf } from '../../../raft/value-kinds.ts';
 import { PERMISSION_TYPES } from '../../../store/auth/auth-requests.ts';
 import { type AuthContents, ROOT, type User } from '../../../store/auth/auth-state.ts';
 import { type ByteString, byteString, bytesOf } from '../../../store/byte-string.ts';
-import { bcryptHashOf, isBcrypt, isScrypt, Passwords } from '../../api/etcd/auth/passwords.ts';
+import { isBcrypt, isScrypt, Passwords } from '../../api/etcd/auth/passwords.ts';
 import type { Permission_Type } from '../../api/protocol/rpc_pb.ts';
 import { StoredRoleSchema, StoredUserSchema } from '../../api/protocol/storage_pb.ts';
 import { CommandRefusedError } from '../../command-line/command-errors.ts';
 import type { Buckets, Entry } from '../bolt/bolt-writer.ts';
 import { progressOf } from '../progress.ts';
-import { AUTH_ENABLED, AUTH_REVISION, BUCKET, int64Bytes } from './etcd-schema.ts';
+import { AUTH_ENABLED, AUTH_REVISION, BUCKET, int64Bytes, quoted } from './etcd-schema.ts';
 
 type PasswordsByUser = ReadonlyMap<ByteString, string>;
-
-const quoted = (name: ByteString) => JSON.stringify(Buffer.from(name, 'latin1').toString());
 
 /** Reads lines of the form `user:password`. Throws CommandRefusedError, which quotes no password. */
 export function readPasswords(path: string): PasswordsByUser {
@@ -78,7 +76,7 @@ async function rehash({ users }: AuthContents, passwords: PasswordsByUser) {
         `Cannot use the password of ${quoted(name)}: ${reason}. Correct --password-file.`,
       );
     }
-    hashes.set(name, bcryptHashOf(password));
+    hashes.set(name, await new Passwords().hash(password, undefined, 'bcrypt'));
   }
   return hashes;
 }
@@ -86,8 +84,8 @@ async function rehash({ users }: AuthContents, passwords: PasswordsByUser) {
 function userEntry(name: ByteString, { roles }: User, hash: Uint8Array): Entry {
   const user = create(StoredUserSchema, {
     name: bytesOf(name),
-    // In etcd, no password matches an empty hash, but a new one can be set.
-    password: isBcrypt(hash) ? hash : new Uint8Array(0),
+    // In etcd, no password matches a scrypt hash, but a restore into raftchart can use it again.
+    password: isBcrypt(hash) || isScrypt(hash) ? hash : new Uint8Array(0),
     roles: [...roles].sort().map(bytesOf),
     options: { noPassword: hash.length === 0 },
   });

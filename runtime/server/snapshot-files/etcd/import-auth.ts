@@ -1,13 +1,13 @@
 /** Reads the users and roles in the database of etcd. */
 import { PERMISSION_TYPES, type Permission } from '../../../store/auth/auth-requests.ts';
-import { AuthState, ROOT, type User } from '../../../store/auth/auth-state.ts';
+import { AuthState, isValidRange, ROOT, type User } from '../../../store/auth/auth-state.ts';
 import { type ByteString, byteString } from '../../../store/byte-string.ts';
-import { isBcrypt, LOCKED } from '../../api/etcd/auth/passwords.ts';
+import { isBcrypt, isScrypt, LOCKED } from '../../api/etcd/auth/passwords.ts';
 import { StoredRoleSchema, StoredUserSchema } from '../../api/protocol/storage_pb.ts';
 import { CommandRefusedError } from '../../command-line/command-errors.ts';
 import type { BoltEntry, BoltReader } from '../bolt/bolt-reader.ts';
 import { DamagedFileError } from '../file-reader.ts';
-import { AUTH_ENABLED, AUTH_REVISION, BUCKET, decodeRecord } from './etcd-schema.ts';
+import { AUTH_ENABLED, AUTH_REVISION, BUCKET, decodeRecord, quoted } from './etcd-schema.ts';
 
 const EMPTY = new Uint8Array(0);
 /** The store's auth revision is 1 until the first user or role is added. */
@@ -18,17 +18,18 @@ const MAX_REVISION = 2 ** 52;
 /** Throws DamagedFileError, or CommandRefusedError if root could not log in afterwards. */
 export function readAuth(database: BoltReader): { auth: AuthState; warnings: string[] } {
   const { isEnabled, storedRevision } = readSettings(database);
-  const roles = readRoles(database);
+  const { roles, warnings } = readRoles(database);
   const users = new Map<ByteString, User>();
-  const warnings: string[] = [];
   for (const entry of database.entries(BUCKET.users)) {
     const stored = decodeRecord(StoredUserSchema, entry);
     const name = nameOf(entry, stored.name);
-    const isUsable = isBcrypt(stored.password);
+    // A file that raftchart has exported may have its own hashes.
+    const isUsable = isBcrypt(stored.password) || isScrypt(stored.password);
     if (!isUsable && stored.password.length > 0) {
       if (isEnabled && name === ROOT) throw unusableRootPassword();
-      const user = JSON.stringify(entry.key.toString());
-      warnings.push(`The user ${user} needs a new password: its hash is not bcrypt with a cost of 4 to 14.`);
+      warnings.push(
+        `The user ${quoted(name)} needs a new password: its hash is not bcrypt with a cost of 4 to 14.`,
+      );
     }
     // A role that does not exist grants nothing in etcd either.
     const granted = stored.roles
@@ -63,7 +64,12 @@ function readSettings(database: BoltReader) {
   return settings;
 }
 
-function readRoles(database: BoltReader): Map<ByteString, readonly Permission[]> {
+/**
+ * etcd before 3.4.25 and 3.5.8 stores permissions with an empty key or an inverted range. They grant nothing
+ * there, and would grant keys here.
+ */
+function readRoles(database: BoltReader) {
+  const warnings: string[] = [];
   const roles = new Map<ByteString, readonly Permission[]>();
   for (const entry of database.entries(BUCKET.roles)) {
     const { name, permissions } = decodeRecord(StoredRoleSchema, entry);
@@ -72,9 +78,14 @@ function readRoles(database: BoltReader): Map<ByteString, readonly Permission[]>
       if (type !== undefined) return { type, key: byteString(key), rangeEnd: byteString(rangeEnd) };
       throw new DamagedFileError(`the role at byte ${entry.position} has a permission of type ${permType}`);
     });
-    roles.set(nameOf(entry, name), converted);
+    roles.set(nameOf(entry, name), converted.filter(isValidRange));
+    for (const { type, key, rangeEnd } of converted.filter((each) => !isValidRange(each)))
+      warnings.push(
+        `The role ${quoted(byteString(name))} loses its ${type} permission from ${quoted(key)} to ` +
+          `${quoted(rangeEnd)}, which grants nothing in etcd. Grant it again with a valid range if it is needed.`,
+      );
   }
-  return roles;
+  return { roles, warnings };
 }
 
 /** A user or role is stored under its name. */

@@ -2,13 +2,13 @@
  * Hashes passwords with scrypt, so that the log and snapshots contain no plaintext passwords. Also verifies
  * the bcrypt hashes that clients of etcd may send instead of a password.
  */
-import { randomBytes, scrypt, timingSafeEqual } from 'node:crypto';
-import { once } from 'node:events';
+import { randomBytes, timingSafeEqual } from 'node:crypto';
 import module from 'node:module';
-import { Worker } from 'node:worker_threads';
+import { availableParallelism } from 'node:os';
 import { Code, ConnectError } from '@connectrpc/connect';
 import { moduleFile } from '../../../../node/module-file.ts';
 import { connectErrorOf, etcdError } from '../etcd-errors.ts';
+import { hashInThread } from './password-threads.ts';
 
 /** About 80 ms of CPU time, comparable to etcd's default. */
 const COST = { N: 2 ** 14, r: 8, p: 1 } as const;
@@ -22,6 +22,8 @@ const HASH_BYTES = 1 + SALT_BYTES + KEY_BYTES;
  */
 const MAX_WAITING = 100;
 const MAX_WAITING_BYTES = 8 * 1024 * 1024;
+/** Each takes a thread with up to 25 MB. */
+const MAX_RUNNING = Math.min(availableParallelism(), 4);
 
 /** A dummy hash that is verified if the user has none, so that timing does not reveal which users exist. */
 const NO_HASH = Buffer.alloc(HASH_BYTES);
@@ -51,20 +53,32 @@ export function bcryptHashIn(hashedPassword: string): Uint8Array {
 }
 
 /**
- * Hashes one password at a time. Hashing shares the libuv thread pool with log writes, so a burst of logins
- * would otherwise delay every write. The methods reject with a ConnectError if the queue is full or `signal`
- * aborts.
+ * Hashes a few passwords at a time, in the order of the calls. The methods reject with a ConnectError if the
+ * queue is full or `signal` aborts.
  */
 export class Passwords {
-  /** Maps each job's start function to the size of its password. The first job is running. */
+  /** Maps each job's start function to the size of its password. The first jobs are running. */
   readonly #queue = new Map<() => void, number>();
   readonly #maxWaiting: number;
+  readonly #maxRunning: number;
 
-  constructor(maxWaiting = MAX_WAITING) {
+  constructor(maxWaiting = MAX_WAITING, maxRunning = MAX_RUNNING) {
+    this.#maxRunning = maxRunning;
     this.#maxWaiting = maxWaiting;
   }
 
-  async hash(password: string, signal?: AbortSignal): Promise<Uint8Array> {
+  /** etcd can verify only bcrypt. */
+  async hash(
+    password: string,
+    signal?: AbortSignal,
+    kind: 'scrypt' | 'bcrypt' = 'scrypt',
+  ): Promise<Uint8Array> {
+    if (kind === 'bcrypt') {
+      const hash = await this.#enqueue(password, signal, () =>
+        bcrypt('hashSync', password, ETCD_BCRYPT_COST),
+      );
+      return Buffer.from(hash as string);
+    }
     const salt = randomBytes(SALT_BYTES);
     const key = await this.#enqueue(password, signal, () => deriveKey(password, salt));
     return Buffer.concat([Uint8Array.of(SCRYPT_14), salt, key]);
@@ -89,7 +103,7 @@ export class Passwords {
     this.#queue.set(wake, Buffer.byteLength(password));
     signal?.addEventListener('abort', wake);
     try {
-      if (this.#queue.size > 1 && signal?.aborted !== true) await turn;
+      if (this.#queue.size > this.#maxRunning && signal?.aborted !== true) await turn;
       signal?.throwIfAborted();
       const result = await work();
       signal?.throwIfAborted();
@@ -99,8 +113,8 @@ export class Passwords {
     } finally {
       signal?.removeEventListener('abort', wake);
       this.#queue.delete(wake);
-      // Start the job at the head of the queue. This has no effect if that job is already running.
-      this.#queue.keys().next().value?.();
+      // This has no effect on the jobs that are already running.
+      for (const start of [...this.#queue.keys()].slice(0, this.#maxRunning)) start();
     }
   }
 }
@@ -112,22 +126,14 @@ async function matchesScrypt(password: string, hash: Uint8Array): Promise<boolea
   return timingSafeEqual(key, compared.subarray(1 + SALT_BYTES)) && isKnown;
 }
 
-function deriveKey(password: string, salt: Uint8Array): Promise<Buffer> {
-  return new Promise((resolve, reject) => {
-    scrypt(password, salt, KEY_BYTES, COST, (error, key) => (error === null ? resolve(key) : reject(error)));
-  });
+function deriveKey(password: string, salt: Uint8Array): Promise<Uint8Array> {
+  // A copy, because a message takes the whole buffer of a view with it.
+  return hashInThread({ scrypt: [password, new Uint8Array(salt), KEY_BYTES, COST] }) as Promise<Uint8Array>;
 }
 
 export const isBcrypt = (hash: Uint8Array) => BCRYPT_HASH.test(Buffer.from(hash).toString('latin1'));
 
 export const isScrypt = (hash: Uint8Array) => hash[0] === SCRYPT_14 && hash.length === HASH_BYTES;
-
-/** Hashes a password for etcd. It blocks for about 100 ms, so a server must not call it. */
-export function bcryptHashOf(password: string): Uint8Array {
-  const library = bcryptLibrary();
-  const { hashSync } = module.createRequire(library)(library) as typeof import('bcryptjs');
-  return Buffer.from(hashSync(password, ETCD_BCRYPT_COST));
-}
 
 /** The path of bcryptjs. Throws a ConnectError in a bundle that has no packages beside it. */
 function bcryptLibrary(): string {
@@ -140,31 +146,19 @@ function bcryptLibrary(): string {
   }
 }
 
-/**
- * The source of the bcrypt worker. It must be valid both as a script and as a module, because a worker
- * inherits `--input-type`.
- */
-const BCRYPT_THREAD = `
-  import('node:worker_threads').then(async ({ parentPort, workerData: { library, password, hash } }) => {
-    const { createRequire } = await import('node:module');
-    parentPort.postMessage(createRequire(library)(library).compareSync(password, hash));
-  });`;
-
-/** Runs in a worker, because even the async functions of bcryptjs block for 100 ms at a time. */
 async function matchesBcrypt(password: string, hash: Uint8Array, signal?: AbortSignal): Promise<boolean> {
   if (isBlank(password.slice(0, BCRYPT_BYTES))) return false;
-  const workerData = {
-    library: bcryptLibrary(),
-    // Each character is at least one byte, so this prefix covers all that bcrypt reads. The extra character
-    // avoids splitting a surrogate pair at the limit.
-    password: password.slice(0, BCRYPT_BYTES + 1),
-    hash: Buffer.from(hash).toString('latin1'),
-  };
-  const thread = new Worker(BCRYPT_THREAD, { eval: true, workerData });
-  try {
-    const [matches] = await once(thread, 'message', { signal });
-    return matches === true;
-  } finally {
-    await thread.terminate();
-  }
+  return (await bcrypt('compareSync', password, Buffer.from(hash).toString('latin1'), signal)) === true;
+}
+
+function bcrypt(
+  method: 'compareSync' | 'hashSync',
+  password: string,
+  hashOrCost: unknown,
+  signal?: AbortSignal,
+) {
+  // Each character is at least one byte, so this prefix covers all that bcrypt reads. The extra character
+  // avoids splitting a surrogate pair at the limit.
+  const given = [password.slice(0, BCRYPT_BYTES + 1), hashOrCost];
+  return hashInThread({ library: bcryptLibrary(), method, given }, signal);
 }

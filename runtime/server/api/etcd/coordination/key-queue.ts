@@ -1,11 +1,13 @@
 /** The wait queue behind the Lock and Election services: each caller waits until its key is the oldest. */
+import { randomInt } from 'node:crypto';
 import { create } from '@bufbuild/protobuf';
-import { deletion, onlyKey, range } from '../../../../store/build-requests.ts';
-import { type ByteString, compareBytes } from '../../../../store/byte-string.ts';
-import type { TxnRequest } from '../../../../store/requests.ts';
+import { deletion, ifUnchanged, onlyKey, range } from '../../../../store/build-requests.ts';
+import type { ByteString } from '../../../../store/byte-string.ts';
+import type { PutRequest, TxnRequest } from '../../../../store/requests.ts';
 import type { KeyValue, TxnResult } from '../../../../store/results.ts';
 import { LeaseGrantRequestSchema, LeaseRevokeRequestSchema } from '../../protocol/lease_pb.ts';
 import { type BackendClient, type Call, type Sending, unlessAborted } from '../backend-client.ts';
+import type { EtcdBackend } from '../etcd-backend.ts';
 import { connectErrorOf, isTemporary } from '../etcd-errors.ts';
 import { pause } from '../pause.ts';
 import type { LeaseService } from '../services/lease-service.ts';
@@ -48,8 +50,15 @@ export class KeyQueue {
   readonly #backend: BackendClient;
   readonly #leases: LeaseService;
   readonly #watch: WatchService;
+  readonly #awaitedTxns: EtcdBackend['awaitedTxns'];
 
-  constructor(backend: BackendClient, leases: LeaseService, watch: WatchService) {
+  constructor(
+    backend: BackendClient,
+    leases: LeaseService,
+    watch: WatchService,
+    awaitedTxns?: EtcdBackend['awaitedTxns'],
+  ) {
+    this.#awaitedTxns = awaitedTxns;
     this.#backend = backend;
     this.#leases = leases;
     this.#watch = watch;
@@ -97,23 +106,49 @@ export class KeyQueue {
 
   /**
    * Puts the caller's key into the queue, or reuses the key of an earlier call with the same lease. Returns
-   * undefined if that earlier key was deleted meanwhile. Ignores cancellation, because a cancelled put could
-   * still commit and leave an orphaned key.
+   * undefined if that earlier key was deleted meanwhile, or if the call was cancelled before it was reused.
    */
-  async #join({ name, lease, value }: QueueCaller, { client }: Call): Promise<QueuedKey | undefined> {
+  async #join({ name, lease, value }: QueueCaller, { client, signal }: Call): Promise<QueuedKey | undefined> {
     const key = queueKey(name, lease);
     const put = putWithLease(key, value, lease);
-    const joined = await this.#txn(ifCreatedAt({ key, createRevision: 0 }, put, [range(onlyKey(key))]), {
-      client,
+    const joined = await this.#create(put, client);
+    const { revision, succeeded: isNew } = joined;
+    if (isNew) return { key, createRevision: revision, joinRevision: revision, isNew };
+    const createRevision = pairIn(joined, 0)?.createRevision;
+    if (createRevision === undefined || signal.aborted) return undefined;
+    // The earlier call may have failed, and be about to remove the key. This put makes that removal fail.
+    const reused = await this.#txn(ifCreatedAt({ key, createRevision }, put), { client });
+    return reused.succeeded ? { key, createRevision, joinRevision: reused.revision, isNew } : undefined;
+  }
+
+  /**
+   * Creates the key unless it exists. Ignores cancellation, because a cancelled put could still commit. So
+   * could one that has timed out: then only its result tells its key from that of a retry, which holds the
+   * lock.
+   */
+  async #create(put: PutRequest, client: Call['client']): Promise<TxnResult> {
+    const { key } = put;
+    const tag = randomInt(1, 2 ** 48);
+    let applied: TxnResult | undefined;
+    this.#awaitedTxns?.set(tag, (result) => {
+      applied = result;
     });
-    const { revision: joinRevision, succeeded: isNew } = joined;
-    if (isNew) return { key, createRevision: joinRevision, joinRevision, isNew };
-    const known = pairIn(joined, 0);
-    if (known === undefined) return undefined;
-    const { createRevision } = known;
-    const queued = { key, createRevision, joinRevision, isNew };
-    if (compareBytes(known.value, value) === 0) return queued;
-    return (await this.#txn(ifCreatedAt(queued, put), { client })).succeeded ? queued : undefined;
+    const forget = () => this.#awaitedTxns?.delete(tag);
+    const request = ifCreatedAt({ key, createRevision: 0 }, put, [range(onlyKey(key), { limit: tag })]);
+    try {
+      const result = await this.#txn(request, { client });
+      forget();
+      return result;
+    } catch (thrown) {
+      const cleanUp = async () => {
+        // No key has the revision -1. Once this later command is applied, so is the put, unless it is lost.
+        if (isTemporary(thrown)) await this.#remove({ key, joinRevision: -1 });
+        forget();
+        if (applied?.succeeded === true) await this.#remove({ key, joinRevision: applied.revision });
+      };
+      void cleanUp();
+      throw thrown;
+    }
   }
 
   /** Returns the revision at which the key reached the head, or undefined if it was deleted. */
@@ -154,14 +189,14 @@ export class KeyQueue {
   }
 
   /**
-   * Deletes the key from the queue. Retries until it succeeds or this server stops, because a leftover key
-   * blocks the queue for as long as the client renews its lease. Uses the server's identity: the client's
-   * token or permissions may be gone.
+   * Deletes the key, unless another call has reused it. Retries until it succeeds or this server stops,
+   * because a leftover key blocks the queue for as long as the client renews its lease. Uses the server's
+   * identity: the client's token or permissions may be gone.
    */
-  async #remove(queued: QueuedKey): Promise<void> {
+  async #remove({ key, joinRevision }: Pick<QueuedKey, 'key' | 'joinRevision'>): Promise<void> {
     for (;;) {
       try {
-        await this.#txn(ifCreatedAt(queued, deletion(queued.key)), { client: this.#backend.itself });
+        await this.#txn(ifUnchanged(key, joinRevision, deletion(key)), { client: this.#backend.itself });
         return;
       } catch (thrown) {
         if (!isTemporary(thrown)) return;

@@ -8,8 +8,9 @@ import { corruptMembersIn } from '../../../backend/corrupt-members.ts';
 import * as rpc from '../../protocol/rpc_pb.ts';
 import type { BackendClient, Call } from '../backend-client.ts';
 import { hashInChunks } from '../corruption/hash-in-chunks.ts';
+import type { ConvertSnapshot } from '../etcd-backend.ts';
 import { connectErrorOf, etcdError } from '../etcd-errors.ts';
-import { ETCD_VERSION } from '../etcd-version.ts';
+import { ETCD_VERSION, reportedBytes } from '../etcd-version.ts';
 import { pause } from '../pause.ts';
 import { safeInteger } from '../request-translation.ts';
 import { alarmsOf, alarmText, handleAlarm, type RaisedAlarm } from './alarm-requests.ts';
@@ -27,7 +28,7 @@ interface StoreStatus {
 }
 
 const unknownStore: StoreStatus = {
-  size: { revision: 0, bytes: 0, bytesInUse: 0 },
+  size: { revision: 1, bytes: 0, bytesInUse: 0 },
   alarms: [],
   notes: ['raftchart: this server has restarted and not applied its log yet; its revision is unknown'],
 };
@@ -35,14 +36,16 @@ const unknownStore: StoreStatus = {
 /** Errors are as in {@link KvService}. */
 export class MaintenanceService {
   readonly #backend: BackendClient;
+  readonly #convertSnapshot: ConvertSnapshot | undefined;
 
-  constructor(backend: BackendClient) {
+  constructor(backend: BackendClient, convertSnapshot?: ConvertSnapshot) {
+    this.#convertSnapshot = convertSnapshot;
     this.#backend = backend;
   }
 
   /**
-   * Responds immediately, even without a leader. Omits the store's revision, size and alarms until the log is
-   * replayed.
+   * Responds immediately, even without a leader. Reports the revision, size and alarms of an empty store
+   * until the log is replayed. No number is 0 that etcd never leaves at 0, because clients divide by them.
    */
   async status(_: rpc.StatusRequest, call: Call): Promise<rpc.StatusResponse> {
     const { size, alarms, notes } =
@@ -52,13 +55,13 @@ export class MaintenanceService {
     return create(rpc.StatusResponseSchema, {
       header: this.#backend.header(size.revision),
       version: ETCD_VERSION,
-      dbSize: BigInt(size.bytes),
-      dbSizeInUse: BigInt(size.bytesInUse),
+      dbSize: BigInt(reportedBytes(size.bytes)),
+      dbSizeInUse: BigInt(reportedBytes(size.bytesInUse)),
       dbSizeQuota: BigInt(this.#backend.quotaBytes),
       leader: leaderId ?? 0n,
-      raftIndex: BigInt(commitIndex),
-      raftAppliedIndex: BigInt(lastApplied),
-      raftTerm: BigInt(term),
+      raftIndex: BigInt(commitIndex || 1),
+      raftAppliedIndex: BigInt(lastApplied || 1),
+      raftTerm: BigInt(term || 1),
       errors: [
         ...(leaderId === null ? [etcdError('noLeader').rawMessage] : []),
         ...notes,
@@ -96,7 +99,11 @@ export class MaintenanceService {
   async *snapshot(_: rpc.SnapshotRequest, call: Call): AsyncGenerator<rpc.SnapshotResponse> {
     const { revision } = await this.#backend.ask('size', { kind: 'size' }, call);
     const header = this.#backend.header(revision);
-    for await (const { blob, isLast } of snapshotBlobs(this.#backend.snapshot())) {
+    const own = () => snapshotBlobs(this.#backend.snapshot());
+    const bytes = async function* () {
+      for await (const { blob } of own()) yield blob;
+    };
+    for await (const { blob, isLast } of this.#convertSnapshot?.(bytes, call.signal) ?? own()) {
       yield create(rpc.SnapshotResponseSchema, {
         header,
         blob,

@@ -53,7 +53,7 @@ export function servicesOn(
   const lease = new LeaseService(backend);
   const streams = new OpenStreams(backend, options.electionTimeoutMs);
   const watch = new WatchService(backend, options, streams);
-  const queue = new KeyQueue(backend, lease, watch);
+  const queue = new KeyQueue(backend, lease, watch, options.node.awaitedTxns);
   const gated = behindGate(backend, streams);
   return {
     /** Creates the client identity that every service method takes. */
@@ -66,8 +66,8 @@ export function servicesOn(
     fastPuts: new FastPuts(backend),
     lease: gated(Lease, lease),
     cluster: gated(Cluster, new ClusterService(backend, new MemberChanges(backend, options))),
-    maintenance: gated(Maintenance, new MaintenanceService(backend)),
-    auth: gated(Auth, new AuthService(backend, tokens, options.node.versions)),
+    maintenance: gated(Maintenance, new MaintenanceService(backend, options.node.convertSnapshot)),
+    auth: gated(Auth, new AuthService(backend, tokens, options.node)),
     watch,
     lock: gated(Lock, new LockService(backend, queue)),
     election: gated(Election, new ElectionService(backend, queue, watch)),

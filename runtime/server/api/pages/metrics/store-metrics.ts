@@ -7,6 +7,7 @@ import { encodeRequest } from '../../../../store/request-encoding.ts';
 import { decodeResult } from '../../../../store/result-encoding.ts';
 import { corruptMembers } from '../../../backend/corrupt-members.ts';
 import type { EtcdBackend } from '../../etcd/etcd-backend.ts';
+import { reportedBytes } from '../../etcd/etcd-version.ts';
 
 const first = byteString(Buffer.alloc(1));
 const COUNT_KEYS = encodeRequest(range({ key: first, rangeEnd: first }, { countOnly: true }));
@@ -27,8 +28,8 @@ async function contentMetrics(node: EtcdBackend): Promise<readonly Metric[]> {
   const keys = decodeResult(await node.readLocal(COUNT_KEYS));
   if (size?.kind !== 'size' || keys?.kind !== 'range') return [];
   return [
-    metric('etcd_mvcc_db_total_size_in_bytes', 'Memory allocated by the store.', size.bytes),
-    metric('etcd_mvcc_db_total_size_in_use_in_bytes', 'Store memory in use.', size.bytesInUse),
+    metric('etcd_mvcc_db_total_size_in_bytes', 'Memory allocated by the store.', reportedBytes(size.bytes)),
+    metric('etcd_mvcc_db_total_size_in_use_in_bytes', 'Store memory in use.', reportedBytes(size.bytesInUse)),
     metric('etcd_debugging_mvcc_keys_total', 'Existing keys.', keys.count),
   ];
 }

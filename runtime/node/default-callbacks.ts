@@ -6,9 +6,19 @@ export function warnOfFailure({ message }: NodeStoppedError): void {
   warn(message, 'onFailure');
 }
 
-/** Ignores the problems that do not put data at risk, such as a peer that is down. */
+/** The problems with which a running peer stays out of the cluster, until an operator acts. */
+export const REJECTIONS: readonly string[] = [
+  'otherFounders',
+  'wrongCluster',
+  'wrongPeer',
+  'wrongVersion',
+  'lostData',
+];
+
+/** Ignores the problems that pass by themselves, such as a peer that is down. */
 export function warnOfProblem({ kind, detail }: { readonly kind: string; readonly detail: string }): void {
-  if (['replicasDiverged', 'damagedPart', 'clockSkew'].includes(kind)) warn(detail, 'onProblem');
+  if (['replicasDiverged', 'damagedPart', 'clockSkew', ...REJECTIONS].includes(kind))
+    warn(detail, 'onProblem');
 }
 
 const PROGRESS_INTERVAL_MS = 2000;

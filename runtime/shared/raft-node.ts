@@ -157,6 +157,11 @@ export class RaftNode extends RaftServer {
     return { status, source, stateMachine: machine.wrapped };
   }
 
+  /** @internal Whether maps and typed machines have reached `quotaBytes`. */
+  get isStoreFull(): boolean {
+    return (this.settings.stateMachine as NodeMachine).localStore.quota.isFull;
+  }
+
   /** @internal False while the replay of the log is under way, or may still turn out to be wrong. */
   get hasReplayed(): boolean {
     return this.running?.recovery.isDone === true && (!this.hasTypedMachines || this.support.isReplayChecked);

@@ -106,6 +106,11 @@ export class Directory implements Desired {
     return this.#changeHostsField('sharedChange', next);
   }
 
+  /** Makes the shard ids of a new directory start after `last`. */
+  async skipShardIds(last: number): Promise<void> {
+    await openMap<number>(this.node, 'last ids').compareAndSet('part', undefined, last);
+  }
+
   /** Allocates ids that no shard has had. */
   async newShardIds(count: number): Promise<number[]> {
     if (count === 0) return [];

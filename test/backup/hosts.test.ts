@@ -1,12 +1,14 @@
 /** Backups of hosts, the recovery from a survivor, and new clusters from both. */
 
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import type { RaftHost } from '../../runtime/groups/raft-host.ts';
 import { backUp } from '../../runtime/node/backup/back-up.ts';
 import { restoreBackup } from '../../runtime/node/backup/restore-backup.ts';
 import { restoreTable } from '../../runtime/node/backup/restore-table.ts';
 import { saveTables } from '../../runtime/node/backup/save-tables.ts';
+import { connect, openTable as openRemoteTable } from '../../runtime/node/clients/index.ts';
 import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
 import { openMap } from '../../runtime/shared/maps/shared-map.ts';
 import { dropTable } from '../../runtime/tables/drop-table.ts';
@@ -14,7 +16,8 @@ import { openTable } from '../../runtime/tables/table.ts';
 import { tablesStatus } from '../../runtime/tables/tables-status.ts';
 import { whenPossible } from '../groups/opened-hosts.ts';
 import { newDirectory } from '../new-directory.ts';
-import { bank, LibraryCluster, newCounter, newFile } from './library-cluster.ts';
+import { HUNG_MS } from '../process/eventually.ts';
+import { bank, CLIENT_SECRET, LibraryCluster, newCounter, newFile } from './library-cluster.ts';
 
 const TABLES = { orders: 'range', carts: 'hash' } as const;
 const tableOf = (host: RaftHost, name: keyof typeof TABLES) =>
@@ -78,6 +81,39 @@ it('a majority of the hosts finishes the restore, and a late one does not wait f
 
   expect((await tablesStatus(late)).tables.map(({ name }) => name)).toEqual(['orders']);
 });
+
+it.each(['restored', 'created again'])(
+  'a running client does not mix up tables in a cluster that is %s',
+  async (how) => {
+    const [cluster, file] = [await LibraryCluster.prepare('h1'), newFile()];
+    const create = async (names: readonly string[]) => {
+      const host = await cluster.host('h1');
+      for (const name of names)
+        await (await whenPossible(() => openTable(host, name, { splitBy: 'range' }))).set('name', name);
+      return host;
+    };
+    const old = await create(['dropped', 'a', 'b']);
+    await dropTable(old, 'dropped');
+    await backUp(old, file);
+    const client = connect({
+      endpoints: [cluster.endpointOf('h1')],
+      secret: CLIENT_SECRET,
+      requestTimeoutMs: HUNG_MS,
+    });
+    onTestFinished(() => client.close());
+    const table = await openRemoteTable(client, 'a');
+    await table.set('other', 1);
+    await old.close();
+    rmSync(cluster.dataDirOf('h1'), { recursive: true });
+    if (how === 'restored') await restoreBackup(file, cluster.dataDirOf('h1'));
+
+    const host = await create(how === 'restored' ? [] : ['a', 'b']);
+
+    expect(await table.get('name')).toBe('a');
+    await table.set('written', 1);
+    expect(await (await openTable(host, 'a', { splitBy: 'range' })).get('written')).toBe(1);
+  },
+);
 
 it('one table can be restored from the backup of the cluster, which a node refuses', async () => {
   const file = newFile();

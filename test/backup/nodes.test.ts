@@ -181,6 +181,15 @@ describe('backUp', () => {
     expect(readdirSync(dirname(file))).toHaveLength(1);
   });
 
+  it('does not let a cluster that has lost its data replace the last backup', async () => {
+    const node = await singleNode();
+    for (let at = 0; at < 20; at += 1) await openMap(node, 'filler').set('key', at);
+    const file = await backupOf(node);
+    await backUp(node, file);
+
+    await expect(backUp(await singleNode(), file)).rejects.toThrow('Cannot replace the backup');
+  });
+
   it('refuses a state machine that it would have to leave out', async () => {
     const { apply, query } = newCounter();
     const node = await singleNode(() => ({ stateMachine: { apply, query } }));

@@ -70,6 +70,21 @@ describe('on nodes', () => {
         .toSatisfy(({ member, leader }) => member === leader);
   });
 
+  it('says that a member was rejected, and that the store is full', async () => {
+    const cluster = await LibraryCluster.prepare('n1');
+    const node = await cluster.node('n1', { quotaBytes: 100_000 });
+    const { admin } = operatorOf(cluster);
+    await whenPossible(() => openMap(node, 'filler').set('key', 'x'.repeat(102_000)));
+    await admin('add-member', 'n2', cluster.addressOf('n2'));
+
+    await cluster.node('n2', { joinExisting: false });
+
+    await expect
+      .poll(async () => (await admin('status')).text)
+      .toMatch(/at their quota.*n2 is not connected, and was rejected.*joinExisting/s);
+    expect((await admin('add-member', 'n3', cluster.addressOf('n2'))).text).toContain('n2 has the address');
+  });
+
   it('shows the status without a quorum', async () => {
     const { nodes, admin } = await withKeys('n1', 'n2');
 

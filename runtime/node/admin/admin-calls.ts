@@ -2,12 +2,11 @@
  * The connection of an operator to the client port. It runs one command at a time, and streams its output.
  */
 
-import type { RaftHost } from '../../groups/raft-host.ts';
-import type { RaftNode } from '../../shared/raft-node.ts';
 import { type Frame, type FrameStream, NO_CALL } from '../clients/protocol.ts';
 import { fromJson, toJson } from '../json.ts';
 import { failureToSend } from '../thread/sent-errors.ts';
 import { type AdminOutput, runAdminCommand } from './admin-commands.ts';
+import type { AdminTarget } from './admin-status.ts';
 
 /** A command waits while the operator has this many bytes to read. */
 const MAX_UNSENT_BYTES = 1024 * 1024;
@@ -16,15 +15,15 @@ export const OFFSET_BYTES = 8;
 
 export class AdminCalls {
   readonly #stream: FrameStream;
-  readonly #member: RaftNode | RaftHost;
+  readonly #target: AdminTarget;
   /** Null while no command runs. */
   #cancellation: AbortController | null = null;
   readonly #closing = new AbortController();
   #onDrained: () => void = () => undefined;
 
-  constructor(stream: FrameStream, member: RaftNode | RaftHost) {
+  constructor(stream: FrameStream, target: AdminTarget) {
     this.#stream = stream;
-    this.#member = member;
+    this.#target = target;
   }
 
   get count(): number {
@@ -62,7 +61,7 @@ export class AdminCalls {
       },
     };
     try {
-      const result = await runAdminCommand(this.#member, Object(fromJson(payload)), output);
+      const result = await runAdminCommand(this.#target, Object(fromJson(payload)), output);
       this.#stream.send('result', id, toJson(result));
     } catch (thrown) {
       this.#stream.send('error', id, toJson(failureToSend(thrown)));

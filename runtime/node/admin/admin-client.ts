@@ -84,11 +84,17 @@ export async function askCluster<Result>(
 
 /** An endpoint that is down must not hide a wrong secret. */
 function failureOf({ command }: AdminRequest, problems: ReadonlyMap<string, Error>): RaftError {
-  const list = [...problems].map(([endpoint, cause]) => `${endpoint}: ${cause.message}`).join('; ');
+  const list = [...problems]
+    .map(
+      ([endpoint, cause]) =>
+        `${endpoint}: ${cause instanceof NoLeaderError ? 'it reaches no leader' : cause.message}`,
+    )
+    .join('; ');
   const responses = [...problems.values()].filter((cause) => !(cause instanceof PassedOver));
   if (responses.length > 0 && responses.every((cause) => cause instanceof AccessDeniedError))
     return new AccessDeniedError(
-      `Cannot run ${command} (${list}). Use a secret or certificate of the members' option clients.admin.`,
+      `Cannot run ${command} (${list}). Pass a secret of the members' option clients.admin, not one of clients, ` +
+        'with --secret-file or RAFTCHART_ADMIN_SECRET, or a certificate with --cert.',
     );
   return new NoLeaderError(
     `Cannot run ${command} (${list}). Check that a majority of the members is running, and that the ` +

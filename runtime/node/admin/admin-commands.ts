@@ -11,7 +11,7 @@ import { HostTables } from '../../tables/host-tables.ts';
 import { streamBackup } from '../backup/back-up.ts';
 import type { BackupSink } from '../backup/backup-file.ts';
 import { addressOf } from '../endpoint.ts';
-import { adminStatus } from './admin-status.ts';
+import { type AdminTarget, adminStatus } from './admin-status.ts';
 import { collectionsOf, type EntriesRequest, type Entry, sendEntries } from './stored-keys.ts';
 
 export type AdminRequest =
@@ -36,14 +36,11 @@ export interface AdminOutput {
 const PROGRESS_INTERVAL_MS = 500;
 
 /** Rejects with NotLeaderError if another member must be asked. */
-export async function runAdminCommand(
-  member: RaftNode | RaftHost,
-  request: AdminRequest,
-  output: AdminOutput,
-) {
+export async function runAdminCommand(target: AdminTarget, request: AdminRequest, output: AdminOutput) {
+  const { member } = target;
   switch (request.command) {
     case 'status':
-      return await adminStatus(member, request.atLeader);
+      return await adminStatus(target, request.atLeader);
     case 'backup':
       await streamBackup(member, output.chunk, {
         allowMissing: request.allowMissing,
@@ -93,6 +90,11 @@ async function addMember(leader: RaftNode, { id, address }: { id: string; addres
   if (membersOf(leader.status().configuration).some((known) => known === id))
     throw invalidArgument(
       `Cannot add ${id}: it is a member already. A new disk needs an id that was never used.`,
+    );
+  const other = leader.status().configuration.addresses.find((each) => each.address === address);
+  if (other !== undefined)
+    throw invalidArgument(
+      `Cannot add ${id}: ${other.id} has the address ${address}. Remove that member first.`,
     );
   await leader.reconfigure([{ kind: 'addFutureVoter', id, address }]);
   return {};

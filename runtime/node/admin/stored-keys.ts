@@ -73,17 +73,8 @@ export async function sendEntries(
   request: EntriesRequest,
   send: (entry: Entry) => Promise<void>,
 ): Promise<{ readonly hasMore: boolean }> {
-  const { kind, name, key, prefix, limit } = request;
-  // A misspelled name would look like a missing key.
-  if (!(await collectionsOf(member)).some((each) => each.kind === kind && each.name === name))
-    throw invalidArgument(
-      `Cannot read the ${kind} ${formatValue(name)}: it does not exist, or has no keys. raftchart admin list ` +
-        'shows the names.',
-    );
-  const collection =
-    kind === 'table'
-      ? new Table(await HostTables.of(member as RaftHost), name)
-      : new SharedMap((await nodeOf(member)).sharedStore, name, prefixOf(STORED_AS[kind], name));
+  const { key, prefix, limit } = request;
+  const collection = await openCollection(member, request);
   if (key !== undefined) {
     const value = await collection.get(key);
     if (value !== undefined) await send({ key, value });
@@ -102,6 +93,19 @@ export async function sendEntries(
     else await send(entry);
   }
   return { hasMore: false };
+}
+
+async function openCollection(member: RaftNode | RaftHost, { kind, name }: EntriesRequest) {
+  // A misspelled name would look like a missing key.
+  const names = (await collectionsOf(member)).filter((each) => each.kind === kind).map((each) => each.name);
+  if (!names.includes(name))
+    throw invalidArgument(
+      `Cannot read the ${kind} ${formatValue(name)}: it does not exist, or has no keys. raftchart admin list ` +
+        `shows the names${names.length > 0 ? `, such as ${formatValue(names[0])}` : ''}.`,
+    );
+  return kind === 'table'
+    ? new Table(await HostTables.of(member as RaftHost), name)
+    : new SharedMap((await nodeOf(member)).sharedStore, name, prefixOf(STORED_AS[kind], name));
 }
 
 async function* pagesOf(map: SharedMap<unknown>, start: string): AsyncGenerator<Entry> {

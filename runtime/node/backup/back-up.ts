@@ -12,8 +12,8 @@ import { Table } from '../../tables/table.ts';
 import { fromJson } from '../json.ts';
 import { kindOfMachine } from '../machine-file.ts';
 import { copyTable } from './back-up-table.ts';
-import { type BackupContents, checkBackup, labelOf } from './backup-contents.ts';
-import { type BackupSink, BackupWriter, headerOf, replaceBackup } from './backup-file.ts';
+import { type BackupContents, labelOf, saveBackup } from './backup-contents.ts';
+import { type BackupSink, BackupWriter, headerOf } from './backup-file.ts';
 
 export interface BackUpProgress {
   /** What is being written, such as 'the table "orders"'. */
@@ -58,10 +58,7 @@ export async function backUp(
   if (typeof file !== 'string' || file === '')
     throw invalidArgument(`Cannot write a backup to ${formatValue(file)}. Pass the path of a file.`);
   if (source instanceof RaftNode || source instanceof RaftHost)
-    return await replaceBackup(file, async (sink, written) => {
-      await streamBackup(source, sink, options);
-      return await checkBackup([written]);
-    });
+    return await saveBackup(file, (sink) => streamBackup(source, sink, options));
   const inThread: Partial<NodeInThread> = Object(source);
   if (inThread.backUpInThread !== undefined) return await inThread.backUpInThread(file, options);
   throw invalidArgument(
@@ -119,8 +116,9 @@ async function copyGroup(group: string, node: RaftNode, writer: BackupWriter): P
 
 async function dataOf(host: RaftHost) {
   const names = await groupsOfCluster(host);
-  const groups = new Map([...host.openNodes].filter(([name]) => !name.startsWith(OWN_GROUPS)));
+  const groups = new Map<string, RaftNode>();
   if (names.includes(SHARED_GROUP)) groups.set(SHARED_GROUP, await host.sharedNode());
+  for (const [name, node] of host.openNodes) if (!name.startsWith(OWN_GROUPS)) groups.set(name, node);
   const missing = names.filter((name) => !name.startsWith(OWN_GROUPS) && !groups.has(name));
   if (!names.includes(DIRECTORY)) return { groups, missing, tables: [] };
   const tables = await HostTables.of(host);

@@ -5,10 +5,13 @@ import { SHARED_GROUP } from '../../groups/raft-host.ts';
 import { formatValue } from '../../raft/format-value.ts';
 import { invalidArgument } from '../../raft/option-checks.ts';
 import {
+  BackupFileError,
   BackupReader,
+  type BackupSink,
   type GroupHeader,
   type ItemName,
   isOfAllShards,
+  replaceBackup,
   type StoredItem,
 } from './backup-file.ts';
 import { checkFiles, type RestoreOptions, sourcesOf, type TableSources } from './restore-table.ts';
@@ -39,6 +42,30 @@ export function checkBackup(files: readonly string[], options: RestoreOptions = 
   return BackupReader.using(files, async (readers) => {
     const { createdMs, items, missing } = await readBackup(readers, options);
     return { createdMs, items, missing };
+  });
+}
+
+/**
+ * Checks the file that `fill` writes before it replaces `path`. Members that were started with empty
+ * directories form a new cluster, whose nightly backup must not replace the only copy of the old data.
+ */
+export function saveBackup(
+  path: string,
+  fill: (sink: BackupSink) => Promise<unknown>,
+  options: RestoreOptions = {},
+) {
+  const indexOf = (file: string) =>
+    BackupReader.using([file], async ([reader]) => await reader?.sharedIndex()).catch(() => undefined);
+  return replaceBackup(path, async (sink, written): Promise<BackupContents> => {
+    const before = await indexOf(path);
+    await fill(sink);
+    const after = await indexOf(written);
+    if (before !== undefined && after !== undefined && after < before)
+      throw new BackupFileError(
+        `Cannot replace the backup ${path}: it is from log index ${before}, and this cluster is only at ${after}. ` +
+          'If the cluster has lost its data, restore that file. Otherwise delete it, or name another.',
+      );
+    return await checkBackup([written], options);
   });
 }
 

@@ -4,6 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { open, rename, rm, stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { crc32 } from 'node:zlib';
+import { SHARED_GROUP } from '../../groups/raft-host.ts';
 import { RaftError } from '../../raft/errors.ts';
 import type { SnapshotSource } from '../../raft/state-machine.ts';
 import { messageOf } from '../../raft/value-kinds.ts';
@@ -319,6 +320,13 @@ export class BackupReader {
       yield { rows, bytes: next - at };
       at = next;
     }
+  }
+
+  /** The log index of maps and machines, which come first in the backup of a cluster. Otherwise undefined. */
+  async sharedIndex(): Promise<number | undefined> {
+    const { kind, content } = await this.#frameAt((await this.#frameAt(PREFACE_BYTES)).next);
+    const { group, index } = kind === 'header' ? JSON.parse(content.toString()) : {};
+    return group === SHARED_GROUP ? index : undefined;
   }
 
   /** Yields the snapshot of a group. Checks each frame again. */

@@ -106,7 +106,8 @@ export async function restoreGroups(hostStorage: HostStorage, backup: Backup, me
 export async function restoreTables(host: RaftHost, backup: Backup, report: (line: string) => void) {
   if (backup.tables.length === 0) return;
   const tables = await HostTables.of(host);
-  const restored = openMap<true>(tables.directory.node, 'restored');
+  const { node } = tables.directory;
+  const restored = openMap<true>(node, 'restored');
   const [first] = Object.keys(host.peers).sort();
   for (const sources of backup.tables) {
     const { name } = sources.header;
@@ -114,6 +115,8 @@ export async function restoreTables(host: RaftHost, backup: Backup, report: (lin
       if ((await restored.get(name)) === true) return true;
       report(`Waiting for ${first} to restore ${labelOf({ name })}.`);
       if (host.id !== first) return false;
+      // Clients of earlier releases keep their shard ids, which must not lead them to another table now.
+      await tables.directory.skipShardIds(Math.floor(node.status().lastApplied / TOKENS_PER_MS) % 2 ** 31);
       const record = await tables.latestRecord(name);
       // A complete table is that of an attempt that has failed at the very end.
       if (record === undefined || record.isDropped || record.restoring !== undefined)

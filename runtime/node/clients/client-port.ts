@@ -1,10 +1,10 @@
 /** The client port of a member: admits clients, limits their number, and tells them about the leader. */
 
 import { createHash, timingSafeEqual } from 'node:crypto';
-import type { RaftHost } from '../../groups/raft-host.ts';
 import type { Clock, RunningTimer } from '../../raft/clock/clock.ts';
 import type { RaftNode } from '../../shared/raft-node.ts';
 import { AdminCalls } from '../admin/admin-calls.ts';
+import type { AdminTarget } from '../admin/admin-status.ts';
 import { fromJson, toJson } from '../json.ts';
 import { ClientCalls, type ClientLimits } from './client-calls.ts';
 import type { HostedTables } from './hosted-tables.ts';
@@ -48,7 +48,7 @@ export interface ClientPortDependencies {
   /** Null if no secret is required. */
   readonly secrets: readonly string[] | null;
   /** Default: the port has no commands for operators. */
-  readonly admin?: (AdminAccess & { readonly member: RaftNode | RaftHost }) | undefined;
+  readonly admin?: (AdminAccess & AdminTarget) | undefined;
   readonly maxConnections: number;
   readonly limits: ClientLimits;
 }
@@ -170,7 +170,7 @@ export class ClientPort {
     const { admin } = this.#dependencies;
     client.calls =
       hello.isAdmin === true && admin !== undefined
-        ? new AdminCalls(stream, admin.member)
+        ? new AdminCalls(stream, admin)
         : new ClientCalls(stream, { ...this.#dependencies, owner, totals: this.#totals });
     stream.limitPayloads(MAX_REQUEST_BYTES);
     stream.send('greeting', NO_CALL, this.#greeting);

@@ -7,6 +7,7 @@ import { invalidArgument, type TypesOf, withDefaults } from '../../raft/option-c
 import { TransportFailedError } from '../../raft/transport/transport.ts';
 import { messageOf } from '../../raft/value-kinds.ts';
 import type { RaftNode } from '../../shared/raft-node.ts';
+import { REJECTIONS } from '../default-callbacks.ts';
 import { addressIn, addressOf, hostAndPort, isThisMachine } from '../endpoint.ts';
 import { openFiles } from '../open-files.ts';
 import { backgroundClock } from '../system-clock.ts';
@@ -75,6 +76,7 @@ export const clientPortOptions: TypesOf<ClientPortOptions> = {
 };
 
 const DEFAULT_MAX_CONNECTIONS = 10_000;
+const MAX_REJECTIONS = 100;
 const HANDSHAKE_MS = 5000;
 /** After a failover, all clients connect at once. */
 const BACKLOG = 4096;
@@ -94,6 +96,7 @@ export class ClientListener {
   readonly #acceptor: TlsAcceptor | null;
   /** Called with the socket that carries the frames, and with the result of the handshake. */
   readonly #onHandshake = new WeakMap<Socket, (socket: Socket, handshake: Handshake) => void>();
+  readonly #rejections = new Map<string, string>();
   #server: Server | null = null;
   #port: ClientPort | null = null;
 
@@ -117,7 +120,7 @@ export class ClientListener {
       ...member,
       ...settings,
       addresses,
-      admin: admin == null ? undefined : { ...admin, member: owner },
+      admin: admin == null ? undefined : { ...admin, member: owner, rejections: this.#rejections },
     });
     const server = createServer({ noDelay: true }, (socket) => this.#accept(port, socket));
     this.#port = port;
@@ -134,6 +137,13 @@ export class ClientListener {
       const detail = `Cannot accept a client: ${message}. Raise the limit on open files (ulimit -n).`;
       this.#onProblem({ kind: 'acceptFailed', peer: null, detail });
     });
+  }
+
+  /** Lets `raftchart admin status` tell a rejected peer from one that is down. */
+  notePeer({ kind, peer, detail }: TransportProblem): void {
+    // The id is not verified, so anyone can send new ones.
+    if (this.#rejections.size >= MAX_REJECTIONS) this.#rejections.clear();
+    if (peer !== null && REJECTIONS.includes(kind)) this.#rejections.set(peer, detail);
   }
 
   /** Resolves when the address is free again. */

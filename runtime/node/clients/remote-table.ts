@@ -21,6 +21,10 @@ export class RemoteTable implements TableRouting {
   readonly #shards = new Map<number, ShardClient>();
   #record: TableRecord | undefined;
   #refreshing: Promise<void> | undefined;
+  /** How often the client has left a member, and how often it had when it last received the record. */
+  #leftCount = 0;
+  #recordLeftCount = 0;
+  #confirming: Promise<void> | undefined;
 
   constructor(name: string, link: ClusterLink, clock: Clock) {
     checkTableName(name);
@@ -42,6 +46,11 @@ export class RemoteTable implements TableRouting {
       `Cannot open the table "${this.#name}": it does not exist, or is being restored. A client cannot ` +
         'create tables: call openTable on a host first.',
     );
+  }
+
+  /** The next member may belong to a restored or new cluster, where the same shard ids serve other tables. */
+  doubtRecord(): void {
+    this.#leftCount += 1;
   }
 
   record(): TableRecord | undefined {
@@ -68,8 +77,22 @@ export class RemoteTable implements TableRouting {
   }
 
   #clientOf(id: number): ShardClient {
+    let leftCount = this.#recordLeftCount;
+    const confirm = async () => {
+      while (this.#recordLeftCount < this.#leftCount) await this.#confirmRecord();
+      if (this.activeShard(id) === undefined) throw new NoLeaderError(`The shard ${id} is gone. Try again.`);
+      leftCount = this.#leftCount;
+    };
+    const call = async (kind: 'command' | 'query', bytes: Uint8Array, abort?: Abort) => {
+      if (leftCount < this.#leftCount) await confirm();
+      const response = await this.#link.call(kind, bytes, id, abort);
+      // A query follows the client to the next member. A command is retried, and so confirmed, by its
+      // session.
+      if (kind === 'query' && leftCount < this.#leftCount) await confirm();
+      return response;
+    };
     const send = (kind: 'command' | 'query') => (bytes: Uint8Array, abort?: Abort) =>
-      this.#link.call(kind, bytes, id, abort).catch(async (error: unknown) => {
+      call(kind, bytes, abort).catch(async (error: unknown) => {
         // The shard may have been replaced. `TableData` routes again if the record no longer lists it.
         if (error instanceof NoLeaderError && this.#link.reachesLeader) await this.#refresh();
         throw error;
@@ -88,12 +111,23 @@ export class RemoteTable implements TableRouting {
     return this.#refreshing;
   }
 
+  #confirmRecord(): Promise<void> {
+    this.#confirming ??= this.#fetch(true).finally(() => {
+      this.#confirming = undefined;
+    });
+    return this.#confirming;
+  }
+
   async #fetch(isFresh: boolean): Promise<void> {
     const request: TableRequest = { name: this.#name, isFresh };
+    const leftCount = this.#leftCount;
     const record = fromJson(await this.#link.call('table', toJson(request))) as TableRecord | null;
-    // After a failover, the next host may have an older record.
-    if (record === null || record.version <= (this.#record?.version ?? 0)) return;
-    this.#record = record;
+    const known = this.#record;
+    if (isFresh && leftCount > this.#recordLeftCount) {
+      // The versions of another cluster's records say nothing about the known one.
+      this.#recordLeftCount = leftCount;
+      this.#record = record ?? (known && { ...known, version: 0, isDropped: true, parts: [], underWay: [] });
+    } else if (record !== null && record.version > (known?.version ?? 0)) this.#record = record;
     for (const id of this.#shards.keys()) if (this.activeShard(id) === undefined) this.#shards.delete(id);
   }
 }

@@ -4,8 +4,8 @@ import { type AdminOptions, askCluster } from '../../../runtime/node/admin/admin
 import type { AdminOutput, AdminRequest } from '../../../runtime/node/admin/admin-commands.ts';
 import type { AdminStatus } from '../../../runtime/node/admin/admin-status.ts';
 import type { Collection, Entry } from '../../../runtime/node/admin/stored-keys.ts';
-import { checkBackup } from '../../../runtime/node/backup/backup-contents.ts';
-import { replaceBackup } from '../../../runtime/node/backup/backup-file.ts';
+import { checkBackup, saveBackup } from '../../../runtime/node/backup/backup-contents.ts';
+import type { BackupSink } from '../../../runtime/node/backup/backup-file.ts';
 import { restoreBackup } from '../../../runtime/node/backup/restore-backup.ts';
 import type { RestoreProgress } from '../../../runtime/node/backup/restore-table.ts';
 import { readTextFile } from '../../../runtime/node/read-text-file.ts';
@@ -108,20 +108,22 @@ const actions = {
   },
 
   async backup([file]: [string], flags: Flags): Promise<Report> {
-    const contents = await replaceBackup(file, async (sink, written) => {
-      let step = '';
-      await ask(
-        flags,
-        { command: 'backup', allowMissing: flags.allowMissing },
-        {
-          progress: (line) => {
-            step = line;
-          },
-          chunk: (bytes, offset) => sink(bytes, offset).then(() => show(`${step}: ${bytesText(offset)}`)),
-        },
-      );
-      return await checkBackup([written], { onProgress });
+    // An error, unlike the default of these signals, deletes the unfinished file.
+    const interrupted = new Promise<never>((_, reject) => {
+      for (const signal of ['SIGINT', 'SIGTERM'])
+        process.once(signal, () => reject(new CommandRefusedError(`Interrupted. ${file} is unchanged.`)));
     });
+    let step = '';
+    const onStep = (line: string) => {
+      step = line;
+    };
+    const download = (sink: BackupSink) => {
+      const chunk: BackupSink = (bytes, offset) =>
+        sink(bytes, offset).then(() => show(`${step}: ${bytesText(offset)}`));
+      const request = { command: 'backup', allowMissing: flags.allowMissing } as const;
+      return Promise.race([ask(flags, request, { progress: onStep, chunk }), interrupted]);
+    };
+    const contents = await saveBackup(file, download, { onProgress });
     return { json: contents, lines: [...contentsLines(contents), '', `Saved and checked ${file}.`] };
   },
 
@@ -132,7 +134,7 @@ const actions = {
 
   async restore([files]: [string[]], { dataDir, allowMissing = false }: Flags): Promise<Report> {
     const contents = await restoreBackup(files, dataDir, { allowMissing, onProgress });
-    const next = 'Do the same for every other member, and only then start them all.';
+    const next = 'Do the same for every other member, each before it starts.';
     return { json: contents, lines: [...contentsLines(contents), '', `${dataDir} has the backup. ${next}`] };
   },
 };

@@ -77,6 +77,9 @@ export function contentsLines({ createdMs, items, missing }: BackupContents): st
       ['CONTENTS', 'SIZE'],
       items.map(({ item, bytes }) => [item, bytesText(bytes)]),
     ),
+    ...(createdMs === null
+      ? ['NOT INCLUDED: maps, typed machines and groups, which are in a .backup file']
+      : []),
     ...missing.map((item) => `NOT INCLUDED: ${item}`),
   ];
 }

@@ -1,6 +1,6 @@
 /** Backs up a table while clients use it. */
 
-import { setTimeout as pause } from 'node:timers/promises';
+import type { Clock } from '../../raft/clock/clock.ts';
 import {
   NoLeaderError,
   NotLeaderError,
@@ -15,6 +15,7 @@ import { kindOf } from '../../raft/value-kinds.ts';
 import type { ByteString } from '../../store/byte-string.ts';
 import { Table } from '../../tables/table.ts';
 import { ShardScan, type TableAccess } from '../../tables/table-scan.ts';
+import { systemClock } from '../system-clock.ts';
 import { type BackupWriter, headerOf, writeBackup } from './backup-file.ts';
 
 export interface BackupProgress {
@@ -39,6 +40,9 @@ const backupOptions: TypesOf<BackupOptions> = { signal: 'any', onProgress: 'func
 export const MAX_ATTEMPTS = 5;
 /** The pause after the first failure. It grows with each further one, to outlast an election. */
 export const RETRY_MS = 500;
+
+export const pause = (clock: Clock, ms: number) =>
+  new Promise<void>((resolve) => clock.startTimer(ms, resolve));
 
 /** Whether a request may succeed if it is repeated, for example after an election. */
 export function isTransient(cause: unknown): boolean {
@@ -67,27 +71,29 @@ export async function backUpTable<Value>(
     throw invalidArgument(`Cannot write a backup to ${formatValue(file)}. Pass the path of a file.`);
   const { access, name } = table;
   return await writeBackup(file, headerOf(name, access.record()), (writer) =>
-    copyTable(access, writer, options),
+    new Backup(access, writer, systemClock, options).run(),
   );
 }
 
 /** Writes the sections of the table. */
-export function copyTable(table: TableAccess, writer: BackupWriter, options: BackupOptions = {}) {
-  return new Backup(table, writer, options).run();
+export function copyTable(table: TableAccess, writer: BackupWriter, clock: Clock) {
+  return new Backup(table, writer, clock, {}).run();
 }
 
 class Backup {
   readonly #table: TableAccess;
   readonly #writer: BackupWriter;
+  readonly #clock: Clock;
   readonly #options: BackupOptions;
   /** The totals of the complete sections. */
   #done = { keys: 0, bytes: 0 };
   /** The first shard key that is not in a complete section. Null at the end. */
   #next: ByteString | null = '' as ByteString;
 
-  constructor(table: TableAccess, writer: BackupWriter, options: BackupOptions) {
+  constructor(table: TableAccess, writer: BackupWriter, clock: Clock, options: BackupOptions) {
     this.#table = table;
     this.#writer = writer;
+    this.#clock = clock;
     this.#options = options;
   }
 
@@ -101,7 +107,7 @@ class Backup {
         if (failures === MAX_ATTEMPTS || !isTransient(cause)) throw cause;
         // Rows of two revisions could contain half of a `changeAll`, so the shard is read from its start.
         this.#writer.discardSection();
-        await pause(failures * RETRY_MS);
+        await pause(this.#clock, failures * RETRY_MS);
       }
     }
     return { keys: this.#done.keys };

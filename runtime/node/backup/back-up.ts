@@ -67,8 +67,12 @@ export async function backUp(
 }
 
 /** Like `backUp`, but passes the bytes of the file to `sink`. */
-export async function streamBackup(source: RaftNode | RaftHost, sink: BackupSink, options: BackUpOptions) {
-  const { signal, onProgress, allowMissing } = options;
+export async function streamBackup(
+  source: RaftNode | RaftHost,
+  sink: BackupSink,
+  options: BackUpOptions & { readonly createdMs?: number },
+) {
+  const { signal, onProgress, allowMissing, createdMs = Date.now() } = options;
   const { groups, tables, missing } =
     source instanceof RaftHost
       ? await dataOf(source)
@@ -87,7 +91,7 @@ export async function streamBackup(source: RaftNode | RaftHost, sink: BackupSink
   await writer.begin({
     member: source.id,
     cluster,
-    createdMs: Date.now(),
+    createdMs,
     missing: missing.map((group) => ({ group })),
   });
   for (const [group, node] of groups) {
@@ -97,7 +101,7 @@ export async function streamBackup(source: RaftNode | RaftHost, sink: BackupSink
   for (const { name, access } of tables) {
     beginItem(labelOf({ name }));
     await writer.beginItem(headerOf(name, access.record()));
-    await copyTable(access, writer);
+    await copyTable(access, writer, (source as RaftHost).clock);
   }
   await writer.end();
 }

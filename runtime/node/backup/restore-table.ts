@@ -86,7 +86,7 @@ export async function restoreTable(
     const sources = sourcesOf(items, isWhole ? name : undefined);
     const { missing } = sources;
     if (missing.length > 0 && options.allowMissing !== true) throw missingRanges(name, missing);
-    return { keys: await fillTable(await HostTables.of(host), name, sources, options), missing };
+    return { keys: await fillTable(host, name, sources, options), missing };
   });
 }
 
@@ -172,12 +172,13 @@ function noTable(items: readonly StoredItem[], name: string | undefined) {
  * mark is unique, so a restore that a later one has replaced neither publishes nor drops the other's table.
  */
 export async function fillTable(
-  tables: HostTables,
+  host: RaftHost,
   name: string,
   sources: TableSources,
   options: RestoreOptions,
 ) {
   const { header, ranges } = sources;
+  const tables = await HostTables.of(host);
   // A host of the previous release would ignore the mark.
   await tables.requireVersion(TABLE_VERSION);
   await startDropIf(tables, name, (record) => record.restoring !== undefined);
@@ -191,7 +192,7 @@ export async function fillTable(
   try {
     const { firstVersion } = await createTable(tables, name, tableOptions, layout);
     if (!isOurs(tables.record(name))) throw tableExists(name);
-    filled = { keys: await fill(new Table(tables, name), sources, options), firstVersion };
+    filled = { keys: await fill(host, new Table(tables, name), sources, options), firstVersion };
     let isPublished = false;
     await tables.change(name, (record) => {
       isPublished = isOurs(record) && record?.isDropped !== true;
@@ -217,6 +218,7 @@ export async function fillTable(
 
 /** Resolves with the number of keys. */
 async function fill(
+  { clock }: RaftHost,
   { access }: Table<unknown>,
   { ranges, bytes: totalBytes }: TableSources,
   options: RestoreOptions,
@@ -230,7 +232,7 @@ async function fill(
         if (failures.length > 0) return;
         options.signal?.throwIfAborted();
         const rows = frame.rows.filter(({ key }) => includes(range, key));
-        await writeRows(access, rows);
+        await writeRows(access, rows, clock);
         keys += rows.length;
         bytes += frame.bytes;
         options.onProgress?.({ phase: 'writing', bytes, totalBytes });

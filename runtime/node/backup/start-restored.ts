@@ -17,7 +17,7 @@ import { writeRestoredGroup } from '../../shared/restored-group.ts';
 import { HostTables } from '../../tables/host-tables.ts';
 import { kindOfMachine } from '../machine-file.ts';
 import { zlibChecksum } from '../transport/zlib-checksum.ts';
-import { isTransient, RETRY_MS } from './back-up-table.ts';
+import { isTransient, pause, RETRY_MS } from './back-up-table.ts';
 import { type Backup, labelOf } from './backup-contents.ts';
 import { fillTable } from './restore-table.ts';
 
@@ -120,7 +120,7 @@ export async function restoreTables(host: RaftHost, backup: Backup, report: (lin
       const record = await tables.latestRecord(name);
       // A complete table is that of an attempt that has failed at the very end.
       if (record === undefined || record.isDropped || record.restoring !== undefined)
-        await fillTable(tables, name, sources, {
+        await fillTable(host, name, sources, {
           onProgress: ({ bytes, totalBytes }) =>
             report(`Restoring ${labelOf({ name })}: ${Math.floor((100 * bytes) / totalBytes)}%`),
         });
@@ -134,7 +134,6 @@ export async function restoreTables(host: RaftHost, backup: Backup, report: (lin
       );
       return false;
     };
-    while (!(await attempt().catch(explain)))
-      await new Promise<void>((resolve) => host.clock.startTimer(RETRY_MS, resolve));
+    while (!(await attempt().catch(explain))) await pause(host.clock, RETRY_MS);
   }
 }

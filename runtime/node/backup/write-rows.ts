@@ -1,6 +1,6 @@
 /** Writes the rows of a backup to a table that is being restored. */
 
-import { setTimeout as pause } from 'node:timers/promises';
+import type { Clock } from '../../raft/clock/clock.ts';
 import { RequestTooLargeError } from '../../raft/errors.ts';
 import { ifUnchanged, put } from '../../store/build-requests.ts';
 import type { Operation } from '../../store/requests.ts';
@@ -9,7 +9,7 @@ import { SeparatedKeys, type ShardClient } from '../../tables/shard-client.ts';
 import { changeIf, readState, rowKey, stateIn } from '../../tables/shard-state.ts';
 import { includes } from '../../tables/table-record.ts';
 import type { TableAccess } from '../../tables/table-scan.ts';
-import { isTransient, MAX_ATTEMPTS, RETRY_MS } from './back-up-table.ts';
+import { isTransient, MAX_ATTEMPTS, pause, RETRY_MS } from './back-up-table.ts';
 import type { Row } from './backup-file.ts';
 
 /** The store allows 128 operations per transaction. */
@@ -19,12 +19,12 @@ const ROWS_PER_WRITE = 125;
  * Sends one write at a time. A retry then tells the shard's session that the failed attempt was abandoned, so
  * that attempt cannot be applied late and overwrite what a client has written after the restore.
  */
-export async function writeRows(table: TableAccess, rows: readonly Row[]): Promise<void> {
+export async function writeRows(table: TableAccess, rows: readonly Row[], clock: Clock): Promise<void> {
   for (let at = 0; at < rows.length; at += ROWS_PER_WRITE)
-    await write(table, rows.slice(at, at + ROWS_PER_WRITE));
+    await write(table, rows.slice(at, at + ROWS_PER_WRITE), clock);
 }
 
-async function write(table: TableAccess, rows: readonly Row[]): Promise<void> {
+async function write(table: TableAccess, rows: readonly Row[], clock: Clock): Promise<void> {
   const first = rows[0] as Row;
   const success = rows.map(({ key, value }) => put(rowKey(key), value));
   const operation: Operation = { kind: 'txn', comparisons: [], success, failure: [] };
@@ -35,12 +35,12 @@ async function write(table: TableAccess, rows: readonly Row[]): Promise<void> {
     } catch (cause) {
       const isTooLarge = cause instanceof RequestTooLargeError;
       if (rows.length > 1 && (isTooLarge || cause instanceof SeparatedKeys)) {
-        await write(table, rows.slice(0, rows.length >> 1));
-        return await write(table, rows.slice(rows.length >> 1));
+        await write(table, rows.slice(0, rows.length >> 1), clock);
+        return await write(table, rows.slice(rows.length >> 1), clock);
       }
       if (attempt === MAX_ATTEMPTS || !(isTooLarge || isTransient(cause))) throw cause;
       if (isTooLarge) send = (shard) => writeLargeRow(shard, first);
-      else await pause(attempt * RETRY_MS);
+      else await pause(clock, attempt * RETRY_MS);
     }
   }
 }

@@ -9,6 +9,7 @@ import type { KnownBug } from './known-bug.ts';
 import { leaseBugs } from './lease-bugs.ts';
 import { membershipBugs } from './membership-bugs.ts';
 import { replicationBugs } from './replication-bugs.ts';
+import { restoreBugs } from './restore-bugs.ts';
 import { snapshotBugs } from './snapshot-bugs.ts';
 import { storageBugs } from './storage-bugs.ts';
 import { unlistedBugs } from './unlisted-bugs.ts';
@@ -45,7 +46,15 @@ export const injectableDeployBugs: ReadonlyMap<string, KnownBug> = new Map(
   deployBugs.map((bug) => [bug.id, bug]),
 );
 
-export const allInjectableBugs = new Map([...injectableBugs, ...injectableHostBugs, ...injectableDeployBugs]);
+/** The bugs that the simulator must detect with `--restore`, keyed by id. */
+export const injectableRestoreBugs = new Map(restoreBugs.map((bug) => [bug.id, bug]));
+
+export const allInjectableBugs = new Map([
+  ...injectableBugs,
+  ...injectableHostBugs,
+  ...injectableDeployBugs,
+  ...injectableRestoreBugs,
+]);
 
 /** Numbered bugs that cannot be injected into this implementation. */
 export const inexpressibleBugs: readonly Pick<KnownBug, 'id' | 'why'>[] = [

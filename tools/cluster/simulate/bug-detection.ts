@@ -1,6 +1,11 @@
 /** Measures how many seeds it takes to find each injected bug. */
 
-import { injectableBugs, injectableDeployBugs, injectableHostBugs } from '../bugs/all-bugs.ts';
+import {
+  injectableBugs,
+  injectableDeployBugs,
+  injectableHostBugs,
+  injectableRestoreBugs,
+} from '../bugs/all-bugs.ts';
 import { runBatch, type SeedResult, type Task } from './batch.ts';
 import type { Settings } from './command-line.ts';
 
@@ -21,8 +26,9 @@ interface BugDetection {
 
 /** Runs every injected bug with every seed. */
 export async function measureInjectedBugs(settings: Settings): Promise<readonly BugDetection[]> {
-  const { hosts, deploys } = settings.limits;
-  const bugs = deploys ? injectableDeployBugs : hosts === undefined ? injectableBugs : injectableHostBugs;
+  const { hosts, deploys, restore } = settings.limits;
+  const usual = deploys ? injectableDeployBugs : hosts === undefined ? injectableBugs : injectableHostBugs;
+  const bugs = restore ? injectableRestoreBugs : usual;
   const chosen = settings.injectedBug === null ? [...bugs.keys()] : [settings.injectedBug];
   const tasks: Task[] = chosen.flatMap((injectedBug) =>
     Array.from({ length: settings.runs }, (_, offset) => ({ seed: settings.seed + offset, injectedBug })),

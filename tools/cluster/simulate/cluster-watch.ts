@@ -18,6 +18,7 @@ import {
 } from '../../../spec/cluster-view.ts';
 import { InvariantChecker } from '../../../spec/invariant-checker.ts';
 import { invariants } from '../../../spec/invariants.ts';
+import { simpleConfiguration } from '../../../spec/rules/membership.ts';
 import type { PlacedConfiguration } from '../../../spec/state.ts';
 import { allBranches } from '../all-branches.ts';
 import { checkConfiguration } from './configuration-check.ts';
@@ -50,6 +51,8 @@ export class ClusterWatch {
   steps = 0;
   /** A hash of the whole run. Two runs with the same digest took the same steps. */
   digest = 0;
+  /** The index after which `committed` has entries. It is 0 unless the group was restored from a backup. */
+  firstIndex = 0;
   readonly branchCounts = new Int32Array(allBranches.length);
   readonly #world: WatchedWorld;
   readonly #watch: InvariantChecker;
@@ -123,6 +126,7 @@ export class ClusterWatch {
    * the pending effects of the step are dropped.
    */
   onStep(server: WatchedServer, event: ServerEvent | Timeout | null): void {
+    if (this.#world.plan.isRestored && this.committed.length === 0) this.#beginAtSnapshot(server);
     const step = this.#stepOf(server);
     if (!server.running) this.#clear(step);
     step.event = event === null ? null : nameOfEvent(event);
@@ -135,6 +139,19 @@ export class ClusterWatch {
     if (leaseViolation !== null) this.#world.fail('lease', server.id, leaseViolation);
     if (!this.#world.plan.onlyHarm) this.#checkInternalInvariants(server, event);
     this.#clear(step);
+  }
+
+  /** The history of a restored group begins with the snapshot that its first voter has written alone. */
+  #beginAtSnapshot({ id, disk: { snapshot } }: WatchedServer): void {
+    if (snapshot === null) return;
+    const { lastIncludedIndex: index, lastIncludedTerm: term, configuration } = snapshot;
+    // An array has at most 2^32 elements, but its methods work on an object with any safe length.
+    const committed: CommittedEntry[] = Object.assign(Object.create(Array.prototype), { length: index - 1 });
+    const entry = { index, term, configuration } as LogEntry;
+    committed.push({ entry, in: term, by: [simpleConfiguration([id])] });
+    Object.assign(this.#watch, { committed });
+    this.#seenCommitted = this.firstIndex = index;
+    this.#configurations.push({ index, configuration });
   }
 
   /** Checks internal invariants that are not listed in spec/invariants.ts. */

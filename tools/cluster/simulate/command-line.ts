@@ -3,7 +3,12 @@
 import { availableParallelism } from 'node:os';
 import { type Command, Option } from 'commander';
 import { listOf, oneOf, scriptCommand, wholeNumber } from '../../build/script-command.ts';
-import { allInjectableBugs, injectableDeployBugs, injectableHostBugs } from '../bugs/all-bugs.ts';
+import {
+  allInjectableBugs,
+  injectableDeployBugs,
+  injectableHostBugs,
+  injectableRestoreBugs,
+} from '../bugs/all-bugs.ts';
 import { faultClasses } from './faults.ts';
 import type { PlanLimits } from './plan.ts';
 
@@ -45,6 +50,7 @@ export function simulateCommand(): Command {
     .addOption(new Option('--groups', 'run hosts with many groups').conflicts(notWithHosts))
     .addOption(new Option('--tables', 'run hosts with many groups and a table').conflicts(notWithHosts))
     .option('--deploys', 'add typed machines whose programs change between restarts')
+    .option('--restore', 'with --deploys or --tables: back up under load, and restore into a new cluster')
     .option('--json', 'print one JSON object instead of text')
     .option('--shrink', 'shrink the first failing run')
     .option('--trace <file>', 'write a trace of one seed')
@@ -97,21 +103,25 @@ export function readCommandLine(given: readonly string[], command = simulateComm
   };
 }
 
-function checkBug(name: string, { hosts, deploys }: PlanLimits): void {
+function checkBug(name: string, { hosts, deploys, restore }: PlanLimits): void {
   if (!bugNames.includes(name))
     throw new Error(`--inject-bug has no bug "${name}". Choose one from the list below.`);
   if (hosts === undefined && injectableHostBugs.has(name))
     throw new Error(`${name} is a bug of hosts. Add --tables.`);
   if (deploys !== true && injectableDeployBugs.has(name))
     throw new Error(`${name} is a bug of typed machines. Add --deploys.`);
+  if (restore !== true && injectableRestoreBugs.has(name))
+    throw new Error(`${name} is a bug of backups. Add --deploys --restore.`);
 }
 
 function limitsOf(flags: Flags): PlanLimits {
-  const { only, without, clients, servers, onlyHarm, deploys } = flags;
+  const { only, without, clients, servers, onlyHarm, deploys, restore } = flags;
   const hosts = (['tables', 'groups'] as const).find((name) => flags[name] === true);
   if (hosts !== undefined && servers !== undefined && servers < 3)
     throw new Error(`With --${hosts}, --servers takes a number from 3 to 31, not ${servers}.`);
-  const limits = Object.entries({ only, without, clients, servers, onlyHarm, hosts, deploys });
+  if (restore === true && deploys !== true && hosts !== 'tables')
+    throw new Error('--restore needs --deploys or --tables.');
+  const limits = Object.entries({ only, without, clients, servers, onlyHarm, hosts, deploys, restore });
   return Object.fromEntries(limits.filter(([, value]) => value !== undefined));
 }
 
@@ -125,6 +135,7 @@ export function replayLine(
   const parts = [`npm run simulate -- --seed ${seed} --runs 1 --ticks ${ticks}`];
   if (limits.hosts !== undefined) parts.push(`--${limits.hosts}`);
   if (limits.deploys === true) parts.push('--deploys');
+  if (limits.restore === true) parts.push('--restore');
   if (limits.only !== undefined) parts.push(`--only '${limits.only.join(',')}'`);
   if (limits.without !== undefined && limits.without.length > 0)
     parts.push(`--without ${limits.without.join(',')}`);

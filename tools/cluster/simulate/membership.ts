@@ -13,8 +13,15 @@ export class Membership {
   readonly #watch: ClusterWatch;
   readonly #servers: readonly SimulatedServer[];
   readonly #first: PlacedConfiguration;
+  readonly #isRestored: boolean;
 
-  constructor(watch: ClusterWatch, servers: readonly SimulatedServer[], voters: readonly NodeId[]) {
+  constructor(
+    watch: ClusterWatch,
+    servers: readonly SimulatedServer[],
+    voters: readonly NodeId[],
+    isRestored = false,
+  ) {
+    this.#isRestored = isRestored;
     this.#watch = watch;
     this.#servers = servers;
     this.#first = { index: 0 as LogIndex, configuration: simpleConfiguration(voters) };
@@ -53,18 +60,16 @@ export class Membership {
 
   /**
    * The committed configuration; null while a member has a newer one, which may still be committed or
-   * replaced.
+   * replaced. In a restored cluster, also while a member has none: any disk may be the only one with data.
    */
   settled(): Configuration | null {
     const { index, configuration } = this.committed;
     const members = membersOf(configuration);
     const isOpen = this.#servers.some((server) => {
       const latest = latestOf(server);
-      return (
-        members.includes(server.id) &&
-        latest.index > index &&
-        !sameMembers(latest.configuration, configuration)
-      );
+      const isNewer = latest.index > index && !sameMembers(latest.configuration, configuration);
+      const awaitsRestore = this.#isRestored && latest.index === 0;
+      return members.includes(server.id) && (isNewer || awaitsRestore);
     });
     return isOpen ? null : configuration;
   }

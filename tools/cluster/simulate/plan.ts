@@ -109,6 +109,10 @@ export interface Plan {
   readonly usesLocks?: true;
   /** Only with `--deploys`: the servers also run typed machines, whose programs change. */
   readonly deploys?: DeployPlan;
+  /** Only with `--restore`: when the first backup is tried, and the run of the cluster that starts from it. */
+  readonly restore?: { readonly backupTick: number; readonly plan: Plan };
+  /** Set in the plan of that cluster. */
+  readonly isRestored?: true;
   /**
    * The state machine needs 1 to `mostTicks` ticks for some commands, and blocks its server. Absent in most
    * seeds.
@@ -167,6 +171,8 @@ export interface PlanLimits {
   readonly hosts?: 'groups' | 'tables';
   /** Adds typed machines whose programs change between restarts. */
   readonly deploys?: boolean;
+  /** With `deploys` or tables: backs up under load, and then runs a new cluster from that backup. */
+  readonly restore?: boolean;
 }
 
 /** These classes have their own random streams, so they do not affect the rest of a seed's plan. */
@@ -176,6 +182,7 @@ const lateClasses: readonly FaultClass[] = ['slowMachine', 'otherEvent', 'lostDi
 const mostServers = 7;
 
 export function drawPlan(seed: number, ticks: number, limits: PlanLimits = {}): Plan {
+  if (limits.restore === true) return drawRestore(seed, ticks, { ...limits, restore: false });
   const random = new SeededRandom(seed, 'plan');
   const losesDisks = limits.without?.includes('lostDisk') !== true && random.fork('lost').chance(0.125);
   if (!losesDisks) return drawUsualPlan(random, ticks, limits);
@@ -187,6 +194,19 @@ export function drawPlan(seed: number, ticks: number, limits: PlanLimits = {}): 
     ...plan,
     schedule: [...plan.schedule, ...lost.filter(({ number }) => limits.only?.includes(number) ?? true)],
   };
+}
+
+/** The new cluster has other members, limits and faults. Both log changes, so a replay needs no program. */
+function drawRestore(seed: number, ticks: number, limits: PlanLimits): Plan {
+  const random = new SeededRandom(seed, 'restore');
+  const [old, next] = [seed, random.below(2 ** 30)].map((each) => drawPlan(each, ticks, limits)) as [
+    Plan,
+    Plan,
+  ];
+  const deploys = { ...(old.deploys as DeployPlan), loggedCalls: 0 };
+  const compactionLimits = { ...next.compactionLimits, pieceBytes: old.compactionLimits.pieceBytes };
+  const plan: Plan = { ...next, deploys, compactionLimits, isRestored: true };
+  return { ...old, deploys, restore: { backupTick: random.below(ticks), plan } };
 }
 
 function drawUsualPlan(random: SeededRandom, ticks: number, limits: PlanLimits): Plan {

@@ -8,6 +8,9 @@ import {
   type PeerMessage,
   type ServerState,
 } from '../../../generated/vocabulary.ts';
+import { SHARED_GROUP } from '../../../runtime/groups/raft-host.ts';
+import type { Backup } from '../../../runtime/node/backup/backup-contents.ts';
+import { restoreGroup } from '../../../runtime/node/backup/start-restored.ts';
 import type { NodeStatus } from '../../../runtime/raft/node-status.ts';
 import type { RaftNodeOptions } from '../../../runtime/raft/raft-node-options.ts';
 import type { DiskImage } from '../../../runtime/raft/storage/storage.ts';
@@ -27,6 +30,7 @@ import type { Programs } from './deploys/programs.ts';
 import { Life } from './life.ts';
 import { type CoreObserver, observedCore } from './observed-core.ts';
 import { PausableProcess } from './pausable-process.ts';
+import { newMember } from './restore-check.ts';
 import { ClockFault, SimulatedClock } from './simulated-clock.ts';
 import { type DiskCopy, SimulatedDisk } from './simulated-disk.ts';
 import type { Port, SimulatedNetwork } from './simulated-network.ts';
@@ -44,6 +48,8 @@ export interface ServerDependencies {
   readonly applied: AppliedCommands;
   /** Null in runs without deploys. */
   readonly programs: Programs | null;
+  /** The backup from which the first members start, or null. */
+  readonly backup: Backup | null;
   /** The ids of all servers, members or not. */
   readonly names: readonly NodeId[];
   /** The members of the first configuration. */
@@ -82,20 +88,23 @@ export class SimulatedServer extends PausableProcess implements Port {
   /** Expires store leases. Null while the server is down, and in runs without such leases. */
   expiry: LeaseExpiry | null = null;
   #replacedDisks = 0;
-  /** The members that the server was configured with; empty if it joins later. */
+  /** The members that the server was configured with; empty if it joins later or is restored. */
   #voters: readonly NodeId[];
   readonly #dependencies: ServerDependencies;
   readonly #random: SeededRandom;
   #transport: SimulatedTransport | null = null;
   #occasions = { isSaving: false, isChanging: false };
+  /** The backup in the data directory, until a start has used it. */
+  #staged: Backup | null;
   #lives = 0;
 
   constructor(number: number, dependencies: ServerDependencies) {
-    const { world, voters } = dependencies;
+    const { world, voters, backup } = dependencies;
     super(world.timeline);
     this.number = number;
     this.id = dependencies.names[number] as NodeId;
-    this.#voters = voters.includes(this.id) ? voters : [];
+    this.#staged = voters.includes(this.id) ? backup : null;
+    this.#voters = voters.includes(this.id) && backup === null ? voters : [];
     this.#dependencies = dependencies;
     this.#random = world.random.fork(`server/${this.id}`);
     this.disk = new SimulatedDisk(world, this.id);
@@ -128,7 +137,19 @@ export class SimulatedServer extends PausableProcess implements Port {
     this.expiry = this.#makeExpiry(life, this.node);
     this.#dependencies.programs?.watch(this.node, life);
     world.timeline.settleLonger();
-    this.node.start().catch((cause: unknown) => this.#stopped(life, cause));
+    const starting = this.#staged === null ? this.node.start() : this.#restore(this.#staged, this.node, life);
+    starting.catch((cause: unknown) => this.#stopped(life, cause));
+  }
+
+  /** Does what `openNode` does with a staged backup. A crash may interrupt it. */
+  async #restore(backup: Backup, node: RaftNode, life: Life): Promise<void> {
+    const { world, voters } = this.#dependencies;
+    const storage = new SimulatedStorage(this.disk, life, world);
+    if ((await storage.open()).snapshot === null)
+      await restoreGroup(storage, SHARED_GROUP, backup, newMember(this.id, voters));
+    if (!life.isAlive) return;
+    this.#staged = null;
+    await node.start();
   }
 
   /** Kills the process immediately, even between two effects of one step. */

@@ -21,7 +21,7 @@ export interface Failure {
 export type TraceSink = ((line: string) => void) | null;
 
 /** The part of a plan that disks, clocks and checks read. */
-export type BasicPlan = Pick<Plan, 'seed' | 'onlyHarm' | 'faultRates'>;
+export type BasicPlan = Pick<Plan, 'seed' | 'onlyHarm' | 'faultRates' | 'isRestored'>;
 
 export class World<OwnPlan extends BasicPlan = Plan> {
   readonly plan: OwnPlan;

@@ -37,6 +37,12 @@ export class RunCheck {
     this.#world = world;
   }
 
+  /** Takes over the runs of an old cluster, whose backup has `head` as its last one. */
+  continueFrom(old: RunCheck, head = ROOT): void {
+    for (const [id, run] of old.runs) this.runs.set(id, run);
+    this.path.push(...old.path.slice(1, old.path.indexOf(head) + 1));
+  }
+
   /** Returns the id of the run that has left this state. Its size and the range must match the model. */
   observe(server: string, { head, items }: State, from = 'a', limit = 100): string {
     const id = head.get('run') ?? ROOT;

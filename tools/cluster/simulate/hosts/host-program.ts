@@ -12,7 +12,8 @@ import type { World } from '../world.ts';
 import type { HostsPlan } from './hosts-plan.ts';
 import type { Fit } from './table-data.ts';
 
-const TABLE = 'registers';
+/** The clients of a restored cluster use a new table, so that the restored one can be compared at the end. */
+export const TABLES = { old: 'registers', new: 'new registers' };
 const RETRY_TICKS = 100;
 /** The errors that report a documented limit. */
 const limitErrors = [RequestTooLargeError, InvalidOptionsError, DifferentPartsError];
@@ -127,7 +128,7 @@ export class HostProgram {
   async #openTable(options: TableOptions): Promise<void> {
     while (this.table === null) {
       await this.call('open the table', async () => {
-        this.table = await openTable(this.host, TABLE, options);
+        this.table = await openTable(this.host, TABLES[this.#world.plan.isRestored ? 'new' : 'old'], options);
       });
       await this.sleep(RETRY_TICKS);
     }

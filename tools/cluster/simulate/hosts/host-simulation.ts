@@ -10,12 +10,14 @@ import { activeShards } from '../../../../runtime/tables/table-record.ts';
 import { tablesStatus } from '../../../../runtime/tables/tables-status.ts';
 import { isLeader } from '../../../../spec/cluster-view.ts';
 import { Cuts } from '../partition.ts';
+import { joinOutcomes } from '../restore-check.ts';
 import type { Outcome } from '../simulation.ts';
 import { type TraceSink, World } from '../world.ts';
 import { DesiredState } from './desired-state.ts';
 import { GroupClients } from './group-clients.ts';
 import { HostFaults } from './host-faults.ts';
 import type { HostProgram } from './host-program.ts';
+import { HostsBackup } from './hosts-backup.ts';
 import type { HostsPlan } from './hosts-plan.ts';
 import { Operator } from './operator.ts';
 import { Recovery } from './recovery.ts';
@@ -50,19 +52,25 @@ export interface HostsOptions {
 
 /** Never rejects. An exception or an unhandled rejection counts as a failure of the run. */
 export async function simulateHosts(plan: HostsPlan, options: HostsOptions = {}): Promise<HostsOutcome> {
+  const { outcome, run } = await simulateCluster(plan, options, null);
+  if (plan.restore === undefined || outcome.failure !== null) return outcome;
+  return joinOutcomes(outcome, (await simulateCluster(plan.restore.plan, {}, run.backup)).outcome);
+}
+
+async function simulateCluster(plan: HostsPlan, options: HostsOptions, backup: HostsBackup | null) {
   const world = new World(plan, options.trace ?? null);
   const fail = (cause: unknown) =>
     world.fail('exception', null, cause instanceof Error ? String(cause.stack) : String(cause));
   world.timeline.settlesAllPromises = true;
   world.note('plan', { ...plan });
   const tracedGroup = options.tracedGroup ?? (plan.table === null ? plan.groups[0]?.name : DIRECTORY);
-  const run = new HostsRun(world, tracedGroup ?? '');
+  const run = new HostsRun(world, tracedGroup ?? '', backup);
   process.on('unhandledRejection', fail);
   await run.run().catch(fail);
   await nextTurn();
   process.off('unhandledRejection', fail);
   const { failure, timeline } = world;
-  return { seed: plan.seed, failure, ticks: timeline.tick, ...run.stats() };
+  return { run, outcome: { seed: plan.seed, failure, ticks: timeline.tick, ...run.stats() } };
 }
 
 function tableOf(hosts: readonly SimulatedHost[], shard: number): string | undefined {
@@ -71,6 +79,8 @@ function tableOf(hosts: readonly SimulatedHost[], shard: number): string | undef
 }
 
 class HostsRun {
+  /** Null in a run that neither takes a backup nor starts from one. */
+  readonly backup: HostsBackup | null;
   readonly #world: World<HostsPlan>;
   readonly #hosts: SimulatedHost[] = [];
   readonly #groups: WatchedGroups;
@@ -82,7 +92,7 @@ class HostsRun {
   readonly #groupClients: GroupClients;
   readonly #tableClients: TableClients | null;
 
-  constructor(world: World<HostsPlan>, tracedGroup: string) {
+  constructor(world: World<HostsPlan>, tracedGroup: string, restored: HostsBackup | null) {
     const { plan } = world;
     const hosts = this.#hosts;
     const owners = new ShardOwners(world, (id) => tableOf(hosts, id));
@@ -92,6 +102,7 @@ class HostsRun {
       hosts,
       groups,
       owners,
+      backup: restored?.check.backup ?? null,
       cuts: new Cuts(plan.hosts.length),
     };
     for (const number of plan.hosts.keys()) hosts.push(new SimulatedHost(number, dependencies));
@@ -106,6 +117,10 @@ class HostsRun {
     this.#desired = new DesiredState(dependencies, this.#recovery, this.#operator);
     this.#groupClients = new GroupClients(workload);
     this.#tableClients = plan.table && new TableClients(workload, plan.table, owners);
+    this.backup = plan.restore
+      ? new HostsBackup(world, groups, this.#tableClients as TableClients)
+      : restored;
+    this.backup?.addClients(workload);
   }
 
   async run(): Promise<void> {
@@ -127,6 +142,8 @@ class HostsRun {
     if (plan.awaitsRemoval)
       await this.#await('removal', REMOVAL_TICKS, () => this.#recovery.missingRemoval());
     await this.#restart();
+    if (this.backup !== null && this.#world.failure === null)
+      await this.#finish(this.backup.finish(this.#programs), 'The backup or its comparison does not end.');
     const refutation = this.#tableClients?.refute() ?? null;
     if (refutation !== null) this.#world.fail('I15', null, refutation);
   }

@@ -114,9 +114,12 @@ export interface HostsPlan extends BasicPlan {
   readonly faultAtRest: HostFault;
   /** True if the run continues until all retired shards are removed. */
   readonly awaitsRemoval: boolean;
+  /** As in Plan. */
+  readonly restore?: { readonly backupTick: number; readonly plan: HostsPlan };
 }
 
 export function drawHostsPlan(seed: number, ticks: number, limits: PlanLimits): HostsPlan {
+  if (limits.restore === true) return withRestore(drawHostsPlan(seed, ticks, { ...limits, restore: false }));
   const random = new SeededRandom(seed, 'hosts');
   const hasTable = limits.hosts === 'tables';
   const hasLife = hasTable && limits.servers === undefined && random.fork('has life').chance(0.3);
@@ -160,6 +163,30 @@ export function drawHostsPlan(seed: number, ticks: number, limits: PlanLimits): 
     },
     awaitsRemoval: random.chance(0.2) && hasTable,
   };
+}
+
+/** Adds the run of a new cluster with other hosts, limits and faults. */
+export function withRestore(old: HostsPlan): HostsPlan {
+  const random = new SeededRandom(old.seed, 'restore');
+  const next = drawHostsPlan(random.below(2 ** 30), old.ticks, {
+    hosts: 'tables',
+    servers: random.between(3, 5),
+  });
+  // A restore keeps the hosts of a group only if they all still exist.
+  const groups = old.groups.map((group) =>
+    group.members.every((id) => next.hosts.includes(id)) ? group : { ...group, members: next.hosts },
+  );
+  const { table, groupLimits, logLimits } = old;
+  const plan: HostsPlan = {
+    ...next,
+    groups,
+    table,
+    groupLimits,
+    logLimits,
+    joinTick: null,
+    isRestored: true,
+  };
+  return { ...old, restore: { backupTick: random.below(old.ticks), plan } };
 }
 
 /** Most limits are close to the size of a value, so that one or a few values exceed them. */

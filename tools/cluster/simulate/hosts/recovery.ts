@@ -86,7 +86,7 @@ export class Recovery {
   missingQuiescence(): string | null {
     const { hosts } = this.#dependencies;
     for (const { name, replicas } of this.usedGroups) {
-      if (hosts.some(({ program }) => program?.nodes.get(name)?.hasLeaderJobs)) continue;
+      if (hosts.some(({ program }) => program?.host.openNodes.get(name)?.hasLeaderJobs)) continue;
       const awake = hosts.find(
         ({ number, program }) => replicas[number]?.running && !program?.host.isResting(name),
       );

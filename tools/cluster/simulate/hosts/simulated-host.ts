@@ -11,6 +11,8 @@ import {
   type RaftHostDependencies,
   SHARED_GROUP,
 } from '../../../../runtime/groups/raft-host.ts';
+import type { Backup } from '../../../../runtime/node/backup/backup-contents.ts';
+import { restoreGroups, restoreTables } from '../../../../runtime/node/backup/start-restored.ts';
 import type { DiskRegister } from '../../../../runtime/node/disks/disk-register.ts';
 import { labelOf } from '../../../../runtime/node/hosts/group-label.ts';
 import { HostFiles } from '../../../../runtime/node/hosts/host-files.ts';
@@ -23,6 +25,7 @@ import { followDirectoryMembers } from '../../../../runtime/tables/shared-member
 import { Life } from '../life.ts';
 import type { Cuts } from '../partition.ts';
 import { PausableProcess } from '../pausable-process.ts';
+import { newMember } from '../restore-check.ts';
 import { ClockFault, SimulatedClock } from '../simulated-clock.ts';
 import type { World } from '../world.ts';
 import { HostProgram } from './host-program.ts';
@@ -40,6 +43,8 @@ export interface HostDependencies {
   readonly hosts: readonly SimulatedHost[];
   readonly groups: WatchedGroups;
   readonly owners: ShardOwners;
+  /** The backup from which all hosts start, or null. */
+  readonly backup: Backup | null;
 }
 
 /** The simulation does not check the identities of disks. */
@@ -62,6 +67,8 @@ export class SimulatedHost extends PausableProcess implements LinkEnd {
   /** The other `peers` of a host that has joined. */
   #seeds: readonly SimulatedHost[] | null = null;
   #hasLeft = false;
+  /** The backup in the data directory, until a start has used it. */
+  #staged: Backup | null;
 
   constructor(number: number, dependencies: HostDependencies) {
     const { timeline, plan, random } = dependencies.world;
@@ -69,6 +76,7 @@ export class SimulatedHost extends PausableProcess implements LinkEnd {
     this.number = number;
     this.id = plan.hosts[number] as NodeId;
     this.#dependencies = dependencies;
+    this.#staged = dependencies.backup;
     this.clockFault = new ClockFault(1 + plan.faultRates.mostDrift * random.fork(this.id).pick([-1, 1]));
   }
 
@@ -121,8 +129,15 @@ export class SimulatedHost extends PausableProcess implements LinkEnd {
       await log.open().catch((cause: unknown) => {
         if (life.isAlive) world.fail('storage', this.id, `A healthy disk fails to open. ${String(cause)}`);
       });
+      const backup = this.#staged;
+      if (backup !== null) await restoreGroups(storage, backup, newMember(this.id, world.plan.hosts));
       if (life.isAlive) this.link = link;
       await host.connect();
+      if (backup !== null)
+        await restoreTables(host, backup, () => undefined).catch((cause: unknown) => {
+          if (life.isAlive) world.fail('restore', this.id, String(cause));
+        });
+      if (life.isAlive) this.#staged = null;
       if (host.groupNames.includes(SHARED_GROUP)) await host.sharedNode();
     });
   }
@@ -169,6 +184,7 @@ export class SimulatedHost extends PausableProcess implements LinkEnd {
     return {
       ...common,
       backgroundClock,
+      clusterId: 'simulated',
       joinExisting: this.joinsLater,
       lostAfterMs: world.plan.lostAfterMs,
       peers: Object.fromEntries(peers.map((id) => [id, `${id}:2380`])),
@@ -198,7 +214,8 @@ export class SimulatedHost extends PausableProcess implements LinkEnd {
       synchronousBytes: 0,
     });
     const hostFiles = new HostFiles({ ...location, identity, log }, noRegister);
-    const replicaOf = (name: string) => groups.byName.get(name)?.replicas[this.number] as Replica;
+    // Only a restore opens the storage of a group that is not known yet.
+    const replicaOf = (name: string) => groups.named(name, []).replicas[this.number] as Replica;
     const storage: HostStorage = {
       groupNames: () => hostFiles.groupNames(),
       initialVotersOf: (name) => hostFiles.initialVotersOf(name),

@@ -85,6 +85,16 @@ export class TableClients {
     return this.#scan({ client: -1, program, table: program.table as Table<string> }, {});
   }
 
+  /**
+   * Call this when a backup begins. The result reads the table that was restored from it. That counts as a
+   * scan which began now, so it must have all earlier writes.
+   */
+  beginBackup() {
+    const call = this.#now();
+    return (program: HostProgram, table: Table<string>) =>
+      this.#scan({ client: -1, program, table }, {}, call);
+  }
+
   #repeat(client: number, maxThinkTicks: number, act: (caller: Caller) => Promise<unknown>): void {
     this.#workload.repeat(`client/${client}`, maxThinkTicks, async (program, random) => {
       const { table } = program;
@@ -197,9 +207,8 @@ export class TableClients {
     this.history.push({ client, input, call, output: compares ? { succeeded } : {}, return: this.#now() });
   }
 
-  async #scan({ client, program, table }: Omit<Caller, 'random'>, range: EntriesOptions) {
+  async #scan({ client, program, table }: Omit<Caller, 'random'>, range: EntriesOptions, call = this.#now()) {
     const fail = (id: string, seen: string) => this.#workload.world.fail(id, program.host.id, seen);
-    const call = this.#now();
     const { interruptions } = this.#owners;
     const outcome = await program.call('entries', async () => {
       const entries = [];

@@ -31,8 +31,8 @@ export class WatchedGroup {
   }
 
   #reportCommits(): void {
-    const { committed } = this.watch;
-    for (const { entry } of committed.slice(this.#committedCount)) this.onCommit(entry);
+    const { committed, firstIndex } = this.watch;
+    for (const { entry } of committed.slice(Math.max(this.#committedCount, firstIndex))) this.onCommit(entry);
     this.#committedCount = committed.length;
   }
 }
@@ -83,7 +83,10 @@ export class WatchedGroups {
       watches.reduce((total, watch) => total + statistic(watch), 0);
     return {
       steps: sum(({ steps }) => steps),
-      commands: sum(({ committed }) => committed.filter(({ entry }) => entry.kind === 'command').length),
+      commands: sum(
+        ({ committed, firstIndex }) =>
+          committed.slice(firstIndex).filter(({ entry }) => entry.kind === 'command').length,
+      ),
       digest: watches.reduce((all, { digest }) => Math.imul(all ^ digest, 0x0100_0193), 0),
       branchCounts: Int32Array.from(allBranches, (_, at) => sum(({ branchCounts }) => branchCounts[at] ?? 0)),
     };

@@ -6,7 +6,7 @@ import { ClientHistory, type ClientReport } from '../../tools/processes/torture/
 import { tortureClients } from '../../tools/processes/torture/connect/torture-clients.ts';
 import { newDirectory } from '../new-directory.ts';
 
-it('clients keep their guarantees through each kind of fault', async () => {
+it('clients keep their guarantees through each kind of fault, and after a restore', async () => {
   const result = await tortureClients({
     directory: newDirectory(),
     forMs: 0,
@@ -68,6 +68,27 @@ describe('the history of clients', () => {
     for (const command of ['a/1', 'a/2', 'a/1', 'a/2', 'a/1']) history.addStall(command);
 
     expect(violations).toEqual(['The stalling command a/1 ran 3 times.']);
+  });
+
+  it('forgives a restore only the commands that followed the backup, and no old token', () => {
+    const violations: string[] = [];
+    const history = new ClientHistory((message) => violations.push(message));
+    for (const report of [acknowledged('a/1'), acknowledged('a/2', 2)]) history.add(report);
+    history.add({ kind: 'watched', client: 'a', key: 'updates', value: 5 });
+    const rollBack = history.beginBackup();
+    history.add(acknowledged('a/3', 3));
+    history.addLeaderToken(9);
+
+    history.leaveCluster();
+    rollBack({ commands: 1, updates: 4 });
+    history.addLeaderToken(9);
+    history.checkCommands(ledger(1));
+
+    expect(violations).toEqual([
+      'The backup has 4 updates, but a client had seen more before it began.',
+      'A restored leader got the token 9, and an old one 9.',
+      'The command a/2 was acknowledged, but is lost.',
+    ]);
   });
 
   it('reports a command that was applied twice', () => {

@@ -13,7 +13,7 @@ import { tortureTables } from '../../tools/processes/torture/tables/torture-tabl
 import { OpenedHosts } from '../groups/opened-hosts.ts';
 import { HUNG_MS } from '../process/eventually.ts';
 
-it('every key of a table has a linearizable history, whichever shards it was in', async () => {
+it('every key of a table has a linearizable history, whichever shards it was in, and in a backup', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'raftchart-tables-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   const random = new SeededRandom(7, 'tables');

@@ -34,6 +34,8 @@ export class ClientHistory {
   readonly #watched = new Map<string, number>();
   readonly #errors: Record<string, number> = {};
   #watchEvents = 0;
+  /** The highest token of a leader's job, in this cluster and in the one from which it was restored. */
+  readonly #leaderTokens = { own: 0, old: 0 };
 
   constructor(violate: (message: string) => void) {
     this.#violate = violate;
@@ -64,6 +66,34 @@ export class ClientHistory {
     const runs = (this.#stalls.get(command) ?? 0) + 1;
     this.#stalls.set(command, runs);
     if (runs > 2) this.#violate(`The stalling command ${command} ran ${runs} times.`);
+  }
+
+  addLeaderToken(token: number): void {
+    const { own, old } = this.#leaderTokens;
+    if (token <= old) this.#violate(`A restored leader got the token ${token}, and an old one ${old}.`);
+    this.#leaderTokens.own = Math.max(own, token);
+  }
+
+  /**
+   * Call this when a backup begins. Call the result when the restored cluster has started, with the counters
+   * that it has. The history then continues without the commands that followed the backup.
+   */
+  beginBackup(): (restored: Readonly<Record<'commands' | 'updates', number>>) => void {
+    const acknowledged = new Set(this.#receipts.keys());
+    const watched = [...this.#watched];
+    return (restored) => {
+      for (const [command, { position }] of this.#receipts)
+        if (position > restored.commands && !acknowledged.has(command)) this.#receipts.delete(command);
+      for (const [key, count] of Object.entries(restored))
+        if (watched.some(([name, value]) => name.endsWith(` ${key}`) && value > count))
+          this.#violate(`The backup has ${count} ${key}, but a client had seen more before it began.`);
+    };
+  }
+
+  /** Call this when all processes of the old cluster have ended. */
+  leaveCluster(): void {
+    this.finished.clear();
+    this.#leaderTokens.old = this.#leaderTokens.own;
   }
 
   /** Whether the watches of all finished clients have reached this value. */

@@ -23,6 +23,8 @@ type Replica = Awaited<ReturnType<typeof replica>>;
 export type MemberReport =
   | { readonly kind: 'leader'; readonly leaderId: string | null }
   | { readonly kind: 'cpu'; readonly microseconds: number }
+  /** The fencing token of a job that has run on the leader. */
+  | { readonly kind: 'token'; readonly token: number }
   | { readonly kind: 'stalled'; readonly command: string }
   /** The response to any request but 'cpu'. */
   | { readonly kind: 'status'; readonly status: MemberStatus };
@@ -73,4 +75,8 @@ process.on('SIGTERM', async () => {
   await node.close({ handOver: true });
   process.exit();
 });
-for await (const { leaderId } of node.leaders()) report({ kind: 'leader', leaderId });
+for await (const { leaderId } of node.leaders()) {
+  report({ kind: 'leader', leaderId });
+  if (leaderId === options.id)
+    node.whileLeading(({ token }) => report({ kind: 'token', token })).catch(() => {});
+}

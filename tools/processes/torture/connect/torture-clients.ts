@@ -7,7 +7,10 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { connect, openMap } from '../../../../runtime/node/clients/index.ts';
+import { askCluster } from '../../../../runtime/node/admin/admin-client.ts';
+import { replaceBackup } from '../../../../runtime/node/backup/backup-file.ts';
+import { restoreBackup } from '../../../../runtime/node/backup/restore-backup.ts';
+import { connect, openMachine, openMap } from '../../../../runtime/node/clients/index.ts';
 import { freePortRun } from '../../../../runtime/server/command-line/start/cluster-ports.ts';
 import { isTransient } from '../../../../runtime/shared/named-job.ts';
 import { CONNECT_CLIENT, CONNECT_MEMBER } from '../../../build/built-program.ts';
@@ -21,6 +24,7 @@ import { RunSteps } from '../tables/run-steps.ts';
 import type { ClientOptions } from './client.ts';
 import { ClientHistory, type ClientReport } from './client-history.ts';
 import { deploy, replace, upgrade } from './deploys.ts';
+import type { Ledger } from './ledger.ts';
 import type { MemberOptions, MemberReport } from './member.ts';
 import { MemberProcess } from './member-process.ts';
 
@@ -44,6 +48,7 @@ const clientFaults = ['kill', 'pause', 'cut', 'deafen', 'reset'] as const;
 
 const NAMES = ['n1', 'n2', 'n3'] as const;
 const SECRET = 'torture';
+const ADMIN_SECRET = 'operator';
 /** The longest time between two faults. Most faults of clients should meet a cluster that works. */
 const PAUSE_MS = { members: 12_000, clients: 3000 };
 /** The longest duration of a fault. */
@@ -52,6 +57,8 @@ const POLL_MS = 50;
 /** How long raftchart can be rolled back after an upgrade. A restart must fit in, on a busy machine. */
 const VERSION_DELAY_MS = 30_000;
 const MEMBER_SOURCE = 'tools/processes/torture/connect/member.ts';
+
+type RollBack = ReturnType<ClientHistory['beginBackup']>;
 
 interface Client {
   readonly process: ReportingProcess<readonly ClientReport[], 'finish'>;
@@ -113,13 +120,18 @@ class ClientsRun {
     await this.#steps.step('Starting members and clients', () => this.#progress());
     await this.#steps.step('Waiting until no member replays commands', () => this.#leaveCallsBehind());
     const endMs = performance.now() + forMs;
-    await Promise.all([
+    const [rollBack] = await Promise.all([
+      this.#backUp(),
       this.#injectFaults(memberFaults, 'members', endMs, (...given) => this.#hitMember(...given)),
       this.#injectFaults(clientFaults, 'clients', endMs, (...given) => this.#hitClient(...given)),
     ]);
     await this.#steps.step('Comparing the ledger with the reports', () => this.#checkFinalState());
+    const { counts } = this.#history;
+    await this.#steps.step('Restoring the backup into a new cluster', () => this.#restore(rollBack));
+    await this.#steps.step('Using the restored cluster', () => this.#progress());
+    await this.#steps.step('Comparing the restored ledger with the reports', () => this.#checkFinalState());
     this.#history.checkLocks();
-    return { ...this.#history.counts, faults: this.#faults, violations: [...this.#steps.violations] };
+    return { ...counts, faults: this.#faults, violations: [...this.#steps.violations] };
   }
 
   async end(): Promise<void> {
@@ -147,13 +159,18 @@ class ClientsRun {
       id,
       peers,
       dataDir: join(this.#options.directory, id),
-      clients: { listen: this.#endpointsOf(0)[at] as string, secrets: [SECRET] },
+      clients: {
+        listen: this.#endpointsOf(0)[at] as string,
+        secrets: [SECRET],
+        admin: { secrets: [ADMIN_SECRET] },
+      },
       // A member that was down then often needs a snapshot, which replaces the store under its watches.
       compactionLimits: { maxEntries: 2000, keptEntries: 10 },
       machineVersionDelayMs: VERSION_DELAY_MS,
     };
     const onReport = (report: MemberReport) => {
       if (report.kind === 'leader' && report.leaderId === program.options.id) this.#leader = id;
+      if (report.kind === 'token') this.#history.addLeaderToken(report.token);
       if (report.kind === 'stalled') this.#history.addStall(report.command);
     };
     const program = { path: this.#release ?? CONNECT_MEMBER, options, proxyPorts: network.proxyPortsFor(id) };
@@ -179,6 +196,51 @@ class ClientsRun {
     if (this.#release !== null) await upgrade(this.#members, this.#release, this.#options.random.fork('up'));
     for (const member of this.#members)
       await member.ask({ kind: 'status' }, (status) => status.hasRecovered && !status.replaysCommands);
+  }
+
+  /** Backs up at a random time among the faults, as `raftchart admin backup` does. */
+  async #backUp(): Promise<RollBack> {
+    const { forMs, random } = this.#options;
+    const admin = { endpoints: this.#endpointsOf(0), secret: ADMIN_SECRET };
+    await pause(Math.max(forMs, 2 * PAUSE_MS.members) * random.fork('backup').fraction());
+    let rollBack: RollBack = () => {};
+    await this.#steps.step('Backing up', () =>
+      withRetries(() => {
+        rollBack = this.#history.beginBackup();
+        return replaceBackup(this.#backupFile, (chunk) =>
+          askCluster(admin, { command: 'backup', allowMissing: false }, { chunk }),
+        );
+      }, 'a backup'),
+    );
+    return rollBack;
+  }
+
+  get #backupFile(): string {
+    return join(this.#options.directory, 'cluster.backup');
+  }
+
+  /** The members keep their addresses. No client runs until the restored data has been read. */
+  async #restore(rollBack: RollBack): Promise<void> {
+    await Promise.all(this.#processes.map((each) => each.kill()));
+    this.#history.leaveCluster();
+    const { peers } = this.#addresses;
+    for (const { name: id, program } of this.#members) {
+      const dataDir = join(this.#options.directory, `restored-${id}`);
+      await restoreBackup(this.#backupFile, dataDir);
+      program.options = { ...program.options, id, peers, dataDir, joinExisting: false };
+    }
+    for (const member of this.#members) member.start();
+    const client = connect({ endpoints: this.#endpointsOf(0), secret: SECRET });
+    const [{ held, pending }, commands = 0, updates = 0] = await withRetries(() =>
+      Promise.all([
+        client.locks.query(),
+        openMachine<Ledger>(client, 'ledger').state.totals.get('commands'),
+        openMap<number>(client, 'counters').get('updates'),
+      ]),
+    ).finally(() => client.close());
+    if (held.length + pending.length > 0) this.#steps.violate('A lock has survived the restore.');
+    rollBack({ commands, updates });
+    for (const { process } of this.#clients) process.start();
   }
 
   /** Injects each fault once, and then random ones. The clients must make progress after each. */
@@ -262,7 +324,7 @@ class ClientsRun {
     const client = connect({ endpoints: this.#endpointsOf(0), secret: SECRET });
     try {
       const commands = await this.#checkReplicas();
-      const updates = await finalRead(() => openMap<number>(client, 'counters').get('updates'));
+      const updates = await withRetries(() => openMap<number>(client, 'counters').get('updates'));
       await this.#until(
         () => history.haveWatched('commands', commands) && history.haveWatched('updates', updates ?? 0),
       );
@@ -275,6 +337,8 @@ class ClientsRun {
   async #checkReplicas(): Promise<number> {
     const statuses = await Promise.all(this.#members.map((member) => member.ask({ kind: 'replica' })));
     if (new Set(statuses.map(({ lastApplied }) => lastApplied)).size > 1) return await this.#checkReplicas();
+    // The leader could give out any index of its log as a token.
+    this.#history.addLeaderToken(statuses[0]?.lastApplied ?? 0);
     const [first] = statuses.map(({ replica }) => replica);
     for (const [at, { replica }] of statuses.entries()) {
       this.#history.checkCommands(new Map(replica?.entries));
@@ -297,8 +361,8 @@ async function interrupt(
   else target.signal('SIGCONT');
 }
 
-function finalRead<Result>(read: () => Promise<Result>): Promise<Result> {
-  return eventually<Result>('reading the final state', () =>
+function withRetries<Result>(read: () => Promise<Result>, what = 'reading the final state'): Promise<Result> {
+  return eventually<Result>(what, () =>
     read().then(
       (answer) => ({ kind: 'ok', answer }),
       (error: unknown) =>

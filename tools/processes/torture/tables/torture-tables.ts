@@ -7,15 +7,17 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { restoreBackup } from '../../../../runtime/node/backup/restore-backup.ts';
 import type { SeededRandom } from '../../../explore/seeded-random.ts';
 import { eventually } from '../eventually.ts';
 import { Network } from '../network.ts';
 import { DataClients } from '../workload/data-clients.ts';
-import type { Guarantees } from '../workload/store.ts';
+import type { Guarantees, Store } from '../workload/store.ts';
 import { checkHostMemory } from './host-memory.ts';
 import { RunSteps } from './run-steps.ts';
 import { ShardChanges } from './shard-changes.ts';
 import { TableWorker } from './table-worker.ts';
+import type { LockResult } from './worker-messages.ts';
 
 export interface TortureTablesOptions {
   /** For the data of the hosts. It is created if necessary. */
@@ -32,6 +34,8 @@ export interface TortureTablesOptions {
 export type TortureTablesResult = Awaited<ReturnType<typeof tortureTables>>;
 
 const NAMES = ['h1', 'h2', 'h3', 'h4'] as const;
+/** The subdirectory for the data of the restored hosts, which are all but the first. */
+const RESTORED = 'restored';
 export const CLIENTS = 12;
 /** The longest time between two faults, and the longest duration of a fault. */
 const PAUSE_MS = 4000;
@@ -65,7 +69,10 @@ export async function tortureTables(options: TortureTablesOptions) {
 class TablesRun {
   readonly #options: TortureTablesOptions;
   readonly #network: Network;
-  readonly #workers: readonly TableWorker[];
+  /** The clients share this array. A restore replaces its elements. */
+  readonly #workers: TableWorker[];
+  /** The hosts that are restored from a backup. They do not run until then. */
+  readonly #restored: readonly TableWorker[];
   readonly #clients: DataClients;
   readonly #changes: ShardChanges;
   readonly #faults = { kill: 0, close: 0, stop: 0, cut: 0 };
@@ -80,10 +87,17 @@ class TablesRun {
     const onViolation = this.#steps.violate;
     this.#options = options;
     this.#network = network;
-    this.#workers = NAMES.map(
-      (id) =>
-        new TableWorker({ id, dataDir: join(directory, id), peers }, network.proxyPortsFor(id), onViolation),
-    );
+    const workersOf = (own: typeof peers, parent: string) =>
+      Object.keys(own).map(
+        (id) =>
+          new TableWorker(
+            { id, dataDir: join(parent, id), peers: own },
+            network.proxyPortsFor(id),
+            onViolation,
+          ),
+      );
+    this.#workers = workersOf(peers, directory);
+    this.#restored = workersOf(Object.fromEntries(Object.entries(peers).slice(1)), join(directory, RESTORED));
     this.#clients = new DataClients({
       stores: this.#workers,
       guarantees,
@@ -108,6 +122,7 @@ class TablesRun {
     const stopped = Promise.all([this.#clients.stop(), this.#changes.stop(), checking]);
     await this.#steps.step('Waiting for all calls and migrations', () => stopped);
     await this.#checkWithoutFaults();
+    await this.#steps.step('Backing up under load, and restoring', () => this.#checkRestore());
     const { counts, most, tookMs } = this.#changes;
     return {
       data: this.#clients.counts,
@@ -120,7 +135,7 @@ class TablesRun {
   }
 
   async end(): Promise<void> {
-    await this.#onAll((worker) => worker.kill());
+    await Promise.all([...this.#workers, ...this.#restored].map((worker) => worker.kill()));
   }
 
   async #checkWithoutFaults(): Promise<void> {
@@ -143,6 +158,43 @@ class TablesRun {
     await this.#steps.step('Comparing all data after the restart', () => this.#clients.compareAll());
   }
 
+  /** The restored table enters the history as a scan that began with the backup. */
+  async #checkRestore(): Promise<void> {
+    const before = await this.#lock();
+    let after = before;
+    const scan: Store['scan'] = async (range) => {
+      const file = join(this.#options.directory, 'cluster.backup');
+      await this.#backUpDuringFault(file);
+      after = await this.#lock();
+      await this.#onAll((worker) => worker.kill());
+      for (const { name } of this.#restored)
+        await restoreBackup(file, join(this.#options.directory, RESTORED, name));
+      await Promise.all(this.#restored.map((worker) => worker.start()));
+      const host = this.#options.random.pick(this.#restored);
+      return { kind: 'ok', answer: await eventually('a scan of the restored table', () => host.scan(range)) };
+    };
+    await this.#clients.scanUnderLoad({ name: 'the restored cluster', scan });
+    this.#workers.splice(0, NAMES.length, ...this.#restored);
+    const { token, stored } = await this.#lock();
+    if (token <= after.token)
+      this.#steps.violate(`The restored cluster gave out ${token}, after ${after.token}.`);
+    // A higher value is that of an attempt in the restored cluster whose outcome was unknown.
+    if (stored !== before.token && stored <= after.token)
+      this.#steps.violate(`The restored map has ${stored}, not ${before.token}.`);
+    await this.#clients.overwrite(1, 1);
+  }
+
+  /** Migrations go on meanwhile. */
+  async #backUpDuringFault(file: string): Promise<void> {
+    this.#changes.start();
+    const backUp = () => eventually('a backup', () => this.#anyWorker().call({ op: 'backUpAll', file }));
+    await Promise.all([this.#injectFault(0), backUp()]).finally(() => this.#changes.stop());
+  }
+
+  #lock(): Promise<LockResult> {
+    return eventually('a lock', () => this.#anyWorker().call<LockResult>({ op: 'lock' }));
+  }
+
   async #checkOwners(): Promise<void> {
     while (!this.#isOver) {
       const outcome = await this.#anyWorker().call<string | null>({ op: 'sharedPlace' });
@@ -160,9 +212,9 @@ class TablesRun {
     return this.#options.random.pick(this.#workers);
   }
 
-  async #injectFault(): Promise<void> {
+  async #injectFault(maxPauseMs = PAUSE_MS): Promise<void> {
     const { random } = this.#options;
-    await pause(PAUSE_MS * random.fraction());
+    await pause(maxPauseMs * random.fraction());
     const worker = this.#anyWorker();
     const fault = random.pick(['kill', 'close', 'stop', 'stop', 'cut', 'cut'] as const);
     const forMs = FAULT_MS * random.fraction();

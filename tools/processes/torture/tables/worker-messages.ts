@@ -35,7 +35,10 @@ export type TableCall =
   | { readonly op: 'memory' }
   | { readonly op: 'status' }
   | { readonly op: 'retire' | 'remove'; readonly name: string }
-  | { readonly op: 'backUp'; readonly file: string }
+  /** `backUp` saves the table, and `backUpAll` everything. */
+  | { readonly op: 'backUp' | 'backUpAll'; readonly file: string }
+  /** Takes a lock, and stores its token in a map. Returns the token, and the one that the map had before. */
+  | { readonly op: 'lock' }
   /** Backs the table up, restores it under another name, scans that table, and drops it. */
   | { readonly op: 'scanBackup'; readonly file: string; readonly range: KeyRange }
   /** Closes the host gracefully. */
@@ -47,6 +50,9 @@ export interface HostMemory {
   /** The number of groups that the host has a replica of. */
   readonly replicas: number;
 }
+
+/** The response to `lock`. */
+export type LockResult = Readonly<Record<'token' | 'stored', number>>;
 
 export interface TableRequest {
   readonly id: number;

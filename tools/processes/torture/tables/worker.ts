@@ -10,7 +10,13 @@ import { measureMemory } from '../process-memory.ts';
 import { DELIMITER } from '../workload/registers.ts';
 import { type Change, type Entry, type KeyRange, type Label, labelOf, valueWith } from '../workload/store.ts';
 import { doublyOwnedKey } from './shard-owners.ts';
-import type { TableCall, TableReport, TableRequest, TableWorkerOptions } from './worker-messages.ts';
+import type {
+  LockResult,
+  TableCall,
+  TableReport,
+  TableRequest,
+  TableWorkerOptions,
+} from './worker-messages.ts';
 
 const options: TableWorkerOptions = JSON.parse(process.argv[2] ?? '');
 const report = (message: TableReport) => process.send?.(message);
@@ -85,6 +91,13 @@ async function scanBackup(file: string, range: KeyRange): Promise<readonly Entry
   return entries;
 }
 
+async function storeToken(token: number): Promise<LockResult> {
+  const tokens = raftchart.openMap<number>(host, 'tokens');
+  const stored = (await tokens.get('last')) ?? 0;
+  await tokens.set('last', token);
+  return { token, stored };
+}
+
 /** Reads internals, so it works only with this checkout's library. */
 async function inspect(op: 'sharedPlace' | 'handovers'): Promise<unknown> {
   const tables = await HostTables.of(host);
@@ -138,6 +151,10 @@ async function execute(call: TableCall): Promise<unknown> {
       return await raftchart.removeHost(host, call.name);
     case 'backUp':
       return await raftchart.backUpTable(table, call.file);
+    case 'backUpAll':
+      return await raftchart.backUp(host, call.file);
+    case 'lock':
+      return await host.locks.request('lock', ({ token }) => storeToken(token));
     case 'memory':
       return { ...(await measureMemory()), replicas: host.groupNames.length };
     case 'close':

@@ -29,6 +29,7 @@ const PAUSE_MS = 100;
 /** A register with more bytes is deleted after its round, so that the data does not grow with the run. */
 const SMALL_BYTES = 4096;
 const OVERWRITES = 8;
+const WARM_UP_MS = 1000;
 
 export class DataClients {
   /** The size of the values of acknowledged changes. */
@@ -109,6 +110,20 @@ export class DataClients {
   async compareAll(): Promise<void> {
     for (const store of this.#options.stores)
       await eventually(`a scan at ${store.name}`, () => this.#history.checkpoint(store));
+  }
+
+  /** Runs the clients until this one scan of everything has ended, and judges the history with it. */
+  async scanUnderLoad(store: Pick<Store, 'name' | 'scan'>): Promise<void> {
+    let isScanning = true;
+    const clients = Array.from({ length: this.#options.count }, async () => {
+      while (isScanning) await this.#useSmall().then(() => pause(PAUSE_MS * this.#random.fraction()));
+    });
+    await pause(WARM_UP_MS);
+    await this.#history.scan(store, {}).finally(() => {
+      isScanning = false;
+    });
+    await Promise.all(clients);
+    this.#history.judge();
   }
 
   async #runRounds(): Promise<void> {

@@ -53,7 +53,7 @@ export class RegisterHistory {
   }
 
   /** A scan counts as a read of every key in its range, including those that it does not return. */
-  async scan(store: Store, range: KeyRange): Promise<Outcome<readonly Entry[]>> {
+  async scan(store: Pick<Store, 'name' | 'scan'>, range: KeyRange): Promise<Outcome<readonly Entry[]>> {
     const call = performance.now();
     const outcome = await store.scan(range);
     if (outcome.kind !== 'ok') return this.#counted(outcome);
@@ -106,7 +106,7 @@ export class RegisterHistory {
     if (verdict.verdict === 'illegal') this.#onViolation(textOfIllegal(verdict));
   }
 
-  #checkKeys(store: Store, range: KeyRange, entries: readonly Entry[]): void {
+  #checkKeys(store: Pick<Store, 'name'>, range: KeyRange, entries: readonly Entry[]): void {
     let previous = '';
     for (const [key] of entries) {
       const returned = () =>

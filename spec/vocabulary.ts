@@ -42,7 +42,7 @@ export interface LogEntry {
   /**
    * The bytes for the state machine: a command, or the new version in a configuration entry. Otherwise empty.
    * The protocol does not read them.
-   * @maxBytes 4194304
+   * @maxBytes 10485760
    */
   readonly command: Uint8Array;
 }

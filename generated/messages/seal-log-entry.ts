@@ -42,7 +42,7 @@ export function readLogEntry(reader: ByteReader, checksum: Checksum): LogEntry {
   const configuration = reader.boolean('configuration')
     ? reader.within('configuration', () => readConfiguration(reader))
     : null;
-  const byteLength = reader.skipBlob('command', 4194304);
+  const byteLength = reader.skipBlob('command', 10485760);
   reader.closeSeal(outerEnd);
   const record = new LogRecord({ term, index, kind, configuration }, reader.bytes, byteLength);
   record.keepSeal(reader.bytes, start);

@@ -23,7 +23,7 @@ const MAX_ELECTION_TIMEOUT_MS = Math.floor(MAX_TIMER_MS / 2);
 const MIN_TIMER_MS = 0.001;
 const MAX_BATCH_BYTES = 16 * MEBIBYTE;
 const MAX_BATCH_ENTRIES = 65_536;
-/** The size limit of a log entry: see LogEntry.command. */
+/** The largest LogEntry.command that every release can read. */
 const MAX_REQUEST_BYTES = 4 * MEBIBYTE;
 
 const counted = (least: number, most: number): Range => ({ least, most, whole: true });

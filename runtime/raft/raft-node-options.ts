@@ -28,7 +28,7 @@ import {
   versionRange,
 } from './option-ranges.ts';
 import { type LeaseReads, leaseLimitsOf } from './requests/lease-reads.ts';
-import { defaultRequestLimits, type RequestLimits } from './requests/request-limits.ts';
+import { type RequestLimits, requestLimitsOf } from './requests/request-limits.ts';
 import type { CallEvaluator } from './requests/waiting-calls.ts';
 import { generatedCore, type ServerCore } from './server-core.ts';
 import type { StateMachine } from './state-machine.ts';
@@ -222,7 +222,7 @@ export function checkedOptions(options: RaftNodeOptions) {
     compactionLimits: compactionLimitsOf(options),
     limitsReplay: limitsReplay(options),
     priorities: preferredServers(options.priorities ?? {}),
-    requestLimits: withDefaults(defaultRequestLimits, options.requestLimits),
+    requestLimits: requestLimitsOf(options.requestLimits),
     leaseLimits: leaseLimitsOf(options.leaseReads ?? undefined, timers),
     onLeader: guardedCallback('onLeader', options.onLeader, onProblem),
     onFailure: guardedCallback('onFailure', options.onFailure, onProblem),

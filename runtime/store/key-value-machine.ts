@@ -17,7 +17,7 @@ import { emptyState, type MachineState } from './machine-state.ts';
 import { OlderValueMover } from './older-value-mover.ts';
 import { splitPage, withinBytes } from './page-query.ts';
 import { KEY_START, keyEndOfPlainPut, LENGTH_BYTES } from './plain-put.ts';
-import { checkRequest } from './request-checks.ts';
+import { checkRequest, maxOperationsAt } from './request-checks.ts';
 import { decodeCommand } from './request-encoding.ts';
 import { checkSpace, execute } from './request-execution.ts';
 import {
@@ -165,7 +165,7 @@ export class KeyValueMachine implements StateMachine {
     if (typeof request === 'string') return refused(request);
     if (!isLarge(request) || isSmall(this.#state.store, request, this.#limits))
       return this.#applyNow(request);
-    const rejection = checkRequest(request) ?? checkSpace(request, this.#state.alarms);
+    const rejection = checkRequest(request, this.#maxOperations) ?? checkSpace(request, this.#state.alarms);
     if (rejection !== undefined) return refused(rejection);
     // The command's buffer is valid only during this call, but later slices need its values, so decode a
     // copy.
@@ -192,10 +192,10 @@ export class KeyValueMachine implements StateMachine {
     if (typeof query === 'string') return refused(query);
     if (query.kind === 'hash') return this.#read(query);
     if (!isLarge(query)) return this.#queryNow(query);
-    const rejection = checkRequest(query);
+    const rejection = checkRequest(query, this.#maxOperations);
     if (rejection !== undefined) return refused(rejection);
     if (this.#unfinished === undefined && isSmallQuery(this.#state.store, query, this.#limits)) {
-      const result = execute(this.#state, query);
+      const result = execute(this.#state, query, this.#maxOperations);
       if (valueBytes(result) <= this.#limits.bytesAtOnce) return encodeResult(result);
     }
     return this.#read(query);
@@ -351,6 +351,10 @@ export class KeyValueMachine implements StateMachine {
     return revision;
   }
 
+  get #maxOperations(): number {
+    return maxOperationsAt(this.#version);
+  }
+
   #admit(command: Uint8Array): KvCommand | Rejection {
     return admittedCommand(this.#state, command, this.#version);
   }
@@ -363,7 +367,7 @@ export class KeyValueMachine implements StateMachine {
   }
 
   #applyNow(request: KvCommand): Uint8Array {
-    const executed = execute(this.#state, request);
+    const executed = execute(this.#state, request, this.#maxOperations);
     const [tagged] = request.kind === 'txn' && this.awaitedTxns.size > 0 ? request.failure : [];
     if (tagged?.kind === 'range' && executed.kind === 'txn') this.awaitedTxns.get(tagged.limit)?.(executed);
     const result = encodeResult(executed);
@@ -373,7 +377,7 @@ export class KeyValueMachine implements StateMachine {
   }
 
   #queryNow(query: Exclude<KvQuery, HashRequest>): Uint8Array {
-    const result = encodeResult(execute(this.#state, query));
+    const result = encodeResult(execute(this.#state, query, this.#maxOperations));
     if (query.kind === 'defragment') this.#sweep();
     return result;
   }

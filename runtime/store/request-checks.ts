@@ -1,27 +1,34 @@
 /** Stateless validation of requests, so that invalid ones are rejected before they enter the log. */
 
+import { WITH_LARGE_TXNS } from './command-version.ts';
 import type { KvRequest, Operation, TxnRequest } from './requests.ts';
 import type { Rejection } from './results.ts';
 import { hasDuplicateKeys } from './txn-overlaps.ts';
 
 /**
- * Like etcd's `--max-txn-ops`: the maximum number of comparisons, and of operations in each branch, including
- * nested ones.
+ * The default of etcd's `--max-txn-ops`: the maximum number of comparisons, and of operations in each branch,
+ * including nested ones.
  */
 export const MAX_OPERATIONS = 128;
+/** The highest `--max-txn-ops`. Changing it needs a new store version. */
+export const MAX_RAISED_OPERATIONS = 16_384;
 /**
- * The maximum total number of operations in a transaction. etcd has no such limit, so nesting could allow
- * millions.
+ * The maximum total number of operations in a transaction, unless two full branches have more. etcd has no
+ * such limit, so nesting could allow millions.
  */
 const MAX_TOTAL_OPERATIONS = 4096;
+
+/** The state machine's limit. It depends on no setting, because all replicas must decide alike. */
+export const maxOperationsAt = (version: number) =>
+  version < WITH_LARGE_TXNS ? MAX_OPERATIONS : MAX_RAISED_OPERATIONS;
 
 /**
  * Returns the reason to reject the request, or undefined if it is valid. Checks in the same order as etcd.
  */
-export function checkRequest(request: KvRequest): Rejection | undefined {
+export function checkRequest(request: KvRequest, maxOperations = MAX_OPERATIONS): Rejection | undefined {
   switch (request.kind) {
     case 'txn':
-      return checkTxn(request, MAX_OPERATIONS) ?? checkWholeTxn(request);
+      return checkTxn(request, maxOperations) ?? checkWholeTxn(request, maxOperations);
     case 'put':
     case 'range':
     case 'deleteRange':
@@ -80,15 +87,19 @@ function checkTxn(request: TxnRequest, maxOperations: number): Rejection | undef
   return undefined;
 }
 
-function checkWholeTxn(request: TxnRequest): Rejection | undefined {
-  if (countOperations(request) > MAX_TOTAL_OPERATIONS) return 'tooManyOperations';
+function checkWholeTxn(request: TxnRequest, maxOperations: number): Rejection | undefined {
+  if (countOperations(request, 0) > Math.max(MAX_TOTAL_OPERATIONS, 2 * maxOperations))
+    return 'tooManyOperations';
   return hasDuplicateKeys(request) ? 'duplicateKey' : undefined;
 }
 
-function countOperations({ success, failure }: TxnRequest): number {
+/** Infinity if the nesting is deeper than the default limit allows, because the decoders limit the depth. */
+function countOperations({ success, failure }: TxnRequest, depth: number): number {
+  if (depth > MAX_OPERATIONS) return Number.POSITIVE_INFINITY;
   let count = success.length + failure.length;
   for (const branch of [success, failure]) {
-    for (const operation of branch) if (operation.kind === 'txn') count += countOperations(operation);
+    for (const operation of branch)
+      if (operation.kind === 'txn') count += countOperations(operation, depth + 1);
   }
   return count;
 }

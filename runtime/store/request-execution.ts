@@ -15,8 +15,9 @@ import { checkPutRequest, executeTxn } from './txn-execution.ts';
 export function execute(
   { store, announced, alarms, auth }: MachineState,
   request: Exclude<KvRequest, HashRequest>,
+  maxOperations: number,
 ): KvResult {
-  const refusal = checkRequest(request) ?? checkSpace(request, alarms);
+  const refusal = checkRequest(request, maxOperations) ?? checkSpace(request, alarms);
   if (refusal !== undefined) return { kind: 'refused', refusal };
   switch (request.kind) {
     case 'put':

@@ -48,7 +48,7 @@ test('the metrics of a leader describe its log and each follower', async () => {
     expect.stringMatching(/^raftchart_build_info\{version="\d+\.\d+\.\d+.*"\} 1$/),
     'raftchart_cluster_version 1',
     'raftchart_supported_version{bound="first"} 1',
-    'raftchart_supported_version{bound="last"} 3',
+    'raftchart_supported_version{bound="last"} 4',
     'raftchart_role{role="leader",state="leader.supported.heartbeat"} 1',
     'raftchart_current_term 2',
     'raftchart_first_log_index 3',

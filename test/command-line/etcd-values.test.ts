@@ -14,6 +14,7 @@ const settingsFrom = (flags: Flags) => serveSettings(gatherSettings(flags, {}));
 it.each([
   ['auth-token-ttl', '0'],
   ['snapshot-count', '0'],
+  ['max-txn-ops', '0'],
   ['watch-progress-notify-interval', '0s'],
   ['auto-compaction-mode', ''],
   ['auto-compaction-retention', ''],
@@ -26,6 +27,8 @@ it.each([
 it.each<[Flags, object]>([
   [{ watchable: '1' }, { isWatchable: true }],
   [{ watchable: 'T' }, { isWatchable: true }],
+  [{ 'max-request-bytes': '33554432' }, { maxRequestBytes: 10_485_760, notes: [{ level: 'warn' }] }],
+  [{ 'max-txn-ops': '100000' }, { maxTxnOps: 16_384, notes: [{ level: 'warn' }] }],
   [{ 'max-learners': '0' }, { maxLearners: 0 }],
   [{ 'snapshot-count': '18446744073709551615' }, { compactionLimits: { maxEntries: 1e9 } }],
   [{ 'initial-cluster-token': 'a=b, c' }, { token: 'a=b, c' }],

@@ -118,8 +118,8 @@ describe('a flag', () => {
   });
 
   it.each([
-    ['max-txn-ops', '1024', 'warn'],
-    ['max-txn-ops', '128', 'info'],
+    ['max-snapshots', '9', 'warn'],
+    ['max-snapshots', '5', 'info'],
     ['experimental-enable-lease-checkpoint', 'true', 'warn'],
     ['max-wals', '0', 'warn'],
     ['strict-reconfig-check', 'false', 'warn'],

@@ -227,7 +227,7 @@ const refusedFlags: readonly (readonly [Flags, string])[] = [
   [{ 'initial-cluster-state': 'old' }, '"old" is not one of new, existing.'],
   [{ 'log-level': 'loud' }, 'Cannot use --log-level: "loud" is not one of debug, info, warn, error, fatal.'],
   [{ 'heartbeat-interval': '0' }, '"0" is not a whole number from 1 to 86400000.'],
-  [{ 'max-request-bytes': '5000000' }, '"5000000" is not a whole number from 1 to 4194304.'],
+  [{ 'max-request-bytes': '5M' }, '"5M" is not a whole number.'],
   [{ 'data-dir': '' }, 'Cannot use --data-dir: it is empty. Name a directory.'],
   [
     { 'config-file': '/nowhere/server.yaml' },

@@ -28,7 +28,7 @@ import { entry, mark, saving, snapshotData, takeSnapshot, vote, voting, wholeSna
 import { imageIn, newDirectory, storageIn } from './storage-directory.ts';
 
 const codec = sealedEntryCodec(createPeerCodec(zlibChecksum));
-const COMMAND_BYTES = 4 * 1024 * 1024;
+const COMMAND_BYTES = 10 * 1024 * 1024;
 
 const around = (...limits: readonly number[]) =>
   fc.constantFrom(...limits.flatMap((limit) => [limit - 1, limit, limit + 1]));
@@ -60,7 +60,7 @@ async function expectReadOrRefused(written: readonly LogEntry[], isAllowed: bool
   const refusal = await refusalOf(() => storage.write(saving(written)));
   await storage.close();
 
-  expect(refusal).toEqual(isAllowed ? null : expect.stringMatching(/\b(4194304|64|4096)\b/));
+  expect(refusal).toEqual(isAllowed ? null : expect.stringMatching(/\b(10485760|64|4096)\b/));
   const reopened = storageIn(directory, { codec });
   const digest = ({ command, configuration }: LogEntry) => [
     zlibChecksum(command, 0, command.length),

@@ -66,7 +66,7 @@ it('raftchart upgrade shows the version, puts the next one on hold, and raises i
   expect(await run('--endpoints', again, '--hold', '--user', 'root:secret')).toContain('Version 2 is in use');
   const metrics = await (await fetch(`http://${again}/metrics`)).text();
   expect(metrics).toContain('\nraftchart_cluster_version 2\n');
-  expect(metrics).toContain('\nraftchart_supported_version{bound="last"} 3\n');
+  expect(metrics).toContain('\nraftchart_supported_version{bound="last"} 4\n');
 });
 
 it('raftchart upgrade shows and raises the cluster version of a cluster that an earlier build has founded', async () => {

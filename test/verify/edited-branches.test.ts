@@ -253,11 +253,11 @@ it('a guard is known to be of a new event if no other event uses it', () => {
 });
 
 it('an edited limit of a field is named, and a new one is not', () => {
-  edit('spec/vocabulary.ts', '@maxBytes 4194304', '@maxBytes 65536');
+  edit('spec/vocabulary.ts', '@maxBytes 10485760', '@maxBytes 65536');
   edit('spec/messages.ts', 'from 1. */', 'from 1. @minimum 1 */');
 
   expect(findEditedBranches(folder, allBranches).editedLimits).toEqual([
-    expect.stringContaining('spec/vocabulary.ts: the limit `@maxBytes 4194304`'),
+    expect.stringContaining('spec/vocabulary.ts: the limit `@maxBytes 10485760`'),
   ]);
 });
 

@@ -24,6 +24,7 @@ import {
 } from './http/gateway/json-gateway.ts';
 import { abortedOnLoss } from './http/rpc/connect-adapter.ts';
 import { DirectCalls } from './http/rpc/direct-calls.ts';
+import { parserScaleFor } from './http/rpc/field-limits.ts';
 import { type RpcHandler, rpcHandlers } from './http/rpc/rpc-handler.ts';
 import { isGrpc, respondUnimplemented } from './http/unimplemented.ts';
 import { serveFaults } from './pages/fault-page.ts';
@@ -52,6 +53,11 @@ export interface ApiServerOptions {
   readonly port: number;
   /** Maximum size of a command. Default: 1.5 MiB, as in etcd. */
   readonly maxRequestBytes?: number;
+  /**
+   * Maximum number of operations in each list of a transaction. Default: 128, as in etcd. More need store
+   * version 4, which allows 16,384.
+   */
+  readonly maxTxnOps?: number;
   /**
    * Maximum number of client connections. A low limit on open files reduces it, because some descriptors are
    * reserved for the log and for peers. Default: 10,000.
@@ -91,6 +97,7 @@ const apiServerOptions: TypesOf<ApiServerOptions> = {
   host: 'text',
   port: atLeast(0),
   maxRequestBytes: atLeast(0),
+  maxTxnOps: atLeast(0),
   maxConnections: atLeast(0),
   keepAlive: { options: keepAliveOptions },
   maxLearners: atLeast(0),
@@ -134,12 +141,13 @@ export class ApiServer {
     this.#corsOrigins = options.corsOrigins ?? ANY_ORIGIN;
     this.#trace = options.trace ?? null;
     this.#faults = options.faults ?? null;
-    this.#gateway = new JsonGateway(services, maxRequestBytes, counters.calls);
-    this.#rpcs = rpcHandlers(services, maxRequestBytes);
+    const scale = parserScaleFor(options.maxTxnOps);
+    this.#gateway = new JsonGateway(services, maxRequestBytes, counters.calls, scale);
+    this.#rpcs = rpcHandlers(services, maxRequestBytes, scale);
     for (const path of this.#rpcs.keys()) counters.calls.method(path);
     this.#onFailure = onFailure;
     const onWarning = options.onWarning ?? ((warning: string) => onFailure(new Error(warning)));
-    const direct = new DirectCalls(services, counters.calls);
+    const direct = new DirectCalls(services, counters.calls, scale);
     this.#port = new SharedPort({
       handle: (request, response) => void this.#serve(request, response),
       handleStream: (stream, passOn) => direct.begin(stream, passOn),

@@ -22,9 +22,10 @@ const SMALL_CHARACTERS = 64 * 1024;
 export async function readRequest<Request extends DescMessage>(
   schema: Request,
   body: string,
+  scale = 1,
 ): Promise<MessageShape<Request>> {
   if (body.length <= SMALL_CHARACTERS) return requestOf(schema, body);
-  const { text, taken } = await inTurns(takeLongStrings(body));
+  const { text, taken } = await inTurns(takeLongStrings(body, scale));
   const message = requestOf(schema, text);
   const values: (Uint8Array | undefined)[] = [];
   for (const each of taken) values.push(await inTurns(decodeBase64(each)));

@@ -31,10 +31,10 @@ export interface StrippedJson {
 }
 
 /** Replaces each long string with a base64 placeholder. Yields between slices of work. */
-export function* takeLongStrings(json: string): Generator<void, StrippedJson> {
+export function* takeLongStrings(json: string, scale: number): Generator<void, StrippedJson> {
   const taken: string[] = [];
   const kept: string[] = [];
-  const parts = new ElementCounter();
+  const parts = new ElementCounter(scale);
   for (let at = 0; at < json.length; ) {
     const begin = json.indexOf('"', at);
     const until = begin < 0 ? json.length : begin;
@@ -92,8 +92,14 @@ export function isComplete(digits: string): boolean {
 }
 
 class ElementCounter {
+  readonly #scale: number;
   #objects = 0;
   #elements = 0;
+
+  /** @param scale See `parserScaleFor`. */
+  constructor(scale: number) {
+    this.#scale = scale;
+  }
 
   /**
    * Counts the objects and elements in a range of `json`. Throws etcd's `too many operations` error if a
@@ -106,7 +112,8 @@ class ElementCounter {
       else if (unit === comma || unit === bracket) this.#elements += 1;
     }
     this.#elements += 1;
-    if (this.#objects > MAX_OBJECTS || this.#elements > MAX_ELEMENTS) throw etcdError('tooManyOperations');
+    if (this.#objects > MAX_OBJECTS * this.#scale || this.#elements > MAX_ELEMENTS * this.#scale)
+      throw etcdError('tooManyOperations');
   }
 }
 

@@ -1,6 +1,8 @@
 /** The settings of `raftchart serve`, parsed and checked for contradictions. */
 
 import { type Endpoint, isThisMachine, sameEndpoint, urlOf } from '../../../node/endpoint.ts';
+import { MAX_ENTRY_BYTES } from '../../../raft/requests/request-limits.ts';
+import { MAX_RAISED_OPERATIONS } from '../../../store/request-checks.ts';
 import type { AutoCompaction } from '../../api/etcd/background/auto-compactor.ts';
 import { CommandRefusedError } from '../command-errors.ts';
 import type { GatheredSettings } from './gathered-settings.ts';
@@ -38,6 +40,8 @@ export function serveSettings(gathered: GatheredSettings) {
       ...gathered.notes,
       ...notesOnOwnAddress(addresses.ownAddress),
       ...notesOnPeerUrls(parsed, addresses),
+      ...noteOnCap(parsed, 'max-request-bytes', MAX_ENTRY_BYTES),
+      ...noteOnCap(parsed, 'max-txn-ops', MAX_RAISED_OPERATIONS),
       ...notesOnTls(gathered, parsed, (tls.clientTls ?? tls.peerTls) !== null),
     ],
   };
@@ -87,6 +91,11 @@ function notesOnPeerUrls(parsed: ParsedSettings, addresses: ServerAddresses): re
   ].map((text) => ({ level: 'warn', text }));
 }
 
+function noteOnCap(parsed: ParsedSettings, flag: 'max-request-bytes' | 'max-txn-ops', max: number) {
+  const text = `--${flag} is ${parsed[flag]}, but raftchart supports at most ${max}, and uses that.`;
+  return parsed[flag] > max ? [{ level: 'warn', text } as const] : [];
+}
+
 function timersOf(gathered: GatheredSettings, parsed: ParsedSettings) {
   const heartbeatIntervalMs = parsed['heartbeat-interval'];
   const givenMs = parsed['election-timeout'];
@@ -113,7 +122,8 @@ function othersOf(gathered: GatheredSettings, parsed: ParsedSettings) {
     token: parsed['initial-cluster-token'],
     priorities: priorities ?? {},
     leaseReads: parsed['read-mode'] === 'lease' ? { clockDrift: parsed['clock-drift'] / 100 } : null,
-    maxRequestBytes: parsed['max-request-bytes'],
+    maxRequestBytes: Math.min(parsed['max-request-bytes'], MAX_ENTRY_BYTES),
+    maxTxnOps: Math.min(parsed['max-txn-ops'], MAX_RAISED_OPERATIONS),
     keepAlive: {
       intervalMs: parsed['grpc-keepalive-interval'],
       timeoutMs: parsed['grpc-keepalive-timeout'],

@@ -39,8 +39,6 @@ export interface Setting {
 }
 
 const DAY_MS = 86_400_000;
-/** The largest command that the log accepts. */
-const MAX_REQUEST_BYTES = 4 * 1024 * 1024;
 const MAX_TTL_SECONDS = 1_000_000_000;
 const MAX_ENTRIES = 1_000_000_000;
 const MAX_LOG_BYTES = 2 ** 40;
@@ -185,9 +183,12 @@ export const settingTable = {
     text: 'with --read-mode lease: the maximum drift of any clock; 0 to 50',
   },
   'max-request-bytes': {
-    type: wholeNumber('bytes', 1, MAX_REQUEST_BYTES),
-    initial: '1572864',
-    text: 'maximum size of a request; at most 4194304',
+    ...limit('bytes', 1_572_864),
+    text: 'maximum size of a request; values above 10485760 mean 10485760',
+  },
+  'max-txn-ops': {
+    ...limit('count', 128),
+    text: 'maximum number of operations in a transaction; values above 16384 mean 16384',
   },
   'grpc-keepalive-interval': {
     type: duration,

@@ -39,7 +39,7 @@ export class KvService {
   }
 
   async txn(message: rpc.TxnRequest, call: ClientRequest): Promise<KvResponse> {
-    return this.#backend.respond(txnRequestOf(message), call);
+    return this.#backend.respond(txnRequestOf(message, this.#backend.maxTxnOps), call);
   }
 
   /** With `physical`, resolves when this server has freed the compacted history. */

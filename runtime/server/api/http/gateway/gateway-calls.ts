@@ -38,8 +38,12 @@ const AUTH_METHODS = {
 } as const;
 
 /** Returns the unary calls, keyed by the path after `/v3/`. */
-export function gatewayCalls(services: Services, counters: CallCounters): ReadonlyMap<string, JsonCall> {
-  const callsOf = countedCalls(counters);
+export function gatewayCalls(
+  services: Services,
+  counters: CallCounters,
+  scale = 1,
+): ReadonlyMap<string, JsonCall> {
+  const callsOf = countedCalls(counters, scale);
   const leaseCalls = callsOf(Lease, services.lease, {
     'lease/grant': 'leaseGrant',
     'lease/revoke': 'leaseRevoke',
@@ -88,7 +92,7 @@ export function gatewayCalls(services: Services, counters: CallCounters): Readon
  * server.
  */
 const countedCalls =
-  (counters: CallCounters) =>
+  (counters: CallCounters, scale: number) =>
   /** `methods` has the name of the method for each path. */
   <Name extends string>(
     {
@@ -102,7 +106,7 @@ const countedCalls =
       const { input, output, name: rpcName } = method[name];
       const write = jsonWriter(output);
       const call: JsonCall = async (body, context) => {
-        const response = await service[name]((await readRequest(input, body)) as never, context);
+        const response = await service[name]((await readRequest(input, body, scale)) as never, context);
         return response instanceof KvResponse ? response : write(response as MessageShape<DescMessage>);
       };
       return [path, (body, context) => counters.count(`/${typeName}/${rpcName}`, () => call(body, context))];

@@ -27,10 +27,10 @@ export class JsonGateway {
   readonly #maxBodyBytes: number;
   readonly #services: Services;
 
-  constructor(services: Services, maxRequestBytes: number, counters: CallCounters) {
+  constructor(services: Services, maxRequestBytes: number, counters: CallCounters, scale = 1) {
     this.#maxBodyBytes = bodyBytesFor(maxRequestBytes);
     this.#services = services;
-    this.#calls = gatewayCalls(services, counters);
+    this.#calls = gatewayCalls(services, counters, scale);
     this.#streams = gatewayStreams(services);
   }
 

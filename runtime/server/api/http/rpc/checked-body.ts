@@ -36,6 +36,8 @@ export interface MessageOptions {
   readonly values: ContextValues;
   /** Longer messages are passed on to the library, which refuses them. */
   readonly maxBytes: number;
+  /** See `parserScaleFor`. */
+  readonly scale: number;
 }
 
 /** Replaces the empty message with the one in `readMessage` before the service method is called. */
@@ -84,17 +86,17 @@ interface HeldBody {
 
 async function* checked(
   { request, body, isEnveloped, isCompressed }: HeldBody,
-  { schema, values, maxBytes }: MessageOptions,
+  { schema, values, maxBytes, scale }: MessageOptions,
 ): AsyncGenerator<Uint8Array> {
   const message = await messageIn(isEnveloped ? body.subarray(ENVELOPE_BYTES) : body, isCompressed, maxBytes);
   const isJson = request.headers['content-type']?.includes('json') ?? false;
   if (message === undefined || (isJson && message.length <= SMALL_BYTES)) return yield body;
   if (!isJson) {
-    if (hasTooManyFields(schema, message)) throw etcdError('tooManyOperations');
+    if (hasTooManyFields(schema, message, scale)) throw etcdError('tooManyOperations');
     return yield body;
   }
   const text = Buffer.from(message.buffer, message.byteOffset, message.length).toString();
-  values.set(readMessage, (await readRequest(schema, text)) as MessageShape<DescMessage>);
+  values.set(readMessage, (await readRequest(schema, text, scale)) as MessageShape<DescMessage>);
   const empty = Buffer.from('{}');
   if (isEnveloped) yield Buffer.concat([Uint8Array.of(0, 0, 0, 0, empty.length), empty]);
   else yield isCompressed ? gzipSync(empty) : empty;

@@ -33,7 +33,7 @@ export class DirectCalls {
   /** By path. */
   readonly #methods = new Map<string, DirectCallOptions>();
 
-  constructor({ kv, fastReads, fastPuts, clientOf }: Services, counters: CallCounters) {
+  constructor({ kv, fastReads, fastPuts, clientOf }: Services, counters: CallCounters, scale = 1) {
     const methods: Readonly<Record<string, Pick<DirectCallOptions, 'method' | 'fastMethod'>>> = {
       Range: {
         method: methodOf(rpc.KV.method.range, (...call) => kv.range(...call)),
@@ -44,7 +44,7 @@ export class DirectCalls {
         fastMethod: (body, start, call) => fastPuts.begin(body, start, call),
       },
       DeleteRange: { method: methodOf(rpc.KV.method.deleteRange, (...call) => kv.deleteRange(...call)) },
-      Txn: { method: methodOf(rpc.KV.method.txn, (...call) => kv.txn(...call)) },
+      Txn: { method: methodOf(rpc.KV.method.txn, (...call) => kv.txn(...call), scale) },
       Compact: { method: methodOf(rpc.KV.method.compact, (...call) => kv.compact(...call)) },
     };
     const deadlines = new CallDeadlines(backgroundClock);
@@ -81,9 +81,10 @@ function methodOf<Request extends DescMessage, Response extends DescMessage>(
     message: MessageShape<Request>,
     call: ClientRequest,
   ) => Promise<MessageShape<Response> | KvResponse>,
+  scale = 1,
 ): DirectMethod {
   return (bytes) => {
-    if (hasTooManyFields(input, bytes)) throw etcdError('tooManyOperations');
+    if (hasTooManyFields(input, bytes, scale)) throw etcdError('tooManyOperations');
     const message = fromBinary(input, bytes);
     return async (call) => {
       const response = await reply(message, call);

@@ -7,6 +7,8 @@ import type { DescMessage } from '@bufbuild/protobuf';
 /** No valid request has more fields or nested messages than this. */
 const MAX_FIELDS = 65_536;
 const MAX_MESSAGES = 16_384;
+/** The highest `--max-txn-ops` whose transactions stay within these limits, and those of the JSON parser. */
+const OPERATIONS_PER_SCALE = 2048;
 /** The parser refuses deeper nesting. */
 const DEEPEST = 600;
 
@@ -15,19 +17,24 @@ const FIXED64 = 1;
 const LENGTH = 2;
 const FIXED32 = 5;
 
+/** The factor by which the parsers' limits grow with `--max-txn-ops`. */
+export const parserScaleFor = (maxTxnOps = 0) => Math.max(1, Math.ceil(maxTxnOps / OPERATIONS_PER_SCALE));
+
 /** True if a message has more fields than any valid request. Malformed messages are left to the parser. */
-export function hasTooManyFields(schema: DescMessage, bytes: Uint8Array): boolean {
+export function hasTooManyFields(schema: DescMessage, bytes: Uint8Array, scale = 1): boolean {
   if (bytes.length <= MAX_MESSAGES) return false;
-  return !new ElementCounter(bytes).count(schema, bytes.length, 0);
+  return !new ElementCounter(bytes, scale).count(schema, bytes.length, 0);
 }
 
 class ElementCounter {
   readonly #bytes: Uint8Array;
+  readonly #scale: number;
   #at = 0;
   #fields = 0;
   #messages = 0;
 
-  constructor(bytes: Uint8Array) {
+  constructor(bytes: Uint8Array, scale: number) {
+    this.#scale = scale;
     this.#bytes = bytes;
   }
 
@@ -36,7 +43,8 @@ class ElementCounter {
     this.#messages += 1;
     while (this.#at < end) {
       this.#fields += 1;
-      if (this.#fields > MAX_FIELDS || this.#messages > MAX_MESSAGES) return false;
+      if (this.#fields > MAX_FIELDS * this.#scale || this.#messages > MAX_MESSAGES * this.#scale)
+        return false;
       const tag = this.#varint();
       const inner = (tag & 7) === LENGTH && depth < DEEPEST ? messageIn(schema, tag >>> 3) : undefined;
       if (inner === undefined) {

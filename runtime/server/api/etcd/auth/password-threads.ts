@@ -18,8 +18,10 @@ export type HashJob =
 const SOURCE = `
   import('node:worker_threads').then(async ({ parentPort }) => {
     const [{ createRequire }, { scryptSync }] = [await import('node:module'), await import('node:crypto')];
-    parentPort.on('message', ({ scrypt, library, method, given }) =>
-      parentPort.postMessage(scrypt ? scryptSync(...scrypt) : createRequire(library)(library)[method](...given)));
+    parentPort.on('message', ({ scrypt, library, method, given }) => {
+      const result = scrypt ? scryptSync(...scrypt) : createRequire(library)(library)[method](...given);
+      parentPort.postMessage(result);
+    });
   });`;
 
 /** Starting a thread and compiling bcryptjs cost twice as much as a login, so one thread always stays. */

@@ -61,7 +61,7 @@ const firstSeeds: Readonly<Record<string, number>> = {
   'sessions-left-out-of-snapshot': 3,
   'duplicate-call-applied-again': 7,
   'call-of-expired-session-applied': 4,
-  'lease-renewed-without-majority': 208,
+  'lease-renewed-without-majority': 280,
   'lease-ignores-clock-drift': 36,
   'shared-lock-beside-exclusive': 88,
   'lock-trusted-after-pause': 198,

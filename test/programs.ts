@@ -1,7 +1,7 @@
 /** External programs that some tests of the system tier run. */
 
-import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import type { TestContext } from 'vitest';
 
@@ -24,8 +24,63 @@ export function requireProgram({ skip }: Pick<TestContext, 'skip'>, program: Pro
   skip(!isInstalled(program), `${program} is not installed (conda-forge has it in ${packages[program]})`);
 }
 
-/** The global setup of the system tier: installs missing programs, if the machine has micromamba. */
+/** conda-forge has only etcd 3.4. This one is not on the PATH, so that other tests still cover that version. */
+const etcd35Root = join(import.meta.dirname, '../.cache/etcd-3.5');
+/** The folder with etcd, etcdctl and etcdutl 3.5. */
+export const ETCD_35 = join(etcd35Root, 'usr/bin');
+const DOWNLOAD_MS = 180_000;
+
+export function requireEtcd35({ skip }: Pick<TestContext, 'skip'>): void {
+  skip(!existsSync(ETCD_35), 'etcd 3.5 is not in .cache/etcd-3.5/usr/bin (Debian unstable has it)');
+}
+
+/** Unpacks etcd from Debian unstable into `folder`. apt keeps its lists there, and installs nothing. */
+function downloadEtcd35(folder: string): void {
+  const limit = { timeout: DOWNLOAD_MS, killSignal: 'SIGKILL' } as const;
+  const run = (program: string, ...words: string[]) =>
+    execFileSync(program, words, { cwd: folder, encoding: 'utf8', stdio: 'pipe', ...limit });
+  const sources = run('apt-get', 'indextargets', '--no-release-info', '--format', '$(REPO_URI)');
+  const mirror = sources.split('\n').find((uri) => uri.endsWith('/debian/'));
+  if (mirror === undefined) throw new Error('apt has no Debian mirror.');
+  const keyring = '/usr/share/keyrings/debian-archive-keyring.gpg';
+  writeFileSync(join(folder, 'sources.list'), `deb [signed-by=${keyring}] ${mirror} unstable main\n`);
+  mkdirSync(join(folder, 'lists/partial'), { recursive: true });
+  const settings = [
+    `Dir::Etc::SourceList "${folder}/sources.list";`,
+    'Dir::Etc::SourceParts "-";',
+    `Dir::State::Lists "${folder}/lists";`,
+    `Dir::Cache "${folder}";`,
+    'Acquire::Languages "none";',
+    // These hooks would refresh the caches of the machine.
+    '#clear APT::Update;',
+  ];
+  writeFileSync(join(folder, 'apt.conf'), `${settings.join('\n')}\n`);
+  run('apt-get', '--config-file=apt.conf', 'update');
+  run('apt-get', '--config-file=apt.conf', 'download', 'etcd-server', 'etcd-client');
+  for (const file of readdirSync(folder).filter((name) => name.endsWith('.deb')))
+    run('dpkg', '-x', file, 'root');
+  const version = run(join(folder, 'root/usr/bin/etcd'), '--version').split('\n')[0];
+  if (!version?.includes(' 3.5.')) throw new Error(`Debian unstable now has ${version}.`);
+}
+
+function installEtcd35(): void {
+  if (existsSync(ETCD_35) || !isInstalled('apt-get')) return;
+  console.info('Downloading etcd 3.5 from Debian unstable into .cache/etcd-3.5.');
+  mkdirSync(join(etcd35Root, '..'), { recursive: true });
+  const folder = mkdtempSync(`${etcd35Root}-`);
+  try {
+    downloadEtcd35(folder);
+    renameSync(join(folder, 'root'), etcd35Root);
+  } catch (thrown) {
+    console.info(`The download failed, so the comparison with etcd will be skipped. ${thrown}`);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+/** The global setup of the system tier: installs missing programs, if the machine has micromamba and apt. */
 export function setup(): void {
+  installEtcd35();
   // The tests inherit this variable. Programs of the machine come first.
   process.env.PATH = [process.env.PATH, join(prefix, 'bin')].join(delimiter);
   if (Object.keys(packages).every(isInstalled) || !isInstalled('micromamba')) return;

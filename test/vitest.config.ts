@@ -31,7 +31,7 @@ const projects = [
   {
     name: 'system:processes',
     include: [
-      'test/{backup,command-line,process,thread,torture,upgrade}/**/*.test.ts',
+      'test/{backup,command-line,comparison,process,thread,torture,upgrade}/**/*.test.ts',
       'test/{api,auth}/etcdctl.test.ts',
       'test/groups/{cut,paused}-host.test.ts',
     ],

@@ -1,18 +1,20 @@
 /** `raftchart snapshot restore`, with the flags of etcdctl and etcdutl. */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { Command } from 'commander';
-import { endpointOf, hostAndPort, sameEndpoint } from '../../node/endpoint.ts';
+import { Command, Option } from 'commander';
+import { type Endpoint, hostAndPort, sameEndpoint, urlOf } from '../../node/endpoint.ts';
 import { VOTE_FILE } from '../../node/storage/file-system.ts';
 import { CommandRefusedError, say } from '../command-line/command-errors.ts';
 import { loadForCommand } from '../command-line/load-command.ts';
 import type { ClusterList } from '../command-line/settings/cluster-list.ts';
 import {
   clusterList,
+  clusterToken,
   name as nameOf,
+  peerUrls,
   readSetting,
-  url,
   wholeNumber,
+  yesOrNo,
 } from '../command-line/settings/setting-type.ts';
 import { shellWord } from '../command-line/shell-word.ts';
 
@@ -32,8 +34,23 @@ interface RestoreFlags {
 /** The maximum of --bump-revision. Numbers with more digits may not be exact in JavaScript. */
 const MAX_REVISIONS = 999_999_999_999_999;
 
+/** Accepts `--skip-hash-check=true`, like etcdutl. An optional value would swallow the file after the flag. */
+class RestoreCommand extends Command {
+  override parseOptions(words: string[]): ReturnType<Command['parseOptions']> {
+    const withBareSwitches = words.flatMap((word) => {
+      const [, flag, value = ''] = /^(--skip-hash-check|--mark-compacted)=(.*)/.exec(word) ?? [];
+      if (flag === undefined) return [word];
+      return readSetting(yesOrNo, value, flag) ? [flag] : [];
+    });
+    return super.parseOptions(withBareSwitches);
+  }
+}
+
+/** A flag of etcdutl for etcd's storage engine. */
+const withoutEffect = (flag: string) => new Option(flag).hideHelp();
+
 export function restoreCommand(): Command {
-  return new Command('restore')
+  return new RestoreCommand('restore')
     .argument('<file>', 'a snapshot of raftchart, or of etcd 3.4 to 3.6')
     .description(
       'Create the data directory for one server of a new cluster. Run it for each server, with the same ' +
@@ -51,18 +68,20 @@ export function restoreCommand(): Command {
       '0',
     )
     .option('--mark-compacted', 'compact the new revision, so that all watchers must resynchronize')
+    .addOption(withoutEffect('--wal-dir <path>'))
+    .addOption(withoutEffect('--initial-memory-map-size <bytes>'))
     .exitOverride()
     .action(restore);
 }
 
 async function restore(path: string, flags: RestoreFlags): Promise<void> {
-  const { name, initialClusterToken: token, initialAdvertisePeerUrls: ownUrl } = flags;
-  const list = flags.initialCluster ?? `${name}=${ownUrl}`;
+  const { name, initialAdvertisePeerUrls: ownUrls } = flags;
+  const list = flags.initialCluster ?? ownUrls.replaceAll(/[^,]+/g, (url) => `${name}=${url}`);
   readSetting(nameOf('server'), name, '--name');
-  readSetting(nameOf('token'), token, '--initial-cluster-token');
-  readSetting(url, ownUrl, '--initial-advertise-peer-urls');
+  const token = clusterToken.read(flags.initialClusterToken);
+  const advertised = readSetting(peerUrls, ownUrls, '--initial-advertise-peer-urls');
   const cluster = readSetting(clusterList, list, '--initial-cluster');
-  checkServerIsListed(name, cluster, ownUrl);
+  checkServerIsListed(name, cluster, ownUrls === DEFAULT_PEER_URL ? [] : advertised);
   const dataDir = flags.dataDir ?? `${name}.raftchart`;
   const members = new Map([...cluster].map(([each, endpoint]) => [each, hostAndPort(endpoint)]));
   const skipsHashCheck = flags.skipHashCheck === true;
@@ -115,7 +134,7 @@ function skippedRevisionsOf({ bumpRevision, markCompacted = false }: RestoreFlag
 }
 
 /** If --initial-advertise-peer-urls is given, it must match the address in the list. */
-function checkServerIsListed(name: string, cluster: ClusterList, ownUrl: string): void {
+function checkServerIsListed(name: string, cluster: ClusterList, advertised: readonly Endpoint[]): void {
   const listed = cluster.get(name);
   if (listed === undefined) {
     throw new CommandRefusedError(
@@ -123,9 +142,10 @@ function checkServerIsListed(name: string, cluster: ClusterList, ownUrl: string)
         `Correct --name, or add ${name}=http://host:port to the list.`,
     );
   }
-  if (ownUrl === DEFAULT_PEER_URL || sameEndpoint(listed, endpointOf(ownUrl))) return;
+  if (advertised.length === 0 || advertised.some((url) => sameEndpoint(listed, url))) return;
   throw new CommandRefusedError(
-    `Cannot restore server "${name}": --initial-advertise-peer-urls is ${ownUrl}, but --initial-cluster ` +
-      `lists http://${hostAndPort(listed)}. Make them the same, or leave out --initial-advertise-peer-urls.`,
+    `Cannot restore server "${name}": --initial-advertise-peer-urls is ${advertised.map(urlOf)}, but ` +
+      `--initial-cluster lists http://${hostAndPort(listed)}. Make them the same, or leave out ` +
+      '--initial-advertise-peer-urls.',
   );
 }

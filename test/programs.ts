@@ -24,7 +24,7 @@ export function requireProgram({ skip }: Pick<TestContext, 'skip'>, program: Pro
   skip(!isInstalled(program), `${program} is not installed (conda-forge has it in ${packages[program]})`);
 }
 
-/** conda-forge has only etcd 3.4. This one is not on the PATH, so that other tests still cover that version. */
+/** conda-forge has only etcd 3.4. This one is not on the PATH, so that other tests still cover 3.4. */
 const etcd35Root = join(import.meta.dirname, '../.cache/etcd-3.5');
 /** The folder with etcd, etcdctl and etcdutl 3.5. */
 export const ETCD_35 = join(etcd35Root, 'usr/bin');

@@ -43,8 +43,8 @@ async function restored(system: System, file: string): Promise<Server> {
 }
 
 /**
- * Empties the key of a permission, which only etcd before 3.5.8 would store. The field gets an unknown number,
- * so that nothing moves in the file.
+ * Empties the key of a permission, which only etcd before 3.5.8 would store. The field gets an unknown
+ * number, so that nothing moves in the file.
  */
 function emptyPermissionKey(file: string, key: string): void {
   const content = readFileSync(file).subarray(0, -SHA_BYTES);

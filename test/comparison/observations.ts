@@ -41,8 +41,10 @@ export async function until<Found>(what: string, find: () => Promise<Found | und
 }
 
 /** A healthy cluster has these errors during an election, and just after a member has started. */
-const TEMPORARY =
-  /no leader|not leader|leader changed|timed out|unhealthy cluster|not enough started members|in sync with leader/;
+const TEMPORARY = new RegExp(
+  'no leader|not leader|leader changed|timed out|' +
+    'unhealthy cluster|not enough started members|in sync with leader',
+);
 
 /** Repeats a call for as long as an operator would. */
 export async function retried<Result>(call: () => Promise<Result>): Promise<Result> {

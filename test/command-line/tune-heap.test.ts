@@ -9,23 +9,22 @@ import { COMMAND_LINE } from '../../tools/build/built-program.ts';
 const MODULE = pathToFileURL(join(COMMAND_LINE, '../../../runtime/server/command-line/tune-heap.js')).href;
 
 /**
- * Allocates many objects, some of which survive, and prints the largest size of V8's young generation in MiB.
- * The last size would depend on timing, because V8 also shrinks the generation.
+ * Allocates many objects, some of which survive, and prints the median size of V8's young generation in MiB.
+ * A single reading would depend on timing, because V8 shrinks the generation now and then.
  */
 const load = `
   import { getHeapSpaceStatistics } from 'node:v8';
   const kept = [];
-  let largest = 0;
+  const sizes = [];
   for (let round = 0; round < 300; round += 1) {
     for (let at = 0; at < 10_000; at += 1) kept[(round % 10) * 10_000 + at] = { at, list: [at] };
     await new Promise(setImmediate);
-    const { space_size } = getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space');
-    largest = Math.max(largest, space_size);
+    sizes.push(getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space').space_size);
   }
-  console.log(Math.round(largest / 2 ** 20));
+  console.log(Math.round(sizes.sort((a, b) => a - b)[sizes.length / 2] / 2 ** 20));
 `;
 
-async function largestYoungSpace(start: string): Promise<number> {
+async function youngSpaceUnderLoad(start: string): Promise<number> {
   const words = ['--input-type=module', '--eval', `${start}\n${load}`];
   return Number((await promisify(execFile)(process.execPath, words)).stdout);
 }
@@ -33,9 +32,8 @@ async function largestYoungSpace(start: string): Promise<number> {
 it('V8’s young generation stays small on a server', async () => {
   const limited = `import { tuneHeap } from '${MODULE}';\ntuneHeap();`;
 
-  // The size doubles at each step, and can exceed a step by a few pages.
-  expect(await largestYoungSpace(limited)).toSatisfy((size) => size >= 16 && size < 32);
-  expect(await largestYoungSpace('')).toBeGreaterThanOrEqual(32);
+  expect(await youngSpaceUnderLoad(limited)).toBe(16);
+  expect(await youngSpaceUnderLoad('')).toBeGreaterThan(16);
 });
 
 it.each([

@@ -165,6 +165,23 @@ describe('a lease', () => {
     expect(keys).toEqual([1, 1, 1, 0]);
   });
 
+  it('expires however regularly the leader changes, if each one lasts half a second', async () => {
+    const anyTermMs = fc.integer({ min: 550, max: 3000 });
+    await fc.assert(
+      fc.asyncProperty(anyTermMs, async (termMs) => {
+        const cluster = await leasedCluster();
+
+        for (let term = 1; term * termMs < 2 * TTL_MS; term++) {
+          await cluster.elect(names[term % names.length] as Name);
+          await cluster.pass(termMs);
+        }
+
+        expect(cluster.keys('n1')).toEqual([]);
+      }),
+      { numRuns: 5, examples: [[550], [900]] },
+    );
+  });
+
   it('is not expired early by a server that has skipped its renewal with a snapshot', async () => {
     const cluster = await leasedCluster();
     await cluster.pass(8000);

@@ -33,11 +33,11 @@ export class LeaseDeadlines {
     return this.#deadlines.get(name)?.atMs;
   }
 
-  /** Sets a deadline, or replaces it by a later one. */
+  /** Sets a deadline, which may have passed, or replaces it by a later one. */
   set(name: ByteString, atMs: number): void {
     const known = this.#deadlines.get(name);
     if (known !== undefined) known.atMs = atMs;
-    else this.#enter(name, { atMs, period: periodOf(atMs) });
+    else this.#enter(name, { atMs, period: Math.max(periodOf(atMs), this.#next) });
   }
 
   delete(name: ByteString): void {

@@ -92,6 +92,8 @@ export const memberScenarios: readonly Scenario[] = [
       await write(first);
       const id = await hexId(failed);
       await failed.stop();
+      // etcd would send the removal to a dead leader, and wait for it without a time limit.
+      await write(first);
       const removed = normalized(await retried(() => first.etcdctl(`member remove ${id}`)));
       const errors = await transcript(first, [
         'member remove 1234',

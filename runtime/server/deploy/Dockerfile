@@ -1,10 +1,10 @@
 # In the root of a checkout: docker build -f runtime/server/deploy/Dockerfile -t raftchart .
-FROM node:22-slim AS build
+FROM node:24-slim AS build
 WORKDIR /build
 COPY . .
 RUN npm ci && npx tsc -b tools && node tools/build/bundle-serve.mjs && npm prune --omit=dev
 
-FROM node:22-slim AS program
+FROM node:24-slim AS program
 WORKDIR /opt/raftchart
 COPY --from=build /build/package.json ./
 COPY --from=build /build/node_modules node_modules

@@ -329,6 +329,15 @@ describe('timers', () => {
       heartbeatIntervalMs: 100,
     });
   });
+
+  it.each([
+    [{}, 400, 80],
+    [{ 'election-timeout': '250' }, 250, 50],
+    [{ 'election-timeout': '399' }, 399, 79],
+    [{ 'election-timeout': '5000' }, 5000, 100],
+  ])('the default heartbeat fits the timeout: %o', (flags, electionTimeoutMs, heartbeatIntervalMs) => {
+    expect(settingsFrom(flags)).toMatchObject({ electionTimeoutMs, heartbeatIntervalMs });
+  });
 });
 
 describe('addresses', () => {

@@ -146,7 +146,7 @@ describe('a setting', () => {
       advertisedUrls: null,
       listenPeers: { host: '127.0.0.1', port: 2380 },
       electionTimeoutMs: 400,
-      heartbeatIntervalMs: 50,
+      heartbeatIntervalMs: 80,
     });
     expect([...settings.cluster]).toEqual([['default', { host: '127.0.0.1', port: 2380 }]]);
   });

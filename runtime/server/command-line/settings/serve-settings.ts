@@ -12,7 +12,7 @@ import { addressesOf, isEveryAddress, type ServerAddresses } from './server-addr
 import { type ParsedSettings, type Setting, settingNames, settingTable } from './setting-table.ts';
 import { readSetting } from './setting-type.ts';
 import { InvalidValueError, type SettingNote } from './setting-value.ts';
-import { electionTimeoutFor, validateTimers } from './timer-settings.ts';
+import { timersFrom } from './timer-settings.ts';
 import { notesOnTls, tlsSettings } from './tls-settings.ts';
 
 /** As in etcd. */
@@ -33,7 +33,7 @@ export function serveSettings(gathered: GatheredSettings) {
     ...addresses,
     ...tls,
     libraryPort: libraryPortOf(parsed, tls.clientTls),
-    ...timersOf(gathered, parsed),
+    ...timersFrom(parsed['election-timeout'], parsed['heartbeat-interval']),
     ...othersOf(gathered, parsed),
     /** Messages to log at startup. */
     notes: [
@@ -94,15 +94,6 @@ function notesOnPeerUrls(parsed: ParsedSettings, addresses: ServerAddresses): re
 function noteOnCap(parsed: ParsedSettings, flag: 'max-request-bytes' | 'max-txn-ops', max: number) {
   const text = `--${flag} is ${parsed[flag]}, but raftchart supports at most ${max}, and uses that.`;
   return parsed[flag] > max ? [{ level: 'warn', text } as const] : [];
-}
-
-function timersOf(gathered: GatheredSettings, parsed: ParsedSettings) {
-  const heartbeatIntervalMs = parsed['heartbeat-interval'];
-  const givenMs = parsed['election-timeout'];
-  const isGiven = gathered.get('election-timeout') !== undefined;
-  const electionTimeoutMs = isGiven ? givenMs : electionTimeoutFor(heartbeatIntervalMs, givenMs);
-  validateTimers(electionTimeoutMs, heartbeatIntervalMs);
-  return { electionTimeoutMs, heartbeatIntervalMs };
 }
 
 function othersOf(gathered: GatheredSettings, parsed: ParsedSettings) {

@@ -160,13 +160,13 @@ export const settingTable = {
   },
   'election-timeout': {
     type: wholeNumber('ms', 1, DAY_MS),
-    initial: '400',
-    text: 'time without a heartbeat before an election, randomized up to 2x; if unset, 8 heartbeats or more',
+    text:
+      'time without a heartbeat before an election, randomized up to 2x ' +
+      '(default: 400, or 8 times a given heartbeat interval if that is more)',
   },
   'heartbeat-interval': {
     type: wholeNumber('ms', 1, DAY_MS),
-    initial: '50',
-    text: 'time between two heartbeats; at most a fifth of the election timeout',
+    text: 'time between two heartbeats: at most a fifth of the election timeout (default: that, up to 100)',
   },
   priorities: {
     type: priorityList,

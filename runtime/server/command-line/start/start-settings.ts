@@ -6,7 +6,7 @@ import { type UserFlags, userOf } from '../client/client-settings.ts';
 import { CommandRefusedError } from '../command-errors.ts';
 import { settingTable } from '../settings/setting-table.ts';
 import { path, readSetting, wholeNumber } from '../settings/setting-type.ts';
-import { electionTimeoutFor, validateTimers } from '../settings/timer-settings.ts';
+import { timersFrom } from '../settings/timer-settings.ts';
 import { type Member, memberFlags } from './members.ts';
 
 /** The options as Commander returns them. */
@@ -14,9 +14,8 @@ export interface StartFlags extends UserFlags {
   readonly dataDir: string;
   readonly nodes: string;
   readonly basePort: string;
-  /** If absent, it is derived from the heartbeat interval. */
   readonly electionTimeout?: string;
-  readonly heartbeatInterval: string;
+  readonly heartbeatInterval?: string;
   readonly trace?: string;
   readonly allowFaults?: true;
   readonly json?: true;
@@ -30,19 +29,18 @@ export function startSettings(flags: StartFlags) {
   const dataDir = readSetting(path('directory'), flags.dataDir, '--data-dir');
   const nodes = readSetting(wholeNumber('count', 1, 9), flags.nodes, '--nodes');
   const basePort = readSetting(wholeNumber('port', 0, 65_535), flags.basePort, '--base-port');
-  const { 'election-timeout': election, 'heartbeat-interval': heartbeat } = settingTable;
-  const givenMs =
-    flags.electionTimeout === undefined
-      ? undefined
-      : readSetting(election.type, flags.electionTimeout, '--election-timeout');
-  const heartbeatIntervalMs = readSetting(heartbeat.type, flags.heartbeatInterval, '--heartbeat-interval');
+  const timers = timersFrom(
+    timerOf('election-timeout', flags.electionTimeout),
+    timerOf('heartbeat-interval', flags.heartbeatInterval),
+  );
   const trace =
     flags.trace === undefined ? undefined : readSetting(path('directory'), flags.trace, '--trace');
-  const electionTimeoutMs = givenMs ?? electionTimeoutFor(heartbeatIntervalMs, Number(election.initial));
-  validateTimers(electionTimeoutMs, heartbeatIntervalMs);
   checkPortRange(basePort, nodes);
-  const timers = { electionTimeoutMs, heartbeatIntervalMs };
   return { dataDir, nodes, basePort, ...timers, trace, allowFaults, user: userOf(flags), json };
+}
+
+function timerOf(name: 'election-timeout' | 'heartbeat-interval', text: string | undefined) {
+  return text === undefined ? undefined : readSetting(settingTable[name].type, text, `--${name}`);
 }
 
 function checkPortRange(basePort: number, nodes: number): void {

@@ -1,7 +1,7 @@
 /** Prints progress, failures, skipped tests with their reasons, and a summary. */
 
 import { MinimalReporter, type Reporter, type TestModule, type TestSpecification } from 'vitest/node';
-import { StatusLine } from '../tools/terminal/status-line.ts';
+import { StatusLine } from '../tools/lib/terminal/status-line.ts';
 
 // biome-ignore lint/style/noDefaultExport: vitest reads the default export.
 export default class QuietReporter extends MinimalReporter {

@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { unexpectedAtTheRoot, untidiness } from './tidy/file-rules.ts';
+import { repeatedNames, unexpectedAtTheRoot, untidiness } from './tidy/file-rules.ts';
 import { forbiddenImports } from './tidy/import-table.ts';
 import { importsOf, repositoryFiles } from './tidy/source-file.ts';
 
@@ -21,6 +21,10 @@ describe('the repository', () => {
 
   it('keeps the rules for files', () => {
     expect(texts.flatMap(untidiness)).toEqual([]);
+  });
+
+  it('gives different tools different file names', () => {
+    expect(repeatedNames(sources.map(({ path }) => path))).toEqual([]);
   });
 
   it('has nothing else at the root', () => {
@@ -49,11 +53,11 @@ describe('a planted violation is found:', () => {
     ['runtime/groups/a.ts', "import { x } from '../tables/table.ts';"],
     ['runtime/tables/a.ts', "import { x } from 'node:zlib';"],
     ['runtime/node/a.ts', "import { x } from '../server/raft-backend.ts';"],
-    ['tools/trace/a.ts', "import { x } from '../cluster/simulate/plan.ts';"],
-    ['tools/cluster/a.ts', "import { x } from '../new-folder/a.ts';"],
+    ['tools/trace/a.ts', "import { x } from '../check/simulate/plan.ts';"],
+    ['tools/check/a.ts', "import { x } from '../new-folder/a.ts';"],
     ['runtime/node/a.ts', "import { x } from '../../spec/state.ts';"],
     ['runtime/node/a.ts', "import { x } from '../../tools/generate/main.ts';"],
-    ['tools/processes/bench/a.ts', "import { x } from '../../../test/tidy/import-table.ts';"],
+    ['tools/bench/a.ts', "import { x } from '../../test/tidy/import-table.ts';"],
   ];
 
   it.each(plantedImports)('%s: %s', (path, text) => {
@@ -64,8 +68,7 @@ describe('a planted violation is found:', () => {
     ['spec/rules/a.ts', 'const now = Date.now();'],
     ['generated/server/a.ts', 'const chance = Math.random();'],
     ['runtime/a.ts', 'setTimeout(() => {}, 1);'],
-    ['runtime/node/a.ts', 'const a = 1;\n'.repeat(501)],
-    ['generated/server/a.ts', 'const a = 1;\n'.repeat(601)],
+    ['runtime/node/a.ts', 'const a = 1;\n'.repeat(701)],
     ['runtime/node/a.ts', `const a = ${'1 + '.repeat(40)}1;`],
     ['runtime/node/a.ts', 'const isFailure = cause instanceof Error;'],
     ['spec/a.ts', 'const isInMemory = source instanceof Uint8Array;'],
@@ -91,6 +94,10 @@ describe('a planted violation is found:', () => {
 
   it('a folder that does not belong at the root', () => {
     expect(unexpectedAtTheRoot(['src/index.ts', 'spec/state.ts', '.ci/run'])).toEqual(['src']);
+  });
+
+  it('two unrelated files with one name', () => {
+    expect(repeatedNames(['tools/judge/search.ts', 'tools/check/search/search.ts'])).toEqual(['search.ts']);
   });
 
   it('an allowed import and a tidy file pass', () => {

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import { defineConfig, type Plugin } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-const bundledServer = './test/process/bundle-program.ts';
+const bundledServer = './test/server/bundle-program.ts';
 const bundledThread = './test/thread/bundle-thread.ts';
 const externalPrograms = './test/programs.ts';
 const pacedClock = './test/use-paced-clock.ts';
@@ -19,10 +19,10 @@ const projects = [
   {
     name: 'protocol',
     include: ['test/{paper,scenarios}/**/*.test.ts'],
-    // An edit of the spec may change what these tests expect: see tools/edit/verify/differences.
-    runner: './tools/edit/verify/differences/protocol-test-runner.ts',
+    // An edit of the spec may change what these tests expect: see tools/check/verify/differences.
+    runner: './tools/check/verify/differences/protocol-test-runner.ts',
   },
-  { name: 'cluster', include: ['test/process/killed-leader.test.ts'], globalSetup: bundledServer },
+  { name: 'cluster', include: ['test/server/killed-leader.test.ts'], globalSetup: bundledServer },
   {
     name: 'system:browser',
     include: ['test/browser/**/*.test.ts'],
@@ -31,7 +31,7 @@ const projects = [
   {
     name: 'system:processes',
     include: [
-      'test/{backup,command-line,comparison,process,thread,torture,upgrade}/**/*.test.ts',
+      'test/{backup,command-line,etcd-comparison,server,thread,torture,upgrade}/**/*.test.ts',
       'test/{api,auth}/etcdctl.test.ts',
       'test/groups/{cut,paused}-host.test.ts',
     ],
@@ -51,19 +51,20 @@ const projects = [
       // These try damage at every byte, or a crash at every step.
       'test/storage/{log-damage,snapshot-crash,snapshot-damage,torn-write,vote-damage}.test.ts',
       'test/storage/{random-restarts,shared-log}.test.ts',
-      'test/kv/{slices,snapshot-damage}.test.ts',
+      'test/store/{slices,snapshot-damage}.test.ts',
       'test/locks/{handover-work,shared-locks}.test.ts',
-      'test/runtime/packed-files.test.ts',
+      'test/raft-node/packed-files.test.ts',
     ],
     setupFiles: pacedClock,
   },
   {
     name: 'system:tools',
     include: [
-      'test/{bench,inspect,judge,operation,packaging,project,system,terminal,trace}/**/*.test.ts',
+      'test/{bench,deploy,inspect,judge,maintenance,packaging,terminal,top,trace}/**/*.test.ts',
+      'test/kit/{checker,commands}/**/*.test.ts',
       'test/{explore,mutate,search,simulate,variants,verify}/**/*.test.ts',
-      'test/generator/corner-cases.test.ts',
-      'test/generator/{labyrinth,many-guards,new-message,refused-children,single-errors}.test.ts',
+      'test/kit/compiler/corner-cases.test.ts',
+      'test/generate/{labyrinth,many-guards,new-message,refused-children,single-errors}.test.ts',
       'test/model/server/{cluster-sizes,path-to-target,random-walks}.test.ts',
       'test/model/explore.test.ts',
     ],
@@ -73,7 +74,7 @@ const projects = [
   {
     name: 'runtime',
     include: [
-      'test/{clients,contracts,groups,kv,locks,machines,maps,runtime,sessions,storage}/**/*.test.ts',
+      'test/{clients,contracts,groups,locks,machines,maps,raft-node,sessions,storage,store}/**/*.test.ts',
       'test/{api,auth,http2,tls,transport}/**/*.test.ts',
     ],
     setupFiles: pacedClock,
@@ -88,12 +89,12 @@ const projects = [
 const longFiles = [
   'variants/variants',
   'model/server/graphs',
-  'project/new-projects',
+  'kit/commands/new-projects',
   'packaging/packed-package',
   'model/server/cluster-sizes',
   'simulate/injected-bugs',
   'verify/self-check',
-  'generator/single-errors',
+  'generate/single-errors',
   'mutate/found-bugs',
   'simulate/hosts',
   'explore/closed',
@@ -119,7 +120,7 @@ class LongFilesFirst extends BaseSequencer {
 
 const root = posix.dirname(import.meta.dirname.replaceAll('\\', '/'));
 /** `tsc -b` writes no code for the page, and the others import TypeScript while they run. */
-const onlyAsSource = /^tools\/(inspect\/page|generate|edit|project|cluster\/bugs)\//;
+const onlyAsSource = /^tools\/(inspect\/page|generate|check\/(bugs|mutate|verify)|kit\/(?!checker)\w+)\//;
 
 /**
  * With `--mode compiled`, tests import what `tsc -b` has written to dist/, as users do. From the sources,

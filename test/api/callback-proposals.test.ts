@@ -5,8 +5,8 @@ import { proposeFor } from '../../runtime/server/backend/callback-proposals.ts';
 import { raftBackend } from '../../runtime/server/raft-backend.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
-import { put } from '../kv/kv-driver.ts';
-import { NodeCluster } from '../runtime/node-cluster.ts';
+import { NodeCluster } from '../raft-node/node-cluster.ts';
+import { put } from '../store/kv-driver.ts';
 
 let cluster: NodeCluster;
 let backend: EtcdBackend;

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { type Campaign, Etcd3, EtcdLeaseInvalidError, EtcdLockFailedError } from 'etcd3';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { eventually } from '../process/eventually.ts';
+import { eventually } from '../server/eventually.ts';
 import { type Served, serve } from './served.ts';
 
 let served: Served;

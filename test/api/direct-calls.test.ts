@@ -14,7 +14,7 @@ import {
   TxnRequestSchema,
 } from '../../runtime/server/api/protocol/rpc_pb.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
-import { put } from '../kv/kv-driver.ts';
+import { put } from '../store/kv-driver.ts';
 import { type Served, serve } from './served.ts';
 
 let served: Served;

@@ -1,9 +1,9 @@
 /** etcdctl coordinates processes with leases, locks and elections. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { eventually } from '../process/eventually.ts';
-import { runEtcdctl } from '../process/key-value-clients.ts';
 import { requireProgram } from '../programs.ts';
+import { eventually } from '../server/eventually.ts';
+import { runEtcdctl } from '../server/key-value-clients.ts';
 import { type Served, serve } from './served.ts';
 
 let served: Served;

@@ -17,7 +17,7 @@ import {
 } from '../../runtime/server/api/protocol/rpc_pb.ts';
 import type { ShortMessage } from '../../runtime/server/http2/response-sender.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
-import { grant, key as keyOf, put } from '../kv/kv-driver.ts';
+import { grant, key as keyOf, put } from '../store/kv-driver.ts';
 import { type Served, serve } from './served.ts';
 
 let served: Served;

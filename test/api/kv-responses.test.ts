@@ -26,7 +26,7 @@ import {
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import { encodeResult } from '../../runtime/store/result-encoding.ts';
 import type { KeyValue, OperationResult } from '../../runtime/store/results.ts';
-import { key, put } from '../kv/kv-driver.ts';
+import { key, put } from '../store/kv-driver.ts';
 import { deleteRangeResponse, putResponse, rangeResponse, txnResponse } from './general-responses.ts';
 import { post, type Served, serve } from './served.ts';
 

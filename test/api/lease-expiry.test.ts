@@ -10,8 +10,8 @@ import type { KvRequest } from '../../runtime/store/requests.ts';
 import { decodeResult } from '../../runtime/store/result-encoding.ts';
 import type { KvResult } from '../../runtime/store/results.ts';
 import { wholeOf, writeAll } from '../contracts/snapshot-pieces.ts';
-import { grant, key, keysOf, put, range, revoke } from '../kv/kv-driver.ts';
-import { NodeCluster } from '../runtime/node-cluster.ts';
+import { NodeCluster } from '../raft-node/node-cluster.ts';
+import { grant, key, keysOf, put, range, revoke } from '../store/kv-driver.ts';
 import { FakeNode } from './fake-node.ts';
 
 const names = ['n1', 'n2', 'n3'] as const;

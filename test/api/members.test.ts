@@ -16,7 +16,7 @@ import {
 } from '../../runtime/server/api/peers/peer-queries.ts';
 import { PeerQueryHandler } from '../../runtime/server/api/peers/peer-query-handler.ts';
 import { Cluster } from '../../runtime/server/api/protocol/rpc_pb.ts';
-import { eventually } from '../process/eventually.ts';
+import { eventually } from '../server/eventually.ts';
 import { FakeNode, memberOf, n1 } from './fake-node.ts';
 import { post, type Served, serve } from './served.ts';
 

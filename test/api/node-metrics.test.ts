@@ -8,7 +8,7 @@ import {
   RaftNode,
   VirtualClock,
 } from '../../runtime/server/index.ts';
-import { NodeCluster } from '../runtime/node-cluster.ts';
+import { NodeCluster } from '../raft-node/node-cluster.ts';
 
 async function samplesOf(node: RaftNode): Promise<readonly string[]> {
   return (await nodeMetrics(node)).split('\n').filter((line) => /^[a-z]/.test(line));

@@ -6,7 +6,7 @@ import { KV } from '../../runtime/server/api/protocol/rpc_pb.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { splitPage } from '../../runtime/store/page-query.ts';
 import type { KvRequest } from '../../runtime/store/requests.ts';
-import { ask, compact, del, put } from '../kv/kv-driver.ts';
+import { ask, compact, del, put } from '../store/kv-driver.ts';
 import { FakeNode } from './fake-node.ts';
 import { base64, post, serve } from './served.ts';
 

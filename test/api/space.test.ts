@@ -20,7 +20,7 @@ import {
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import type { KvCommand } from '../../runtime/store/requests.ts';
-import { put } from '../kv/kv-driver.ts';
+import { put } from '../store/kv-driver.ts';
 import { FakeNode, n1 } from './fake-node.ts';
 import { post } from './served.ts';
 

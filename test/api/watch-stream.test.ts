@@ -9,7 +9,7 @@ import { NO_WATCHER, type WatchResult } from '../../runtime/server/api/etcd/watc
 import { WatchStream } from '../../runtime/server/api/etcd/watch/watch-stream.ts';
 import { WorkTurns } from '../../runtime/server/api/etcd/watch/work-turns.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
-import { answerTo, key, put } from '../kv/kv-driver.ts';
+import { answerTo, key, put } from '../store/kv-driver.ts';
 
 const everything = { prevKv: false, withoutPuts: false, withoutDeletions: false };
 

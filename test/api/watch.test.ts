@@ -10,8 +10,8 @@ import { KV, Watch, type WatchResponse } from '../../runtime/server/api/protocol
 import { WITH_LISTED_REVISIONS } from '../../runtime/store/command-version.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import type { KvCommand } from '../../runtime/store/requests.ts';
-import { compact, del, key, put, txn } from '../kv/kv-driver.ts';
-import { eventually } from '../process/eventually.ts';
+import { eventually } from '../server/eventually.ts';
+import { compact, del, key, put, txn } from '../store/kv-driver.ts';
 import { n1 } from './fake-node.ts';
 import { base64, type Served, serve } from './served.ts';
 import { type Create, openWatch, shownResponse as shown, shownEvent } from './watch-client.ts';

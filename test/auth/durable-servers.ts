@@ -7,7 +7,7 @@ import { replaceKeyOfFormerCluster } from '../../runtime/server/api/etcd/auth/si
 import { raftBackend } from '../../runtime/server/raft-backend.ts';
 import { STORE_VERSION } from '../../runtime/store/command-version.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
-import type { OpenedNodes } from '../process/opened-nodes.ts';
+import type { OpenedNodes } from '../server/opened-nodes.ts';
 
 export type DurableServer = Awaited<ReturnType<typeof openServer>>;
 

@@ -11,8 +11,8 @@ import { createGrpcTransport } from '@connectrpc/connect-node';
 import { expect, it } from 'vitest';
 import { Auth, KV } from '../../runtime/server/api/protocol/rpc_pb.ts';
 import { serve } from '../api/served.ts';
-import { runEtcdctl } from '../process/key-value-clients.ts';
 import { requireProgram } from '../programs.ts';
+import { runEtcdctl } from '../server/key-value-clients.ts';
 
 const recording = readFileSync(join(import.meta.dirname, 'fixtures/etcdctl.txt'), 'utf8');
 const commands = recording

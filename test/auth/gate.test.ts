@@ -16,7 +16,7 @@ import { ROOT } from '../../runtime/store/auth/auth-state.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import { n1 } from '../api/fake-node.ts';
 import { openWatch } from '../api/watch-client.ts';
-import { answerTo, grant, key, put, range } from '../kv/kv-driver.ts';
+import { answerTo, grant, key, put, range } from '../store/kv-driver.ts';
 import { addUser, ENABLE, LaggingFollower, USERS } from './lagging-server.ts';
 import { by, bytes } from './served-users.ts';
 

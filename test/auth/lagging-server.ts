@@ -14,7 +14,7 @@ import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import type { KvCommand } from '../../runtime/store/requests.ts';
 import { FakeNode, n1 } from '../api/fake-node.ts';
-import { key } from '../kv/kv-driver.ts';
+import { key } from '../store/kv-driver.ts';
 
 export const addUser = (name: string): AuthChange => ({
   action: 'addUser',

@@ -1,8 +1,8 @@
 /** The request fields that set a user's password, and the state against which a password is checked. */
 import { describe, expect, it } from 'vitest';
 import { WITH_KEY_ROTATION, WITH_USERS } from '../../runtime/store/command-version.ts';
-import { eventually } from '../process/eventually.ts';
-import { OpenedNodes } from '../process/opened-nodes.ts';
+import { eventually } from '../server/eventually.ts';
+import { OpenedNodes } from '../server/opened-nodes.ts';
 import { openServer } from './durable-servers.ts';
 import { by, serveUsers } from './served-users.ts';
 

@@ -7,7 +7,7 @@ import { KeyValueMachine, WITH_USERS } from '../../runtime/store/key-value-machi
 import { PutEncoder } from '../../runtime/store/plain-put.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import type { TxnRequest } from '../../runtime/store/requests.ts';
-import { key } from '../kv/kv-driver.ts';
+import { key } from '../store/kv-driver.ts';
 
 const value = Uint8Array.of(1, 2);
 

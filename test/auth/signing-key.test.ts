@@ -15,9 +15,9 @@ import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import { decodeResult } from '../../runtime/store/result-encoding.ts';
 import { wholeOf } from '../contracts/snapshot-pieces.ts';
-import { ask, key, put } from '../kv/kv-driver.ts';
-import { eventually } from '../process/eventually.ts';
-import { OpenedNodes } from '../process/opened-nodes.ts';
+import { eventually } from '../server/eventually.ts';
+import { OpenedNodes } from '../server/opened-nodes.ts';
+import { ask, key, put } from '../store/kv-driver.ts';
 import { type DurableServer, openServer } from './durable-servers.ts';
 
 const INVALID = 'etcdserver: invalid auth token';

@@ -7,7 +7,7 @@ import { TokenUses } from '../../runtime/server/api/etcd/auth/token-uses.ts';
 import { Tokens } from '../../runtime/server/api/etcd/auth/tokens.ts';
 import { ROOT } from '../../runtime/store/auth/auth-state.ts';
 import { openWatch } from '../api/watch-client.ts';
-import { eventually } from '../process/eventually.ts';
+import { eventually } from '../server/eventually.ts';
 import { by, serveUsers } from './served-users.ts';
 
 it('is recorded while the stream is open', async () => {

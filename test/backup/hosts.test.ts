@@ -16,7 +16,7 @@ import { openTable } from '../../runtime/tables/table.ts';
 import { tablesStatus } from '../../runtime/tables/tables-status.ts';
 import { whenPossible } from '../groups/opened-hosts.ts';
 import { newDirectory } from '../new-directory.ts';
-import { HUNG_MS } from '../process/eventually.ts';
+import { HUNG_MS } from '../server/eventually.ts';
 import { bank, CLIENT_SECRET, LibraryCluster, newCounter, newFile } from './library-cluster.ts';
 
 const TABLES = { orders: 'range', carts: 'hash' } as const;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readCommandLine } from '../../tools/processes/bench/command-line.ts';
+import { readCommandLine } from '../../tools/bench/command-line.ts';
 
 test.each([
   [['--restart'], { name: 'restart', count: 1_000_000 }, false],

@@ -1,9 +1,9 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { installedEtcd, otherCheckout } from '../../tools/processes/bench/compared-program.ts';
-import { programFigures } from '../../tools/processes/bench/comparison-bench.ts';
-import { linesOfComparison } from '../../tools/processes/bench/comparison-reports.ts';
-import { measureLoad } from '../../tools/processes/bench/load.ts';
-import { workloadNamed } from '../../tools/processes/bench/workloads.ts';
+import { installedEtcd, otherCheckout } from '../../tools/bench/compared-program.ts';
+import { programFigures } from '../../tools/bench/comparison-bench.ts';
+import { linesOfComparison } from '../../tools/bench/comparison-reports.ts';
+import { measureLoad } from '../../tools/bench/load.ts';
+import { workloadNamed } from '../../tools/bench/workloads.ts';
 import { newDirectory } from '../new-directory.ts';
 
 const round = (perSecond: number, cpuMicroseconds: number, failed = 0) => ({

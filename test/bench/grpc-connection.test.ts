@@ -5,7 +5,7 @@ import { buffer } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
 import { FrameReader } from '../../runtime/server/http2/frame-reader.ts';
 import { FrameType, frame, numberFrame } from '../../runtime/server/http2/frames.ts';
-import { GrpcConnection } from '../../tools/processes/bench/grpc-connection.ts';
+import { GrpcConnection } from '../../tools/bench/grpc-connection.ts';
 
 const PATH = '/etcdserverpb.KV/Put';
 

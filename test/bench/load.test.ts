@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { runLoad } from '../../tools/processes/bench/load.ts';
+import { runLoad } from '../../tools/bench/load.ts';
 
 test('the rate is that of the clients, also if a request takes a large part of the time', async () => {
   vi.useFakeTimers({ toFake: ['performance', 'setTimeout'] });

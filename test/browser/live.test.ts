@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { putKey } from '../process/gateway-client.ts';
+import { putKey } from '../server/gateway-client.ts';
 import { eventually } from './eventually.ts';
 import { ShownCluster } from './shown-cluster.ts';
 

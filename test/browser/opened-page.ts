@@ -2,7 +2,7 @@
 
 import type { Browser, Page } from 'playwright-core';
 import { openBrowser } from '../../tools/inspect/browser/browser.ts';
-import { HUNG_MS } from '../process/eventually.ts';
+import { HUNG_MS } from '../server/eventually.ts';
 
 export interface OpenedPage {
   readonly page: Page;

@@ -7,7 +7,7 @@ import { InspectorServer } from '../../tools/inspect/serve/inspector-server.ts';
 import { counterexampleLines } from '../inspect/counterexample.ts';
 import { tracesOf } from '../inspect/server-traces.ts';
 import { newDirectory } from '../new-directory.ts';
-import { simulated } from '../terminal/drawn-trace.ts';
+import { simulated } from '../trace/drawing/drawn-trace.ts';
 import { eventually } from './eventually.ts';
 import { leavePage, openPage } from './opened-page.ts';
 import { SimulatedPages } from './simulated-page.ts';

@@ -1,7 +1,7 @@
 import type { Page } from 'playwright-core';
 import { beforeAll, expect, it } from 'vitest';
 import { type ServerTraces, tracesOf } from '../inspect/server-traces.ts';
-import { simulated } from '../terminal/drawn-trace.ts';
+import { simulated } from '../trace/drawing/drawn-trace.ts';
 import { eventually } from './eventually.ts';
 import { electedLeader, SimulatedPages } from './simulated-page.ts';
 

@@ -18,8 +18,8 @@ import { RaftClient, type RaftClientDependencies } from '../../runtime/node/clie
 import { toJson } from '../../runtime/node/json.ts';
 import type { RaftNodeOptions } from '../../runtime/raft/raft-node-options.ts';
 import { defineMachine, map } from '../../runtime/shared/machines/define-machine.ts';
-import { SeededRandom } from '../../tools/explore/seeded-random.ts';
-import { NodeCluster } from '../runtime/node-cluster.ts';
+import { SeededRandom } from '../../tools/lib/seeded-random.ts';
+import { NodeCluster } from '../raft-node/node-cluster.ts';
 
 export const counter = defineMachine({
   name: 'counter',

@@ -26,9 +26,9 @@ import { retireHost } from '../../runtime/tables/host-operations.ts';
 import { HostTables, SHARD_GROUP_PREFIX } from '../../runtime/tables/host-tables.ts';
 import { isState, putState, rowKey, rowsOf } from '../../runtime/tables/shard-state.ts';
 import { openTable as openHostTable } from '../../runtime/tables/table.ts';
-import { SeededRandom } from '../../tools/explore/seeded-random.ts';
+import { SeededRandom } from '../../tools/lib/seeded-random.ts';
 import { OpenedHosts, whenPossible } from '../groups/opened-hosts.ts';
-import { HUNG_MS } from '../process/eventually.ts';
+import { HUNG_MS } from '../server/eventually.ts';
 import { collect, counter } from './client-cluster.ts';
 import { mutated } from './mutated-bytes.ts';
 

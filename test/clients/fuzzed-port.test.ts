@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { openMachine, openMap } from '../../runtime/node/clients/index.ts';
 import { encodeHeader, type Frame, HEADER_BYTES } from '../../runtime/node/clients/protocol.ts';
 import { FrameAssembler } from '../../runtime/node/transport/frame-assembler.ts';
-import { SeededRandom } from '../../tools/explore/seeded-random.ts';
+import { SeededRandom } from '../../tools/lib/seeded-random.ts';
 import { ClientCluster, collect, counter } from './client-cluster.ts';
 import { mutated } from './mutated-bytes.ts';
 

@@ -1,4 +1,4 @@
-import type { SeededRandom } from '../../tools/explore/seeded-random.ts';
+import type { SeededRandom } from '../../tools/lib/seeded-random.ts';
 
 const EXTREME_NUMBERS = [0, -1, 0.5, 2 ** 31, 2 ** 53, Number.NaN, Number.POSITIVE_INFINITY];
 

@@ -18,7 +18,7 @@ import { openNode } from '../../runtime/node/open-node.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import { newDirectory } from '../new-directory.ts';
-import { HUNG_MS } from '../process/eventually.ts';
+import { HUNG_MS } from '../server/eventually.ts';
 import { certificateDirectory, certificateFrom, makeAuthority } from '../tls/test-certificates.ts';
 import { counter } from './client-cluster.ts';
 

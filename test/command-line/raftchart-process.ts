@@ -8,7 +8,7 @@ import { onTestFinished } from 'vitest';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { COMMAND_LINE } from '../../tools/build/built-program.ts';
 import { type AtEnd, newDirectory } from '../new-directory.ts';
-import { PROGRAM } from '../process/server-process.ts';
+import { PROGRAM } from '../server/server-process.ts';
 
 export interface ProcessExit {
   readonly code: number | null;

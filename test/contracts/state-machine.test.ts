@@ -1,7 +1,7 @@
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
-import { key, range } from '../kv/kv-driver.ts';
-import { anyRequest } from '../kv/random-requests.ts';
+import { key, range } from '../store/kv-driver.ts';
+import { anyRequest } from '../store/random-requests.ts';
 import { describeSnapshotting } from './snapshotting.contract.ts';
 import { describeStateMachine } from './state-machine.contract.ts';
 

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeId } from '../../generated/vocabulary.ts';
 import { Fingerprint } from '../../runtime/raft/fingerprint.ts';
-import { readCommandLine } from '../../tools/cluster/explore/command-line.ts';
-import { canonicalForm, namelessForm, renamed } from '../../tools/explore/canonical-form.ts';
-import { PairMap } from '../../tools/explore/pair-map.ts';
+import { readCommandLine } from '../../tools/check/explore/command-line.ts';
+import { canonicalForm, namelessForm, renamed } from '../../tools/check/explore/engine/canonical-form.ts';
+import { PairMap } from '../../tools/check/explore/engine/pair-map.ts';
 import {
   collisionProbability,
   noParent,
   StateQueue,
   VisitedStates,
-} from '../../tools/explore/visited-states.ts';
+} from '../../tools/check/explore/engine/visited-states.ts';
 
 const fingerprint = new Fingerprint();
 const of = (...numbers: number[]) => fingerprint.take(Int32Array.from(numbers), 0, numbers.length);

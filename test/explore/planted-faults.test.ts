@@ -4,15 +4,15 @@ import type { LogIndex, NodeId, ServerEvent } from '../../generated/vocabulary.t
 import { generatedCore, type ServerCore } from '../../runtime/raft/server-core.ts';
 import { InvariantChecker } from '../../spec/invariant-checker.ts';
 import type { Violation } from '../../spec/invariants.ts';
-import type { Bounds } from '../../tools/cluster/explore/bounds.ts';
-import { Cluster } from '../../tools/cluster/explore/cluster.ts';
-import { explore } from '../../tools/cluster/explore/explore.ts';
-import type { LocalEvent, LocalState } from '../../tools/cluster/explore/local-state.ts';
-import { localStep } from '../../tools/cluster/explore/local-step.ts';
-import { presets } from '../../tools/cluster/explore/presets.ts';
-import { textOfTrace } from '../../tools/cluster/explore/report.ts';
-import type { TraceStep } from '../../tools/cluster/explore/trace.ts';
-import { stepView, viewOf } from '../../tools/cluster/explore/views.ts';
+import type { Bounds } from '../../tools/check/explore/bounds.ts';
+import { Cluster } from '../../tools/check/explore/cluster.ts';
+import { explore } from '../../tools/check/explore/explore-cluster.ts';
+import type { LocalEvent, LocalState } from '../../tools/check/explore/local-state.ts';
+import { localStep } from '../../tools/check/explore/local-step.ts';
+import { presets } from '../../tools/check/explore/presets.ts';
+import { textOfTrace } from '../../tools/check/explore/report.ts';
+import { stepView, viewOf } from '../../tools/check/explore/views.ts';
+import type { TraceStep } from '../../tools/check/explore/violating-run.ts';
 import { oneTerm, two } from './tiny-bounds.ts';
 
 type Meddle = (server: Server, event: ServerEvent | Timeout) => void;

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { generatedCore, type ServerCore } from '../../runtime/raft/server-core.ts';
 import type { Invariant } from '../../spec/invariants.ts';
-import type { Bounds } from '../../tools/cluster/explore/bounds.ts';
-import { Cluster } from '../../tools/cluster/explore/cluster.ts';
-import { explore, knowledgeOf } from '../../tools/cluster/explore/explore.ts';
-import { presets } from '../../tools/cluster/explore/presets.ts';
-import { namelessForm } from '../../tools/explore/canonical-form.ts';
-import type { ExploreOptions } from '../../tools/explore/explore.ts';
-import { initialState, Search } from '../../tools/explore/search.ts';
-import { Successors } from '../../tools/explore/successors.ts';
-import { Symmetry } from '../../tools/explore/symmetry.ts';
+import type { Bounds } from '../../tools/check/explore/bounds.ts';
+import { Cluster } from '../../tools/check/explore/cluster.ts';
+import { initialState, Search } from '../../tools/check/explore/engine/breadth-first.ts';
+import { namelessForm } from '../../tools/check/explore/engine/canonical-form.ts';
+import type { ExploreOptions } from '../../tools/check/explore/engine/explore.ts';
+import { Successors } from '../../tools/check/explore/engine/successors.ts';
+import { Symmetry } from '../../tools/check/explore/engine/symmetry.ts';
+import { explore, knowledgeOf } from '../../tools/check/explore/explore-cluster.ts';
+import { presets } from '../../tools/check/explore/presets.ts';
 import { oneTerm, two } from './tiny-bounds.ts';
 
 const plainly = { symmetry: false, forgetDead: false };

@@ -1,7 +1,7 @@
 /** Clusters that are explored within a second. */
 
-import { type Bounds, changeKinds } from '../../tools/cluster/explore/bounds.ts';
-import { unlimited } from '../../tools/explore/spending.ts';
+import { type Bounds, changeKinds } from '../../tools/check/explore/bounds.ts';
+import { unlimited } from '../../tools/check/explore/engine/spending.ts';
 
 /** Three servers, the elections of one term, no faults. */
 export const oneTerm: Bounds = {

@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { it, onTestFinished } from 'vitest';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
+import type { GroupsReport } from '../../tools/bench/groups-messages.ts';
 import { GROUPS_HOST } from '../../tools/build/built-program.ts';
-import type { GroupsReport } from '../../tools/processes/bench/groups-messages.ts';
-import { Network } from '../../tools/processes/torture/network.ts';
-import { ProxiedProcess } from '../../tools/processes/torture/proxied-process.ts';
+import { Network } from '../../tools/check/torture/network.ts';
+import { ProxiedProcess } from '../../tools/check/torture/proxied-process.ts';
 
 const COUNT = 12;
 const NAMES = ['h1', 'h2', 'h3'] as const;

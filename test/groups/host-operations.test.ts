@@ -18,7 +18,7 @@ import { openTable } from '../../runtime/tables/table.ts';
 import { TableDroppedError } from '../../runtime/tables/table-errors.ts';
 import { addMigration, planMove } from '../../runtime/tables/table-record.ts';
 import { type TablesStatus, tablesStatus } from '../../runtime/tables/tables-status.ts';
-import { eventually, pollPause } from '../process/eventually.ts';
+import { eventually, pollPause } from '../server/eventually.ts';
 import { OpenedHosts, whenPossible } from './opened-hosts.ts';
 
 const options = { splitBy: 'range' } as const;

@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { hostMetrics } from '../../runtime/node/metrics/host-metrics.ts';
 import { openMap } from '../../runtime/shared/maps/shared-map.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
-import { eventually } from '../process/eventually.ts';
-import { Journal, proposeOnce, proposeText, readText } from '../process/opened-nodes.ts';
+import { eventually } from '../server/eventually.ts';
+import { Journal, proposeOnce, proposeText, readText } from '../server/opened-nodes.ts';
 import { OpenedHosts } from './opened-hosts.ts';
 
 const first = (nodes: readonly RaftNode[]) => nodes[0] as RaftNode;

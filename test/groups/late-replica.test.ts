@@ -8,8 +8,8 @@ import type { ByteString } from '../../runtime/store/byte-string.ts';
 import { migrate } from '../../runtime/tables/migration.ts';
 import { ShardClient } from '../../runtime/tables/shard-client.ts';
 import { initializeShard, rowKey } from '../../runtime/tables/shard-state.ts';
-import { eventually } from '../process/eventually.ts';
-import { Journal } from '../process/opened-nodes.ts';
+import { eventually } from '../server/eventually.ts';
+import { Journal } from '../server/opened-nodes.ts';
 import { leading, migrationOf, places, rowsIn, write } from './migrated-shards.ts';
 import { OpenedHosts } from './opened-hosts.ts';
 

@@ -6,10 +6,10 @@ import type { StepEffects } from '../../generated/migration/role.ts';
 import { start, step } from '../../generated/migration/step.ts';
 import { migrationMachine } from '../../spec/machines/migration.machine.ts';
 import type { MigrationEvent, MigrationState } from '../../spec/migration.ts';
-import { BranchTable } from '../../tools/chart/branch-table.ts';
-import { explore, type Model } from '../../tools/paths/explore.ts';
+import { exploreSystem } from '../../tools/kit/checker/explore-system.ts';
+import { BranchTable } from '../../tools/lib/chart/branch-table.ts';
 import { Lockstep } from '../../tools/paths/lockstep.ts';
-import { exploreSystem } from '../../tools/system/explore-system.ts';
+import { explore, type Model } from '../../tools/paths/state-graph.ts';
 import { compareEdges } from '../model/compare-steps.ts';
 import { withCrashes, withReliableNetwork, withTwoLeaders } from './migration-system.ts';
 

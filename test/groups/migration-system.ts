@@ -7,7 +7,7 @@ import { type AnyEventObject, assign, createMachine, enqueueActions } from 'xsta
 import type { MigrationRole, StepEffects } from '../../generated/migration/role.ts';
 import { start, step } from '../../generated/migration/step.ts';
 import type { MigrationEvent } from '../../spec/migration.ts';
-import { type System, system } from '../../tools/system/index.ts';
+import { type System, system } from '../../tools/kit/checker/index.ts';
 
 /** Planted faults. The last three are ways to cancel that look right. */
 export type Fault =

@@ -12,7 +12,7 @@ import { cancel, deleteStrayRows } from '../../runtime/tables/migration-commands
 import { ShardClient } from '../../runtime/tables/shard-client.ts';
 import { changeIf, initializeShard, rowKey, watchState } from '../../runtime/tables/shard-state.ts';
 import { includes } from '../../runtime/tables/table-record.ts';
-import { eventually } from '../process/eventually.ts';
+import { eventually } from '../server/eventually.ts';
 import { leading, migrationOf, places, rowsIn, stateOf, write } from './migrated-shards.ts';
 import { OpenedHosts } from './opened-hosts.ts';
 

@@ -9,7 +9,7 @@ import { type OpenHostOptions, openHost } from '../../runtime/node/hosts/open-ho
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { openTable, type Table, type TableOptions } from '../../runtime/tables/table.ts';
-import { Journal } from '../process/opened-nodes.ts';
+import { Journal } from '../server/opened-nodes.ts';
 
 const NAMES = ['h1', 'h2', 'h3'] as const;
 /** Opened by `join`. */

@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
+import type { GroupsReport } from '../../tools/bench/groups-messages.ts';
 import { GROUPS_HOST } from '../../tools/build/built-program.ts';
-import type { GroupsReport } from '../../tools/processes/bench/groups-messages.ts';
 
 class HostProcess {
   readonly #child: ChildProcess;

@@ -10,8 +10,8 @@ import { plan, type Step } from '../../runtime/tables/planner/plan.ts';
 import { MAX_MIGRATIONS_PER_HOST } from '../../runtime/tables/planner/plan-migrations.ts';
 import { problemsOf } from '../../runtime/tables/planner/problems.ts';
 import { activeShards, isBusy, type TableRecord } from '../../runtime/tables/table-record.ts';
-import { sample } from '../../tools/cluster/simulate/hosts/hosts-plan.ts';
-import { SeededRandom } from '../../tools/explore/seeded-random.ts';
+import { sample } from '../../tools/check/simulate/hosts/hosts-plan.ts';
+import { SeededRandom } from '../../tools/lib/seeded-random.ts';
 import { LOST_AFTER_MS, PlannedCluster } from './planned-cluster.ts';
 
 /** Hosts are given by their digits: '125' are h1, h2 and h5. */

@@ -7,8 +7,8 @@ import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import { OutcomeUnknownError } from '../../runtime/raft/errors.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { settled } from '../paper/settled-leader.ts';
-import { eventually } from '../process/eventually.ts';
-import { Journal, proposeText } from '../process/opened-nodes.ts';
+import { eventually } from '../server/eventually.ts';
+import { Journal, proposeText } from '../server/opened-nodes.ts';
 import { OpenedHosts } from './opened-hosts.ts';
 
 describe('a quiesced clock', () => {

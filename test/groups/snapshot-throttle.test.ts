@@ -5,7 +5,7 @@ import { SnapshotThrottle } from '../../runtime/groups/snapshot-throttle.ts';
 import { absentMachine } from '../../runtime/raft/absent-machine.ts';
 import { put } from '../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
-import { eventually } from '../process/eventually.ts';
+import { eventually } from '../server/eventually.ts';
 import { OpenedHosts } from './opened-hosts.ts';
 
 const piece = { offset: 0, done: false };

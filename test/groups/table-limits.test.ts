@@ -4,7 +4,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { revisionOf, SharedStore } from '../../runtime/shared/shared-store.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import { readState } from '../../runtime/tables/shard-state.ts';
-import { eventually } from '../process/eventually.ts';
+import { eventually } from '../server/eventually.ts';
 import { OpenedHosts } from './opened-hosts.ts';
 
 const sharedHosts = OpenedHosts.forFile();

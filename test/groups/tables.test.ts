@@ -4,7 +4,7 @@ import type { RaftHost } from '../../runtime/groups/raft-host.ts';
 import { SharedLog } from '../../runtime/node/storage/shared-log/shared-log.ts';
 import { StorageFailedError } from '../../runtime/raft/storage/storage-errors.ts';
 import { openTable, type Table } from '../../runtime/tables/table.ts';
-import { eventually } from '../process/eventually.ts';
+import { eventually } from '../server/eventually.ts';
 import { OpenedHosts } from './opened-hosts.ts';
 
 async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {

@@ -13,7 +13,7 @@ import { MemoryStorage } from '../../runtime/raft/storage/memory-storage.ts';
 import { MemoryNetwork } from '../../runtime/raft/transport/memory-transport.ts';
 import { followDirectoryMembers } from '../../runtime/tables/shared-members.ts';
 import { openTable, type Table, type TableOptions } from '../../runtime/tables/table.ts';
-import { SeededRandom } from '../../tools/explore/seeded-random.ts';
+import { SeededRandom } from '../../tools/lib/seeded-random.ts';
 
 const STEP_MS = 10;
 /** A call that takes longer counts as one that hangs. */

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { BundledSource } from '../../tools/generate/bundled-source.ts';
 import { translate } from '../../tools/generate/generate.ts';
-import { SpecSource } from '../../tools/generate/source.ts';
+import { SpecSource } from '../../tools/generate/spec-source.ts';
 import { filesIn } from '../../tools/inspect/watch/spec-watch.ts';
 import { CopiedSpec } from './copied-spec.ts';
 

@@ -3,10 +3,10 @@
 import { describe, expect, it } from 'vitest';
 import { HOST_HEALTH, type HostHealth, type ShardKeys } from '../../runtime/node/metrics/host-health.ts';
 import { eventsIn } from '../../tools/inspect/health/events.ts';
+import { otherProblems, verdictOn } from '../../tools/inspect/health/health-summary.ts';
+import { laneOf } from '../../tools/inspect/health/health-timelines.ts';
 import { HostSampler } from '../../tools/inspect/health/hosts/host-sampler.ts';
-import { laneOf } from '../../tools/inspect/health/lanes.ts';
 import { appended, type HealthSample } from '../../tools/inspect/health/sample.ts';
-import { otherProblems, verdictOn } from '../../tools/inspect/health/verdict.ts';
 
 /** Hosts are given by their digits: '125' are h1, h2 and h5. */
 interface Cluster {

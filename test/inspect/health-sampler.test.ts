@@ -1,11 +1,11 @@
 /** The samples of the view "Health" are differences between two polls of the members. */
 
 import { expect, it } from 'vitest';
-import { gapsIn, periodOf } from '../../tools/inspect/health/lanes.ts';
+import { gapsIn, periodOf } from '../../tools/inspect/health/health-timelines.ts';
 import { Sampler } from '../../tools/inspect/health/sampler.ts';
-import type { ListedMember, MemberResponse } from '../../tools/members/ask-server.ts';
-import type { MemberStatus } from '../../tools/members/cluster-status.ts';
-import { metricsIn } from '../../tools/members/metrics-text.ts';
+import type { ListedMember, MemberResponse } from '../../tools/lib/members/ask-server.ts';
+import type { MemberStatus } from '../../tools/lib/members/cluster-status.ts';
+import { metricsIn } from '../../tools/lib/members/metrics-text.ts';
 import { samplesOf, times } from './health-samples.ts';
 
 const member = (name: string, lag: number | null): MemberStatus => ({

@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { eventsIn } from '../../tools/inspect/health/events.ts';
+import { otherProblems, verdictOn } from '../../tools/inspect/health/health-summary.ts';
 import type { HealthSample } from '../../tools/inspect/health/sample.ts';
-import { otherProblems, verdictOn } from '../../tools/inspect/health/verdict.ts';
 import { type Moment, samplesOf, times } from './health-samples.ts';
 
 const DAY_MS = 86_400_000;

@@ -6,7 +6,7 @@ import { freePortRun } from '../../runtime/server/command-line/start/cluster-por
 import { checkHosts, HostPoller } from '../../tools/inspect/health/hosts/host-poller.ts';
 import { readCommandLine } from '../../tools/inspect/serve/command-line.ts';
 import { OpenedHosts } from '../groups/opened-hosts.ts';
-import { eventually } from '../process/eventually.ts';
+import { eventually } from '../server/eventually.ts';
 import { serveHealth } from './served-hosts.ts';
 
 const hosts = OpenedHosts.forFile();

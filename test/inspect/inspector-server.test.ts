@@ -4,7 +4,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { WebSocket } from 'ws';
 import { membersFrom } from '../../runtime/server/command-line/start/members.ts';
 import { inspectorWith } from '../../tools/inspect/serve/cluster-inspector.ts';
-import { eventually } from '../process/eventually.ts';
+import { eventually } from '../server/eventually.ts';
 import { isOn, lampProgram, startInspector } from './started-inspector.ts';
 import { watchedNode } from './watched-server.ts';
 import { isNote, WatchingPage } from './watching-page.ts';

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { estimateP99Ms } from '../../runtime/node/histogram.ts';
 import { bucketsOf, increase, joinedBuckets } from '../../tools/inspect/health/metric-changes.ts';
-import { metricsIn } from '../../tools/members/metrics-text.ts';
+import { metricsIn } from '../../tools/lib/members/metrics-text.ts';
 
 const calls = (put: number, range: number) =>
   metricsIn([`calls{method="Put"} ${put}`, `calls{method="Range"} ${range}`].join('\n'));

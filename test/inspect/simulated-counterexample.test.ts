@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { repository } from '../../tools/build/repository.ts';
-import { replayLine } from '../../tools/cluster/simulate/command-line.ts';
-import { judgeSimulation } from '../../tools/edit/verify/safety/judge-simulation.ts';
+import { replayLine } from '../../tools/check/simulate/command-line.ts';
+import { judgeSimulation } from '../../tools/check/verify/safety/judge-simulation.ts';
 import { counterexampleOf } from '../../tools/inspect/watch/spec-watch.ts';
 
 it('--watch records the trace of a violation that verify has found with the simulator', async () => {

@@ -7,7 +7,7 @@ import { TraceStream } from '../../runtime/node/trace/trace-stream.ts';
 import type { TraceLine } from '../../tools/inspect/protocol/inspection.ts';
 import { ServerTrace } from '../../tools/inspect/protocol/server-trace.ts';
 import { toBase64 } from '../../tools/trace/base64.ts';
-import { bytesOf, NodeCluster } from '../runtime/node-cluster.ts';
+import { bytesOf, NodeCluster } from '../raft-node/node-cluster.ts';
 import { MemoryTrace, verdictOn } from '../trace/traced-cluster.ts';
 
 const ALL_ENTRIES = Number.MAX_SAFE_INTEGER;

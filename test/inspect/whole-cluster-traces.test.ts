@@ -2,13 +2,13 @@
 
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { drawPlan } from '../../tools/cluster/simulate/plan.ts';
-import { simulate } from '../../tools/cluster/simulate/simulation.ts';
+import { drawPlan } from '../../tools/check/simulate/plan.ts';
+import { simulate } from '../../tools/check/simulate/simulation.ts';
 import { formatOf } from '../../tools/inspect/protocol/trace-format.ts';
 import { Timeline } from '../../tools/inspect/timeline/timeline.ts';
 import { lastEntries } from '../../tools/inspect/timeline/traced-log.ts';
 import { Explainer } from '../../tools/inspect/why/explainer.ts';
-import { simulated } from '../terminal/drawn-trace.ts';
+import { simulated } from '../trace/drawing/drawn-trace.ts';
 import { counterexampleLines } from './counterexample.ts';
 
 async function timelineOf(lines: readonly (string | object)[]): Promise<Timeline> {

@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { parseScript } from '../../tools/cluster/scenario/script-lines.ts';
+import { parseScript } from '../../tools/check/scenario/script-lines.ts';
 import { Playground } from '../../tools/inspect/playground/playground.ts';
 import { RunHistory } from '../../tools/inspect/run/run-history.ts';
 import { Timeline } from '../../tools/inspect/timeline/timeline.ts';

@@ -2,7 +2,7 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { MalformedHistory } from '../../tools/judge/formats/malformed.ts';
+import { MalformedHistory } from '../../tools/judge/formats/malformed-history.ts';
 import { readHistory } from '../../tools/judge/formats/read-history.ts';
 import { judgeFiles } from '../../tools/judge/judge-files.ts';
 

@@ -3,9 +3,9 @@
  * return.
  */
 
-import { SeededRandom } from '../../tools/explore/seeded-random.ts';
 import type { KeyValueInput, KeyValueOutput } from '../../tools/judge/models/key-value-store.ts';
 import { type Operation, UNKNOWN } from '../../tools/judge/operation.ts';
+import { SeededRandom } from '../../tools/lib/seeded-random.ts';
 
 export type KeyValueOperation = Operation<KeyValueInput, KeyValueOutput>;
 

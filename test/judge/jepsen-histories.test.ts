@@ -1,6 +1,6 @@
 /** Histories of Jepsen have the same meaning as in jepsen.history, jepsen.independent and Knossos. */
 import { describe, expect, it } from 'vitest';
-import { MalformedHistory } from '../../tools/judge/formats/malformed.ts';
+import { MalformedHistory } from '../../tools/judge/formats/malformed-history.ts';
 import { readHistory } from '../../tools/judge/formats/read-history.ts';
 
 type Event = readonly [process: number | string, type: string, action: string, value?: string, more?: string];

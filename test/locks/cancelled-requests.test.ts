@@ -2,7 +2,7 @@
 
 import { expect, it, onTestFinished } from 'vitest';
 import type { RaftNodeOptions } from '../../runtime/raft/raft-node-options.ts';
-import { bytesOf, NodeCluster } from '../runtime/node-cluster.ts';
+import { bytesOf, NodeCluster } from '../raft-node/node-cluster.ts';
 
 async function started(options: Partial<RaftNodeOptions> = {}) {
   const cluster = new NodeCluster(3, options);

@@ -16,7 +16,7 @@ async function blocksExecuted(session: Session): Promise<number> {
 
 async function workOfHandovers(session: Session, waiting: number): Promise<number> {
   // V8 counts the blocks only of code that it compiles after the counting has started.
-  const { NodeCluster } = await import('../runtime/node-cluster.ts');
+  const { NodeCluster } = await import('../raft-node/node-cluster.ts');
   const cluster = new NodeCluster(1);
   onTestFinished(() => cluster.stop());
   await cluster.start();

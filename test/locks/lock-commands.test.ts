@@ -16,7 +16,7 @@ import { checkSharedRequest } from '../../runtime/shared/untrusted-requests.ts';
 import { deletion, ifAbsent, put, touch } from '../../runtime/store/build-requests.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import type { KvCommand, PutRequest, TxnRequest } from '../../runtime/store/requests.ts';
-import { bytesOf } from '../runtime/node-cluster.ts';
+import { bytesOf } from '../raft-node/node-cluster.ts';
 
 const OWNER = 'mH2x0qGk-7Zd';
 const INVALID = 'no lock, map, typed machine or table sends it';

@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { expect } from 'vitest';
 import type { Lock, LockMode } from '../../runtime/shared/locks/lock.ts';
-import type { NodeCluster } from '../runtime/node-cluster.ts';
+import type { NodeCluster } from '../raft-node/node-cluster.ts';
 
 interface Step {
   /** `end` ends the job of a request, or withdraws the request if it is waiting. */

@@ -7,7 +7,7 @@ import type { LockTurns } from '../../runtime/shared/locks/lock-request.ts';
 import { Locks } from '../../runtime/shared/locks/locks.ts';
 import { deletion } from '../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
-import { NodeCluster } from '../runtime/node-cluster.ts';
+import { NodeCluster } from '../raft-node/node-cluster.ts';
 
 async function started() {
   const cluster = new NodeCluster(1);

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Lock } from '../../runtime/shared/locks/lock.ts';
 import type { LockOptions } from '../../runtime/shared/locks/locks.ts';
-import { NodeCluster } from '../runtime/node-cluster.ts';
+import { NodeCluster } from '../raft-node/node-cluster.ts';
 
 const TTL_MS = 2000;
 /** The TTL, less the drift of two clocks that are each off by 5 %. */

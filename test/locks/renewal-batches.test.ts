@@ -1,7 +1,7 @@
 /** The renewals of a process with many lock requests. */
 
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { NodeCluster } from '../runtime/node-cluster.ts';
+import { NodeCluster } from '../raft-node/node-cluster.ts';
 
 it('many requests are each renewed four times per TTL, but in few batches', async () => {
   const cluster = new NodeCluster(1);

@@ -6,7 +6,7 @@ import type { Lock } from '../../runtime/shared/locks/lock.ts';
 import { joinCommand, requestKey } from '../../runtime/shared/locks/lock-commands.ts';
 import type { LockOptions } from '../../runtime/shared/locks/locks.ts';
 import { deletion, put } from '../../runtime/store/build-requests.ts';
-import { bytesOf, NodeCluster } from '../runtime/node-cluster.ts';
+import { bytesOf, NodeCluster } from '../raft-node/node-cluster.ts';
 import { anyScript, checkScript } from './lock-scripts.ts';
 
 const TTL_MS = 2000;

@@ -10,7 +10,7 @@ import { keyOfText, keysWith } from '../../runtime/shared/store-keys.ts';
 import { forStore } from '../../runtime/shared/store-prefix.ts';
 import { call, put, range } from '../../runtime/store/build-requests.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
-import { bytesOf } from '../runtime/node-cluster.ts';
+import { bytesOf } from '../raft-node/node-cluster.ts';
 import { MachineCluster } from './machine-cluster.ts';
 
 const MEBIBYTE = 2 ** 20;

@@ -5,7 +5,7 @@ import { defineMachine, map } from '../../runtime/shared/machines/define-machine
 import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
 import { keyOfText } from '../../runtime/shared/store-keys.ts';
 import { put } from '../../runtime/store/build-requests.ts';
-import { bytesOf } from '../runtime/node-cluster.ts';
+import { bytesOf } from '../raft-node/node-cluster.ts';
 import { inventory } from './inventory.ts';
 import { MachineCluster } from './machine-cluster.ts';
 

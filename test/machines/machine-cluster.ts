@@ -3,7 +3,7 @@
 import { onTestFinished } from 'vitest';
 import type { NodeProblem } from '../../runtime/raft/node-problem.ts';
 import type { RaftNodeOptions } from '../../runtime/raft/raft-node-options.ts';
-import { NodeCluster } from '../runtime/node-cluster.ts';
+import { NodeCluster } from '../raft-node/node-cluster.ts';
 
 const STEP_MS = 10;
 

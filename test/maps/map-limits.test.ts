@@ -8,7 +8,7 @@ import { MapChanges } from '../../runtime/shared/maps/map-changes.ts';
 import { type MapStore, openMap } from '../../runtime/shared/maps/shared-map.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import type { KeyValue } from '../../runtime/store/results.ts';
-import { NodeCluster } from '../runtime/node-cluster.ts';
+import { NodeCluster } from '../raft-node/node-cluster.ts';
 
 const MEBIBYTE = 1024 * 1024;
 const large = new Uint8Array(MEBIBYTE);

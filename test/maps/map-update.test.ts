@@ -5,7 +5,7 @@ import { type MapUpdate, openMap, type SharedMap } from '../../runtime/shared/ma
 import { revisionOf } from '../../runtime/shared/shared-store.ts';
 import { keysWith } from '../../runtime/shared/store-keys.ts';
 import { range } from '../../runtime/store/build-requests.ts';
-import { NodeCluster } from '../runtime/node-cluster.ts';
+import { NodeCluster } from '../raft-node/node-cluster.ts';
 
 type Counts = Record<string, number>;
 

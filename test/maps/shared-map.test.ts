@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type MapChange, openMap, type SharedMap } from '../../runtime/shared/maps/shared-map.ts';
-import { bytesOf, NodeCluster, textOf } from '../runtime/node-cluster.ts';
+import { bytesOf, NodeCluster, textOf } from '../raft-node/node-cluster.ts';
 
 interface Cart {
   readonly items: readonly string[];

@@ -13,7 +13,7 @@ import { prefixOf } from '../../runtime/shared/store-keys.ts';
 import { forStore } from '../../runtime/shared/store-prefix.ts';
 import { deletion, put } from '../../runtime/store/build-requests.ts';
 import type { KvCommand } from '../../runtime/store/requests.ts';
-import { bytesOf } from '../runtime/node-cluster.ts';
+import { bytesOf } from '../raft-node/node-cluster.ts';
 
 const silent: StateMachine = { apply: (command) => command, query: (request) => request };
 

@@ -2,8 +2,8 @@
 
 import { expect, test } from 'vitest';
 import { branches } from '../../generated/server/branches.ts';
-import type { ChartBranch } from '../../tools/chart/branch-table.ts';
-import { guardText } from '../../tools/chart/guard.ts';
+import type { ChartBranch } from '../../tools/lib/chart/branch-table.ts';
+import { guardText } from '../../tools/lib/chart/guard.ts';
 import { serverTable } from '../../tools/trace/server-chart.ts';
 
 test('the generated table has exactly the transitions of XState', () => {

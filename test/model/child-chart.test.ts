@@ -10,10 +10,10 @@ import {
   commandsOn,
 } from '../../spec/machines/child-chart.ts';
 import { liftChildRules } from '../../spec/machines/lift-child-rules.ts';
-import { ChartOracle } from '../../tools/chart/chart-oracle.ts';
-import { addressOf, timerKey, timerKeyOf } from '../../tools/chart/child-and-timer-names.ts';
-import { type LoadedSwitchboard, loadSwitchboard } from '../generator/switchboard.ts';
-import { Workshop } from '../generator/workshop.ts';
+import { ChartOracle } from '../../tools/lib/chart/chart-oracle.ts';
+import { addressOf, timerKey, timerKeyOf } from '../../tools/lib/chart/child-and-timer-names.ts';
+import { type LoadedSwitchboard, loadSwitchboard } from '../generate/switchboard.ts';
+import { Workshop } from '../generate/workshop.ts';
 
 interface Lamp {
   readonly id: string;

@@ -1,6 +1,6 @@
 /** Compares chart and generated code on many steps. */
 
-import { triggerOf } from '../../tools/chart/branch-table.ts';
+import { triggerOf } from '../../tools/lib/chart/branch-table.ts';
 import type { Edge, Lockstep } from '../../tools/paths/lockstep.ts';
 
 /** Describes the first edge on which the two differ; null if there is none. Later edges are not computed. */

@@ -2,10 +2,10 @@
 
 import { expect, test } from 'vitest';
 import { adjacencyMapToArray, getAdjacencyMap } from 'xstate/graph';
-import { ChartOracle } from '../../tools/chart/chart-oracle.ts';
-import { show } from '../../tools/paths/difference.ts';
-import { explore, traversalOf } from '../../tools/paths/explore.ts';
+import { ChartOracle } from '../../tools/lib/chart/chart-oracle.ts';
+import { show } from '../../tools/paths/first-difference.ts';
 import { serverBounds, serverModel } from '../../tools/paths/server/server-model.ts';
+import { explore, traversalOf } from '../../tools/paths/state-graph.ts';
 import { beforeBoot, type Traced, tracedLogic } from '../../tools/paths/traced-chart.ts';
 
 test('the explorer finds the same edges as getAdjacencyMap of XState, in the same order', () => {

@@ -2,9 +2,9 @@
 
 import fc from 'fast-check';
 import type { EventObject } from 'xstate';
-import { ChartOracle } from '../../tools/chart/chart-oracle.ts';
-import { eventsFrom, type Model } from '../../tools/paths/explore.ts';
+import { ChartOracle } from '../../tools/lib/chart/chart-oracle.ts';
 import type { Edge } from '../../tools/paths/lockstep.ts';
+import { eventsFrom, type Model } from '../../tools/paths/state-graph.ts';
 import { beforeBoot, type Traced, take } from '../../tools/paths/traced-chart.ts';
 
 /** True for an event of normal operation. Random walks prefer these, to reach distant states. */

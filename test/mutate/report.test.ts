@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { readCommandLine } from '../../tools/edit/mutate/command-line.ts';
-import { type Judged, judged, type LayerVerdict } from '../../tools/edit/mutate/layer.ts';
-import type { Mutant } from '../../tools/edit/mutate/mutant.ts';
-import { textOf, unifiedDiff } from '../../tools/edit/mutate/report.ts';
-import { scoreOf } from '../../tools/edit/mutate/score.ts';
-import { hunksIn, selected } from '../../tools/edit/mutate/select-mutants.ts';
+import { readCommandLine } from '../../tools/check/mutate/command-line.ts';
+import { type Judged, judged, type LayerVerdict } from '../../tools/check/mutate/layer.ts';
+import type { Mutant } from '../../tools/check/mutate/mutant.ts';
+import { textOf, unifiedDiff } from '../../tools/check/mutate/report.ts';
+import { scoreOf } from '../../tools/check/mutate/score.ts';
+import { hunksIn, selected } from '../../tools/check/mutate/select-mutants.ts';
 
 const path = 'spec/rules/a.ts';
 

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { repository } from '../../tools/build/repository.ts';
-import { pollPause } from '../process/eventually.ts';
+import { pollPause } from '../server/eventually.ts';
 import { repositoryFiles } from '../tidy/source-file.ts';
 import { compilePrograms, programsIn } from './documented-programs.ts';
 import { linkPackage } from './packed-package.ts';

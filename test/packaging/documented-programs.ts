@@ -10,7 +10,7 @@ import { linkPackage } from './packed-package.ts';
 
 /** A block that begins with a file name is a program of its own. The other blocks of a page form one. */
 export function programsIn({ path: page, text }: SourceFile): readonly SourceFile[] {
-  // test/project follows this tutorial in a real project.
+  // test/kit/commands follows this tutorial in a real project.
   if (page === 'docs/kit.md') return [];
   const blocks = typeScriptBlocks(text).filter(({ isExcerpt }) => !isExcerpt);
   const named = blocks.flatMap(({ file, code }) =>

@@ -34,7 +34,7 @@ import type {
   TransportProblem, VirtualClock, VolatileState, WatchOptions,
 } from '../../runtime/server/index.ts';
 import * as raftchart from '../../runtime/server/index.ts';
-import { NodeCluster } from '../runtime/node-cluster.ts';
+import { NodeCluster } from '../raft-node/node-cluster.ts';
 
 /** Refuses a name that `Type` does not have. */
 type Named<Type, _Name extends keyof Type> = Type;

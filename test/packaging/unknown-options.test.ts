@@ -3,7 +3,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import * as raftchart from '../../runtime/server/index.ts';
 import { OpenedHosts } from '../groups/opened-hosts.ts';
-import { NodeCluster } from '../runtime/node-cluster.ts';
+import { NodeCluster } from '../raft-node/node-cluster.ts';
 import { HostedNodes } from '../thread/hosted-nodes.ts';
 import { optionParameters } from './option-parameters.ts';
 

@@ -12,7 +12,7 @@ import type {
   SnapshotMetadata,
   Term,
 } from '../../spec/vocabulary.ts';
-import { timerKey } from '../../tools/chart/child-and-timer-names.ts';
+import { timerKey } from '../../tools/lib/chart/child-and-timer-names.ts';
 
 type Order = keyof StepEffects;
 type TimerOrder = [timer: TimerName] | [timer: FollowerTimer, follower: NodeId];

@@ -1,12 +1,12 @@
 /** Plays the script of a scenario, command by command. */
 
 import type { NodeId } from '../../spec/vocabulary.ts';
-import { type Expectation, revised } from '../../tools/cluster/scenario/expectations.ts';
-import { perform } from '../../tools/cluster/scenario/perform.ts';
-import { ScenarioCluster } from '../../tools/cluster/scenario/scenario-cluster.ts';
-import { ImpossibleCommand, ScenarioError } from '../../tools/cluster/scenario/script.ts';
-import { parseScript, type ScriptLine } from '../../tools/cluster/scenario/script-lines.ts';
-import type { Condition } from '../../tools/cluster/scenario/task-conditions.ts';
+import { type Expectation, revised } from '../../tools/check/scenario/expectations.ts';
+import { perform } from '../../tools/check/scenario/perform.ts';
+import { ScenarioCluster } from '../../tools/check/scenario/scenario-cluster.ts';
+import { ImpossibleCommand, ScenarioError } from '../../tools/check/scenario/script.ts';
+import { parseScript, type ScriptLine } from '../../tools/check/scenario/script-lines.ts';
+import type { Condition } from '../../tools/check/scenario/task-conditions.ts';
 
 type GuideLine = Extract<ScriptLine, { readonly kind: 'guide' }>;
 type CommandLine = Extract<ScriptLine, { readonly kind: 'command' }>;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { NodeId, Term } from '../../spec/vocabulary.ts';
-import { ScenarioCluster } from '../../tools/cluster/scenario/scenario-cluster.ts';
+import { ScenarioCluster } from '../../tools/check/scenario/scenario-cluster.ts';
 import { play, revise } from './play.ts';
 
 const anywhere = { type: null } as const;

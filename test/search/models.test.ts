@@ -8,15 +8,15 @@ import { forcedClusters } from '../../spec/lemmas/forced-cluster.ts';
 import { lockSafety } from '../../spec/lemmas/locks.ts';
 import { lostDisks } from '../../spec/lemmas/lost-disks.ts';
 import { repository } from '../../tools/build/repository.ts';
-import { type LoadedModules, loadEdited } from '../../tools/cluster/bugs/edited-modules.ts';
-import { touchesChart, withGenerated } from '../../tools/cluster/bugs/regenerate.ts';
-import { diskModel } from '../../tools/cluster/search/models/disk-model.ts';
-import { forcedClusterModel } from '../../tools/cluster/search/models/forced-cluster-model.ts';
-import { lockModel } from '../../tools/cluster/search/models/lock-model.ts';
-import { quorumModel } from '../../tools/cluster/search/models/quorum-model.ts';
-import { play, type RandomModel, searchModel } from '../../tools/cluster/search/models/random-runs.ts';
-import { numberOfLockBranch } from '../../tools/cluster/search/searched-branches.ts';
-import { SeededRandom } from '../../tools/explore/seeded-random.ts';
+import { type LoadedModules, loadEdited } from '../../tools/check/bugs/edited-modules.ts';
+import { touchesChart, withGenerated } from '../../tools/check/bugs/regenerate.ts';
+import { diskModel } from '../../tools/check/search/models/disk-model.ts';
+import { forcedClusterModel } from '../../tools/check/search/models/forced-cluster-model.ts';
+import { lockModel } from '../../tools/check/search/models/lock-model.ts';
+import { quorumModel } from '../../tools/check/search/models/quorum-model.ts';
+import { play, type RandomModel, searchModel } from '../../tools/check/search/models/random-runs.ts';
+import { numberOfLockBranch } from '../../tools/check/search/searched-branches.ts';
+import { SeededRandom } from '../../tools/lib/seeded-random.ts';
 import { type ModelEdit, modelEdits } from './model-edits.ts';
 
 type AnyModel = RandomModel<unknown, unknown>;
@@ -32,7 +32,7 @@ async function modelWith({ path, from, to }: ModelEdit): Promise<AnyModel> {
   const sources = { [`spec/${path}`]: text.replace(from, to) };
   const overlay = touchesChart(sources) ? await withGenerated(sources) : sources;
   const name = /lock|disk|forced-cluster/.exec(path)?.[0];
-  const exported = await loadEdited(overlay, [`tools/cluster/search/models/${name}-model.ts`], kept);
+  const exported = await loadEdited(overlay, [`tools/check/search/models/${name}-model.ts`], kept);
   return Object.values(exported)[0];
 }
 

@@ -2,13 +2,13 @@
 
 import { expect, it } from 'vitest';
 import { generatedCore, type ServerCore } from '../../runtime/raft/server-core.ts';
-import { slowDisk } from '../../tools/cluster/search/actions.ts';
-import { isAsBefore, PhaseComparison } from '../../tools/cluster/search/phase-comparison.ts';
-import { drawRound } from '../../tools/cluster/search/rounds.ts';
-import { Run } from '../../tools/cluster/search/run.ts';
-import { RunEffects } from '../../tools/cluster/search/run-effects.ts';
-import { search } from '../../tools/cluster/search/search.ts';
-import { SeededRandom } from '../../tools/explore/seeded-random.ts';
+import { slowDisk } from '../../tools/check/search/actions.ts';
+import { Run } from '../../tools/check/search/cluster-run.ts';
+import { isAsBefore, PhaseComparison } from '../../tools/check/search/phase-comparison.ts';
+import { drawRound } from '../../tools/check/search/rounds.ts';
+import { RunEffects } from '../../tools/check/search/run-effects.ts';
+import { search } from '../../tools/check/search/search.ts';
+import { SeededRandom } from '../../tools/lib/seeded-random.ts';
 
 const compareWith = (core: ServerCore) =>
   search({ core, oldCore: generatedCore, seed: 1, mayContinue: (phases) => phases < 2000 }).comparison;

@@ -5,9 +5,9 @@ import type { Server, Timeout } from '../../generated/server/role.ts';
 import type { LogIndex, ServerEvent } from '../../generated/vocabulary.ts';
 import { generatedCore, type ServerCore } from '../../runtime/raft/server-core.ts';
 import { isLeader } from '../../spec/cluster-view.ts';
-import { type Finding, repeat } from '../../tools/cluster/search/finding.ts';
-import { RunEffects } from '../../tools/cluster/search/run-effects.ts';
-import { search } from '../../tools/cluster/search/search.ts';
+import { type Finding, repeat } from '../../tools/check/search/finding.ts';
+import { RunEffects } from '../../tools/check/search/run-effects.ts';
+import { search } from '../../tools/check/search/search.ts';
 
 type Change = (server: Server, event: ServerEvent | Timeout) => void;
 

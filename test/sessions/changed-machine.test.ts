@@ -15,7 +15,7 @@ import { freePortRun } from '../../runtime/server/command-line/start/cluster-por
 import { openMap } from '../../runtime/shared/maps/shared-map.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
-import { bytesOf, NodeCluster, textOf } from '../runtime/node-cluster.ts';
+import { bytesOf, NodeCluster, textOf } from '../raft-node/node-cluster.ts';
 
 /** Accepts any command and any snapshot, so it cannot notice a mistake itself. */
 function recorder() {

@@ -18,7 +18,7 @@ import {
 } from '../../runtime/raft/state-machine.ts';
 import { cutAt, type Snapshotting, wholeOf, writeAll } from '../contracts/snapshot-pieces.ts';
 import { describeStateMachine } from '../contracts/state-machine.contract.ts';
-import { bytesOf, NodeCluster, textOf } from '../runtime/node-cluster.ts';
+import { bytesOf, NodeCluster, textOf } from '../raft-node/node-cluster.ts';
 
 /** The answer to each command is the number of commands so far. */
 class Counter implements StateMachine {

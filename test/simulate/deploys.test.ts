@@ -1,12 +1,12 @@
 /** Typed machines in the simulator, with programs that change between restarts. */
 
 import { describe, expect, it } from 'vitest';
-import { injectableDeployBugs } from '../../tools/cluster/bugs/all-bugs.ts';
-import type { LoadedModules } from '../../tools/cluster/bugs/edited-modules.ts';
-import { editSimulator } from '../../tools/cluster/bugs/edited-simulator.ts';
-import type { KnownBug } from '../../tools/cluster/bugs/known-bug.ts';
-import { readCommandLine, replayLine } from '../../tools/cluster/simulate/command-line.ts';
-import { drawPlan } from '../../tools/cluster/simulate/plan.ts';
+import { injectableDeployBugs } from '../../tools/check/bugs/all-bugs.ts';
+import type { LoadedModules } from '../../tools/check/bugs/edited-modules.ts';
+import { editSimulator } from '../../tools/check/bugs/edited-simulator.ts';
+import type { KnownBug } from '../../tools/check/bugs/known-bug.ts';
+import { readCommandLine, replayLine } from '../../tools/check/simulate/command-line.ts';
+import { drawPlan } from '../../tools/check/simulate/plan.ts';
 
 const TICKS = 900;
 const SEEDS = 200;

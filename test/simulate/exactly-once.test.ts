@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { SessionCommand, SessionStatus } from '../../runtime/raft/sessions/envelope.ts';
 import { encodeCommand, encodeNumber, encodeSessionResponse } from '../../runtime/raft/sessions/envelope.ts';
-import type { Applied } from '../../tools/cluster/simulate/applied-commands.ts';
-import { ExactlyOnce } from '../../tools/cluster/simulate/exactly-once.ts';
-import { drawPlan } from '../../tools/cluster/simulate/plan.ts';
+import type { Applied } from '../../tools/check/simulate/applied-commands.ts';
+import { ExactlyOnce } from '../../tools/check/simulate/exactly-once.ts';
+import { drawPlan } from '../../tools/check/simulate/plan.ts';
 
 const bytes = (...values: readonly number[]) => Uint8Array.from(values);
 

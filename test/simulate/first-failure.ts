@@ -1,7 +1,7 @@
 /** Runs seeds one after the other until one fails, to test a changed core. */
 
-import { drawPlan, type PlanLimits } from '../../tools/cluster/simulate/plan.ts';
-import { type Outcome, type SimulationOptions, simulate } from '../../tools/cluster/simulate/simulation.ts';
+import { drawPlan, type PlanLimits } from '../../tools/check/simulate/plan.ts';
+import { type Outcome, type SimulationOptions, simulate } from '../../tools/check/simulate/simulation.ts';
 
 export interface SeedSearch extends SimulationOptions {
   readonly ticks: number;

@@ -6,8 +6,8 @@ import {
   type HostsPlan,
   type PlannedGroup,
   type TablePlan,
-} from '../../tools/cluster/simulate/hosts/hosts-plan.ts';
-import type { LifeStep } from '../../tools/cluster/simulate/hosts/life-plan.ts';
+} from '../../tools/check/simulate/hosts/hosts-plan.ts';
+import type { LifeStep } from '../../tools/check/simulate/hosts/life-plan.ts';
 
 interface Story {
   readonly promise: string;

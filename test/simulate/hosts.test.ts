@@ -1,11 +1,11 @@
 /** Hosts with groups and tables in the simulator. */
 
 import { describe, expect, it } from 'vitest';
-import { injectableHostBugs } from '../../tools/cluster/bugs/all-bugs.ts';
-import { editHostSimulator } from '../../tools/cluster/bugs/edited-simulator.ts';
-import type { KnownBug } from '../../tools/cluster/bugs/known-bug.ts';
-import { readCommandLine, replayLine } from '../../tools/cluster/simulate/command-line.ts';
-import { drawHostsPlan } from '../../tools/cluster/simulate/hosts/hosts-plan.ts';
+import { injectableHostBugs } from '../../tools/check/bugs/all-bugs.ts';
+import { editHostSimulator } from '../../tools/check/bugs/edited-simulator.ts';
+import type { KnownBug } from '../../tools/check/bugs/known-bug.ts';
+import { readCommandLine, replayLine } from '../../tools/check/simulate/command-line.ts';
+import { drawHostsPlan } from '../../tools/check/simulate/hosts/hosts-plan.ts';
 import { stories } from './host-stories.ts';
 
 const SEED = 1;

@@ -10,7 +10,7 @@ import { emitEventFields } from '../../tools/generate/emit/emit-event-fields.ts'
 import { emitVocabularies } from '../../tools/generate/emit/emit-vocabulary.ts';
 import { type Emitter, translate } from '../../tools/generate/generate.ts';
 import { writeFiles } from '../../tools/generate/write-files.ts';
-import { Workshop } from '../generator/workshop.ts';
+import { Workshop } from '../generate/workshop.ts';
 import { commitQueryEdits, commitQueryRules } from './commit-query.ts';
 import type { tools as uneditedTools } from './tools-of-messages.ts';
 

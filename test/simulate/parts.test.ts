@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { LogEntry, LogIndex, NodeId, Term } from '../../generated/vocabulary.ts';
 import { simpleConfiguration } from '../../spec/rules/membership.ts';
-import type { Fault } from '../../tools/cluster/simulate/faults.ts';
-import { isCut } from '../../tools/cluster/simulate/partition.ts';
-import { drawPlan } from '../../tools/cluster/simulate/plan.ts';
-import { SimulatedDisk } from '../../tools/cluster/simulate/simulated-disk.ts';
-import { World } from '../../tools/cluster/simulate/world.ts';
-import { SeededRandom } from '../../tools/explore/seeded-random.ts';
+import type { Fault } from '../../tools/check/simulate/faults.ts';
+import { isCut } from '../../tools/check/simulate/partition.ts';
+import { drawPlan } from '../../tools/check/simulate/plan.ts';
+import { SimulatedDisk } from '../../tools/check/simulate/simulated-disk.ts';
+import { World } from '../../tools/check/simulate/world.ts';
+import { SeededRandom } from '../../tools/lib/seeded-random.ts';
 
 const entry = (index: number, term: number): LogEntry => ({
   index: index as LogIndex,

@@ -1,13 +1,13 @@
 /** Backups under load in the simulator, and the clusters that are restored from them. */
 
 import { describe, expect, it } from 'vitest';
-import { injectableRestoreBugs } from '../../tools/cluster/bugs/all-bugs.ts';
-import type { LoadedModules } from '../../tools/cluster/bugs/edited-modules.ts';
-import { editHostSimulator, editSimulator } from '../../tools/cluster/bugs/edited-simulator.ts';
-import type { KnownBug } from '../../tools/cluster/bugs/known-bug.ts';
-import { readCommandLine, replayLine } from '../../tools/cluster/simulate/command-line.ts';
-import { drawHostsPlan } from '../../tools/cluster/simulate/hosts/hosts-plan.ts';
-import { drawPlan } from '../../tools/cluster/simulate/plan.ts';
+import { injectableRestoreBugs } from '../../tools/check/bugs/all-bugs.ts';
+import type { LoadedModules } from '../../tools/check/bugs/edited-modules.ts';
+import { editHostSimulator, editSimulator } from '../../tools/check/bugs/edited-simulator.ts';
+import type { KnownBug } from '../../tools/check/bugs/known-bug.ts';
+import { readCommandLine, replayLine } from '../../tools/check/simulate/command-line.ts';
+import { drawHostsPlan } from '../../tools/check/simulate/hosts/hosts-plan.ts';
+import { drawPlan } from '../../tools/check/simulate/plan.ts';
 
 const TICKS = 1000;
 const SEEDS = 50;

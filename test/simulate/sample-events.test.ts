@@ -2,9 +2,9 @@ import { expect, it } from 'vitest';
 import { chartEvents, eventFields, messageTypes } from '../../generated/event-fields.ts';
 import { refusePeerMessage } from '../../generated/messages/refuse-messages.ts';
 import type { AppendEntriesRequest, NodeId, PeerMessage, ServerEvent } from '../../generated/vocabulary.ts';
-import { pairwise } from '../../tools/chart/combinations.ts';
-import { objectsWith } from '../../tools/chart/field-values.ts';
-import { otherLocalEvents, sampleEvents } from '../../tools/chart/sample-events.ts';
+import { pairwise } from '../../tools/lib/chart/combinations.ts';
+import { objectsWith } from '../../tools/lib/chart/field-values.ts';
+import { otherLocalEvents, sampleEvents } from '../../tools/lib/chart/sample-events.ts';
 import { ServerUnderTest } from '../paper/server-fixture.ts';
 
 const servers = ['n1', 'n2', 'n3'] as NodeId[];

@@ -1,8 +1,8 @@
 /** Runs seeds in this process, and says which failed and how to repeat them. */
 
-import { replayLine } from '../../tools/cluster/simulate/command-line.ts';
-import { drawPlan, type PlanLimits } from '../../tools/cluster/simulate/plan.ts';
-import { type Outcome, simulate } from '../../tools/cluster/simulate/simulation.ts';
+import { replayLine } from '../../tools/check/simulate/command-line.ts';
+import { drawPlan, type PlanLimits } from '../../tools/check/simulate/plan.ts';
+import { type Outcome, simulate } from '../../tools/check/simulate/simulation.ts';
 
 export interface SeedRange {
   readonly from: number;

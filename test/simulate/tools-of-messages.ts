@@ -1,10 +1,10 @@
 /** The tools that meet new messages and events. new-messages.test.ts bundles them with an edited protocol. */
 
-import { sampleMessages } from '../../tools/chart/sample-messages.ts';
-import { fuzzTarget } from '../../tools/cluster/fuzz/fuzz-target.ts';
-import { targets } from '../../tools/cluster/fuzz/targets/peer-messages.ts';
-import { drawPlan } from '../../tools/cluster/simulate/plan.ts';
-import { simulate } from '../../tools/cluster/simulate/simulation.ts';
+import { fuzzTarget } from '../../tools/check/fuzz/fuzz-target.ts';
+import { targets } from '../../tools/check/fuzz/targets/peer-messages.ts';
+import { drawPlan } from '../../tools/check/simulate/plan.ts';
+import { simulate } from '../../tools/check/simulate/simulation.ts';
+import { sampleMessages } from '../../tools/lib/chart/sample-messages.ts';
 import { newEventGraphs } from '../../tools/paths/server/graphs.ts';
 import { Survey } from '../../tools/paths/server/survey.ts';
 import { ClusterCheck } from '../../tools/trace/cluster-check.ts';

@@ -8,7 +8,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type FileSystem, nodeFileSystem } from '../../runtime/node/storage/file-system.ts';
 import { thisProcess } from '../../runtime/node/storage/lock/lock-holder.ts';
 import { StorageLockedError } from '../../runtime/raft/storage/storage-errors.ts';
-import { failure } from '../../tools/cluster/fuzz/memory-file-system.ts';
+import { failure } from '../../tools/check/fuzz/memory-file-system.ts';
 import { entries, legible, vote, voting } from './entries.ts';
 import { imageIn, newDirectory, storageIn } from './storage-directory.ts';
 

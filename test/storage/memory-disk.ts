@@ -1,7 +1,7 @@
 /** An in-memory file system that simulates the capacity limit and the power failures of a disk. */
 
 import { DISK_BLOCK_BYTES, SECTOR_BYTES } from '../../runtime/node/storage/sectors.ts';
-import { failure, type MemoryFile, MemoryFileSystem } from '../../tools/cluster/fuzz/memory-file-system.ts';
+import { failure, type MemoryFile, MemoryFileSystem } from '../../tools/check/fuzz/memory-file-system.ts';
 
 /** The persistence state of a file. */
 interface Saved {

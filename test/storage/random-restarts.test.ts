@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { FileStorage } from '../../runtime/node/storage/file-storage.ts';
 import type { DiskImage } from '../../runtime/raft/storage/storage.ts';
 import type { LogEntry } from '../../spec/vocabulary.ts';
-import { SeededRandom } from '../../tools/explore/seeded-random.ts';
+import { SeededRandom } from '../../tools/lib/seeded-random.ts';
 import {
   entries,
   legibleEntry,

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { MemoryFileSystem } from '../../tools/cluster/fuzz/memory-file-system.ts';
+import { MemoryFileSystem } from '../../tools/check/fuzz/memory-file-system.ts';
 import { entry, saving, vote, voting } from './entries.ts';
 import { imageIn, storageIn } from './storage-directory.ts';
 

@@ -23,7 +23,7 @@ import { snapshotStatus } from '../../runtime/server/snapshot-files/snapshot-sta
 import { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
-import { put } from '../kv/kv-driver.ts';
+import { put } from '../store/kv-driver.ts';
 import { entry, mark, saving, snapshotData, takeSnapshot, vote, voting, wholeSnapshot } from './entries.ts';
 import { imageIn, newDirectory, storageIn } from './storage-directory.ts';
 

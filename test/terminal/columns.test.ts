@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { jsonLine, visibleText } from '../../runtime/raft/trace/visible-text.ts';
-import { beginningOf, cut, padded, widthOf } from '../../tools/terminal/text-width.ts';
+import { beginningOf, cut, padded, widthOf } from '../../tools/lib/terminal/text-width.ts';
 
 it.each([
   ['n1', 2],

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { StatusLine } from '../../tools/terminal/status-line.ts';
+import { StatusLine } from '../../tools/lib/terminal/status-line.ts';
 
 function written(isTTY: boolean, use: (line: StatusLine) => void): string {
   let text = '';

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { HostedNode } from '../../runtime/node/thread/hosted-node.ts';
 import type { Leadership } from '../../runtime/raft/leadership/job-run.ts';
 import type { WhileLeadingOptions } from '../../runtime/raft/leadership/leader-jobs.ts';
-import { eventually } from '../process/eventually.ts';
+import { eventually } from '../server/eventually.ts';
 import { HostedNodes, proposeText } from './hosted-nodes.ts';
 
 const servers = ['n1', 'n2', 'n3'];

@@ -4,7 +4,7 @@ import { beforeEach, expect, it } from 'vitest';
 import type { HostedNode } from '../../runtime/node/thread/hosted-node.ts';
 import { LockLostError, NoLeaderError } from '../../runtime/raft/errors.ts';
 import type { Lock } from '../../runtime/shared/locks/lock.ts';
-import { eventually } from '../process/eventually.ts';
+import { eventually } from '../server/eventually.ts';
 import { HostedNodes } from './hosted-nodes.ts';
 
 /** The shortest TTL that three election timeouts allow. */

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import type { HostedNode } from '../../runtime/node/thread/hosted-node.ts';
 import { type MapChange, openMap, type SharedMap } from '../../runtime/shared/maps/shared-map.ts';
-import { eventually } from '../process/eventually.ts';
+import { eventually } from '../server/eventually.ts';
 import { HostedNodes } from './hosted-nodes.ts';
 
 interface Cart {

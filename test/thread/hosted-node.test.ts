@@ -9,7 +9,7 @@ import type { OpenedNode } from '../../runtime/node/thread/opened-node.ts';
 import { sendPeerQuery } from '../../runtime/node/transport/peer-query.ts';
 import { StorageLockedError } from '../../runtime/raft/storage/storage-errors.ts';
 import { openMap } from '../../runtime/shared/maps/shared-map.ts';
-import { eventually, pollPause } from '../process/eventually.ts';
+import { eventually, pollPause } from '../server/eventually.ts';
 import { bytesOf, HostedNodes, proposeText, readText } from './hosted-nodes.ts';
 
 describe('a node in a thread', () => {

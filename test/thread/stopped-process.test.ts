@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { BLOCKING_PROGRAM } from '../../tools/build/built-program.ts';
-import { eventually } from '../process/eventually.ts';
+import { eventually } from '../server/eventually.ts';
 import { HostedNodes } from './hosted-nodes.ts';
 
 it('a job that was suspended knows immediately that another process may lead (thesis §6.4.1)', async () => {

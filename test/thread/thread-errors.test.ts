@@ -9,7 +9,7 @@ import {
   RaftError,
 } from '../../runtime/raft/errors.ts';
 import { StorageLockedError } from '../../runtime/raft/storage/storage-errors.ts';
-import { eventually } from '../process/eventually.ts';
+import { eventually } from '../server/eventually.ts';
 import { HostedNodes, proposeText, readText } from './hosted-nodes.ts';
 
 describe('an error that is sent to another thread', () => {

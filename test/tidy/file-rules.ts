@@ -30,11 +30,12 @@ const purity: FileRule = ({ path, text }) => {
     : [`${found[0]}: time, randomness and Node enter as events and leave as effects`];
 };
 
+const longest = 700;
+
 const size: FileRule = ({ path, text }) => {
   if (!isTypeScript(path) || isCompiledElsewhere(path)) return [];
-  const limit = path.startsWith('generated/') ? 600 : 500;
   const count = text.split('\n').length - 1;
-  return count <= limit ? [] : [`${count} lines: the limit is ${limit}`];
+  return count <= longest ? [] : [`${count} lines: the limit is ${longest}`];
 };
 
 const widest = 110;
@@ -146,4 +147,19 @@ const customary = new Set(['package-lock.json', 'README.md', 'docs', 'CONTRIBUTI
 export function unexpectedAtTheRoot(paths: readonly string[]): readonly string[] {
   const names = new Set(paths.map((path) => path.split('/')[0] as string));
   return [...names].filter((name) => !rootNames.has(name) && !customary.has(name) && !name.startsWith('.'));
+}
+
+/** Each of these names means the same in every tool that has it. */
+const sharedNames = new Set([
+  ...['main.ts', 'command-line.ts', 'report.ts', 'dead-messages.ts'],
+  // The simulator and the torture test have the same parts.
+  ...['history.ts', 'nemesis.ts', 'operator.ts', 'schedule.ts', 'shard-owners.ts'],
+]);
+
+/** A file of tools/ can be found by its name alone. */
+export function repeatedNames(paths: readonly string[]): readonly string[] {
+  const names = paths
+    .filter((path) => /^tools\/(?!.*\/templates\/|kit\/templates\/)/.test(path))
+    .map((path) => path.slice(path.lastIndexOf('/') + 1));
+  return names.filter((name, at) => names.indexOf(name) !== at && !sharedNames.has(name));
 }

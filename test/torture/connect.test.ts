@@ -1,9 +1,9 @@
 /** Clients in real processes, while they and the members are killed, paused and cut off. */
 
 import { describe, expect, it } from 'vitest';
-import { SeededRandom } from '../../tools/explore/seeded-random.ts';
-import { ClientHistory, type ClientReport } from '../../tools/processes/torture/connect/client-history.ts';
-import { tortureClients } from '../../tools/processes/torture/connect/torture-clients.ts';
+import { ClientHistory, type ClientReport } from '../../tools/check/torture/connect/client-history.ts';
+import { tortureClients } from '../../tools/check/torture/connect/torture-clients.ts';
+import { SeededRandom } from '../../tools/lib/seeded-random.ts';
 import { newDirectory } from '../new-directory.ts';
 
 it('clients keep their guarantees through each kind of fault, and after a restore', async () => {

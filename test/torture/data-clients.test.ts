@@ -4,11 +4,10 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import { SeededRandom } from '../../tools/explore/seeded-random.ts';
-import type { Outcome } from '../../tools/processes/torture/gateway.ts';
-import { DataClients } from '../../tools/processes/torture/workload/data-clients.ts';
-import { RegisterHistory } from '../../tools/processes/torture/workload/register-history.ts';
-import { compareKeys } from '../../tools/processes/torture/workload/registers.ts';
+import type { Outcome } from '../../tools/check/torture/gateway.ts';
+import { DataClients } from '../../tools/check/torture/workload/data-clients.ts';
+import { RegisterHistory } from '../../tools/check/torture/workload/register-calls.ts';
+import { compareKeys } from '../../tools/check/torture/workload/registers.ts';
 import {
   type Change,
   type KeyRange,
@@ -16,8 +15,9 @@ import {
   type Store,
   sizeOf,
   valueWith,
-} from '../../tools/processes/torture/workload/store.ts';
-import { eventually } from '../process/eventually.ts';
+} from '../../tools/check/torture/workload/store.ts';
+import { SeededRandom } from '../../tools/lib/seeded-random.ts';
+import { eventually } from '../server/eventually.ts';
 
 type Bug = 'loses a key' | 'applies refused changes' | 'has no limit' | 'sorts by UTF-16' | null;
 

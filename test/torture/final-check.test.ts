@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { Clients } from '../../tools/processes/torture/clients.ts';
-import { awaitProgress, differences } from '../../tools/processes/torture/final-check.ts';
-import { type MemoryCheck, memoryViolations } from '../../tools/processes/torture/memory.ts';
-import { HUNG_MS } from '../process/eventually.ts';
+import { Clients } from '../../tools/check/torture/clients.ts';
+import { awaitProgress, differences } from '../../tools/check/torture/final-check.ts';
+import { type MemoryCheck, memoryViolations } from '../../tools/check/torture/memory.ts';
+import { HUNG_MS } from '../server/eventually.ts';
 import { FakeGateway } from './fake-gateway.ts';
 
 let first: FakeGateway;

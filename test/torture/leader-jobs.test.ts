@@ -1,11 +1,11 @@
 /** `whileLeading` jobs in real processes that are paused, killed, blocked and partitioned. */
 
 import { describe, expect, it } from 'vitest';
-import { FencedResource, heldJobViolations } from '../../tools/processes/torture/leadership/job-check.ts';
-import { holderFaults, tortureLeaderJobs } from '../../tools/processes/torture/leadership/leader-jobs.ts';
-import { holdings } from '../../tools/processes/torture/leadership/worker-messages.ts';
+import { FencedResource, heldJobViolations } from '../../tools/check/torture/leadership/job-check.ts';
+import { holdings } from '../../tools/check/torture/leadership/job-messages.ts';
+import { holderFaults, tortureLeaderJobs } from '../../tools/check/torture/leadership/leader-jobs.ts';
 import { newDirectory } from '../new-directory.ts';
-import { HUNG_MS } from '../process/eventually.ts';
+import { HUNG_MS } from '../server/eventually.ts';
 
 it('three processes run each job exactly once, whatever happens to the leader or lock holder', async () => {
   const directory = newDirectory();

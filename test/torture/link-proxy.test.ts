@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
-import { LinkProxy } from '../../tools/processes/torture/link-proxy.ts';
-import { eventually } from '../process/eventually.ts';
+import { LinkProxy } from '../../tools/check/torture/link-proxy.ts';
+import { eventually } from '../server/eventually.ts';
 
 /** One end of a connection, and the text that it has received. */
 class Endpoint {

@@ -7,11 +7,11 @@ import { expect, it, onTestFinished } from 'vitest';
 import type { SharedStore } from '../../runtime/shared/shared-store.ts';
 import { initializeShard } from '../../runtime/tables/shard-state.ts';
 import type { ShardRange } from '../../runtime/tables/table-record.ts';
-import { SeededRandom } from '../../tools/explore/seeded-random.ts';
-import { doublyOwnedKey } from '../../tools/processes/torture/tables/shard-owners.ts';
-import { tortureTables } from '../../tools/processes/torture/tables/torture-tables.ts';
+import { doublyOwnedKey } from '../../tools/check/torture/tables/shard-owners.ts';
+import { tortureTables } from '../../tools/check/torture/tables/torture-tables.ts';
+import { SeededRandom } from '../../tools/lib/seeded-random.ts';
 import { OpenedHosts } from '../groups/opened-hosts.ts';
-import { HUNG_MS } from '../process/eventually.ts';
+import { HUNG_MS } from '../server/eventually.ts';
 
 it('every key of a table has a linearizable history, whichever shards it was in, and in a backup', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'raftchart-tables-'));

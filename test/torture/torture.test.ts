@@ -3,18 +3,18 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { readHistory } from '../../tools/judge/formats/read-history.ts';
-import type { ScheduledFault, Targets } from '../../tools/processes/torture/schedule.ts';
+import type { ScheduledFault, Targets } from '../../tools/check/torture/schedule.ts';
 import {
   type InjectedBug,
   type TortureOptions,
   torture,
   writeEvidence,
-} from '../../tools/processes/torture/torture.ts';
+} from '../../tools/check/torture/torture.ts';
+import { readHistory } from '../../tools/judge/formats/read-history.ts';
 import { newDirectory } from '../new-directory.ts';
-import { HUNG_MS } from '../process/eventually.ts';
-import { oneOf, printedSeed, seededRandom } from '../process/seeded-random.ts';
-import { PROGRAM } from '../process/server-process.ts';
+import { HUNG_MS } from '../server/eventually.ts';
+import { oneOf, printedSeed, seededRandom } from '../server/seeded-random.ts';
+import { PROGRAM } from '../server/server-process.ts';
 
 function fault(
   kind: ScheduledFault['kind'],

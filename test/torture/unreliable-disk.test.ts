@@ -13,8 +13,8 @@ import {
   type DiskFaults,
   noDiskFaults,
   writeDiskFaults,
-} from '../../tools/processes/torture/disk-faults.ts';
-import { type RealFile, UnsyncedWrites } from '../../tools/processes/torture/unsynced-writes.ts';
+} from '../../tools/check/torture/disk-faults.ts';
+import { type RealFile, UnsyncedWrites } from '../../tools/check/torture/unsynced-writes.ts';
 import { newDirectory } from '../new-directory.ts';
 
 /**

@@ -6,8 +6,8 @@ import { type NodeTrace, openTrace } from '../../runtime/node/trace/open-trace.t
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { EXIT_LEGAL, validateTraces } from '../../tools/trace/validate-traces.ts';
 import { newDirectory } from '../new-directory.ts';
-import { eventually } from '../process/eventually.ts';
-import { OpenedNodes, proposeText } from '../process/opened-nodes.ts';
+import { eventually } from '../server/eventually.ts';
+import { OpenedNodes, proposeText } from '../server/opened-nodes.ts';
 
 it('every step of real servers is legal while a member moves and another one is removed', async () => {
   const directory = newDirectory();

@@ -11,8 +11,8 @@ import { MergedTraces } from '../../tools/inspect/traces/merged-traces.ts';
 import { drawTrace } from '../../tools/trace/drawing/draw-trace.ts';
 import { EXIT_LEGAL, EXIT_UNKNOWN, validateTraces } from '../../tools/trace/validate-traces.ts';
 import { OpenedHosts } from '../groups/opened-hosts.ts';
-import { eventually } from '../process/eventually.ts';
-import { traceFiles } from '../terminal/drawn-trace.ts';
+import { eventually } from '../server/eventually.ts';
+import { traceFiles } from './drawing/drawn-trace.ts';
 import { recordedLife, type TracedCluster } from './traced-cluster.ts';
 
 async function verdictOn(paths: readonly string[]) {

@@ -7,7 +7,7 @@ import { ROOT } from '../../runtime/store/auth/auth-state.ts';
 import { withoutSecrets } from '../../runtime/store/auth/without-secrets.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import { ClusterCheck } from '../../tools/trace/cluster-check.ts';
-import { put } from '../kv/kv-driver.ts';
+import { put } from '../store/kv-driver.ts';
 import { TracedCluster, verdictOn } from './traced-cluster.ts';
 
 /** Any three bytes of it are recognized, so also those in a small piece of a snapshot. */

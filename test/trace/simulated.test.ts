@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { generatedCore, type ServerCore } from '../../runtime/raft/server-core.ts';
-import { drawPlan } from '../../tools/cluster/simulate/plan.ts';
-import { type SimulationOptions, simulate } from '../../tools/cluster/simulate/simulation.ts';
+import { drawPlan } from '../../tools/check/simulate/plan.ts';
+import { type SimulationOptions, simulate } from '../../tools/check/simulate/simulation.ts';
 import { ClusterCheck } from '../../tools/trace/cluster-check.ts';
 import { IllegalTrace } from '../../tools/trace/malformed.ts';
 import { TraceValidator } from '../../tools/trace/trace-validator.ts';

@@ -6,7 +6,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { MergedTraces } from '../../tools/inspect/traces/merged-traces.ts';
 import { EXIT_UNKNOWN, validateTraces } from '../../tools/trace/validate-traces.ts';
 import { newDirectory } from '../new-directory.ts';
-import { drawn } from '../terminal/drawn-trace.ts';
+import { drawn } from './drawing/drawn-trace.ts';
 import { recordedLife } from './traced-cluster.ts';
 
 /** The lines of n3, which has two lives, and the number of the line that begins the second one. */

@@ -11,7 +11,7 @@ import { simpleConfiguration } from '../../spec/rules/membership.ts';
 import { toBase64 } from '../../tools/trace/base64.ts';
 import { EXIT_ILLEGAL, EXIT_LEGAL, EXIT_UNKNOWN, validateTraces } from '../../tools/trace/validate-traces.ts';
 import { newDirectory } from '../new-directory.ts';
-import { bytesOf, NodeCluster } from '../runtime/node-cluster.ts';
+import { bytesOf, NodeCluster } from '../raft-node/node-cluster.ts';
 import { on, ordering, plant, removeEffect, type StepText } from './planted-steps.ts';
 import { recordedLife } from './traced-cluster.ts';
 

@@ -7,7 +7,7 @@ import { type TraceOutput, TracingCore } from '../../runtime/raft/trace/tracing-
 import { ClusterCheck } from '../../tools/trace/cluster-check.ts';
 import { IllegalTrace } from '../../tools/trace/malformed.ts';
 import { type TraceFigures, TraceValidator } from '../../tools/trace/trace-validator.ts';
-import { bytesOf, NodeCluster } from '../runtime/node-cluster.ts';
+import { bytesOf, NodeCluster } from '../raft-node/node-cluster.ts';
 
 /** Keeps every line. It can be told to reject lines for a while. */
 export class MemoryTrace implements TraceOutput {

@@ -15,7 +15,7 @@ import {
   MessageEncoder,
 } from '../../runtime/raft/transport/message-frame.ts';
 import type { PeerMessage } from '../../spec/messages.ts';
-import { peerMessage } from '../generator/codec-messages.ts';
+import { peerMessage } from '../generate/codec-messages.ts';
 import { appendEntries } from '../paper/events.ts';
 import { entry } from '../storage/entries.ts';
 import { append, n1, vote } from './messages.ts';

@@ -6,7 +6,7 @@ import { openPeerQueryPort } from '../../runtime/node/transport/peer-query-port.
 import type { PeerAddress } from '../../runtime/node/transport/tcp-transport-options.ts';
 import { TransportFailedError } from '../../runtime/raft/transport/transport.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
-import { HUNG_MS } from '../process/eventually.ts';
+import { HUNG_MS } from '../server/eventually.ts';
 import { Listener, n1 } from './messages.ts';
 import { customServer, LOOPBACK, type ServerOptions, sendBytes, TestServer } from './tcp-cluster.ts';
 

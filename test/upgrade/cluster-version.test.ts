@@ -10,11 +10,11 @@ import { clusterVersionOf } from '../../runtime/node/storage/format-version.ts';
 import { RaftError } from '../../runtime/raft/errors.ts';
 import { defineMachine, map } from '../../runtime/shared/machines/define-machine.ts';
 import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
-import { buildReleasedProgram } from '../../tools/processes/torture/released-program.ts';
+import { buildReleasedProgram } from '../../tools/check/torture/released-program.ts';
 import { whenPossible } from '../groups/opened-hosts.ts';
 import { newDirectory } from '../new-directory.ts';
-import { pollPause } from '../process/eventually.ts';
-import { OpenedNodes } from '../process/opened-nodes.ts';
+import { pollPause } from '../server/eventually.ts';
+import { OpenedNodes } from '../server/opened-nodes.ts';
 import { releasedLibrarySource } from './released-source.ts';
 
 const present = { openNode, openHost };

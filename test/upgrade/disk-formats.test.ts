@@ -20,9 +20,8 @@ import { sealedEntryCodec } from '../../runtime/raft/storage/entry-codec.ts';
 import type { Storage } from '../../runtime/raft/storage/storage.ts';
 import type { AuthChange } from '../../runtime/store/auth/auth-requests.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
-import { buildReleasedProgram } from '../../tools/processes/torture/released-program.ts';
+import { buildReleasedProgram } from '../../tools/check/torture/released-program.ts';
 import { wholeOf } from '../contracts/snapshot-pieces.ts';
-import { ask, del, grant, key, put } from '../kv/kv-driver.ts';
 import {
   entries,
   entry,
@@ -37,6 +36,7 @@ import {
   wholeSnapshot,
 } from '../storage/entries.ts';
 import { newDirectory } from '../storage/storage-directory.ts';
+import { ask, del, grant, key, put } from '../store/kv-driver.ts';
 import { releasedSource } from './released-source.ts';
 
 /**

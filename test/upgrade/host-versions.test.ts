@@ -9,11 +9,11 @@ import { dropTable } from '../../runtime/tables/drop-table.ts';
 import { HostTables } from '../../runtime/tables/host-tables.ts';
 import { openTable } from '../../runtime/tables/table.ts';
 import { tablesStatus } from '../../runtime/tables/tables-status.ts';
-import { buildReleasedProgram } from '../../tools/processes/torture/released-program.ts';
+import { buildReleasedProgram } from '../../tools/check/torture/released-program.ts';
 import { OpenedHosts, whenPossible } from '../groups/opened-hosts.ts';
 import { inventory } from '../machines/inventory.ts';
 import { newDirectory } from '../new-directory.ts';
-import { Journal } from '../process/opened-nodes.ts';
+import { Journal } from '../server/opened-nodes.ts';
 import { releasedHostSource } from './released-source.ts';
 
 interface Library {

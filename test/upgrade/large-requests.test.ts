@@ -11,11 +11,11 @@ import { KV, Maintenance, Watch } from '../../runtime/server/api/protocol/rpc_pb
 import { WITH_LARGE_TXNS } from '../../runtime/store/command-version.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { base64, post, serve } from '../api/served.ts';
-import { answerTo, put, txn } from '../kv/kv-driver.ts';
 import { newDirectory } from '../new-directory.ts';
-import { whenAvailable } from '../process/eventually.ts';
-import { putForSure } from '../process/gateway-client.ts';
-import { ProcessCluster } from '../process/process-cluster.ts';
+import { whenAvailable } from '../server/eventually.ts';
+import { putForSure } from '../server/gateway-client.ts';
+import { ProcessCluster } from '../server/process-cluster.ts';
+import { answerTo, put, txn } from '../store/kv-driver.ts';
 
 const RAISED = ['--max-request-bytes=10485760', '--max-txn-ops=1024'];
 const key = Buffer.from('large');

@@ -7,9 +7,9 @@ import { expect, it, onTestFinished } from 'vitest';
 import type { openNode } from '../../runtime/node/open-node.ts';
 import type { StateMachine } from '../../runtime/raft/state-machine.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
-import { buildReleasedProgram } from '../../tools/processes/torture/released-program.ts';
-import { eventually } from '../process/eventually.ts';
-import { OpenedNodes, proposeText, readText, withoutTimeouts } from '../process/opened-nodes.ts';
+import { buildReleasedProgram } from '../../tools/check/torture/released-program.ts';
+import { eventually } from '../server/eventually.ts';
+import { OpenedNodes, proposeText, readText, withoutTimeouts } from '../server/opened-nodes.ts';
 import { releasedSource } from './released-source.ts';
 
 const bytesOf = (text: string) => new TextEncoder().encode(text);

@@ -4,10 +4,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import type { ScheduledFault } from '../../tools/processes/torture/schedule.ts';
-import { torture } from '../../tools/processes/torture/torture.ts';
-import { HUNG_MS } from '../process/eventually.ts';
-import { PROGRAM } from '../process/server-process.ts';
+import type { ScheduledFault } from '../../tools/check/torture/schedule.ts';
+import { torture } from '../../tools/check/torture/torture.ts';
+import { HUNG_MS } from '../server/eventually.ts';
+import { PROGRAM } from '../server/server-process.ts';
 import { releasedSource } from './released-source.ts';
 
 const changes = (kind: ScheduledFault['kind'], atMs: number, draw: number): ScheduledFault => {

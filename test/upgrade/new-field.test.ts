@@ -7,12 +7,12 @@ import type { openNode } from '../../runtime/node/open-node.ts';
 import type { Transport } from '../../runtime/raft/transport/transport.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { repository } from '../../tools/build/repository.ts';
+import { buildReleasedProgram, bundleProgram } from '../../tools/check/torture/released-program.ts';
 import { emitCodec } from '../../tools/generate/codec/emit-codec.ts';
-import { SpecSource } from '../../tools/generate/source.ts';
-import { buildReleasedProgram, bundleProgram } from '../../tools/processes/torture/released-program.ts';
-import { Workshop } from '../generator/workshop.ts';
-import { eventually } from '../process/eventually.ts';
-import { OpenedNodes, proposeText } from '../process/opened-nodes.ts';
+import { SpecSource } from '../../tools/generate/spec-source.ts';
+import { Workshop } from '../generate/workshop.ts';
+import { eventually } from '../server/eventually.ts';
+import { OpenedNodes, proposeText } from '../server/opened-nodes.ts';
 import { releasedSource } from './released-source.ts';
 
 type Program = { readonly openNode: typeof openNode };

@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import type * as Library from '../../runtime/index.ts';
-import { buildReleasedProgram } from '../../tools/processes/torture/released-program.ts';
+import { buildReleasedProgram } from '../../tools/check/torture/released-program.ts';
 import { anyScript, checkScript } from '../locks/lock-scripts.ts';
-import { NodeCluster } from '../runtime/node-cluster.ts';
+import { NodeCluster } from '../raft-node/node-cluster.ts';
 import { releasedSource } from './released-source.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'raftchart-released-'));

@@ -12,10 +12,10 @@ import type { SnapshotSource } from '../../runtime/raft/state-machine.ts';
 import { NodeMachine } from '../../runtime/shared/node-machine.ts';
 import { forStore } from '../../runtime/shared/store-prefix.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
-import { buildReleasedProgram } from '../../tools/processes/torture/released-program.ts';
+import { buildReleasedProgram } from '../../tools/check/torture/released-program.ts';
 import { wholeOf } from '../contracts/snapshot-pieces.ts';
-import { del, put, txn } from '../kv/kv-driver.ts';
-import { anyRequest } from '../kv/random-requests.ts';
+import { del, put, txn } from '../store/kv-driver.ts';
+import { anyRequest } from '../store/random-requests.ts';
 import { releasedSource } from './released-source.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'raftchart-released-'));

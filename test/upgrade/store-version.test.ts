@@ -19,10 +19,10 @@ import { saveDirectory } from '../../runtime/server/snapshot-files/saved-directo
 import type { AuthChange } from '../../runtime/store/auth/auth-requests.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
-import { buildReleasedProgram } from '../../tools/processes/torture/released-program.ts';
-import { key, put } from '../kv/kv-driver.ts';
-import { eventually } from '../process/eventually.ts';
-import { OpenedNodes } from '../process/opened-nodes.ts';
+import { buildReleasedProgram } from '../../tools/check/torture/released-program.ts';
+import { eventually } from '../server/eventually.ts';
+import { OpenedNodes } from '../server/opened-nodes.ts';
+import { key, put } from '../store/kv-driver.ts';
 import { releasedSource } from './released-source.ts';
 
 const DAY_MS = 24 * 60 * 60 * 1000;

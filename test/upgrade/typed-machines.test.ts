@@ -9,12 +9,12 @@ import { CommandRefusedError } from '../../runtime/raft/errors.ts';
 import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
 import type { NodeWithStore } from '../../runtime/shared/maps/shared-map.ts';
 import { repository } from '../../tools/build/repository.ts';
-import { buildReleasedProgram } from '../../tools/processes/torture/released-program.ts';
+import { buildReleasedProgram } from '../../tools/check/torture/released-program.ts';
 import { OpenedHosts, whenPossible } from '../groups/opened-hosts.ts';
 import { inventory } from '../machines/inventory.ts';
 import { newDirectory } from '../new-directory.ts';
-import { HUNG_MS } from '../process/eventually.ts';
-import { Journal, OpenedNodes, proposeOnce } from '../process/opened-nodes.ts';
+import { HUNG_MS } from '../server/eventually.ts';
+import { Journal, OpenedNodes, proposeOnce } from '../server/opened-nodes.ts';
 import { HostedNodes } from '../thread/hosted-nodes.ts';
 import { releasedSource } from './released-source.ts';
 

@@ -8,8 +8,8 @@ import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { linesOf, type Report } from '../../tools/command-line/upgrade/upgrade.ts';
 import { upgradeCommand } from '../../tools/command-line/viewing-commands.ts';
 import { post } from '../api/served.ts';
-import { eventually } from '../process/eventually.ts';
-import { OpenedNodes } from '../process/opened-nodes.ts';
+import { eventually } from '../server/eventually.ts';
+import { OpenedNodes } from '../server/opened-nodes.ts';
 
 const DAY_MS = 24 * 60 * 60 * 1000;
 

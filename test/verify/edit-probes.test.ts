@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { transformSync } from 'esbuild';
 import { expect, it, onTestFinished } from 'vitest';
-import { describeUnexercised, insertProbes } from '../../tools/edit/verify/safety/edit-probes.ts';
-import { outcomes, probe } from '../../tools/edit/verify/safety/probe.ts';
-import { functionsIn, protocolFunctions } from '../../tools/edit/verify/safety/spec-edit.ts';
+import { describeUnexercised, insertProbes } from '../../tools/check/verify/safety/edit-probes.ts';
+import { outcomes, probe } from '../../tools/check/verify/safety/probe.ts';
+import { functionsIn, protocolFunctions } from '../../tools/check/verify/safety/spec-edit.ts';
 
 const PATH = 'spec/rule.ts';
 const INPUTS = [0, 1, 2, 3, 4, 5];

@@ -5,13 +5,13 @@ import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, wri
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { allBranches } from '../../tools/cluster/all-branches.ts';
-import { nameOfBranch, searchedBranches } from '../../tools/cluster/search/searched-branches.ts';
-import { compareCharts } from '../../tools/edit/verify/safety/chart-changes.ts';
-import { findEditedBranches } from '../../tools/edit/verify/safety/edited-branches.ts';
-import { rulesOf } from '../../tools/edit/verify/safety/rules-of-branch.ts';
-import { testsOfFunctions } from '../../tools/edit/verify/safety/tests-of-functions.ts';
-import { testsOfUncoveredFiles } from '../../tools/edit/verify/safety/uncovered-files.ts';
+import { nameOfBranch, searchedBranches } from '../../tools/check/search/searched-branches.ts';
+import { compareCharts } from '../../tools/check/verify/safety/chart-changes.ts';
+import { findEditedBranches } from '../../tools/check/verify/safety/edited-branches.ts';
+import { rulesOf } from '../../tools/check/verify/safety/rules-of-branch.ts';
+import { testsOfFunctions } from '../../tools/check/verify/safety/tests-of-functions.ts';
+import { testsOfUncoveredFiles } from '../../tools/check/verify/safety/uncovered-files.ts';
+import { allBranches } from '../../tools/lib/chart/all-branches.ts';
 
 const root = join(import.meta.dirname, '../..');
 let folder = '';

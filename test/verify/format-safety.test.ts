@@ -6,14 +6,14 @@ import { join, relative } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import { generatedCore, type ServerCore } from '../../runtime/raft/server-core.ts';
 import type { Violation } from '../../spec/invariants.ts';
-import { allBranches } from '../../tools/cluster/all-branches.ts';
-import type { Action } from '../../tools/cluster/search/actions.ts';
-import { type Finding, repeatActions } from '../../tools/cluster/search/finding.ts';
-import { recordRun } from '../../tools/cluster/search/record-run.ts';
-import { RunEffects } from '../../tools/cluster/search/run-effects.ts';
-import { search } from '../../tools/cluster/search/search.ts';
-import { type FirstEffect, firstEffectOf } from '../../tools/edit/verify/safety/first-effect.ts';
-import { describeCounterexample, describeSafety } from '../../tools/edit/verify/safety/format-safety.ts';
+import type { Action } from '../../tools/check/search/actions.ts';
+import { type Finding, repeatActions } from '../../tools/check/search/finding.ts';
+import { recordRun } from '../../tools/check/search/record-run.ts';
+import { RunEffects } from '../../tools/check/search/run-effects.ts';
+import { search } from '../../tools/check/search/search.ts';
+import { type FirstEffect, firstEffectOf } from '../../tools/check/verify/safety/first-effect.ts';
+import { describeCounterexample, describeSafety } from '../../tools/check/verify/safety/format-safety.ts';
+import { allBranches } from '../../tools/lib/chart/all-branches.ts';
 
 const root = join(import.meta.dirname, '../..');
 

@@ -4,11 +4,11 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { searchedBranches } from '../../tools/cluster/search/searched-branches.ts';
-import { type Difference, isSafetyCritical } from '../../tools/edit/verify/differences/difference.ts';
-import { accept } from '../../tools/edit/verify/judge-edit.ts';
-import { testsOfFunctions } from '../../tools/edit/verify/safety/tests-of-functions.ts';
-import { acceptanceOf, type Evidence, verdictOf } from '../../tools/edit/verify/verdict.ts';
+import { searchedBranches } from '../../tools/check/search/searched-branches.ts';
+import { type Difference, isSafetyCritical } from '../../tools/check/verify/differences/difference.ts';
+import { acceptanceOf, type Evidence, verdictOf } from '../../tools/check/verify/edit-verdict.ts';
+import { accept } from '../../tools/check/verify/judge-edit.ts';
+import { testsOfFunctions } from '../../tools/check/verify/safety/tests-of-functions.ts';
 
 const [first, second] = searchedBranches as [
   (typeof searchedBranches)[number],

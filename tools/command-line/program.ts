@@ -9,7 +9,7 @@ import { tablesCommand } from '../../runtime/server/snapshot-files/tables-comman
 import { adminCommand } from './admin/admin-command.ts';
 import { authCommand } from './auth-command.ts';
 import { judgeCommand, validateTraceCommand } from './judging-commands.ts';
-import { projectCommands, runInKit, runsOwnRaft } from './project-commands.ts';
+import { projectCommands, runInKit, runsOwnRaft } from './kit-commands.ts';
 import { startInspector } from './start-inspector.ts';
 import { topCommand, traceCommand, upgradeCommand } from './viewing-commands.ts';
 

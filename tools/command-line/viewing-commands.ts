@@ -97,7 +97,7 @@ export function traceCommand(): Command {
     .exitOverride()
     .action(async (files: readonly string[], given: TraceFlags) => {
       const { drawTrace } = await import('../trace/drawing/draw-trace.ts');
-      const { Output } = await import('../terminal/output.ts');
+      const { Output } = await import('../lib/terminal/output.ts');
       const output = new Output(process.stdout);
       const width = given.width ?? process.stdout.columns ?? defaultWidth;
       const options = { width, from: given.from ?? null, to: given.to ?? null, only: given.only ?? null };

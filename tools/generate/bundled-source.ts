@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
-import { type SourceFile, SpecSource } from './source.ts';
+import { type SourceFile, SpecSource } from './spec-source.ts';
 
 export class BundledSource extends SpecSource {
   #built: Promise<unknown> | null = null;

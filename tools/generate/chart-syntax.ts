@@ -15,7 +15,7 @@ import {
   type SpreadAssignment,
   type Type,
   type VariableDeclaration,
-} from './source.ts';
+} from './spec-source.ts';
 
 /** A property of the chart, or an element of a list in it. */
 export interface Found {

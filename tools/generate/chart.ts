@@ -1,8 +1,8 @@
 /** The model of a machine that the checks and emitters use, with numbered branches and source locations. */
 
-import type { Guard } from '../chart/guard.ts';
+import type { Guard } from '../lib/chart/guard.ts';
 import type { Importable } from './printer.ts';
-import type { Doc, FunctionDeclaration, SourceLocation, Type } from './source.ts';
+import type { Doc, FunctionDeclaration, SourceLocation, Type } from './spec-source.ts';
 
 /** The cause of a transition: an event, a timer, or neither. */
 export type Trigger =

@@ -1,7 +1,7 @@
 /** The command line of `npm run generate`. */
 
 import type { Command } from 'commander';
-import { scriptCommand } from '../build/script-command.ts';
+import { scriptCommand } from '../lib/script-command.ts';
 
 export type GenerateSettings = ReturnType<typeof readCommandLine>;
 

@@ -5,10 +5,10 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { guardText } from '../chart/guard.ts';
+import { guardText } from '../lib/chart/guard.ts';
 import type { AnyChart, Branch, BranchList, ChartState } from './chart.ts';
 import type { GeneratedFile } from './printer.ts';
-import type { Doc } from './source.ts';
+import type { Doc } from './spec-source.ts';
 
 /** Writes the files into a folder, which may contain other files. */
 export function writeStately(folder: string, charts: readonly AnyChart[]): void {

@@ -5,10 +5,10 @@
 
 import type { Chart } from './chart.ts';
 import { ChartSyntax } from './chart-syntax.ts';
+import { checkRuleNames, checkStateNames } from './check/check-names.ts';
 import { checkChild } from './check/children.ts';
 import { checkCompleteness } from './check/completeness.ts';
 import { checkGuards } from './check/guards.ts';
-import { checkRuleNames, checkStateNames } from './check/names.ts';
 import { checkSettling } from './check/settling.ts';
 import { checkSignatures } from './check/signatures.ts';
 import { checkStates, refuseNestedFinalStates } from './check/states.ts';
@@ -28,7 +28,7 @@ import { loadMachine } from './load-machine.ts';
 import type { GeneratedFile } from './printer.ts';
 import { type ReadChart, readChart } from './read-chart.ts';
 import { Refusals } from './refusal.ts';
-import { SpecSource } from './source.ts';
+import { SpecSource } from './spec-source.ts';
 import { moveFunctions } from './split-files.ts';
 import { generatedProblems, type TypeProblem } from './type-check.ts';
 

@@ -3,7 +3,7 @@
  * that takes a given branch. It uses a small SAT solver, because the number of cases doubles with each guard.
  */
 
-import { atomsOf, type Guard } from '../chart/guard.ts';
+import { atomsOf, type Guard } from '../lib/chart/guard.ts';
 import type { Branch, Exclusions } from './chart.ts';
 
 /** Values of guards. A guard that is missing can have either value. */

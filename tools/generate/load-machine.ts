@@ -4,7 +4,7 @@ import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import type { ChartSyntax } from './chart-syntax.ts';
 import { locationInStack, pathOf, refuseState } from './diagnostics/load-errors.ts';
 import type { Refusals } from './refusal.ts';
-import type { ChartSource } from './source.ts';
+import type { ChartSource } from './spec-source.ts';
 
 export async function loadMachine(
   source: ChartSource,

@@ -1,6 +1,12 @@
 /** Follows an expression to the calls that make its machine, through constants and functions. */
 
-import { type CallExpression, callsIn, type FunctionDeclaration, Node, type SourceFile } from './source.ts';
+import {
+  type CallExpression,
+  callsIn,
+  type FunctionDeclaration,
+  Node,
+  type SourceFile,
+} from './spec-source.ts';
 
 /** The name of the called function: 'assign' for `assign(…)` and `xstate.assign(…)`; otherwise ''. */
 export function calleeOf(node: Node): string {

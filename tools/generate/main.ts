@@ -3,11 +3,11 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { reportFailure } from '../build/script-command.ts';
+import { reportFailure } from '../lib/script-command.ts';
 import { type GenerateSettings, generateCommand, readCommandLine } from './command-line.ts';
 import type { Emitter } from './generate.ts';
-import { run } from './run.ts';
 import { RunCache } from './run-cache.ts';
+import { run } from './update-generated.ts';
 import { watchSpec } from './watch.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));

@@ -8,7 +8,7 @@ import {
   type SpecSource,
   stringLiterals,
   type TypeAliasDeclaration,
-} from './source.ts';
+} from './spec-source.ts';
 
 type TypeDeclaration = InterfaceDeclaration | TypeAliasDeclaration;
 

@@ -12,13 +12,13 @@ import {
   type Rule,
 } from './chart.ts';
 import type { ChartSyntax } from './chart-syntax.ts';
-import { fixForName } from './check/names.ts';
+import { fixForName } from './check/check-names.ts';
 import { isTypo } from './diagnostics/suggestions.ts';
 import { pascal } from './emit/names.ts';
 import { readAlphabet } from './read-alphabet.ts';
 import { StateReader } from './read-states.ts';
 import type { Refusals } from './refusal.ts';
-import type { FunctionDeclaration, SpecSource, Type } from './source.ts';
+import type { FunctionDeclaration, SpecSource, Type } from './spec-source.ts';
 import { ruleCharts } from './subset.ts';
 
 /** A chart, with further data for the checks. */

@@ -10,7 +10,7 @@ import {
   Node,
   stringLiterals,
   type Type,
-} from './source.ts';
+} from './spec-source.ts';
 
 export interface CalledCommands {
   readonly opens: boolean;

@@ -1,8 +1,8 @@
 /** Reads the names of guards and actions from XState's machine, and refuses everything else. */
 
-import type { Guard } from '../chart/guard.ts';
+import type { Guard } from '../lib/chart/guard.ts';
 import type { Grouping } from './refusal.ts';
-import { Node } from './source.ts';
+import { Node } from './spec-source.ts';
 
 /** An unsupported feature or value, and what to write instead. */
 export interface Unsupported {

@@ -12,7 +12,7 @@ import {
 import type { ChartSyntax } from './chart-syntax.ts';
 import { type Dialect, isUnsupported, type Unsupported } from './read-rules.ts';
 import type { Refusals } from './refusal.ts';
-import { type Doc, Node, type SourceLocation } from './source.ts';
+import { type Doc, Node, type SourceLocation } from './spec-source.ts';
 
 type Path = readonly (string | number)[];
 type Transitions = readonly AnyTransitionDefinition[];

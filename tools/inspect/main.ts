@@ -1,7 +1,7 @@
 /** `npm run inspect`: serves the inspector for Raft servers and other XState programs on localhost. */
 
 import { repository } from '../build/repository.ts';
-import { reportFailure } from '../build/script-command.ts';
+import { reportFailure } from '../lib/script-command.ts';
 import { checkHosts } from './health/hosts/host-poller.ts';
 import { checkTraceFiles } from './serve/check-trace-file.ts';
 import { inspectCommand, readCommandLine } from './serve/command-line.ts';

@@ -2,9 +2,9 @@
 import { NotUtf8Error, TextTooLongError } from '../../runtime/node/decode-text.ts';
 import { PackedFileError } from '../../runtime/node/packed-files.ts';
 import { readTextFile } from '../../runtime/node/read-text-file.ts';
-import { progressPrinter, type VerdictOutput, withEscapes } from '../terminal/verdict-output.ts';
-import type { History } from './formats/history.ts';
-import { MalformedHistory } from './formats/malformed.ts';
+import { progressPrinter, type VerdictOutput, withEscapes } from '../lib/terminal/verdict-output.ts';
+import type { History } from './formats/history-file.ts';
+import { MalformedHistory } from './formats/malformed-history.ts';
 import { type ReadingOptions, readHistory } from './formats/read-history.ts';
 import type { Illegal, Limits, Progress, Verdict } from './verdict.ts';
 

@@ -1,9 +1,9 @@
 /** Decides whether a history is linearizable. */
 import { Budget } from './budget.ts';
+import { Search, type SearchFailure } from './linearize.ts';
 import type { Model } from './model.ts';
 import { faultOf, type Operation } from './operation.ts';
-import { Search, type SearchFailure } from './search.ts';
-import { shrink } from './shrink.ts';
+import { shrink } from './shrink-history.ts';
 import type { Limit, Limits, Verdict } from './verdict.ts';
 
 /**

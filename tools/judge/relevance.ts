@@ -3,7 +3,7 @@
  */
 import type { Model, Nature } from './model.ts';
 import type { Operation } from './operation.ts';
-import type { Timeline } from './timeline.ts';
+import type { Timeline } from './sorted-operations.ts';
 
 type Dependence<Input, Output> = Pick<Model<unknown, Input, Output>, 'dependsOn'>;
 

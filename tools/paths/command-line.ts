@@ -1,7 +1,7 @@
 /** The command line of `npm run paths`. */
 
 import type { Command } from 'commander';
-import { scriptCommand } from '../build/script-command.ts';
+import { scriptCommand } from '../lib/script-command.ts';
 
 export interface Settings {
   /** The state or transition to show a path to, or null for the coverage report. */

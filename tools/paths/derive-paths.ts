@@ -1,10 +1,10 @@
 /** Derives the `@xstate/test` paths of a model. */
 
 import { TestModel } from '@xstate/test';
-import { ChartOracle } from '../chart/chart-oracle.ts';
-import { show } from './difference.ts';
-import type { Model } from './explore.ts';
+import { ChartOracle } from '../lib/chart/chart-oracle.ts';
+import { show } from './first-difference.ts';
 import type { Path } from './shortest-paths.ts';
+import type { Model } from './state-graph.ts';
 import { tracedLogic } from './traced-chart.ts';
 import { keysTaken } from './transitions.ts';
 

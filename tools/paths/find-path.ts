@@ -3,9 +3,9 @@
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { closestName } from '../../runtime/raft/closest-name.ts';
 import type { ChildOf } from '../../spec/machines/child-chart.ts';
-import { explore, type FoundEdge, type Graph } from './explore.ts';
 import type { Edge } from './lockstep.ts';
 import { type Path, ShortestPaths } from './shortest-paths.ts';
+import { explore, type FoundEdge, type Graph } from './state-graph.ts';
 import { keysTaken, type Transition } from './transitions.ts';
 
 export interface FoundPath<State, Image> {

@@ -1,10 +1,10 @@
 /** Takes the same step in the chart and in the generated code, and reports where they differ. */
 
 import type { EventObject } from 'xstate';
-import { triggerOf } from '../chart/branch-table.ts';
-import { timerOf } from '../chart/chart-oracle.ts';
-import { type EffectCall, recordEffectCalls } from '../chart/effect-call.ts';
-import { firstDifference, show } from './difference.ts';
+import { triggerOf } from '../lib/chart/branch-table.ts';
+import { timerOf } from '../lib/chart/chart-oracle.ts';
+import { type EffectCall, recordEffectCalls } from '../lib/chart/effect-call.ts';
+import { firstDifference, show } from './first-difference.ts';
 import { isBooted, type Traced, type WalkEvent } from './traced-chart.ts';
 
 /** The generated code of one machine. */

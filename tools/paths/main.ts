@@ -1,7 +1,7 @@
 /** `npm run paths`: shows which transitions the path tests take, and a path to each of them. */
 
 import { writeFileSync } from 'node:fs';
-import { reportFailure } from '../build/script-command.ts';
+import { reportFailure } from '../lib/script-command.ts';
 import { pathsCommand, readCommandLine, type Settings } from './command-line.ts';
 import { counted, coverageRows, isMissed, reportOf } from './report.ts';
 import { impossibleTransitions } from './server/impossible.ts';

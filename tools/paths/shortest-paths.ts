@@ -1,8 +1,8 @@
 /** The shortest path to every transition, for `model.getPaths` of `@xstate/test`. */
 
 import type { StatePath } from 'xstate/graph';
-import type { FoundEdge } from './explore.ts';
 import type { Edge } from './lockstep.ts';
+import type { FoundEdge } from './state-graph.ts';
 import { isBooted, type Traced, type WalkEvent } from './traced-chart.ts';
 import { keysTaken } from './transitions.ts';
 

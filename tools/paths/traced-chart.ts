@@ -4,8 +4,8 @@
  */
 
 import type { ActorLogic, AnyMachineSnapshot, EventObject } from 'xstate';
-import { type ChartOracle, type ChartStep, roleOf } from '../chart/chart-oracle.ts';
-import type { EffectCall } from '../chart/effect-call.ts';
+import { type ChartOracle, type ChartStep, roleOf } from '../lib/chart/chart-oracle.ts';
+import type { EffectCall } from '../lib/chart/effect-call.ts';
 
 /** The first event of every path. `image` is the machine's input: for a server, the contents of its disk. */
 export interface Booted<Image> {

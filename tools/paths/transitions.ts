@@ -1,8 +1,8 @@
 /** Lists the transitions of a machine and of its child charts, with human-readable names. */
 
 import type { Branch } from '../../generated/branch.ts';
-import type { BranchTable } from '../chart/branch-table.ts';
-import type { EffectCall } from '../chart/effect-call.ts';
+import type { BranchTable } from '../lib/chart/branch-table.ts';
+import type { EffectCall } from '../lib/chart/effect-call.ts';
 
 export interface Transition extends Branch {
   /** State, event and, if several transitions share both, a number: 'leader ClientProposal 2'. */

@@ -11,10 +11,10 @@ import { valueOfRole } from '../../spec/machines/role-path.ts';
 import { serverMachine } from '../../spec/machines/server.machine.ts';
 import type { ServerState } from '../../spec/state.ts';
 import type { LogEntry } from '../../spec/vocabulary.ts';
-import { BranchTable } from '../chart/branch-table.ts';
-import { ChartOracle, roleOf, timeoutIn } from '../chart/chart-oracle.ts';
-import { timerKey, timerKeyOf } from '../chart/child-and-timer-names.ts';
-import type { EffectCall } from '../chart/effect-call.ts';
+import { BranchTable } from '../lib/chart/branch-table.ts';
+import { ChartOracle, roleOf, timeoutIn } from '../lib/chart/chart-oracle.ts';
+import { timerKey, timerKeyOf } from '../lib/chart/child-and-timer-names.ts';
+import type { EffectCall } from '../lib/chart/effect-call.ts';
 
 export const followerTable = new BranchTable(followerProgressMachine, followerBranches);
 

@@ -3,7 +3,7 @@
 import { statSync } from 'node:fs';
 import { NotUtf8Error, TextTooLongError } from '../../runtime/node/decode-text.ts';
 import { PackedFileError } from '../../runtime/node/packed-files.ts';
-import { progressPrinter, type VerdictOutput, withEscapes } from '../terminal/verdict-output.ts';
+import { progressPrinter, type VerdictOutput, withEscapes } from '../lib/terminal/verdict-output.ts';
 import { ClusterCheck } from './cluster-check.ts';
 import { IllegalTrace, MalformedTrace } from './malformed.ts';
 import { readLines } from './read-lines.ts';

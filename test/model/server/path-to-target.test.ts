@@ -7,7 +7,7 @@ import { pathToTarget } from '../../../tools/paths/server/path-to-target.ts';
 import { serverTransitions } from '../../../tools/paths/server/server-model.ts';
 import { keysTaken } from '../../../tools/paths/transitions.ts';
 import { validateTraces } from '../../../tools/trace/validate-traces.ts';
-import { drawn, traceFiles } from '../../terminal/drawn-trace.ts';
+import { drawn, traceFiles } from '../../trace/drawing/drawn-trace.ts';
 
 test('a path to a state ends there, and its trace is valid and can be drawn', async () => {
   const path = pathToTarget('leader.supported.transferring');

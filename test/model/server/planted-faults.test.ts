@@ -1,10 +1,9 @@
 /** Shows that the comparison finds each kind of fault. */
 
 import { describe, expect, test } from 'vitest';
-import { BranchTable } from '../../../tools/chart/branch-table.ts';
-import type { EffectCall } from '../../../tools/chart/effect-call.ts';
+import { BranchTable } from '../../../tools/lib/chart/branch-table.ts';
+import type { EffectCall } from '../../../tools/lib/chart/effect-call.ts';
 import { BranchCoverage } from '../../../tools/paths/branch-coverage.ts';
-import { explore } from '../../../tools/paths/explore.ts';
 import { GuardCoverage } from '../../../tools/paths/guard-coverage.ts';
 import {
   generatedServer,
@@ -14,6 +13,7 @@ import {
   serverModel,
   serverTransitions,
 } from '../../../tools/paths/server/server-model.ts';
+import { explore } from '../../../tools/paths/state-graph.ts';
 import { transitionsOf } from '../../../tools/paths/transitions.ts';
 import { serverTable } from '../../../tools/trace/server-chart.ts';
 import { compareEdges, compareWalk } from '../compare-steps.ts';

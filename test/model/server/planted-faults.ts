@@ -1,7 +1,7 @@
 /** Generated code with one fault, to show that each comparison can fail. */
 
 import type { Server, StepEffects } from '../../../generated/server/role.ts';
-import { type EffectCall, recordEffectCalls } from '../../../tools/chart/effect-call.ts';
+import { type EffectCall, recordEffectCalls } from '../../../tools/lib/chart/effect-call.ts';
 import { generatedServer, type ServerSubject } from '../../../tools/paths/server/server-model.ts';
 
 /** Takes each step correctly, and then changes its effects. */

@@ -8,7 +8,7 @@ import { ownDiskKeepsUp, quorumIsActive } from '../../../spec/rules/check-quorum
 import { termAt } from '../../../spec/rules/log.ts';
 import { sessionIsCurrent } from '../../../spec/rules/replication.ts';
 import type { ServerState } from '../../../spec/state.ts';
-import { timerOf } from '../../../tools/chart/chart-oracle.ts';
+import { timerOf } from '../../../tools/lib/chart/chart-oracle.ts';
 
 /**
  * True for an event of normal operation: no full disk, lost connection, rejection or unexpected response, one

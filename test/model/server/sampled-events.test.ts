@@ -4,12 +4,12 @@ import { expect, test } from 'vitest';
 import { type BootImage, bootServerState } from '../../../spec/boot.ts';
 import type { NodeId, Term } from '../../../spec/vocabulary.ts';
 import { BranchCoverage } from '../../../tools/paths/branch-coverage.ts';
-import { explore } from '../../../tools/paths/explore.ts';
 import { completed } from '../../../tools/paths/server/event-draft.ts';
 import { mainGraphs, type ServerGraph } from '../../../tools/paths/server/graphs.ts';
 import { bootImages } from '../../../tools/paths/server/images.ts';
 import { typesFor, withSamples } from '../../../tools/paths/server/sampled-events.ts';
 import { serverTransitions } from '../../../tools/paths/server/server-model.ts';
+import { explore } from '../../../tools/paths/state-graph.ts';
 
 const from = 'n2' as NodeId;
 /** Term 1, with one entry. */

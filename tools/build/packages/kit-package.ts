@@ -11,16 +11,16 @@ import { manualFiles, ownManifest, versionsOf, writeManifest } from './manifest.
 import { addRaftSources, addTemplates } from './templates.ts';
 
 /** `import { system } from 'raftchart-kit'` */
-const library = 'tools/system/index';
+const library = 'tools/kit/checker/index';
 /** The module to which `raftchart` forwards project commands, such as `new` and `verify`. */
-const commands = 'tools/project/project-commands';
+const commands = 'tools/kit/commands/project-commands';
 
 /** Other files that the commands read, from the root of the repository. */
 const templates = ['actor.ts', 'parallel.ts', 'parallel-step.ts'];
 const copied = [
   'LICENSE',
   'tools/build/strict.tsconfig.json',
-  ...templates.map((file) => `tools/generate/project/templates/${file}`),
+  ...templates.map((file) => `tools/kit/compiler/templates/${file}`),
 ];
 /** Dependencies that are resolved by path, so no import names them. */
 const foundByPath = ['typescript'];

@@ -12,15 +12,15 @@ import { ownManifest, readManifest, versionsOf, writeManifest } from './manifest
 /** Adds `templates/`, with one folder for each kind of project. */
 export function addTemplates(kit: string): void {
   const lock = join(kit, 'templates/lock');
-  cpSync(join(repository, 'tools/project/lock'), lock, { recursive: true });
+  cpSync(join(repository, 'tools/kit/templates/lock'), lock, { recursive: true });
   // In the repository, the example imports the kit's sources, so that it is tested against them.
   for (const path of filesIn(lock).filter((each) => each.endsWith('.ts')))
     writeFileSync(
       path,
-      readFileSync(path, 'utf8').replace(/'(\.\.\/)+system\/index\.ts'/, "'raftchart-kit'"),
+      readFileSync(path, 'utf8').replace(/'(\.\.\/)+checker\/index\.ts'/, "'raftchart-kit'"),
     );
   const raft = join(kit, 'templates/raft');
-  cpSync(join(repository, 'tools/project/raft/template'), raft, { recursive: true });
+  cpSync(join(repository, 'tools/kit/templates/raft'), raft, { recursive: true });
   for (const path of ['spec', 'generated', 'tools/build/strict.tsconfig.json'])
     cpSync(join(repository, path), join(raft, path), { recursive: true });
   // A project has its own spec/, but no docs/: it uses the manual of the installed kit.
@@ -44,7 +44,7 @@ const sources = ['runtime', 'tools', 'test/paper', 'test/scenarios'];
  * Sources left out of the archive. The kit already has the built inspector and the templates, and a project
  * need not keep the spec's README up to date, which that test checks.
  */
-const omitted = ['tools/inspect/page/', 'tools/project/', 'test/paper/spec-readme.test.ts'];
+const omitted = ['tools/inspect/page/', 'tools/kit/', 'test/paper/spec-readme.test.ts'];
 
 /**
  * Adds the sources, other than spec/ and generated/, that verify and run a modified Raft. They form one

@@ -13,8 +13,8 @@ import { NoLeaderError, RaftError } from '../../../runtime/raft/errors.ts';
 import { jsonLine, visibleText } from '../../../runtime/raft/trace/visible-text.ts';
 import { messageOf } from '../../../runtime/raft/value-kinds.ts';
 import { CommandRefusedError } from '../../../runtime/server/command-line/command-errors.ts';
-import { Output } from '../../terminal/output.ts';
-import { StatusLine } from '../../terminal/status-line.ts';
+import { Output } from '../../lib/terminal/output.ts';
+import { StatusLine } from '../../lib/terminal/status-line.ts';
 import { bytesText } from '../top/table.ts';
 import { columns, contentsLines, statusLines, withCommandNames } from './admin-tables.ts';
 

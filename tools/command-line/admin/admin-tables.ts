@@ -3,7 +3,7 @@
 import type { AdminStatus } from '../../../runtime/node/admin/admin-status.ts';
 import type { BackupContents } from '../../../runtime/node/backup/backup-contents.ts';
 import { visibleText } from '../../../runtime/raft/trace/visible-text.ts';
-import { padded, widthOf } from '../../terminal/text-width.ts';
+import { padded, widthOf } from '../../lib/terminal/text-width.ts';
 import { bytesText } from '../top/table.ts';
 
 const CELLS = new Map<unknown, string>([

@@ -1,8 +1,8 @@
 /** Formats the status of a cluster as a table. */
 
 import { visibleText } from '../../../runtime/raft/trace/visible-text.ts';
-import type { ClusterStatus, MemberStatus } from '../../members/cluster-status.ts';
-import { cut, padded, widthOf } from '../../terminal/text-width.ts';
+import type { ClusterStatus, MemberStatus } from '../../lib/members/cluster-status.ts';
+import { cut, padded, widthOf } from '../../lib/terminal/text-width.ts';
 
 export interface TableOptions {
   /** In columns. Wider lines are truncated. */

@@ -5,10 +5,10 @@ import { jsonLine, visibleText } from '../../../runtime/raft/trace/visible-text.
 import type { ClientSettings } from '../../../runtime/server/command-line/client/client-settings.ts';
 import { ClusterClient } from '../../../runtime/server/command-line/client/cluster-client.ts';
 import { CommandRefusedError } from '../../../runtime/server/command-line/command-errors.ts';
-import { statusFetcher } from '../../members/ask-server.ts';
-import type { ClusterStatus } from '../../members/cluster-status.ts';
-import { ClusterWatcher, type NoServer } from '../../members/cluster-watcher.ts';
-import { Output } from '../../terminal/output.ts';
+import { statusFetcher } from '../../lib/members/ask-server.ts';
+import type { ClusterStatus } from '../../lib/members/cluster-status.ts';
+import { ClusterWatcher, type NoServer } from '../../lib/members/cluster-watcher.ts';
+import { Output } from '../../lib/terminal/output.ts';
 import { Screen } from './screen.ts';
 import { tableOf } from './table.ts';
 

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { visibleText } from '../../../runtime/raft/trace/visible-text.ts';
 import type { ClientSettings } from '../../../runtime/server/command-line/client/client-settings.ts';
 import { ClusterClient, tryEndpoints } from '../../../runtime/server/command-line/client/cluster-client.ts';
-import { padded } from '../../terminal/text-width.ts';
+import { padded } from '../../lib/terminal/text-width.ts';
 import { durationText } from '../top/table.ts';
 
 export interface UpgradeSettings extends ClientSettings {

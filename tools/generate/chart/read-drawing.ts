@@ -3,7 +3,7 @@
  * become arrows.
  */
 
-import type { Guard } from '../../chart/guard.ts';
+import type { Guard } from '../../lib/chart/guard.ts';
 import { type Branch, type Chart, type ChartState, lineage } from '../chart.ts';
 
 const EVERY_STATE = 'everyState';

@@ -7,7 +7,7 @@ import {
   stringLiterals,
   type Type,
   type TypeAliasDeclaration,
-} from '../source.ts';
+} from '../spec-source.ts';
 import type { ChildToCheck } from './children.ts';
 
 /** Returns the type of the children's commands in the parent's effects, if it is declared. */

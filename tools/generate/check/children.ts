@@ -1,6 +1,6 @@
 /** Checks a child machine against its parent: types, rules and commands. */
 
-import { atomsOf } from '../../chart/guard.ts';
+import { atomsOf } from '../../lib/chart/guard.ts';
 import {
   actionsOf,
   type Branch,
@@ -11,11 +11,11 @@ import {
   timersOf,
   titleOf,
 } from '../chart.ts';
-import { activeLeaves, planOf } from '../plan.ts';
+import { activeLeaves, planOf } from '../exits-and-entries.ts';
 import type { ReadChart } from '../read-chart.ts';
 import { type CalledCommands, CommandReader } from '../read-child-commands.ts';
 import type { Refusals } from '../refusal.ts';
-import { type FunctionDeclaration, Node, type SpecSource } from '../source.ts';
+import { type FunctionDeclaration, Node, type SpecSource } from '../spec-source.ts';
 import { checkChildDeclarations } from './child-declarations.ts';
 
 /** A child machine with all data that its checks need. */

@@ -2,7 +2,7 @@
  * Checks that every state handles or ignores every event in every case, and that every branch can be taken.
  */
 
-import { guardText } from '../../chart/guard.ts';
+import { guardText } from '../../lib/chart/guard.ts';
 import {
   type AnyChart,
   type Branch,

@@ -1,9 +1,9 @@
 /** Checks that guards do not mutate the state. A guard may run several times in one step, or not at all. */
 
-import { atomsOf } from '../../chart/guard.ts';
+import { atomsOf } from '../../lib/chart/guard.ts';
 import type { Chart } from '../chart.ts';
 import type { Refusals } from '../refusal.ts';
-import { calledFunction, type FunctionDeclaration, Node, type SpecSource } from '../source.ts';
+import { calledFunction, type FunctionDeclaration, Node, type SpecSource } from '../spec-source.ts';
 
 /** The methods that mutate an array, a set or a map. */
 const mutatingMethods = new Set(

@@ -1,8 +1,8 @@
 /** Checks that eventless transitions terminate: a cycle that no guard can break would loop forever. */
 
 import { type AnyChart, type Branch, type ChartState, candidatesOf, leavesOf, titleOf } from '../chart.ts';
+import { planOf } from '../exits-and-entries.ts';
 import { coverAllCases, takenBranches } from '../guard-cases.ts';
-import { planOf } from '../plan.ts';
 import type { Refusals } from '../refusal.ts';
 
 /** For each leaf that is left immediately whatever its guards return, the branches that may leave it. */

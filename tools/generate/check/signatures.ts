@@ -1,6 +1,6 @@
 /** Checks that the signature of each rule accepts the events on which the chart runs it. */
 
-import { atomsOf } from '../../chart/guard.ts';
+import { atomsOf } from '../../lib/chart/guard.ts';
 import { actionsOf, type Chart, type ChartEvent, type Rule, titleOf, triggerText } from '../chart.ts';
 import type { Refusal, Refusals } from '../refusal.ts';
 

@@ -2,7 +2,7 @@
 
 import { type AnyChart, type ChartState, endsChart, leavesOf, titleOf, triggerText } from '../chart.ts';
 import { fixForUndeclared, undeclaredName } from '../diagnostics/suggestions.ts';
-import { activeLeaves, initialPlan, planOf } from '../plan.ts';
+import { activeLeaves, initialPlan, planOf } from '../exits-and-entries.ts';
 import type { Refusals } from '../refusal.ts';
 
 export interface Checked {

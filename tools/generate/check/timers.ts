@@ -12,9 +12,9 @@ import {
   titleOf,
 } from '../chart.ts';
 import type { ChartSyntax } from '../chart-syntax.ts';
-import { planOf } from '../plan.ts';
+import { planOf } from '../exits-and-entries.ts';
 import type { Refusals } from '../refusal.ts';
-import type { SourceLocation } from '../source.ts';
+import type { SourceLocation } from '../spec-source.ts';
 
 interface Timed {
   readonly chart: AnyChart;

@@ -2,14 +2,14 @@
 
 import type { AnyStateMachine } from 'xstate';
 import { closestName } from '../../../runtime/raft/closest-name.ts';
-import { atomsOf } from '../../chart/guard.ts';
+import { atomsOf } from '../../lib/chart/guard.ts';
 import type { Chart } from '../chart.ts';
 import type { ChartSyntax } from '../chart-syntax.ts';
 import { fixForUndeclared, undeclaredName } from '../diagnostics/suggestions.ts';
 import type { ReadChart } from '../read-chart.ts';
 import { isRaise, raisesSameEvent } from '../read-rules.ts';
 import type { Refusals } from '../refusal.ts';
-import type { SpecSource } from '../source.ts';
+import type { SpecSource } from '../spec-source.ts';
 
 type Kind = 'guard' | 'action' | 'delay';
 

@@ -1,8 +1,8 @@
 /** Prints the validator, which checks that an unknown object is a message. */
 
 import { type GeneratedFile, Printer } from '../printer.ts';
+import { choiceName, inMessages, innermost, valueOfField } from './codec-names.ts';
 import type { Field, FieldShape, MessageShapes, RecordShape } from './message-shapes.ts';
-import { choiceName, inMessages, innermost, valueOfField } from './names.ts';
 
 export function emitChecks(shapes: MessageShapes): GeneratedFile {
   const all = [...shapes.messages, ...shapes.records];

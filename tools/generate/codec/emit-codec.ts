@@ -3,7 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { crc32 } from 'node:zlib';
 import { type GeneratedFile, Printer } from '../printer.ts';
-import type { SpecSource } from '../source.ts';
+import type { SpecSource } from '../spec-source.ts';
+import { inMessages, sealFunction } from './codec-names.ts';
 import { emitChecks } from './emit-checks.ts';
 import { emitOlderLayout, olderLayoutFile } from './emit-older-layout.ts';
 import { emitReading, emitRecordReading } from './emit-reading.ts';
@@ -17,7 +18,6 @@ import {
   type MessageShapes,
   type RecordShape,
 } from './message-shapes.ts';
-import { inMessages, sealFunction } from './names.ts';
 import { readMessageShapes } from './read-message-shapes.ts';
 
 /** Files that do not depend on the messages. They are copied from the folder templates/. */

@@ -4,11 +4,11 @@
  */
 
 import { type GeneratedFile, Printer } from '../printer.ts';
+import { inMessages, printChoices } from './codec-names.ts';
 import { printRecordReading, readingParameters } from './emit-reading.ts';
 import { printRecordWriting } from './emit-writing.ts';
 import { shapesAt } from './layouts.ts';
 import { holdsSeal, layoutOfRecord, type MessageShapes, type RecordShape } from './message-shapes.ts';
-import { inMessages, printChoices } from './names.ts';
 
 export const olderLayoutFile = (version: number) => `messages-of-version-${version}`;
 

@@ -2,6 +2,7 @@
 
 import { pascal } from '../emit/names.ts';
 import { type GeneratedFile, Printer } from '../printer.ts';
+import { castName, choiceName, inMessages, printChoices, recordFunction } from './codec-names.ts';
 import {
   type Field,
   type FieldShape,
@@ -11,7 +12,6 @@ import {
   shapeHoldsSeal,
   withSeals,
 } from './message-shapes.ts';
-import { castName, choiceName, inMessages, printChoices, recordFunction } from './names.ts';
 
 export function emitReading(shapes: MessageShapes): GeneratedFile {
   const all = withSeals(shapes);

@@ -4,10 +4,10 @@
  */
 
 import { type GeneratedFile, type Importable, Printer } from '../printer.ts';
+import { inMessages, printChoices, sealFile } from './codec-names.ts';
 import { literal, readFields } from './emit-reading.ts';
 import { writeFields } from './emit-writing.ts';
 import type { Field, FieldShape, RecordShape } from './message-shapes.ts';
-import { inMessages, printChoices, sealFile } from './names.ts';
 
 /**
  * `isWrittenAlone` is true if the record occurs outside a list. Only then does it need a write function,

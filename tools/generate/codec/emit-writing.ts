@@ -2,13 +2,20 @@
 
 import { type GeneratedFile, Printer } from '../printer.ts';
 import {
+  choiceName,
+  inMessages,
+  printChoices,
+  recordFunction,
+  sealFunction,
+  valueOfField,
+} from './codec-names.ts';
+import {
   type FieldShape,
   holdsSeal,
   type MessageShapes,
   type RecordShape,
   withSeals,
 } from './message-shapes.ts';
-import { choiceName, inMessages, printChoices, recordFunction, sealFunction, valueOfField } from './names.ts';
 
 export function emitWriting(shapes: MessageShapes): GeneratedFile {
   const all = withSeals(shapes);

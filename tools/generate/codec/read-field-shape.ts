@@ -1,6 +1,6 @@
 /** Reads the type of a field from its syntax, because TypeScript's types do not keep the order of a union. */
 
-import { docOf, Node } from '../source.ts';
+import { docOf, Node } from '../spec-source.ts';
 import type { Cast, FieldShape } from './message-shapes.ts';
 import type { MessageTypes } from './read-message-shapes.ts';
 

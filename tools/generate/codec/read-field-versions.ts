@@ -1,6 +1,6 @@
 /** Reads the tags `@since`, `@until` and `@default`: which versions of the cluster send a field. */
 
-import { docOf, Node } from '../source.ts';
+import { docOf, Node } from '../spec-source.ts';
 import type { FieldShape, FieldVersions } from './message-shapes.ts';
 import type { MessageTypes } from './read-message-shapes.ts';
 

@@ -1,7 +1,7 @@
 /** Reports the errors of the TypeScript compiler in its own words, with file, line and column. */
 
 import type { Refusals } from '../refusal.ts';
-import { syntaxErrors } from '../source.ts';
+import { syntaxErrors } from '../spec-source.ts';
 import type { TypeProblem } from '../type-check.ts';
 import { refuseGlobal } from './impure-code.ts';
 import { positionAt } from './spec-sources.ts';

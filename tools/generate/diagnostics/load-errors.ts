@@ -5,7 +5,7 @@ import { relative } from 'node:path';
 import { closestName } from '../../../runtime/raft/closest-name.ts';
 import type { ChartSyntax } from '../chart-syntax.ts';
 import { type Refusal, sameAt } from '../refusal.ts';
-import type { ChartSource, Node, SourceFile } from '../source.ts';
+import type { ChartSource, Node, SourceFile } from '../spec-source.ts';
 import { isTypo } from './suggestions.ts';
 
 interface Failure {

@@ -5,7 +5,7 @@
  */
 
 import { createHash } from 'node:crypto';
-import { guardText } from '../../chart/guard.ts';
+import { guardText } from '../../lib/chart/guard.ts';
 import { type Branch, type Chart, triggerText } from '../chart.ts';
 import { type GeneratedFile, Printer } from '../printer.ts';
 import { branchType } from './emit-shared.ts';

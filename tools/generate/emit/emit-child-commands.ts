@@ -4,7 +4,7 @@
  */
 
 import { type Chart, type ChartState, endsChart, lineage } from '../chart.ts';
-import { initialPlan } from '../plan.ts';
+import { initialPlan } from '../exits-and-entries.ts';
 import { type GeneratedFile, Printer } from '../printer.ts';
 import { entryCalls, exitSwitch, hasExit } from './emit-enter-exit.ts';
 import { invalidChildCommand } from './emit-shared.ts';

@@ -1,7 +1,7 @@
 /** Emits enter-exit.ts: the functions that enter and leave a state. All branches use them. */
 
 import { type Chart, type ChartState, leavesOf, lineage, titleOf } from '../chart.ts';
-import type { Plan } from '../plan.ts';
+import type { Plan } from '../exits-and-entries.ts';
 import type { GeneratedFile, Printer } from '../printer.ts';
 import { FunctionFiles } from './function-files.ts';
 import { groupBy } from './group-by.ts';

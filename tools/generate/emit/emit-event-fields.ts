@@ -8,7 +8,7 @@ import { UNION } from '../codec/read-message-shapes.ts';
 import { type GeneratedFile, Printer } from '../printer.ts';
 import { readAlphabet } from '../read-alphabet.ts';
 import { Refusals } from '../refusal.ts';
-import { docOf, type Node, type SpecSource, type Type } from '../source.ts';
+import { docOf, type Node, type SpecSource, type Type } from '../spec-source.ts';
 
 /** Throws ChartRefused if an event has a field that a trace cannot contain. */
 export function emitEventFields(source: SpecSource, charts: readonly Chart[]): GeneratedFile {

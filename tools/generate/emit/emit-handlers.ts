@@ -3,7 +3,7 @@
  * file.
  */
 
-import type { Guard } from '../../chart/guard.ts';
+import type { Guard } from '../../lib/chart/guard.ts';
 import { type Branch, type BranchList, type Chart, lineage, nearestList } from '../chart.ts';
 import { completes } from '../check/completeness.ts';
 import { type GeneratedFile, type Importable, Printer } from '../printer.ts';

@@ -1,7 +1,7 @@
 /** Emits step.ts: the functions that start the machine and process an event to completion. */
 
 import type { Chart } from '../chart.ts';
-import { initialPlan } from '../plan.ts';
+import { initialPlan } from '../exits-and-entries.ts';
 import { type GeneratedFile, Printer } from '../printer.ts';
 import { printEnter, printLeave } from './emit-child-commands.ts';
 import { settles } from './emit-dispatch.ts';

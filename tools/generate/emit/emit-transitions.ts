@@ -1,6 +1,6 @@
 /** Emits transitions.md: a table of each machine's transitions, for comparison with the paper. */
 
-import { guardText } from '../../chart/guard.ts';
+import { guardText } from '../../lib/chart/guard.ts';
 import { type Branch, type Chart, type ChartState, titleOf, triggerText } from '../chart.ts';
 import type { GeneratedFile } from '../printer.ts';
 import { citationIn, whyOf } from './emit-branches.ts';

@@ -1,8 +1,8 @@
 /** Prints the code of one branch: report it, leave states, run the actions, enter states. */
 
-import { guardText } from '../../chart/guard.ts';
+import { guardText } from '../../lib/chart/guard.ts';
 import type { Branch, Chart } from '../chart.ts';
-import { activeLeaves, type Plan, planOf } from '../plan.ts';
+import { activeLeaves, type Plan, planOf } from '../exits-and-entries.ts';
 import { fold, type Importable, type Printer } from '../printer.ts';
 import { entryCalls, exitDependsOnLeaf, hasExit } from './emit-enter-exit.ts';
 import { namesOf } from './names.ts';

@@ -1,7 +1,7 @@
 /** Computes deltas between two scrapes of a server's metrics. */
 
 import type { HistogramBuckets } from '../../../runtime/node/histogram.ts';
-import type { Metrics } from '../../members/metrics-text.ts';
+import type { Metrics } from '../../lib/members/metrics-text.ts';
 
 type Labels = Readonly<Record<string, string>>;
 

@@ -2,9 +2,9 @@
 
 import { estimateP99Ms } from '../../../runtime/node/histogram.ts';
 import { WRITES } from '../../../runtime/server/api/pages/metrics/server-history.ts';
-import type { MemberResponse } from '../../members/ask-server.ts';
-import type { ClusterStatus, MemberStatus } from '../../members/cluster-status.ts';
-import { type Metrics, numberIn } from '../../members/metrics-text.ts';
+import type { MemberResponse } from '../../lib/members/ask-server.ts';
+import type { ClusterStatus, MemberStatus } from '../../lib/members/cluster-status.ts';
+import { type Metrics, numberIn } from '../../lib/members/metrics-text.ts';
 import { bucketsOf, increase, joinedBuckets } from './metric-changes.ts';
 import { DOWN_MS, type HealthSample, type MemberRole, type MemberSample, type Resource } from './sample.ts';
 

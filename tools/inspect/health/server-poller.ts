@@ -1,10 +1,10 @@
 /** Polls the status and metrics of a cluster's servers. */
 
 import { ClusterClient } from '../../../runtime/server/command-line/client/cluster-client.ts';
-import { type MemberResponse, statusFetcher } from '../../members/ask-server.ts';
-import type { ClusterStatus } from '../../members/cluster-status.ts';
-import { ClusterWatcher } from '../../members/cluster-watcher.ts';
-import { Certificates } from './certificates.ts';
+import { type MemberResponse, statusFetcher } from '../../lib/members/ask-server.ts';
+import type { ClusterStatus } from '../../lib/members/cluster-status.ts';
+import { ClusterWatcher } from '../../lib/members/cluster-watcher.ts';
+import { Certificates } from './certificate-expiry.ts';
 import { POLL_TIMEOUT_MS, type Poller } from './health-watch.ts';
 import { pastOf, pastSamples } from './past-samples.ts';
 import type { HealthSample } from './sample.ts';

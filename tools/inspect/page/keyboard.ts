@@ -4,7 +4,7 @@ import { type Action, dueOf, linkActions, serverActions } from './controls/actio
 import { typeCommand } from './controls/actions.tsx';
 import { cutOneWay } from './controls/cut-off.ts';
 import { markedOr, toggleMark } from './controls/marked.ts';
-import { forkHere } from './controls/perform.ts';
+import { forkHere } from './controls/user-commands.ts';
 import { stepBack, stepOn, togglePlay } from './playback.ts';
 import { toggleWholeRun } from './time/range.ts';
 import { searchText } from './time/search-field.tsx';

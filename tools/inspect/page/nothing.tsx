@@ -2,7 +2,7 @@
 
 import { Button } from './button.tsx';
 import { run } from './run-state.ts';
-import { openRunningCluster } from './sources/simulation.ts';
+import { openRunningCluster } from './sources/open-simulation.ts';
 import { loading, source, timeline } from './view-state.ts';
 
 export function Nothing() {

@@ -3,7 +3,7 @@
  * virtual clock advances instead.
  */
 
-import { changeSimulation } from './controls/perform.ts';
+import { changeSimulation } from './controls/user-commands.ts';
 import * as state from './view-state.ts';
 
 const { isPlaying, shownMoment, source, speed, timeline } = state;

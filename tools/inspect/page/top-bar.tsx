@@ -5,7 +5,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { Button, setting } from './button.tsx';
 import { lazyComponent } from './lazy-component.tsx';
 import { openFiles, routeOf, showLive } from './sources/open.ts';
-import { openRunningCluster } from './sources/simulation.ts';
+import { openRunningCluster } from './sources/open-simulation.ts';
 import * as state from './view-state.ts';
 
 const TourMenu = lazyComponent(async () => (await import('./tours/tour-menu.tsx')).TourMenu);

@@ -1,11 +1,11 @@
 /** The servers and messages of a playground, prepared for display. */
 
 import type { ServerMessage } from '../../../spec/messages.ts';
-import type { ScenarioCluster } from '../../cluster/scenario/scenario-cluster.ts';
-import type { InFlight, ScenarioNetwork } from '../../cluster/scenario/scenario-network.ts';
-import { formatEffects } from '../../cluster/scenario/trace.ts';
+import { formatEffects } from '../../check/scenario/format-transcript.ts';
+import type { ScenarioCluster } from '../../check/scenario/scenario-cluster.ts';
+import type { InFlight, ScenarioNetwork } from '../../check/scenario/scenario-network.ts';
 import { formatMessage } from '../../trace/format-message.ts';
-import type { Schedule } from './schedule.ts';
+import type { Schedule } from './scheduled-events.ts';
 
 export interface PlaygroundServer {
   readonly id: string;

@@ -6,17 +6,17 @@
 import type { ServerCore } from '../../../runtime/raft/server-core.ts';
 import type { Violation } from '../../../spec/invariants.ts';
 import type { NodeId } from '../../../spec/vocabulary.ts';
-import { perform } from '../../cluster/scenario/perform.ts';
-import { ScenarioCluster } from '../../cluster/scenario/scenario-cluster.ts';
-import { type Command, parseCommand, ScenarioError } from '../../cluster/scenario/script.ts';
-import type { Condition } from '../../cluster/scenario/task-conditions.ts';
+import { perform } from '../../check/scenario/perform.ts';
+import { ScenarioCluster } from '../../check/scenario/scenario-cluster.ts';
+import { type Command, parseCommand, ScenarioError } from '../../check/scenario/script.ts';
+import type { Condition } from '../../check/scenario/task-conditions.ts';
 import { formatMessage } from '../../trace/format-message.ts';
 import type { ClusterNote, TracedMoment } from '../protocol/inspection.ts';
 import { partitionNote } from '../protocol/partition-note.ts';
-import { History, readInput } from './history.ts';
+import { History, readInput } from './command-history.ts';
 import { PeriodicClient } from './periodic-client.ts';
 import { messagesOf, type PlaygroundMessage, type PlaygroundServer, serversOf } from './playground-view.ts';
-import { type Due, Schedule } from './schedule.ts';
+import { type Due, Schedule } from './scheduled-events.ts';
 import { TracedCores } from './traced-cores.ts';
 
 export interface PlaygroundOptions {
@@ -114,7 +114,7 @@ export class Playground {
   }
 
   /**
-   * Runs a user command (see tools/cluster/scenario/README.md). The first one must be `cluster`. An invalid
+   * Runs a user command (see tools/check/scenario/README.md). The first one must be `cluster`. An invalid
    * command throws ScenarioError and changes nothing. If a server throws after some steps, the command fails
    * but stays in the history.
    */

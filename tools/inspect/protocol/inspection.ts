@@ -52,7 +52,7 @@ export type EventInspection = StatelyEventEvent & OfRaftServer;
 export type SnapshotInspection = StatelySnapshotEvent & OfRaftServer & { readonly known?: KnownStep };
 
 /**
- * Details of a step that the explorer and simulator of tools/system record, but XState's inspector does not.
+ * Details of a step that the kit's explorer and simulator record, but XState's inspector does not.
  */
 export interface KnownStep {
   readonly sent: readonly { readonly to: string; readonly event: { readonly type: string } }[];

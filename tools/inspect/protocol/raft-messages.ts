@@ -10,7 +10,7 @@ import { branches } from '../../../generated/server/branches.ts';
 import { followerProgressMachine } from '../../../spec/machines/follower-progress.machine.ts';
 import { valueOfRole } from '../../../spec/machines/role-path.ts';
 import { serverMachine } from '../../../spec/machines/server.machine.ts';
-import { addressOf } from '../../chart/child-and-timer-names.ts';
+import { addressOf } from '../../lib/chart/child-and-timer-names.ts';
 import type {
   ClusterNote,
   Inspection,

@@ -11,7 +11,7 @@ import { ServerRecord } from './server-record.ts';
 import { serverStatusAt } from './server-status.ts';
 import type { RunEvent } from './what-happened.ts';
 import { noteWords } from './words/notes.ts';
-import { programWords } from './words/programs.ts';
+import { programWords } from './words/other-programs.ts';
 import { raftWords } from './words/raft.ts';
 import type { Step, Words } from './words/step.ts';
 

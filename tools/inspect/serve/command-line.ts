@@ -7,7 +7,7 @@ import {
   withClientFlags,
 } from '../../../runtime/server/command-line/client/client-settings.ts';
 import { ClusterClient } from '../../../runtime/server/command-line/client/cluster-client.ts';
-import { scriptCommand } from '../../build/script-command.ts';
+import { scriptCommand } from '../../lib/script-command.ts';
 
 export interface InspectSettings {
   /** The paths of recorded traces. */

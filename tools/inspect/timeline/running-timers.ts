@@ -1,7 +1,7 @@
 /** The running timers of a server and their start times. Each timer has its own history. */
 
 import type { StepLine } from '../../../runtime/raft/trace/trace-lines.ts';
-import { timerKey, timerKeyOf } from '../../chart/child-and-timer-names.ts';
+import { timerKey, timerKeyOf } from '../../lib/chart/child-and-timer-names.ts';
 import type { TraceLine } from '../protocol/inspection.ts';
 import { ValueHistory } from './value-history.ts';
 

@@ -6,7 +6,7 @@ import { dirname, join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { build } from 'esbuild';
 import { type Watch, watchSpec } from '../../generate/watch.ts';
-import type { SpecBuild, SpecEdit } from './spec-edit.ts';
+import type { SpecBuild, SpecEdit } from './edit-progress.ts';
 import { runTool } from './spec-process.ts';
 
 type Listener = (edit: SpecEdit) => void;
@@ -90,7 +90,7 @@ async function check(root: string, signal: AbortSignal, report: (progress: Progr
   const build = await buildSpec(root);
   report({ status: 'verifying', output: '', build });
 
-  const { stdout, stderr } = await runTool(root, ['tools/edit/verify/main.ts', '--json'], signal);
+  const { stdout, stderr } = await runTool(root, ['tools/check/verify/main.ts', '--json'], signal);
   // Rules may write to standard output. The result is the last line.
   const result = stdout.trimEnd().split('\n').at(-1) ?? '';
   if (!result.startsWith('{')) return report({ status: 'failed', output: stdout + stderr, build });
@@ -136,7 +136,7 @@ export async function counterexampleOf(
     mkdirSync(dirname(trace), { recursive: true });
     rmSync(trace, { force: true });
     const flags = replay.replaceAll("'", '').split(' ');
-    await runTool(root, ['tools/cluster/simulate/main.ts', ...flags, '--trace', trace], signal);
+    await runTool(root, ['tools/check/simulate/main.ts', ...flags, '--trace', trace], signal);
     return readFileSync(trace, 'utf8');
   }
   const path = /npm run inspect -- (.+\.ndjson)$/m.exec(output)?.[1];

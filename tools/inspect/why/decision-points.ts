@@ -11,8 +11,8 @@ import { initialRole, valueOfRole } from '../../../spec/machines/role-path.ts';
 import { serverMachine } from '../../../spec/machines/server.machine.ts';
 import { followers } from '../../../spec/machines/server-setup.ts';
 import type { ServerState } from '../../../spec/state.ts';
-import { ChartOracle, type Observer, timeoutIn } from '../../chart/chart-oracle.ts';
-import { addressOf } from '../../chart/child-and-timer-names.ts';
+import { ChartOracle, type Observer, timeoutIn } from '../../lib/chart/chart-oracle.ts';
+import { addressOf } from '../../lib/chart/child-and-timer-names.ts';
 
 /** A point at which a chart selects a branch. */
 export interface DecisionPoint {

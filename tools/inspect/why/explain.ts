@@ -5,7 +5,7 @@ import type { Server, Timeout } from '../../../generated/server/role.ts';
 import type { BootImage } from '../../../spec/boot.ts';
 import type { ServerEvent } from '../../../spec/events.ts';
 import { roleOfValue } from '../../../spec/machines/role-path.ts';
-import { triggerOf } from '../../chart/branch-table.ts';
+import { triggerOf } from '../../lib/chart/branch-table.ts';
 import { followerTable, serverTable } from '../../trace/server-chart.ts';
 import { type DecisionPoint, visitBootDecisions, visitDecisions } from './decision-points.ts';
 import { evaluateGuard, type GuardResult } from './guard-result.ts';

@@ -1,7 +1,7 @@
 /** The result of a guard, with the result of each condition and the values that it read. */
 
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
-import type { Guard } from '../../chart/guard.ts';
+import type { Guard } from '../../lib/chart/guard.ts';
 import { type Read, RecordedReads } from './recorded-reads.ts';
 
 export type GuardResult =

@@ -6,7 +6,7 @@ import { start, step } from '../../../generated/server/step.ts';
 import { type BootImage, bootServerState } from '../../../spec/boot.ts';
 import { copyServerState } from '../../../spec/state.ts';
 import type { LogEntry } from '../../../spec/vocabulary.ts';
-import { recordEffectCalls } from '../../chart/effect-call.ts';
+import { recordEffectCalls } from '../../lib/chart/effect-call.ts';
 import { decodeEvent } from '../../trace/decode-event.ts';
 import {
   bootImage,

@@ -1,6 +1,6 @@
 /** Reads the events of a history in EDN: a sequence of maps, or one list or vector of maps. */
 import { type Edn, type EdnCollection, EdnError, EdnReader, ednText, shortText } from './edn.ts';
-import { MalformedHistory } from './malformed.ts';
+import { MalformedHistory } from './malformed-history.ts';
 import { isEventType, type RecordedEvent } from './recorded-event.ts';
 
 interface IndexedEvent extends RecordedEvent {

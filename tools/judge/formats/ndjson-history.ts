@@ -5,9 +5,9 @@ import { appendStore } from '../models/append-store.ts';
 import { keyValueStore } from '../models/key-value-store.ts';
 import { casRegister, register, type Value } from '../models/register.ts';
 import { faultOf, type Operation, UNKNOWN } from '../operation.ts';
-import { type History, type HistoryTexts, historyOf } from './history.ts';
+import { type History, type HistoryTexts, historyOf } from './history-file.ts';
 import { jsonInitial } from './initial-value.ts';
-import { MalformedHistory } from './malformed.ts';
+import { MalformedHistory } from './malformed-history.ts';
 import { registerHistory } from './register-history.ts';
 
 const textsWith = ({ shown }: ExactTimes): HistoryTexts => ({

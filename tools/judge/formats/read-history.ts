@@ -2,9 +2,9 @@
 
 import { EdnError, EdnReader } from './edn.ts';
 import { readEdnEvents } from './edn-events.ts';
-import type { History } from './history.ts';
+import type { History } from './history-file.ts';
 import { ednInitial } from './initial-value.ts';
-import { MalformedHistory } from './malformed.ts';
+import { MalformedHistory } from './malformed-history.ts';
 import { readNdjsonHistory } from './ndjson-history.ts';
 import type { EventType, RecordedEvent } from './recorded-event.ts';
 import { readRecordedHistory } from './recorded-history.ts';

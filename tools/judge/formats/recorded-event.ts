@@ -2,7 +2,7 @@
  * Events in Jepsen's formats. An operation has an invocation, and usually a completion by the same process.
  */
 import type { Edn } from './edn.ts';
-import { MalformedHistory } from './malformed.ts';
+import { MalformedHistory } from './malformed-history.ts';
 
 const types = [':invoke', ':ok', ':fail', ':info'] as const;
 

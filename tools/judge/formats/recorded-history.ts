@@ -10,8 +10,8 @@ import {
 } from '../models/register.ts';
 import { type Operation, UNKNOWN, type Unknown } from '../operation.ts';
 import { type Edn, ednText, shortText } from './edn.ts';
-import { type History, type HistoryTexts, historyOf } from './history.ts';
-import { MalformedHistory } from './malformed.ts';
+import { type History, type HistoryTexts, historyOf } from './history-file.ts';
+import { MalformedHistory } from './malformed-history.ts';
 import { pairEvents, type RecordedEvent, type RecordedOperation } from './recorded-event.ts';
 import { keyReaderFor, pairOf, type ReadKeyed } from './recorded-keys.ts';
 import { registerHistory } from './register-history.ts';

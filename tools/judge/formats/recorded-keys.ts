@@ -4,7 +4,7 @@
  * values are vectors, so the whole history is needed to distinguish them.
  */
 import { type Edn, ednText, shortText } from './edn.ts';
-import { MalformedHistory } from './malformed.ts';
+import { MalformedHistory } from './malformed-history.ts';
 import type { RecordedEvent } from './recorded-event.ts';
 
 export interface KeyedValue {

@@ -8,7 +8,7 @@ import type { Model } from '../model.ts';
 import type { CasRegisterInput, RegisterOutput, Value } from '../models/register.ts';
 import { type Operation, UNKNOWN } from '../operation.ts';
 import type { Illegal, Limits } from '../verdict.ts';
-import { type History, type HistoryTexts, historyOf } from './history.ts';
+import { type History, type HistoryTexts, historyOf } from './history-file.ts';
 
 type RegisterOperation = Operation<CasRegisterInput, RegisterOutput>;
 type RegisterModel = Model<Value, CasRegisterInput, RegisterOutput>;

@@ -9,7 +9,7 @@ import type { ServerEvent } from '../../../spec/events.ts';
 import { membersOf } from '../../../spec/rules/membership.ts';
 import type { ServerState } from '../../../spec/state.ts';
 import type { NodeId } from '../../../spec/vocabulary.ts';
-import { valuesOf } from '../../chart/field-values.ts';
+import { valuesOf } from '../../lib/chart/field-values.ts';
 
 /** An event that may lack fields. */
 export type Draft<Event extends ServerEvent = ServerEvent> = Event extends unknown

@@ -5,7 +5,7 @@ import type { StepEffects } from '../../../generated/server/role.ts';
 import { ClusterTrace } from '../../../runtime/raft/trace/cluster-trace.ts';
 import { type BootImage, bootServerState } from '../../../spec/boot.ts';
 import type { ServerState } from '../../../spec/state.ts';
-import { recordEffectCalls } from '../../chart/effect-call.ts';
+import { recordEffectCalls } from '../../lib/chart/effect-call.ts';
 import { toBase64 } from '../../trace/base64.ts';
 import { formatConfiguration, formatEvent } from '../../trace/format-message.ts';
 import { eventForCode } from '../lockstep.ts';

@@ -6,7 +6,7 @@
 import { chartEvents } from '../../../generated/event-fields.ts';
 import type { ServerEvent } from '../../../spec/events.ts';
 import type { ServerState } from '../../../spec/state.ts';
-import { sampleEvents } from '../../chart/sample-events.ts';
+import { sampleEvents } from '../../lib/chart/sample-events.ts';
 import { serversOf } from './event-draft.ts';
 import type { ServerGraph } from './graphs.ts';
 

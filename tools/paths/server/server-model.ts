@@ -8,15 +8,15 @@ import { serverMachine } from '../../../spec/machines/server.machine.ts';
 import { copyServerState, type ServerState } from '../../../spec/state.ts';
 import type { NodeId } from '../../../spec/vocabulary.ts';
 import { followerTable, serverTable } from '../../trace/server-chart.ts';
-import type { Bounds, Model } from '../explore.ts';
 import { Lockstep, type Subject } from '../lockstep.ts';
+import type { Bounds, Model } from '../state-graph.ts';
 import { type Transition, transitionsOf } from '../transitions.ts';
 import { appendEvents } from './append-events.ts';
 import { finishApplyingFirst } from './application-events.ts';
+import { keyOfServer, relevantPeers } from './equivalent-states.ts';
 import { completed, type Draft, type Drafts } from './event-draft.ts';
 import { bootImages } from './images.ts';
 import { ownEvents } from './own-events.ts';
-import { keyOfServer, relevantPeers } from './symmetry.ts';
 import { voteEvents } from './vote-events.ts';
 
 export type ServerSubject = Subject<ServerState, ServerEvent | Timeout, StepEffects>;

@@ -1,6 +1,6 @@
 /** Draws a trace as a sequence diagram in text, with one lane per server. Time runs downwards. */
 
-import { cut } from '../../terminal/text-width.ts';
+import { cut } from '../../lib/terminal/text-width.ts';
 import type { TracedState } from './diagram-event.ts';
 import { Lanes, legend, type Mark } from './lanes.ts';
 import { MessageMatcher, type MessageSurvey } from './message-matcher.ts';

@@ -1,6 +1,6 @@
 /** Draws the lanes of a diagram, one per server, row by row. */
 
-import { beginningOf, padded, widthOf } from '../../terminal/text-width.ts';
+import { beginningOf, padded, widthOf } from '../../lib/terminal/text-width.ts';
 
 export type Mark = 'event' | 'start' | 'crash' | 'role';
 

@@ -3,7 +3,7 @@
 import type { HostHealth } from '../../../../runtime/node/metrics/host-health.ts';
 import { visibleText } from '../../../../runtime/raft/trace/visible-text.ts';
 import { ClusterClient } from '../../../../runtime/server/command-line/client/cluster-client.ts';
-import { fetchHostHealth, type NoHost } from '../../../members/ask-host.ts';
+import { fetchHostHealth, type NoHost } from '../../../lib/members/ask-host.ts';
 import { POLL_TIMEOUT_MS, type Poller } from '../health-watch.ts';
 import type { HealthSample } from '../sample.ts';
 import { HostSampler } from './host-sampler.ts';

@@ -2,8 +2,8 @@
 
 import { estimateP99Ms } from '../../../../runtime/node/histogram.ts';
 import type { HostHealth } from '../../../../runtime/node/metrics/host-health.ts';
-import type { NoResponse } from '../../../members/ask-server.ts';
-import { metricsIn } from '../../../members/metrics-text.ts';
+import type { NoResponse } from '../../../lib/members/ask-server.ts';
+import { metricsIn } from '../../../lib/members/metrics-text.ts';
 import { bucketsOf, increase } from '../metric-changes.ts';
 import { DOWN_MS, type HealthSample, LEADERLESS_MS, type MemberSample, NO_CONNECTION } from '../sample.ts';
 import { DOWN_POLLS, resourcesOf } from '../sampler.ts';

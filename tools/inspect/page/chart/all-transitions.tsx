@@ -3,7 +3,7 @@
 import './all-transitions.css';
 import { useEffect, useState } from 'preact/hooks';
 import type { Branch } from '../../../../generated/branch.ts';
-import { addressOf } from '../../../chart/child-and-timer-names.ts';
+import { addressOf } from '../../../lib/chart/child-and-timer-names.ts';
 import { conditionsIn } from '../../why/attempts.ts';
 import { Dialog } from '../dialog.tsx';
 import { lazy } from '../lazy-component.tsx';

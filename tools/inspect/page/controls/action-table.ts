@@ -3,7 +3,7 @@
 import { actorInView, shownMoment, source, timeline } from '../view-state.ts';
 import { cutOff, isCutOff, restoreLinks } from './cut-off.ts';
 import { marked, markedOr } from './marked.ts';
-import { perform } from './perform.ts';
+import { perform } from './user-commands.ts';
 
 export interface Action {
   readonly name: string;

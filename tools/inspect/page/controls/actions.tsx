@@ -7,7 +7,7 @@ import { cluster } from '../now/cluster-now.ts';
 import { actorInView, goTo, selectedMoment, source, timeline } from '../view-state.ts';
 import { type Action, dueOf, linkActions, serverActions } from './action-table.ts';
 import { isLinkCut, othersThan, toggleLink } from './cut-off.ts';
-import { areActionsPossible, perform, putText } from './perform.ts';
+import { areActionsPossible, perform, putText } from './user-commands.ts';
 
 const MORE = 'more-actions';
 

@@ -2,7 +2,7 @@
 
 import { errorMessage, rootActors, shownMoment, timeline } from '../view-state.ts';
 import { marked } from './marked.ts';
-import { perform } from './perform.ts';
+import { perform } from './user-commands.ts';
 
 /** A direction of a link. */
 type Direction = readonly [from: string, to: string];

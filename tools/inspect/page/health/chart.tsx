@@ -1,7 +1,7 @@
 /** The rows and charts of the Health view, which share one time axis. */
 
 import type { ComponentChildren } from 'preact';
-import { fractionOf, gapsIn } from '../../health/lanes.ts';
+import { fractionOf, gapsIn } from '../../health/health-timelines.ts';
 import type { HealthSample } from '../../health/sample.ts';
 import { period, samples } from './health-state.ts';
 

@@ -1,6 +1,6 @@
 /** The client-facing metrics: write throughput and p99 latency. */
 
-import { columnsOf, wasHigh } from '../../health/lanes.ts';
+import { columnsOf, wasHigh } from '../../health/health-timelines.ts';
 import { usualLatencyMs } from '../../health/problems.ts';
 import type { HealthSample } from '../../health/sample.ts';
 import { shortTime } from '../../health/time-words.ts';

@@ -3,10 +3,10 @@
  */
 
 import { computed, effect, signal } from '@preact/signals';
-import { periodOf } from '../../health/lanes.ts';
+import { verdictOn } from '../../health/health-summary.ts';
+import { periodOf } from '../../health/health-timelines.ts';
 import type { Severity } from '../../health/problems.ts';
 import { appended, type HealthSample } from '../../health/sample.ts';
-import { verdictOn } from '../../health/verdict.ts';
 import { healthSign, source as shown } from '../view-state.ts';
 
 export const samples = signal<readonly HealthSample[]>([]);

@@ -1,7 +1,7 @@
 /** One row per member: its roles over time, replication lag, disk and network latency, and CPU usage. */
 
 import { Fragment } from 'preact';
-import { laneOf, wasHigh } from '../../health/lanes.ts';
+import { laneOf, wasHigh } from '../../health/health-timelines.ts';
 import { type HealthSample, LIMITS, type MemberSample } from '../../health/sample.ts';
 import { shortTime } from '../../health/time-words.ts';
 import { termStyle } from '../palette.ts';

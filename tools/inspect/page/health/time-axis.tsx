@@ -1,6 +1,6 @@
 /** The time axis that all rows share. It ends now. */
 
-import { fractionOf, PERIODS_MS, STALE_MS } from '../../health/lanes.ts';
+import { fractionOf, PERIODS_MS, STALE_MS } from '../../health/health-timelines.ts';
 import { clockTime, duration } from '../../health/time-words.ts';
 import { Button } from '../button.tsx';
 import { lookAt, scale } from '../time/range.ts';

@@ -2,9 +2,9 @@
 
 import { useMemo } from 'preact/hooks';
 import type { HealthEvent } from '../../health/events.ts';
+import { otherProblems } from '../../health/health-summary.ts';
 import type { Help, Severity, Verdict } from '../../health/problems.ts';
 import type { HealthSample } from '../../health/sample.ts';
-import { otherProblems } from '../../health/verdict.ts';
 import { Button } from '../button.tsx';
 import { TimeLink } from './time-axis.tsx';
 

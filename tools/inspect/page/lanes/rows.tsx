@@ -3,7 +3,7 @@
 import type { LoggedEntry, Period } from '../../run/what-happened.ts';
 import { termStyle } from '../palette.ts';
 import { type Drawing, laneOf, withoutOverlap } from './frame.ts';
-import { type Note, notesOf } from './notes.ts';
+import { type Note, notesOf } from './lane-notes.ts';
 import { pixels } from './pixels.ts';
 
 /** Compact lanes are labelled only up to this number of servers. */

@@ -3,7 +3,7 @@
 import './links.css';
 import { Button } from '../button.tsx';
 import { isCut, isLinkCut, toggleLink } from '../controls/cut-off.ts';
-import { areActionsPossible } from '../controls/perform.ts';
+import { areActionsPossible } from '../controls/user-commands.ts';
 import { termStyle } from '../palette.ts';
 import { source, timeline } from '../view-state.ts';
 import { cluster, firstLiveMoment, type ServerNow } from './cluster-now.ts';

@@ -3,7 +3,7 @@
 import './messages.css';
 import { useId } from 'preact/hooks';
 import { Button, setting } from '../button.tsx';
-import { perform } from '../controls/perform.ts';
+import { perform } from '../controls/user-commands.ts';
 import { termStyle } from '../palette.ts';
 import { isPlaying, source, timeline } from '../view-state.ts';
 import { cluster } from './cluster-now.ts';

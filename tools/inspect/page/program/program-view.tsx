@@ -2,7 +2,7 @@
 
 import './program-view.css';
 import { computed } from '@preact/signals';
-import { payloadText } from '../../run/words/programs.ts';
+import { payloadText } from '../../run/words/other-programs.ts';
 import type { Actor } from '../../timeline/actor-record.ts';
 import type { StateValue } from '../../timeline/moment.ts';
 import { candidatesAt, machineOf } from '../../why/program-step.ts';

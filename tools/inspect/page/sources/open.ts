@@ -1,7 +1,7 @@
 /** Opens the source that the user or the URL selects. Each source's code is loaded on demand. */
 
 import { errorMessage, goTo, showError, view } from '../view-state.ts';
-import { openRunningCluster, simulate } from './simulation.ts';
+import { openRunningCluster, simulate } from './open-simulation.ts';
 
 /** The inspector's server announces its routes in <meta> tags. Undefined if it has no such route. */
 export const routeOf = (name: 'watch' | 'health' | 'traces' | 'edits') =>

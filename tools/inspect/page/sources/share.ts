@@ -3,7 +3,7 @@
 import { Playground } from '../../playground/playground.ts';
 import { currentStep } from '../tours/tour-state.ts';
 import { editedSpec, shownMoment, source, timeline, view } from '../view-state.ts';
-import { openSimulation, simulate } from './simulation.ts';
+import { openSimulation, simulate } from './open-simulation.ts';
 
 const script = () => source.value?.playground?.script() ?? '';
 

@@ -4,7 +4,7 @@ import { type PlayedStep, playTour } from '../../playground/played-tour.ts';
 import { Playground } from '../../playground/playground.ts';
 import { readTour } from '../../playground/tours.ts';
 import { showTour } from '../tours/tour-state.ts';
-import { openSimulation } from './simulation.ts';
+import { openSimulation } from './open-simulation.ts';
 
 const files = import.meta.glob<string>('../../../../test/scenarios/*.scenario.txt', {
   query: '?raw',

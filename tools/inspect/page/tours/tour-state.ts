@@ -2,7 +2,7 @@
 
 import { computed, effect, signal } from '@preact/signals';
 import { type PlayedStep, serverAt, serversIn, shownMomentOf } from '../../playground/played-tour.ts';
-import { putText } from '../controls/perform.ts';
+import { putText } from '../controls/user-commands.ts';
 import { run } from '../run-state.ts';
 import * as state from '../view-state.ts';
 

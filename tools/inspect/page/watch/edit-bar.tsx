@@ -3,9 +3,9 @@
 import './edit-bar.css';
 import { signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
-import type { SpecBuild, SpecEdit } from '../../watch/spec-edit.ts';
+import type { SpecBuild, SpecEdit } from '../../watch/edit-progress.ts';
 import { rulesIn } from '../../why/rule-source.ts';
-import { simulate } from '../sources/simulation.ts';
+import { simulate } from '../sources/open-simulation.ts';
 import type { EditedSpec } from '../sources/source.ts';
 import { openTraceFiles } from '../sources/trace-files.ts';
 import { editedSpec, showError } from '../view-state.ts';

@@ -1,10 +1,10 @@
 /** Uses the guards of the chart to answer why something has not happened. */
 
 import { AskedCluster, type AskedMoment } from './asked-cluster.ts';
-import { whyNoAnswer } from './client.ts';
 import { whyNotCommitted } from './commitment.ts';
 import { whyNoLeader, whyNotElected } from './election.ts';
 import type { Answer, Question } from './question.ts';
+import { whyNoAnswer } from './waiting-client.ts';
 
 export function answerTo(question: Question, asked: AskedMoment): Answer {
   const cluster = new AskedCluster(asked);

@@ -1,0 +1,71 @@
+/** What a scenario is, and how it turns responses into values that both systems can have in common. */
+
+import { setTimeout as pause } from 'node:timers/promises';
+import { Code, ConnectError } from '@connectrpc/connect';
+import { HUNG_MS } from '../server/eventually.ts';
+
+export type Observations = Readonly<Record<string, unknown>>;
+
+export const bytes = (text: string) => Buffer.from(text);
+export const textOf = (some: Uint8Array | undefined) => Buffer.from(some ?? []).toString();
+export const putOf = (key: string, more: object = {}) =>
+  ({ request: { case: 'requestPut', value: { key: bytes(key), ...more } } }) as const;
+export const times = <Item>(length: number, item: (at: number) => Item) =>
+  Array.from({ length }, (_, at) => item(at));
+
+export function errorText(thrown: unknown): string {
+  if (thrown instanceof ConnectError) return `${Code[thrown.code]}: ${thrown.rawMessage}`;
+  return (thrown as Error).message;
+}
+
+/** Resolves with `ok`, or with the error as a string. */
+export const outcome = (call: Promise<unknown>): Promise<string> => call.then(() => 'ok', errorText);
+
+/** Replaces what differs from run to run: IDs, ports and durations. */
+export const normalized = (output: string) =>
+  output
+    .replaceAll(/ *\b[0-9a-f]{12,16}\b/g, ' ID')
+    .replaceAll(/127\.0\.0\.1:\d+/g, 'HOST')
+    .replaceAll(/[\d.]+[µm]?s\b/g, 'TIME')
+    .trim();
+
+const POLL_MS = 100;
+
+/** Repeats `find` until it returns neither undefined nor false. */
+export async function until<Found>(what: string, find: () => Promise<Found | undefined | false>) {
+  for (const end = performance.now() + HUNG_MS; performance.now() < end; await pause(POLL_MS)) {
+    const found = await find();
+    if (found !== undefined && found !== false) return found;
+  }
+  throw new Error(`Waited ${HUNG_MS} ms in vain: ${what}.`);
+}
+
+/** A healthy cluster has these errors during an election, and just after a member has started. */
+const TEMPORARY = new RegExp(
+  'no leader|not leader|leader changed|timed out|' +
+    'unhealthy cluster|not enough started members|in sync with leader',
+);
+
+/** Repeats a call for as long as an operator would. */
+export async function retried<Result>(call: () => Promise<Result>): Promise<Result> {
+  const { result } = await until(`${call} succeeds`, async () => {
+    try {
+      return { result: await call() };
+    } catch (thrown) {
+      if (TEMPORARY.test(errorText(thrown))) return false;
+      throw thrown;
+    }
+  });
+  return result;
+}
+
+export const WAITS = 'waits';
+const PATIENCE_MS = 2000;
+
+/**
+ * Resolves with the result, or with WAITS. Only a call that is expected to wait gets a time limit, so a busy
+ * machine cannot make a response look like waiting.
+ */
+export function resultOrWaits(call: Promise<string>, expected: unknown): Promise<string> {
+  return Promise.race([call, pause(expected === WAITS ? PATIENCE_MS : HUNG_MS, WAITS, { ref: false })]);
+}

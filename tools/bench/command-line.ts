@@ -1,0 +1,108 @@
+/** The command line of `npm run bench`. */
+
+import type { Command } from 'commander';
+import { scriptCommand } from '../lib/script-command.ts';
+
+/** Benchmarks that run only on request, with the default of their argument N. */
+const defaultCounts = {
+  'catch-up': 1_000_000,
+  restart: 1_000_000,
+  watched: 7,
+  page: 100_000,
+  blocked: 100_000,
+  etcd: 3,
+  memory: 700_000,
+  keys: 1_000_000,
+  groups: 1000,
+  tables: 10_000,
+  locks: 5,
+  machines: 5,
+  compare: 5,
+} as const;
+
+export type SingleBenchmark = keyof typeof defaultCounts;
+
+export type BenchSettings = ReturnType<typeof readCommandLine>;
+
+export function benchCommand(): Command {
+  return scriptCommand('bench')
+    .description(
+      'Measures the core, and then a durable cluster of three processes. A flag with N selects another benchmark.',
+    )
+    .argument('[N]', 'size of the benchmark that a flag selects')
+    .option('--quick', 'measure the core, the cluster and comparisons for a shorter time')
+    .option('--catch-up', 'a follower that is N entries (1000000) behind catches up under load')
+    .option('--restart', 'a killed server starts with a log of N entries (1000000), and with N/10 records')
+    .option('--watched', 'the cost of watching a cluster in the inspector, in N rounds (7)')
+    .option('--page', 'the inspector opens a trace of N steps (100000) and scrubs through it')
+    .option(
+      '--blocked',
+      'how long each kind of request blocks the event loop of a server with N keys (100000)',
+    )
+    .option('--etcd', 'raftchart and an installed etcd side by side, with mutual TLS, in N rounds (3)')
+    .option('--compare <version>', 'puts and reads of a built checkout or a commit; also with --etcd')
+    .option('--rows <names>', 'what --etcd, --compare and --keys measure, such as txn:64,list,starved:20')
+    .option('--memory', 'memory of the leader after N puts (700000), compared with etcd; also with --compare')
+    .option('--keys', 'puts with N keys (1000000), compared with 10000 keys')
+    .option('--groups', 'N groups (1000) in three processes: idle, busy, after a kill and after a restart')
+    .option(
+      '--tables',
+      '100 clients write to a table with N keys (10000) while it is split; then the cost of its size',
+    )
+    .option('--locks', 'locks of raftchart/client, etcd3 and redlock side by side, in N rounds (5)')
+    .option('--redlock <folder>', 'for --locks: a folder in which ioredis and redlock are installed')
+    .option('--machines', 'typed commands of 64 callers on one key, in N rounds (5)')
+    .option('--against <commit>', 'for --machines: also measure this commit, in turns')
+    .option('--megabytes <count>', 'the size of the large table for --tables', '3000')
+    .option('--clients <counts>', 'numbers of clients for puts and reads without --rows', '1,64,256,1000')
+    .option('--json', 'print one JSON object instead of text');
+}
+
+/** Throws an Error that says which flag or number is wrong. */
+export function readCommandLine(words: readonly string[], command = benchCommand()) {
+  command.parse(words, { from: 'user' });
+  const flags = command.opts<Readonly<Record<string, boolean | string>>>();
+  const { quick = false, json = false, compare = null } = flags;
+  const names = (Object.keys(defaultCounts) as SingleBenchmark[]).filter(
+    (name) => flags[name === 'catch-up' ? 'catchUp' : name] !== undefined,
+  );
+  const name = oneOf(names);
+  const [count] = command.args;
+  if (name === undefined && count !== undefined)
+    throw new Error(
+      `"${count}" belongs to no flag. Add one of --${Object.keys(defaultCounts).join(', --')}.`,
+    );
+  if (flags.against !== undefined && name !== 'machines')
+    throw new Error('--against belongs to --machines. Add that flag, or use --compare.');
+  return {
+    isQuick: quick === true,
+    isJson: json === true,
+    /** Null for the default: the core, and then a durable cluster of three processes. */
+    single: name === undefined ? null : { name, count: countOf(`--${name}`, count, defaultCounts[name]) },
+    /** Null for the default rows of a comparison. */
+    rows: typeof flags.rows === 'string' ? flags.rows.split(',') : null,
+    /** A checkout or a commit of raftchart to compare with. */
+    other: compare as string | null,
+    redlock: (flags.redlock ?? null) as string | null,
+    against: (flags.against ?? null) as string | null,
+    megabytes: countOf('--megabytes', String(flags.megabytes)),
+    clientCounts: String(flags.clients)
+      .split(',')
+      .map((text) => countOf('--clients', text)),
+  };
+}
+
+/** Only `--compare` can be combined with another benchmark. */
+function oneOf(names: readonly SingleBenchmark[]): SingleBenchmark | undefined {
+  const others = names.filter((name) => name !== 'compare');
+  const [name] = others;
+  const isAllowed = name === undefined || name === 'etcd' || name === 'memory';
+  if (others.length <= 1 && (names.length === others.length || isAllowed)) return name ?? names[0];
+  throw new Error(`Choose one of --${names.join(' and --')}: each is measured alone.`);
+}
+
+function countOf(flag: string, text: string | undefined, otherwise?: number): number {
+  const count = text === undefined ? otherwise : Number(text);
+  if (count !== undefined && Number.isSafeInteger(count) && count > 0) return count;
+  throw new Error(`${flag} takes a whole number of at least 1, and not "${text}".`);
+}

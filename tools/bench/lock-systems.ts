@@ -1,0 +1,221 @@
+/** The lock services that `--locks` compares. Each has three servers that sync before they respond. */
+
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { mkdirSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join, resolve } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { Etcd3 } from 'etcd3';
+import { connect } from '../../runtime/node/clients/connect.ts';
+import type { RaftClient } from '../../runtime/node/clients/raft-client.ts';
+import { urlOf } from '../../runtime/node/endpoint.ts';
+import { messageOf } from '../../runtime/raft/value-kinds.ts';
+import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
+import {
+  memberFlags,
+  membersFrom,
+  serverNames,
+  toArguments,
+} from '../../runtime/server/command-line/start/members.ts';
+import { CONNECT_MEMBER } from '../build/built-program.ts';
+import type { MemberOptions, MemberReport } from '../check/torture/connect/member.ts';
+import { type ComparedProgram, installedEtcd } from './compared-program.ts';
+import { ForkedHost } from './forked-host.ts';
+
+export interface LockSystem {
+  readonly name: string;
+  start(): Promise<unknown>;
+  kill(): unknown;
+  lockAndUnlock(name: string): Promise<unknown>;
+}
+
+const SERVERS = [0, 1, 2];
+/** The default of raftchart, given to the others too. */
+const TTL_MS = 10_000;
+
+export class RaftchartLocks implements LockSystem {
+  readonly name = 'raftchart/client';
+  client!: RaftClient;
+  readonly #folder: string;
+  #members: readonly ForkedHost<{ kind: 'cpu' }, MemberReport>[] = [];
+
+  constructor(folder: string) {
+    this.#folder = folder;
+  }
+
+  async start(): Promise<void> {
+    const firstPort = await freePortRun(2 * SERVERS.length);
+    const peers = Object.fromEntries(SERVERS.map((at) => [`n${at}`, `127.0.0.1:${firstPort + 2 * at}`]));
+    const endpoints = SERVERS.map((at) => `127.0.0.1:${firstPort + 2 * at + 1}`);
+    this.#members = endpoints.map((listen, at) => {
+      const id = `n${at}`;
+      const options: MemberOptions = { id, peers, dataDir: join(this.#folder, id), clients: { listen } };
+      return new ForkedHost(CONNECT_MEMBER, options);
+    });
+    for (const member of this.#members) member.fork();
+    await Promise.all(this.#members.map((member) => member.next('leader')));
+    this.client = connect({ endpoints });
+  }
+
+  kill(): Promise<unknown> {
+    return Promise.all([
+      ...this.#members.map((member) => member.kill()),
+      this.client?.close({ timeoutMs: 0 }),
+    ]);
+  }
+
+  lockAndUnlock(name: string): Promise<void> {
+    return this.client.locks.request(name, () => {});
+  }
+
+  /** The CPU time of this process and the members so far. */
+  async cpuMs(): Promise<number> {
+    const reports = await Promise.all(this.#members.map((member) => member.request({ kind: 'cpu' }, 'cpu')));
+    const { user, system } = process.cpuUsage();
+    return reports.reduce((sum, { microseconds }) => sum + microseconds, user + system) / 1000;
+  }
+}
+
+/** Not a `ComparedCluster`, which uses TLS: the other systems here do not. */
+class EtcdLocks implements LockSystem {
+  readonly name: string;
+  readonly #program: ComparedProgram;
+  readonly #folder: string;
+  #servers: readonly ChildProcess[] = [];
+  #client: Etcd3 | undefined;
+
+  constructor(program: ComparedProgram, folder: string) {
+    this.name = `etcd3 on ${program.name}`;
+    this.#program = program;
+    this.#folder = join(folder, 'etcd');
+  }
+
+  /** Connects to the leader, as `connect` does. */
+  async start(): Promise<void> {
+    const members = membersFrom(await freePortRun(2 * SERVERS.length), serverNames(SERVERS.length));
+    const [command, ...words] = this.#program.command;
+    this.#servers = members.map((member) => {
+      const flags = toArguments({ ...memberFlags(member, members, this.#folder), 'log-level': 'error' });
+      return spawn(command, [...words, ...flags], { stdio: ['ignore', 'ignore', 'inherit'] });
+    });
+    const { Etcd3 } = await import('etcd3');
+    while (this.#servers.every(({ exitCode }) => exitCode === null))
+      for (const { client } of members) {
+        await pause(100);
+        this.#client?.close();
+        this.#client = new Etcd3({ hosts: urlOf(client) });
+        const status = await this.#client.maintenance.status().catch(() => null);
+        if (status !== null && status.leader === status.header.member_id) return;
+      }
+    throw new Error('A server of etcd has exited. Its output above says why.');
+  }
+
+  kill(): void {
+    this.#client?.close();
+    for (const server of this.#servers) server.kill('SIGKILL');
+  }
+
+  lockAndUnlock(name: string): Promise<void> {
+    return (this.#client as Etcd3)
+      .lock(name)
+      .ttl(TTL_MS / 1000)
+      .do(() => {});
+  }
+}
+
+/** What the benchmark uses of the packages `ioredis` and `redlock`, on which this project does not depend. */
+interface RedlockPackages {
+  readonly Redis: new (port: number, host: string) => RedisClient;
+  readonly Redlock: new (clients: readonly RedisClient[]) => Redlock;
+}
+
+interface RedisClient {
+  on(event: 'error', listener: () => void): unknown;
+  ping(): Promise<unknown>;
+  disconnect(): void;
+}
+
+interface Redlock {
+  acquire(names: readonly string[], ttlMs: number): Promise<{ release(): Promise<unknown> }>;
+}
+
+class RedisLocks implements LockSystem {
+  readonly name = 'redlock on three Redis, with fsync';
+  readonly #packages: RedlockPackages;
+  readonly #folder: string;
+  #servers: readonly ChildProcess[] = [];
+  #clients: readonly RedisClient[] = [];
+  #redlock: Redlock | undefined;
+
+  constructor(packages: RedlockPackages, folder: string) {
+    this.#packages = packages;
+    this.#folder = folder;
+  }
+
+  async start(): Promise<void> {
+    const { Redis, Redlock } = this.#packages;
+    const firstPort = await freePortRun(SERVERS.length);
+    this.#servers = SERVERS.map((at) => {
+      const dir = join(this.#folder, `redis${at}`);
+      mkdirSync(dir);
+      const flags = {
+        bind: '127.0.0.1',
+        port: firstPort + at,
+        dir,
+        appendonly: 'yes',
+        appendfsync: 'always',
+        save: '',
+      };
+      const words = Object.entries(flags).flatMap(([flag, value]) => [`--${flag}`, String(value)]);
+      return spawn('redis-server', words, { stdio: ['ignore', 'ignore', 'inherit'] });
+    });
+    this.#clients = SERVERS.map((at) => new Redis(firstPort + at, '127.0.0.1'));
+    // A client connects again until its server listens.
+    for (const client of this.#clients) client.on('error', () => {});
+    await Promise.all(this.#clients.map((client) => client.ping()));
+    this.#redlock = new Redlock(this.#clients);
+  }
+
+  kill(): void {
+    for (const client of this.#clients) client.disconnect();
+    for (const server of this.#servers) server.kill('SIGKILL');
+  }
+
+  async lockAndUnlock(name: string): Promise<void> {
+    await (await this.#redlock?.acquire([name], TTL_MS))?.release();
+  }
+}
+
+/** The other systems that are installed, and for each of the rest a sentence that says how to install it. */
+export function rivalsOf(redlockFolder: string | null) {
+  const missing: string[] = [];
+  const ifInstalled = <Found>(find: () => Found): Found[] => {
+    try {
+      return [find()];
+    } catch (cause) {
+      missing.push(messageOf(cause));
+      return [];
+    }
+  };
+  const etcd = ifInstalled(installedEtcd);
+  const redlock = ifInstalled(() => installedRedlock(redlockFolder));
+  const create = (folder: string): readonly LockSystem[] => [
+    ...etcd.map((program) => new EtcdLocks(program, folder)),
+    ...redlock.map((packages) => new RedisLocks(packages, folder)),
+  ];
+  return { create, missing };
+}
+
+function installedRedlock(folder: string | null): RedlockPackages {
+  const advice =
+    'Install Redis, run `npm install --prefix FOLDER ioredis@5 redlock@5.0.0-beta.2`, and pass --redlock FOLDER.';
+  if (folder === null) throw new Error(`Not compared with redlock. ${advice}`);
+  if (spawnSync('redis-server', ['--version']).error !== undefined)
+    throw new Error(`Cannot compare with redlock: the command \`redis-server\` was not found. ${advice}`);
+  try {
+    const load = createRequire(join(resolve(folder), 'package.json'));
+    return { Redis: load('ioredis').default, Redlock: load('redlock').default };
+  } catch (cause) {
+    throw new Error(`Cannot compare with redlock: ${messageOf(cause).split('\n')[0]}. ${advice}`);
+  }
+}

@@ -1,0 +1,72 @@
+/** The throughput of typed commands on one key, side by side with that of an earlier commit. */
+
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
+import { buildWithLibrary } from '../check/torture/released-program.ts';
+import type { BenchSettings } from './command-line.ts';
+import type { Report } from './comparison-reports.ts';
+import { ForkedHost } from './forked-host.ts';
+import { type LoadOptions, median } from './load.ts';
+import type { MachinesReport, MachinesRequest } from './machines-member.ts';
+import { scramble } from './measured-machine.ts';
+import { progress } from './progress.ts';
+import { withServers } from './with-servers.ts';
+
+const MEMBER = 'tools/bench/machines-member.ts';
+const NAMES = ['n1', 'n2', 'n3'];
+
+class Member extends ForkedHost<MachinesRequest, MachinesReport> {
+  start = async () => void this.fork();
+}
+
+export async function reportMachines(rounds: number, { isQuick, against }: BenchSettings): Promise<Report> {
+  const folder = mkdtempSync(join(tmpdir(), 'raftchart-bench-'));
+  process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
+  const own = await buildWithLibrary(null, join(folder, 'own'), MEMBER);
+  const other = against && (await buildWithLibrary(against, join(folder, 'other'), MEMBER));
+  const load = { clients: 64, warmupMs: isQuick ? 500 : 2000, durationMs: isQuick ? 500 : 3000 };
+  const figures = [];
+  for (const [workload, iterations] of Object.entries({ counter: 0, '50 µs command': iterationsFor(50) })) {
+    const rates = { own: [] as number[], other: [] as number[] };
+    // The builds take turns, so that a slow period affects both. Ratios compare within one round.
+    for (let round = 1; round <= rounds; round += 1) {
+      progress(`${workload}, round ${round} of ${rounds}`);
+      rates.own.push(await commandsPerSecond(own, load, iterations));
+      if (other) rates.other.push(await commandsPerSecond(other, load, iterations));
+    }
+    const ratios = rates.other.map((rate, round) => (rates.own[round] as number) / rate);
+    figures.push({ workload, iterations, rates, ratio: other ? median(ratios) : null });
+  }
+  const lines = figures.map(({ workload, rates, ratio }) => {
+    const comparison = ratio ? `, ${against}: ${median(rates.other)}, ratio ${ratio.toFixed(2)}` : '';
+    return `${workload.padEnd(16)}this checkout: ${median(rates.own)}${comparison}`;
+  });
+  return { figures, lines: [`Commands/s of 64 callers on one key, median of ${rounds} rounds`, ...lines] };
+}
+
+/** Uses the fastest of many samples, because the others include compilation or waiting for a CPU. */
+function iterationsFor(microseconds: number): number {
+  const sampleIterations = 500_000;
+  const samplesMs = Array.from({ length: 100 }, (_, seed) => {
+    const beganMs = performance.now();
+    scramble(seed, sampleIterations);
+    return performance.now() - beganMs;
+  });
+  return Math.round((sampleIterations * microseconds) / (1000 * Math.min(...samplesMs)));
+}
+
+/** Starts a new cluster, so that no measurement inherits the log or the heap of another. */
+async function commandsPerSecond(program: string, load: LoadOptions, iterations: number): Promise<number> {
+  const first = await freePortRun(NAMES.length);
+  const peers = Object.fromEntries(NAMES.map((id, at) => [id, `127.0.0.1:${first + at}`]));
+  const create = (folder: string) =>
+    NAMES.map((id) => new Member(program, { id, peers, dataDir: join(folder, id) }));
+  return await withServers(create, async (members) => {
+    const leader = await Promise.any(members.map((member) => member.next('leading').then(() => member)));
+    const { figures, leads } = await leader.request({ kind: 'load', load, iterations }, 'figures');
+    if (leads && figures.failed === 0) return figures.putsPerSecond;
+    throw new Error('The leader changed or a command failed during a round. Run again on an idle machine.');
+  });
+}

@@ -1,0 +1,23 @@
+/** The typed machine of `npm run bench -- --machines`. All its commands update one key. */
+
+import { defineMachine, map } from '../../runtime/shared/machines/define-machine.ts';
+
+/** Each iteration needs the result of the previous one, so the compiler cannot skip any. */
+export function scramble(seed: number, iterations: number): number {
+  let hash = seed;
+  for (let step = 0; step < iterations; step += 1) hash = Math.imul(hash ^ (hash >>> 15), 0x2c1b3c6d) ^ step;
+  return hash;
+}
+
+export const measured = defineMachine({
+  name: 'measured',
+  state: { values: map<number>() },
+  commands: {
+    /** Without iterations, this is a counter. */
+    advance({ values }, iterations: number) {
+      const next = scramble((values.get('key') ?? 0) + 1, iterations);
+      values.set('key', next);
+      return next;
+    },
+  },
+});

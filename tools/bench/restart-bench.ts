@@ -1,0 +1,52 @@
+/** Measures the restart of a server after `kill -9`: with a long log, and with many records. */
+
+import { fork } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { RESTART_SERVER } from '../build/built-program.ts';
+import { progress } from './progress.ts';
+import type { RestartOptions, RestartReport } from './restart-server.ts';
+
+async function runServer(options: RestartOptions): Promise<RestartReport> {
+  const server = fork(RESTART_SERVER, [JSON.stringify(options)]);
+  const ended = once(server, 'exit');
+  const [report] = await Promise.race([once(server, 'message'), ended]);
+  await ended;
+  if (typeof report === 'object' && report !== null) return report;
+  throw new Error(`The server exited with code ${report} before it served a read.`);
+}
+
+const ROUNDS = 3;
+
+/** Lets a server write, and then starts it several times. Returns the report with the median CPU time. */
+async function restartAfter(options: RestartOptions): Promise<RestartReport> {
+  progress(`${options.workload}: writing ${options.passes * options.count} entries, and restarting`);
+  await runServer(options);
+  const reports: RestartReport[] = [];
+  while (reports.length < ROUNDS)
+    reports.push(await runServer({ ...options, passes: 0, diesAtWorst: false }));
+  reports.sort((one, other) => one.processorSeconds - other.processorSeconds);
+  return reports[Math.floor(ROUNDS / 2)] as RestartReport;
+}
+
+export async function benchRestart(entries: number) {
+  const folder = mkdtempSync(join(process.cwd(), '.bench-'));
+  const records = Math.ceil(entries / 10);
+  const restartsOf = async (workload: 'machine' | 'map') => {
+    const options = { dataDir: join(folder, workload), workload, count: records };
+    const written = await restartAfter({ ...options, passes: 1 });
+    return { written, rewritten: await restartAfter({ ...options, passes: 2, diesAtWorst: true }) };
+  };
+  try {
+    const log = await restartAfter({
+      dataDir: join(folder, 'log'),
+      workload: 'commands',
+      count: entries,
+      passes: 1,
+    });
+    return { ...log, records, machine: await restartsOf('machine'), map: await restartsOf('map') };
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}

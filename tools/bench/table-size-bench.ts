@@ -1,0 +1,129 @@
+/** Measures what the size of a table costs: loading it, keeping it, restarting with it, and spreading it. */
+
+import { join } from 'node:path';
+import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
+import { TABLES_HOST } from '../build/built-program.ts';
+import { ForkedHost } from './forked-host.ts';
+import { progress } from './progress.ts';
+import type { TablesHostOptions, TablesReport, TablesRequest } from './tables-messages.ts';
+import { withServers } from './with-servers.ts';
+
+/** With its key, a row has 1,000 bytes. */
+const VALUE_BYTES = 989;
+const KEYS_PER_MEGABYTE = 1000;
+const SPREAD_MEGABYTES = 60;
+/** The host with the large table is killed as soon as it has acknowledged this much. */
+const KILLED_MEGABYTES = 1000;
+
+export class TablesHost extends ForkedHost<TablesRequest, TablesReport> {
+  constructor(options: TablesHostOptions) {
+    super(TABLES_HOST, options);
+  }
+
+  start(): Promise<unknown> {
+    this.fork();
+    return this.next('opened');
+  }
+
+  /** Waits until no shard is being split or moved, and returns what the process has used until then. */
+  settle() {
+    return this.request({ kind: 'settle' }, 'settled');
+  }
+
+  /** Writes the rows between these sizes of the table. */
+  load(fromMegabytes: number, megabytes: number) {
+    const [first, keys] = [fromMegabytes * KEYS_PER_MEGABYTE, megabytes * KEYS_PER_MEGABYTE];
+    return this.request({ kind: 'fill', first, keys, bytes: VALUE_BYTES }, 'filled');
+  }
+
+  /** Kills the process, and returns the CPU time of the next one until all shards serve reads. */
+  async restart(): Promise<number> {
+    await this.kill();
+    await this.start();
+    return (await this.request({ kind: 'read' }, 'read')).cpuMs;
+  }
+}
+
+export type TableSizeFigures = Awaited<ReturnType<typeof benchTableSize>>;
+
+export async function benchTableSize(megabytes: number) {
+  const small = await benchOneHost(Math.ceil(megabytes / 10));
+  const large = await benchOneHost(megabytes, Math.min(KILLED_MEGABYTES, megabytes));
+  return { small, large, spread: await benchSpreading(Math.min(SPREAD_MEGABYTES, megabytes)) };
+}
+
+async function benchOneHost(megabytes: number, killedMegabytes = 0) {
+  const peers = { h1: `127.0.0.1:${await freePortRun(1)}` };
+  const create = (folder: string) =>
+    [new TablesHost({ id: 'h1', dataDir: join(folder, 'h1'), peers, splitBy: 'hash', copies: 1 })] as const;
+  return await withServers(create, async ([host]) => {
+    progress(`loading ${megabytes} MB into one host`);
+    const empty = await host.settle();
+    const killed = killedMegabytes > 0 ? await killWhileLoading(host, killedMegabytes) : null;
+    await host.load(killedMegabytes, megabytes);
+    const loaded = await host.settle();
+    const { residentBytes, peakBytes, shards } = loaded;
+    const loadCpuMs = loaded.cpuMs - empty.cpuMs + (killed === null ? 0 : killed.cpuMs - killed.restartCpuMs);
+    const cost = `${seconds(loadCpuMs)} of CPU time, ${memory(residentBytes, megabytes)} resident`;
+    progress(`restarting with ${megabytes} MB, which took ${cost}`);
+    const restartCpuMs = await host.restart();
+    return { megabytes, shards, loadCpuMs, residentBytes, peakBytes, restartCpuMs, killed };
+  });
+}
+
+async function killWhileLoading(host: TablesHost, megabytes: number) {
+  const { cpuMs } = await host.load(0, megabytes);
+  const restartCpuMs = await host.restart();
+  progress(`killed after ${megabytes} MB and ${seconds(cpuMs)}, restarted in ${seconds(restartCpuMs)}`);
+  return { megabytes, cpuMs, restartCpuMs };
+}
+
+async function benchSpreading(megabytes: number) {
+  const firstPort = await freePortRun(6);
+  const names = ['h1', 'h2', 'h3', 'h4', 'h5', 'h6'];
+  const peersOf = (ids: readonly string[]) =>
+    Object.fromEntries(ids.map((id) => [id, `127.0.0.1:${firstPort + names.indexOf(id)}`]));
+  let hostOf: (id: string, peers: readonly string[]) => TablesHost;
+  const create = (folder: string) => {
+    hostOf = (id, peers) =>
+      new TablesHost({
+        id,
+        dataDir: join(folder, id),
+        peers: peersOf(peers),
+        splitBy: 'hash',
+        joinExisting: peers.length === 2,
+      });
+    return names.slice(0, 3).map((id, _, founders) => hostOf(id, founders));
+  };
+  return await withServers(create, async ([first]) => {
+    const host = first as TablesHost;
+    progress(`loading ${megabytes} MB into three hosts`);
+    await host.load(0, megabytes);
+    await host.settle();
+    progress('three more hosts join');
+    const beganMs = performance.now();
+    const joining = () => names.slice(3).map((id) => hostOf(id, [id, 'h1']));
+    return await withServers(joining, async () => {
+      const { replicas, settledMs } = await host.settle();
+      return { megabytes, replicas, tookMs: performance.now() - beganMs - settledMs };
+    });
+  });
+}
+
+const seconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`;
+const memory = (bytes: number, megabytes: number) =>
+  `${Math.round(bytes / 1e6)} MB (${(bytes / 1e6 / megabytes).toFixed(2)} times the data)`;
+
+export function linesOfTableSize({ small, large, spread }: TableSizeFigures): readonly string[] {
+  const line = ({ megabytes, shards, loadCpuMs, residentBytes, peakBytes, restartCpuMs }: typeof small) =>
+    `${megabytes} MB in ${shards} shards: loading ${seconds(loadCpuMs)} of CPU time, restart ${seconds(restartCpuMs)}; ` +
+    `resident memory ${memory(residentBytes, megabytes)}, peak ${memory(peakBytes, megabytes)}`;
+  return [
+    'One host with a hash table, rows of 1,000 bytes',
+    line(small),
+    line(large),
+    `Killed while loading, at ${large.killed?.megabytes} MB: restart ${seconds(large.killed?.restartCpuMs ?? 0)} of CPU time.`,
+    `Loading ${large.megabytes} MB took ${(large.loadCpuMs / small.loadCpuMs).toFixed(1)} times the CPU time of ${small.megabytes} MB.`,
+    `${spread.megabytes} MB spread from three hosts to six in ${seconds(spread.tookMs)}. They have ${spread.replicas.join(', ')} replicas.`,
+  ];
+}

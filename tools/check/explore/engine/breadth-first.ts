@@ -1,0 +1,151 @@
+/** Finds every state within the bounds, breadth first. */
+
+import { Fingerprint } from '../../../../runtime/raft/fingerprint.ts';
+import { violates } from './judgement.ts';
+import { historyAt, localsAt, maxStateLength } from './packed-state.ts';
+import { type Counterexample, retrace } from './retrace.ts';
+import { type SearchModel, Successors, type Visitor } from './successors.ts';
+import { Symmetry } from './symmetry.ts';
+import { noParent, StateQueue, VisitedStates } from './visited-states.ts';
+
+export interface Progress {
+  readonly distinct: number;
+  /** All successors that were generated, including known states. */
+  readonly transitions: number;
+  /** The greatest distance from the initial state. */
+  readonly depth: number;
+  /** The number of states that are not explored yet. */
+  readonly waiting: number;
+}
+
+export interface SearchLimits {
+  readonly maxStates: number;
+  /** False disables symmetry reduction. */
+  readonly symmetry: boolean;
+  /** Called after every 65,536 explored states. */
+  readonly onProgress: (progress: Progress) => void;
+}
+
+export interface SearchResult<Step, Violation> extends Progress {
+  readonly closed: boolean;
+  /** A shortest run to a violation, if there is one. */
+  readonly counterexample: Counterexample<Step, Violation> | null;
+  /**
+   * True if a violation was found, but its run could not be reconstructed. This means that an actor depends
+   * on the names of others, so symmetry reduction was unsound.
+   */
+  readonly isSymmetryUnsound: boolean;
+  /** The number of messages and events without any effect. */
+  readonly absorbed: number;
+}
+
+export class Search<Step, Violation> implements Visitor<Violation> {
+  readonly #knowledge: SearchModel<Step, Violation>;
+  readonly #limits: SearchLimits;
+  readonly #successors: Successors<Step, Violation>;
+  readonly #symmetry: Symmetry;
+  readonly #visited = new VisitedStates();
+  readonly #queue = new StateQueue();
+  readonly #fingerprint = new Fingerprint();
+  readonly #state = new Int32Array(maxStateLength);
+  #transitions = 0;
+  #depth = 0;
+  #levelEnd = 1;
+  #followed = 0;
+  #violation: Violation | null = null;
+
+  constructor(knowledge: SearchModel<Step, Violation>, limits: SearchLimits) {
+    this.#knowledge = knowledge;
+    this.#limits = limits;
+    this.#successors = new Successors(knowledge);
+    this.#symmetry = new Symmetry(knowledge.space);
+  }
+
+  run(): SearchResult<Step, Violation> {
+    const { state: initial, violation } = initialState(this.#knowledge);
+    this.#violation = violation;
+    if (this.#violation !== null)
+      return this.#result({ violation: this.#violation, moves: [], stepCount: 0 });
+    this.#reach(initial, initial.length, noParent);
+    while (this.#queue.size > 0 && this.#violation === null && this.#visited.size < this.#limits.maxStates) {
+      this.#followNext();
+    }
+    return this.#result(this.#violation === null ? null : this.#explain(initial));
+  }
+
+  onState(state: Int32Array, length: number, isBeyond: boolean): void {
+    this.#transitions += 1;
+    if (!isBeyond) this.#reach(state, length, this.#queue.lastNumber);
+  }
+
+  onViolation(violation: Violation): void {
+    this.#violation ??= violation;
+  }
+
+  #followNext(): void {
+    if (this.#followed === this.#levelEnd) {
+      this.#depth += 1;
+      this.#levelEnd = this.#visited.size;
+    }
+    const length = this.#queue.shift(this.#state);
+    this.#successors.visit(this.#state, length, this);
+    this.#followed += 1;
+    if (this.#followed % 65_536 === 0) this.#limits.onProgress(this.#progress());
+  }
+
+  #reach(state: Int32Array, length: number, parent: number): void {
+    const kept = this.#kept(state, length);
+    if (this.#visited.add(this.#fingerprint.take(kept, 0, length), parent)) this.#queue.push(kept, length);
+  }
+
+  #kept(state: Int32Array, length: number): Int32Array {
+    return this.#limits.symmetry ? this.#symmetry.representative(state, length) : state;
+  }
+
+  /** Reconstructs the run to the last explored state. Only the fingerprints along it were stored. */
+  #explain(initial: Int32Array): Counterexample<Step, Violation> | null {
+    const path = this.#visited.pathTo(this.#queue.lastNumber).slice(1);
+    const matchers = path.map((number) => (state: Int32Array, length: number) => {
+      this.#fingerprint.take(this.#kept(state, length), 0, length);
+      return this.#visited.isState(this.#fingerprint, number);
+    });
+    return retrace(this.#knowledge, initial, matchers);
+  }
+
+  #progress(): Progress {
+    const transitions = this.#transitions;
+    const depth = this.#depth;
+    const queue = this.#queue;
+    const visited = this.#visited;
+    return { distinct: visited.size, transitions, depth, waiting: queue.size };
+  }
+
+  #result(counterexample: Counterexample<Step, Violation> | null): SearchResult<Step, Violation> {
+    const closed = this.#violation === null && this.#queue.size === 0;
+    const isSymmetryUnsound = this.#violation !== null && counterexample === null;
+    const { absorbed } = this.#successors;
+    return { ...this.#progress(), closed, counterexample, isSymmetryUnsound, absorbed };
+  }
+}
+
+/** The state after all actors have started, and the violation if a start causes one. */
+export function initialState<Step, Violation>({
+  actions,
+  judgement,
+}: SearchModel<Step, Violation>): InitialState<Violation> {
+  const starts = actions.starts();
+  const sent = starts.flatMap((start) => [...start.sent]).sort((one, other) => one - other);
+  const state = Int32Array.from([0, 0, ...starts.map(({ before }) => before), ...sent]);
+  for (const start of starts) {
+    const history = judgement.historyAfter(start, state);
+    if (history === violates) return { state, violation: judgement.violation };
+    state[historyAt] = history;
+    state[localsAt + start.actor] = start.after;
+  }
+  return { state, violation: null };
+}
+
+interface InitialState<Violation> {
+  readonly state: Int32Array;
+  readonly violation: Violation | null;
+}

@@ -1,0 +1,12 @@
+/** `npm run check` runs the static checks. The folders beside this file check behaviour. */
+
+import { repository } from '../build/repository.ts';
+import { reportFailure, scriptCommand } from '../lib/script-command.ts';
+import { runStaticChecks } from './verify/static-checks.ts';
+
+const command = scriptCommand('check')
+  .description('Checks types, style, unused code and generated files.')
+  .option('--json', 'print one JSON object instead of text');
+
+const { json } = command.parse().opts<{ readonly json?: true }>();
+await runStaticChecks(repository, json === true).catch((cause: unknown) => reportFailure(command, cause));

@@ -1,0 +1,108 @@
+/**
+ * A minimal stand-in for vitest. It runs test/paper and test/scenarios in one process with vitest's
+ * assertions, and avoids vitest's startup time for every mutant.
+ */
+
+import { addCustomEqualityTesters, JestAsymmetricMatchers, JestChaiExpect } from '@vitest/expect';
+import { use } from 'chai';
+import { resetRounds } from '../bugs/loop-limit.ts';
+import { equalFields } from '../verify/equal-fields.ts';
+import type { LayerVerdict } from './layer.ts';
+
+export const { expect } = use(JestChaiExpect).use(JestAsymmetricMatchers);
+
+type Body = (...given: readonly never[]) => unknown;
+
+interface Test {
+  readonly title: string;
+  readonly run: () => unknown;
+}
+
+const tests: Test[] = [];
+
+export function describe(_title: string, body: Body): void {
+  body();
+}
+
+describe.each =
+  (table: readonly unknown[]) =>
+  (_title: string, body: Body): void => {
+    for (const given of rowsOf(table)) body(...given);
+  };
+
+export function test(title: string, body: Body): void {
+  tests.push({ title, run: body as () => unknown });
+}
+
+test.each =
+  (table: readonly unknown[]) =>
+  (title: string, body: Body): void => {
+    for (const given of rowsOf(table))
+      tests.push({ title: titleFor(title, given), run: () => body(...given) });
+  };
+
+/** The arguments for each row. A row that is not a list is the only argument. */
+function rowsOf(table: readonly unknown[]): readonly (readonly never[])[] {
+  return table.map((row) => (Array.isArray(row) ? (row as readonly unknown[]) : [row]) as readonly never[]);
+}
+
+function titleFor(title: string, given: readonly unknown[]): string {
+  let index = 0;
+  return title.replace(/%[a-z]/g, () => {
+    const value = given[index];
+    index += 1;
+    return typeof value === 'string' ? value : (JSON.stringify(value) ?? 'undefined');
+  });
+}
+
+/** A loader for each test file, by path. */
+type TestFiles = Readonly<Record<string, () => Promise<unknown>>>;
+
+interface Failure {
+  readonly file: string;
+  readonly title: string;
+  readonly message: string;
+}
+
+/** Runs the files in order, and returns the first failure; null if all tests pass. */
+export async function runTests(files: TestFiles): Promise<Failure | null> {
+  for (const [file, load] of Object.entries(files)) {
+    tests.length = 0;
+    const loadFailure = await failureOf(load);
+    if (loadFailure !== null) return { file, title: file, message: loadFailure };
+    for (const { title, run } of tests) {
+      const message = await failureOf(run);
+      if (message !== null) return { file, title, message };
+    }
+  }
+  return null;
+}
+
+/** Called by the entry point of the bundle. Sends the verdict to the parent process. */
+export async function runAndReport(files: TestFiles): Promise<void> {
+  addCustomEqualityTesters([equalFields]);
+  const began = performance.now();
+  const failure = await runTests(files);
+  const ms = Math.round(performance.now() - began);
+  const verdict: LayerVerdict =
+    failure === null
+      ? { layer: 'sentences', outcome: 'passed', ms, message: '' }
+      : {
+          layer: 'sentences',
+          outcome: 'killed',
+          ms,
+          message: `${failure.title}: ${failure.message}`,
+          file: failure.file,
+        };
+  process.send?.(verdict, () => process.exit());
+}
+
+async function failureOf(run: () => unknown): Promise<string | null> {
+  resetRounds();
+  try {
+    await run();
+    return null;
+  } catch (error) {
+    return error instanceof Error ? error.message : String(error);
+  }
+}

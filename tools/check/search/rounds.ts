@@ -1,0 +1,104 @@
+/**
+ * Chooses the cluster and the event kinds of each round. As in swarm testing, a random subset of the event
+ * kinds reaches rarer states than all kinds together.
+ */
+
+import { eventFields } from '../../../generated/event-fields.ts';
+import type { SeededRandom } from '../../lib/seeded-random.ts';
+import { type ClusterSettings, nameOfServer, TIMEOUT_MS } from './cluster-settings.ts';
+import { optionalKinds, usualKinds } from './drawn-events.ts';
+import type { EventMix } from './phases.ts';
+import { snapshotBytes } from './snapshot-writes.ts';
+
+export interface Round {
+  readonly settings: ClusterSettings;
+  readonly eventMix: EventMix;
+}
+
+/** The numbers of servers and of initial voters. */
+const sizes: readonly (readonly [servers: number, voters: number])[] = [
+  [3, 3],
+  [3, 3],
+  [3, 3],
+  [2, 2],
+  [2, 1],
+  [3, 3],
+  [3, 1],
+  [3, 2],
+  [4, 3],
+  [4, 3],
+  [4, 4],
+  [5, 5],
+  [5, 3],
+];
+
+/** The event kinds that renew a lease or rely on it, or replace a leader that has one. */
+const leaseKinds: ReadonlySet<string> = new Set(['heartbeat', 'read', 'transfer']);
+
+export const messageTypes = Object.keys(eventFields).filter((type) => eventFields[type]?.from !== undefined);
+
+/** `editedTypes` are the message types whose transitions an edit affects. */
+export function drawRound(random: SeededRandom, editedTypes: readonly string[] = []): Round {
+  const [size, voters] = random.pick(sizes);
+  const hasSpare = voters < size;
+  const limits = drawLimits(random, size);
+  const hasLeases = limits.limits.leaseLimits !== null;
+  const shareOf = (kind: string) => {
+    if (kind === 'version') return 0.2;
+    if (kind === 'crash' || kind === 'slow') return 0.6;
+    if (kind === 'change' && hasSpare) return 0.9;
+    return hasLeases && leaseKinds.has(kind) ? 0.8 : 0.4;
+  };
+  const kinds = optionalKinds.filter((kind) => random.chance(shareOf(kind)));
+  return {
+    settings: {
+      size,
+      voters,
+      firstVoter: random.below(size),
+      ...limits,
+      hasLearners: hasSpare && random.chance(0.5),
+      learnersBecomeVoters: random.chance(0.5),
+      heartbeatIntervalMs: TIMEOUT_MS / random.pick([5, 20]),
+    },
+    eventMix: {
+      kinds: [...usualKinds, ...kinds],
+      loss: random.pick([0.1, 0.5]),
+      leaderEvents: random.pick([0, 0.5, 0.7]),
+      takeovers: random.pick([0.05, 0.15, 0.3]),
+      racedType: random.pick(editedTypes.length > 0 && random.chance(0.6) ? editedTypes : messageTypes),
+    },
+  };
+}
+
+/** Small limits, so that they are reached now and then. */
+export function drawLimits(
+  random: SeededRandom,
+  size: number,
+): Pick<ClusterSettings, 'clockRates' | 'limits'> {
+  const clockDrift = random.pick([0, 0.1, 0.1]);
+  const hasLeases = random.chance(0.5);
+  // The worst case for a lease is a slow clock on the leader and fast clocks on all other servers.
+  const slowest = random.below(size);
+  const rateOf = (index: number) => (index === slowest ? 1 - clockDrift : 1 + clockDrift);
+  // As in the runtime, the field is absent unless it is true.
+  const yielding = hasLeases && random.chance(0.25) ? { yieldsToOperator: true } : {};
+  return {
+    clockRates: Array.from({ length: size }, (_, index) => (hasLeases ? rateOf(index) : 1)),
+    limits: {
+      leaseLimits: hasLeases ? { minimumElectionTimeoutMs: TIMEOUT_MS, clockDrift, ...yielding } : null,
+      priorities: random.chance(0.3) ? [{ id: nameOfServer(0), priority: 1 }] : [],
+      batchLimits: { maxBatchBytes: random.pick([1, 1024, 1024]), maxBatchEntries: random.pick([1, 16]) },
+      flowLimits: {
+        maxInFlightMessages: random.pick([1, 2, 8]),
+        maxInFlightBytes: random.pick([2, 1024]),
+        maxUncommittedBytes: random.pick([2, 1024]),
+      },
+      compactionLimits: {
+        maxEntries: random.chance(0.2) ? 3 : 1000,
+        maxBytes: 1_000_000,
+        keptEntries: random.pick([0, 0, 1, 2]),
+        pieceBytes: snapshotBytes / random.pick([1, 2, 3]),
+      },
+    },
+  };
+}

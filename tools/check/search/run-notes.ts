@@ -1,0 +1,71 @@
+/** Trace notes for what the messages of a run do not show. */
+
+import type { Configuration, PeerMessage } from '../../../generated/vocabulary.ts';
+import { sameMembers } from '../../../spec/cluster-view.ts';
+import { leaseLengthMs } from '../../../spec/rules/leases.ts';
+import { confirmedRound } from '../../../spec/rules/reads.ts';
+import type { ObservedStep, Run } from './cluster-run.ts';
+import { leads } from './safety-checker.ts';
+import { searchedBranches } from './searched-branches.ts';
+
+type PreVote = Extract<PeerMessage, { readonly type: 'PreVoteResponse' }>;
+
+export class RunNotes {
+  /** By the name of the server. */
+  readonly #configurations = new Map<string, Configuration>();
+
+  /** Notes on configuration changes by a leader, and on pre-vote responses. */
+  afterStep({ context }: Run, { server: { live }, event, sent }: ObservedStep): readonly string[] {
+    const notes: string[] = [];
+    const before = this.#configurations.get(live.id);
+    this.#configurations.set(live.id, live.configuration);
+    if (before !== undefined && leads(live) && !sameMembers(before, live.configuration))
+      notes.push(`${live.id} changes the members: ${membersIn(live.configuration)}`);
+    const branch = event?.type === 'PreVoteRequest' ? context.effects.branches.at(-1) : undefined;
+    for (const { to, message } of sent)
+      if (message.type === 'PreVoteResponse') notes.push(preVoteText(to, message, branch));
+    return notes;
+  }
+}
+
+export function membersIn({ voters, oldVoters, learners }: Configuration): string {
+  return [
+    `voters ${voters.join(' ') || 'none'}`,
+    ...(oldVoters.length > 0 ? [`old voters ${oldVoters.join(' ')}`] : []),
+    ...(learners.length > 0 ? [`learners ${learners.join(' ')}`] : []),
+  ].join(', ');
+}
+
+function preVoteText(candidate: string, { from, voteGranted }: PreVote, branch: number | undefined): string {
+  if (voteGranted) return `${from} would vote for ${candidate}`;
+  return `${from} would not vote for ${candidate}${branch === undefined ? '' : `: ${reasonFor(branch)}`}`;
+}
+
+/**
+ * Explains why a transition was taken: by its guard, or, if it has none, by the failed guards of the
+ * transitions before it.
+ */
+function reasonFor(number: number): string {
+  const taken = searchedBranches[number];
+  if (taken === undefined) return 'it does not say why';
+  if (taken.guard !== null) return taken.guard;
+  const earlier = searchedBranches
+    .slice(0, number)
+    .filter(({ state, on }) => state === taken.state && on === taken.on);
+  const guards = earlier.flatMap(({ guard }) => guard ?? []);
+  return guards.length === 0 ? `it is in state ${taken.state}` : `not ${guards.join(', and not ')}`;
+}
+
+/** Describes the real time, and when the leaders' leases expire. */
+export function timeIn(run: Run): string {
+  const ends = run.servers.flatMap((server) => {
+    const { id, leaseLimits, roundBeganMs, readRound, leaseIsRevoked } = server.live;
+    if (!leads(server.live) || leaseLimits === null || roundBeganMs === null || leaseIsRevoked) return [];
+    if (confirmedRound(server.live) < readRound) return [];
+    const rate = run.clockOf(server) / run.nowMs;
+    return [
+      `the lease of ${id} ends at ${Math.round((roundBeganMs + leaseLengthMs(leaseLimits)) / rate)} ms`,
+    ];
+  });
+  return [`it is ${Math.round(run.nowMs)} ms`, ...ends].join('; ');
+}

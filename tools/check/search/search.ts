@@ -1,0 +1,289 @@
+/**
+ * Searches small clusters for broken lemmas, and for safety and liveness violations. An unsafe edit breaks a
+ * lemma in the step in which it goes wrong, so random runs need only reach that step.
+ */
+
+import type { ServerCore } from '../../../runtime/raft/server-core.ts';
+import { SeededRandom } from '../../lib/seeded-random.ts';
+import { listActions } from './actions.ts';
+import type { Run, RunContext } from './cluster-run.ts';
+import { checkLiveness, type Finding, findingIn, findingOf, repeat, repeatActions } from './finding.ts';
+import { designInvariants, LemmaChecker } from './lemma-checker.ts';
+import { type ModelFinding, models, searchQuorums } from './models.ts';
+import { type Comparison, PhaseComparison } from './phase-comparison.ts';
+import { restartAll, takePhase } from './phases.ts';
+import { type Prefix, PrefixPool } from './prefix-pool.ts';
+import { drawLimits, drawRound, messageTypes, type Round } from './rounds.ts';
+import { RunEffects } from './run-effects.ts';
+import { RunPool } from './run-pool.ts';
+import { searchedBranches } from './searched-branches.ts';
+import { shorten } from './shorten.ts';
+import { classOfState } from './state-classes.ts';
+
+export interface SearchOptions {
+  readonly core: ServerCore;
+  readonly seed: number;
+  /** Called before each phase with the number of phases so far. */
+  readonly mayContinue: (phases: number) => boolean;
+  /** The core from before the edit. The search continues from steps in which the two differ. */
+  readonly oldCore?: ServerCore | null;
+  /** Transitions of the charts that an edit affects. Runs that have taken one are continued more often. */
+  readonly affectedBranches?: ReadonlySet<number>;
+  /**
+   * After a broken lemma or a liveness violation, the search looks for a safety violation for at most this
+   * many phases. Default: 20,000.
+   */
+  readonly phasesAfterFinding?: number;
+  /** Called when the first lemma breaks. */
+  readonly onBrokenLemma?: () => void;
+}
+
+export interface SearchResult {
+  /** The most severe finding, shortened: a safety violation, a broken lemma, or a liveness violation. */
+  readonly finding: Finding | ModelFinding | null;
+  /** One run for each design invariant that was broken. */
+  readonly brokenInvariants: readonly Finding[];
+  readonly phases: number;
+  /** The transitions that were taken, by their numbers in searched-branches.ts. */
+  readonly branches: ReadonlySet<number>;
+  /** How often transitions were taken that the edit affects. */
+  readonly affectedCount: number;
+  /** Null without an old core. */
+  readonly comparison: Comparison | null;
+}
+
+/** A round has this many checked runs, and then explores one cluster for EXPLORED_PHASES. */
+const CHECKED_RUNS = 15;
+const RUN_PHASES = 30;
+const EXPLORED_PHASES = 300;
+/** The phases that a checked run adds to a prefix. */
+const CONTINUED_PHASES = 10;
+/** Until this many divergences are known, half of the phases with an affected transition are compared. */
+const WANTED_DIVERGENCES = 300;
+/** The first phases that take an affected transition are all compared, up to this many. */
+const RARE_COUNT = 100;
+const PHASES_AFTER_FINDING = 20_000;
+
+/** Deterministic, if `mayContinue` is. */
+export function search(options: SearchOptions): SearchResult {
+  return new Search(options).run();
+}
+
+class Search {
+  readonly #options: SearchOptions;
+  readonly #random: SeededRandom;
+  readonly #context: RunContext;
+  readonly #affected: ReadonlySet<number>;
+  /** The message types of the affected transitions. */
+  readonly #editedTypes: readonly string[];
+  readonly #comparison: PhaseComparison | null;
+  readonly #taken = new Set<number>();
+  /** The number of phases that have taken each affected transition. */
+  readonly #affectedPhases = new Map<number, number>();
+  /** Runs up to a step in which the cores diverge. */
+  readonly #divergences: PrefixPool;
+  /** Runs up to an affected transition. A divergence may be only a few steps away from them. */
+  readonly #approaches: PrefixPool;
+  /** Runs up to a broken lemma, without invented messages. A safety violation may follow them. */
+  readonly #brokenRuns: Prefix[] = [];
+  /** How often each coarse state class was new in an exploration. */
+  readonly #classCounts = new Map<number, number>();
+  readonly #findings: { [Severity in 'safety' | 'lemma' | 'liveness']?: Finding } = {};
+  readonly #brokenInvariants = new Map<string, Finding>();
+  #phases = 0;
+  #maxPhases = Number.POSITIVE_INFINITY;
+  #affectedCount = 0;
+
+  constructor(options: SearchOptions) {
+    this.#options = options;
+    this.#random = new SeededRandom(options.seed, 'search');
+    this.#context = { core: options.core, effects: new RunEffects() };
+    this.#divergences = new PrefixPool(this.#random);
+    this.#approaches = new PrefixPool(this.#random);
+    this.#affected = options.affectedBranches ?? new Set();
+    const events = [...this.#affected].map((branch) => searchedBranches[branch]?.on);
+    this.#editedTypes = messageTypes.filter((type) => events.includes(type));
+    this.#comparison = options.oldCore ? new PhaseComparison(options.oldCore, options.core) : null;
+  }
+
+  run(): SearchResult {
+    const random = this.#random;
+    let modelFinding: ModelFinding | null = null;
+    while (this.#mayContinue()) {
+      for (const model of models)
+        modelFinding ??= model({ random, affected: this.#affected, taken: this.#taken });
+      if (modelFinding !== null) break;
+      const isFollowing = this.#brokenRuns.length > 0;
+      for (let count = isFollowing ? 2 : CHECKED_RUNS; count > 0; count -= 1) this.#check(this.#drawPrefix());
+      this.#explore(
+        isFollowing ? this.#remixed(random.pick(this.#brokenRuns)) : this.#drawPrefix(random.chance(0.5)),
+      );
+    }
+    const { safety, lemma, liveness } = this.#findings;
+    const finding = safety ?? lemma ?? liveness;
+    return {
+      finding: modelFinding ?? (finding === undefined ? searchQuorums(random) : this.#shortened(finding)),
+      brokenInvariants: finding
+        ? []
+        : [...this.#brokenInvariants.values()].map((one) => this.#shortened(one)),
+      phases: this.#phases,
+      branches: this.#taken,
+      affectedCount: this.#affectedCount,
+      comparison: this.#comparison && {
+        steps: this.#comparison.steps,
+        differences: this.#comparison.differences,
+      },
+    };
+  }
+
+  #mayContinue(): boolean {
+    return this.#phases < this.#maxPhases && this.#options.mayContinue(this.#phases);
+  }
+
+  #shortened(finding: Finding): Finding {
+    return shorten(finding, (fewer) => repeat(fewer, this.#context));
+  }
+
+  /** An empty run, or one that ends at a divergence, at an affected transition, or a few actions before. */
+  #drawPrefix(mayInvent = this.#findings.lemma === undefined): Prefix {
+    const random = this.#random;
+    const known = this.#divergences.draw(0.5, mayInvent) ?? this.#approaches.draw(0.3, mayInvent);
+    const { actions, ...round } = known
+      ? this.#remixed(known)
+      : { ...drawRound(random, this.#editedTypes), actions: [] };
+    return {
+      // The same divergence may matter only with other limits, for example with leases.
+      settings:
+        known && random.chance(0.3)
+          ? { ...round.settings, ...drawLimits(random, round.settings.size) }
+          : round.settings,
+      eventMix: { ...round.eventMix, inventions: mayInvent ? random.pick([0, 0.3, 0.6]) : 0 },
+      actions: actions.slice(0, Math.max(0, actions.length - random.pick([0, 0, 1, 4, 16]))),
+    };
+  }
+
+  /** What follows a prefix may need other kinds of events than those that led to it. */
+  #remixed(prefix: Prefix): Prefix {
+    const { eventMix } = this.#random.chance(0.3) ? prefix : drawRound(this.#random, this.#editedTypes);
+    return { ...prefix, eventMix: { ...eventMix, inventions: 0 } };
+  }
+
+  /** Replays the prefix and adds random phases, with all lemmas checked after every step. */
+  #check(prefix: Prefix): void {
+    const random = this.#random;
+    const isReal = !prefix.eventMix.inventions && !hasInventions(prefix);
+    const observer = new LemmaChecker(
+      isReal ? designInvariants.filter(({ id }) => !this.#brokenInvariants.has(id)) : [],
+    );
+    const run = repeatActions(prefix, { ...this.#context, observer }, () => observer.brokenLemma !== null);
+    let phases = prefix.actions.length === 0 ? RUN_PHASES : CONTINUED_PHASES;
+    for (; phases > 0 && findingOf(run, observer) === null && this.#mayContinue(); phases -= 1) {
+      this.#phases += 1;
+      takePhase(run, random, prefix.eventMix);
+    }
+    const affected = this.#countBranches();
+    const { brokenInvariant } = observer;
+    if (brokenInvariant !== null) this.#record(findingIn(run, 'invariant', brokenInvariant), prefix);
+    const finding = findingOf(run, observer) ?? (isReal ? checkLiveness(run) : null);
+    if (finding !== null) return this.#record(finding, prefix);
+    if (this.#isCompared(affected)) this.#compare(repeatActions(prefix, this.#context), run, prefix);
+    // Frequent crashes would keep runs from getting far, but at the end they cost nothing.
+    restartAll(run, random);
+    const afterRestart = findingOf(run, observer);
+    if (afterRestart !== null) this.#record(afterRestart, prefix);
+  }
+
+  /**
+   * Grows runs from the prefix, each from any earlier one that reached a new class of states. Copies of runs
+   * have no history, so lemmas are checked only by replaying some runs that have reached a rare class.
+   */
+  #explore(prefix: Prefix): void {
+    const random = this.#random;
+    const pool = new RunPool(repeatActions(prefix, this.#context), random, this.#affected);
+    for (let phase = 0; phase < EXPLORED_PHASES && this.#mayContinue(); phase += 1) {
+      this.#phases += 1;
+      const before = pool.draw();
+      const run = before.copy();
+      takePhase(run, random, prefix.eventMix);
+      const isRare =
+        run.safety.violation === null && pool.add(run, this.#context.effects.branches) && this.#isRare(run);
+      const affected = this.#countBranches();
+      const finding =
+        findingOf(run) ?? (isRare && !run.hasInventions && random.chance(0.5) ? checkLiveness(run) : null);
+      if (finding !== null) this.#record(finding, prefix);
+      this.#countBranches();
+      if (finding !== null || this.#findings.lemma !== undefined) continue;
+      this.#keepApproaches(run, affected, prefix);
+      const isNewDivergence = this.#isCompared(affected) && this.#compare(before, run, prefix);
+      if (isNewDivergence || (isRare && random.chance(0.05)))
+        this.#check({ ...prefix, actions: listActions(run.lastAction) });
+    }
+  }
+
+  #keepApproaches(run: Run, affected: readonly number[], round: Round): void {
+    for (const branch of affected) this.#approaches.add(run, branch, round);
+  }
+
+  /** Most classes recur in many rounds, so only their first occurrences and a sample count as rare. */
+  #isRare(run: Run): boolean {
+    const { coarse } = classOfState(run);
+    const count = this.#classCounts.get(coarse) ?? 0;
+    this.#classCounts.set(coarse, count + 1);
+    return count < 3 || this.#random.chance(0.25);
+  }
+
+  /** `affected` are the transitions of the phase. Once many divergences are known, few phases add one. */
+  #isCompared(affected: readonly number[]): boolean {
+    if (this.#comparison === null) return false;
+    if (affected.some((branch) => (this.#affectedPhases.get(branch) ?? 0) <= RARE_COUNT)) return true;
+    const isWanted = affected.length > 0 && this.#divergences.size < WANTED_DIVERGENCES;
+    return this.#random.chance(isWanted ? 0.5 : 0.1);
+  }
+
+  /** Returns true if the cores diverge between the two runs in a way that is new. */
+  #compare(before: Run, after: Run, round: Round): boolean {
+    let isNew = false;
+    for (const { run, branches } of this.#comparison?.divergences(before, after) ?? []) {
+      const affected = branches.find((branch) => this.#affected.has(branch));
+      if (this.#divergences.add(run, affected ?? branches[0] ?? -1, round)) isNew = true;
+    }
+    return isNew;
+  }
+
+  /** Returns the affected transitions that were taken since the last call, each once. */
+  #countBranches(): readonly number[] {
+    const { branches } = this.#context.effects;
+    const affected: number[] = [];
+    for (const branch of branches) {
+      this.#taken.add(branch);
+      if (!this.#affected.has(branch)) continue;
+      this.#affectedCount += 1;
+      if (affected.includes(branch)) continue;
+      affected.push(branch);
+      this.#affectedPhases.set(branch, (this.#affectedPhases.get(branch) ?? 0) + 1);
+    }
+    branches.length = 0;
+    return affected;
+  }
+
+  #record(finding: Finding, round: Round): void {
+    const { severity, violation } = finding;
+    if (severity === 'invariant') return void this.#brokenInvariants.set(violation.id, finding);
+    const known = this.#findings[severity];
+    const { phasesAfterFinding = PHASES_AFTER_FINDING, onBrokenLemma } = this.#options;
+    this.#maxPhases = Math.min(
+      this.#maxPhases,
+      this.#phases + (severity === 'safety' ? 0 : phasesAfterFinding),
+    );
+    if (severity === 'lemma' && known === undefined) onBrokenLemma?.();
+    // A run without invented messages shows best what the edit does.
+    const isReal = severity === 'lemma' && !hasInventions(finding);
+    const isFirstReal = isReal && this.#brokenRuns.length === 0;
+    const kept = isFirstReal ? this.#shortened(finding) : finding;
+    if (known === undefined || isFirstReal) this.#findings[severity] = kept;
+    if (isReal) this.#brokenRuns.push({ ...round, actions: kept.actions });
+  }
+}
+
+const hasInventions = ({ actions }: Pick<Prefix, 'actions'>) =>
+  actions.some(({ kind }) => kind === 'invention');

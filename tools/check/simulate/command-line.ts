@@ -1,0 +1,147 @@
+/** The command line of `npm run simulate`. */
+
+import { availableParallelism } from 'node:os';
+import { type Command, Option } from 'commander';
+import { listOf, oneOf, scriptCommand, wholeNumber } from '../../lib/script-command.ts';
+import {
+  allInjectableBugs,
+  injectableDeployBugs,
+  injectableHostBugs,
+  injectableRestoreBugs,
+} from '../bugs/all-bugs.ts';
+import { faultClasses } from './faults.ts';
+import type { PlanLimits } from './plan.ts';
+
+export interface Settings {
+  readonly seed: number;
+  readonly runs: number;
+  readonly ticks: number;
+  readonly limits: PlanLimits;
+  /** The name of an injected bug, or null. */
+  readonly injectedBug: string | null;
+  readonly json: boolean;
+  readonly shrink: boolean;
+  readonly trace: string | null;
+  /** With hosts, the group to trace; null for the default. */
+  readonly tracedGroup: string | null;
+  /** Runs every injected bug with every seed, and counts the seeds that find it. */
+  readonly measureInjectedBugs: boolean;
+  readonly workers: number;
+  /** All arguments of the command line. They are passed on to the worker processes. */
+  readonly given: readonly string[];
+  /** True in a worker process, which receives its seeds from the process that started it. */
+  readonly isWorker: boolean;
+}
+
+const bugNames = [...allInjectableBugs.keys()];
+const notWithHosts = ['shrink', 'without', 'deploys'];
+const count = wholeNumber(0);
+
+export function simulateCommand(): Command {
+  return scriptCommand('simulate')
+    .description('Runs whole clusters in simulated time, injects faults, and checks all invariants.')
+    .option('--seed <N>', 'the first seed (1)', count)
+    .option('--runs <N>', 'the number of seeds (100; 1 with --trace)', count)
+    .option(
+      '--ticks <N>',
+      'duration of fault injection, in simulated ms (10000; hosts 30000; deploys 3000)',
+      count,
+    )
+    .addOption(new Option('--groups', 'run hosts with many groups').conflicts(notWithHosts))
+    .addOption(new Option('--tables', 'run hosts with many groups and a table').conflicts(notWithHosts))
+    .option('--deploys', 'add typed machines whose programs change between restarts')
+    .option('--restore', 'with --deploys or --tables: back up under load, and restore into a new cluster')
+    .option('--json', 'print one JSON object instead of text')
+    .option('--shrink', 'shrink the first failing run')
+    .option('--trace <file>', 'write a trace of one seed')
+    .option('--trace-group <name>', 'with hosts, the group to trace (raftchart/tables, or the first one)')
+    .option('--workers <N>', 'the number of processes (one per core)', count)
+    .option('--inject-bug <name>', `run with a known bug: ${bugNames.join(', ')}`)
+    .option('--measure-injected-bugs', 'count the seeds that find each of these bugs')
+    .option('--only <N,N>', 'inject only these scheduled faults, numbered as in the trace', listOf(count))
+    .option(
+      '--without <A,B>',
+      `disable these fault classes: ${faultClasses.join(', ')}`,
+      listOf(oneOf(faultClasses)),
+    )
+    .option('--clients <N>', 'at most this many clients', count)
+    .option('--only-harm', 'check only safety and liveness, not internal invariants')
+    .option('--servers <N>', 'the number of servers (by default derived from the seed)', wholeNumber(1, 31))
+    .addOption(new Option('--plant <name>', 'the old name of --inject-bug').hideHelp())
+    .addOption(new Option('--measure-plants', 'the old name of --measure-injected-bugs').hideHelp())
+    .addOption(new Option('--worker').hideHelp());
+}
+
+/** The flags that have the name and the type of a setting. */
+type PlainFlags = Pick<Settings, 'seed' | 'runs' | 'ticks' | 'workers' | 'json' | 'shrink' | 'trace'>;
+type Flags = Partial<PlainFlags> &
+  PlanLimits &
+  Partial<Record<'injectBug' | 'plant' | 'traceGroup', string>> &
+  Partial<Record<'tables' | 'groups' | 'worker' | 'measureInjectedBugs' | 'measurePlants', boolean>>;
+
+/** Throws an Error that names the invalid flag. */
+export function readCommandLine(given: readonly string[], command = simulateCommand()): Settings {
+  const flags = command.parse(given, { from: 'user' }).opts<Flags>();
+  const injectedBug = flags.injectBug ?? flags.plant ?? null;
+  const limits = limitsOf(flags);
+  const { hosts, deploys } = limits;
+  if (injectedBug !== null) checkBug(injectedBug, limits);
+  return {
+    seed: flags.seed ?? 1,
+    runs: flags.runs ?? (flags.trace === undefined ? 100 : 1),
+    ticks: flags.ticks ?? (deploys ? 3000 : hosts === undefined ? 10_000 : 30_000),
+    limits,
+    injectedBug,
+    json: flags.json ?? false,
+    shrink: flags.shrink ?? false,
+    trace: flags.trace ?? null,
+    tracedGroup: flags.traceGroup ?? null,
+    workers: flags.workers ?? availableParallelism(),
+    isWorker: flags.worker ?? false,
+    measureInjectedBugs: flags.measureInjectedBugs ?? flags.measurePlants ?? false,
+    given,
+  };
+}
+
+function checkBug(name: string, { hosts, deploys, restore }: PlanLimits): void {
+  if (!bugNames.includes(name))
+    throw new Error(`--inject-bug has no bug "${name}". Choose one from the list below.`);
+  if (hosts === undefined && injectableHostBugs.has(name))
+    throw new Error(`${name} is a bug of hosts. Add --tables.`);
+  if (deploys !== true && injectableDeployBugs.has(name))
+    throw new Error(`${name} is a bug of typed machines. Add --deploys.`);
+  if (restore !== true && injectableRestoreBugs.has(name))
+    throw new Error(`${name} is a bug of backups. Add --deploys --restore.`);
+}
+
+function limitsOf(flags: Flags): PlanLimits {
+  const { only, without, clients, servers, onlyHarm, deploys, restore } = flags;
+  const hosts = (['tables', 'groups'] as const).find((name) => flags[name] === true);
+  if (hosts !== undefined && servers !== undefined && servers < 3)
+    throw new Error(`With --${hosts}, --servers takes a number from 3 to 31, not ${servers}.`);
+  if (restore === true && deploys !== true && hosts !== 'tables')
+    throw new Error('--restore needs --deploys or --tables.');
+  const limits = Object.entries({ only, without, clients, servers, onlyHarm, hosts, deploys, restore });
+  return Object.fromEntries(limits.filter(([, value]) => value !== undefined));
+}
+
+/** The command that replays one seed. */
+export function replayLine(
+  seed: number,
+  ticks: number,
+  limits: PlanLimits,
+  injectedBug: string | null,
+): string {
+  const parts = [`npm run simulate -- --seed ${seed} --runs 1 --ticks ${ticks}`];
+  if (limits.hosts !== undefined) parts.push(`--${limits.hosts}`);
+  if (limits.deploys === true) parts.push('--deploys');
+  if (limits.restore === true) parts.push('--restore');
+  if (limits.only !== undefined) parts.push(`--only '${limits.only.join(',')}'`);
+  if (limits.without !== undefined && limits.without.length > 0)
+    parts.push(`--without ${limits.without.join(',')}`);
+  if (limits.clients !== undefined) parts.push(`--clients ${limits.clients}`);
+  if (limits.servers !== undefined) parts.push(`--servers ${limits.servers}`);
+  if (limits.onlyHarm === true) parts.push('--only-harm');
+  if (injectedBug !== null) parts.push(`--inject-bug ${injectedBug}`);
+  return parts.join(' ');
+}

@@ -1,0 +1,127 @@
+/** The operator of a cluster's whole life. Takes one step after another, with only the documented calls. */
+
+import { dropTable } from '../../../../runtime/tables/drop-table.ts';
+import { removeHost, retireHost } from '../../../../runtime/tables/host-operations.ts';
+import { openTable, type Table } from '../../../../runtime/tables/table.ts';
+import { TableDroppedError } from '../../../../runtime/tables/table-errors.ts';
+import type { SeededRandom } from '../../../lib/seeded-random.ts';
+import type { HostProgram } from './host-program.ts';
+import type { LifeStep } from './life-plan.ts';
+import type { Recovery } from './recovery.ts';
+import type { HostDependencies, SimulatedHost } from './simulated-host.ts';
+
+const RETRY_TICKS = 200;
+const MAX_PAUSE_TICKS = 1000;
+/** The table that is created and dropped. The clients' table is never dropped. */
+const SCRATCH = 'scratch';
+
+export class Operator {
+  /** The step in progress; null when there is none left. */
+  step: LifeStep | null = null;
+  /** The number of replicas that the clients' table should have. */
+  copies: number;
+  readonly #dependencies: HostDependencies;
+  readonly #recovery: Recovery;
+  readonly #random: SeededRandom;
+
+  constructor(dependencies: HostDependencies, recovery: Recovery) {
+    this.#dependencies = dependencies;
+    this.#recovery = recovery;
+    this.#random = dependencies.world.random.fork('operator');
+    this.copies = dependencies.world.plan.table?.options.copies ?? 3;
+  }
+
+  async run(): Promise<void> {
+    const { world } = this.#dependencies;
+    for (const step of world.plan.life?.steps ?? []) {
+      this.step = step;
+      await this.#sleep(this.#random.below(MAX_PAUSE_TICKS));
+      world.note('fault', { ...step }, `the operator's step ${JSON.stringify(step)}`);
+      await this.#take(step);
+    }
+    this.step = null;
+  }
+
+  async #take(step: LifeStep): Promise<void> {
+    if (step.kind === 'drop') return await this.#createAndDrop();
+    if (step.kind === 'configure') {
+      this.copies = step.copies;
+      return await this.#repeat('configure', (_, table) => table.configure({ copies: step.copies }));
+    }
+    const host = this.#dependencies.hosts[step.host] as SimulatedHost;
+    switch (step.kind) {
+      case 'join':
+        host.admit();
+        return await this.#until(() => host.program?.table != null);
+      case 'retire':
+        await this.#repeat(`retire ${host.id}`, (program) => retireHost(program.host, host.id));
+        return host.leave();
+      case 'lose':
+        return await this.#lose(host);
+      case 'remove':
+        return await this.#repeat(`remove ${host.id}`, (program) => removeHost(program.host, host.id));
+    }
+  }
+
+  async #lose(host: SimulatedHost): Promise<void> {
+    await this.#until(() => this.#recovery.toleratesLossOf(host));
+    host.leave();
+    // The others have not noticed the loss yet. They accept this move, and must then cancel it.
+    const program = this.#anyProgram();
+    const table = program?.table;
+    if (table != null) void program?.call(`move to ${host.id}`, () => table.move('stranded', [host.id]));
+  }
+
+  /** Each handle of a dropped table must reject, and a new table of the same name must be empty. */
+  async #createAndDrop(): Promise<void> {
+    const { world } = this.#dependencies;
+    const open = ({ host }: HostProgram) => openTable<number>(host, SCRATCH, { splitBy: 'range' });
+    const handles = new Map<HostProgram, Table<number>>();
+    await this.#repeat('fill a table', async (program) => {
+      const table = await open(program);
+      handles.set(program, table);
+      await table.set('key', 1);
+      // The drop may find this split in any of its steps.
+      table.split('key').catch(() => undefined);
+    });
+    await this.#repeat('drop a table', ({ host }) => dropTable(host, SCRATCH));
+    await this.#repeat('create it again', async (program) => {
+      if ((await (await open(program)).get('key')) !== undefined)
+        world.fail('drop', program.host.id, 'A new table has a row of the dropped one.');
+    });
+    for (const [program, table] of handles) {
+      const write = () =>
+        table.set('key', 2).catch((cause) => (cause instanceof TableDroppedError ? null : 0));
+      const outcome = await program.call('write to a dropped table', write);
+      if (typeof outcome !== 'string' && outcome.result === undefined)
+        world.fail('drop', program.host.id, 'A write to a dropped table succeeds.');
+    }
+    await this.#repeat('drop it again', ({ host }) => dropTable(host, SCRATCH));
+  }
+
+  /** Makes the call on one host after another, until it succeeds. */
+  async #repeat(
+    description: string,
+    make: (program: HostProgram, table: Table<string>) => Promise<unknown>,
+  ): Promise<void> {
+    for (; ; await this.#sleep(RETRY_TICKS)) {
+      const program = this.#anyProgram();
+      const table = program?.table;
+      if (program === undefined || table == null) continue;
+      if (typeof (await program.call(description, () => make(program, table))) !== 'string') return;
+    }
+  }
+
+  #anyProgram(): HostProgram | undefined {
+    const programs = this.#dependencies.hosts.flatMap(({ program }) => program ?? []);
+    return programs.length === 0 ? undefined : this.#random.pick(programs);
+  }
+
+  async #until(condition: () => boolean): Promise<void> {
+    while (!condition()) await this.#sleep(RETRY_TICKS);
+  }
+
+  #sleep(ticks: number): Promise<void> {
+    return new Promise((resolve) => this.#dependencies.world.timeline.after(ticks, null, resolve));
+  }
+}

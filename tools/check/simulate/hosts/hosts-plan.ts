@@ -1,0 +1,302 @@
+/**
+ * Derives the plan of a run with hosts from its seed: the groups, the table, the workload and the faults. The
+ * plan is written to traces, so its field names are fixed.
+ */
+
+import type { BatchLimits, CompactionLimits, FlowLimits } from '../../../../generated/vocabulary.ts';
+import type { TableOptions } from '../../../../runtime/tables/table.ts';
+import { SeededRandom } from '../../../lib/seeded-random.ts';
+import { partitionShapes } from '../faults.ts';
+import type { Cut } from '../partition.ts';
+import type { FaultRates, PlanLimits } from '../plan.ts';
+import type { BasicPlan } from '../world.ts';
+import { drawLife, hostCountOf, type LifePlan } from './life-plan.ts';
+
+/**
+ * `crash`: the operating system closes the process's connections. `powerLoss`: the other hosts get no signal.
+ * `closedGroups`: the application closes its groups while the host keeps running. `damage`: a crash, after
+ * which one replica of a shard is unreadable.
+ */
+const faultKinds = [
+  'crash',
+  'powerLoss',
+  'crashAll',
+  'pause',
+  'partition',
+  'lostConnection',
+  'stall',
+  'closedGroups',
+  'damage',
+] as const;
+
+/** `server` and `other` are indexes of hosts. Each kind of fault uses only some of the fields. */
+export interface HostFault extends Cut {
+  /** The position in the original schedule, before `--only` filters it. */
+  readonly number: number;
+  readonly atTick: number;
+  readonly kind: (typeof faultKinds)[number];
+  /** If true, the fault waits for one of the next steps of a migration, and hits the host that runs it. */
+  readonly aimsAtHandover: boolean;
+  /** The duration. For a crash, the time until the host starts again. */
+  readonly ticks: number;
+  /** For a crash, the number of effects that the host still performs before it. */
+  readonly effects: number;
+}
+
+export interface PlannedGroup {
+  readonly name: string;
+  readonly members: readonly string[];
+  /**
+   * What the group's clients use. `jobs` calls `whileLeading` only on the leader, and `rivals` on all
+   * members.
+   */
+  readonly use: 'locks' | 'jobs' | 'rivals' | 'map' | 'idle';
+}
+
+export interface TablePlan {
+  readonly options: TableOptions;
+  readonly clients: number;
+  /** The number of key prefixes. Keys with the same prefix stay in one shard. */
+  readonly families: number;
+  /** The number of keys that a `changeAll` changes. */
+  readonly width: number;
+  /** The mean size of large values. */
+  readonly valueBytes: number;
+  /** The number of concurrent writes in a burst, each of `valueBytes` bytes. */
+  readonly burstWrites: number;
+  /** The maximum ticks between two calls of a client, and between two splits, merges or moves. */
+  readonly mostThinkTicks: number;
+  readonly mostOperatorTicks: number;
+}
+
+export interface HostsPlan extends BasicPlan {
+  /** No fault starts after this tick. */
+  readonly ticks: number;
+  readonly hosts: readonly string[];
+  /** The tick at which the last host joins the cluster; null if it is a founding member. */
+  readonly joinTick: number | null;
+  /** The steps of an operator who replaces every founding host. Null in most seeds. */
+  readonly life: LifePlan | null;
+  /** If it is short, hosts that are only paused or restarted count as lost, and then return. */
+  readonly lostAfterMs: number;
+  readonly groups: readonly PlannedGroup[];
+  readonly table: TablePlan | null;
+  /** Busy and idle periods of this length alternate, so that the table's groups quiesce in between. */
+  readonly busyTicks: number;
+  /** Options of each group. */
+  readonly groupLimits: {
+    readonly compactionLimits: CompactionLimits;
+    readonly batchLimits: Partial<BatchLimits>;
+    readonly flowLimits: Partial<FlowLimits>;
+  };
+  /** Options of the shared log. */
+  readonly logLimits: {
+    readonly segmentBytes: number;
+    readonly spareBytes: number;
+    readonly recordBytes: number;
+  };
+  /** True if a partition drops packets. Otherwise they are delivered when it heals, as with TCP. */
+  readonly cutsLosePackets: boolean;
+  /** The network latency once the faults are healed. */
+  readonly usualDelayTicks: number;
+  readonly eagerTurns: boolean;
+  readonly schedule: readonly HostFault[];
+  /** After the other faults all hosts crash, and only one of them is up for this long. 0 in most seeds. */
+  readonly outageTicks: number;
+  /** How long the hosts may take to finish their work once the faults are healed, and again to quiesce. */
+  readonly workTicks: number;
+  /** The length of the final phase, in which clients make calls without any fault. */
+  readonly undisturbedTicks: number;
+  /**
+   * The fault that hits a leader while all groups are quiesced. It lasts until the others have replaced that
+   * leader.
+   */
+  readonly faultAtRest: HostFault;
+  /** True if the run continues until all retired shards are removed. */
+  readonly awaitsRemoval: boolean;
+  /** As in Plan. */
+  readonly restore?: { readonly backupTick: number; readonly plan: HostsPlan };
+}
+
+export function drawHostsPlan(seed: number, ticks: number, limits: PlanLimits): HostsPlan {
+  if (limits.restore === true) return withRestore(drawHostsPlan(seed, ticks, { ...limits, restore: false }));
+  const random = new SeededRandom(seed, 'hosts');
+  const hasTable = limits.hosts === 'tables';
+  const hasLife = hasTable && limits.servers === undefined && random.fork('has life').chance(0.3);
+  const life = hasLife ? drawLife(random.fork('life')) : null;
+  const drawnCount = random.between(3, 5);
+  const count = life === null ? (limits.servers ?? drawnCount) : hostCountOf(life);
+  const hosts = Array.from({ length: count }, (_, at) => `h${at + 1}`);
+  const joins = random.chance(0.3) && hasTable && !hasLife && hosts.length > 3;
+  const table = hasTable ? drawTable(random.fork('table'), limits) : null;
+  const schedule = drawSchedule(random.fork('schedule'), hosts.length, ticks).filter(
+    // A damaged replica and a lost host together would be a majority.
+    ({ kind }) => !hasLife || kind !== 'damage',
+  );
+  return {
+    seed,
+    ticks,
+    hosts,
+    onlyHarm: limits.onlyHarm ?? false,
+    joinTick: joins ? random.fork('join').below(ticks) : null,
+    life,
+    lostAfterMs: random.fork('lost').pick(hasLife ? [2000, 8000] : [2000, 300_000, 300_000]),
+    groups: hasLife
+      ? []
+      : drawGroups(random.fork('groups'), joins ? hosts.slice(0, -1) : hosts, hasTable ? 2 : 6),
+    table,
+    busyTicks: random.pick([3000, 6000, ticks]),
+    ...drawLimits(random.fork('limits'), table?.valueBytes ?? 0),
+    cutsLosePackets: random.chance(0.5),
+    usualDelayTicks: random.fork('delay').pick([1, 1, 30]),
+    eagerTurns: random.chance(0.5),
+    faultRates: drawFaultRates(random.fork('luck')),
+    schedule: schedule.filter(({ number }) => limits.only?.includes(number) ?? true),
+    outageTicks: random.chance(0.1) ? random.between(55_000, 65_000) : 0,
+    // This is long because the locks of crashed hosts must expire, and a moved shard is pinned for a minute.
+    workTicks: 120_000,
+    undisturbedTicks: Math.ceil(ticks / 10),
+    faultAtRest: {
+      ...drawFault(random.fork('at rest'), hosts.length),
+      kind: random.pick(['crash', 'powerLoss', 'pause', 'partition', 'closedGroups'] as const),
+      shape: random.pick(['isolate', 'deaf', 'mute'] as const),
+    },
+    awaitsRemoval: random.chance(0.2) && hasTable,
+  };
+}
+
+/** Adds the run of a new cluster with other hosts, limits and faults. */
+export function withRestore(old: HostsPlan): HostsPlan {
+  const random = new SeededRandom(old.seed, 'restore');
+  const next = drawHostsPlan(random.below(2 ** 30), old.ticks, {
+    hosts: 'tables',
+    servers: random.between(3, 5),
+  });
+  // A restore keeps the hosts of a group only if they all still exist.
+  const groups = old.groups.map((group) =>
+    group.members.every((id) => next.hosts.includes(id)) ? group : { ...group, members: next.hosts },
+  );
+  const { table, groupLimits, logLimits } = old;
+  const plan: HostsPlan = {
+    ...next,
+    groups,
+    table,
+    groupLimits,
+    logLimits,
+    joinTick: null,
+    isRestored: true,
+  };
+  return { ...old, restore: { backupTick: random.below(old.ticks), plan } };
+}
+
+/** Most limits are close to the size of a value, so that one or a few values exceed them. */
+function drawLimits(random: SeededRandom, valueBytes: number): Pick<HostsPlan, 'groupLimits' | 'logLimits'> {
+  const near = (min: number, factors: readonly number[]) => Math.max(min, valueBytes) * random.pick(factors);
+  return {
+    groupLimits: {
+      compactionLimits: {
+        maxEntries: random.pick([20, 100, 1_000_000]),
+        maxBytes: near(4096, [4, 32, 2 ** 16]),
+        keptEntries: random.pick([0, 5, 50]),
+        pieceBytes: Math.min(2 ** 20, near(4096, [1, 64])),
+      },
+      batchLimits: { maxBatchBytes: Math.min(2 ** 24, near(512, [1, 4, 512])) },
+      flowLimits: { maxInFlightBytes: near(4096, [4, 2048]) },
+    },
+    logLimits: {
+      segmentBytes: random.pick([2 ** 15, 2 ** 17, 2 ** 19]),
+      spareBytes: near(2048, [8, 128, 2048]),
+      recordBytes: near(256, [1, 4, 4096]),
+    },
+  };
+}
+
+function drawGroups(
+  random: SeededRandom,
+  hosts: readonly string[],
+  maxCount: number,
+): readonly PlannedGroup[] {
+  return Array.from({ length: random.between(maxCount / 2, maxCount) }, (_, at) => {
+    const use = random.pick(['locks', 'locks', 'jobs', 'rivals', 'map', 'idle'] as const);
+    const members = random.chance(0.5) ? hosts : sample(random, hosts, 3);
+    return { name: `${use}-${at + 1}`, members, use };
+  });
+}
+
+/** A random sample of `count` items, in random order; all of them if there are fewer. */
+export function sample<Item>(random: SeededRandom, items: readonly Item[], count: number): readonly Item[] {
+  const left = [...items];
+  return items.slice(0, count).flatMap(() => left.splice(random.below(left.length), 1));
+}
+
+/**
+ * A large `width` makes the keys of one `changeAll` span several writes of a migration, and several pages of
+ * a scan.
+ */
+function drawTable(random: SeededRandom, limits: PlanLimits): TablePlan {
+  const clients = random.between(2, 6);
+  return {
+    options: {
+      splitBy: random.chance(0.15) ? 'hash' : 'range',
+      keepTogether: random.pick([':', ':', '/', '::', '→']),
+      partBytes: random.pick([8192, 1 << 17, 1 << 26]),
+    },
+    clients: Math.min(clients, limits.clients ?? clients),
+    families: random.between(2, 8),
+    width: random.pick([2, 2, 3, 60, 127]),
+    valueBytes: random.pick([10, 1000, 10_000, 100_000]),
+    burstWrites: random.pick([10, 60, 60, 60]),
+    mostThinkTicks: clients * random.pick([10, 40, 150]),
+    mostOperatorTicks: random.pick([300, 1000, 3000]),
+  };
+}
+
+/** Each rate is 0 in some seeds. Clock drift stays within the bound that locks assume. */
+function drawFaultRates(random: SeededRandom): FaultRates {
+  return {
+    duplicate: 0,
+    mostEchoTicks: 0,
+    reorder: 0,
+    stale: 0,
+    drop: random.pick([0, 0, 0.002, 0.03]),
+    mostDelayTicks: random.pick([1, 5, 40]),
+    mostWriteTicks: random.pick([0, 3, 20, 80]),
+    lostWrites: random.pick(['all', 'any', 'any', 'none'] as const),
+    mostLateTicks: random.pick([0, 0, 10]),
+    mostDrift: random.pick([0, 0.05]),
+  };
+}
+
+/**
+ * Each kind of fault is disabled in 40 % of the seeds, and `damage` in 80 %. Only one host is ever damaged,
+ * so every shard keeps a majority.
+ */
+function drawSchedule(random: SeededRandom, hosts: number, ticks: number): readonly HostFault[] {
+  const kinds = faultKinds.filter((kind) => random.chance(kind === 'damage' ? 0.2 : 0.6));
+  const maxGapTicks = random.pick([1500, 4000, 10_000]);
+  const damaged = { server: random.below(hosts), aimsAtHandover: false };
+  const faults: HostFault[] = [];
+  for (let atTick = random.below(maxGapTicks); atTick < ticks && kinds.length > 0; ) {
+    const fault = { ...drawFault(random, hosts), number: faults.length, atTick, kind: random.pick(kinds) };
+    faults.push(fault.kind === 'damage' ? { ...fault, ...damaged } : fault);
+    atTick += random.between(1, maxGapTicks);
+  }
+  return faults;
+}
+
+/** The durations straddle the election timeout, and the timeout that closes a silent connection. */
+function drawFault(random: SeededRandom, hosts: number): HostFault {
+  const server = random.below(hosts);
+  return {
+    number: 0,
+    atTick: 0,
+    kind: 'crash',
+    server,
+    other: (server + random.between(1, hosts - 1)) % hosts,
+    aimsAtHandover: random.chance(0.5),
+    ticks: random.between(1, random.pick([300, 1500, 1500, 9000])),
+    effects: random.below(8),
+    shape: random.pick(partitionShapes),
+    sides: random.below(2 ** hosts),
+  };
+}

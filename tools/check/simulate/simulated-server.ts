@@ -1,0 +1,377 @@
+/** One machine: a disk, a clock, and a new RaftNode after each crash. */
+
+import type { DiskDescription, DiskLoss } from '../../../generated/disk-vocabulary.ts';
+import type { Server } from '../../../generated/server/role.ts';
+import {
+  bootServerState,
+  type NodeId,
+  type PeerMessage,
+  type ServerState,
+} from '../../../generated/vocabulary.ts';
+import { SHARED_GROUP } from '../../../runtime/groups/raft-host.ts';
+import type { Backup } from '../../../runtime/node/backup/backup-contents.ts';
+import { restoreGroup } from '../../../runtime/node/backup/start-restored.ts';
+import type { NodeStatus } from '../../../runtime/raft/node-status.ts';
+import type { RaftNodeOptions } from '../../../runtime/raft/raft-node-options.ts';
+import type { DiskImage } from '../../../runtime/raft/storage/storage.ts';
+import {
+  DamagedStorageError,
+  DiskFullError,
+  LostDataError,
+  StorageFailedError,
+} from '../../../runtime/raft/storage/storage-errors.ts';
+import type { LeaseExpiry } from '../../../runtime/server/backend/lease-expiry.ts';
+import { RaftNode } from '../../../runtime/shared/raft-node.ts';
+import { isJoint, simpleConfiguration } from '../../../spec/rules/membership.ts';
+import type { SeededRandom } from '../../lib/seeded-random.ts';
+import type { AppliedCommands } from './applied-commands.ts';
+import type { ClusterWatch } from './cluster-watch.ts';
+import type { Programs } from './deploys/programs.ts';
+import { Life } from './life.ts';
+import { type CoreObserver, observedCore } from './observed-core.ts';
+import { PausableProcess } from './pausable-process.ts';
+import { newMember } from './restore-check.ts';
+import { ClockFault, SimulatedClock } from './simulated-clock.ts';
+import { type DiskCopy, SimulatedDisk } from './simulated-disk.ts';
+import type { Port, SimulatedNetwork } from './simulated-network.ts';
+import { SimulatedStorage } from './simulated-storage.ts';
+import { SimulatedTransport } from './simulated-transport.ts';
+import { simulatedExpiry } from './store-leases/simulated-expiry.ts';
+import { WatchedMachine } from './watched-machine.ts';
+import type { World } from './world.ts';
+
+/** The collaborators that all servers of a cluster share. */
+export interface ServerDependencies {
+  readonly world: World;
+  readonly network: SimulatedNetwork;
+  readonly watch: ClusterWatch;
+  readonly applied: AppliedCommands;
+  /** Null in runs without deploys. */
+  readonly programs: Programs | null;
+  /** The backup from which the first members start, or null. */
+  readonly backup: Backup | null;
+  /** The ids of all servers, members or not. */
+  readonly names: readonly NodeId[];
+  /** The members of the first configuration. */
+  readonly voters: readonly NodeId[];
+  readonly onElected: (server: SimulatedServer) => void;
+  /** Called after the step in which the server begins to write a snapshot. */
+  readonly onSnapshot: (server: SimulatedServer) => void;
+  /** Returns the server with this id. */
+  readonly serverOf: (id: NodeId) => SimulatedServer | undefined;
+  /** Called after the step in which a leader begins a change of voters. */
+  readonly onChange: (server: SimulatedServer) => void;
+  /** Called when the process of a server has ended, by a crash or by itself. */
+  readonly onDeath: (server: SimulatedServer) => void;
+}
+
+/** A node may stop itself because of these errors of its disk. */
+const mayStop = [StorageFailedError, DamagedStorageError, DiskFullError];
+
+/** The name of the directory in errors. */
+const DATA_DIR = 'the simulated disk';
+
+export class SimulatedServer extends PausableProcess implements Port {
+  readonly number: number;
+  /** Changes only when another machine replaces this one. */
+  id: NodeId;
+  readonly disk: SimulatedDisk;
+  readonly clockFault: ClockFault;
+  /** Null while the server is down. */
+  node: RaftNode | null = null;
+  life: Life | null = null;
+  /** While the server is down, the state that it would start with. */
+  state: ServerState;
+  role = 'unseen';
+  /** Null while the server is down. */
+  machine: WatchedMachine | null = null;
+  /** Expires store leases. Null while the server is down, and in runs without such leases. */
+  expiry: LeaseExpiry | null = null;
+  #replacedDisks = 0;
+  /** The members that the server was configured with; empty if it joins later or is restored. */
+  #voters: readonly NodeId[];
+  readonly #dependencies: ServerDependencies;
+  readonly #random: SeededRandom;
+  #transport: SimulatedTransport | null = null;
+  #occasions = { isSaving: false, isChanging: false };
+  /** The backup in the data directory, until a start has used it. */
+  #staged: Backup | null;
+  #lives = 0;
+
+  constructor(number: number, dependencies: ServerDependencies) {
+    const { world, voters, backup } = dependencies;
+    super(world.timeline);
+    this.number = number;
+    this.id = dependencies.names[number] as NodeId;
+    this.#staged = voters.includes(this.id) ? backup : null;
+    this.#voters = voters.includes(this.id) && backup === null ? voters : [];
+    this.#dependencies = dependencies;
+    this.#random = world.random.fork(`server/${this.id}`);
+    this.disk = new SimulatedDisk(world, this.id);
+    this.clockFault = ClockFault.drawn(this.#random.fork('drift'), world.plan);
+    this.state = this.#stateOnDisk();
+  }
+
+  /** True if the process runs and the node has started. */
+  get running(): boolean {
+    return this.life !== null && this.role !== 'booting';
+  }
+
+  get listening(): Life | null {
+    return this.#transport?.events === null ? null : this.life;
+  }
+
+  start(): void {
+    if (this.life !== null) return;
+    const { world, network } = this.#dependencies;
+    this.#lives += 1;
+    const life = new Life(this.#lives, this, () => this.crash());
+    this.disk.identity = this.disk.identity.started();
+    this.life = life;
+    this.role = 'booting';
+    this.#transport = new SimulatedTransport(network, this, life, {
+      listen: () => network.refresh(),
+      onSend: (to, message) => this.#noticeSend(to, message),
+    });
+    this.node = this.#makeNode(life, this.#transport);
+    this.expiry = this.#makeExpiry(life, this.node);
+    this.#dependencies.programs?.watch(this.node, life);
+    world.timeline.settleLonger();
+    const starting = this.#staged === null ? this.node.start() : this.#restore(this.#staged, this.node, life);
+    starting.catch((cause: unknown) => this.#stopped(life, cause));
+  }
+
+  /** Does what `openNode` does with a staged backup. A crash may interrupt it. */
+  async #restore(backup: Backup, node: RaftNode, life: Life): Promise<void> {
+    const { world, voters } = this.#dependencies;
+    const storage = new SimulatedStorage(this.disk, life, world);
+    if ((await storage.open()).snapshot === null)
+      await restoreGroup(storage, SHARED_GROUP, backup, newMember(this.id, voters));
+    if (!life.isAlive) return;
+    this.#staged = null;
+    await node.start();
+  }
+
+  /** Kills the process immediately, even between two effects of one step. */
+  crash(): void {
+    if (this.life === null) return;
+    this.#dependencies.world.trace?.add({ kind: 'crash', server: this.id, text: 'crashes' });
+    this.#endLife();
+  }
+
+  /** Lets the server crash after this number of effects. */
+  crashAfter(effects: number): void {
+    if (this.life !== null) this.life.effectsLeft = effects;
+  }
+
+  /** Replaces the machine by one with an empty disk, which joins the cluster later. */
+  replaceBy(name: NodeId): void {
+    const { world, watch, network } = this.#dependencies;
+    this.crash();
+    world.trace?.add({ kind: 'replaced', server: this.id, by: name });
+    watch.remove(this);
+    network.remove(this);
+    this.id = name;
+    this.disk.empty();
+    this.#replacedDisks += 1;
+    this.#voters = [];
+    this.state = this.#stateOnDisk();
+    watch.add(this);
+    network.add(this);
+  }
+
+  /** Replaces the disk by an empty one (null) or by an older copy. The machine keeps its id. */
+  loseDisk(copy: DiskCopy | null): void {
+    const { watch } = this.#dependencies;
+    this.crash();
+    watch.remove(this);
+    if (copy === null) this.disk.empty();
+    else this.disk.restore(copy);
+    this.disk.isReplaced = true;
+    this.state = this.#stateOnDisk();
+    watch.add(this);
+  }
+
+  /** True if this server would reject a peer with this disk. */
+  refusesDisk(id: NodeId, { identity, image }: DiskCopy): boolean {
+    const disk = identity.started().describe(image, this.#stateOf(image));
+    return this.disk.identity.memory.lossOf(id, disk, this.#status) !== null;
+  }
+
+  introduceDisk(peer: NodeId): boolean {
+    const { serverOf } = this.#dependencies;
+    const loss =
+      serverOf(peer)?.judgeDisk(this.id, this.disk.identity.describe(this.disk, this.state)) ?? null;
+    if (loss === null) return true;
+    this.node?.stopWith(new LostDataError({ id: this.id, dataDir: DATA_DIR, peer, loss }));
+    return false;
+  }
+
+  /**
+   * Checks a peer's disk against this server's record of it. A server whose own disk was replaced accepts
+   * every peer: its backup may still record the previous disk of a peer that has since rejoined under its old
+   * id, and the simulator treats such a peer as new.
+   */
+  judgeDisk(id: NodeId, disk: DiskDescription): DiskLoss | null {
+    if (this.disk.isReplaced) return null;
+    return this.disk.identity.memory.checkAndRecord(id, disk, this.#status);
+  }
+
+  get #status(): NodeStatus | null {
+    return this.running ? (this.node?.status() ?? null) : null;
+  }
+
+  /** An id that no server has had. */
+  get newName(): NodeId {
+    return `n${this.number + 1}-${this.#replacedDisks + 2}` as NodeId;
+  }
+
+  deliver(message: Parameters<Port['deliver']>[0]): void {
+    this.#transport?.events?.onMessage(message);
+  }
+
+  reach(peer: NodeId, reachable: boolean): void {
+    if (!reachable) this.disk.identity.memory.noticeLost(peer, this.#status);
+    this.#transport?.events?.onReachable(peer, reachable);
+  }
+
+  #stateOnDisk(): ServerState {
+    return this.#stateOf(this.disk);
+  }
+
+  #stateOf({ currentTerm, votedFor, snapshot, log }: DiskImage): ServerState {
+    const { plan } = this.#dependencies.world;
+    return bootServerState({
+      id: this.id,
+      configuration: simpleConfiguration(this.#voters),
+      batchLimits: { maxBatchBytes: 1 << 20, maxBatchEntries: plan.maxBatchEntries },
+      flowLimits: plan.flowLimits,
+      compactionLimits: plan.compactionLimits,
+      currentTerm,
+      votedFor,
+      snapshot,
+      log,
+    });
+  }
+
+  #makeNode(life: Life, transport: SimulatedTransport): RaftNode {
+    const { world, applied, programs } = this.#dependencies;
+    const { plan } = world;
+    const core = world.makeCore();
+    const random = this.#random.fork(`life/${life.number}`);
+    this.machine = new WatchedMachine({ world, applied, server: this }, life);
+    const program = programs?.deploy(this, life);
+    const options: RaftNodeOptions = {
+      ...program?.options,
+      id: this.id,
+      voters: this.#voters,
+      storage: new SimulatedStorage(this.disk, life, world),
+      transport,
+      clock: new SimulatedClock(world, life, this.clockFault, random.fork('timers')),
+      random: () => random.fraction(),
+      stateMachine: this.machine,
+      timers: { electionTimeoutMs: plan.electionTimeoutMs, heartbeatIntervalMs: plan.heartbeatIntervalMs },
+      batchLimits: {
+        maxBatchEntries: plan.maxBatchEntries,
+        ...(plan.sizes && { maxBatchBytes: plan.sizes.maxBatchBytes }),
+      },
+      flowLimits: plan.flowLimits,
+      compactionLimits: plan.compactionLimits,
+      priorities: plan.priorities[this.number] ?? {},
+      requestLimits: { requestTimeoutMs: plan.requestTimeoutMs, ...plan.sizes?.requestLimits },
+      ...(plan.leaseReads === null ? {} : { leaseReads: plan.leaseReads }),
+      onFailure: (reason) => this.#stopped(life, reason.cause),
+      core: observedCore(this.#observer(life), world.trace?.coreOf(core) ?? core),
+    };
+    return new RaftNode(options, program?.environment);
+  }
+
+  #makeExpiry(life: Life, node: RaftNode): LeaseExpiry | null {
+    const { world } = this.#dependencies;
+    const { storeLeases } = world.plan;
+    if (storeLeases === undefined || this.machine === null) return null;
+    const timers = this.#random.fork(`life/${life.number}/leases`);
+    return simulatedExpiry({
+      node,
+      machine: this.machine.store,
+      clock: new SimulatedClock(world, life, this.clockFault, timers),
+      msPerTick: storeLeases.msPerTick,
+    });
+  }
+
+  #noticeSend(to: NodeId, message: PeerMessage): void {
+    if (message.type === 'ForwardRequest' || message.type === 'ForwardResponse') return;
+    this.#dependencies.watch.onSend(this, to, message);
+  }
+
+  #observer(life: Life): CoreObserver {
+    const { watch } = this.#dependencies;
+    return {
+      isAlive: () => life.isAlive,
+      onBoot: (server: Server) => {
+        this.state = server;
+        this.role = server.role;
+        watch.onStep(this, null);
+      },
+      onStep: (event: Parameters<typeof watch.onStep>[1]) => {
+        const { role } = this;
+        this.role = (this.state as Server).role;
+        watch.onStep(this, event);
+        this.#announce(role);
+      },
+      onApply: watch.onApply.bind(watch, this),
+      onTimer: watch.onTimer.bind(watch, this),
+      onSnapshot: () => {
+        this.#occasions.isSaving = true;
+      },
+      onConfiguration: (configuration) => {
+        this.#occasions.isChanging = isJoint(configuration);
+      },
+      onBranch: watch.onBranch.bind(watch),
+    };
+  }
+
+  /**
+   * Called after a step. Injects the faults that were waiting for an election, a snapshot or a membership
+   * change.
+   */
+  #announce(roleBefore: string): void {
+    const { isSaving, isChanging } = this.#occasions;
+    const { onElected, onSnapshot, onChange } = this.#dependencies;
+    const leads = this.role.startsWith('leader');
+    this.#occasions = { isSaving: false, isChanging: false };
+    if (leads && this.role !== roleBefore) onElected(this);
+    if (isSaving) onSnapshot(this);
+    if (isChanging && leads) onChange(this);
+  }
+
+  /** Called when the node has stopped itself. That fails the run, unless a disk fault caused it. */
+  #stopped(life: Life, cause: unknown): void {
+    if (!life.isAlive) return;
+    const { world } = this.#dependencies;
+    if (cause instanceof LostDataError && this.disk.isReplaced) this.disk.isDamaged = true;
+    else if (!mayStop.some((kind) => cause instanceof kind))
+      world.fail('stopped', this.id, cause instanceof Error ? cause.message : String(cause));
+    world.trace?.add({ kind: 'crash', server: this.id, text: `stops itself: ${String(cause)}` });
+    this.#endLife();
+  }
+
+  #endLife(): void {
+    if (this.life === null) return;
+    // Mark the incarnation dead first: its calls are still on the stack, and their effects must be dropped.
+    this.life.isAlive = false;
+    this.life = null;
+    this.node = null;
+    this.machine = null;
+    this.expiry = null;
+    this.#transport = null;
+    this.role = 'down';
+    this.dropBacklog();
+    this.disk.loseUnsynced();
+    this.state = this.#stateOnDisk();
+    const { network, watch, onDeath } = this.#dependencies;
+    network.refresh();
+    watch.onStep(this, null);
+    onDeath(this);
+  }
+}

@@ -1,0 +1,156 @@
+/** Checks an edited specification. Each part of the verdict is printed as soon as it is known. */
+
+import { nameOfBranch, searchedBranches } from '../search/searched-branches.ts';
+import { acceptDifferences } from './differences/accepted-failures.ts';
+import { type Difference, isSafetyCritical, titleOf } from './differences/difference.ts';
+import { findDifferences } from './differences/find-differences.ts';
+import { reportDifferences } from './differences/format-differences.ts';
+import { acceptanceOf, type Evidence, type Verdict, verdictOf } from './edit-verdict.ts';
+import { type Outcome, runSteps, stepRunner } from './run-steps.ts';
+import { insertProbes } from './safety/edit-probes.ts';
+import { type EditedBranches, findEditedBranches } from './safety/edited-branches.ts';
+import { describeCounterexample, describeSafety, meaningOf } from './safety/format-safety.ts';
+import { judgeSimulation } from './safety/judge-simulation.ts';
+import { type Safety, searchSafety } from './safety/search-safety.ts';
+import { baseOfEdit, findSpecEdit } from './safety/spec-edit.ts';
+import { testsOfFunctions } from './safety/tests-of-functions.ts';
+import { qualityChecks, simulation, testStep } from './steps.ts';
+import type { VerifyOptions } from './verify.ts';
+
+/** The CPU time budget of each search process. */
+export const SEARCH_SECONDS = 15;
+/** How many lines of a failed step's output are shown. */
+const MAX_LINES = 40;
+const NO_BASELINE =
+  'git has no earlier version of spec/, so the edit is unknown: it does not guide the search, and parts of it ' +
+  'that no run exercises go unnoticed. Commit the unedited spec first.';
+
+export async function judgeEdit(options: VerifyOptions): Promise<Verdict> {
+  const { root, print, printProgress } = options;
+  if (baseOfEdit(root) === null) print(`${NO_BASELINE}\n`);
+  const edit = findSpecEdit(root);
+  const edited = findEditedBranches(root, searchedBranches, edit);
+  const safety = await searchSafety(root, {
+    seconds: SEARCH_SECONDS,
+    affectedBranches: edited.affected,
+    probes: insertProbes(root, edit, edited.guardsOfNewEvents),
+    onProgress: (fraction) => printProgress(`searching for violations: ${percent(fraction)}`),
+  });
+  if (safety.counterexample !== null) {
+    for (const line of await describeCounterexample(root, safety.counterexample, edited)) print(line);
+    const { severity } = safety.counterexample;
+    return severity === 'safety' ? 'unsafe' : severity === 'liveness' ? 'stuck' : 'uncertain';
+  }
+  for (const line of describeSafety(safety, edited)) print(line);
+  return judgeRest(options, safety, edited);
+}
+
+/** Runs the simulation, the protocol tests and the static checks concurrently. */
+async function judgeRest(options: VerifyOptions, safety: Safety, edited: EditedBranches): Promise<Verdict> {
+  const { root, print, printProgress } = options;
+  const ownTests = testsOfFunctions(root, edited);
+  // `findDifferences` runs those in test/paper.
+  const moreTests = ownTests.filter((path) => !path.startsWith('test/paper/'));
+  const tests = moreTests.length === 0 ? null : testStep(moreTests);
+  const affected = searchedBranches.filter(({ number }) => edited.affected.has(number));
+  const missed = affected.filter(({ number }) => !safety.branches.has(number));
+  // Deriving all paths takes longer than everything else, and `npm test` does it too. It is worth that time
+  // only if a transition may have become unreachable.
+  const checksPaths = edited.changesPaths && missed.length > 0;
+  const others = [...(tests === null ? [] : [tests]), ...qualityChecks(root, checksPaths)];
+  const steps = runSteps([simulation, ...others], stepRunner(root), () => undefined);
+  const onProgress = (fraction: number) => printProgress(`running the tests: ${percent(fraction)}`);
+  const found = await findDifferences(root, { onProgress });
+  const [simulated, ...checked] = (await steps) as [Outcome, ...Outcome[]];
+  const { violation, brokenRules } = judgeSimulation(simulated);
+  if (violation !== null) {
+    for (const line of ['', 'SAFETY VIOLATION', ...violation]) print(line);
+    return 'unsafe';
+  }
+  const rules = safety.brokenInvariants.map(({ violation }) => `${violation.id}: ${meaningOf(violation)}`);
+  const differences = withBrokenRules(found, [...rules, ...brokenRules]);
+  const unsafe = differences.filter(
+    (one) => isSafetyCritical(one) || (one.kind === 'test' && ownTests.includes(one.path)),
+  );
+  const failsOwnTests = tests !== null && checked[0]?.isPassed === false;
+  const failedChecks = checked.filter(({ isPassed }) => isPassed === false);
+  const evidence: Evidence = {
+    affected,
+    missed,
+    unexercised: [...untakenEdits(edited, safety), ...safety.unexercised, ...edited.editedLimits],
+    unsearched: edited.unsearched,
+    ownTests,
+    lemmaFiles: edited.lemmaFiles,
+    runs: safety.phases,
+    affectedCount: safety.affectedCount,
+    comparison: edited.isComparable ? safety.comparison : null,
+    differences: differences.length,
+    unsafeDifferences: unsafe.length + (failsOwnTests ? 1 : 0),
+    failedTests: differences.filter(({ kind }) => kind === 'test').length,
+    passesChecks: failedChecks.length === 0,
+  };
+  if (differences.length > 0) print(`\nCHANGED BEHAVIOUR:\n\n${reportDifferences(root, differences)}`);
+  if (differences.some((one) => one.kind === 'failure' && one.isViolation)) {
+    print('\nSAFETY VIOLATION in a scenario, listed above.');
+    return 'unsafe';
+  }
+  if (unsafe.length > 0) for (const line of describeCritical(unsafe)) print(line);
+  const remaining = accept(options, differences, acceptanceOf(evidence));
+  for (const outcome of failedChecks) print(`\nFAILED: ${outcome.name}\n${lastLines(outcome)}`);
+  const { verdict, text } = verdictOf({ ...evidence, differences: remaining.length });
+  print(`\n${text}`);
+  return verdict;
+}
+
+/** The transitions with an edit of a chart that no run has tried, on them or on another transition. */
+function untakenEdits({ editedGroups }: EditedBranches, { branches }: Safety): readonly string[] {
+  const untaken = editedGroups.filter((group) => !group.some((number) => branches.has(number))).flat();
+  return searchedBranches
+    .filter(({ number }) => untaken.includes(number))
+    .map((branch) => `the edited transition "${nameOfBranch(branch)}" was never taken`);
+}
+
+function describeCritical(unsafe: readonly Difference[]): readonly string[] {
+  return [
+    `\nCannot be accepted: the safety of Raft depends on ${unsafe.length === 1 ? 'this test' : 'these tests'}:`,
+    ...unsafe.map((one) => `  ${titleOf(one)} (${one.path})`),
+    'If the edited protocol is safe nevertheless, change the test and explain why in a comment.',
+  ];
+}
+
+/** Records the differences as intended if `--accept` was given and applies. Returns those that remain. */
+export function accept(
+  { root, accepts, print }: Omit<VerifyOptions, 'printProgress'>,
+  differences: readonly Difference[],
+  acceptance: ReturnType<typeof acceptanceOf>,
+): readonly Difference[] {
+  // A test that was aborted has no new result to record.
+  const aborted = differences.filter(({ kind }) => kind === 'failure');
+  if (acceptance === 'refused' || aborted.length === differences.length) return differences;
+  if (accepts) print(`\nRecorded in ${acceptDifferences(root, differences).join(', ')}.`);
+  else if (acceptance === 'offered') print('\nTo record this as intended: npm run verify -- --accept');
+  return accepts ? aborted : differences;
+}
+
+/** A violated internal invariant is reported, and can be accepted, as a failing test with this file path. */
+const RULES = 'spec/invariants.ts';
+
+function withBrokenRules(found: readonly Difference[], broken: readonly string[]): readonly Difference[] {
+  const accepted = found.flatMap((one) =>
+    one.kind === 'outdated' && one.path === RULES ? [one.testName] : [],
+  );
+  const isKnown = (one: Difference) =>
+    one.kind === 'outdated' && one.path === RULES && broken.includes(one.testName);
+  const added = broken
+    .filter((testName) => !accepted.includes(testName))
+    .map((testName): Difference => ({ kind: 'test', path: RULES, testName, line: null, changes: [] }));
+  return [...added, ...found.filter((one) => !isKnown(one))];
+}
+
+const percent = (fraction: number) => `${Math.round(100 * fraction)} %`;
+
+function lastLines({ output }: Outcome): string {
+  const lines = output.trimEnd().split('\n');
+  const cut = lines.length > MAX_LINES ? [`(the last ${MAX_LINES} of ${lines.length} lines)`] : [];
+  return [...cut, ...lines.slice(-MAX_LINES)].join('\n');
+}

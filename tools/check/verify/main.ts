@@ -1,0 +1,63 @@
+/** `npm run verify` checks an edit of `spec/` for violations. */
+
+import { fileURLToPath } from 'node:url';
+import { reportFailure, scriptCommand } from '../../lib/script-command.ts';
+import { StatusLine } from '../../lib/terminal/status-line.ts';
+import { runStaticChecks } from './static-checks.ts';
+import { verify } from './verify.ts';
+
+const command = scriptCommand('verify')
+  .description(
+    'Searches for safety and liveness violations in an edited specification, and reports changed behaviour. ' +
+      'Exit code 0: no violation was found, and all tests pass. 1: any other verdict. ' +
+      '2: verify itself failed.',
+  )
+  .option('--accept', 'record the differences as intended, so that the tests expect them')
+  .option('--check', 'run only the steps of `npm run check`: types, style, unused code, generated files')
+  .option('--self-check', 'plant known bugs in the specification, and report which of them the search finds')
+  .option('--induction', 'test whether the lemmas are inductive, and list the gaps')
+  .option('--json', 'print one JSON object instead of text');
+
+const root = fileURLToPath(new URL('../../..', import.meta.url));
+
+interface Flags {
+  readonly accept?: true;
+  readonly check?: true;
+  readonly induction?: true;
+  readonly json?: true;
+  readonly selfCheck?: true;
+}
+
+async function main(words: readonly string[]): Promise<void> {
+  const flags = command.parse(words, { from: 'user' }).opts<Flags>();
+  const json = flags.json === true;
+  if (flags.check === true) return runStaticChecks(root, json);
+  if (flags.induction === true) return (await import('./report-induction.ts')).reportInduction(json);
+  if (flags.selfCheck === true) {
+    const { selfCheck } = await import('./self-check/self-check.ts');
+    process.exitCode = (await selfCheck(json)) ? 0 : 1;
+    return;
+  }
+  const began = performance.now();
+  const lines: string[] = [];
+  const status = new StatusLine();
+  const print = (line: string) => {
+    status.clear();
+    if (json) lines.push(line);
+    else console.log(line);
+  };
+  const verdict = await verify({
+    root,
+    accepts: flags.accept === true,
+    print,
+    printProgress: (line) => status.show(line),
+  });
+  status.clear();
+  const seconds = (performance.now() - began) / 1000;
+  if (verdict !== 'unchanged' && verdict !== 'no difference') process.exitCode = 1;
+  console.log(
+    json ? JSON.stringify({ verdict, seconds, text: lines.join('\n') }) : `\n${seconds.toFixed(0)} s`,
+  );
+}
+
+await main(process.argv.slice(2)).catch((cause: unknown) => reportFailure(command, cause));

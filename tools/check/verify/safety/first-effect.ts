@@ -1,0 +1,46 @@
+/** Finds the first step of a run in which the core behaves differently with and without the edit. */
+
+import type { ServerCore } from '../../../../runtime/raft/server-core.ts';
+import { Run } from '../../search/cluster-run.ts';
+import type { Finding } from '../../search/finding.ts';
+import { takeInBoth } from '../../search/phase-comparison.ts';
+import { RunEffects } from '../../search/run-effects.ts';
+import { changesBetween } from '../differences/changes-between.ts';
+import type { Change } from '../differences/difference.ts';
+
+export interface FirstEffect {
+  /** The number of the step in the diagram of the run. */
+  readonly step: number;
+  readonly server: string;
+  /** The state of the server after the step, and the messages in flight, without and with the edit. */
+  readonly changes: readonly Change[];
+}
+
+/**
+ * Replays the run on both cores. Returns null if no step differs, or if the first step that differs does not
+ * belong to a single server.
+ */
+export function firstEffectOf(
+  { settings, actions }: Finding,
+  oldCore: ServerCore,
+  core: ServerCore,
+): FirstEffect | null {
+  const [old, now] = [oldCore, core].map((one) =>
+    Run.start(settings, { core: one, effects: new RunEffects() }),
+  ) as [Run, Run];
+  const same = takeInBoth(old, now, actions);
+  const action = actions[same];
+  if (action === undefined || !('server' in action)) return null;
+  const [expected, actual] = [old, now].map((run) => viewOf(run, action.server)) as [object, object];
+  return {
+    step: same + 1,
+    server: (now.servers[action.server] as Run['servers'][number]).live.id,
+    changes: changesBetween({ name: '', expected, actual }),
+  };
+}
+
+function viewOf({ servers, messages }: Run, server: number): object {
+  const { live } = servers[server] as Run['servers'][number];
+  const sent = messages.map(({ to, message }) => [`${message.type} to ${to}`, message]);
+  return { ...live, followers: Object.fromEntries(live.followers), ...Object.fromEntries(sent) };
+}

@@ -1,0 +1,241 @@
+/** Formats a counterexample or, if none was found, the extent of the search. */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Branch } from '../../../../generated/branch.ts';
+import { invariants, type Violation } from '../../../../spec/invariants.ts';
+import { guarantees, lemmas } from '../../../../spec/lemmas/proof.ts';
+import { drawTrace } from '../../../trace/drawing/draw-trace.ts';
+import { eventOfBranch, nameOfBranch, searchedBranches } from '../../search/searched-branches.ts';
+import type { EditedBranches } from './edited-branches.ts';
+import type { FirstEffect } from './first-effect.ts';
+import { allRulesOf } from './rules-of-branch.ts';
+import type { Safety } from './search-safety.ts';
+import type { ReportedFinding, TakenBranch } from './search-worker.ts';
+import { changedLines, protocolFunctions } from './spec-edit.ts';
+
+const DIAGRAM_COLUMNS = 130;
+const MAX_TRANSITIONS = 5;
+const MAX_CHANGED_LINES = 16;
+const MAX_CHANGES = 8;
+/** Longer values are truncated. */
+const MAX_VALUE = 80;
+const SHOWN_BEFORE_DIFFERENCE = 20;
+
+/** Properties that are checked outside of spec/invariants.ts. */
+const otherMeanings: Readonly<Record<string, string>> = {
+  I15: 'A read must see every write that was committed before it began.',
+  answer: 'An acknowledged command is in the log, and a rejected one is not.',
+  lease: 'At most one server holds the leader lease. Singleton jobs depend on this.',
+  lock: 'A lock has one exclusive holder, or only shared ones.',
+  lockResult: 'Every lock request gets exactly one result, and that result is correct.',
+  lockStandstill: 'Once all faults have ended, every waiting process eventually acquires the lock.',
+  halt: 'A server must not throw, and must not halt on a violated invariant.',
+  standstill: 'Once all faults have ended, a leader must commit new entries, and all servers must converge.',
+};
+
+/** The violated property in a sentence. */
+export function meaningOf({ id, name }: Violation): string {
+  return [...invariants, ...lemmas].find((one) => one.id === id)?.meaning ?? otherMeanings[id] ?? name;
+}
+
+/** Describes a violation or a broken lemma: the property, the run, the edit, and how to replay it. */
+export async function describeCounterexample(
+  root: string,
+  finding: ReportedFinding,
+  edited: Pick<EditedBranches, 'affected' | 'functions'>,
+): Promise<readonly string[]> {
+  const { severity, violation, eventCount, trace, fatal, affected, story, firstEffect } = finding;
+  const isStuck = severity === 'liveness';
+  const locate = locatorFor(root);
+  const lastRules = new Set(fatal.flatMap((branch) => describeActions(branch, locate)));
+  const run =
+    trace === null
+      ? story
+      : [...(await diagramOf(join(root, trace), eventCount)), '1@2 is the entry at index 1 of term 2.'];
+  return [
+    ...headline(
+      finding,
+      [...edited.functions].map((name) => `${name} (${locate(name)})`),
+    ),
+    `${isStuck ? 'After' : `Violated on ${violation.server} after`} ${eventCount} steps: ${violation.seen}`,
+    '',
+    ...run,
+    '',
+    ...(isStuck && trace !== null
+      ? ['Then all faults end, but the cluster makes no progress:', ...story.map((line) => `  ${line}`), '']
+      : []),
+    ...describeLines(changedLines(root)),
+    ...describeFirstEffect(firstEffect),
+    ...describeEdit(affected, edited, locate),
+    ...(isStuck || affected.length > 0 || lastRules.size === 0
+      ? []
+      : ['Rules that ran in the last step:', ...lastRules]),
+    '',
+    ...(severity === 'lemma' ? [...LEMMA_ADVICE, ''] : []),
+    ...(trace === null
+      ? []
+      : [
+          `Replay it on the chart:   npm run validate-trace -- ${trace}`,
+          `Open it in the inspector: npm run inspect -- ${trace}`,
+        ]),
+  ];
+}
+
+const LEMMA_ADVICE = [
+  'No run has turned this into a violation that users would see, but the safety proof no longer holds.',
+  'If the edit is safe for another reason, change the lemma as well: see spec/lemmas/README.md.',
+];
+
+function describeLemma(violation: Violation): readonly string[] {
+  const lemma = lemmas.find(({ id }) => id === violation.id);
+  const guarantee = guarantees.find((one) => lemma !== undefined && one.lemmas.includes(lemma));
+  if (lemma === undefined || guarantee === undefined)
+    return [
+      `NOT SHOWN TO BE SAFE. After a message that the lemmas allow, this does not hold: ${meaningOf(violation)}`,
+    ];
+  return [
+    `NOT SHOWN TO BE SAFE. The edit breaks lemma ${lemma.id}, "${lemma.name}" (${lemma.paper}):`,
+    `  ${lemma.meaning}`,
+    `The guarantee of ${guarantee.name} rests on it: ${guarantee.meaning}`,
+  ];
+}
+
+/**
+ * The first lines of the report. If a server halted, it names the edited functions, because the violated
+ * property ("a server must not halt") says nothing about the cause.
+ */
+function headline({ severity, violation }: ReportedFinding, functions: readonly string[]): readonly string[] {
+  if (severity === 'lemma') return describeLemma(violation);
+  if (severity === 'liveness')
+    return [`LIVENESS VIOLATION. No run lost data, but this property does not hold: ${meaningOf(violation)}`];
+  if (violation.id !== 'halt' || functions.length === 0)
+    return [`SAFETY VIOLATION. This property does not hold: ${meaningOf(violation)}`];
+  return [`SAFETY VIOLATION. A server throws or halts because of the edit of ${functions.join(', ')}`];
+}
+
+/**
+ * Draws the run as a diagram. Omits messages that are never delivered, because they do not affect the run.
+ */
+async function diagramOf(path: string, eventCount: number): Promise<readonly string[]> {
+  const lines: string[] = [];
+  // The trace of a liveness violation continues beyond the counterexample.
+  const options = { from: null, to: { step: eventCount }, only: null, width: DIAGRAM_COLUMNS };
+  await drawTrace([path], options, (line) => {
+    if (!line.includes('(never arrives)')) lines.push(line);
+    return undefined;
+  });
+  return lines;
+}
+
+function describeLines(lines: readonly string[]): readonly string[] {
+  const rest = lines.length - MAX_CHANGED_LINES;
+  const shown = lines.slice(0, MAX_CHANGED_LINES).map((line) => `  ${line}`);
+  return lines.length === 0
+    ? []
+    : ['The edit:', ...shown, ...(rest > 0 ? [`  … ${rest} more lines`] : []), ''];
+}
+
+/** Describes the root cause, which may lead to a violation only many steps later. */
+function describeFirstEffect(effect: FirstEffect | null): readonly string[] {
+  if (effect === null || effect.changes.length === 0) return [];
+  const { step, server, changes } = effect;
+  const lines = changes.map(({ name, before, after }) => {
+    const start = startOfDifference(before, after);
+    return `  ${name}: ${shortened(after, start)}; without the edit: ${shortened(before, start)}`;
+  });
+  const rest = lines.length - MAX_CHANGES;
+  return [
+    `The edit first takes effect in step ${step}. State of ${server} after that step:`,
+    ...lines.slice(0, MAX_CHANGES),
+    ...(rest > 0 ? [`  … ${rest} more differences`] : []),
+    '',
+  ];
+}
+
+/** The offset from which to show long strings so that their first difference is visible. */
+function startOfDifference(before: string, after: string): number {
+  if (Math.max(before.length, after.length) <= MAX_VALUE) return 0;
+  let same = 0;
+  while (same < before.length && before[same] === after[same]) same += 1;
+  return Math.max(0, same - SHOWN_BEFORE_DIFFERENCE);
+}
+
+function shortened(text: string, start: number): string {
+  const rest = text.slice(start);
+  const cut = rest.length > MAX_VALUE ? `${rest.slice(0, MAX_VALUE)} …` : rest;
+  return start === 0 ? cut : `… ${cut}`;
+}
+
+type Locate = (name: string) => string;
+
+/** `  adoptCommitIndex (spec/rules/replication.ts:210): follower.silent, CommitIndexResponse`. */
+function describeActions(branch: Branch, locate: Locate): readonly string[] {
+  return branch.actions.map((name) => `  ${name} (${locate(name)}): ${eventOfBranch(branch)}`);
+}
+
+/** Lists the edited functions with the steps that called them, and the transitions that the edit affects. */
+function describeEdit(
+  affected: readonly TakenBranch[],
+  edited: Pick<EditedBranches, 'affected' | 'functions'>,
+  locate: Locate,
+): readonly string[] {
+  const stepsOf = new Map<string, number[]>([...edited.functions].map((name) => [name, []]));
+  for (const { branch, steps } of affected)
+    for (const rule of allRulesOf(branch)) stepsOf.get(rule)?.push(...steps);
+  const functions = [...stepsOf].map(([name, steps]) =>
+    steps.length === 0 ? `  ${name} (${locate(name)})` : `  ${name} (${locate(name)}): ${stepText(steps)}`,
+  );
+
+  const transitions = affected.map(({ branch, steps }) => `  ${nameOfBranch(branch)}: ${stepText(steps)}`);
+  // In a liveness violation, the affected transitions may be taken only after the recorded steps.
+  const others =
+    transitions.length > 0 ? [] : searchedBranches.filter(({ number }) => edited.affected.has(number));
+  return [
+    ...(functions.length > 0
+      ? ['Edited functions, and the steps that called them directly:', ...functions]
+      : []),
+    ...(transitions.length > 0 ? ['Transitions in this run that the edit affects:', ...transitions] : []),
+    ...(functions.length === 0 && others.length > 0
+      ? [
+          'Transitions that the edit affects:',
+          ...others.slice(0, MAX_TRANSITIONS).map((one) => `  ${nameOfBranch(one)}`),
+        ]
+      : []),
+  ];
+}
+
+/** `step 3`, `steps 3, 5`. */
+function stepText(steps: readonly number[]): string {
+  const numbers = [...new Set(steps)].sort((one, other) => one - other);
+  return `step${numbers.length === 1 ? '' : 's'} ${numbers.join(', ')}`;
+}
+
+/** Returns a lookup from a function to the file and line of its declaration. */
+function locatorFor(root: string): Locate {
+  const known = new Map(protocolFunctions(root).map(({ name, path }) => [name, path]));
+  return (name) => {
+    const path = known.get(name);
+    if (path === undefined) return 'spec/machines';
+    const lines = readFileSync(join(root, path), 'utf8').split('\n');
+    return `${path}:${lines.findIndex((line) => new RegExp(`^(export )?(function|const) ${name}\\b`).test(line)) + 1}`;
+  };
+}
+
+/** Describes the extent of the search, and the edited code that no run exercised. */
+export function describeSafety(
+  { phases, branches }: Pick<Safety, 'phases' | 'branches'>,
+  { affected }: Pick<EditedBranches, 'affected'>,
+): readonly string[] {
+  const missed = searchedBranches.filter(({ number }) => affected.has(number) && !branches.has(number));
+  const more = missed.length > MAX_TRANSITIONS ? [`  … ${missed.length - MAX_TRANSITIONS} more`] : [];
+  return [
+    `All ${lemmas.length} lemmas held in ${phases.toLocaleString('en')} random phases of clusters with 2 to 5 servers. ` +
+      `${branches.size} of ${searchedBranches.length} transitions were taken.`,
+    ...(missed.length === 0
+      ? []
+      : ['Not checked, because no run took these transitions, which the edit affects:']),
+    ...missed.slice(0, MAX_TRANSITIONS).map((branch) => `  ${nameOfBranch(branch)}`),
+    ...more,
+  ];
+}

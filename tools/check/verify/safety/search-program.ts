@@ -1,0 +1,98 @@
+/**
+ * Bundles the search worker, and the core from before the edit. A process that loads one file starts seconds
+ * faster than one that compiles hundreds.
+ */
+
+import { join, resolve } from 'node:path';
+import { build, type Plugin } from 'esbuild';
+import { baseOfEdit, gitIn, pathsIn } from './spec-edit.ts';
+
+/** Paths relative to the root. */
+export interface SearchProgram {
+  readonly worker: string;
+  /** The bundle of the core from before the edit. Null if there is no git history to compare with. */
+  readonly oldCore: string | null;
+}
+
+/**
+ * The folder for the bundles. It must be two levels below the root, because bundled code from tools/build/
+ * locates the repository relative to its own file. It must not be inside `.cache/verify`, which is a symlink
+ * in a project created from the Raft template.
+ */
+const folder = '.cache/search';
+
+/** `probed` replaces files of the spec in the worker, by their real paths. */
+export async function bundleSearch(
+  root: string,
+  probed: ReadonlyMap<string, string>,
+): Promise<SearchProgram> {
+  const worker = `${folder}/search-worker.mjs`;
+  const before = sourcesBefore(root);
+  const oldCore = before && `${folder}/old-core.mjs`;
+  await Promise.all([
+    bundle(root, 'tools/check/verify/safety/search-worker.ts', worker, [loading(probed)]),
+    oldCore && bundle(root, 'generated/server/step.ts', oldCore, [withoutExistenceCheck, loading(before)]),
+  ]);
+  return { worker, oldCore };
+}
+
+async function bundle(
+  root: string,
+  entry: string,
+  outfile: string,
+  plugins: readonly Plugin[],
+): Promise<void> {
+  await build({
+    absWorkingDir: root,
+    entryPoints: [entry],
+    outfile,
+    plugins: [...plugins],
+    bundle: true,
+    packages: 'external',
+    platform: 'node',
+    format: 'esm',
+    target: 'node20',
+    logLevel: 'silent',
+  });
+}
+
+/** The previous contents of the protocol files that the edit changed or removed, by absolute path. */
+function sourcesBefore(root: string): ReadonlyMap<string, string> | null {
+  const base = baseOfEdit(root);
+  if (base === null) return null;
+  const git = gitIn(root);
+  const changed = git(
+    'diff',
+    '--name-only',
+    '--no-renames',
+    '--relative',
+    '--diff-filter=MD',
+    base,
+    '--',
+    'spec',
+    'generated',
+  );
+  return new Map(pathsIn(changed).map((path) => [join(root, path), git('show', `${base}:./${path}`)]));
+}
+
+/** The edit may have removed a file that the old core imports. */
+const withoutExistenceCheck: Plugin = {
+  name: 'without existence check',
+  setup(builder) {
+    builder.onResolve({ filter: /^\./ }, ({ path, resolveDir }) => ({ path: resolve(resolveDir, path) }));
+  },
+};
+
+function loading(sources: ReadonlyMap<string, string>): Plugin {
+  return {
+    name: 'other sources',
+    setup(builder) {
+      builder.onLoad({ filter: /(spec|generated).*\.ts$/ }, ({ path }) => {
+        const contents = sources.get(path);
+        return contents === undefined
+          ? undefined
+          : { contents, loader: 'ts', resolveDir: resolve(path, '..') };
+      });
+    },
+  };
+}

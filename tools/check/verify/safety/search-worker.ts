@@ -1,0 +1,146 @@
+/** A worker process that searches for violations and reports to its parent. */
+
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { Branch } from '../../../../generated/branch.ts';
+import { generatedCore, type ServerCore } from '../../../../runtime/raft/server-core.ts';
+import type { Violation } from '../../../../spec/invariants.ts';
+import { repository } from '../../../build/repository.ts';
+import { VERDICT_PHASES, within } from '../../search/cpu-budget.ts';
+import { explainLivenessViolation } from '../../search/explain-liveness.ts';
+import { type Finding, type Severity, severityOf } from '../../search/finding.ts';
+import type { ModelFinding } from '../../search/models.ts';
+import type { Comparison } from '../../search/phase-comparison.ts';
+import { recordRun } from '../../search/record-run.ts';
+import { RunEffects } from '../../search/run-effects.ts';
+import { search } from '../../search/search.ts';
+import { searchedBranches } from '../../search/searched-branches.ts';
+import { type FirstEffect, firstEffectOf } from './first-effect.ts';
+import { outcomes } from './probe.ts';
+
+/** What to search. Sent to the worker once. */
+export interface SearchTask {
+  readonly seed: number;
+  /** The CPU time budget of the search. */
+  readonly seconds: number;
+  readonly affectedBranches: readonly number[];
+  /** The folder for traces. */
+  readonly folder: string;
+  /** A module with the core from before the edit. Its path is relative to the root. */
+  readonly oldCore: string | null;
+}
+
+/** A finding that can be sent to another process. */
+export interface ReportedFinding {
+  readonly severity: Severity;
+  readonly violation: Violation;
+  readonly eventCount: number;
+  /** The path of the trace file; null if the run is not one of a Raft cluster. */
+  readonly trace: string | null;
+  /** The transitions that the last step of the run took. */
+  readonly fatal: readonly Branch[];
+  /** The transitions of the run that the edit affects, each once. */
+  readonly affected: readonly TakenBranch[];
+  /**
+   * An explanation of the run. For a liveness violation, it says which servers could lead or commit, and why
+   * they do not. Without a trace, it is the run itself. Otherwise it is empty.
+   */
+  readonly story: readonly string[];
+  /** Null if no step differs, or if there is no core from before the edit. */
+  readonly firstEffect: FirstEffect | null;
+}
+
+export interface TakenBranch {
+  readonly branch: Branch;
+  /** The numbers of the steps in the diagram of the run. */
+  readonly steps: readonly number[];
+}
+
+export type WorkerReport =
+  | { readonly kind: 'broken lemma' }
+  | { readonly kind: 'progress'; readonly fraction: number }
+  | {
+      readonly kind: 'result';
+      readonly counterexample: ReportedFinding | null;
+      readonly brokenInvariants: readonly ReportedFinding[];
+      readonly phases: number;
+      readonly branches: readonly number[];
+      /** How often an affected transition was taken. */
+      readonly affectedCount: number;
+      /** Null if there is no core from before the edit. */
+      readonly comparison: Comparison | null;
+      /** See probe.ts. */
+      readonly outcomes: readonly number[];
+    };
+
+/** The objection is certain by then, so the user should not wait long for a stronger one. */
+const PHASES_AFTER_FINDING = 5000;
+
+const report = (message: WorkerReport) => process.send?.(message);
+
+async function runTask(task: SearchTask): Promise<void> {
+  const { seed, seconds, affectedBranches, folder } = task;
+  const context = { core: generatedCore, effects: new RunEffects() };
+  const oldCore: ServerCore | null =
+    task.oldCore === null ? null : await import(pathToFileURL(join(repository, task.oldCore)).href);
+  const summaryOf = (finding: Finding | ModelFinding, branches: ModelFinding['branches']) => ({
+    severity: severityOf(finding),
+    violation: finding.violation,
+    eventCount: branches.length,
+    fatal: (branches.at(-1) ?? []).flatMap((number) => searchedBranches[number] ?? []),
+    affected: takenIn(branches).filter(({ branch }) => affectedBranches.includes(branch.number)),
+  });
+  const reported = (finding: Finding | ModelFinding): ReportedFinding => {
+    if (finding.kind === 'model')
+      return {
+        ...summaryOf(finding, finding.branches),
+        trace: null,
+        story: finding.story,
+        firstEffect: null,
+      };
+    const { lines, branches } = recordRun(finding, generatedCore);
+    const trace = `${folder}/${finding.violation.id}-${seed}.ndjson`;
+    mkdirSync(dirname(trace), { recursive: true });
+    writeFileSync(trace, lines.map((line) => `${line}\n`).join(''));
+    return {
+      ...summaryOf(finding, branches),
+      trace,
+      story: finding.severity === 'liveness' ? explainLivenessViolation(finding, context) : [],
+      firstEffect: oldCore && firstEffectOf(finding, oldCore, generatedCore),
+    };
+  };
+  const found = search({
+    core: generatedCore,
+    oldCore,
+    seed,
+    affectedBranches: new Set(affectedBranches),
+    mayContinue: within(seconds, VERDICT_PHASES, (fraction) => report({ kind: 'progress', fraction })),
+    phasesAfterFinding: PHASES_AFTER_FINDING,
+    onBrokenLemma: () => report({ kind: 'broken lemma' }),
+  });
+  report({
+    kind: 'result',
+    counterexample: found.finding && reported(found.finding),
+    brokenInvariants: found.brokenInvariants.map(reported),
+    phases: found.phases,
+    branches: [...found.branches],
+    affectedCount: found.affectedCount,
+    comparison: found.comparison,
+    outcomes,
+  });
+}
+
+function takenIn(branches: readonly (readonly number[])[]): readonly TakenBranch[] {
+  const stepsOf = new Map<number, number[]>();
+  for (const [index, numbers] of branches.entries())
+    for (const number of new Set(numbers)) stepsOf.set(number, [...(stepsOf.get(number) ?? []), index + 1]);
+  return [...stepsOf].flatMap(([number, steps]) => {
+    const branch = searchedBranches[number];
+    return branch === undefined ? [] : [{ branch, steps }];
+  });
+}
+
+process.once('message', (task: SearchTask) => {
+  void runTask(task).then(() => process.disconnect());
+});

@@ -1,0 +1,120 @@
+/** The programs that `npm run check` and `npm run verify` run. */
+
+import { existsSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { delimiter, join } from 'node:path';
+
+export interface Step {
+  readonly name: string;
+  /** The question that this step answers. */
+  readonly question: string;
+  /** The program and its arguments. As in npm scripts, `node_modules/.bin` is searched first. */
+  readonly command: readonly [string, ...string[]];
+  /** Environment variables for the program, unless the user has set them. */
+  readonly environment?: Readonly<Record<string, string>>;
+  /** Runs alone before the others. If it fails, they are skipped. */
+  readonly isPrerequisite?: boolean;
+}
+
+/**
+ * The number of type-checker threads: half of the cores, and at most the compiler's default of 4. These
+ * threads repeat much of each other's work, so the remaining cores are better spent on the other steps.
+ */
+const checkers = Math.min(4, Math.ceil(availableParallelism() / 2));
+
+/** Runs the generator with `node --import tsx`, because the `tsx` command would start a second process. */
+const generator = [process.execPath, '--import', 'tsx', 'tools/generate/main.ts'] as const;
+
+const types: Step = {
+  name: 'types',
+  question: 'Does the code compile?',
+  command: ['tsc', '-b', '--checkers', String(checkers)],
+  // The compiler is a Go program. Collecting garbage less often saves a fifth of its time.
+  environment: { GOGC: '400' },
+};
+const lint: Step = {
+  name: 'lint and format',
+  question: 'Does the code follow the rules for style and format?',
+  command: ['biome', 'check'],
+};
+const unusedCode: Step = {
+  name: 'unused code',
+  question: 'Is every file, export and dependency used, and does no import form a cycle?',
+  command: ['knip', '--cache', '--cache-location', '.cache/knip'],
+};
+
+/** The steps of `npm run check`. All of them are static checks; none runs the protocol. */
+export const checks: readonly Step[] = [
+  {
+    name: 'generated',
+    question: 'Does generated/ match the specification?',
+    command: [...generator, '--check'],
+    // An error in the specification makes the other steps fail, too.
+    isPrerequisite: true,
+  },
+  lint,
+  unusedCode,
+  types,
+];
+
+/** Compiles the specification. It reports type errors and errors in the charts. */
+export const generate: Step = {
+  name: 'generate',
+  question: 'Is the specification valid?',
+  command: generator,
+};
+
+export const simulation: Step = {
+  name: 'simulation',
+  question: 'Do larger clusters stay safe under faults, and recover?',
+  command: [
+    'tsx',
+    'tools/check/simulate/main.ts',
+    '--runs',
+    '24',
+    '--workers',
+    '1',
+    '--only-harm',
+    '--shrink',
+    '--json',
+  ],
+};
+
+/** Runs these test files. */
+export const testStep = (paths: readonly string[]): Step => ({
+  name: `tests (${paths.join(', ')})`,
+  question: 'Does the code that no lemma covers pass its tests?',
+  command: ['vitest', 'run', '--config=test/vitest.config.ts', '--root=.', '--reporter=dot', ...paths],
+});
+
+const coverage: Step = {
+  name: 'coverage',
+  question: 'Does a path test take every transition?',
+  command: ['tsx', 'tools/paths/main.ts'],
+};
+
+/**
+ * Type-checks only the protocol. It is used in projects created from the Raft template, which lack the
+ * packages that some of the tools import.
+ */
+const protocolTypes: Step = { ...types, command: ['tsc', '-b', 'spec/machines', 'generated'] };
+
+/**
+ * Lints only spec/ and generated/. An edit of the spec changes no other files, and linting the whole
+ * repository would take longer than the search.
+ */
+const protocolStyle: Step = { ...lint, command: ['biome', 'check', 'spec', 'generated'] };
+
+/**
+ * The checks whose failure gives the verdict `untidy`. Style and unused code are not checked in projects
+ * created from the Raft template, which have their own conventions.
+ */
+export function qualityChecks(root: string, checksPaths: boolean): readonly Step[] {
+  const steps = existsSync(join(root, '.biome.json')) ? [types, protocolStyle, unusedCode] : [protocolTypes];
+  return checksPaths ? [coverage, ...steps] : steps;
+}
+
+/** Returns `environment` with the repository's `node_modules/.bin` prepended to PATH. */
+export function withPrograms(environment: NodeJS.ProcessEnv, root: string): NodeJS.ProcessEnv {
+  return { ...environment, PATH: `${root}/node_modules/.bin${delimiter}${environment.PATH ?? ''}` };
+}

@@ -1,0 +1,27 @@
+/** Compiles an edited specification and checks it. */
+
+import type { Verdict } from './edit-verdict.ts';
+import { stepRunner } from './run-steps.ts';
+import { generate } from './steps.ts';
+
+export interface VerifyOptions {
+  readonly root: string;
+  /** Record the differences as intended, so that the tests expect them from now on. */
+  readonly accepts: boolean;
+  readonly print: (line: string) => void;
+  readonly printProgress: (line: string) => void;
+}
+
+export async function verify(options: VerifyOptions): Promise<Verdict> {
+  const { root, print, printProgress } = options;
+  printProgress('compiling the specification');
+  // The parser for the probes takes a moment to load, and this process is idle meanwhile.
+  const [generated] = await Promise.all([stepRunner(root)(generate), import('../bugs/syntax.ts')]);
+  if (generated.isPassed === false) {
+    print(`The specification has errors.\n\n${generated.output.trim()}`);
+    return 'invalid';
+  }
+  // Imported late, because it loads the code that was just generated.
+  const { judgeEdit } = await import('./judge-edit.ts');
+  return judgeEdit(options);
+}

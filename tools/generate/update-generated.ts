@@ -1,0 +1,80 @@
+/** One run of the generator: updates generated/, or reports how it differs from spec/. */
+
+import { join } from 'node:path';
+import type { Emitter } from './generate.ts';
+import type { GeneratedFile } from './printer.ts';
+import type { CachedRun, RunCache } from './run-cache.ts';
+import { type Difference, differences, writeFiles } from './write-files.ts';
+
+export interface Run {
+  /** The folder that contains spec/ and generated/. */
+  readonly root: string;
+  /** Only compare: write nothing, and fail if there is a difference. */
+  readonly isCheck: boolean;
+  readonly emitters: readonly Emitter[];
+  readonly print: (line: string) => void;
+  /**
+   * All runs that share a cache must use the same `emitters`, because those are not part of the cache key.
+   */
+  readonly cache?: RunCache | undefined;
+}
+
+/**
+ * Returns the exit code. Errors in the specification are printed without a stack trace, because they are not
+ * bugs in the generator.
+ */
+export async function run(options: Run): Promise<0 | 1> {
+  const { root, isCheck, print, cache } = options;
+  const began = performance.now();
+  try {
+    const folder = join(root, 'generated');
+    const cached = cache?.find() ?? null;
+    // `--check` fails on warnings, with a message that is not in the cache.
+    const isUsable = cached !== null && !(isCheck && cached.unfinished !== '');
+    const { files, unfinished } = isUsable ? cached : await generateAndSave(options);
+    const { missing, changed, stale } = isCheck ? differences(folder, files) : writeFiles(folder, files);
+    const lines = [
+      ...missing.map((path) => `${isCheck ? 'missing' : 'new'} generated/${path}`),
+      ...changed.map((path) => `changed generated/${path}`),
+      ...stale.map((path) => `${isCheck ? 'stale' : 'removed'} generated/${path}`),
+    ];
+    for (const line of lines) print(line);
+    const seconds = ((performance.now() - began) / 1000).toFixed(1);
+    if (!isCheck)
+      print(`Generated ${files.length} files in ${seconds} s, ${lines.length || 'none'} of them different.`);
+    if (unfinished !== '') print(`Before a commit:\n${unfinished}`);
+    if (!isCheck || lines.length === 0) return 0;
+    print('generated/ does not match spec/. Run `npm run generate` and commit the result.');
+  } catch (error) {
+    const isNamed = error instanceof Error && error.name !== 'Error';
+    print(isNamed ? error.message : String(error instanceof Error ? error.stack : error));
+  }
+  return 1;
+}
+
+async function generateAndSave({ root, isCheck, emitters, cache }: Run): Promise<CachedRun> {
+  // Loading these modules takes longer than a whole cached run.
+  const { generateOrExplain } = await import('./diagnostics/diagnose.ts');
+  const { ChartRefused, textOf } = await import('./refusal.ts');
+  const { generatedProblems } = await import('./type-check.ts');
+  // With --check, skip the type check if generated/ is up to date, because the repository's own type check
+  // covers that folder.
+  let isTypeCheckSkipped = false;
+  const areTyped = (made: readonly GeneratedFile[]) => {
+    isTypeCheckSkipped = isCheck && isSame(differences(join(root, 'generated'), made));
+    return isTypeCheckSkipped;
+  };
+  const { files, unfinished } = await generateOrExplain({ root, emitters, areTyped });
+  if (isCheck && unfinished.length > 0) throw new ChartRefused(unfinished);
+  const result = { files, unfinished: unfinished.length > 0 ? textOf(unfinished) : '' };
+  if (cache === undefined) return result;
+  // Runs without --check also use the cached result, and they refuse files with type errors. So the files
+  // must be type-checked before they are cached.
+  const problems = isTypeCheckSkipped ? await generatedProblems(root, files).catch(() => null) : [];
+  if (problems?.length === 0) cache.save(result);
+  return result;
+}
+
+function isSame({ missing, changed, stale }: Difference): boolean {
+  return missing.length + changed.length + stale.length === 0;
+}

@@ -1,0 +1,497 @@
+/** Derives the external events of one actor, for its root machine and for each of its children. */
+
+import { ts } from 'ts-morph';
+import type { AnyStateMachine, EventObject } from 'xstate';
+import { noteGuess, type TreeEvent } from './actor-runner.ts';
+import type { ActorState, ChildState, SnapshotData } from './actor-state.ts';
+import { resolve } from './actor-tree.ts';
+import { doubtsAboutEnvironment } from './environment-doubts.ts';
+import { type InputBounds, type Invented, type Unoffered, valuesLine } from './input-bounds.ts';
+import { eventTypesOf, logicOf, matches, nodesOf } from './machine-nodes.ts';
+import { sourceOfValue, toData } from './plain-data.ts';
+import {
+  type EventType,
+  eventTypesIn,
+  eventTypesOfReducer,
+  fieldsOfUntyped,
+  typesGivenTo,
+} from './source/event-use.ts';
+import { quote } from './source/parsed-project.ts';
+import { type Invention, Sampler } from './source/sample-values.ts';
+import type { SystemAnalysis } from './source/system-analysis.ts';
+import { membersOf } from './source/type-members.ts';
+import { failuresIn } from './source/visible-failures.ts';
+import { isMachine } from './stub-logic.ts';
+import type { System } from './system.ts';
+import { adviceFor, SystemMistake } from './system-mistake.ts';
+
+export class ActorEvents {
+  readonly ofRoot: readonly EventObject[];
+  readonly analysis: SystemAnalysis;
+  readonly #given: System;
+  readonly #actor: string;
+  readonly #root: AnyStateMachine;
+  /** The events that the system lists in `outside`. */
+  readonly #listed: readonly EventObject[] | undefined;
+  readonly #ofMachines = new Map<AnyStateMachine, readonly EventObject[]>();
+  readonly #ofChildren = new Map<AnyStateMachine, Map<string, readonly unknown[]>>();
+  /** The keys that `values` may have. */
+  readonly #keys = new Set<string>();
+  readonly #invented = new Map<string, Invented>();
+  readonly #unoffered: Unoffered[] = [];
+  /** The fix for each problem. */
+  readonly #doubts = new Map<string, string | readonly Invented[]>();
+  readonly #assumptions = new Set<string>();
+  readonly #isExtreme: boolean;
+  #hasInventions = false;
+
+  constructor(given: System, actor: string, analysis: SystemAnalysis, isExtreme = false) {
+    this.#isExtreme = isExtreme;
+    this.#given = given;
+    this.#actor = actor;
+    this.#root = given.actors[actor] as AnyStateMachine;
+    this.analysis = analysis;
+    this.#listed = given.outside?.[actor];
+    for (const [key, values] of Object.entries(given.values?.[actor] ?? {}))
+      if (!Array.isArray(values) || values.length === 0)
+        throw new SystemMistake(
+          `\`values\` has no list for '${key}'.`,
+          'List at least one value, as in [0, 500].',
+        );
+    for (const { problem, fix } of doubtsAboutEnvironment(given, actor, analysis))
+      this.#doubts.set(problem, fix);
+    this.ofRoot = this.#eventsOf(this.#root);
+  }
+
+  in(local: ActorState): readonly TreeEvent[] {
+    if (local.status !== 'active') return [];
+    const events: TreeEvent[] = [...this.#offeredTo(this.#root, local)];
+    const parents = new Map<string, Parent>([['', { machine: this.#root, state: local, isCaught: false }]]);
+    for (const child of local.children.filter(({ status }) => status === 'active')) {
+      const parent = parents.get(child.parent) as Parent;
+      const $child = child.address;
+      if (child.kind === 'machine') {
+        const machine = logicOf(parent.machine, child.src) as AnyStateMachine;
+        parents.set($child, { machine, state: child, isCaught: catches(parent, child) });
+        events.push(...this.#offeredTo(machine, child).map((event) => ({ ...event, $child })));
+      } else if (child.kind === 'reducer') {
+        events.push(...this.#eventsOfReducer(parent.machine, child).map((event) => ({ ...event, $child })));
+      } else {
+        const outcomes = this.#outcomesOf(child, parent);
+        events.push(...outcomes.map((event) => ($child === child.id ? event : { ...event, $child })));
+      }
+    }
+    return events;
+  }
+
+  get bounds(): InputBounds {
+    const actor = this.#actor;
+    const unused = Object.keys(this.#given.values?.[actor] ?? {}).filter((key) => !this.#keys.has(key));
+    const misspelt = unused.map((key) => ({
+      problem: `\`values\` names '${key}', but '${actor}' was offered no such field.`,
+      fix: adviceFor(key, [...this.#keys]),
+    }));
+    return {
+      invented: [...this.#invented.values()],
+      declared: Object.entries(this.#given.values?.[actor] ?? {}).map(([key, values]) => {
+        const [event = '', ...path] = key.split('.');
+        return { actor, event, field: path.join('.'), values: frozen(values) };
+      }),
+      hasInventions: this.#hasInventions,
+      unoffered: this.#unoffered,
+      doubts: [...misspelt, ...[...this.#doubts].map(([problem, fix]) => ({ problem, fix }))],
+      assumptions: [...this.#assumptions],
+      machines: new Map([[actor, [...this.#ofMachines.keys()]]]),
+    };
+  }
+
+  /** Leaves out the events that no active state handles. Any event makes XState try `always` again. */
+  #offeredTo(machine: AnyStateMachine, state: SnapshotData): readonly EventObject[] {
+    const { _nodes: nodes } = resolve(machine, state);
+    const events = this.#eventsOf(machine);
+    if (nodes.some(({ always }) => always !== undefined)) return events;
+    const keys = nodes.flatMap((node) => [...node.transitions.keys()]);
+    return events.filter(({ type }) => keys.some((key) => matches(key, type)));
+  }
+
+  #eventsOf(machine: AnyStateMachine): readonly EventObject[] {
+    const events = this.#ofMachines.get(machine) ?? frozen(this.#derive(machine));
+    this.#ofMachines.set(machine, events);
+    return events;
+  }
+
+  #derive(machine: AnyStateMachine): readonly EventObject[] {
+    const external = this.#externalTypesOf(machine).filter(({ name }) => !this.#isExcluded(name));
+    if (machine === this.#root && this.#listed !== undefined) {
+      for (const { name, pattern } of external)
+        if (!pattern && handles(machine, name) && !this.#isListed(name)) this.#noteUnoffered(name);
+      return this.#listed.filter(({ type }) => !type.startsWith('xstate.'));
+    }
+    if (!this.#hasSource(machine) && external.length > 0)
+      this.#doubts.set(
+        `The source of the machine '${machine.id}' was not found, so the fields of its events are unknown.`,
+        `List its events: outside: { ${this.#actor}: [{ type: '…' }] }`,
+      );
+    return this.#withFields(external);
+  }
+
+  #notePattern(name: string, pattern: string): void {
+    this.#doubts.set(
+      `Of the event types ${pattern}, only '${name}' was offered to '${this.#actor}'.`,
+      `Declare them as literal types, or list the events: outside: { ${this.#actor}: [{ type: '${name}' }, …] }`,
+    );
+  }
+
+  /** A child made by `fromTransition` has external events: anyone may send to its reference. */
+  #eventsOfReducer(parent: AnyStateMachine, { id, src }: ChildState): readonly EventObject[] {
+    return this.#cached(parent, `${id} ${src}`, () => {
+      const { source, code } = this.analysis;
+      const types = source
+        .reducersOf(this.#actor, parent, src)
+        .flatMap((call) => eventTypesOfReducer(source.syntax, call));
+      const sent = typesGivenTo(source.syntax, code, 'sendTo');
+      // A reducer that tests no type treats all events alike.
+      const all = types.length === 0 && sent.size === 0 ? [{ name: 'other', type: null }] : types;
+      return this.#withFields(
+        all.filter(
+          ({ name }) => !this.#isExcluded(name) && this.#isExternal(name, sent, logicOf(parent, src)),
+        ),
+      );
+    });
+  }
+
+  #withFields(external: readonly EventType[]): readonly EventObject[] {
+    const { source, code, senders } = this.analysis;
+    for (const { name, pattern } of external) if (pattern !== undefined) this.#notePattern(name, pattern);
+    const untyped = external.filter(({ type }) => type === null).map(({ name }) => name);
+    const guessed = fieldsOfUntyped(source.syntax, code, untyped);
+    // With its optional `from`, the event would be a message.
+    const isGiven = (name: string, field: unknown) =>
+      field !== 'type' && !(field === 'from' && senders.emitted.has(name));
+    const variantsOf = (name: string) => external.flatMap((one) => (one.name === name && one.type) || []);
+    return external.flatMap(({ name, type }) =>
+      this.#sample([name], (sampler) => {
+        const fields = type
+          ? sampler.fieldsOf([], type, variantsOf(name)).filter(({ path }) => isGiven(name, path[0]))
+          : (guessed.get(name) ?? []).map((field) => ({ path: [field], type: null }));
+        return sampler.objectsOf(fields).map((values) => ({ type: name, ...values }));
+      }),
+    );
+  }
+
+  /** The declared events and the others that the chart handles, without those that an actor sends. */
+  #externalTypesOf(machine: AnyStateMachine): readonly EventType[] {
+    const { source, senders } = this.analysis;
+    const isRoot = machine === this.#root;
+    const isAlone = Object.keys(this.#given.actors).length === 1;
+    const union = source.typeOf(this.#actor, machine, 'events');
+    const declared = union === null ? [] : eventTypesIn(source.syntax.checker, union);
+    if (declared.length === 0 && isRoot && !isAlone) {
+      const handled = eventTypesOf(machine);
+      for (const name of this.#hasSource(machine) ? handled : [])
+        if (!name.endsWith('*')) this.#checkSender(machine, name);
+      if (this.#listed !== undefined || handled.length === 0) return [];
+      throw new SystemMistake(
+        `The chart of '${this.#actor}' does not declare its event types, so its external events are unknown.`,
+        `Write setup({ types: { events: {} as … } }), or list them: outside: { ${this.#actor}: [{ type: '…' }] }.`,
+      );
+    }
+    // A wildcard also handles what a custom action sends without declaring it.
+    // Without types, it handles every type that the code tests for.
+    const tested =
+      declared.length > 0 ? [] : this.analysis.useOf(['type']).boundaries.map(({ constant }) => constant);
+    const sent = [
+      ...senders.byEffects.keys(),
+      ...tested.filter((name) => typeof name === 'string').filter((name) => /^(?!xstate\.)./.test(name)),
+    ].filter((name) => handles(machine, name));
+    const others = [...new Set([...eventTypesOf(machine), ...sent])]
+      .filter((name) => declared.every((known) => !matches(name, known.name)))
+      .map((name) => ({ name: name.replace('*', 'other'), type: null }));
+    const internal = source.sentByRelatives(this.#actor, machine);
+    return [...declared, ...others].filter(({ name, type }) => {
+      // A chart may declare XState's own events, such as the result of a spawned child, to handle them.
+      if (name.startsWith('xstate.')) return false;
+      // Without a sender, `from` is an ordinary field, as in a transfer from one account to another.
+      const from = type?.getProperty('from');
+      if (from && !(from.flags & ts.SymbolFlags.Optional) && (!isAlone || senders.emitted.has(name))) {
+        if (!internal.has(name)) this.#checkSender(machine, name);
+        if (!internal.has(name) && handles(machine, name)) this.#checkSenderNames(name, from, declared);
+        return false;
+      }
+      if (this.#isExternal(name, internal, machine)) return true;
+      this.#checkVariants({ name, type });
+      return false;
+    });
+  }
+
+  /** `internal` are the types that parents and children send. */
+  #isExternal(name: string, internal: ReadonlySet<string>, receiver: unknown): boolean {
+    if (!internal.has(name) || this.analysis.senders.byEffects.has(name)) return true;
+    this.#checkUnknownSender(name);
+    if (this.#isListed(name)) return false;
+    this.#assumptions.add(`${this.#actor}: ${name} comes only from a parent or a child, never from outside.`);
+    const isHandled = !isMachine(receiver) || handles(receiver, name);
+    if (isHandled && !this.#isExcluded(name)) this.#noteUnoffered(name, { receiver });
+    return false;
+  }
+
+  /** An event that relatives send may have a variant for the user. */
+  #checkVariants({ name, type }: EventType): void {
+    if (this.#isListed(name) || this.#isExcluded(name)) return;
+    const { source, senders } = this.analysis;
+    for (const field of type?.getProperties() ?? []) {
+      const values = source.syntax.checker.getTypeOfSymbol(field);
+      const unsent = (values.isUnion() ? values.types : []).find(
+        (value) => value.isStringLiteral() && !senders.strings.has(value.value),
+      );
+      if (unsent?.isStringLiteral() && field.name !== 'type' && this.analysis.useOf([field.name]).isRelevant)
+        this.#doubts.set(
+          `No parent or child sends ${name} with the ${field.name} '${unsent.value}', and it was not offered to '${this.#actor}'.`,
+          this.#fixFor(name),
+        );
+    }
+  }
+
+  #noteUnoffered(event: string, details?: Partial<Unoffered>): void {
+    this.#unoffered.push({ actor: this.#actor, event, fix: this.#fixFor(event), ...details });
+  }
+
+  #fixFor(event: string): string {
+    return (
+      `Add { type: '${event}', … } to outside: { ${this.#actor}: […] }, or, if it never comes from outside, ` +
+      `add excluded: { ${this.#actor}: ['${event}'] }`
+    );
+  }
+
+  /** Notes a message that the search will never deliver, although the chart handles it. */
+  #checkSender(machine: AnyStateMachine, name: string): void {
+    const { byEffects, strings } = this.analysis.senders;
+    if (this.#isListed(name) || this.#isExcluded(name) || !handles(machine, name)) return;
+    const effect = byEffects.get(name);
+    if (effect !== undefined) {
+      const fix = `Code that is not run has ${quote(effect)}. Send it with raise(), sendTo() or emit() instead.`;
+      this.#noteUnoffered(name, { fix: `${fix} Otherwise:\n       ${this.#fixFor(name)}` });
+      return;
+    }
+    if (!strings.has(name)) this.#noteUnoffered(name);
+    else this.#checkUnknownSender(name);
+    // A chart that only passes on an event such as `{ type: 'Transfer', from: account }` never gets it.
+    const others = Object.keys(this.#given.actors).filter((actor) => actor !== this.#actor);
+    if (!others.some((actor) => this.analysis.source.mentions(actor, name)))
+      this.#noteUnoffered(name, { mayBeSent: true });
+  }
+
+  /**
+   * A system often has fewer actors than the type of `from` names. A missing sender matters if the code
+   * tests for it, or if it has a variant of the event to itself.
+   */
+  #checkSenderNames(name: string, from: ts.Symbol, declared: readonly EventType[]): void {
+    if (this.#isListed(name) || this.#isExcluded(name)) return;
+    const { source, senders } = this.analysis;
+    const types = membersOf(source.syntax.checker.getTypeOfSymbol(from));
+    const missing = types
+      .flatMap((type) => (type.isLiteral() ? [String(type.value)] : []))
+      .filter((sender) => !Object.hasOwn(this.#given.actors, sender));
+    const isOwnVariant =
+      missing.length === types.length && declared.filter((one) => one.name === name).length > 1;
+    const sender = missing.find((one) => isOwnVariant || senders.tested.has(one));
+    if (sender !== undefined)
+      this.#doubts.set(
+        `${name} from '${sender}', which is no actor, was never offered to '${this.#actor}'.`,
+        this.#fixFor(name),
+      );
+  }
+
+  /** Code that is not run may also send an event that is not offered as an external one. */
+  #checkUnknownSender(name: string): void {
+    const { ofUnknownType } = this.analysis.senders;
+    if (ofUnknownType === undefined || this.#isListed(name) || this.#isExcluded(name)) return;
+    this.#doubts.set(
+      `${quote(ofUnknownType)} was not run, and may send ${name} to '${this.#actor}'.`,
+      `Write the type in that call. Or, if it never sends this, add excluded: { ${this.#actor}: ['${name}'] }`,
+    );
+  }
+
+  get #hidesProperties(): boolean {
+    const { never, agree, leadsTo } = this.#given;
+    return (never ?? agree ?? leadsTo) !== undefined && this.analysis.code.property.size === 0;
+  }
+
+  #hasSource(machine: AnyStateMachine): boolean {
+    return this.analysis.source.linesOf(this.#actor, [], machine) !== null;
+  }
+
+  #isListed(name: string): boolean {
+    return this.#listed?.some(({ type }) => type === name) === true;
+  }
+
+  #isExcluded(name: string): boolean {
+    return this.#given.excluded?.[this.#actor]?.includes(name) === true;
+  }
+
+  /**
+   * An unhandled failure of a child stops its parent, which is a violation. So a child fails only where that
+   * is handled, or if the system declares its errors.
+   */
+  #outcomesOf(child: ChildState, parent: Parent): readonly TreeEvent[] {
+    const { id: actorId, kind, src } = child;
+    const [done, failed] = [`xstate.done.actor.${actorId}`, `xstate.error.actor.${actorId}`];
+    const name = typeof src === 'string' && !src.startsWith('xstate.') ? src : actorId;
+    const outcomes = (type: string, field: 'output' | 'error' | 'value') => {
+      const listed = this.#listed?.filter((event) => event.type === type) ?? [];
+      if (listed.length > 0) return frozen(listed).map((event) => ({ ...event, actorId }));
+      return this.#resultsOf(parent.machine, child, name, field).map((result) => ({
+        type,
+        [field]: result,
+        actorId,
+      }));
+    };
+    const declared = this.#given.values?.[this.#actor] ?? {};
+    const mayFail =
+      catches(parent, child) ||
+      this.#isListed(failed) ||
+      [name, actorId].some((key) => `${key}.error` in declared);
+    const isRead = child.syncSnapshot || this.analysis.readsSnapshots;
+    if (!mayFail) this.#checkFailures(parent.machine, child, name);
+    if (kind === 'promise' && !mayFail)
+      this.#assumptions.add(
+        `${this.#actor}: the promise ${name} has no \`onError\`, and is assumed never to reject. ` +
+          `If it can, add values: { ${this.#actor}: { '${name}.error': [new Error('failed')] } }`,
+      );
+    return [
+      ...(kind === 'promise' ? outcomes(done, 'output') : []),
+      ...(kind === 'observable' ? [{ type: done, actorId, $mayNotOccur: true as const }] : []),
+      ...(kind === 'observable' && isRead ? outcomes(`xstate.snapshot.${actorId}`, 'value') : []),
+      ...(mayFail ? outcomes(failed, 'error') : []),
+    ];
+  }
+
+  /** A child that is assumed not to fail must not visibly throw. */
+  #checkFailures(parent: AnyStateMachine, { src, kind }: ChildState, name: string): void {
+    const { source } = this.analysis;
+    const failures = this.#cached(parent, `${src} failures`, () => {
+      const written = source.functionsOf(this.#actor, parent, src);
+      return failuresIn(source.syntax, written, [logicOf(parent, src)?.config], kind === 'promise').map(
+        quote,
+      );
+    });
+    for (const code of failures)
+      this.#doubts.set(
+        `${code} may stop '${this.#actor}', in the ${kind} ${name}, which was not run and has no \`onError\`.`,
+        'Add `onError`. If it cannot fail, replace it in system.ts, with machine.provide({ actors }).',
+      );
+  }
+
+  #resultsOf(
+    parent: AnyStateMachine,
+    { id, src }: ChildState,
+    name: string,
+    field: string,
+  ): readonly unknown[] {
+    return this.#cached(parent, `${id} ${src} ${field}`, () => {
+      if (field === 'error') {
+        const written = this.analysis.rejectionsIn(
+          this.analysis.source.functionsOf(this.#actor, parent, src),
+        );
+        return this.#sample([name, id], (sampler) => sampler.errorsOf([field], written));
+      }
+      // The parent reads the value of an observable as `event.snapshot.context`.
+      const path = [field === 'value' ? 'context' : field];
+      const outputs = this.analysis.source.outputsOf(this.#actor, parent, String(src));
+      const types = outputs.length > 0 ? outputs.map(({ type }) => type) : [null];
+      const isNeverEmpty = outputs.length > 0 && outputs.every((output) => output.isNeverEmpty);
+      const valuesOf = (sampler: Sampler) => types.flatMap((type) => sampler.valuesOf({ path, type }));
+      return this.#sample([name, id], valuesOf, isNeverEmpty);
+    });
+  }
+
+  #cached<Value>(parent: AnyStateMachine, key: string, sample: () => readonly Value[]): readonly Value[] {
+    const known = this.#ofChildren.get(parent) ?? new Map<string, readonly unknown[]>();
+    const values = known.get(key) ?? frozen(sample());
+    this.#ofChildren.set(parent, known.set(key, values));
+    return values as readonly Value[];
+  }
+
+  /** `names` are the names under which `values` may list the fields, the preferred one first. */
+  #sample<Value>(
+    names: readonly string[],
+    sample: (sampler: Sampler) => readonly Value[],
+    isNeverEmpty = false,
+  ): readonly Value[] {
+    const declared = this.#given.values?.[this.#actor] ?? {};
+    const sampler = new Sampler({
+      syntax: this.analysis.source.syntax,
+      code: this.analysis.allCode,
+      isNeverEmpty,
+      readsKeyOrder: this.analysis.readsKeyOrder,
+      extreme: this.#isExtreme ? this.analysis.extremeNumber : null,
+      useOf: (path) => this.analysis.useOf(path),
+      declared: (path) => {
+        const keys = names.map((name) => [name, ...path].join('.'));
+        for (const key of keys) this.#keys.add(key);
+        return keys.map((key) => declared[key]).find((values) => values !== undefined);
+      },
+    });
+    const values = sample(sampler);
+    const event = names[0] as string;
+    this.#hasInventions ||= sampler.hasOtherForms;
+    for (const invention of sampler.inventions) this.#note(event, invention);
+    for (const assumption of sampler.assumptionsAbout(event))
+      this.#assumptions.add(`${this.#actor}: ${assumption}`);
+    for (const path of sampler.truncated)
+      this.#doubts.set(
+        `${[event, ...path].join('.')} of '${this.#actor}' has too many combinations of fields to try them all.`,
+        `List fewer values for some fields: values: { ${this.#actor}: { '${[event, ...path].join('.')}.FIELD': […] } }`,
+      );
+    return values;
+  }
+
+  #note(event: string, { path, values, use, beyond, isGuessed, isCutOff }: Invention): void {
+    const actor = this.#actor;
+    const key = [event, ...path].join('.');
+    const field = { actor, event, field: path.join('.'), values };
+    this.#hasInventions = true;
+    if (isGuessed)
+      noteGuess(
+        this.#root,
+        key,
+        `Give ${key} a type, or declare its values, for example ${valuesLine([field])}`,
+      );
+    const fix = [{ ...field, isRelevant: use.isRelevant, relations: use.relations }];
+    this.#invented.set(key, fix[0] as Invented);
+    const subject = `Only some values of ${key} were tried for '${actor}'`;
+    if (beyond !== null)
+      this.#doubts.set(`${subject}, and the verdict may depend on others through ${quote(beyond)}.`, fix);
+    else if (isGuessed && use.accessed.has('...') && values.some((value) => sourceOfValue(value) === '{}'))
+      this.#doubts.set(
+        `${subject}: the names of its fields are unknown, and they are copied with \`...\`.`,
+        fix,
+      );
+    else if (isGuessed && path.join() === 'context')
+      this.#doubts.set(`${subject}: the observable has no type.`, fix);
+    else if (!this.#hasSource(this.#root) || this.#hidesProperties)
+      this.#doubts.set(`${subject}: the call of system() does not name the code that uses it.`, fix);
+    else if (isCutOff || values.length === 0)
+      this.#doubts.set(`${subject}: its type is nested too deeply.`, fix);
+  }
+}
+
+/** A running machine of an actor's tree. */
+interface Parent {
+  readonly machine: AnyStateMachine;
+  readonly state: SnapshotData;
+  /** True if a machine above it handles its failure. */
+  readonly isCaught: boolean;
+}
+
+/** A failure that the parent does not handle becomes its own, and so travels up the tree. */
+function catches({ machine, state, isCaught }: Parent, { id }: ChildState): boolean {
+  const keys = resolve(machine, state)._nodes.flatMap((node) => [...node.transitions.keys()]);
+  return isCaught || keys.some((key) => matches(key, `xstate.error.actor.${id}`));
+}
+
+const handles = ({ root }: AnyStateMachine, type: string) =>
+  nodesOf(root).some((node) => [...node.transitions.keys()].some((key) => matches(key, type)));
+
+const frozen = <Value>(values: readonly Value[]) =>
+  toData(values, (actor) => ({ $actor: String(Reflect.get(actor, 'id')), isStopped: true }));

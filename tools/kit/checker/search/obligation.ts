@@ -1,0 +1,105 @@
+/**
+ * Follows a `leadsTo` property through the control graph. From a state that satisfies its first condition, it
+ * is pending until one satisfies the second. A violation is a fair run in which it stays pending forever.
+ */
+
+import type { ControlGraph } from './control-graph.ts';
+import { fairComponents } from './fair-cycles.ts';
+import type { Step } from './numbered-steps.ts';
+import type { LeadsTo } from './properties.ts';
+import { Synchrony } from './synchrony.ts';
+import type { ControlEdge, ControlNode, UnfoldedGraph } from './unfolded-graph.ts';
+
+export class Obligation {
+  readonly title: string;
+  /** True if the first condition holds in some state. */
+  readonly isTriggered: boolean;
+  /** True if the second condition holds in some state, together with the first or after it. */
+  readonly isEverMet: boolean;
+  /** True if a violation may begin within a step, where the search for a cycle does not start. */
+  readonly mayFailMidStep: boolean;
+  /** The indexes of the actors whose restart has cancelled the pending property. */
+  readonly cancelledBy = new Set<number>();
+  /**
+   * The control states in which the property may be pending, and from which a fair cycle may be reachable.
+   * This ignores how many messages are in flight and when timers are due, so it includes every real
+   * violation: if it is empty, the property holds.
+   */
+  readonly suspects: ReadonlySet<ControlNode>;
+  readonly synchrony: Synchrony;
+  readonly #property: LeadsTo;
+  /** For each actor, true if the second condition reads one of its `disk` fields. */
+  readonly #remembers: readonly boolean[];
+
+  constructor(property: LeadsTo, graph: UnfoldedGraph, controls: ControlGraph) {
+    const { trigger, goal } = property;
+    this.#property = property;
+    this.title = trigger.title;
+    const midStep = this.#triggeredMidStep(graph, controls.starts);
+    const triggered = [...graph.values()].filter(
+      (node) => trigger.in(node.control.locals) || midStep.has(node),
+    );
+    const met = new Set([...graph.values()].filter(({ control }) => goal.in(control.locals)));
+    this.#remembers = controls.symmetry.actors.map((name) =>
+      (controls.given.disk?.[name] ?? []).some((field) => goal.fields.has(field)),
+    );
+    const pending = new Set(triggered.filter((node) => !met.has(node)));
+    const sources = new Map<ControlNode, ControlNode[]>();
+    let isEverMet = pending.size < triggered.length;
+    for (const node of pending) {
+      for (const edge of node.edges) {
+        isEverMet ||= met.has(edge.target);
+        if (!this.staysPending(edge)) continue;
+        pending.add(edge.target);
+        if (sources.get(edge.target)?.push(node) === undefined) sources.set(edge.target, [node]);
+      }
+    }
+    const components = fairComponents<ControlNode, ControlEdge>([...pending]);
+    const suspects = new Set(components.flatMap((component) => [...component.keys()]));
+    for (const node of suspects) for (const source of sources.get(node) ?? []) suspects.add(source);
+    this.isTriggered = triggered.length > 0;
+    this.isEverMet = isEverMet;
+    this.mayFailMidStep = [...midStep].some((node) => suspects.has(node) && !this.becomesPending(node));
+    this.suspects = suspects;
+    this.synchrony = new Synchrony(controls, suspects);
+  }
+
+  /** The states that follow a step within which the property has become pending. */
+  #triggeredMidStep(graph: UnfoldedGraph, starts: readonly Step[]): ReadonlySet<ControlNode> {
+    const { trigger, goal } = this.#property;
+    const triggers = ({ control: { locals } }: ControlNode, { actor, passed }: Step) =>
+      passed
+        .map((state) => locals.with(actor, state))
+        .reduce(
+          (isPending, slots) => (isPending || !!trigger.withinStep(slots)) && !goal.withinStep(slots),
+          false,
+        );
+    const nodes = [...graph.values()];
+    return new Set([
+      ...nodes.slice(0, 1).filter((initial) => starts.some((step) => triggers(initial, step))),
+      ...nodes.flatMap((node) =>
+        node.edges.flatMap(({ step, target }) => (triggers(node, step) ? target : [])),
+      ),
+    ]);
+  }
+
+  becomesPending({ control: { locals } }: ControlNode): boolean {
+    return this.#property.trigger.in(locals) && !this.#property.goal.in(locals);
+  }
+
+  /**
+   * As usual, liveness is owed only to an actor that does not crash: a client that restarts has forgotten its
+   * request. So a restart cancels a property that reads only that actor, unless the first condition holds
+   * afterward, or the second reads its disk. Any other actor that it reads may still be waiting.
+   */
+  staysPending({ step, target }: ControlEdge): boolean {
+    const { trigger, goal } = this.#property;
+    if (goal.in(target.control.locals)) return false;
+    const isRestart = step.result.event.kind === 'crash';
+    const isOwn = ({ read }: LeadsTo['goal']) => read.size === 1 && read.has(step.actor);
+    if (!isRestart || this.#remembers[step.actor] || !isOwn(trigger) || !isOwn(goal)) return true;
+    if (trigger.in(target.control.locals)) return true;
+    this.cancelledBy.add(step.actor);
+    return false;
+  }
+}

@@ -1,0 +1,80 @@
+/** Parses a project's files with the TypeScript compiler, resolving imports as its tsconfig.json says. */
+
+import { dirname, relative } from 'node:path';
+import { Project, type SourceFile, ts } from 'ts-morph';
+import { repository } from '../../../build/repository.ts';
+import { tsconfigOf } from '../../compiler/tsconfig.ts';
+
+/** Tests and the example project import the kit by its path. */
+const isOfKit = (path: string) =>
+  /^(dist\/)?tools\/(?!project\/lock\/)/.test(relative(repository, path).replaceAll('\\', '/'));
+
+const compilerOptions: ts.CompilerOptions = {
+  target: ts.ScriptTarget.ES2023,
+  lib: ['lib.es2023.d.ts'],
+  module: ts.ModuleKind.Preserve,
+  moduleResolution: ts.ModuleResolutionKind.Bundler,
+  allowImportingTsExtensions: true,
+  allowJs: true,
+  jsx: ts.JsxEmit.Preserve,
+  resolveJsonModule: true,
+  noEmit: true,
+  strict: true,
+  types: [],
+};
+
+/** By the path of their tsconfig.json. Like the module loader, a project reads each file only once. */
+const projects = new Map<string | undefined, Project>();
+const systemFiles = new Set<string>();
+
+/** Throws if the file cannot be read. */
+export function parseSystemFile(path: string): SourceFile {
+  systemFiles.add(path.replaceAll('\\', '/'));
+  const tsconfig = tsconfigOf(dirname(path));
+  const project = projects.get(tsconfig?.path) ?? createProject(tsconfig?.options ?? {});
+  projects.set(tsconfig?.path, project);
+  return project.addSourceFileAtPath(path);
+}
+
+function createProject(own: ts.CompilerOptions): Project {
+  const resolve = (name: string, file: string) => {
+    // The types of XState take seconds to load, and so may the packages of a test that defines a system.
+    if (/^(xstate|@xstate|raftchart-kit)(\/|$)/.test(name)) return undefined;
+    const { resolvedModule: found } = ts.resolveModuleName(
+      name,
+      file,
+      { ...own, ...compilerOptions },
+      ts.sys,
+    );
+    if (found === undefined || isOfKit(found.resolvedFileName)) return undefined;
+    return systemFiles.has(file) && found.resolvedFileName.includes('/node_modules/') ? undefined : found;
+  };
+  // This option decides whether an optional field may be an explicit `undefined`.
+  const { exactOptionalPropertyTypes = false } = own;
+  return new Project({
+    compilerOptions: { ...compilerOptions, exactOptionalPropertyTypes },
+    skipAddingFilesFromTsConfig: true,
+    resolutionHost: () => ({ resolveModuleNames: (names, file) => names.map((name) => resolve(name, file)) }),
+  });
+}
+
+export interface Lines {
+  /** Relative to the current folder. */
+  readonly file: string;
+  readonly first: number;
+  readonly last: number;
+}
+
+export function linesOfNode(node: ts.Node): Lines {
+  const file = node.getSourceFile();
+  const lineAt = (position: number) => file.getLineAndCharacterOfPosition(position).line + 1;
+  const path = relative(process.cwd(), file.fileName).replaceAll('\\', '/');
+  return { file: path, first: lineAt(node.getStart()), last: lineAt(node.getEnd()) };
+}
+
+/** Quotes code with its location, such as '`count += 1` (src/cart.ts:12)'. */
+export function quote(node: ts.Node): string {
+  const { file, first } = linesOfNode(node);
+  const text = node.getText().replace(/\s+/g, ' ');
+  return `\`${text.length > 60 ? `${text.slice(0, 59)}…` : text}\` (${file}:${first})`;
+}

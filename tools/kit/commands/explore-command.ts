@@ -1,0 +1,40 @@
+/** `raftchart explore` and `raftchart simulate`: single stages of `verify`, with higher limits. */
+
+import { randomInt } from 'node:crypto';
+import { Command } from 'commander';
+import type { SimulationLimits } from '../checker/simulate-system.ts';
+import { loadSystem } from './load-system.ts';
+import { exitCodes, explore, positiveInteger, report, simulate } from './report-findings.ts';
+
+export function exploreCommand(end: (exitCode: number) => void): Command {
+  return new Command('explore')
+    .description(
+      'Model-check every interleaving of messages, timers and crashes, without compiling the charts. ' +
+        'Exit code 0: safe. 1: unsafe. 2: no verdict.',
+    )
+    .option('--states <count>', 'maximum number of states to explore', positiveInteger, 10_000_000)
+    .action(async ({ states }: { readonly states: number }) => {
+      const given = await loadSystem(process.cwd());
+      const found = explore(given, states);
+      report(given, found);
+      end(exitCodes[found.verdict]);
+    });
+}
+
+const MAX_SEED = 1_000_000_000;
+
+export function simulateCommand(end: (exitCode: number) => void): Command {
+  return new Command('simulate')
+    .description(
+      'Run random simulations in virtual time, with the delays and losses of the configured network. ' +
+        'Exit code 0: no violation. 1: unsafe.',
+    )
+    .option('--runs <count>', 'number of runs (default: 1000, or 1 with --seed)', positiveInteger)
+    .option('--seed <number>', 'replay the run with this seed', positiveInteger)
+    .action(async ({ seed, runs = seed === undefined ? 1000 : 1 }: Partial<SimulationLimits>) => {
+      const given = await loadSystem(process.cwd());
+      const found = simulate(given, { runs, seed: seed ?? randomInt(1, MAX_SEED) });
+      report(given, found);
+      end(found.violation === null ? exitCodes.safe : exitCodes.unsafe);
+    });
+}

@@ -1,0 +1,117 @@
+/**
+ * Runs this repository's tools on a project's copy of the Raft spec. The tools need their sources next to
+ * `spec/`, so the kit ships them and unpacks them once into the project's `.raftchart/`. There, `spec/`,
+ * `generated/` and `node_modules/` are symlinks into the project.
+ */
+
+import { spawn } from 'node:child_process';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname, join, relative, resolve } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { repository } from '../../../build/repository.ts';
+
+/** A gzipped JSON object that maps paths to file contents. */
+const SOURCES = 'raft-sources.json.gz';
+/** The folders that are symlinks into the project. `verify` writes its traces into `.cache/verify`. */
+const owned = ['spec', 'generated', 'node_modules', '.cache/verify'];
+
+/** The entry point of each command, as in the repository's npm scripts. */
+const programs = {
+  generate: ['tools/generate/main.ts'],
+  verify: ['tools/check/verify/main.ts'],
+  explore: ['tools/check/explore/main.ts'],
+  simulate: ['tools/check/simulate/main.ts'],
+  inspect: ['tools/inspect/main.ts'],
+  'validate-trace': ['tools/command-line/main.ts', 'validate-trace'],
+};
+
+type RaftCommand = keyof typeof programs;
+
+export const isRaftCommand = (name: string): name is RaftCommand => Object.hasOwn(programs, name);
+
+/** Returns the folder in which the tools run. */
+export function prepareTools(project: string): string {
+  const folder = join(project, '.raftchart');
+  const archive = readFileSync(join(repository, SOURCES));
+  const copied = join(folder, SOURCES);
+  if (!existsSync(copied) || !archive.equals(readFileSync(copied))) {
+    rmSync(folder, { recursive: true, force: true });
+    for (const [path, text] of Object.entries(filesIn(archive))) {
+      mkdirSync(dirname(join(folder, path)), { recursive: true });
+      writeFileSync(join(folder, path), text);
+    }
+    linkFolders(project, folder);
+    // Written last, so that an interrupted unpacking starts over on the next run.
+    writeFileSync(copied, archive);
+  }
+  addLemmas(project);
+  if (existsSync(join(project, 'test')))
+    cpSync(join(project, 'test'), join(folder, 'test'), { recursive: true });
+  return folder;
+}
+
+/** A project that was created before the spec had lemmas gets them once. They are its own from then on. */
+function addLemmas(project: string): void {
+  const lemmas = join(project, 'spec/lemmas');
+  if (existsSync(lemmas)) return;
+  cpSync(join(repository, 'templates/raft/spec/lemmas'), lemmas, { recursive: true });
+  console.error('Added spec/lemmas, the safety proof that `verify` checks. Commit it with your spec.');
+}
+
+const filesIn = (archive: Buffer): Readonly<Record<string, string>> =>
+  JSON.parse(gunzipSync(archive).toString('utf8'));
+
+function linkFolders(project: string, folder: string): void {
+  mkdirSync(join(project, '.cache/verify'), { recursive: true });
+  for (const name of ['.cache', 'dist']) mkdirSync(join(folder, name));
+  for (const name of owned) symlinkSync(join(project, name), join(folder, name), 'junction');
+  symlinkSync(join(repository, 'dist/inspect'), join(folder, 'dist/inspect'), 'junction');
+}
+
+/** Resolves with the exit code. `args` are the arguments after the name of the command. */
+export async function runRaftTool(
+  project: string,
+  command: RaftCommand,
+  args: readonly string[],
+): Promise<number> {
+  const folder = prepareTools(project);
+  const given = args.map((word) =>
+    word !== '' && existsSync(join(project, word)) ? resolve(project, word) : word,
+  );
+  const code = await runProgram(folder, ['--import', 'tsx', ...programs[command], ...given]);
+  if (args.includes('--accept')) keepAcceptedDifferences(project, folder);
+  return code;
+}
+
+/** Runs Node with these arguments. Resolves with the exit code. */
+export async function runProgram(cwd: string, args: readonly string[]): Promise<number> {
+  const child = spawn(process.execPath, args, { cwd, stdio: 'inherit' });
+  // Ctrl-C reaches both processes, so just wait for the child. SIGTERM reaches only this one: forward it.
+  process.on('SIGINT', () => {});
+  process.on('SIGTERM', () => child.kill());
+  return new Promise((resolve, reject) => {
+    child.once('error', reject);
+    child.once('close', (code) => resolve(code ?? 1));
+  });
+}
+
+/** Copies the tests that `verify --accept` changed into the project, where they override the shipped ones. */
+function keepAcceptedDifferences(project: string, folder: string): void {
+  const unchanged = filesIn(readFileSync(join(folder, SOURCES)));
+  const files = readdirSync(join(folder, 'test'), { recursive: true, withFileTypes: true });
+  for (const file of files.filter((entry) => entry.isFile())) {
+    const path = relative(folder, join(file.parentPath, file.name)).replaceAll('\\', '/');
+    if (readFileSync(join(folder, path), 'utf8') === unchanged[path]) continue;
+    mkdirSync(dirname(join(project, path)), { recursive: true });
+    cpSync(join(folder, path), join(project, path));
+  }
+}

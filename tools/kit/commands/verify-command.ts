@@ -1,0 +1,101 @@
+/** `raftchart verify`: model-checks and simulates the system, checks its compiled charts, and gives a verdict. */
+
+import { existsSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { Command } from 'commander';
+import { textOf } from '../../generate/refusal.ts';
+import { StatusLine } from '../../lib/terminal/status-line.ts';
+import { SystemSource } from '../checker/chart-source.ts';
+import { compareCompiled } from '../checker/compare-compiled.ts';
+import type { System } from '../checker/system.ts';
+import { CompiledChartDiffers } from '../compiler/compare-with-chart.ts';
+import { type GenerateResult, generatedHeader, loadCompiled } from '../compiler/generate-project.ts';
+import { compileCharts } from './generate-command.ts';
+import { loadSystem, withoutActors } from './load-system.ts';
+import { exitCodes, explore, positiveInteger, report, simulate } from './report-findings.ts';
+
+/** A fixed seed, so that the verdict depends only on the system. */
+const simulation = { runs: 100, seed: 1 };
+
+export function verifyCommand(end: (exitCode: number) => void): Command {
+  return new Command('verify')
+    .description(
+      'Check that the system is safe: model-check every interleaving of messages, timers and crashes, and ' +
+        'run random simulations. If the project has compiled charts, update them and compare them with ' +
+        'XState. Exit code 0: safe. 1: unsafe. 2: no verdict.',
+    )
+    .option('--states <count>', 'maximum number of states to explore', positiveInteger, 200_000)
+    .action(async ({ states }: { readonly states: number }) => end(await verify(process.cwd(), states)));
+}
+
+/** Resolves with the exit code. */
+async function verify(folder: string, states: number): Promise<number> {
+  const status = new StatusLine();
+  status.show('loading the system');
+  const given = await loadSystem(folder).finally(() => status.clear());
+  const generated = usesCompiler(folder) ? await compile(folder, status) : null;
+  const explored = explore(given, states);
+  const simulated = explored.verdict === 'unsafe' ? null : simulate(given, simulation);
+  // Random runs go beyond the bounds of the search. If one of them is unsafe, that is the only verdict.
+  report(given, simulated?.violation ? simulated : explored);
+  const isOutdated = generated !== null && reportRefusals(folder, given, generated);
+  if (simulated === null || simulated.violation !== null) return exitCodes.unsafe;
+  const differs = generated?.refusals.length === 0 && !(await matchesXState(folder, given, generated));
+  report(given, simulated);
+  if (differs) return exitCodes.unsafe;
+  return isOutdated ? exitCodes.open : exitCodes[explored.verdict];
+}
+
+/** True if the project has asked for generated code. Its spec/ and generated/ may belong to other tools. */
+function usesCompiler(folder: string): boolean {
+  const read = (path: string) =>
+    existsSync(join(folder, path)) ? readFileSync(join(folder, path), 'utf8') : '';
+  if (!existsSync(join(folder, 'spec'))) return false;
+  if (existsSync(join(folder, 'generated'))) return read('generated/actor.ts').startsWith(generatedHeader);
+  return read('package.json').includes('raftchart generate');
+}
+
+function compile(folder: string, status: StatusLine): Promise<GenerateResult> {
+  status.show('compiling the charts');
+  return compileCharts(folder, { check: false }).finally(() => status.clear());
+}
+
+/**
+ * Says why the charts do not compile. Returns true if generated/ has an older version of one of the system's
+ * charts. "Safe" then becomes "no verdict", because that code is not what was checked.
+ */
+function reportRefusals(folder: string, given: System, { refusals }: GenerateResult): boolean {
+  if (refusals.length === 0) return false;
+  console.log(`\nThe charts were checked in XState only, because they do not compile:\n${textOf(refusals)}`);
+  const source = new SystemSource(join(folder, 'system.ts'));
+  const isOutdated = Object.entries(given.actors).some(([actor, machine]) => {
+    const file = source.linesOf(actor, [], machine)?.file ?? '';
+    const compiled = join(folder, 'generated', basename(file).replace(/\.machine\.ts$/, '.ts'));
+    return /^spec\/.*\.machine\.ts$/.test(file) && existsSync(compiled);
+  });
+  if (isOutdated) console.log('\ngenerated/ is outdated: it still has the charts from before these edits.');
+  return isOutdated;
+}
+
+/** Prints the result. */
+async function matchesXState(folder: string, given: System, generated: GenerateResult): Promise<boolean> {
+  const compiled = await withoutActors(folder, () => loadCompiled(folder, generated));
+  const others = Object.entries(given.actors).flatMap(([name, machine]) =>
+    compiled.has(machine) ? [] : name,
+  );
+  if (others.length > 0)
+    console.log(
+      `Checked in XState only, because no spec/*.machine.ts exports its machine: ${others.join(', ')}.`,
+    );
+  if (others.length === Object.keys(given.actors).length) return true;
+  try {
+    const { compared, skipped } = compareCompiled(given, compiled);
+    const rest = ` ${skipped} more have custom actions, children or opaque values, and were not compared.`;
+    console.log(`The compiled charts match XState in ${compared} distinct steps.${skipped > 0 ? rest : ''}`);
+    return true;
+  } catch (thrown) {
+    if (!(thrown instanceof CompiledChartDiffers)) throw thrown;
+    console.log(`\n${thrown.message}`);
+    return false;
+  }
+}

@@ -1,0 +1,272 @@
+/**
+ * Resolves the free variables of copied code: the generated file imports their declarations, or copies them.
+ */
+
+import type { Importable, Printer } from '../../generate/printer.ts';
+import type { Refusals } from '../../generate/refusal.ts';
+import {
+  docOf,
+  type EnumDeclaration,
+  type Identifier,
+  type ImportDeclaration,
+  Node,
+  type SourceFile,
+} from '../../generate/spec-source.ts';
+import { Copier, type Refuse, scopeOf } from './copy-code.ts';
+import { docComment, layOut } from './layout.ts';
+import { isReserved, quoted } from './project-chart.ts';
+import type { ProjectSource } from './project-source.ts';
+
+type Declaration = NonNullable<ReturnType<typeof declarationIn>>;
+
+export interface OuterOptions {
+  readonly source: ProjectSource;
+  readonly printer: Printer;
+  readonly refusals: Refusals;
+  /** Returns a name that the generated file does not use yet. */
+  readonly freeName: (name: string) => string;
+  /** Reserves a name for an import. */
+  readonly reserve: (name: string) => void;
+  /** The type of the events. */
+  readonly event: string;
+}
+
+export class OuterNames {
+  /** The copied declarations, in dependency order. */
+  readonly copies: string[] = [];
+  readonly #source: ProjectSource;
+  readonly #printer: Printer;
+  readonly #refusals: Refusals;
+  readonly #freeName: (name: string) => string;
+  readonly #reserve: (name: string) => void;
+  readonly #event: string;
+  #hasAssertion = false;
+  readonly #known = new Map<Declaration, string>();
+  readonly #importable = new Map<SourceFile, boolean>();
+  /** The globals that copied code uses. */
+  readonly #globals = new Set<string>();
+
+  constructor({ source, printer, refusals, freeName, reserve, event }: OuterOptions) {
+    this.#reserve = reserve;
+    this.#event = event;
+    this.#source = source;
+    this.#printer = printer;
+    this.#refusals = refusals;
+    this.#freeName = freeName;
+  }
+
+  /**
+   * Imports or copies the declaration of an identifier, and returns its name in the generated file. Globals
+   * keep their names.
+   */
+  use = (identifier: Identifier): string => {
+    const name = identifier.getText();
+    const file = identifier.getSourceFile();
+    const own = declarationIn(file, name);
+    if (own !== undefined) return this.#useDeclaration(own, identifier);
+    const imported = importOf(file, name);
+    if (imported === undefined) return this.#useGlobal(identifier);
+    const from = imported.declaration.getModuleSpecifierSourceFile();
+    if (from === undefined) return this.#usePackage(identifier, imported);
+    if (this.#canImport(from)) {
+      const isNamespace = imported.name === '*';
+      const symbol = {
+        name: isNamespace ? name : imported.name,
+        file: this.#source.pathOf(from),
+        preferred: name,
+      };
+      return this.#import({ ...symbol, ...(isNamespace ? { isNamespace } : {}) }, identifier);
+    }
+    const found = exportOf(from, imported.name);
+    if (found !== undefined) return this.#useDeclaration(found, identifier);
+    const problem = `'${name}' comes from a file that uses XState or a package, and cannot be copied.`;
+    this.#refusals.add(
+      this.#source.location(identifier),
+      problem,
+      'Import the names that are needed from the file that declares them.',
+    );
+    return name;
+  };
+
+  readonly refuse: Refuse = (node, { problem, fix, grouping }) =>
+    this.#refusals.add(this.#source.location(node), problem, fix, grouping);
+
+  #import(symbol: Importable, identifier: Identifier): string {
+    const name = isInType(identifier) ? this.#printer.type(symbol) : this.#printer.value(symbol);
+    this.#reserve(name);
+    return name;
+  }
+
+  #useGlobal(identifier: Identifier): string {
+    const name = identifier.getText();
+    if (isInType(identifier) || isReserved(name) || this.#globals.has(name)) return name;
+    // If a generated declaration shadows the global, access the global through `globalThis`.
+    if (this.#freeName(name) !== name) return `globalThis.${name}`;
+    this.#globals.add(name);
+    return name;
+  }
+
+  /** The function or value in the specification that a name refers to; undefined for other names. */
+  definitionOf(identifier: Identifier): Node | undefined {
+    const declared = scopeOf(identifier) === undefined ? this.#declarationOf(identifier) : undefined;
+    return Node.isVariableDeclaration(declared) ? declared.getInitializer() : declared;
+  }
+
+  #declarationOf(identifier: Identifier): Declaration | undefined {
+    const name = identifier.getText();
+    const own = declarationIn(identifier.getSourceFile(), name);
+    if (own !== undefined) return own;
+    const imported = importOf(identifier.getSourceFile(), name);
+    const from = imported?.declaration.getModuleSpecifierSourceFile();
+    return from && imported && exportOf(from, imported.name);
+  }
+
+  #useDeclaration(declaration: Declaration, identifier: Identifier): string {
+    const file = declaration.getSourceFile();
+    const symbol = { name: declaration.getName() ?? 'unnamed', file: this.#source.pathOf(file) };
+    const isType = isInType(identifier);
+    if (declaration.isExported() && (isType || this.#canImport(file)))
+      return this.#import(symbol, identifier);
+    const known = this.#known.get(declaration);
+    if (known !== undefined) return known;
+    const isEnum = declaration.isExported() && Node.isEnumDeclaration(declaration);
+    const name = this.#freeName(isEnum ? `${symbol.name}Members` : symbol.name);
+    this.#known.set(declaration, name);
+    if (isEnum) this.copies.push(enumeration(declaration, name, this.#printer.type(symbol)));
+    else this.#copy(declaration, name);
+    return name;
+  }
+
+  /**
+   * Copies a declaration that cannot be imported, because it is not exported or its file depends on XState.
+   */
+  #copy(declaration: Declaration, name: string): void {
+    const statement = Node.isVariableDeclaration(declaration)
+      ? declaration.getVariableStatementOrThrow()
+      : declaration;
+    if (Node.isVariableStatement(statement) && statement.getDeclarationKind() !== 'const') {
+      const problem = `'${declaration.getName()}' can change outside the context, so the same events could have different results.`;
+      this.#refusals.add(this.#source.location(declaration), problem, 'Move it to the context.');
+    }
+    const rename = (part: Node) => (part === declaration.getNameNode() ? name : undefined);
+    const copied = new Copier(this.use, this.refuse).copy(declaration, rename);
+    const text = copied.text.replace(/^export (default )?/, '');
+    const comment = docComment(docOf(statement).text);
+    this.copies.push(`${comment}${Node.isVariableStatement(statement) ? `const ${text};` : text}`);
+  }
+
+  /** True if generated code may import the file. Neither the file nor its imports may use XState. */
+  #canImport(file: SourceFile): boolean {
+    const known = this.#importable.get(file);
+    if (known !== undefined) return known;
+    this.#importable.set(file, true);
+    const canImport = file
+      .getImportDeclarations()
+      .filter((each) => !isTypeOnly(each))
+      .every((each) => {
+        const from = each.getModuleSpecifierSourceFile();
+        if (from !== undefined) return this.#canImport(from);
+        return each.getModuleSpecifierValue() !== 'xstate';
+      });
+    this.#importable.set(file, canImport);
+    return canImport;
+  }
+
+  #usePackage(identifier: Identifier, { declaration, name: imported }: Imported): string {
+    const name = identifier.getText();
+    const from = declaration.getModuleSpecifierValue();
+    if (from === 'xstate' && imported === 'assertEvent') {
+      if (!this.#hasAssertion) this.copies.push(assertionFor(name, this.#event));
+      this.#hasAssertion = true;
+      return name;
+    }
+    if (isInType(identifier) || from !== 'xstate') {
+      const isNamespace = imported === '*';
+      const symbol = { name: isNamespace ? name : imported, file: from, isPackage: true, preferred: name };
+      return this.#import({ ...symbol, ...(isNamespace ? { isNamespace } : {}) }, identifier);
+    }
+    const problem = `'${name}' is from XState, on which compiled charts do not depend.`;
+    const fix = 'Write it in spec/, or emit an event, and let the application handle it.';
+    this.#refusals.add(this.#source.location(identifier), problem, fix, { topic: `${from} ${name}` });
+    return name;
+  }
+}
+
+/**
+ * Copies an enum as a plain object, cast to the type of the original. A second enum declaration would not be
+ * type-compatible with the one in spec/.
+ */
+function enumeration(declaration: EnumDeclaration, name: string, type: string): string {
+  const members = declaration.getMembers().map((each) => {
+    const value = each.getValue();
+    return `${each.getName()}: ${typeof value === 'string' ? quoted(value) : value}`;
+  });
+  return layOut(`const ${name} = { ${members.join(', ')} } as unknown as typeof ${type};`, 0).join('\n');
+}
+
+/** True for an identifier in a type position, including `typeof name`. */
+const isInType = (identifier: Identifier) => {
+  const around = identifier.getFirstAncestor(Node.isTypeNode);
+  if (!Node.isExpressionWithTypeArguments(around)) return around !== undefined;
+  // A class extends a value, and an interface a type.
+  const clause = around.getParent();
+  return !(Node.isHeritageClause(clause) && Node.isClassDeclaration(clause.getParent()));
+};
+
+/** XState's assertEvent(), which tells TypeScript the type of an event. */
+const assertionFor = (name: string, event: string) => `/** Throws an error if this is another event. */
+function ${name}<Type extends ${event}['type']>(
+  event: ${event},
+  type: Type | readonly Type[],
+): asserts event is Extract<${event}, { type: Type }> {
+  const expected: readonly string[] = [type].flat();
+  if (!expected.includes(event.type)) throw new Error(\`Expected \${expected}, but got \${event.type}.\`);
+}`;
+
+function declarationIn(file: SourceFile, name: string) {
+  return (
+    file.getVariableDeclaration(name) ??
+    file.getFunction(name) ??
+    file.getClass(name) ??
+    file.getEnum(name) ??
+    file.getInterface(name) ??
+    file.getTypeAlias(name) ??
+    file.getModule(name)
+  );
+}
+
+/** The declaration that a project file exports under a name, following re-exports. */
+function exportOf(file: SourceFile, name: string): Declaration | undefined {
+  const [found] = file.getExportedDeclarations().get(name) ?? [];
+  const isKnown =
+    Node.isVariableDeclaration(found) ||
+    Node.isFunctionDeclaration(found) ||
+    Node.isClassDeclaration(found) ||
+    Node.isEnumDeclaration(found) ||
+    Node.isInterfaceDeclaration(found) ||
+    Node.isTypeAliasDeclaration(found);
+  return isKnown ? found : undefined;
+}
+
+interface Imported {
+  readonly declaration: ImportDeclaration;
+  /** The name under which the imported module exports the value; '*' for a namespace import. */
+  readonly name: string;
+}
+
+function importOf(file: SourceFile, name: string): Imported | undefined {
+  for (const declaration of file.getImportDeclarations()) {
+    if (declaration.getNamespaceImport()?.getText() === name) return { declaration, name: '*' };
+    if (declaration.getDefaultImport()?.getText() === name) return { declaration, name: 'default' };
+    const found = declaration
+      .getNamedImports()
+      .find((each) => (each.getAliasNode()?.getText() ?? each.getName()) === name);
+    if (found !== undefined) return { declaration, name: found.getName() };
+  }
+  return undefined;
+}
+
+function isTypeOnly(declaration: ImportDeclaration): boolean {
+  const named = declaration.getNamedImports();
+  return declaration.isTypeOnly() || (named.length > 0 && named.every((each) => each.isTypeOnly()));
+}

@@ -1,0 +1,226 @@
+/** Writes the functions that enter and leave states. */
+
+import { type ChartState, leavesOf, lineage } from '../../generate/chart.ts';
+import type { Plan } from '../../generate/exits-and-entries.ts';
+import { addCall, Body, type Callee, localsIn } from './body.ts';
+import { camel, isActive, type ProjectChart, pascal, quoted, timerIn } from './project-chart.ts';
+import type { CodeWriter, Scope, TypeNames } from './write-code.ts';
+
+interface Written {
+  readonly body: Body;
+  /**
+   * The function to call; undefined if the statements are so few that they are inlined in each transition.
+   */
+  readonly callee: Callee | undefined;
+}
+
+export interface StateOptions {
+  readonly model: ProjectChart;
+  readonly writer: CodeWriter;
+  readonly types: TypeNames;
+  readonly freeName: (name: string) => string;
+}
+
+export class StateFunctions {
+  /** The code of the generated functions, in the order of their first use. */
+  readonly texts: string[] = [];
+  readonly #model: ProjectChart;
+  readonly #writer: CodeWriter;
+  readonly #types: TypeNames;
+  readonly #freeName: (name: string) => string;
+  readonly #written = new Map<string, Written>();
+
+  constructor({ model, writer, types, freeName }: StateOptions) {
+    this.#model = model;
+    this.#writer = writer;
+    this.#types = types;
+    this.#freeName = freeName;
+  }
+
+  /** Adds the statements that enter the states of a plan. */
+  enter({ entered }: Plan, body: Body): void {
+    for (const state of entered) this.#add(this.#entryOf(state), body);
+  }
+
+  /** Adds the statements that leave the active states if the plan terminates the chart. */
+  end({ ended }: Plan, body: Body): void {
+    for (const state of ended) this.#add(this.#exitOf(state), body);
+  }
+
+  /** Adds the exit statements. They depend on the active leaf, unless they are the same for all leaves. */
+  leave(plans: readonly Plan[], body: Body): void {
+    const sequences = plans.map(({ left }) =>
+      left.filter((state) => this.#exitOf(state).body.statements.length > 0),
+    );
+    const [first = []] = sequences;
+    const isSame = sequences.every(
+      (states) => states.map(({ path }) => path).join() === first.map(({ path }) => path).join(),
+    );
+    if (isSame) for (const state of first) this.#add(this.#exitOf(state), body);
+    else this.#add(this.#exitInside(plans), body);
+  }
+
+  #add({ body: written, callee }: Written, body: Body): void {
+    if (callee === undefined) body.include(written);
+    else addCall(body, callee);
+  }
+
+  #entryOf(state: ChartState): Written {
+    return this.#once(state, 'enter', (scope) => {
+      const body = new Body();
+      for (const action of state.entry) this.#writer.action(action, body, scope);
+      for (const timer of state.timers) this.#startTimer(state, timer, body, scope);
+      this.#invoke(state, body, scope);
+      this.#reportEnd(state, body, scope);
+      return body;
+    });
+  }
+
+  /** The application runs the invoked actor, and its result arrives as an event. */
+  #invoke(state: ChartState, body: Body, scope: Scope): void {
+    const { nodes, syntax } = this.#model;
+    const node = nodes.get(state);
+    for (const [position, { id, src }] of node?.invoke.entries() ?? []) {
+      const path = [...(node?.path.flatMap((key) => ['states', key]) ?? []), 'invoke', position, 'input'];
+      const written = syntax.find(path)?.value;
+      const input = written === undefined ? undefined : this.#writer.value(written, scope, { kind: 'Input' });
+      const source = String(src).startsWith('xstate.invoke.') ? id : String(src);
+      body.add(`effects.invoke(${quoted(id)}, ${quoted(source)}, ${input?.text ?? 'undefined'});`, [
+        'effects',
+        ...(input?.uses ?? []),
+      ]);
+    }
+  }
+
+  /** Entering a final state raises the done event of its parent. */
+  #reportEnd(state: ChartState, body: Body, scope: Scope): void {
+    const { nodes, results, syntax } = this.#model;
+    const parent = state.parent && nodes.get(state.parent);
+    const type = `xstate.done.state.${parent?.id}`;
+    if (this.#model.isTable || state.kind !== 'final' || !results.includes(type)) return;
+    const path = nodes.get(state)?.path.flatMap((key) => ['states', key]) ?? [];
+    const written = syntax.find([...path, 'output'])?.value;
+    const output = written === undefined ? undefined : this.#writer.value(written, scope, { kind: 'Output' });
+    body.add(`raised.push({ type: ${quoted(type)}, output: ${output?.text ?? 'undefined'} });`, [
+      'raised',
+      ...(output?.uses ?? []),
+    ]);
+  }
+
+  #startTimer(state: ChartState, timer: string, body: Body, scope: Scope): void {
+    const declared = this.#model.syntax.findInSetup(['delays', timer]);
+    const isFunction = typeof this.#model.machine.implementations.delays[timer] === 'function';
+    const length =
+      isFunction && declared ? this.#writer.value(declared.value, scope, { kind: 'Delay' }) : undefined;
+    const delay = length === undefined ? '' : `, ${length.text}`;
+    body.add(`effects.startTimer(${this.#timer(state, timer)}${delay});`, [
+      'effects',
+      ...(length?.uses ?? []),
+    ]);
+  }
+
+  #timer(state: ChartState, timer: string): string {
+    const node = this.#model.nodes.get(state);
+    return quoted(node === undefined ? timer : timerIn(node, timer));
+  }
+
+  /** Adds the statements that enter or leave one state. */
+  one(verb: 'enter' | 'exit', state: ChartState, body: Body): void {
+    this.#add(verb === 'enter' ? this.#entryOf(state) : this.#exitOf(state), body);
+  }
+
+  #exitOf(state: ChartState): Written {
+    return this.#once(state, 'exit', (scope) => {
+      const body = new Body();
+      for (const action of state.exit) this.#writer.action(action, body, scope);
+      for (const timer of state.timers)
+        body.add(`effects.cancelTimer(${this.#timer(state, timer)});`, ['effects']);
+      // For a table, parallel-step.ts stops the invoked actors itself.
+      for (const { id } of (!this.#model.isTable && this.#model.nodes.get(state)?.invoke) || [])
+        body.add(`effects.stop(${quoted(id)});`, ['effects']);
+      return body;
+    });
+  }
+
+  /** Calls a function that leaves all active states below the innermost state that stays active. */
+  #exitInside(plans: readonly Plan[]): Written {
+    const domain = plans.map(({ left }) => left.at(-1)).find((state) => state !== undefined)?.parent;
+    const key = `inside ${domain?.path}`;
+    const known = this.#written.get(key);
+    if (known !== undefined) return known;
+    const name = this.#freeName(`exitInside${pascal(domain === undefined ? '' : this.#nameOf(domain))}`);
+    const cases = leavesOf(domain ?? this.#model.chart.root).map((leaf) => {
+      const body = new Body();
+      const states = lineage(leaf);
+      const left = domain === undefined ? states : states.slice(0, states.indexOf(domain));
+      for (const state of left) this.#add(this.#exitOf(state), body);
+      return { leaf, body };
+    });
+    const changesContext = cases.some(({ body }) => body.changesContext);
+    const whole = new Body();
+    for (const { leaf, body } of cases.filter(({ body: each }) => each.statements.length > 0)) {
+      whole.add(`if (${isActive(this.#variable, leaf)}) {`);
+      if (changesContext) body.returnContext();
+      whole.include(body, 1);
+      whole.add('}');
+    }
+    const written = this.#exitFunction(name, whole, changesContext);
+    this.#written.set(key, written);
+    return written;
+  }
+
+  #exitFunction(name: string, body: Body, changesContext: boolean): Written {
+    const variable = this.#variable;
+    const locals = localsIn(body).filter((local) => local !== 'context');
+    const hasContext = body.uses.has('context') || changesContext;
+    const result = changesContext ? this.#types.context : 'void';
+    const parameters = [
+      `${variable}: ${this.#types.state}`,
+      this.#writer.parameters(locals, { eventType: this.#types.event }),
+    ];
+    const head = `function ${name}(${parameters.filter((each) => each !== '').join(', ')}): ${result} {`;
+    const start = hasContext ? [`  ${body.changesContext ? 'let' : 'const'} { context } = ${variable};`] : [];
+    const end = changesContext ? ['  return context;'] : [];
+    this.texts.push([head, ...start, ...body.lines(1), ...end, '}'].join('\n'));
+    const call = new Body();
+    const text = `${name}(${[variable, ...locals].join(', ')});`;
+    call.add(changesContext ? `context = ${text}` : text, [variable, ...locals]);
+    return { body: call, callee: undefined };
+  }
+
+  /** Writes an entry or exit once. It becomes a function if it has more than one statement. */
+  #once(state: ChartState, verb: 'enter' | 'exit', write: (scope: Scope) => Body): Written {
+    const key = `${verb} ${state.path}`;
+    const known = this.#written.get(key);
+    if (known !== undefined) return known;
+    const preferred = verb + pascal(this.#nameOf(state));
+    const scope = { owner: preferred, eventType: this.#types.event };
+    const body = write(scope);
+    const written = {
+      body,
+      callee: body.statements.length > 1 ? this.#function(preferred, body, scope) : undefined,
+    };
+    this.#written.set(key, written);
+    return written;
+  }
+
+  #function(preferred: string, body: Body, scope: Scope): Callee {
+    const { changesContext } = body;
+    const locals = localsIn(body);
+    const name = this.#freeName(preferred);
+    if (changesContext) body.returnContext();
+    const result = changesContext ? this.#types.context : 'void';
+    const head = `function ${name}(${this.#writer.parameters(locals, scope)}): ${result} {`;
+    this.texts.push([head, ...body.lines(1), '}'].join('\n'));
+    return { name, locals, changesContext };
+  }
+
+  #nameOf(state: ChartState): string {
+    return state.path === '' ? this.#variable : camel(state.path);
+  }
+
+  /** The name of the parameter that holds the chart's whole state, such as 'server'. */
+  get #variable(): string {
+    return this.#model.parameter;
+  }
+}

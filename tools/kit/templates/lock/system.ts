@@ -1,0 +1,28 @@
+/** Three clients and a server, their faults, and the properties to check. */
+
+import { system } from '../../checker/index.ts';
+import { client } from './spec/client.machine.ts';
+import { server } from './spec/server.machine.ts';
+
+export default system({
+  actors: { server, ann: client, bob: client, eve: client },
+
+  /** A message may take longer than a lease. */
+  network: { delayMs: [1, 15_000] },
+  crashes: 1,
+  disk: { server: ['token', 'written'] },
+
+  never: {
+    'a write replaces that of a newer holder': (now, before) =>
+      now.server.context.written < before.server.context.written,
+  },
+  leadsTo: {
+    'a waiting client gets the lock': [
+      ({ ann }) => ann.matches('waiting'),
+      ({ ann }) => ann.matches('holding'),
+    ],
+  },
+
+  /** Bounds the state space: two successive holders are enough. */
+  until: ({ server }) => server.context.token > 2,
+});

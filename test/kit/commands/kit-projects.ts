@@ -49,7 +49,7 @@ export class KitProjects {
     mkdirSync(projects.#programs);
     writeFileSync(join(projects.#programs, 'npm'), npm, { mode: 0o755 });
     await assembleKit(join(projects.#folder, 'node_modules/raftchart-kit'));
-    linkPackage(projects.#folder, 'raftchart', '../..');
+    linkPackage(projects.#folder, 'raftchart', '..');
     linkDependencies(projects.#folder, 'raftchart-kit');
     return projects;
   }

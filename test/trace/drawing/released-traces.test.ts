@@ -4,8 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { drawn } from './drawn-trace.ts';
 
-const released = (name: string) =>
-  fileURLToPath(new URL(`../trace/released/${name}.ndjson`, import.meta.url));
+const released = (name: string) => fileURLToPath(new URL(`../released/${name}.ndjson`, import.meta.url));
 
 it('a trace of the simulator with a crash is drawn', async () => {
   const rows = await drawn([released('simulator-crash')], { to: { step: 10 } });

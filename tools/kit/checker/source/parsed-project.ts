@@ -7,7 +7,7 @@ import { tsconfigOf } from '../../compiler/tsconfig.ts';
 
 /** Tests and the example project import the kit by its path. */
 const isOfKit = (path: string) =>
-  /^(dist\/)?tools\/(?!project\/lock\/)/.test(relative(repository, path).replaceAll('\\', '/'));
+  /^(dist\/)?tools\/(?!kit\/templates\/lock\/)/.test(relative(repository, path).replaceAll('\\', '/'));
 
 const compilerOptions: ts.CompilerOptions = {
   target: ts.ScriptTarget.ES2023,

@@ -36,6 +36,7 @@ export type { StreamSink } from '../node/trace/trace-stream.ts';
 export { TcpTransport } from '../node/transport/tcp-transport.ts';
 export type { TcpTransportOptions } from '../node/transport/tcp-transport-options.ts';
 export type { TransportProblem } from '../node/transport/transport-problem.ts';
+export type { TableOptions } from '../tables/create-table.ts';
 export { dropTable } from '../tables/drop-table.ts';
 export {
   HostChangeRefusedError,
@@ -45,7 +46,7 @@ export {
 } from '../tables/host-operations.ts';
 export { HostRemovedError } from '../tables/host-record.ts';
 export { type AbortOptions, MigrationCancelledError } from '../tables/manual-migration.ts';
-export { openTable, type Table, type TableOptions } from '../tables/table.ts';
+export { openTable, type Table } from '../tables/table.ts';
 export type { EntriesOptions, TableChange } from '../tables/table-data.ts';
 export { DifferentPartsError, NoSpaceError, TableDroppedError } from '../tables/table-errors.ts';
 export {

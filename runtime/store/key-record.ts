@@ -2,9 +2,10 @@
  * The latest version of each key, as rows in typed arrays. V8 marks the whole heap after every 64 MiB of new
  * values, and with an object per key that takes three times as long.
  */
+
 import type { ByteString } from './byte-string.ts';
+import type { DiskValues } from './disk-values.ts';
 import { KeyIndex } from './key-index.ts';
-import type { StoredValue, ValueLocation } from './value-arena.ts';
 
 /** Blocks are small, because a host has a store for each of its groups. */
 const BLOCK_ROWS = 256;
@@ -20,6 +21,34 @@ const OFFSET = 8;
 const LENGTH = 9;
 const SLOT = 10;
 const OLDER_COUNT = 11;
+
+/** A buffer of the ValueArena. */
+export interface Chunk {
+  /** Empty once the chunk has been dropped and its memory recycled. */
+  bytes: Uint8Array;
+  /** The number of written bytes. They are not overwritten before the chunk is dropped. */
+  used: number;
+  /** The number of bytes that have an owner. Invariant: 0 <= live <= used. */
+  live: number;
+  /**
+   * The owner of each value: a row of OlderVersions, or the complement (`~row`) of a row of KeyRecords. Some
+   * values may since have been moved or freed, and their rows reused.
+   */
+  readonly owners: number[];
+  /** How many owners the evacuation has processed, or undefined if the chunk is not being evacuated. */
+  evacuated: number | undefined;
+  /** Whether views of the bytes may exist. They must never change, so such a chunk is not recycled. */
+  isRead: boolean;
+}
+
+export type ValueLocation = Chunk | DiskValues;
+
+/** Where a value is. An empty value has no chunk. */
+export interface StoredValue {
+  readonly chunk: ValueLocation | undefined;
+  readonly offset: number;
+  readonly length: number;
+}
 
 /** A version of a key. A reference to the latest version is valid only until the key changes again. */
 export interface KeyVersion extends StoredValue {

@@ -4,10 +4,9 @@
  */
 
 import type { ByteString } from './byte-string.ts';
-import type { ChangeCursor, ChangeHistory } from './change-history.ts';
+import type { ChangeCursor, ChangeHistory, ListedRevisions } from './change-history.ts';
 import type { KeyRecord, KeyRecords, KeyVersion } from './key-record.ts';
 import type { LeaseTable } from './lease-table.ts';
-import type { ListedRevisions } from './listed-revisions.ts';
 import type { OlderValues } from './older-value-mover.ts';
 import type { OlderVersions } from './older-versions.ts';
 import { mergeKeys, type OrderedKeys } from './ordered-keys.ts';

@@ -3,8 +3,7 @@
  * and the garbage collector would have to scan and copy them all.
  */
 import { DiskValues } from './disk-values.ts';
-import type { KeyRecord, KeyVersion } from './key-record.ts';
-import type { StoredValue, ValueLocation } from './value-arena.ts';
+import type { KeyRecord, KeyVersion, StoredValue, ValueLocation } from './key-record.ts';
 
 const BLOCK_ROWS = 1024;
 

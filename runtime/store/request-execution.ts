@@ -1,13 +1,19 @@
 /** Executes requests on the store. */
 
-import type { AuthRequest } from './auth/auth-requests.ts';
 import type { AuthState } from './auth/auth-state.ts';
 import type { KeyValueStore } from './key-value-store.ts';
 import { executeLeaseRequest } from './lease-execution.ts';
 import type { Announced, MachineState } from './machine-state.ts';
 import { readRange } from './range-reading.ts';
 import { checkRequest, takesSpace } from './request-checks.ts';
-import type { AlarmRequest, CompactRequest, HashRequest, KvRequest, PutRequest } from './requests.ts';
+import type {
+  AlarmRequest,
+  AuthRequest,
+  CompactRequest,
+  HashRequest,
+  KvRequest,
+  PutRequest,
+} from './requests.ts';
 import type { AnnouncedMember, KvResult, Rejection } from './results.ts';
 import { checkPutRequest, executeTxn } from './txn-execution.ts';
 

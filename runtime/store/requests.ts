@@ -1,5 +1,4 @@
 /** The requests of the key-value store. All fields mean the same as in etcd 3.5. */
-import type { AuthRequest } from './auth/auth-requests.ts';
 import type { ByteString } from './byte-string.ts';
 
 export type SortOrder = 'none' | 'ascend' | 'descend';
@@ -265,3 +264,41 @@ export type KvQuery =
   | CallRequest
   | LeaseQuery;
 export type KvRequest = KvCommand | KvQuery;
+
+/** The command that changes users and roles. */
+export interface AuthRequest {
+  readonly kind: 'auth';
+  readonly change: AuthChange;
+}
+
+/** The permission to read, write, or both, in one key range. */
+export interface Permission extends KeyRange {
+  readonly type: PermissionType;
+}
+
+export type PermissionType = (typeof PERMISSION_TYPES)[number];
+
+export type AuthChange =
+  /** Enables authentication. `secret` signs auth tokens, unless there already is a secret. */
+  | { readonly action: 'enable'; readonly secret: Uint8Array }
+  | { readonly action: 'disable' }
+  /**
+   * Replaces the secret, which invalidates all auth tokens. It is a compare-and-swap on `previous`: if two
+   * servers create the first secret at once, the second must not invalidate the tokens that the first has
+   * issued.
+   */
+  | { readonly action: 'replaceSecret'; readonly previous: Uint8Array; readonly secret: Uint8Array }
+  | {
+      readonly action: 'addUser' | 'changePassword';
+      readonly user: ByteString;
+      /** A password hash that is opaque to the store, never the password itself. Empty for no password. */
+      readonly password: Uint8Array;
+    }
+  | { readonly action: 'deleteUser'; readonly user: ByteString }
+  | { readonly action: 'grantRole' | 'revokeRole'; readonly user: ByteString; readonly role: ByteString }
+  | { readonly action: 'addRole' | 'deleteRole'; readonly role: ByteString }
+  | { readonly action: 'grantPermission'; readonly role: ByteString; readonly permission: Permission }
+  | { readonly action: 'revokePermission'; readonly role: ByteString; readonly range: KeyRange };
+
+/** The indexes are stored in the log and in snapshots, so only append to this list. */
+export const PERMISSION_TYPES = ['read', 'write', 'readwrite'] as const;

@@ -2,9 +2,9 @@
 import { DamagedSnapshotError } from '../raft/errors.ts';
 import { type ItemReader, readAuth } from './auth/auth-items.ts';
 import type { ByteString } from './byte-string.ts';
+import type { ListedChange } from './change-history.ts';
 import { ContentReader, type Waiting } from './content-reader.ts';
 import type { LeaseTable } from './lease-table.ts';
-import type { ListedChange } from './listed-revisions.ts';
 import type { Announced, MachineState } from './machine-state.ts';
 import type { ValueDisk } from './older-value-writer.ts';
 import { ITEM } from './snapshot-format.ts';

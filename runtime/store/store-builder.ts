@@ -4,13 +4,14 @@ import {
   addChange,
   type ChangeBlock,
   ChangeHistory,
+  type ListedChange,
+  ListedRevisions,
   newChangeBlock,
   reorderChanges,
 } from './change-history.ts';
 import type { KeyRecord } from './key-record.ts';
 import { KEY_BYTES, KeyValueStore } from './key-value-store.ts';
 import type { LeaseTable } from './lease-table.ts';
-import { type ListedChange, ListedRevisions } from './listed-revisions.ts';
 import { RestoredValueMover } from './older-value-mover.ts';
 import type { ValueDisk } from './older-value-writer.ts';
 import { emptyContents, type StoreContents } from './store-contents.ts';

@@ -1,8 +1,7 @@
 /** The contents of a store: empty, or from a snapshot. */
-import { ChangeHistory } from './change-history.ts';
+import { ChangeHistory, ListedRevisions } from './change-history.ts';
 import { KeyRecords } from './key-record.ts';
 import { LeaseTable } from './lease-table.ts';
-import { ListedRevisions } from './listed-revisions.ts';
 import { OlderVersions } from './older-versions.ts';
 import { OrderedKeys } from './ordered-keys.ts';
 import { ValueArena } from './value-arena.ts';

@@ -1,7 +1,8 @@
 /** The arena that stores values. Those of old versions may be spilled to disk. */
+
 import { BrokenInvariantError } from '../raft/errors.ts';
 import { DiskValues } from './disk-values.ts';
-import type { KeyRecord, KeyRecords } from './key-record.ts';
+import type { Chunk, KeyRecord, KeyRecords, StoredValue, ValueLocation } from './key-record.ts';
 import type { OlderVersions } from './older-versions.ts';
 
 const CHUNK_BYTES = 32 * 1024;
@@ -25,33 +26,6 @@ const spares: Uint8Array[] = [];
 /** Defragmentation skips chunks whose live fraction is at least this. */
 const NEARLY_FULL = 7 / 8;
 const NOTHING = new Uint8Array(0);
-
-export interface Chunk {
-  /** Empty once the chunk has been dropped and its memory recycled. */
-  bytes: Uint8Array;
-  /** The number of written bytes. They are not overwritten before the chunk is dropped. */
-  used: number;
-  /** The number of bytes that have an owner. Invariant: 0 <= live <= used. */
-  live: number;
-  /**
-   * The owner of each value: a row of OlderVersions, or the complement (`~row`) of a row of KeyRecords. Some
-   * values may since have been moved or freed, and their rows reused.
-   */
-  readonly owners: number[];
-  /** How many owners the evacuation has processed, or undefined if the chunk is not being evacuated. */
-  evacuated: number | undefined;
-  /** Whether views of the bytes may exist. They must never change, so such a chunk is not recycled. */
-  isRead: boolean;
-}
-
-export type ValueLocation = Chunk | DiskValues;
-
-/** Where a value is. An empty value has no chunk. */
-export interface StoredValue {
-  readonly chunk: ValueLocation | undefined;
-  readonly offset: number;
-  readonly length: number;
-}
 
 /**
  * Small values share chunks. A separate array would cost 300 bytes and two microseconds per value, and a view

@@ -1,12 +1,12 @@
 /** Creates the record of a table, and its first shards. */
 
+import type { CallOptions } from '../shared/abort.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import { waitForDrop } from './drop-table.ts';
 import type { HostTables } from './host-tables.ts';
 import { Placement } from './planner/placement.ts';
 import { minShards, withEqualRanges } from './shard-keys.ts';
 import { readState } from './shard-state.ts';
-import type { TableOptions } from './table.ts';
 import { copiesOfTable, type NewShard, type TableRecord } from './table-record.ts';
 
 const DEFAULT_REPLICAS = 3;
@@ -16,6 +16,24 @@ const DEFAULT_SHARD_BYTES = 64 * 1024 * 1024;
  * different times, and the late ones should get their share of the shards.
  */
 const STARTUP_WAIT_MS = 1000;
+
+export interface TableOptions extends CallOptions {
+  /**
+   * How keys are assigned to shards. `range`: each shard holds a contiguous key range, so keys can be scanned
+   * in order. `hash`: keys are spread evenly, even if they are sequential, but there are no range scans.
+   */
+  readonly splitBy: 'range' | 'hash';
+  /**
+   * A non-empty delimiter, such as '/'. Keys with the same prefix before the first delimiter stay in one
+   * shard, so `changeAll` can change them atomically. In a range-sharded table this holds only for keys that
+   * contain the delimiter: use 'ann/' instead of 'ann'. Default: none, so any two keys may be separated.
+   */
+  readonly keepTogether?: string;
+  /** The number of replicas of each shard, from 1 to 7, as far as there are hosts for them. Default: 3. */
+  readonly copies?: number;
+  /** The size in bytes above which a shard is split: an integer from 4,096 to 2^40. Default: 64 MiB. */
+  readonly partBytes?: number;
+}
 
 /** A table that a restore is about to fill. */
 export interface RestoredLayout extends Required<Pick<TableRecord, 'restoring'>> {

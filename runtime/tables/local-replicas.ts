@@ -4,8 +4,8 @@ import { OWN_GROUPS, type RaftHost } from '../groups/raft-host.ts';
 import { InvalidOptionsError, type NodeStoppedError } from '../raft/errors.ts';
 import { DamagedStorageError } from '../raft/storage/storage-errors.ts';
 import type { RaftNode } from '../shared/raft-node.ts';
+import type { HostContext, OpenShard } from './host-context.ts';
 import { HostRemovedError } from './host-record.ts';
-import type { HostTables, OpenShard } from './host-tables.ts';
 import { isQuorum, type ReplicaReport } from './planner/cluster-view.ts';
 import { shardCompactionLimits } from './replica-space.ts';
 import { ShardAdvisor } from './shard-advice.ts';
@@ -31,13 +31,13 @@ interface Replica extends NewShard {
 
 export class LocalReplicas {
   readonly #host: RaftHost;
-  readonly #tables: HostTables;
+  readonly #tables: HostContext;
   /** By shard id. */
   readonly #replicas = new Map<number, Replica>();
   /** By shard id: the number of writes in the last full minute, or 0 if this host is not the leader. */
   readonly #writes = new Map<number, number>();
 
-  constructor(host: RaftHost, tables: HostTables) {
+  constructor(host: RaftHost, tables: HostContext) {
     this.#host = host;
     this.#tables = tables;
     // Shards may have been retired while this host was down. `#remove` keeps those that are still in use.

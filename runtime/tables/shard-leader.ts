@@ -2,7 +2,7 @@
 
 import { NodeStoppedError } from '../raft/errors.ts';
 import type { RaftNode } from '../shared/raft-node.ts';
-import type { HostTables } from './host-tables.ts';
+import type { HostContext } from './host-context.ts';
 import { migrate } from './migration.ts';
 import { deleteStrayRows, latestAttemptOf } from './migration-commands.ts';
 import type { ShardAdvisor } from './shard-advice.ts';
@@ -20,7 +20,7 @@ export interface LocalShard {
   readonly id: number;
   readonly node: RaftNode;
   readonly advisor: ShardAdvisor;
-  readonly tables: HostTables;
+  readonly tables: HostContext;
 }
 
 /** Runs until the node is stopped. */

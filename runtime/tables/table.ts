@@ -5,7 +5,7 @@ import { formatValue } from '../raft/format-value.ts';
 import { invalidArgument, type TypesOf, validateOptions } from '../raft/option-checks.ts';
 import { definedOptions } from '../raft/passed-options.ts';
 import { abortable, type CallOptions, signalIn } from '../shared/abort.ts';
-import { createTable, raiseCopies } from './create-table.ts';
+import { createTable, raiseCopies, type TableOptions } from './create-table.ts';
 import { HostTables } from './host-tables.ts';
 import { type AbortOptions, checkDestination, migrateManually, signalOf } from './manual-migration.ts';
 import { haveSameHosts, Placement } from './planner/placement.ts';
@@ -20,24 +20,6 @@ import {
   shardAt,
   type TableRecord,
 } from './table-record.ts';
-
-export interface TableOptions extends CallOptions {
-  /**
-   * How keys are assigned to shards. `range`: each shard holds a contiguous key range, so keys can be scanned
-   * in order. `hash`: keys are spread evenly, even if they are sequential, but there are no range scans.
-   */
-  readonly splitBy: 'range' | 'hash';
-  /**
-   * A non-empty delimiter, such as '/'. Keys with the same prefix before the first delimiter stay in one
-   * shard, so `changeAll` can change them atomically. In a range-sharded table this holds only for keys that
-   * contain the delimiter: use 'ann/' instead of 'ann'. Default: none, so any two keys may be separated.
-   */
-  readonly keepTogether?: string;
-  /** The number of replicas of each shard, from 1 to 7, as far as there are hosts for them. Default: 3. */
-  readonly copies?: number;
-  /** The size in bytes above which a shard is split: an integer from 4,096 to 2^40. Default: 64 MiB. */
-  readonly partBytes?: number;
-}
 
 const tableOptions: TypesOf<TableOptions> = {
   signal: 'any',

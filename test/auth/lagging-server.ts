@@ -7,12 +7,11 @@ import { ApiServer, type ApiServerOptions } from '../../runtime/server/api/api-s
 import { DEFAULT_TOKEN_EXPIRY, Tokens } from '../../runtime/server/api/etcd/auth/tokens.ts';
 import type { EtcdBackend } from '../../runtime/server/api/etcd/etcd-backend.ts';
 import { corruptionCheck } from '../../runtime/server/backend/corrupt-members.ts';
-import type { AuthChange } from '../../runtime/store/auth/auth-requests.ts';
 import { ROOT } from '../../runtime/store/auth/auth-state.ts';
 import { STORE_VERSION } from '../../runtime/store/command-version.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
-import type { KvCommand } from '../../runtime/store/requests.ts';
+import type { AuthChange, KvCommand } from '../../runtime/store/requests.ts';
 import { FakeNode, n1 } from '../api/fake-node.ts';
 import { key } from '../store/kv-driver.ts';
 

@@ -8,11 +8,11 @@ import { DEFAULT_TOKEN_EXPIRY, Tokens } from '../../runtime/server/api/etcd/auth
 import { snapshotBlobs } from '../../runtime/server/api/etcd/services/snapshot-blobs.ts';
 import { newSecret } from '../../runtime/server/backend/new-secret.ts';
 import { restoreDirectory } from '../../runtime/server/snapshot-files/restored-directory.ts';
-import type { AuthChange } from '../../runtime/store/auth/auth-requests.ts';
 import { ROOT } from '../../runtime/store/auth/auth-state.ts';
 import { WITH_KEY_ROTATION, WITH_USERS } from '../../runtime/store/command-version.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
+import type { AuthChange } from '../../runtime/store/requests.ts';
 import { decodeResult } from '../../runtime/store/result-encoding.ts';
 import { wholeOf } from '../contracts/snapshot-pieces.ts';
 import { eventually } from '../server/eventually.ts';

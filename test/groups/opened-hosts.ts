@@ -8,7 +8,8 @@ import type { OpenGroupOptions, RaftHost } from '../../runtime/groups/raft-host.
 import { type OpenHostOptions, openHost } from '../../runtime/node/hosts/open-host.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
-import { openTable, type Table, type TableOptions } from '../../runtime/tables/table.ts';
+import type { TableOptions } from '../../runtime/tables/create-table.ts';
+import { openTable, type Table } from '../../runtime/tables/table.ts';
 import { Journal } from '../server/opened-nodes.ts';
 
 const NAMES = ['h1', 'h2', 'h3'] as const;

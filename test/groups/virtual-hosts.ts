@@ -11,8 +11,9 @@ import { labelOf } from '../../runtime/node/hosts/group-label.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import { MemoryStorage } from '../../runtime/raft/storage/memory-storage.ts';
 import { MemoryNetwork } from '../../runtime/raft/transport/memory-transport.ts';
+import type { TableOptions } from '../../runtime/tables/create-table.ts';
 import { followDirectoryMembers } from '../../runtime/tables/shared-members.ts';
-import { openTable, type Table, type TableOptions } from '../../runtime/tables/table.ts';
+import { openTable, type Table } from '../../runtime/tables/table.ts';
 import { SeededRandom } from '../../tools/lib/seeded-random.ts';
 
 const STEP_MS = 10;

@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { SessionCommand, SessionStatus } from '../../runtime/raft/sessions/envelope.ts';
 import { encodeCommand, encodeNumber, encodeSessionResponse } from '../../runtime/raft/sessions/envelope.ts';
-import type { Applied } from '../../tools/check/simulate/applied-commands.ts';
-import { ExactlyOnce } from '../../tools/check/simulate/exactly-once.ts';
+import { type Applied, ExactlyOnce } from '../../tools/check/simulate/exactly-once.ts';
 import { drawPlan } from '../../tools/check/simulate/plan.ts';
 
 const bytes = (...values: readonly number[]) => Uint8Array.from(values);

@@ -2,7 +2,8 @@
 
 import { replayLine } from '../../tools/check/simulate/command-line.ts';
 import { drawPlan, type PlanLimits } from '../../tools/check/simulate/plan.ts';
-import { type Outcome, simulate } from '../../tools/check/simulate/simulation.ts';
+import type { Outcome } from '../../tools/check/simulate/run-outcome.ts';
+import { simulate } from '../../tools/check/simulate/simulation.ts';
 
 export interface SeedRange {
   readonly from: number;

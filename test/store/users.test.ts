@@ -1,11 +1,10 @@
 import fc from 'fast-check';
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { AuthChange, PermissionType } from '../../runtime/store/auth/auth-requests.ts';
 import { ANONYMOUS, type Caller } from '../../runtime/store/auth/caller.ts';
 import { KeyIntervals } from '../../runtime/store/auth/key-intervals.ts';
 import { KeyValueMachine, WITH_USERS } from '../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
-import type { KvRequest } from '../../runtime/store/requests.ts';
+import type { AuthChange, KvRequest, PermissionType } from '../../runtime/store/requests.ts';
 import { decodeResult } from '../../runtime/store/result-encoding.ts';
 import { refusalOf, wholeOf } from '../contracts/snapshot-pieces.ts';
 import { ask, compact, del, grant, key, leaseOf, legible, put, range, revoke, txn } from './kv-driver.ts';

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { DiskValues } from '../../runtime/store/disk-values.ts';
-import { type KeyRecord, KeyRecords } from '../../runtime/store/key-record.ts';
+import { type KeyRecord, KeyRecords, type StoredValue } from '../../runtime/store/key-record.ts';
 import { OlderVersions } from '../../runtime/store/older-versions.ts';
-import { type StoredValue, ValueArena } from '../../runtime/store/value-arena.ts';
+import { ValueArena } from '../../runtime/store/value-arena.ts';
 import { key } from './kv-driver.ts';
 
 const OWNERS = 300;

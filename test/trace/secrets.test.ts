@@ -2,10 +2,10 @@
 
 import { expect, it } from 'vitest';
 import type { LogEntry } from '../../generated/vocabulary.ts';
-import type { AuthChange } from '../../runtime/store/auth/auth-requests.ts';
 import { ROOT } from '../../runtime/store/auth/auth-state.ts';
 import { withoutSecrets } from '../../runtime/store/auth/without-secrets.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
+import type { AuthChange } from '../../runtime/store/requests.ts';
 import { ClusterCheck } from '../../tools/trace/cluster-check.ts';
 import { put } from '../store/kv-driver.ts';
 import { TracedCluster, verdictOn } from './traced-cluster.ts';

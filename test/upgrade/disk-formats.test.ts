@@ -18,8 +18,8 @@ import { systemClock } from '../../runtime/node/system-clock.ts';
 import { zlibChecksum } from '../../runtime/node/transport/zlib-checksum.ts';
 import { sealedEntryCodec } from '../../runtime/raft/storage/entry-codec.ts';
 import type { Storage } from '../../runtime/raft/storage/storage.ts';
-import type { AuthChange } from '../../runtime/store/auth/auth-requests.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
+import type { AuthChange } from '../../runtime/store/requests.ts';
 import { buildReleasedProgram } from '../../tools/check/torture/released-program.ts';
 import { wholeOf } from '../contracts/snapshot-pieces.ts';
 import {

@@ -16,9 +16,9 @@ import { snapshotBlobs } from '../../runtime/server/api/etcd/services/snapshot-b
 import { raftBackend } from '../../runtime/server/raft-backend.ts';
 import { restoreDirectory } from '../../runtime/server/snapshot-files/restored-directory.ts';
 import { saveDirectory } from '../../runtime/server/snapshot-files/saved-directory.ts';
-import type { AuthChange } from '../../runtime/store/auth/auth-requests.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
+import type { AuthChange } from '../../runtime/store/requests.ts';
 import { buildReleasedProgram } from '../../tools/check/torture/released-program.ts';
 import { eventually } from '../server/eventually.ts';
 import { OpenedNodes } from '../server/opened-nodes.ts';

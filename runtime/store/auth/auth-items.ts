@@ -1,9 +1,9 @@
 /** The snapshot items for users and roles. The format is in `../README.md`. */
 import type { ByteString } from '../byte-string.ts';
 import type { ContentReader, Waiting } from '../content-reader.ts';
+import { PERMISSION_TYPES, type Permission } from '../requests.ts';
 import type { SectionWriter } from '../section-writer.ts';
 import { ITEM } from '../snapshot-format.ts';
-import { PERMISSION_TYPES, type Permission } from './auth-requests.ts';
 import { type AuthContents, AuthState, ROOT, type User } from './auth-state.ts';
 
 /** Yields whenever a section is full. */

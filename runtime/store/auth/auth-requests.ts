@@ -1,46 +1,12 @@
-/** The command that changes users and roles, and its encoding. */
+/** The encoding of the command that changes users and roles. */
+
 import type { ByteReader } from '../byte-reader.ts';
-import type { ByteString } from '../byte-string.ts';
 import type { ByteWriter } from '../byte-writer.ts';
-import type { KeyRange } from '../requests.ts';
-
-export interface AuthRequest {
-  readonly kind: 'auth';
-  readonly change: AuthChange;
-}
-
-/** The permission to read, write, or both, in one key range. */
-export interface Permission extends KeyRange {
-  readonly type: PermissionType;
-}
-
-export type PermissionType = (typeof PERMISSION_TYPES)[number];
-
-export type AuthChange =
-  /** Enables authentication. `secret` signs auth tokens, unless there already is a secret. */
-  | { readonly action: 'enable'; readonly secret: Uint8Array }
-  | { readonly action: 'disable' }
-  /**
-   * Replaces the secret, which invalidates all auth tokens. It is a compare-and-swap on `previous`: if two
-   * servers create the first secret at once, the second must not invalidate the tokens that the first has
-   * issued.
-   */
-  | { readonly action: 'replaceSecret'; readonly previous: Uint8Array; readonly secret: Uint8Array }
-  | {
-      readonly action: 'addUser' | 'changePassword';
-      readonly user: ByteString;
-      /** A password hash that is opaque to the store, never the password itself. Empty for no password. */
-      readonly password: Uint8Array;
-    }
-  | { readonly action: 'deleteUser'; readonly user: ByteString }
-  | { readonly action: 'grantRole' | 'revokeRole'; readonly user: ByteString; readonly role: ByteString }
-  | { readonly action: 'addRole' | 'deleteRole'; readonly role: ByteString }
-  | { readonly action: 'grantPermission'; readonly role: ByteString; readonly permission: Permission }
-  | { readonly action: 'revokePermission'; readonly role: ByteString; readonly range: KeyRange };
+import { type AuthChange, type AuthRequest, type KeyRange, PERMISSION_TYPES } from '../requests.ts';
 
 export const AUTH = 18;
 
-/** The indexes are stored in the log and in snapshots, so only append to these lists. */
+/** The indexes are stored in the log and in snapshots, so only append to this list. */
 const ACTIONS = [
   'enable',
   'disable',
@@ -55,7 +21,6 @@ const ACTIONS = [
   'revokePermission',
   'replaceSecret',
 ] as const satisfies readonly AuthChange['action'][];
-export const PERMISSION_TYPES = ['read', 'write', 'readwrite'] as const;
 
 export function writeAuthRequest(writer: ByteWriter, { change }: AuthRequest): void {
   writer.byte(AUTH);

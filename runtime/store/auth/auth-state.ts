@@ -1,9 +1,8 @@
 /** The users and roles of a cluster. Changes follow etcd's rules. */
 
 import { type ByteString, byteString } from '../byte-string.ts';
-import type { KeyRange } from '../requests.ts';
+import type { AuthChange, KeyRange, Permission } from '../requests.ts';
 import type { Rejection } from '../results.ts';
-import type { AuthChange, Permission } from './auth-requests.ts';
 import type { Caller } from './caller.ts';
 import { KeyIntervals } from './key-intervals.ts';
 

@@ -1,7 +1,8 @@
 /** Redacts signing keys and password hashes in commands, for traces. */
 import { isBytes } from '../../raft/value-kinds.ts';
 import { decodeCommand, encodeRequest } from '../request-encoding.ts';
-import { AUTH, type AuthChange } from './auth-requests.ts';
+import type { AuthChange } from '../requests.ts';
+import { AUTH } from './auth-requests.ts';
 import { splitCaller } from './caller.ts';
 
 /**

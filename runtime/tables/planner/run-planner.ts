@@ -1,7 +1,7 @@
 /** The background loop of a host. On the leader of the directory, it takes the steps of the planner. */
 
+import type { HostContext } from '../host-context.ts';
 import { withHost } from '../host-record.ts';
-import type { HostTables } from '../host-tables.ts';
 import { closeShard } from '../migration-commands.ts';
 import { addMigration, requestCancellation, type TableRecord } from '../table-record.ts';
 import type { ClusterView } from './cluster-view.ts';
@@ -14,7 +14,7 @@ const POLL_INTERVAL_MS = 1000;
 const NEXT_STEP_MS = 10;
 
 /** Runs until the host is closed. */
-export async function runPlanner(tables: HostTables): Promise<void> {
+export async function runPlanner(tables: HostContext): Promise<void> {
   const { monitor, directory } = tables;
   for (let nextPollMs = Number.NEGATIVE_INFINITY; !tables.isClosed; ) {
     const isLeader = directory.node.status().leaderId === directory.node.id;
@@ -36,7 +36,7 @@ export async function runPlanner(tables: HostTables): Promise<void> {
   }
 }
 
-function takeSteps(tables: HostTables): readonly Promise<unknown>[] {
+function takeSteps(tables: HostContext): readonly Promise<unknown>[] {
   const view = tables.view();
   const steps = tables.monitor.hasPolled(view.hosts) ? plan(view) : [];
   const edits = new Map<string, (CancelStep | MigrationStep)[]>();
@@ -50,7 +50,7 @@ function takeSteps(tables: HostTables): readonly Promise<unknown>[] {
 }
 
 function takeStep(
-  tables: HostTables,
+  tables: HostContext,
   view: ClusterView,
   step: Exclude<Step, CancelStep | MigrationStep>,
 ): Promise<unknown> {
@@ -82,7 +82,7 @@ function takeStep(
 
 /** Starts and cancels the migrations of one table, in one update of its record. */
 async function editTable(
-  tables: HostTables,
+  tables: HostContext,
   view: ClusterView,
   name: string,
   steps: readonly (CancelStep | MigrationStep)[],
@@ -99,7 +99,7 @@ async function editTable(
 }
 
 /** Shards are closed first. Otherwise a host with a stale record could acknowledge a write after the drop. */
-async function drop(tables: HostTables, view: ClusterView, { table, shards }: DropStep): Promise<void> {
+async function drop(tables: HostContext, view: ClusterView, { table, shards }: DropStep): Promise<void> {
   const planned = view.desired.tables.get(table) as TableRecord;
   const handovers = planned.handovers + 1;
   await Promise.all(shards.map(async (id) => closeShard((await tables.shard(id)).store, handovers)));
@@ -108,6 +108,6 @@ async function drop(tables: HostTables, view: ClusterView, { table, shards }: Dr
 }
 
 /** A deposed leader plans from stale records. Comparing the version leaves its steps without effect. */
-function replaceIfCurrent(tables: HostTables, name: string, planned: TableRecord, next: TableRecord) {
+function replaceIfCurrent(tables: HostContext, name: string, planned: TableRecord, next: TableRecord) {
   return tables.change(name, (known) => (known?.version === planned.version ? next : known));
 }

@@ -1,7 +1,8 @@
 /** Random walks of chart and generated code. A failing walk is shrunk, and printed with a replay command. */
 
 import { expect, test } from 'vitest';
-import { mainGraphs, otherClusters, type ServerGraph } from '../../../tools/paths/server/graphs.ts';
+import { mainGraphs, otherClusters } from '../../../tools/paths/server/graphs.ts';
+import type { ServerGraph } from '../../../tools/paths/server/sampled-events.ts';
 import {
   generatedServer,
   type ServerSubject,

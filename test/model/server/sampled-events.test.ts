@@ -5,9 +5,9 @@ import { type BootImage, bootServerState } from '../../../spec/boot.ts';
 import type { NodeId, Term } from '../../../spec/vocabulary.ts';
 import { BranchCoverage } from '../../../tools/paths/branch-coverage.ts';
 import { completed } from '../../../tools/paths/server/event-draft.ts';
-import { mainGraphs, type ServerGraph } from '../../../tools/paths/server/graphs.ts';
+import { mainGraphs } from '../../../tools/paths/server/graphs.ts';
 import { bootImages } from '../../../tools/paths/server/images.ts';
-import { typesFor, withSamples } from '../../../tools/paths/server/sampled-events.ts';
+import { type ServerGraph, typesFor, withSamples } from '../../../tools/paths/server/sampled-events.ts';
 import { serverTransitions } from '../../../tools/paths/server/server-model.ts';
 import { explore } from '../../../tools/paths/state-graph.ts';
 

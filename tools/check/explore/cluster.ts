@@ -2,7 +2,7 @@
 
 import type { LogEntry, LogIndex, NodeId, Term } from '../../../generated/vocabulary.ts';
 import { simpleConfiguration } from '../../../spec/rules/membership.ts';
-import type { Sending } from '../search/cluster-run.ts';
+import type { Sending } from '../search/invented-messages.ts';
 import { SearchedDisk } from '../search/searched-disk.ts';
 import { snapshotBytes } from '../search/snapshot-writes.ts';
 import { allowances, type Bounds, limitsOf } from './bounds.ts';

@@ -2,7 +2,7 @@
 
 import { generatedCore, type ServerCore } from '../../../runtime/raft/server-core.ts';
 import { type Invariant, invariants, type Violation } from '../../../spec/invariants.ts';
-import type { Sending } from '../search/cluster-run.ts';
+import type { Sending } from '../search/invented-messages.ts';
 import { type Bounds, checkBounds } from './bounds.ts';
 import { Cluster } from './cluster.ts';
 import { DeadMessages } from './engine/dead-messages.ts';

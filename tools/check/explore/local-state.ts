@@ -2,7 +2,7 @@
 
 import type { Server, Timeout, TimerName } from '../../../generated/server/role.ts';
 import type { Answer, Configuration, LogEntry, ServerEvent } from '../../../generated/vocabulary.ts';
-import type { Sending } from '../search/cluster-run.ts';
+import type { Sending } from '../search/invented-messages.ts';
 import type { SearchedDisk } from '../search/searched-disk.ts';
 
 /** A disk as plain data, which can be compared and renamed. `underWay` counts only records, not messages. */

@@ -9,8 +9,8 @@ import {
   type ServerMessage,
 } from '../../../generated/vocabulary.ts';
 import type { ServerCore } from '../../../runtime/raft/server-core.ts';
-import type { Sending } from '../search/cluster-run.ts';
 import { serverTimers } from '../search/cluster-settings.ts';
+import type { Sending } from '../search/invented-messages.ts';
 import { RunEffects } from '../search/run-effects.ts';
 import { SearchedDisk } from '../search/searched-disk.ts';
 import { SearchedServer } from '../search/searched-server.ts';

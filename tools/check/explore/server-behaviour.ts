@@ -1,7 +1,7 @@
 /** Describes the behavior of a server to the generic explorer. */
 
 import type { ServerCore } from '../../../runtime/raft/server-core.ts';
-import type { Sending } from '../search/cluster-run.ts';
+import type { Sending } from '../search/invented-messages.ts';
 import { quick, slowDisk, slowMachine, stepsOf } from './action-steps.ts';
 import { type Allowance, allowances, type Bounds } from './bounds.ts';
 import type { Cluster } from './cluster.ts';

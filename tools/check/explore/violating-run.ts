@@ -6,7 +6,7 @@ import { ClusterTrace } from '../../../runtime/raft/trace/cluster-trace.ts';
 import type { Violation } from '../../../spec/invariants.ts';
 import { toBase64 } from '../../trace/base64.ts';
 import { formatConfiguration, formatEvent, formatMessage } from '../../trace/format-message.ts';
-import type { Sending } from '../search/cluster-run.ts';
+import type { Sending } from '../search/invented-messages.ts';
 import type { Bounds } from './bounds.ts';
 import { Cluster } from './cluster.ts';
 import type { Counterexample as FoundRun } from './engine/retrace.ts';

@@ -9,10 +9,11 @@ import { invariants } from '../../../spec/invariants.ts';
 import type { NodeId } from '../../../spec/vocabulary.ts';
 import { formatMessage, formatSnapshot } from '../../trace/format-message.ts';
 import { captureBefore, formatChanges, formatEffects, formatLog, Requests } from './format-transcript.ts';
+import type { Limits } from './scenario-disk.ts';
 import { type InFlight, ScenarioNetwork } from './scenario-network.ts';
 import { defaultObserver, type ScenarioObserver } from './scenario-observer.ts';
 import { ScenarioServer } from './scenario-server.ts';
-import { ImpossibleCommand, type Limits, type Selection, usualLimits } from './script.ts';
+import { ImpossibleCommand, type Selection, usualLimits } from './script.ts';
 
 /** `settle` throws after this many steps, so that an endless message exchange does not hang the scenario. */
 const settlingLimit = 2000;

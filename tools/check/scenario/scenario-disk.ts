@@ -12,7 +12,18 @@ import type {
   SnapshotMetadata,
   Term,
 } from '../../../spec/vocabulary.ts';
-import type { Limits } from './script.ts';
+
+/** The options of the `cluster` command. By default, batches are large and compaction is rare. */
+export interface Limits {
+  readonly maxBatchEntries: number;
+  readonly maxEntries: number;
+  readonly keptEntries: number;
+  readonly pieceBytes: number;
+  /** The number of the preferred leader; 0 for none. */
+  readonly preferred: number;
+  /** The minimum election timeout that leader leases rely on; 0 disables lease reads. */
+  readonly leaseMs: number;
+}
 
 /** A pending write. */
 export type Write =

@@ -22,8 +22,7 @@ import type {
   Term,
 } from '../../../spec/vocabulary.ts';
 import { timerKey, timerKeyOf } from '../../lib/chart/child-and-timer-names.ts';
-import { type Beginning, ScenarioDisk, type Write } from './scenario-disk.ts';
-import type { Limits } from './script.ts';
+import { type Beginning, type Limits, ScenarioDisk, type Write } from './scenario-disk.ts';
 
 /** An effect of the server, as the transcript shows it. */
 export type Effect =

@@ -5,6 +5,7 @@ import { visibleText } from '../../../runtime/raft/trace/visible-text.ts';
 import type { MemberChange } from '../../../spec/events.ts';
 import type { NodeId } from '../../../spec/vocabulary.ts';
 import { type Expectation, readExpectations } from './expectations.ts';
+import type { Limits } from './scenario-disk.ts';
 
 /** The command cannot be carried out in the current state of the cluster. It has changed nothing. */
 export class ImpossibleCommand extends Error {
@@ -18,18 +19,6 @@ export interface Selection {
   readonly type: string | null;
   /** Selects the nth oldest matching message, from 1. */
   readonly position?: number;
-}
-
-/** The options of the `cluster` command. By default, batches are large and compaction is rare. */
-export interface Limits {
-  readonly maxBatchEntries: number;
-  readonly maxEntries: number;
-  readonly keptEntries: number;
-  readonly pieceBytes: number;
-  /** The number of the preferred leader; 0 for none. */
-  readonly preferred: number;
-  /** The minimum election timeout that leader leases rely on; 0 disables lease reads. */
-  readonly leaseMs: number;
 }
 
 export const usualLimits: Limits = {

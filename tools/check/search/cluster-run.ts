@@ -32,19 +32,11 @@ import {
   serverTimers,
   shortestLengthMs,
 } from './cluster-settings.ts';
-import { inventMessage } from './invented-messages.ts';
-import { isSureToLead, roundsAfterStep } from './lease-rounds.ts';
+import { inventMessage, type Sending } from './invented-messages.ts';
 import type { RunEffects } from './run-effects.ts';
 import { FIRST_PROPOSAL, hasWon, leads, SafetyChecker } from './safety-checker.ts';
 import { SearchedDisk } from './searched-disk.ts';
-import { SearchedServer } from './searched-server.ts';
-
-export interface Sending {
-  readonly to: NodeId;
-  readonly message: ServerMessage;
-  /** If the message is invented: the real one that it is modelled on. */
-  readonly original?: ServerMessage;
-}
+import { isSureToLead, roundsAfterStep, SearchedServer } from './searched-server.ts';
 
 /** A step of a server, for observers. It may refer to live objects. */
 export interface ObservedStep {

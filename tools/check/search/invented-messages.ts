@@ -15,9 +15,8 @@ import type {
 import { lastIndexOf } from '../../../spec/cluster-view.ts';
 import type { SeededRandom } from '../../lib/seeded-random.ts';
 import type { Invention, RejectionType, ServerAction } from './actions.ts';
-import type { Run, Sending } from './cluster-run.ts';
 import { indexOfServer } from './cluster-settings.ts';
-import { leads } from './safety-checker.ts';
+import { leads, type SafetyChecker } from './safety-checker.ts';
 import type { SearchedServer } from './searched-server.ts';
 import { ownSnapshot, snapshotBytes } from './snapshot-writes.ts';
 
@@ -37,8 +36,22 @@ const requestTypes = [
   'last chunk',
 ] as const;
 
+/** What invented messages are modelled on. */
+interface RunSoFar {
+  readonly servers: readonly SearchedServer[];
+  readonly sent: readonly Sending[];
+  readonly safety: SafetyChecker;
+}
+
+export interface Sending {
+  readonly to: NodeId;
+  readonly message: ServerMessage;
+  /** If the message is invented: the real one that it is modelled on. */
+  readonly original?: ServerMessage;
+}
+
 /** Prefers the latest leader, receivers that lag, and the indexes at which their logs may differ. */
-export function drawInvention({ servers, safety }: Run, random: SeededRandom): ServerAction {
+export function drawInvention({ servers, safety }: RunSoFar, random: SeededRandom): ServerAction {
   const states = servers.map(({ live }) => live);
   const leaders = states.filter(
     (live) => leads(live) && (live.currentTerm === safety.ledTerm || random.chance(0.3)),
@@ -61,7 +74,7 @@ export function drawInvention({ servers, safety }: Run, random: SeededRandom): S
 }
 
 /** Null if the sender's state allows no such message. */
-export function inventMessage(run: Run, to: NodeId, invention: Invention): Sending | null {
+export function inventMessage(run: RunSoFar, to: NodeId, invention: Invention): Sending | null {
   const { live } = run.servers[invention.sender] as SearchedServer;
   const { type } = invention;
   if (type.endsWith('Response')) {

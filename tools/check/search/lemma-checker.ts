@@ -26,9 +26,8 @@ import { lemmas } from '../../../spec/lemmas/proof.ts';
 import type { ServerClaims } from '../../../spec/lemmas/step.ts';
 import type { ObservedStep, Run } from './cluster-run.ts';
 import { serverTimers } from './cluster-settings.ts';
-import { isSureToLead } from './lease-rounds.ts';
 import { RunEffects } from './run-effects.ts';
-import type { SearchedServer } from './searched-server.ts';
+import { isSureToLead, type SearchedServer } from './searched-server.ts';
 
 /** In the order of `invariants`, which reports first what explains a run best. */
 const stateLemmas = lemmas

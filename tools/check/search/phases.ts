@@ -6,10 +6,10 @@
 
 import type { SeededRandom } from '../../lib/seeded-random.ts';
 import { type Action, type Slowness, slowDisk, slowMachine, slowSnapshot } from './actions.ts';
-import type { Run, Sending } from './cluster-run.ts';
+import type { Run } from './cluster-run.ts';
 import { indexOfServer, serverTimers, TIMEOUT_MS } from './cluster-settings.ts';
 import { drawAction } from './drawn-events.ts';
-import { drawInvention } from './invented-messages.ts';
+import { drawInvention, type Sending } from './invented-messages.ts';
 import { leads } from './safety-checker.ts';
 import type { SearchedServer } from './searched-server.ts';
 

@@ -3,17 +3,10 @@
 import { bytesOf } from '../../../runtime/store/byte-string.ts';
 import { decodeCommand } from '../../../runtime/store/request-encoding.ts';
 import { decodeResult } from '../../../runtime/store/result-encoding.ts';
-import { ExactlyOnce } from './exactly-once.ts';
+import { type Applied, ExactlyOnce } from './exactly-once.ts';
 import type { TookEffect } from './simulated-machine.ts';
 import { StoreLeaseCheck } from './store-leases/lease-check.ts';
 import type { World } from './world.ts';
-
-export interface Applied {
-  readonly command: Uint8Array;
-  readonly answer: Uint8Array;
-  /** The request that reached the store, and its response; null if the command did not reach the store. */
-  readonly effect: TookEffect | null;
-}
 
 /** The value of a key, and the revision at which it was written. */
 interface Version {

@@ -8,6 +8,7 @@ import type {
   ServerEvent,
   ServerMessage,
   ServerState,
+  Term,
 } from '../../../generated/vocabulary.ts';
 import {
   type CommittedEntry,
@@ -23,7 +24,6 @@ import type { PlacedConfiguration } from '../../../spec/state.ts';
 import { allBranches } from '../../lib/chart/all-branches.ts';
 import { checkConfiguration } from './configuration-check.ts';
 import { LeaseCheck, type LeasingServer } from './leader-lease-check.ts';
-import { Stickiness } from './stickiness.ts';
 import type { BasicPlan, World } from './world.ts';
 
 /** The fields of a server that the checks read. */
@@ -194,4 +194,38 @@ function memberCount({ voters, oldVoters, learners }: Configuration): number {
 
 function emptyStep(server: NodeId): Step {
   return { server, event: null, sent: [], applied: [], touchedTimers: false };
+}
+
+interface Seen {
+  knowsLeader: boolean;
+  currentTerm: Term;
+}
+
+/**
+ * Checks leader stickiness: a leader, or a server in contact with one, ignores the term of a vote request
+ * unless the election was forced. @thesis §4.2.3
+ */
+class Stickiness {
+  readonly #seen = new Map<NodeId, Seen>();
+
+  forget(server: NodeId): void {
+    this.#seen.delete(server);
+  }
+
+  /** Called after every step. Returns a description of the violation, or null. */
+  check({ id, role, state }: WatchedServer, event: ServerEvent | Timeout | null): string | null {
+    const seen = this.#seen.get(id) ?? this.#unseen(id);
+    const { knowsLeader, currentTerm } = seen;
+    seen.knowsLeader = role === 'follower.hearing' || role.startsWith('leader');
+    seen.currentTerm = state.currentTerm;
+    if (!knowsLeader || event?.type !== 'RequestVoteRequest' || event.mayDisruptLeader) return null;
+    if (currentTerm === state.currentTerm) return null;
+    return `It hears the leader of term ${currentTerm}, but adopted term ${state.currentTerm} of ${event.from}.`;
+  }
+
+  #unseen(id: NodeId): Seen {
+    const seen = { knowsLeader: false, currentTerm: 0 as Term };
+    this.#seen.set(id, seen);
+    return seen;
+  }
 }

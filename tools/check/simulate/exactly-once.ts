@@ -7,9 +7,16 @@ import {
   type SessionCommand,
   type SessionResponse,
 } from '../../../runtime/raft/sessions/envelope.ts';
-import type { Applied } from './applied-commands.ts';
+import type { TookEffect } from './simulated-machine.ts';
 
 type Call = Extract<SessionCommand, { kind: 'call' }>;
+
+export interface Applied {
+  readonly command: Uint8Array;
+  readonly answer: Uint8Array;
+  /** The request that reached the store, and its response; null if the command did not reach the store. */
+  readonly effect: TookEffect | null;
+}
 
 export class ExactlyOnce {
   readonly #maxSessions: number;

@@ -19,7 +19,6 @@ import { encodeRequest } from '../../../runtime/store/request-encoding.ts';
 import { decodeResult } from '../../../runtime/store/result-encoding.ts';
 import type { CommittedEntry } from '../../../spec/cluster-view.ts';
 import type { Life } from './life.ts';
-import type { Outcome } from './simulation.ts';
 import type { BasicPlan, World } from './world.ts';
 
 /** The Unix time of the backup and of the restore. Indexes and revisions then continue near 1.8e15. */
@@ -38,19 +37,6 @@ export const newMember = (id: string, members: readonly string[]): NewMember => 
 /** Faults explain every RaftError. */
 export function ignoreRaftError(cause: unknown): void {
   if (!(cause instanceof RaftError)) throw cause;
-}
-
-/** The outcome of a seed whose old cluster has not failed. */
-export function joinOutcomes<Joined extends Omit<Outcome, 'history'>>(old: Joined, restored: Joined): Joined {
-  const { failure, ticks, steps, digest, branchCounts } = restored;
-  return {
-    ...old,
-    failure: failure && { ...failure, seen: `In the restored cluster: ${failure.seen}` },
-    ticks: old.ticks + ticks,
-    steps: old.steps + steps,
-    digest: old.digest ^ digest,
-    branchCounts: branchCounts.map((count, at) => count + (old.branchCounts[at] ?? 0)),
-  };
 }
 
 export class RestoreCheck {

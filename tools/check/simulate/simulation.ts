@@ -12,39 +12,25 @@ import { DeployClients } from './deploys/deploy-clients.ts';
 import { Programs } from './deploys/programs.ts';
 import type { RunCheck } from './deploys/run-check.ts';
 import { convergedWithin, type FaultFreePhase, Healing, StableLeaderCheck } from './healing.ts';
-import { checkHistory, type Operation } from './history.ts';
+import { checkHistory } from './history.ts';
 import { Life } from './life.ts';
 import { Membership } from './membership.ts';
 import { Nemesis } from './nemesis.ts';
 import { Operator } from './operator.ts';
 import type { Plan } from './plan.ts';
-import { ignoreRaftError, joinOutcomes, RestoreCheck } from './restore-check.ts';
+import { ignoreRaftError, RestoreCheck } from './restore-check.ts';
+import { joinOutcomes, type Outcome } from './run-outcome.ts';
 import { SimulatedClients } from './simulated-clients.ts';
 import { SimulatedNetwork } from './simulated-network.ts';
 import { type ServerDependencies, SimulatedServer } from './simulated-server.ts';
 import { WatchedMachine } from './watched-machine.ts';
-import { type Failure, type TraceSink, World } from './world.ts';
+import { type TraceSink, World } from './world.ts';
 
 /**
  * A run that averages more core steps per tick than this counts as a livelock. Seven busy servers average
  * five.
  */
 const mostStepsPerTick = 50;
-
-export interface Outcome {
-  readonly seed: number;
-  readonly failure: Failure | null;
-  /** The length of the run, including the fault-free phases. */
-  readonly ticks: number;
-  /** The number of steps of the core, over all servers. */
-  readonly steps: number;
-  readonly commands: number;
-  /** A hash of the run. It is the same in every process and in every version of Node. */
-  readonly digest: number;
-  /** How often each transition of `allBranches` was taken. */
-  readonly branchCounts: Int32Array;
-  readonly history: readonly Operation[];
-}
 
 export interface SimulationOptions {
   readonly trace?: TraceSink;

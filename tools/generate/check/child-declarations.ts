@@ -1,14 +1,28 @@
 /** Checks that the state, the effects and the events of a parent declare its children. */
 
-import { leavesOf, timersOf } from '../chart.ts';
+import { type Chart, leavesOf, timersOf } from '../chart.ts';
+import type { Refusals } from '../refusal.ts';
 import {
   type InterfaceDeclaration,
   Node,
+  type SpecSource,
   stringLiterals,
   type Type,
   type TypeAliasDeclaration,
 } from '../spec-source.ts';
-import type { ChildToCheck } from './children.ts';
+
+/** A child machine with all data that its checks need. */
+export interface ChildToCheck {
+  readonly source: SpecSource;
+  readonly chart: Chart;
+  readonly parent: Chart;
+  /** `all` and `one` are the names from `meta.childOf`, such as 'followers' and 'follower'. */
+  readonly all: string;
+  readonly one: string;
+  /** The location of `meta.childOf`. */
+  readonly location: string;
+  readonly refusals: Refusals;
+}
 
 /** Returns the type of the children's commands in the parent's effects, if it is declared. */
 export function checkChildDeclarations(child: ChildToCheck): Type | undefined {

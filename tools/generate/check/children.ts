@@ -1,35 +1,13 @@
 /** Checks a child machine against its parent: types, rules and commands. */
 
 import { atomsOf } from '../../lib/chart/guard.ts';
-import {
-  actionsOf,
-  type Branch,
-  type Chart,
-  type ChartState,
-  lineage,
-  type Rule,
-  timersOf,
-  titleOf,
-} from '../chart.ts';
+import { actionsOf, type Branch, type ChartState, lineage, type Rule, timersOf, titleOf } from '../chart.ts';
 import { activeLeaves, planOf } from '../exits-and-entries.ts';
 import type { ReadChart } from '../read-chart.ts';
 import { type CalledCommands, CommandReader } from '../read-child-commands.ts';
 import type { Refusals } from '../refusal.ts';
 import { type FunctionDeclaration, Node, type SpecSource } from '../spec-source.ts';
-import { checkChildDeclarations } from './child-declarations.ts';
-
-/** A child machine with all data that its checks need. */
-export interface ChildToCheck {
-  readonly source: SpecSource;
-  readonly chart: Chart;
-  readonly parent: Chart;
-  /** `all` and `one` are the names from `meta.childOf`, such as 'followers' and 'follower'. */
-  readonly all: string;
-  readonly one: string;
-  /** The location of `meta.childOf`. */
-  readonly location: string;
-  readonly refusals: Refusals;
-}
+import { type ChildToCheck, checkChildDeclarations } from './child-declarations.ts';
 
 export function checkChild(source: SpecSource, { chart, syntax }: ReadChart, refusals: Refusals): void {
   const { parent, childOf } = chart;

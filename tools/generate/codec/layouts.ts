@@ -1,7 +1,7 @@
 /** The wire layouts of the messages. Each cluster version that changes a message has its own. */
 
 import type { Field, MessageShapes, RecordShape } from './message-shapes.ts';
-import { FIRST_VERSION } from './read-field-versions.ts';
+import { FIRST_VERSION } from './read-message-shapes.ts';
 
 /** The versions with a layout of their own, in order. */
 export function layoutVersions({ messages }: MessageShapes): readonly number[] {

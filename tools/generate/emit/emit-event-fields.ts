@@ -3,8 +3,7 @@
  */
 
 import type { Chart } from '../chart.ts';
-import { isOptionalWithoutDefault } from '../codec/read-field-shape.ts';
-import { UNION } from '../codec/read-message-shapes.ts';
+import { isOptionalWithoutDefault, UNION } from '../codec/read-message-shapes.ts';
 import { type GeneratedFile, Printer } from '../printer.ts';
 import { readAlphabet } from '../read-alphabet.ts';
 import { Refusals } from '../refusal.ts';

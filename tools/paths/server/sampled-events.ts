@@ -4,11 +4,12 @@
  */
 
 import { chartEvents } from '../../../generated/event-fields.ts';
+import type { BootImage } from '../../../spec/boot.ts';
 import type { ServerEvent } from '../../../spec/events.ts';
 import type { ServerState } from '../../../spec/state.ts';
 import { sampleEvents } from '../../lib/chart/sample-events.ts';
+import type { Graph } from '../state-graph.ts';
 import { serversOf } from './event-draft.ts';
-import type { ServerGraph } from './graphs.ts';
 
 type EventType = ServerEvent['type'];
 
@@ -42,6 +43,8 @@ const listedTypes: ReadonlySet<EventType> = new Set<EventType>([
   'PeerUnreachable',
   'FollowerTimeout',
 ]);
+
+export type ServerGraph = Graph<ServerState, BootImage>;
 
 /** Event types that were added to the spec, and have no hand-written list. */
 export const newTypes = allTypes.filter((type) => !listedTypes.has(type));

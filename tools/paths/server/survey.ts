@@ -7,9 +7,9 @@ import { BranchCoverage } from '../branch-coverage.ts';
 import { GuardCoverage } from '../guard-coverage.ts';
 import { type Path, ShortestPaths } from '../shortest-paths.ts';
 import { explore } from '../state-graph.ts';
-import { mainGraphs, type ServerGraph, topicGraphs } from './graphs.ts';
+import { mainGraphs, topicGraphs } from './graphs.ts';
 import { impossibleDecisions, impossibleTransitions } from './impossible.ts';
-import { typesFor, withSamples } from './sampled-events.ts';
+import { type ServerGraph, typesFor, withSamples } from './sampled-events.ts';
 import { serverLockstep, serverTransitions } from './server-model.ts';
 
 /**

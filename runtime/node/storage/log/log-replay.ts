@@ -26,7 +26,7 @@ import {
   termDamage,
   unreadable,
 } from './log-damage.ts';
-import { OpenedBatches } from './opened-batches.ts';
+import { inMemory, OpenedBatches, StoredBatch, storedEntry } from './opened-batches.ts';
 import {
   checkOwner,
   readSegmentHeader,
@@ -34,7 +34,6 @@ import {
   type StorageIdentity,
   unitBytesOf,
 } from './segment-header.ts';
-import { inMemory, StoredBatch, storedEntry } from './stored-batch.ts';
 
 export interface SegmentFile {
   readonly path: string;

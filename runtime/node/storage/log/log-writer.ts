@@ -12,11 +12,10 @@ import { type FileSystem, type WriteRequest, writeAll, writeAllSync } from '../f
 import { DISK_BLOCK_BYTES } from '../sectors.ts';
 import { BatchBuffer, type BatchContent, type BatchSequence } from './batch-format.ts';
 import type { LogDirectory, RecoveredLog } from './log-recovery.ts';
-import type { OpenedBatches } from './opened-batches.ts';
+import { type OpenedBatches, StoredBatch } from './opened-batches.ts';
 import { RecentEntries } from './recent-entries.ts';
 import { segmentName } from './segment-header.ts';
 import { type PreparedSegment, SegmentSupply } from './segment-supply.ts';
-import { StoredBatch } from './stored-batch.ts';
 
 /** Above this latency, writes go through the thread pool, so that they do not block the event loop. */
 const SLOW_WRITE_MS = 10;

@@ -1,12 +1,12 @@
 /** Reads batches back from the log, with read-ahead and a cache, because entries are needed in sequence. */
 
+import { type LogEntry, LogRecord, type StoredEntries } from '../../../../generated/vocabulary.ts';
 import { type EntryCodec, type OpenedEntry, viewBefore } from '../../../raft/storage/entry-codec.ts';
 import { DamagedStorageError, StorageFailedError } from '../../../raft/storage/storage-errors.ts';
 import { messageOf } from '../../../raft/value-kinds.ts';
 import { type FileSystem, readFullySync } from '../file-system.ts';
 import { DISK_BLOCK_BYTES } from '../sectors.ts';
 import { bodyChecksum, HEADER_BYTES, readBatchHeader, restorePart, withoutMarkers } from './batch-format.ts';
-import type { BatchLocation } from './stored-batch.ts';
 
 /**
  * The read-ahead size. It holds a whole batch of a follower, which writes the 256 KiB of entries of an
@@ -213,4 +213,57 @@ function changed({ path, offset, sequence }: BatchLocation, actual: string): nev
     expected: `batch ${sequence}, which was there before`,
     actual,
   });
+}
+
+interface BatchLocation {
+  readonly path: string;
+  /** The offset of the batch in the file. */
+  readonly offset: number;
+  /** The sequence number of the batch. */
+  readonly sequence: number;
+}
+
+/** Entries whose commands are only on disk, and are loaded on demand. */
+export class StoredBatch implements BatchLocation, StoredEntries {
+  readonly path: string;
+  readonly offset: number;
+  readonly sequence: number;
+  readonly #batches: OpenedBatches;
+
+  constructor({ path, offset, sequence }: BatchLocation, batches: OpenedBatches) {
+    this.path = path;
+    this.offset = offset;
+    this.sequence = sequence;
+    this.#batches = batches;
+  }
+
+  read(): Uint8Array {
+    return this.#batches.read(this);
+  }
+
+  commandAt(start: number, commandBytes: number): Uint8Array {
+    return this.#batches.commandAt(this, start, commandBytes);
+  }
+
+  /** Evicts the commands of these entries from memory. From now on they are read from this batch on disk. */
+  keep(entries: readonly LogEntry[], sealedLength: NonNullable<EntryCodec['sealedLength']>): void {
+    let start = HEADER_BYTES;
+    for (const entry of entries) {
+      const next = start + sealedLength(entry);
+      if (entry instanceof LogRecord) entry.keepSeal(this, start);
+      start = next;
+    }
+  }
+}
+
+/** Returns the entry with its command evicted from memory. Its encoding begins at `start` in the batch. */
+export function storedEntry(entry: LogEntry, batch: StoredBatch, start: number): LogEntry {
+  const stored = entry instanceof LogRecord ? entry : new LogRecord(entry, entry.command);
+  stored.keepSeal(batch, start);
+  return stored;
+}
+
+/** Copies the entry into memory, with its command. */
+export function inMemory(entry: LogEntry): LogEntry {
+  return new LogRecord(entry, entry.command.slice());
 }

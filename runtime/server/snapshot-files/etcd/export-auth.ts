@@ -5,9 +5,9 @@
 import { readFileSync } from 'node:fs';
 import { create, toBinary } from '@bufbuild/protobuf';
 import { messageOf } from '../../../raft/value-kinds.ts';
-import { PERMISSION_TYPES } from '../../../store/auth/auth-requests.ts';
 import { type AuthContents, ROOT, type User } from '../../../store/auth/auth-state.ts';
 import { type ByteString, byteString, bytesOf } from '../../../store/byte-string.ts';
+import { PERMISSION_TYPES } from '../../../store/requests.ts';
 import { isBcrypt, isScrypt, Passwords } from '../../api/etcd/auth/passwords.ts';
 import type { Permission_Type } from '../../api/protocol/rpc_pb.ts';
 import { StoredRoleSchema, StoredUserSchema } from '../../api/protocol/storage_pb.ts';

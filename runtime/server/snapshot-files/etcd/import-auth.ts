@@ -1,7 +1,8 @@
 /** Reads the users and roles in the database of etcd. */
-import { PERMISSION_TYPES, type Permission } from '../../../store/auth/auth-requests.ts';
+
 import { AuthState, isValidRange, ROOT, type User } from '../../../store/auth/auth-state.ts';
 import { type ByteString, byteString } from '../../../store/byte-string.ts';
+import { PERMISSION_TYPES, type Permission } from '../../../store/requests.ts';
 import { isBcrypt, isScrypt, LOCKED } from '../../api/etcd/auth/passwords.ts';
 import { StoredRoleSchema, StoredUserSchema } from '../../api/protocol/storage_pb.ts';
 import { CommandRefusedError } from '../../command-line/command-errors.ts';

@@ -1,8 +1,8 @@
 /** Converts the database of etcd to the state of the key-value store. */
 import { type ByteString, byteString } from '../../../store/byte-string.ts';
+import type { ListedChange } from '../../../store/change-history.ts';
 import { KeyTable } from '../../../store/key-table.ts';
 import type { LeaseTable } from '../../../store/lease-table.ts';
-import type { ListedChange } from '../../../store/listed-revisions.ts';
 import type { MachineState } from '../../../store/machine-state.ts';
 import { StoreBuilder } from '../../../store/store-builder.ts';
 import { type Bounds, checkDeletion, checkVersion, NO_VERSION } from '../../../store/version-rules.ts';

@@ -1,6 +1,6 @@
 /** The programs that servers run. Each start may deploy another release, earlier or later. */
 
-import { mayEvaluateCommands } from '../../../../generated/vocabulary.ts';
+import { mayEvaluateCommands, type ServerState } from '../../../../generated/vocabulary.ts';
 import { defineMachine, map } from '../../../../runtime/shared/machines/define-machine.ts';
 import type { CallContext } from '../../../../runtime/shared/machines/machine-handler.ts';
 import { encodePlain } from '../../../../runtime/shared/machines/plain-json.ts';
@@ -10,8 +10,7 @@ import { keyOfText } from '../../../../runtime/shared/store-keys.ts';
 import { call } from '../../../../runtime/store/build-requests.ts';
 import type { SeededRandom } from '../../../lib/seeded-random.ts';
 import type { Life } from '../life.ts';
-import type { SimulatedNetwork } from '../simulated-network.ts';
-import type { SimulatedServer } from '../simulated-server.ts';
+import type { Port, SimulatedNetwork } from '../simulated-network.ts';
 import type { World } from '../world.ts';
 import type { DeployPlan } from './deploy-plan.ts';
 import { type Run, RunCheck } from './run-check.ts';
@@ -30,6 +29,14 @@ export interface Argument {
 
 type Inputs = Argument & Record<'release' | 'version', number>;
 type State = Record<'head' | 'items', StateMap<string>>;
+
+/** The server on which a program runs. */
+interface DeployedServer extends Port {
+  readonly state: ServerState;
+  readonly life: Life | null;
+  crash(): void;
+  pause(ticks: number): void;
+}
 
 export class Programs {
   readonly check: RunCheck;
@@ -53,7 +60,7 @@ export class Programs {
   }
 
   /** The options and the environment for a node that is about to start. */
-  deploy(server: SimulatedServer, life: Life) {
+  deploy(server: DeployedServer, life: Life) {
     const { check } = this;
     const release = this.mayChange ? this.#random.below(COMMANDS.length) : 0;
     const command = (state: State, argument: Argument, { version }: CallContext) =>
@@ -85,7 +92,7 @@ export class Programs {
   }
 
   /** Reads a range, sets and deletes some keys, and returns or throws the id of this run. */
-  #run(server: SimulatedServer, state: State, { call, trait, release, version }: Inputs): string {
+  #run(server: DeployedServer, state: State, { call, trait, release, version }: Inputs): string {
     const { check, mayChange } = this;
     if (mayChange && !mayEvaluateCommands(server.state))
       this.#world.fail('replay', server.id, `It replays call ${call} after the switch to changes.`);
@@ -110,7 +117,7 @@ export class Programs {
     return id;
   }
 
-  #stall(server: SimulatedServer, call: number, trait: 'stalls' | 'crashes'): void {
+  #stall(server: DeployedServer, call: number, trait: 'stalls' | 'crashes'): void {
     const count = (this.#stalls.get(call) ?? 0) + 1;
     this.#stalls.set(call, count);
     if (count > 2) this.#world.fail('stalls', server.id, `Call ${call} ${trait} for the third time.`);

@@ -3,8 +3,9 @@
 import type { RaftHost } from '../../../../runtime/groups/raft-host.ts';
 import { InvalidOptionsError, RaftError, RequestTooLargeError } from '../../../../runtime/raft/errors.ts';
 import type { RaftNode } from '../../../../runtime/shared/raft-node.ts';
+import type { TableOptions } from '../../../../runtime/tables/create-table.ts';
 import { tablesOfHosts } from '../../../../runtime/tables/host-tables.ts';
-import { openTable, type Table, type TableOptions } from '../../../../runtime/tables/table.ts';
+import { openTable, type Table } from '../../../../runtime/tables/table.ts';
 import { DifferentPartsError } from '../../../../runtime/tables/table-errors.ts';
 import type { TableRecord } from '../../../../runtime/tables/table-record.ts';
 import type { Life } from '../life.ts';

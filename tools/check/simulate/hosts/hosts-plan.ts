@@ -4,7 +4,7 @@
  */
 
 import type { BatchLimits, CompactionLimits, FlowLimits } from '../../../../generated/vocabulary.ts';
-import type { TableOptions } from '../../../../runtime/tables/table.ts';
+import type { TableOptions } from '../../../../runtime/tables/create-table.ts';
 import { SeededRandom } from '../../../lib/seeded-random.ts';
 import { partitionShapes } from '../faults.ts';
 import type { Cut } from '../partition.ts';

@@ -19,10 +19,10 @@ test.each([
   [['--restrat'], /unknown option '--restrat'/],
   [['--restart', 'x'], /--restart takes a whole number of at least 1, and not "x"/],
   [['--restart', '0'], /--restart takes a whole number of at least 1, and not "0"/],
-  [['--restart', '--page'], /Choose one of --restart and --page/],
-  [['--compare', '../other', '--page'], /Choose one of --page and --compare/],
+  [['--restart', '--watched'], /Choose one of --restart and --watched/],
+  [['--compare', '../other', '--watched'], /Choose one of --watched and --compare/],
   [['--etcd', '--clients', '1,x'], /--clients takes a whole number of at least 1, and not "x"/],
-  [['--page', '5', '6'], /too many arguments/],
+  [['--watched', '5', '6'], /too many arguments/],
   [['--against', '0d10d03f'], /--against belongs to --machines/],
   [['5'], /"5" belongs to no flag/],
 ])('%j is refused before anything is measured', (words, reason) => {

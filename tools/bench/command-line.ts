@@ -8,7 +8,6 @@ const defaultCounts = {
   'catch-up': 1_000_000,
   restart: 1_000_000,
   watched: 7,
-  page: 100_000,
   blocked: 100_000,
   etcd: 3,
   memory: 700_000,
@@ -34,7 +33,6 @@ export function benchCommand(): Command {
     .option('--catch-up', 'a follower that is N entries (1000000) behind catches up under load')
     .option('--restart', 'a killed server starts with a log of N entries (1000000), and with N/10 records')
     .option('--watched', 'the cost of watching a cluster in the inspector, in N rounds (7)')
-    .option('--page', 'the inspector opens a trace of N steps (100000) and scrubs through it')
     .option(
       '--blocked',
       'how long each kind of request blocks the event loop of a server with N keys (100000)',

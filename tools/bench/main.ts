@@ -13,7 +13,6 @@ import type { LoadFigures } from './load.ts';
 import { reportLocks } from './locks-bench.ts';
 import { blockedMs } from './loop-monitor.ts';
 import { reportMachines } from './machines-bench.ts';
-import { benchPage, type Frames } from './page-bench.ts';
 import { benchRestart } from './restart-bench.ts';
 import { benchTableSize, linesOfTableSize } from './table-size-bench.ts';
 import { benchTables, linesOfTables } from './tables-bench.ts';
@@ -67,30 +66,6 @@ async function reportRestart(entries: number): Promise<Report> {
   return { figures, lines };
 }
 
-async function reportPage(steps: number): Promise<Report> {
-  const figures = await benchPage(steps);
-  const lines = [
-    line('download before the first simulation, with gzip', figures.firstLoadBytes, 'bytes'),
-    line('steps in the trace', figures.steps, 'steps'),
-    line('time until its beginning is shown', Math.round(figures.openMs), 'ms'),
-    line('time until all of it is loaded', Math.round(figures.wholeMs), 'ms'),
-    line('CPU time until then', Math.round(figures.processorMs), 'ms'),
-    ...frameLines('scrubbing in the Now view', figures.scrubbing.now),
-    ...frameLines('scrubbing in the Time view', figures.scrubbing.time),
-    ...frameLines('zooming in the Time view', figures.zooming),
-    line('inspector memory with this trace', figures.heapBytes, 'bytes'),
-    line('moments in an hour of live traffic', figures.live.moments, 'moments'),
-    line('moments that the inspector retains', figures.live.heldMoments, 'moments'),
-    line('inspector memory after this hour', figures.live.heapBytes, 'bytes'),
-  ];
-  return { figures, lines };
-}
-
-const frameLines = (what: string, { perSecond, processorMs }: Frames) => [
-  line(what, Math.round(perSecond), 'frames/s'),
-  line('CPU time per frame', Math.round(processorMs), 'ms'),
-];
-
 async function reportWatched(rounds: number): Promise<Report> {
   const figures = await benchWatched(rounds);
   const { putsPerSecond, microsecondsPerPut } = figures;
@@ -135,7 +110,6 @@ const reports: Readonly<
   'catch-up': reportCatchUp,
   restart: reportRestart,
   watched: reportWatched,
-  page: reportPage,
   blocked: reportBlocked,
   etcd: reportComparison,
   compare: reportComparison,

@@ -1,9 +1,6 @@
-/** etcdctl coordinates processes with leases, locks and elections. */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { requireProgram } from '../programs.ts';
-import { eventually } from '../server/eventually.ts';
-import { runEtcdctl } from '../server/key-value-clients.ts';
+import { etcdctl, startEtcdctl } from '../server/etcd-process.ts';
 import { type Served, serve } from './served.ts';
 
 let served: Served;
@@ -13,23 +10,8 @@ beforeEach(async (context) => {
 });
 
 describe('etcdctl', () => {
-  /** Starts a command that is killed when the test ends. */
-  const started = (...words: string[]) => {
-    const environment = { env: { ...process.env, ETCDCTL_API: '3' } };
-    const child: ChildProcess = spawn(
-      '/usr/bin/env',
-      ['etcdctl', `--endpoints=${served.url}`, ...words],
-      environment,
-    );
-    // On SIGTERM, etcdctl would first contact the server, which may already have stopped.
-    onTestFinished(() => void child.kill('SIGKILL'));
-    const output = { text: '', child };
-    child.stdout?.setEncoding('utf8').on('data', (text: string) => {
-      output.text += text;
-    });
-    return output;
-  };
-  const run = (...words: string[]) => runEtcdctl(served.url, words);
+  const started = (...words: string[]) => startEtcdctl(served.url, ...words);
+  const run = (...words: string[]) => etcdctl(served.url, ...words);
 
   it('grants, renews and revokes leases', async () => {
     const [, id = ''] = /^lease (\w+) granted with TTL\(60s\)/.exec(await run('lease', 'grant', '60')) ?? [];
@@ -44,21 +26,17 @@ describe('etcdctl', () => {
   it('waits for a lock, and for its turn to lead', async () => {
     const holder = started('lock', 'job');
     const leader = started('elect', 'boss', 'one');
-    await eventually('both have printed their keys', () =>
-      [holder, leader].every(({ text }) => text.includes('\n')),
-    );
+    for (const first of [holder, leader]) await first.until(() => first.stdout.includes('\n'));
 
     const nextHolder = started('lock', 'job', 'echo', 'locked');
     const nextLeader = started('elect', 'boss', 'two');
     while ((await run('get', '', '--prefix', '--keys-only')).split('\n\n').length <= 4)
       await new Promise(setImmediate);
-    expect([nextHolder.text, nextLeader.text]).toEqual(['', '']);
+    expect([nextHolder.stdout, nextLeader.stdout]).toEqual(['', '']);
     for (const { child } of [holder, leader]) child.kill('SIGINT');
 
-    await eventually('both have their turn', () =>
-      [nextHolder, nextLeader].every(({ text }) => text.includes('\n')),
-    );
-    expect(nextHolder.text).toBe('locked\n');
-    expect(nextLeader.text).toMatch(/^boss\/\w+\ntwo\n$/);
+    for (const next of [nextHolder, nextLeader]) await next.until(() => next.stdout.includes('\n'));
+    expect(nextHolder.stdout).toBe('locked\n');
+    expect(nextLeader.stdout).toMatch(/^boss\/\w+\ntwo\n$/);
   });
 });

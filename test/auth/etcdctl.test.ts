@@ -12,7 +12,7 @@ import { expect, it } from 'vitest';
 import { Auth, KV } from '../../runtime/server/api/protocol/rpc_pb.ts';
 import { serve } from '../api/served.ts';
 import { requireProgram } from '../programs.ts';
-import { runEtcdctl } from '../server/key-value-clients.ts';
+import { etcdctl } from '../server/etcd-process.ts';
 
 const recording = readFileSync(join(import.meta.dirname, 'fixtures/etcdctl.txt'), 'utf8');
 const commands = recording
@@ -82,7 +82,7 @@ it('etcdctl prints the same output for each command as it does against etcd', as
   const { url } = await serve();
 
   for (const { words, printed } of commands) {
-    const text = await runEtcdctl(url, words).catch(({ stderr }) => stderr);
+    const text = await etcdctl(url, ...words).catch(({ message }) => message);
     expect(text, words.join(' ')).toContain(printed);
   }
 });

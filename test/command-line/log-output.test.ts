@@ -1,12 +1,14 @@
 /** An unread log pipe must never block a server, and dropped lines must be reported. */
 
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
 import { closeSync, constants, openSync, readFileSync, readSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { LogOutput } from '../../runtime/server/command-line/serve/log-output.ts';
 import { COMMAND_LINE } from '../../tools/build/built-program.ts';
 import { newDirectory } from '../new-directory.ts';
+import { TestProcess } from '../test-process.ts';
 import { aloneFlags, RaftchartProcess } from './raftchart-process.ts';
 
 const reportOf = (lines: number) => `${lines} dropped\n`;
@@ -110,19 +112,16 @@ describe('a server whose log', () => {
     const { path, fd } = newPipe();
     fill(fd);
     const blocking = openSync(path, 'w');
-    const server = spawn(process.execPath, [COMMAND_LINE, ...words], {
+    const server = new TestProcess([process.execPath, COMMAND_LINE, ...words], {
       stdio: ['ignore', blocking, blocking, 'ipc'],
     });
-    onTestFinished(() => void server.kill('SIGKILL'));
     closeSync(blocking);
-    await new Promise((resolve) => server.once('message', resolve));
+    await server.until(() => server.reports[0]);
 
     const response = await fetch(`http://127.0.0.1:${clientPort}/version`);
-    const ended = new Promise((resolve) => server.once('exit', (code, signal) => resolve({ code, signal })));
-    server.kill('SIGTERM');
 
     expect(response.status).toBe(200);
-    expect(await ended).toEqual({ code: 0, signal: null });
+    expect(await server.end('SIGTERM')).toEqual({ code: 0, signal: null });
   });
 
   it('is not read does not keep its cluster from shutting down', async () => {
@@ -130,12 +129,10 @@ describe('a server whose log', () => {
     fill(fd);
     const blocking = openSync(path, 'w');
     const words = ['start', '--nodes', '1', '--base-port', '0', '--data-dir', newDirectory()];
-    const cluster = spawn(process.execPath, [COMMAND_LINE, ...words], {
+    const cluster = new TestProcess([process.execPath, COMMAND_LINE, ...words], {
       stdio: ['ignore', blocking, blocking],
     });
-    onTestFinished(() => void cluster.kill('SIGKILL'));
     closeSync(blocking);
-    const ended = new Promise((resolve) => cluster.once('exit', (code, signal) => resolve({ code, signal })));
     let output = readAll(fd);
     while (!output.includes('Ctrl-C')) {
       await new Promise(setImmediate);
@@ -143,9 +140,8 @@ describe('a server whose log', () => {
     }
 
     fill(fd);
-    cluster.kill('SIGTERM');
 
-    expect(await ended).toEqual({ code: 0, signal: null });
+    expect(await cluster.end('SIGTERM')).toEqual({ code: 0, signal: null });
   });
 
   it('was closed keeps serving, and exits on SIGTERM', async () => {
@@ -180,9 +176,9 @@ describe('SIGHUP', () => {
 
   it('from a closed terminal stops a server that writes to it, like SIGTERM', async () => {
     const { terminal, log } = await serverAtTerminal('exec');
-    const ended = new Promise((resolve) => terminal.once('disconnect', resolve));
+    const ended = once(terminal.child, 'disconnect');
 
-    terminal.kill('SIGKILL');
+    terminal.signal('SIGKILL');
     await ended;
 
     expect(readFileSync(log, 'utf8')).toMatch(/"Stopping: SIGHUP".*"event":"stopped","msg":"Stopped"/s);
@@ -190,10 +186,8 @@ describe('SIGHUP', () => {
 
   it('may not arrive when the terminal is closed; the server can still be stopped later', async () => {
     const { terminal, log } = await serverAtTerminal("trap '' HUP;");
-    const ended = new Promise((resolve) => terminal.once('disconnect', resolve));
-    const closed = new Promise((resolve) => terminal.once('exit', resolve));
-    terminal.kill('SIGKILL');
-    await closed;
+    const ended = once(terminal.child, 'disconnect');
+    await terminal.end();
 
     const [, pid] = /"pid":(\d+)/.exec(readFileSync(log, 'utf8')) ?? [];
     process.kill(Number(pid), 'SIGTERM');
@@ -207,15 +201,14 @@ describe('SIGHUP', () => {
  * Starts a server that logs to a file and has a terminal as its stdout. The terminal closes when the returned
  * process exits.
  */
-async function serverAtTerminal(before: string): Promise<{ terminal: ChildProcess; log: string }> {
+async function serverAtTerminal(before: string): Promise<{ terminal: TestProcess; log: string }> {
   const { words, dataDir } = await aloneFlags();
   const log = join(dataDir, '../log');
   const quoted = [process.execPath, COMMAND_LINE, ...words].map((word) => `'${word}'`).join(' ');
   const script = `${before} ${quoted} 2> '${log}'; echo exit code $? >> '${log}'`;
   // The server inherits the channel.
   const stdio = ['ignore', 'ignore', 'ignore', 'ipc'] as const;
-  const terminal = spawn('/usr/bin/script', ['-qfec', script, '/dev/null'], { stdio: [...stdio] });
-  onTestFinished(() => void terminal.kill('SIGKILL'));
-  await new Promise((resolve) => terminal.once('message', resolve));
+  const terminal = new TestProcess(['/usr/bin/script', '-qfec', script, '/dev/null'], { stdio: [...stdio] });
+  await terminal.until(() => terminal.reports[0]);
   return { terminal, log };
 }

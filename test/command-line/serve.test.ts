@@ -1,15 +1,13 @@
 /** Startup, shutdown and error messages of a single server process. */
 
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { text as textOf } from 'node:stream/consumers';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { COMMAND_LINE } from '../../tools/build/built-program.ts';
 import { newDirectory } from '../new-directory.ts';
+import { TestProcess } from '../test-process.ts';
 import { aloneFlags, RaftchartProcess } from './raftchart-process.ts';
 
 const isListening = { kind: 'listening', clientEndpoints: expect.any(Array) };
@@ -45,6 +43,7 @@ async function takenPort(): Promise<number> {
  * separate modules even if there is a bundle. They need more open files.
  */
 const withFileLimit = (limit: number, words: readonly string[]) => [
+  'sh',
   '-c',
   `ulimit -n ${limit} && exec "$0" "$@"`,
   process.execPath,
@@ -103,16 +102,11 @@ describe('a server', () => {
 
   it('needs no more than 128 open files to start', async () => {
     const { words } = await aloneFlags();
-    const server = spawn('sh', withFileLimit(128, words), { stdio: ['ignore', 'ignore', 'pipe'] });
-    onTestFinished(() => void server.kill('SIGKILL'));
+    const server = new TestProcess(withFileLimit(128, words));
 
-    let output = '';
-    for await (const text of server.stderr.setEncoding('utf8')) {
-      output += text;
-      if (output.includes('"event":"leader"')) break;
-    }
+    await server.prints('"event":"leader"');
 
-    expect(output).toContain('"leaderId":"n1"');
+    expect(server.stderr).toContain('"leaderId":"n1"');
   });
 
   it('warns of an even cluster size', async () => {
@@ -198,14 +192,14 @@ describe('a server refuses', () => {
     );
   });
 
-  it('to start with `ulimit -n 28`, and names that limit', async ({ signal }) => {
+  it('to start with `ulimit -n 28`, and names that limit', async () => {
     const { words } = await aloneFlags();
 
-    const server = spawn('sh', withFileLimit(28, words), { signal });
-    const [stderr, [status]] = await Promise.all([textOf(server.stderr), once(server, 'exit')]);
+    const server = new TestProcess(withFileLimit(28, words));
+    const { code } = await server.ended;
 
-    expect(stderr).toMatch(/^raftchart: Cannot .*\bulimit -n\b.*\n$/);
-    expect(status).toBe(1);
+    expect(server.stderr).toMatch(/^raftchart: Cannot .*\bulimit -n\b.*\n$/);
+    expect(code).toBe(1);
   });
 
   it('a client port that is in use', async () => {

@@ -1,10 +1,9 @@
 /** systemd accepts messages only from the main process of a unit, which it recognizes by the pid. */
 
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { newDirectory } from '../new-directory.ts';
+import { TestProcess } from '../test-process.ts';
 import { aloneFlags, RaftchartProcess } from './raftchart-process.ts';
 
 /** Prints each datagram with its sender's pid, which it gets from the kernel, as systemd does. */
@@ -21,22 +20,17 @@ while True:
 
 it.each(['file', 'abstract'])('a server notifies systemd through a socket of this kind: %s', async (kind) => {
   const path = kind === 'file' ? join(newDirectory(), 'notify') : `@raftchart-test-${process.pid}`;
-  const systemd = spawn('/usr/bin/env', ['python3', '-c', receiver, path]);
-  onTestFinished(() => void systemd.kill('SIGKILL'));
-  let received = '';
-  systemd.stdout.on('data', (text) => {
-    received += text;
-  });
-  await once(systemd.stdout, 'data');
+  const systemd = new TestProcess(['python3', '-c', receiver, path]);
+  await systemd.prints('bound');
   const { words } = await aloneFlags();
 
   const server = new RaftchartProcess(words, { NOTIFY_SOCKET: path });
-  while (!received.includes('READY=1')) await once(systemd.stdout, 'data');
+  await systemd.prints('READY=1');
   server.child.kill('SIGTERM');
-  while (!received.includes('STOPPING=1')) await once(systemd.stdout, 'data');
+  await systemd.prints('STOPPING=1\n');
 
   await server.ended;
   const { pid } = server.child;
-  expect(received).toBe(`bound\n${pid} READY=1\n${pid} STOPPING=1\n`);
+  expect(systemd.stdout).toBe(`bound\n${pid} READY=1\n${pid} STOPPING=1\n`);
   expect(server.events.map(({ event }) => event)).not.toContain('notifyFailed');
 });

@@ -170,7 +170,7 @@ export const backupScenarios: readonly Scenario[] = [
       const [server] = await system.plan(1);
       await etcd.restore(file, [server]);
       const start = await server.tryStart();
-      return { start, namesRestore: server.output.includes('raftchart snapshot restore') };
+      return { start, namesRestore: server.process.output.includes('raftchart snapshot restore') };
     },
   },
 ];

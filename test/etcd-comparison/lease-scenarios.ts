@@ -33,12 +33,12 @@ async function cancelWithoutQuorum(servers: Servers<2>, name: string): Promise<v
   const lease = await grant(servers[0]);
   const [leader, follower] = await byRole(servers);
   const put = () => leader.api.kv.put({ key: bytes('k') });
-  follower.signal('SIGSTOP');
+  follower.process.signal('SIGSTOP');
   await outcome(ACQUIRE.lock(leader, name, lease, AbortSignal.timeout(500)));
   // This call lasts as long as the server waits for a write.
   await outcome(put());
   await pause(2000);
-  follower.signal('SIGCONT');
+  follower.process.signal('SIGCONT');
   await retried(put);
 }
 
@@ -52,9 +52,9 @@ export const leaseScenarios: readonly Scenario[] = [
       for (let round = 0; round < 30; round++) {
         await pause(800);
         if ((await timeToLive(server, lease)).grantedTTL === 0n) return { hasExpired: true };
-        server.signal('SIGSTOP');
+        server.process.signal('SIGSTOP');
         await pause(1300);
-        server.signal('SIGCONT');
+        server.process.signal('SIGCONT');
       }
       return { hasExpired: false };
     },
@@ -90,16 +90,16 @@ export const leaseScenarios: readonly Scenario[] = [
     async observe(system) {
       const server = await system.single();
       const ID = await until('the server stalls while the lease is young', async () => {
-        server.signal('SIGCONT');
+        server.process.signal('SIGCONT');
         const startMs = performance.now();
         const lease = await grant(server, 3n);
-        server.signal('SIGSTOP');
+        server.process.signal('SIGSTOP');
         return performance.now() - startMs < 1000 && lease;
       });
       await pause(3500);
       const keepAlive = server.post('lease/keepalive', { ID: String(ID) });
       await pause(500);
-      server.signal('SIGCONT');
+      server.process.signal('SIGCONT');
       return { TTL: ((await keepAlive).body.result as { TTL?: string }).TTL };
     },
   },

@@ -2,7 +2,7 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { Code, ConnectError } from '@connectrpc/connect';
-import { HUNG_MS } from '../server/eventually.ts';
+import { eventually, HUNG_MS, whenAvailable } from '../server/eventually.ts';
 
 export type Observations = Readonly<Record<string, unknown>>;
 
@@ -32,13 +32,8 @@ export const normalized = (output: string) =>
 const POLL_MS = 100;
 
 /** Repeats `find` until it returns neither undefined nor false. */
-export async function until<Found>(what: string, find: () => Promise<Found | undefined | false>) {
-  for (const end = performance.now() + HUNG_MS; performance.now() < end; await pause(POLL_MS)) {
-    const found = await find();
-    if (found !== undefined && found !== false) return found;
-  }
-  throw new Error(`Waited ${HUNG_MS} ms in vain: ${what}.`);
-}
+export const until = <Found>(what: string, find: () => Promise<Found | undefined | false>) =>
+  eventually<Found>(what, find, { pollMs: POLL_MS });
 
 /** A healthy cluster has these errors during an election, and just after a member has started. */
 const TEMPORARY = new RegExp(
@@ -47,17 +42,7 @@ const TEMPORARY = new RegExp(
 );
 
 /** Repeats a call for as long as an operator would. */
-export async function retried<Result>(call: () => Promise<Result>): Promise<Result> {
-  const { result } = await until(`${call} succeeds`, async () => {
-    try {
-      return { result: await call() };
-    } catch (thrown) {
-      if (TEMPORARY.test(errorText(thrown))) return false;
-      throw thrown;
-    }
-  });
-  return result;
-}
+export const retried = <Result>(call: () => Promise<Result>) => whenAvailable(call, TEMPORARY, POLL_MS);
 
 export const WAITS = 'waits';
 const PATIENCE_MS = 2000;

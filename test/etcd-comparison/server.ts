@@ -1,7 +1,5 @@
 /** One process of etcd or raftchart, and the clients that call it. Nothing here knows which of them it is. */
 
-import { type ChildProcess, execFile, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { get as getPlain, type IncomingMessage } from 'node:http';
 import { get as getSecure, type RequestOptions } from 'node:https';
 import { join } from 'node:path';
@@ -12,6 +10,7 @@ import { Election } from '../../runtime/server/api/protocol/election_pb.ts';
 import { Lease } from '../../runtime/server/api/protocol/lease_pb.ts';
 import { Lock } from '../../runtime/server/api/protocol/lock_pb.ts';
 import { Auth, Cluster, KV, Maintenance } from '../../runtime/server/api/protocol/rpc_pb.ts';
+import { Subprocess } from '../../tools/lib/subprocess.ts';
 import { ETCD_35 } from '../programs.ts';
 import { until } from './observations.ts';
 
@@ -21,15 +20,11 @@ export const argumentsOf = (flags: Flags) =>
   Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
 
 /** Resolves with stdout. Rejects with the line that etcd's tools print for an error, or else with stderr. */
-export function run([program = '', ...words]: readonly string[], input = ''): Promise<string> {
-  return new Promise((resolve, reject) => {
-    const child = execFile(program, words, { env: { PATH: process.env.PATH } }, (error, stdout, stderr) => {
-      if (error === null) resolve(stdout);
-      else reject(new Error(/^Error: (.*)/m.exec(stderr)?.[1] ?? (stderr || error.message)));
-    });
-    // A program that needs no input may have exited already.
-    child.stdin?.on('error', () => undefined).end(input);
-  });
+export async function run(command: readonly string[], input = ''): Promise<string> {
+  const tool = new Subprocess(command, { env: { PATH: process.env.PATH } });
+  tool.child.stdin?.end(input);
+  if ((await tool.ended).code === 0) return tool.stdout;
+  throw new Error(/^Error: (.*)/m.exec(tool.stderr)?.[1] ?? (tool.stderr || tool.failure().message));
 }
 
 export const ETCDCTL = [join(ETCD_35, 'etcdctl'), '--dial-timeout=4m', '--command-timeout=4m'];
@@ -64,11 +59,9 @@ export class Server implements Addresses {
   /** For {@link get}, if the client port has TLS. */
   tls: RequestOptions = {};
   api: ReturnType<typeof clientsOf>;
-  /** What the process has printed since its last start. */
-  output = '';
   readonly #command: readonly string[];
-  #child: ChildProcess | undefined;
-  #closed: Promise<unknown> = Promise.resolve();
+  /** Of the last start. */
+  process!: Subprocess;
 
   constructor(command: readonly string[], { name, url, peerUrl, dataDir }: Addresses) {
     this.#command = command;
@@ -83,38 +76,25 @@ export class Server implements Addresses {
     return [...this.#command, ...argumentsOf(this.flags)];
   }
 
-  get isRunning(): boolean {
-    return this.#child?.exitCode === null && this.#child.signalCode === null;
-  }
-
   start(variables: Flags = {}): this {
-    const [program = '', ...words] = this.commandLine;
-    const child = spawn(program, words, { env: { PATH: process.env.PATH, ...variables } });
-    this.output = '';
-    for (const stream of [child.stdout, child.stderr]) stream.on('data', (piece) => (this.output += piece));
-    this.#child = child;
-    this.#closed = once(child, 'close');
+    this.process = new Subprocess(this.commandLine, { env: { PATH: process.env.PATH, ...variables } });
     // The old clients may not have noticed yet that their connection is closed.
     this.api = clientsOf(this.url);
     return this;
   }
 
-  signal(signal: NodeJS.Signals): void {
-    this.#child?.kill(signal);
-  }
-
-  async stop(signal: 'SIGKILL' | 'SIGTERM' = 'SIGKILL'): Promise<void> {
-    this.signal(signal);
-    await this.#closed;
+  /** Does nothing if the server was never started. */
+  async stop(signal?: 'SIGTERM'): Promise<void> {
+    await this.process?.end(signal);
   }
 
   /** Waits until the path has the status 200. Rejects with the output if the process exits first. */
   async serves(path = '/health'): Promise<this> {
     await until(`${this.name} serves ${path}`, async () => {
       if (await this.#isOk(path)) return true;
-      if (this.isRunning) return false;
-      await this.#closed;
-      throw new Error(`${this.name} has exited:\n${this.output.slice(-2000)}`);
+      if (this.process.isRunning) return false;
+      await this.process.ended;
+      throw this.process.failure();
     });
     return this;
   }
@@ -122,9 +102,12 @@ export class Server implements Addresses {
   /** Starts the process, and tells whether it becomes healthy or exits. */
   async tryStart(): Promise<'serves' | 'exits'> {
     this.start();
-    await until(`${this.name} serves or exits`, async () => !this.isRunning || (await this.#isOk('/health')));
-    if (this.isRunning) return 'serves';
-    await this.#closed;
+    await until(
+      `${this.name} serves or exits`,
+      async () => !this.process.isRunning || (await this.#isOk('/health')),
+    );
+    if (this.process.isRunning) return 'serves';
+    await this.process.ended;
     return 'exits';
   }
 

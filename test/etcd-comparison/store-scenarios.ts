@@ -234,7 +234,7 @@ export const storeScenarios: readonly Scenario[] = [
           () => undefined,
         );
       const [value] = await until('the server responds or exits', async () =>
-        server.isRunning ? read() : ['crashed'],
+        server.process.isRunning ? read() : ['crashed'],
       );
       return { value };
     },

@@ -106,16 +106,16 @@ async function observeTrust(system: System, root?: string) {
     (await first.get('/version', tls).catch(String)).startsWith('200');
 
   stranger.flags = { ...stranger.flags, ...files.serverFlags('stranger', 'cluster') };
-  first.output = '';
+  first.process.output = '';
   stranger.start();
   // The third member is not asked, because etcd leaves connections waiting until it has joined.
   await until('the third member is refused or joins', async () => {
-    if (/certificate/.test(first.output) || !stranger.isRunning) return true;
+    if (/certificate/.test(first.process.output) || !stranger.process.isRunning) return true;
     return (await retried(() => first.etcdctl(`${asClient} member list`))).includes(stranger.url);
   });
   return {
     value: await retried(() => second.etcdctl(`${asClient} get k --print-value-only`)),
-    servesPeerOfSibling: !/certificate/.test(first.output),
+    servesPeerOfSibling: !/certificate/.test(first.process.output),
     servesClientOfSibling: await isServed(files.presenting('stranger')),
     servesClientWithoutCertificate: await isServed({ rejectUnauthorized: false }),
   };

@@ -1,65 +1,44 @@
 /** The leader of quiesced groups is partitioned away while no client uses them. */
 
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { it, onTestFinished } from 'vitest';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
-import type { GroupsReport } from '../../tools/bench/groups-messages.ts';
+import type { GroupsReport, GroupsRequest } from '../../tools/bench/groups-messages.ts';
 import { GROUPS_HOST } from '../../tools/build/built-program.ts';
 import { Network } from '../../tools/check/torture/network.ts';
 import { ProxiedProcess } from '../../tools/check/torture/proxied-process.ts';
+import { newDirectory } from '../new-directory.ts';
 
 const COUNT = 12;
 const NAMES = ['h1', 'h2', 'h3'] as const;
 
-class GroupsHost extends ProxiedProcess {
-  /** Resolves with the next report of this kind. */
-  next<Kind extends GroupsReport['kind']>(kind: Kind): Promise<Extract<GroupsReport, { kind: Kind }>> {
-    return new Promise((resolve) => {
-      const take = (report: GroupsReport) => {
-        if (report.kind !== kind) return;
-        this.child?.off('message', take);
-        resolve(report as Extract<GroupsReport, { kind: Kind }>);
-      };
-      this.child?.on('message', take);
-    });
-  }
-
-  async start(): Promise<void> {
-    this.fork();
-    await this.next('settled');
-  }
-
-  idle() {
-    this.child?.send({ kind: 'idle', forMs: 50 });
-    return this.next('idle');
-  }
-}
-
 /** Three hosts, and the network between them. */
 async function openHosts() {
-  const dataDir = mkdtempSync(join(tmpdir(), 'raftchart-cut-'));
+  const dataDir = newDirectory();
   const first = await freePortRun(NAMES.length ** 2);
   const ports = new Map(NAMES.map((name, at) => [name, first + at]));
   const network = await Network.open(ports, first + NAMES.length);
   const peers = Object.fromEntries([...ports].map(([name, port]) => [name, `127.0.0.1:${port}`]));
   const hosts = NAMES.map((id) => {
     const options = { id, peers, dataDir: join(dataDir, id), count: COUNT };
-    return new GroupsHost({ path: GROUPS_HOST, options, proxyPorts: network.proxyPortsFor(id) });
+    return new ProxiedProcess<GroupsRequest, GroupsReport>({
+      path: GROUPS_HOST,
+      options,
+      proxyPorts: network.proxyPortsFor(id),
+    });
   });
   onTestFinished(async () => {
     await Promise.all(hosts.map((host) => host.kill()));
     await network.close();
-    rmSync(dataDir, { recursive: true, force: true, maxRetries: 10 });
   });
-  await Promise.all(hosts.map((host) => host.start()));
+  for (const host of hosts) host.fork();
+  await Promise.all(hosts.map((host) => host.next('settled')));
   return { hosts, network };
 }
 
 it('all groups elect a reachable leader, in whichever direction the connection is cut', async () => {
   const { hosts, network } = await openHosts();
-  const look = () => Promise.all(hosts.map((host) => host.idle()));
+  const look = () => Promise.all(hosts.map((host) => host.request({ kind: 'idle', forMs: 50 }, 'idle')));
 
   for (const lost of ['sent', 'received']) {
     while ((await look()).some(({ resting }) => resting < COUNT));

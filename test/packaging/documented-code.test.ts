@@ -1,14 +1,14 @@
 /** The TypeScript in the documents compiles as it stands. Programs that need no other machine also run. */
 
-import { spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
+import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { repository } from '../../tools/build/repository.ts';
 import { pollPause } from '../server/eventually.ts';
+import { TestProcess } from '../test-process.ts';
 import { repositoryFiles } from '../tidy/source-file.ts';
 import { compilePrograms, programsIn } from './documented-programs.ts';
 import { linkPackage } from './packed-package.ts';
@@ -55,15 +55,13 @@ it('the example of a service is ready, has metrics, and ends when it gets SIGTER
     .replace(/peers: .*,/, `peers: { n1: '127.0.0.1:${port}' },`)
     .replace('9090', `${port + 1}, '127.0.0.1'`);
   writeFileSync(join(folder, 'service.js'), code);
-  const service = spawn(process.execPath, ['service.js'], { cwd: folder, stdio: 'inherit' });
-  onTestFinished(() => void service.kill('SIGKILL'));
+  const service = new TestProcess([process.execPath, 'service.js'], { cwd: folder, stdio: 'inherit' });
   const get = (path: string) => fetch(`http://127.0.0.1:${port + 1}${path}`).catch(() => undefined);
 
-  while (service.exitCode === null && !(await get('/readyz'))?.ok) await pollPause();
+  while (service.isRunning && !(await get('/readyz'))?.ok) await pollPause();
   const alive = await get('/livez');
   const metrics = await (await get('/metrics'))?.text();
-  service.kill('SIGTERM');
-  const [exitCode] = await once(service, 'exit');
+  const { code: exitCode } = await service.end('SIGTERM');
 
   expect(alive?.status).toBe(200);
   expect(metrics).toContain('\netcd_server_has_leader 1\n');

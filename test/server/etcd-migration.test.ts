@@ -147,7 +147,7 @@ async function saveEtcd() {
   await auth.authEnable({});
   await etcdctl(etcd.url, AS_ROOT, 'snapshot', 'save', ofEtcd);
   const contents = await contentsOf(await connect(etcd.url, 'root', 'first'), compacted);
-  await etcd.stop('SIGTERM');
+  await etcd.end('SIGTERM');
   return { compacted, contents, database: readFileSync(join(etcd.dataDir, 'member/snap/db')) };
 }
 

@@ -1,8 +1,5 @@
 /** A real etcd with one member, and its command-line tools. */
 
-import { type ChildProcess, execFile, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { promisify } from 'node:util';
 import { onTestFinished } from 'vitest';
 import { urlOf } from '../../runtime/node/endpoint.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
@@ -12,36 +9,37 @@ import {
   membersFrom,
   toArguments,
 } from '../../runtime/server/command-line/start/members.ts';
+import { Subprocess } from '../../tools/lib/subprocess.ts';
 import { type AtEnd, newDirectory } from '../new-directory.ts';
 import { isInstalled } from '../programs.ts';
-import { pollPause } from './eventually.ts';
+import { TestProcess } from '../test-process.ts';
 
-const run = async (...words: string[]) => (await promisify(execFile)('/usr/bin/env', words)).stdout;
+const run = (...command: string[]) =>
+  new Subprocess(command, { stdio: ['ignore', 'pipe', 'pipe'] }).succeeded();
 
-/** Resolves with stdout. Rejects with an error that quotes stderr. */
-export const etcdctl = (url: string, ...words: string[]) =>
-  run('etcdctl', `--endpoints=${url}`, '--dial-timeout=4m', '--command-timeout=4m', ...words);
+const etcdctlAt = (url: string) => ['etcdctl', `--endpoints=${url}`];
+
+/** Resolves with stdout. Rejects with an error that quotes the output. */
+export const etcdctl = (url: string, ...words: readonly string[]) =>
+  run(...etcdctlAt(url), '--dial-timeout=4m', '--command-timeout=4m', ...words);
+
+/** For the commands that go on until they are killed, such as `watch` and `lock`. */
+export const startEtcdctl = (url: string, ...words: readonly string[]) =>
+  new TestProcess([...etcdctlAt(url), ...words]);
 
 /** etcd 3.4 has these commands in etcdctl. */
 export const etcdutl = (...words: string[]) => run(isInstalled('etcdutl') ? 'etcdutl' : 'etcdctl', ...words);
 
-export class EtcdProcess {
+const FAST = ['--unsafe-no-fsync', '--bcrypt-cost=4', '--heartbeat-interval=10', '--election-timeout=100'];
+
+export class EtcdProcess extends TestProcess {
   readonly url: string;
   readonly dataDir: string;
-  readonly #child: ChildProcess;
-  readonly #closed: Promise<unknown>;
 
-  private constructor(flags: ReturnType<typeof memberFlags>) {
+  private constructor(flags: ReturnType<typeof memberFlags>, atEnd: AtEnd) {
+    super(['etcd', ...toArguments(flags), ...FAST], { atEnd });
     this.url = flags['listen-client-urls'];
     this.dataDir = flags['data-dir'];
-    const fast = [
-      '--unsafe-no-fsync',
-      '--bcrypt-cost=4',
-      '--heartbeat-interval=10',
-      '--election-timeout=100',
-    ];
-    this.#child = spawn('/usr/bin/env', ['etcd', ...toArguments(flags), ...fast], { stdio: 'ignore' });
-    this.#closed = once(this.#child, 'close');
   }
 
   /** Starts with an empty store, or restores a snapshot first. */
@@ -60,22 +58,8 @@ export class EtcdProcess {
       });
       await etcdutl('snapshot', 'restore', snapshot.path, ...ofMember);
     }
-    const etcd = new EtcdProcess(flags);
-    atEnd(() => etcd.stop('SIGKILL'));
-    while (!(await etcd.#isHealthy())) await pollPause();
+    const etcd = new EtcdProcess(flags, atEnd);
+    await etcd.serves(() => fetch(`${etcd.url}/health`).then(({ ok }) => ok));
     return etcd;
-  }
-
-  async stop(signal: 'SIGKILL' | 'SIGTERM'): Promise<void> {
-    this.#child.kill(signal);
-    await this.#closed;
-  }
-
-  #isHealthy(): Promise<boolean> {
-    if (this.#child.exitCode !== null) throw new Error(`etcd has exited with code ${this.#child.exitCode}.`);
-    return fetch(`${this.url}/health`).then(
-      ({ ok }) => ok,
-      () => false,
-    );
   }
 }

@@ -15,18 +15,17 @@ export const pollPause = () => pause(POLL_MS);
 
 /**
  * Repeats `find` until it returns neither undefined nor false. `what` names the awaited event in the error.
+ * A `find` that sends requests needs a longer `pollMs`, or it slows the servers down.
  */
 export async function eventually<Found>(
   what: string,
-  find: () => Found | undefined | false,
-  deadlineMs = HUNG_MS,
+  find: () => Found | undefined | false | Promise<Found | undefined | false>,
+  { deadlineMs = HUNG_MS, pollMs = POLL_MS } = {},
 ): Promise<Found> {
-  const end = performance.now() + deadlineMs;
-  for (;;) {
-    const found = find();
+  for (const end = performance.now() + deadlineMs; ; await pause(pollMs)) {
+    const found = await find();
     if (found !== undefined && found !== false) return found;
     if (performance.now() > end) throw new Error(`Waited ${deadlineMs} ms in vain: ${what}.`);
-    await pollPause();
   }
 }
 
@@ -35,14 +34,18 @@ const UNAVAILABLE = /etcdserver: (no leader|request timed out)/;
 
 /**
  * Retries a call while the cluster is unavailable, as etcd clients do: on a busy machine, an election can
- * happen at any time. Any other error rejects. The call must be idempotent.
+ * happen at any time. Any error that does not match `temporary` rejects. The call must be idempotent.
  */
-export async function whenAvailable<Result>(call: () => Promise<Result>): Promise<Result> {
-  for (const end = performance.now() + HUNG_MS; ; await pollPause()) {
+export async function whenAvailable<Result>(
+  call: () => Promise<Result>,
+  temporary = UNAVAILABLE,
+  pollMs = POLL_MS,
+): Promise<Result> {
+  for (const end = performance.now() + HUNG_MS; ; await pause(pollMs)) {
     try {
       return await call();
     } catch (error) {
-      if (!UNAVAILABLE.test(String(error)) || performance.now() > end) throw error;
+      if (!temporary.test(String(error)) || performance.now() > end) throw error;
     }
   }
 }

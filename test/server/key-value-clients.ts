@@ -1,9 +1,7 @@
 /** Popular etcd clients behind one small interface, each connected to one endpoint. */
 
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
 import { Etcd3 } from 'etcd3';
-import { HUNG_MS } from './eventually.ts';
+import { etcdctl as runEtcdctl } from './etcd-process.ts';
 import { keysBelow, responseTo, valueAt } from './gateway-client.ts';
 
 export interface KeyValueClient {
@@ -44,7 +42,7 @@ export const etcd3: Connect = (endpoint) => {
 export const etcdctl: Connect = (endpoint) => ({
   name: 'etcdctl',
   async put(key, value) {
-    await runEtcdctl(endpoint, ['put', key, value]);
+    await runEtcdctl(endpoint, 'put', key, value);
   },
   async get(key) {
     const lines = await linesOf(endpoint, ['get', key]);
@@ -54,18 +52,6 @@ export const etcdctl: Connect = (endpoint) => ({
   close: () => undefined,
 });
 
-/** Returns the output. Rejects with stderr if the exit code is not 0. */
-export async function runEtcdctl(endpoint: string, words: readonly string[]): Promise<string> {
-  const settings = { env: { ...process.env, ETCDCTL_API: '3' }, timeout: HUNG_MS };
-  const timeouts = ['--command-timeout=200s', '--dial-timeout=200s'];
-  const { stdout } = await promisify(execFile)(
-    'etcdctl',
-    [`--endpoints=${endpoint}`, ...timeouts, ...words],
-    settings,
-  );
-  return stdout;
-}
-
 async function linesOf(endpoint: string, words: readonly string[]): Promise<string[]> {
-  return (await runEtcdctl(endpoint, words)).split('\n').filter((line) => line !== '');
+  return (await runEtcdctl(endpoint, ...words)).split('\n').filter((line) => line !== '');
 }

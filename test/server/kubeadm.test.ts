@@ -1,16 +1,14 @@
 /** raftchart runs as kubeadm's static pod for etcd, and passes its check of an external etcd. */
 
-import { execFile, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { repository } from '../../tools/build/repository.ts';
 import { newDirectory } from '../new-directory.ts';
 import { requireProgram } from '../programs.ts';
+import { TestProcess } from '../test-process.ts';
 import { PROGRAM } from './server-process.ts';
 
 /** kubeadm rejects loopback addresses. This one is reserved for documentation, and nothing connects to it. */
@@ -19,7 +17,7 @@ const NODE_ADDRESS = '192.0.2.10';
 /** Runs a phase of `kubeadm init` that writes only below `directory`. Resolves with all its output. */
 async function kubeadm(directory: string, etcd: object, ...words: string[]): Promise<string> {
   const apiVersion = 'kubeadm.k8s.io/v1beta4';
-  const kubernetesVersion = (await promisify(execFile)('kubeadm', ['version', '-o', 'short'])).stdout.trim();
+  const kubernetesVersion = (await new TestProcess(['kubeadm', 'version', '-o', 'short']).succeeded()).trim();
   const documents = [
     {
       apiVersion,
@@ -38,12 +36,9 @@ async function kubeadm(directory: string, etcd: object, ...words: string[]): Pro
   const config = join(directory, 'kubeadm.yaml');
   writeFileSync(config, documents.map((document) => stringify(document)).join('---\n'));
   const env = { ...process.env, KUBEADM_INIT_DRYRUN_DIR: directory };
-  const { stdout, stderr } = await promisify(execFile)(
-    'kubeadm',
-    ['init', 'phase', ...words, '--config', config],
-    { env },
-  );
-  return stdout + stderr;
+  const phase = new TestProcess(['kubeadm', 'init', 'phase', ...words, '--config', config], { env });
+  await phase.succeeded();
+  return phase.output;
 }
 
 test('the command of the static pod starts a server that passes the probes and the preflight check', async (context) => {
@@ -67,17 +62,12 @@ test('the command of the static pod starts a server that passes the probes and t
   });
 
   const env = { PATH: `${directory}:${process.env.PATH}` };
-  const server = spawn(join(repository, 'runtime/server/deploy', command), flags, { env, stdio: 'ignore' });
-  const closed = once(server, 'close');
-  onTestFinished(async () => {
-    server.kill('SIGKILL');
-    await closed;
-  });
+  const server = new TestProcess([join(repository, 'runtime/server/deploy', command), ...flags], { env });
 
   for (const { httpGet } of [container.startupProbe, container.livenessProbe, container.readinessProbe])
-    await expect
-      .poll(async () => (await fetch(`http://127.0.0.1:${port + 2}${httpGet.path}`)).status)
-      .toBe(200);
+    await server.serves(
+      async () => (await fetch(`http://127.0.0.1:${port + 2}${httpGet.path}`)).status === 200,
+    );
   const external = {
     endpoints: [`https://127.0.0.1:${port}`],
     caFile: join(directory, 'pki/etcd/ca.crt'),

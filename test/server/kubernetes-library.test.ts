@@ -111,7 +111,7 @@ class Shop {
       },
       async stop(): Promise<number> {
         running.child.stdin?.end();
-        expect(await running.closed, running.output.slice(-1000)).toBe(0);
+        await running.succeeded();
         return count();
       },
     };

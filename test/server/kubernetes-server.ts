@@ -1,18 +1,16 @@
 /** A Kubernetes API server that stores its objects in a raftchart cluster. */
 
-import { type ChildProcess, spawn } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
-import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
-import { HUNG_MS, pollPause } from './eventually.ts';
+import { Subprocess } from '../../tools/lib/subprocess.ts';
+import { eventually, HUNG_MS, pollPause } from './eventually.ts';
 
 const PROGRAM = 'kube-apiserver';
 const TOKEN = 'of-the-test';
@@ -31,18 +29,21 @@ interface Reply {
 export class KubernetesServer {
   readonly #directory = mkdtempSync(join(tmpdir(), 'raftchart-kubernetes-'));
   #port = 0;
-  #process: ChildProcess | undefined;
+  #process: Subprocess | undefined;
 
   /** Resolves when it is ready. Rejects with its output if it exits first. */
   async start(endpoints: readonly string[]): Promise<void> {
     this.#port = await freePortRun(1);
-    await Promise.race([this.#run(endpoints), this.#isReady()]);
+    const server = new Subprocess([PROGRAM, ...this.#flags(endpoints)]);
+    this.#process = server;
+    await eventually(`${PROGRAM} is ready`, async () => {
+      if (server.hasEnded) throw server.failure();
+      return (await this.send('GET', '/readyz').catch(() => undefined))?.code === 200;
+    });
   }
 
   async end(): Promise<void> {
-    const ended = this.#process?.exitCode === null ? once(this.#process, 'exit') : undefined;
-    this.#process?.kill('SIGKILL');
-    await ended;
+    await this.#process?.end();
     rmSync(this.#directory, { recursive: true, force: true });
   }
 
@@ -79,7 +80,7 @@ export class KubernetesServer {
     }
   }
 
-  async #run(endpoints: readonly string[]): Promise<never> {
+  #flags(endpoints: readonly string[]): string[] {
     const { privateKey, publicKey } = generateKeyPairSync('rsa', {
       modulusLength: 2048,
       privateKeyEncoding: { type: 'pkcs8', format: 'pem' },
@@ -97,20 +98,7 @@ export class KubernetesServer {
       'service-account-signing-key-file': this.#write('private.pem', privateKey),
       'service-account-key-file': this.#write('public.pem', publicKey),
     };
-    const flags = Object.entries(settings).map(([name, value]) => `--${name}=${value}`);
-    this.#process = spawn(PROGRAM, flags, { stdio: ['ignore', 'ignore', 'pipe'] });
-    const output = await text(this.#process.stderr as Readable);
-    throw new Error(`${PROGRAM} has ended:\n${output.slice(-2000)}`);
-  }
-
-  async #isReady(): Promise<void> {
-    const end = performance.now() + HUNG_MS;
-    while (performance.now() < end) {
-      const reply = await this.send('GET', '/readyz').catch(() => undefined);
-      if (reply?.code === 200) return;
-      await pollPause();
-    }
-    throw new Error(`${PROGRAM} was not ready after ${HUNG_MS} ms.`);
+    return Object.entries(settings).map(([name, value]) => `--${name}=${value}`);
   }
 
   #request(method: string, path: string, body?: object | string): Promise<IncomingMessage> {

@@ -66,7 +66,7 @@ async function moveFromEtcd(): Promise<Inventory> {
   for (const name of ['from-etcd-1', 'from-etcd-2']) await create(CONFIG_MAPS, configMap(name));
   const objects = await inventory();
   await etcdctl(etcd.url, 'snapshot', 'save', join(directory, 'etcd.db'));
-  await etcd.stop('SIGKILL');
+  await etcd.end('SIGKILL');
   await cluster.restore(join(directory, 'etcd.db'));
   await cluster.start();
   await restartKubernetes(cluster.endpoints);

@@ -1,16 +1,8 @@
 /** `raftchart start --json`: one command that starts three servers and prints their events. */
 
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
-import { eventually } from './eventually.ts';
+import { Subprocess } from '../../tools/lib/subprocess.ts';
 import { PROGRAM } from './server-process.ts';
-
-interface ProcessExit {
-  readonly code: number | null;
-  readonly signal: NodeJS.Signals | null;
-}
 
 type StartEvent =
   | { readonly event: 'node'; readonly name: string; readonly pid: number; readonly endpoint: string }
@@ -20,26 +12,17 @@ type StartEvent =
 export const installedProgram = (project: string) =>
   join(project, 'node_modules/raftchart/dist/tools/command-line/main.js');
 
-export class LaunchedCluster {
-  readonly #child: ChildProcess;
-  readonly #ended: Promise<ProcessExit>;
-  readonly #events: StartEvent[] = [];
-  #stderr = '';
-
+export class LaunchedCluster extends Subprocess {
   /** `project` is a folder in which the package is installed. Default: this repository's build. */
   constructor(dataDir: string, basePort: number, project?: string) {
     const flags = ['start', '--json', '--data-dir', dataDir, '--base-port', String(basePort)];
     const program = project === undefined ? PROGRAM : installedProgram(project);
-    const child = spawn(process.execPath, [program, ...flags], {
-      cwd: project,
-      stdio: ['ignore', 'pipe', 'pipe'],
-    });
-    createInterface(child.stdout).on('line', (line) => this.#events.push(JSON.parse(line)));
-    child.stderr.setEncoding('utf8').on('data', (text: string) => {
-      this.#stderr += text;
-    });
-    this.#ended = once(child, 'close').then(([code, signal]) => ({ code, signal }));
-    this.#child = child;
+    super([process.execPath, program, ...flags], { cwd: project });
+  }
+
+  get #events(): StartEvent[] {
+    const lines = this.stdout.split('\n').slice(0, -1);
+    return lines.map((line) => JSON.parse(line));
   }
 
   /** The announced servers, sorted by name. */
@@ -57,25 +40,16 @@ export class LaunchedCluster {
   }
 
   async ready(): Promise<void> {
-    const ended = this.#ended.then(({ code, signal }) => {
-      throw new Error(`start ended with ${code ?? signal} before it was ready:\n${this.#stderr}`);
-    });
-    await Promise.race([eventually('start says that it is ready', () => this.has('ready')), ended]);
-  }
-
-  /** Sends the signal, and waits until the process has exited. */
-  end(signal: 'SIGTERM' | 'SIGINT'): Promise<ProcessExit> {
-    this.#child.kill(signal);
-    return this.#ended;
+    await this.until(() => this.has('ready'));
   }
 
   /** Leaves no process behind, whatever state the command is in. */
   async destroy(): Promise<void> {
-    if (this.#child.exitCode === null && this.#child.signalCode === null) {
-      this.#child.kill('SIGKILL');
+    if (this.isRunning) {
+      this.signal('SIGKILL');
       for (const { pid } of this.nodes) killIfThere(pid);
     }
-    await this.#ended;
+    await this.ended;
   }
 }
 

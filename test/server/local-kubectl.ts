@@ -5,7 +5,8 @@ import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Duplex } from 'node:stream';
 import { expect } from 'vitest';
-import { type LocalPods, type PodSpec, Running, selects } from './local-pods.ts';
+import { TestProcess } from '../test-process.ts';
+import { type LocalPods, type PodSpec, selects } from './local-pods.ts';
 
 /** `kubectl` sends its arguments to the test, and runs the reply with the caller's stdin and stdout. */
 const PRELUDE = `
@@ -31,11 +32,16 @@ export class LocalKubectl {
   /** Resolves with the output. Rejects with it if a command fails. */
   async shell(script: string): Promise<string> {
     const env = { PATH: `${dirname(process.execPath)}:${process.env.PATH}` };
-    const shell = new Running(['sh', '-c', PRELUDE + script], { cwd: this.#directory, env });
+    const shell = new TestProcess(['sh', '-c', PRELUDE + script], {
+      cwd: this.#directory,
+      env,
+      detached: true,
+      stdio: ['pipe', 'pipe', 'pipe', 'pipe'],
+    });
     const channel = shell.child.stdio[3] as Duplex;
     for await (const line of createInterface({ input: channel }))
       channel.write(`${(await this.#perform(line)) ?? 'true'}\n`);
-    if ((await shell.closed) !== 0) throw new Error(shell.output);
+    await shell.succeeded();
     return shell.output;
   }
 
@@ -94,8 +100,7 @@ export class LocalKubectl {
   /** Unlike kubectl, this waits for the job, and fails with it. */
   async #runJob(path: string): Promise<void> {
     const spec: PodSpec = this.#pods.object(path).spec.jobTemplate.spec.template.spec;
-    const job = this.#pods.run('job', spec, spec.containers[0]);
-    if ((await job.closed) !== 0) throw new Error(job.output);
+    await this.#pods.run('job', spec, spec.containers[0]).succeeded();
   }
 
   /** The claims of a StatefulSet have the labels of its selector. */

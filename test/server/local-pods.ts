@@ -3,14 +3,12 @@
  * to directories. Commands, environments, probes and DNS names all come from the manifest.
  */
 
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { onTestFinished } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
-import { eventually, HUNG_MS, pollPause } from './eventually.ts';
+import { TestProcess } from '../test-process.ts';
+import { eventually } from './eventually.ts';
 
 type Labels = Readonly<Record<string, string>>;
 type ProbeName = 'startupProbe' | 'readinessProbe' | 'livenessProbe';
@@ -64,40 +62,6 @@ dns.lookup = (name, ...rest) => {
 export const selects = (selector: Labels, labels: Labels = {}) =>
   Object.entries(selector).every(([name, value]) => labels[name] === value);
 
-/** A process group, which ends with the test. */
-export class Running {
-  readonly child: ChildProcess;
-  /** Null after a signal. */
-  readonly exitCode: Promise<number | null>;
-  /** Like `exitCode`, but `output` is then complete. */
-  readonly closed: Promise<number | null>;
-  output = '';
-  hasEnded = false;
-
-  constructor([program = '', ...words]: readonly string[], { cwd, env }: Pick<Sandbox, 'cwd' | 'env'>) {
-    this.child = spawn(program, words, { cwd, env, detached: true, stdio: ['pipe', 'pipe', 'pipe', 'pipe'] });
-    for (const stream of [this.child.stdout, this.child.stderr])
-      stream?.on('data', (chunk) => {
-        this.output += chunk;
-      });
-    this.exitCode = once(this.child, 'exit').then(([code]) => code);
-    this.closed = once(this.child, 'close').then(([code]) => {
-      this.hasEnded = true;
-      return code;
-    });
-    onTestFinished(() => this.kill());
-  }
-
-  async kill(): Promise<void> {
-    try {
-      if (!this.hasEnded) process.kill(-Number(this.child.pid), 'SIGKILL');
-    } catch {
-      // It has just ended by itself.
-    }
-    await this.closed;
-  }
-}
-
 export class LocalPods {
   /** By `secret/key`. */
   readonly secrets = new Map<string, string>();
@@ -105,7 +69,7 @@ export class LocalPods {
   readonly #directory: string;
   readonly #files: Labels;
   readonly #firstPort: number;
-  readonly #pods = new Map<string, { container: Container; running: Running }>();
+  readonly #pods = new Map<string, { container: Container; running: TestProcess }>();
   readonly #ready = new Set<string>();
 
   private constructor(manifest: string, directory: string, files: Labels, firstPort: number) {
@@ -168,8 +132,8 @@ export class LocalPods {
       return running;
     };
     const init = run(this.#spec.initContainers?.[0] as Container);
-    void init.exitCode.then((code) => code === 0 && run(this.#spec.containers[0]));
-    await eventually(`${pod} starts or waits`, () => init.hasEnded || init.output !== '');
+    void init.exited.then(({ code }) => code === 0 && run(this.#spec.containers[0]));
+    await init.until(() => init.hasEnded || init.output !== '');
   }
 
   /** Signals only the first process, as the kubelet does, and resolves with its exit code. */
@@ -178,8 +142,8 @@ export class LocalPods {
     this.#ready.delete(pod);
     this.#publishNames();
     running.child.kill(signal);
-    const code = await running.exitCode;
-    await running.kill();
+    const { code } = await running.exited;
+    await running.end();
     return code;
   }
 
@@ -191,21 +155,20 @@ export class LocalPods {
   }
 
   async ready(pod: string): Promise<void> {
-    const end = performance.now() + HUNG_MS;
     for (const name of ['startupProbe', 'readinessProbe'] as const)
-      while (!(await this.probe(pod, name))) {
+      await eventually(`${pod} passes its ${name}`, async () => {
+        if (await this.probe(pod, name)) return true;
         const { running } = this.current(pod);
-        if (running.hasEnded || performance.now() > end)
-          throw new Error(`${pod} has not passed its ${name}:\n${running.output}`);
-        await pollPause();
-      }
+        if (running.hasEnded) throw running.failure();
+        return false;
+      });
     this.#ready.add(pod);
     this.#publishNames();
   }
 
-  run(pod: string, spec: PodSpec, container: Container, command = container.command): Running {
-    const sandbox = this.sandbox(pod, spec, container);
-    return new Running(command.map(sandbox.localize), sandbox);
+  run(pod: string, spec: PodSpec, container: Container, command = container.command): TestProcess {
+    const { cwd, env, localize } = this.sandbox(pod, spec, container);
+    return new TestProcess(command.map(localize), { cwd, env, detached: true });
   }
 
   sandbox(pod: string, spec: PodSpec, container: Container): Sandbox {

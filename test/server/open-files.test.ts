@@ -3,14 +3,13 @@
  * the log, snapshots and peers.
  */
 
-import { type ChildProcess, fork } from 'node:child_process';
-import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { newDirectory } from '../new-directory.ts';
+import { TestProcess } from '../test-process.ts';
 import { eventually } from './eventually.ts';
 import { putForSure } from './gateway-client.ts';
 import { PROGRAM } from './server-process.ts';
@@ -20,13 +19,12 @@ const IDLE_CLIENTS = 300;
 const NAMES = ['n1', 'n2', 'n3'];
 
 interface LimitedServer {
-  readonly process: ChildProcess;
+  readonly server: TestProcess;
   readonly dataDir: string;
   readonly port: number;
-  readonly log: () => string;
 }
 
-/** The shell replaces the Node process, lowers the limit, and execs the server. */
+/** The shell lowers the limit, and execs the server. */
 function launch(name: string, directory: string, firstPort: number): LimitedServer {
   const port = firstPort + NAMES.indexOf(name);
   const dataDir = join(directory, name);
@@ -39,24 +37,9 @@ function launch(name: string, directory: string, firstPort: number): LimitedServ
     '--snapshot-count=20',
     '--snapshot-catchup-entries=5',
   ];
-  const server = fork(PROGRAM, ['serve', ...flags], {
-    execPath: '/bin/sh',
-    execArgv: ['-c', `ulimit -n ${OPEN_FILES}; exec '${process.execPath}' "$0" "$@"`],
-    stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
-  });
-  let log = '';
-  server.stderr?.setEncoding('utf8').on('data', (text: string) => {
-    log += text;
-  });
-  return { process: server, dataDir, port, log: () => log };
-}
-
-async function listening({ process, log }: LimitedServer): Promise<void> {
-  const ended = once(process, 'exit').then(() => Promise.reject(new Error(log())));
-  const heard = new Promise<void>((resolve) => {
-    process.on('message', ({ kind }: { kind: string }) => kind === 'listening' && resolve());
-  });
-  await Promise.race([heard, ended]);
+  const limited = ['/bin/sh', '-c', `ulimit -n ${OPEN_FILES}; exec "$0" "$@"`];
+  const command = [...limited, process.execPath, PROGRAM, 'serve', ...flags];
+  return { server: new TestProcess(command, { stdio: ['ignore', 'ignore', 'pipe', 'ipc'] }), dataDir, port };
 }
 
 /** Resolves when the client is connected or was disconnected. */
@@ -74,10 +57,8 @@ it.skipIf(process.platform === 'win32')(
     const directory = newDirectory();
     const firstPort = await freePortRun(2 * NAMES.length);
     const servers = NAMES.map((name) => launch(name, directory, firstPort));
-    onTestFinished(async () => {
-      for (const server of servers) server.process.kill('SIGKILL');
-    });
-    await Promise.all(servers.map(listening));
+    // The first report says that the server listens.
+    for (const { server } of servers) await server.until(() => server.reports[0]);
     for (const { port } of servers) {
       for (let client = 0; client < IDLE_CLIENTS; client++) await idleClient(port);
     }
@@ -88,11 +69,11 @@ it.skipIf(process.platform === 'win32')(
       await putForSure(`http://127.0.0.1:${port}`, `key${put % 3}`, value);
     }
 
-    for (const { dataDir, log, process: server } of servers) {
-      await eventually('a warning', () => log().includes('ulimit -n'));
-      expect(log().split('which is the limit. New clients').length).toBeGreaterThan(1);
+    for (const { dataDir, server } of servers) {
+      await server.prints('ulimit -n');
+      expect(server.stderr.split('which is the limit. New clients').length).toBeGreaterThan(1);
       await eventually('a snapshot', () => readdirSync(dataDir).some((name) => name.endsWith('.snapshot')));
-      expect(server.exitCode).toBeNull();
+      expect(server.isRunning).toBe(true);
     }
   },
 );

@@ -5,7 +5,6 @@
 
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { onTestFinished } from 'vitest';
 import { hostAndPort, urlOf } from '../../runtime/node/endpoint.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
@@ -236,11 +235,7 @@ export class ProcessCluster {
 
   /** Polls until the check holds. A check that rejects is retried, too. */
   async until(what: string, holds: () => Promise<boolean>): Promise<void> {
-    for (const end = performance.now() + HUNG_MS; ; ) {
-      if (await holds().catch(() => false)) return;
-      if (performance.now() > end) throw new Error(`Waited ${HUNG_MS} ms in vain: ${what}.`);
-      await pause(POLL_MS);
-    }
+    await eventually(what, () => holds().catch(() => false), { pollMs: POLL_MS });
   }
 
   #memberOf(name: string): Member {

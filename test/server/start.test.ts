@@ -5,8 +5,9 @@ import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { newDirectory } from '../new-directory.ts';
 import { requireProgram } from '../programs.ts';
+import { etcdctl as runEtcdctl } from './etcd-process.ts';
 import { whenAvailable } from './eventually.ts';
-import { type Connect, etcd3, etcdctl, gateway, runEtcdctl } from './key-value-clients.ts';
+import { type Connect, etcd3, etcdctl, gateway } from './key-value-clients.ts';
 import { LaunchedCluster } from './launched-cluster.ts';
 
 let directory: string;
@@ -61,17 +62,17 @@ async function expectEtcdctlOptions(endpoint: string): Promise<void> {
     [`${prefix}b`, '1'],
     [`${prefix}c`, '2'],
   ] as const)
-    expect(await runEtcdctl(endpoint, ['put', key, value])).toBe('OK\n');
+    expect(await runEtcdctl(endpoint, 'put', key, value)).toBe('OK\n');
 
   const limited = ['get', prefix, '--prefix', '--limit=2', '--print-value-only'];
-  expect(await runEtcdctl(endpoint, limited)).toBe('3\n1\n');
+  expect(await runEtcdctl(endpoint, ...limited)).toBe('3\n1\n');
   const sorted = ['get', prefix, '--prefix', '--sort-by=VALUE', '--order=DESCEND', '--keys-only'];
-  expect(await runEtcdctl(endpoint, sorted)).toBe(`${prefix}a\n\n${prefix}c\n\n${prefix}b\n\n`);
-  const { count, kvs } = JSON.parse(await runEtcdctl(endpoint, ['get', prefix, '--prefix', '-w', 'json']));
+  expect(await runEtcdctl(endpoint, ...sorted)).toBe(`${prefix}a\n\n${prefix}c\n\n${prefix}b\n\n`);
+  const { count, kvs } = JSON.parse(await runEtcdctl(endpoint, 'get', prefix, '--prefix', '-w', 'json'));
   expect(count).toBe(3);
   expect(kvs[0]).toMatchObject({ key: btoa(`${prefix}a`), value: btoa('3'), version: 1 });
-  expect(await runEtcdctl(endpoint, ['del', prefix, '--prefix'])).toBe('3\n');
-  expect(await runEtcdctl(endpoint, ['get', prefix, '--prefix'])).toBe('');
+  expect(await runEtcdctl(endpoint, 'del', prefix, '--prefix')).toBe('3\n');
+  expect(await runEtcdctl(endpoint, 'get', prefix, '--prefix')).toBe('');
 }
 
 test('every server returns what every client wrote through any server', async (context) => {

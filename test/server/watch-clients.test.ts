@@ -1,9 +1,9 @@
 /** Popular etcd clients watch for changes, and fail over to another server when theirs is killed. */
 
-import { type ChildProcess, spawn } from 'node:child_process';
 import { Etcd3, type Watcher } from 'etcd3';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { requireProgram } from '../programs.ts';
+import { startEtcdctl } from './etcd-process.ts';
 import { eventually, pollPause, whenAvailable } from './eventually.ts';
 import { keysBelow, putForSure } from './gateway-client.ts';
 import { ProcessCluster } from './process-cluster.ts';
@@ -23,22 +23,6 @@ function recorded(watcher: Watcher): string[] {
   watcher.on('put', ({ key, value, mod_revision }) => seen.push(`${key}=${value} @${mod_revision}`));
   watcher.on('delete', ({ key, mod_revision }) => seen.push(`-${key} @${mod_revision}`));
   return seen;
-}
-
-/** Runs etcdctl until the test ends. Returns what it prints. */
-function following(endpoint: string, words: readonly string[], input?: string): { text: string } {
-  const env = { ...process.env, ETCDCTL_API: '3' };
-  const child: ChildProcess = spawn('/usr/bin/env', ['etcdctl', `--endpoints=${endpoint}`, ...words], {
-    env,
-  });
-  onTestFinished(() => void child.kill());
-  const output = { text: '' };
-  for (const stream of [child.stdout, child.stderr])
-    stream?.setEncoding('utf8').on('data', (text: string) => {
-      output.text += text;
-    });
-  if (input !== undefined) child.stdin?.write(input);
-  return output;
 }
 
 test('etcd3 watchers resume without a gap or a duplicate when their server is killed', async () => {
@@ -99,9 +83,10 @@ test('etcdctl watches keys and prefixes, and copies a store to another one', asy
   ] as const)
     await putForSure(endpoint, key, value);
 
-  const history = following(endpoint, ['watch', 'a/', '--prefix', '--rev=1', '--prev-kv']);
-  const entered = following(endpoint, ['watch', '-i'], 'watch a/2 --rev=1\nwatch a/1 --rev=1\n');
-  following(endpoint, ['make-mirror', mirror.replace('http://', '')]);
+  const history = startEtcdctl(endpoint, 'watch', 'a/', '--prefix', '--rev=1', '--prev-kv');
+  const entered = startEtcdctl(endpoint, 'watch', '-i');
+  entered.child.stdin?.write('watch a/2 --rev=1\nwatch a/1 --rev=1\n');
+  startEtcdctl(endpoint, 'make-mirror', mirror.replace('http://', ''));
 
   const copies = async () => (await keysBelow(mirror, 'a/')).map(({ key, value }) => [key, value]);
   const first = [
@@ -111,16 +96,14 @@ test('etcdctl watches keys and prefixes, and copies a store to another one', asy
   while ((await copies()).length < first.length) await pollPause();
   expect(await copies()).toEqual(first);
   await putForSure(endpoint, 'a/2', 'four');
-  await eventually('both print the last put', () =>
-    [history, entered].every(({ text }) => text.includes('four')),
-  );
+  for (const watch of [history, entered]) await watch.prints('four');
   while ((await copies())[1]?.[1] !== 'four') await pollPause();
 
-  expect(history.text).toBe(
+  expect(history.output).toBe(
     'PUT\na/1\none\nPUT\na/2\ntwo\nPUT\na/1\none\na/1\nthree\nPUT\na/2\ntwo\na/2\nfour\n',
   );
   expect(
-    entered.text
+    entered.output
       .split('\n')
       .filter((line) => line !== '')
       .toSorted(),

@@ -1,13 +1,14 @@
 /** Containers that share a volume have separate pid namespaces, so only the kernel sees all processes. */
 
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { thisProcess } from '../../runtime/node/storage/lock/lock-holder.ts';
 import { holderResponds } from '../../runtime/node/storage/lock/lock-probe.ts';
 import { isHeld, lockedError } from '../../runtime/node/storage/lock/lock-state.ts';
 import { LOCK_ANSWERER, LOCK_HOLDER } from '../../tools/build/built-program.ts';
+import { TestProcess } from '../test-process.ts';
 import { imageIn, newDirectory } from './storage-directory.ts';
 
 const ownProcesses = ['--pid', '--fork', '--kill-child'];
@@ -26,36 +27,12 @@ function lockIn(directory: string): string {
   return join(directory, readdirSync(directory).find((name) => /^lock-\d+$/.test(name)) ?? '');
 }
 
-interface Holder {
-  /** False if the process has exited. */
-  readonly isHolding: boolean;
-  readonly complaint: string;
-  readonly signal: (signal: NodeJS.Signals) => Promise<void>;
-}
-
 /** Resolves when the process has locked the directory, or has exited. */
-async function holderOf(command: readonly string[], directory: string): Promise<Holder> {
-  const [name = '', ...words] = [...command, process.execPath, LOCK_HOLDER, directory];
+async function holderOf(command: readonly string[], directory: string): Promise<TestProcess> {
   // A separate process group lets a signal reach the program in the namespace.
-  const child = spawn(name, words, { stdio: ['ignore', 'pipe', 'pipe'], detached: true });
-  const ended = new Promise<void>((resolve) => child.once('close', () => resolve()));
-  const signal = async (given: NodeJS.Signals) => {
-    if (child.exitCode === null && child.signalCode === null) process.kill(-Number(child.pid), given);
-    if (given === 'SIGKILL') await ended;
-  };
-  onTestFinished(() => signal('SIGKILL'));
-  let complaint = '';
-  child.stderr.on('data', (piece) => {
-    complaint += piece;
-  });
-  const isHolding = await Promise.race([firstOutput(child), ended.then(() => false)]);
-  return { isHolding, complaint, signal };
-}
-
-function firstOutput({ stdout }: ChildProcess): Promise<boolean> {
-  return new Promise((resolve) => {
-    stdout?.on('data', () => resolve(true));
-  });
+  const holder = new TestProcess([...command, process.execPath, LOCK_HOLDER, directory], { detached: true });
+  await holder.until(() => holder.stdout !== '' || holder.hasEnded);
+  return holder;
 }
 
 describe('a locked directory', () => {
@@ -65,19 +42,19 @@ describe('a locked directory', () => {
       skip(!isPossible(command), `this machine does not allow \`${command.join(' ')}\``);
       const directory = newDirectory();
       const holder = await holderOf(command, directory);
-      expect(holder.complaint).toBe('');
-      await holder.signal('SIGSTOP');
+      expect(holder.stderr).toBe('');
+      holder.signal('SIGSTOP');
 
       const refusal = await imageIn(directory).catch((cause: unknown) => cause);
       rmSync(lockIn(directory));
       const second = await holderOf(command, directory);
 
       expect(refusal).toMatchObject({ name: 'StorageLockedError', path: directory });
-      expect(second).toMatchObject({ isHolding: false });
-      expect(second.complaint).toContain('StorageLockedError');
-      await holder.signal('SIGKILL');
+      expect(second).toMatchObject({ stdout: '', hasEnded: true });
+      expect(second.stderr).toContain('StorageLockedError');
+      await holder.end();
       expect((await imageIn(directory)).log.length).toBeGreaterThan(0);
-      expect(await holderOf(command, directory)).toMatchObject({ isHolding: true });
+      expect((await holderOf(command, directory)).stdout).not.toBe('');
     },
   );
 });
@@ -89,17 +66,13 @@ describe('a volume shared by several machines', () => {
     const text = JSON.stringify(elsewhere);
     writeFileSync(path, text);
     // The kernel lock of another machine is not visible here.
-    const child = spawn(process.execPath, [LOCK_ANSWERER, path, String(text.length)], {
-      stdio: ['ignore', 'pipe', 'inherit'],
-    });
-    const ended = new Promise((resolve) => child.once('close', resolve));
-    await firstOutput(child);
+    const answerer = new TestProcess([process.execPath, LOCK_ANSWERER, path, String(text.length)]);
+    await answerer.until(() => answerer.stdout !== '');
 
     const whileItLives = isHeld(elsewhere, path, false);
 
     expect(whileItLives).toBe(true);
-    child.kill('SIGKILL');
-    await ended;
+    await answerer.end();
     expect(isHeld(elsewhere, path, false)).toBe(false);
     expect(lockedError('/volume', elsewhere).message).toContain('on another machine');
   });
@@ -117,7 +90,7 @@ describe('a lock file', () => {
     expect(whileItLives).toBe(true);
     expect(readFileSync(path, 'utf8')).toBe(text);
     expect(JSON.parse(text)).toMatchObject({ pid: expect.any(Number) });
-    await holder.signal('SIGKILL');
+    await holder.end();
     expect(holderResponds(path)).toBe(false);
     expect(JSON.parse(readFileSync(path, 'utf8'))).toEqual(JSON.parse(text));
   });

@@ -1,12 +1,12 @@
 /** At most one running process can lock a directory, and a dead one never blocks it. */
 
-import { spawn } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { nodeFileSystem } from '../../runtime/node/storage/file-system.ts';
 import { StorageLockedError } from '../../runtime/raft/storage/storage-errors.ts';
 import { STORAGE_WRITER } from '../../tools/build/built-program.ts';
+import { TestProcess } from '../test-process.ts';
 import { imageIn, newDirectory, storageIn } from './storage-directory.ts';
 
 const lockNames = (directory: string) => readdirSync(directory).filter((name) => /^(lock|claim)-/.test(name));
@@ -106,21 +106,15 @@ describe('a directory lock', () => {
 
   it('is taken over immediately from a killed process, whose acknowledged data is intact', async () => {
     const directory = newDirectory();
-    const child = spawn(process.execPath, [STORAGE_WRITER, directory], {
-      stdio: ['ignore', 'pipe', 'inherit'],
-    });
-    const ended = new Promise((resolve) => child.once('exit', resolve));
-    let acknowledged = 0;
-    for await (const chunk of child.stdout) {
-      acknowledged = Number(String(chunk).trim().split('\n').at(-1));
-      if (acknowledged >= 20) child.kill('SIGKILL');
-    }
-    await ended;
+    const writer = new TestProcess([process.execPath, STORAGE_WRITER, directory]);
+    const acknowledged = () => Number(writer.stdout.trim().split('\n').at(-1));
+    await writer.until(() => acknowledged() >= 20);
+    await writer.end();
 
     const { log, votedFor } = await imageIn(directory);
 
     expect(votedFor).toBe('n1');
     expect(log.length).toBeGreaterThanOrEqual(20);
-    expect(log.length).toBeGreaterThanOrEqual(acknowledged);
+    expect(log.length).toBeGreaterThanOrEqual(acknowledged());
   });
 });

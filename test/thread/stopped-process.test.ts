@@ -1,11 +1,11 @@
 /** A process with a node in a thread, which the operating system suspends. */
 
-import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { BLOCKING_PROGRAM } from '../../tools/build/built-program.ts';
 import { eventually } from '../server/eventually.ts';
+import { TestProcess } from '../test-process.ts';
 import { HostedNodes } from './hosted-nodes.ts';
 
 it('a job that was suspended knows immediately that another process may lead (thesis §6.4.1)', async () => {
@@ -20,12 +20,7 @@ it('a job that was suspended knows immediately that another process may lead (th
     priorities,
   };
   const path = join(directory, 'continue');
-  const program = spawn(process.execPath, [BLOCKING_PROGRAM, JSON.stringify(options), path]);
-  onTestFinished(() => void program.kill('SIGKILL'));
-  let printed = '';
-  program.stdout.on('data', (text) => {
-    printed += text;
-  });
+  const program = new TestProcess([process.execPath, BLOCKING_PROGRAM, JSON.stringify(options), path]);
   const tokens: number[] = [];
   for (const id of ['n2', 'n3']) {
     const node = await cluster.open(id, { priorities });
@@ -35,12 +30,12 @@ it('a job that was suspended knows immediately that another process may lead (th
     });
   }
 
-  const token = await eventually('n1 leads', () => printed.endsWith('\n') && Number(printed));
-  program.kill('SIGSTOP');
+  const token = await program.until(() => program.stdout.endsWith('\n') && Number(program.stdout));
+  program.signal('SIGSTOP');
   await eventually('another server leads', () => tokens.some((other) => other > token));
   writeFileSync(path, '');
-  program.kill('SIGCONT');
-  await eventually('the job continues', () => printed.split('\n').length > 2);
+  program.signal('SIGCONT');
+  await program.until(() => program.stdout.split('\n').length > 2);
 
-  expect(printed).toBe(`${token}\nfalse\n`);
+  expect(program.stdout).toBe(`${token}\nfalse\n`);
 });

@@ -1,11 +1,9 @@
 /** The unreliable disk that `disk-preload` gives to a server process. */
 
-import { fork } from 'node:child_process';
-import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { beforeEach, expect, it, onTestFinished } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { DISK_PRELOAD } from '../../tools/build/built-program.ts';
 import {
   DISK_DIRECTORY,
@@ -16,6 +14,7 @@ import {
 } from '../../tools/check/torture/disk-faults.ts';
 import { type RealFile, UnsyncedWrites } from '../../tools/check/torture/unsynced-writes.ts';
 import { newDirectory } from '../new-directory.ts';
+import { TestProcess } from '../test-process.ts';
 
 /**
  * Writes and syncs as the storage does, with and without callbacks. Sends the result of each call to its
@@ -62,15 +61,16 @@ async function run(faults: Partial<DiskFaults>): Promise<Run> {
   writeFileSync(file, Buffer.alloc(2048));
   writeDiskFaults(path, { ...noDiskFaults, ...faults });
   const beganMs = performance.now();
-  const child = fork(program, [file], {
-    execArgv: ['--import', pathToFileURL(DISK_PRELOAD).href],
-    env: { ...process.env, [DISK_DIRECTORY]: directory, [DISK_FAULTS]: path },
-  });
-  onTestFinished(() => void child.kill('SIGKILL'));
-  const [results] = await once(child, 'message');
+  const writer = new TestProcess(
+    [process.execPath, `--import=${pathToFileURL(DISK_PRELOAD)}`, program, file],
+    {
+      stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
+      env: { ...process.env, [DISK_DIRECTORY]: directory, [DISK_FAULTS]: path },
+    },
+  );
+  const results = await writer.until(() => writer.reports[0]);
   const tookMs = performance.now() - beganMs;
-  child.kill('SIGKILL');
-  await once(child, 'exit');
+  await writer.end();
   return { results, bytes: readFileSync(file).filter((byte) => byte !== 0).length, tookMs };
 }
 

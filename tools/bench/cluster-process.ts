@@ -1,22 +1,21 @@
 /** Starts the benchmark's servers in their own processes, as one cluster. */
 
 import { join } from 'node:path';
-import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { serverNames } from '../../runtime/server/command-line/start/members.ts';
 import { BENCH_SERVER } from '../build/built-program.ts';
 import { repository } from '../build/repository.ts';
+import { ForkedProgram } from '../lib/subprocess.ts';
 import type { ServerReport, ServerRequest } from './cluster-messages.ts';
 import { compactStore } from './compared-cluster.ts';
 import { programIn } from './compared-program.ts';
-import { ForkedHost } from './forked-host.ts';
 import { type LoadOptions, type MeasuredLoad, measureLoad } from './load.ts';
-import { withServers } from './with-servers.ts';
+import { freePeers, withServers } from './with-servers.ts';
 
-export class ClusterProcess extends ForkedHost<ServerRequest, ServerReport> {
+export class ClusterProcess extends ForkedProgram<ServerRequest, ServerReport> {
   leaderId: string | null = null;
 
   constructor(checkout: string, onLeader: () => void) {
-    super(programIn(checkout, BENCH_SERVER), {});
+    super({ path: programIn(checkout, BENCH_SERVER), options: {} });
     this.fork().on('message', (report: ServerReport) => {
       if (report.kind !== 'leader') return;
       this.leaderId = report.leaderId;
@@ -51,7 +50,7 @@ export class BenchCluster {
   readonly #folder: string;
   readonly #options: ClusterOptions;
   readonly #names: readonly string[];
-  readonly #peers: Record<string, string> = {};
+  #peers: Readonly<Record<string, string>> = {};
   /** Called when a server reports a leader. */
   #onLeader = () => {};
 
@@ -63,8 +62,7 @@ export class BenchCluster {
   }
 
   async start(): Promise<void> {
-    const first = await freePortRun(this.#names.length);
-    for (const [position, name] of this.#names.entries()) this.#peers[name] = `127.0.0.1:${first + position}`;
+    this.#peers = await freePeers(this.#names);
     await Promise.all(this.#names.map((_, position) => this.startServer(position)));
   }
 

@@ -1,10 +1,9 @@
-/** A cluster of etcd or raftchart server processes, started with the same flags and with mutual TLS. */
+/** A cluster of etcd or raftchart server processes, started with the same flags. */
 
-import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { urlOf } from '../../runtime/node/endpoint.ts';
+import { type Endpoint, urlOf } from '../../runtime/node/endpoint.ts';
 import { KV, Maintenance } from '../../runtime/server/api/protocol/rpc_pb.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import {
@@ -15,6 +14,7 @@ import {
 } from '../../runtime/server/command-line/start/members.ts';
 import { issueCertificates } from '../check/torture/certificates.ts';
 import { metricsIn, numberIn } from '../lib/members/metrics-text.ts';
+import { Subprocess } from '../lib/subprocess.ts';
 import type { ComparedProgram } from './compared-program.ts';
 import { type ClientTls, GrpcCaller } from './grpc-caller.ts';
 import { withServers } from './with-servers.ts';
@@ -30,8 +30,12 @@ export async function compactStore(endpoint: string, tls?: ClientTls): Promise<v
   caller.close();
 }
 
+/** A server's stderr is shown, because it says why the server has exited. */
+export const startServer = (command: readonly string[]) =>
+  new Subprocess(command, { stdio: ['ignore', 'ignore', 'inherit'] });
+
 interface Server {
-  readonly child: ChildProcess;
+  readonly process: Subprocess;
   readonly endpoint: string;
   /** For status requests. It stays open, because a TLS handshake would add to the measured CPU time. */
   caller?: GrpcCaller | undefined;
@@ -39,20 +43,20 @@ interface Server {
 
 export class ComparedCluster {
   readonly program: ComparedProgram;
-  readonly tls: ClientTls;
+  readonly tls: ClientTls | undefined;
   readonly #folder: string;
   readonly #size: number;
   readonly #tlsFlags: Readonly<Record<string, string>>;
   /** The last known leader is the first. */
   #servers: readonly Server[] = [];
 
-  /** `folder` is for the data of the servers. */
-  constructor(program: ComparedProgram, folder: string, size = 3) {
+  /** `folder` is for the data of the servers. With `hasTls`, they and their clients use mutual TLS. */
+  constructor(program: ComparedProgram, folder: string, size = 3, hasTls = true) {
     this.program = program;
     this.#folder = folder;
     this.#size = size;
     mkdirSync(folder, { recursive: true });
-    const { flags, tls } = issueCertificates(folder);
+    const { flags, tls } = hasTls ? issueCertificates(folder) : { flags: {}, tls: undefined };
     this.tls = tls;
     this.#tlsFlags = flags;
   }
@@ -63,24 +67,21 @@ export class ComparedCluster {
 
   /** Resolves when the cluster has a leader. */
   async start(): Promise<void> {
-    const members = membersFrom(await freePortRun(2 * this.#size), serverNames(this.#size)).map(
-      ({ name, client, peer }) => ({
-        name,
-        client: { ...client, isTls: true as const },
-        peer: { ...peer, isTls: true as const },
-      }),
-    );
-    const [command, ...words] = this.program.command;
+    const plain = membersFrom(await freePortRun(2 * this.#size), serverNames(this.#size));
+    const secured = (endpoint: Endpoint) => (this.tls ? { ...endpoint, isTls: true as const } : endpoint);
+    const members = plain.map(({ name, client, peer }) => ({
+      name,
+      client: secured(client),
+      peer: secured(peer),
+    }));
     // etcd accepts the value of a switch only after an equals sign.
     const tlsWords = Object.entries(this.#tlsFlags).map(
       ([flag, value]) => `--${flag}=${value === 'yes' ? 'true' : value}`,
     );
     this.#servers = members.map((member) => {
       const flags = toArguments({ ...memberFlags(member, members, this.#folder), 'log-level': 'error' });
-      const child = spawn(command, [...words, ...flags, ...tlsWords], {
-        stdio: ['ignore', 'ignore', 'inherit'],
-      });
-      return { child, endpoint: urlOf(member.client) };
+      const command = [...this.program.command, ...flags, ...tlsWords];
+      return { process: startServer(command), endpoint: urlOf(member.client) };
     });
     await this.leader();
   }
@@ -88,7 +89,7 @@ export class ComparedCluster {
   /** Returns the leader with its term and revision, and waits until there is one. */
   async leader(): Promise<{ endpoint: string; term: number; revision: bigint }> {
     for (const start = performance.now(); performance.now() - start < START_TIMEOUT_MS; ) {
-      if (this.#servers.some(({ child }) => child.exitCode !== null || child.signalCode !== null))
+      if (this.#servers.some((server) => !server.process.isRunning))
         throw new Error(`A server of ${this.name} has exited. Its output above says why.`);
       for (const server of this.#servers) {
         const { header, leader, raftTerm } = (await this.#statusOf(server)) ?? {};
@@ -116,16 +117,16 @@ export class ComparedCluster {
     // The metric has a resolution of 10 ms, and requesting it costs CPU time, so it is only the fallback.
     const times = this.#servers.map(
       async (server) =>
-        scheduledMicroseconds(server.child) ??
+        scheduledMicroseconds(server.process) ??
         1e6 * (await this.#metricOf(server, 'process_cpu_seconds_total')),
     );
     return Promise.all(times);
   }
 
   kill(): void {
-    for (const { child, caller } of this.#servers) {
-      caller?.close();
-      child.kill('SIGKILL');
+    for (const server of this.#servers) {
+      server.caller?.close();
+      server.process.signal('SIGKILL');
     }
   }
 
@@ -151,7 +152,7 @@ export class ComparedCluster {
 }
 
 /** The time for which the threads of a process have run. Undefined on systems other than Linux. */
-function scheduledMicroseconds({ pid }: ChildProcess): number | undefined {
+function scheduledMicroseconds({ child: { pid } }: Subprocess): number | undefined {
   if (!existsSync(`/proc/${pid}/schedstat`)) return undefined;
   let nanoseconds = 0;
   for (const thread of readdirSync(`/proc/${pid}/task`))

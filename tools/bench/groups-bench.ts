@@ -2,12 +2,11 @@
 
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { GROUPS_HOST } from '../build/built-program.ts';
-import { ForkedHost } from './forked-host.ts';
+import { ForkedProgram } from '../lib/subprocess.ts';
 import type { GroupsHostOptions, GroupsReport, GroupsRequest } from './groups-messages.ts';
 import { progress } from './progress.ts';
-import { withServers } from './with-servers.ts';
+import { freePeers, withServers } from './with-servers.ts';
 
 const NAMES = ['h1', 'h2', 'h3'] as const;
 const IDLE_MS = 5000;
@@ -63,9 +62,9 @@ export function linesOfGroups({ count, putsPerSecond: puts, idle, killed, restar
   ];
 }
 
-class GroupsHost extends ForkedHost<GroupsRequest, GroupsReport> {
+class GroupsHost extends ForkedProgram<GroupsRequest, GroupsReport> {
   constructor(options: GroupsHostOptions) {
-    super(GROUPS_HOST, options);
+    super({ path: GROUPS_HOST, options });
   }
 
   /** Resolves with the seconds until its groups were open, and until they had leaders. */
@@ -81,8 +80,7 @@ async function withHosts<Result>(
   count: number,
   use: (hosts: readonly GroupsHost[]) => Promise<Result>,
 ): Promise<Result> {
-  const first = await freePortRun(NAMES.length);
-  const peers = Object.fromEntries(NAMES.map((name, at) => [name, `127.0.0.1:${first + at}`]));
+  const peers = await freePeers(NAMES);
   return withServers(
     (folder) => NAMES.map((id) => new GroupsHost({ id, dataDir: join(folder, id), peers, count })),
     use,

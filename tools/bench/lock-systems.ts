@@ -1,26 +1,19 @@
 /** The lock services that `--locks` compares. Each has three servers that sync before they respond. */
 
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import type { Etcd3 } from 'etcd3';
 import { connect } from '../../runtime/node/clients/connect.ts';
 import type { RaftClient } from '../../runtime/node/clients/raft-client.ts';
-import { urlOf } from '../../runtime/node/endpoint.ts';
 import { messageOf } from '../../runtime/raft/value-kinds.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
-import {
-  memberFlags,
-  membersFrom,
-  serverNames,
-  toArguments,
-} from '../../runtime/server/command-line/start/members.ts';
 import { CONNECT_MEMBER } from '../build/built-program.ts';
 import type { MemberOptions, MemberReport } from '../check/torture/connect/member.ts';
+import { ForkedProgram, type Subprocess } from '../lib/subprocess.ts';
+import { ComparedCluster, startServer } from './compared-cluster.ts';
 import { type ComparedProgram, installedEtcd } from './compared-program.ts';
-import { ForkedHost } from './forked-host.ts';
 
 export interface LockSystem {
   readonly name: string;
@@ -37,7 +30,7 @@ export class RaftchartLocks implements LockSystem {
   readonly name = 'raftchart/client';
   client!: RaftClient;
   readonly #folder: string;
-  #members: readonly ForkedHost<{ kind: 'cpu' }, MemberReport>[] = [];
+  #members: readonly ForkedProgram<{ kind: 'cpu' }, MemberReport>[] = [];
 
   constructor(folder: string) {
     this.#folder = folder;
@@ -50,7 +43,7 @@ export class RaftchartLocks implements LockSystem {
     this.#members = endpoints.map((listen, at) => {
       const id = `n${at}`;
       const options: MemberOptions = { id, peers, dataDir: join(this.#folder, id), clients: { listen } };
-      return new ForkedHost(CONNECT_MEMBER, options);
+      return new ForkedProgram({ path: CONNECT_MEMBER, options });
     });
     for (const member of this.#members) member.fork();
     await Promise.all(this.#members.map((member) => member.next('leader')));
@@ -76,43 +69,27 @@ export class RaftchartLocks implements LockSystem {
   }
 }
 
-/** Not a `ComparedCluster`, which uses TLS: the other systems here do not. */
 class EtcdLocks implements LockSystem {
   readonly name: string;
-  readonly #program: ComparedProgram;
-  readonly #folder: string;
-  #servers: readonly ChildProcess[] = [];
+  readonly #cluster: ComparedCluster;
   #client: Etcd3 | undefined;
 
   constructor(program: ComparedProgram, folder: string) {
     this.name = `etcd3 on ${program.name}`;
-    this.#program = program;
-    this.#folder = join(folder, 'etcd');
+    // Without TLS, like the other systems here.
+    this.#cluster = new ComparedCluster(program, join(folder, 'etcd'), SERVERS.length, false);
   }
 
   /** Connects to the leader, as `connect` does. */
   async start(): Promise<void> {
-    const members = membersFrom(await freePortRun(2 * SERVERS.length), serverNames(SERVERS.length));
-    const [command, ...words] = this.#program.command;
-    this.#servers = members.map((member) => {
-      const flags = toArguments({ ...memberFlags(member, members, this.#folder), 'log-level': 'error' });
-      return spawn(command, [...words, ...flags], { stdio: ['ignore', 'ignore', 'inherit'] });
-    });
+    await this.#cluster.start();
     const { Etcd3 } = await import('etcd3');
-    while (this.#servers.every(({ exitCode }) => exitCode === null))
-      for (const { client } of members) {
-        await pause(100);
-        this.#client?.close();
-        this.#client = new Etcd3({ hosts: urlOf(client) });
-        const status = await this.#client.maintenance.status().catch(() => null);
-        if (status !== null && status.leader === status.header.member_id) return;
-      }
-    throw new Error('A server of etcd has exited. Its output above says why.');
+    this.#client = new Etcd3({ hosts: (await this.#cluster.leader()).endpoint });
   }
 
   kill(): void {
     this.#client?.close();
-    for (const server of this.#servers) server.kill('SIGKILL');
+    this.#cluster.kill();
   }
 
   lockAndUnlock(name: string): Promise<void> {
@@ -143,7 +120,7 @@ class RedisLocks implements LockSystem {
   readonly name = 'redlock on three Redis, with fsync';
   readonly #packages: RedlockPackages;
   readonly #folder: string;
-  #servers: readonly ChildProcess[] = [];
+  #servers: readonly Subprocess[] = [];
   #clients: readonly RedisClient[] = [];
   #redlock: Redlock | undefined;
 
@@ -167,7 +144,7 @@ class RedisLocks implements LockSystem {
         save: '',
       };
       const words = Object.entries(flags).flatMap(([flag, value]) => [`--${flag}`, String(value)]);
-      return spawn('redis-server', words, { stdio: ['ignore', 'ignore', 'inherit'] });
+      return startServer(['redis-server', ...words]);
     });
     this.#clients = SERVERS.map((at) => new Redis(firstPort + at, '127.0.0.1'));
     // A client connects again until its server listens.
@@ -178,7 +155,7 @@ class RedisLocks implements LockSystem {
 
   kill(): void {
     for (const client of this.#clients) client.disconnect();
-    for (const server of this.#servers) server.kill('SIGKILL');
+    for (const server of this.#servers) server.signal('SIGKILL');
   }
 
   async lockAndUnlock(name: string): Promise<void> {

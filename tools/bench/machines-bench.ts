@@ -3,21 +3,20 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { buildWithLibrary } from '../check/torture/released-program.ts';
+import { ForkedProgram } from '../lib/subprocess.ts';
 import type { BenchSettings } from './command-line.ts';
 import type { Report } from './comparison-reports.ts';
-import { ForkedHost } from './forked-host.ts';
 import { type LoadOptions, median } from './load.ts';
 import type { MachinesReport, MachinesRequest } from './machines-member.ts';
 import { scramble } from './measured-machine.ts';
 import { progress } from './progress.ts';
-import { withServers } from './with-servers.ts';
+import { freePeers, withServers } from './with-servers.ts';
 
 const MEMBER = 'tools/bench/machines-member.ts';
 const NAMES = ['n1', 'n2', 'n3'];
 
-class Member extends ForkedHost<MachinesRequest, MachinesReport> {
+class Member extends ForkedProgram<MachinesRequest, MachinesReport> {
   start = async () => void this.fork();
 }
 
@@ -59,10 +58,9 @@ function iterationsFor(microseconds: number): number {
 
 /** Starts a new cluster, so that no measurement inherits the log or the heap of another. */
 async function commandsPerSecond(program: string, load: LoadOptions, iterations: number): Promise<number> {
-  const first = await freePortRun(NAMES.length);
-  const peers = Object.fromEntries(NAMES.map((id, at) => [id, `127.0.0.1:${first + at}`]));
+  const peers = await freePeers(NAMES);
   const create = (folder: string) =>
-    NAMES.map((id) => new Member(program, { id, peers, dataDir: join(folder, id) }));
+    NAMES.map((id) => new Member({ path: program, options: { id, peers, dataDir: join(folder, id) } }));
   return await withServers(create, async (members) => {
     const leader = await Promise.any(members.map((member) => member.next('leading').then(() => member)));
     const { figures, leads } = await leader.request({ kind: 'load', load, iterations }, 'figures');

@@ -1,20 +1,23 @@
 /** Measures the restart of a server after `kill -9`: with a long log, and with many records. */
 
-import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { RESTART_SERVER } from '../build/built-program.ts';
+import { ForkedProgram } from '../lib/subprocess.ts';
 import { progress } from './progress.ts';
 import type { RestartOptions, RestartReport } from './restart-server.ts';
 
 async function runServer(options: RestartOptions): Promise<RestartReport> {
-  const server = fork(RESTART_SERVER, [JSON.stringify(options)]);
-  const ended = once(server, 'exit');
-  const [report] = await Promise.race([once(server, 'message'), ended]);
-  await ended;
-  if (typeof report === 'object' && report !== null) return report;
-  throw new Error(`The server exited with code ${report} before it served a read.`);
+  const server = new ForkedProgram<never, RestartReport & { kind: 'read' }>({
+    path: RESTART_SERVER,
+    options,
+  });
+  // The server kills itself when it has written everything.
+  const exited = once(server.fork(), 'exit');
+  const { kind: _, ...report } = await server.next('read');
+  await exited;
+  return report;
 }
 
 const ROUNDS = 3;

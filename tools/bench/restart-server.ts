@@ -108,7 +108,7 @@ const report: RestartReport = {
   processorSeconds: (user + system) / 1e6,
   memoryBytes: process.memoryUsage.rss(),
 };
-await new Promise((sent) => process.send?.(report, sent));
+await new Promise((sent) => process.send?.({ kind: 'read', ...report }, sent));
 
 const text = 'x'.repeat(RECORD_BYTES);
 const writeNext = () => write({ id: String(written++ % count), text });

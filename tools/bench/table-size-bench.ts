@@ -1,12 +1,11 @@
 /** Measures what the size of a table costs: loading it, keeping it, restarting with it, and spreading it. */
 
 import { join } from 'node:path';
-import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { TABLES_HOST } from '../build/built-program.ts';
-import { ForkedHost } from './forked-host.ts';
+import { ForkedProgram } from '../lib/subprocess.ts';
 import { progress } from './progress.ts';
 import type { TablesHostOptions, TablesReport, TablesRequest } from './tables-messages.ts';
-import { withServers } from './with-servers.ts';
+import { freePeers, withServers } from './with-servers.ts';
 
 /** With its key, a row has 1,000 bytes. */
 const VALUE_BYTES = 989;
@@ -15,9 +14,9 @@ const SPREAD_MEGABYTES = 60;
 /** The host with the large table is killed as soon as it has acknowledged this much. */
 const KILLED_MEGABYTES = 1000;
 
-export class TablesHost extends ForkedHost<TablesRequest, TablesReport> {
+export class TablesHost extends ForkedProgram<TablesRequest, TablesReport> {
   constructor(options: TablesHostOptions) {
-    super(TABLES_HOST, options);
+    super({ path: TABLES_HOST, options });
   }
 
   start(): Promise<unknown> {
@@ -53,7 +52,7 @@ export async function benchTableSize(megabytes: number) {
 }
 
 async function benchOneHost(megabytes: number, killedMegabytes = 0) {
-  const peers = { h1: `127.0.0.1:${await freePortRun(1)}` };
+  const peers = await freePeers(['h1']);
   const create = (folder: string) =>
     [new TablesHost({ id: 'h1', dataDir: join(folder, 'h1'), peers, splitBy: 'hash', copies: 1 })] as const;
   return await withServers(create, async ([host]) => {
@@ -79,10 +78,10 @@ async function killWhileLoading(host: TablesHost, megabytes: number) {
 }
 
 async function benchSpreading(megabytes: number) {
-  const firstPort = await freePortRun(6);
   const names = ['h1', 'h2', 'h3', 'h4', 'h5', 'h6'];
+  const addresses = Object.entries(await freePeers(names));
   const peersOf = (ids: readonly string[]) =>
-    Object.fromEntries(ids.map((id) => [id, `127.0.0.1:${firstPort + names.indexOf(id)}`]));
+    Object.fromEntries(addresses.filter(([id]) => ids.includes(id)));
   let hostOf: (id: string, peers: readonly string[]) => TablesHost;
   const create = (folder: string) => {
     hostOf = (id, peers) =>

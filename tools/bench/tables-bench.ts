@@ -2,10 +2,9 @@
 
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { progress } from './progress.ts';
 import { TablesHost } from './table-size-bench.ts';
-import { withServers } from './with-servers.ts';
+import { freePeers, withServers } from './with-servers.ts';
 
 const NAMES = ['h1', 'h2', 'h3'] as const;
 /** The number of clients per host, 100 in total. */
@@ -16,8 +15,7 @@ const WRITE_MS = 5000;
 export type TablesFigures = Awaited<ReturnType<typeof benchTables>>;
 
 export async function benchTables(keys: number) {
-  const first = await freePortRun(NAMES.length);
-  const peers = Object.fromEntries(NAMES.map((name, at) => [name, `127.0.0.1:${first + at}`]));
+  const peers = await freePeers(NAMES);
   const create = (folder: string) =>
     NAMES.map((id) => new TablesHost({ id, dataDir: join(folder, id), peers, splitBy: 'range' }));
   return await withServers(create, async (hosts) => {

@@ -2,6 +2,13 @@
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
+
+/** A free loopback address for each name. */
+export async function freePeers(names: readonly string[]): Promise<Record<string, string>> {
+  const first = await freePortRun(names.length);
+  return Object.fromEntries(names.map((name, at) => [name, `127.0.0.1:${first + at}`]));
+}
 
 /** One process, or a cluster of them. */
 interface Server {

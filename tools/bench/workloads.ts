@@ -1,7 +1,7 @@
 /** The rows of a comparison. Each is named `kind`, `kind:N` or `kind:N@RATE`. */
 
-import { spawn } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
+import { Subprocess } from '../lib/subprocess.ts';
 import { type ComparedCluster, withClusters } from './compared-cluster.ts';
 import { GrpcCaller } from './grpc-caller.ts';
 import { GrpcLoad, KEY_RANGE, MAX_CONNECTIONS, type Operation } from './grpc-load.ts';
@@ -196,13 +196,14 @@ const BUSY_LOOP = 'while kill -0 $PPID; do :; done';
 
 async function measureStarved(cluster: ComparedCluster, options: LoadOptions): Promise<Measurement> {
   const { term } = await cluster.leader();
-  const busy = Array.from({ length: options.clients }, () =>
-    spawn('sh', ['-c', BUSY_LOOP], { stdio: 'ignore' }),
+  const busy = Array.from(
+    { length: options.clients },
+    () => new Subprocess(['sh', '-c', BUSY_LOOP], { stdio: 'ignore' }),
   );
   // The scheduler's delays are long, so a short round would complete too few requests.
   const longer = { ...options, ...LOW_RATE, durationMs: 3 * options.durationMs };
   const measurement = await measureUpdates(cluster, longer).finally(() => {
-    for (const child of busy) child.kill('SIGKILL');
+    for (const loop of busy) loop.signal('SIGKILL');
   });
   return { ...measurement, elections: (await cluster.leader()).term - term };
 }

@@ -1,7 +1,6 @@
 /** One PostgreSQL server, which Patroni starts, watches and promotes. */
 
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFileSync } from 'node:child_process';
 import {
   chownSync,
   closeSync,
@@ -13,6 +12,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { Subprocess } from '../../lib/subprocess.ts';
 
 export interface PatroniOptions {
   readonly name: string;
@@ -35,8 +35,7 @@ export class PatroniServer {
   readonly name: string;
   readonly #options: PatroniOptions;
   readonly #folder: string;
-  #process: ChildProcess | null = null;
-  #ended: Promise<unknown> = Promise.resolve();
+  #process: Subprocess | null = null;
 
   constructor(options: PatroniOptions) {
     const { name, directory } = options;
@@ -52,28 +51,27 @@ export class PatroniServer {
 
   start(): void {
     const log = openSync(join(this.#folder, 'patroni.log'), 'a');
-    this.#process = spawn('patroni', [join(this.#folder, 'patroni.yml')], {
+    this.#process = new Subprocess(['patroni', join(this.#folder, 'patroni.yml')], {
       cwd: this.#folder,
       stdio: ['ignore', log, log],
       ...(owner ?? {}),
     });
-    this.#ended = once(this.#process, 'exit');
     closeSync(log);
   }
 
   /** An error message with Patroni's last log line if it exited unexpectedly. Otherwise null. */
   get failure(): string | null {
-    if (this.#process === null || this.#process.exitCode === null) return null;
+    if (this.#process === null || this.#process.isRunning) return null;
     const log = readFileSync(join(this.#folder, 'patroni.log'), 'utf8');
     return `Patroni of ${this.name} has exited: ${log.trimEnd().split('\n').at(-1)}`;
   }
 
   /** Kills Patroni and PostgreSQL at once, as a power failure would. */
   async kill(): Promise<void> {
-    this.#process?.kill('SIGKILL');
+    const ended = this.#process?.end();
     this.#process = null;
     for (const pid of this.#databaseProcesses()) process.kill(pid, 'SIGKILL');
-    await this.#ended;
+    await ended;
   }
 
   async role(): Promise<Role> {

@@ -1,10 +1,8 @@
 /** Runs a tool from its sources in a child process, because Node.js never reloads an imported module. */
 
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { createRequire } from 'node:module';
-import { text } from 'node:stream/consumers';
 import { pathToFileURL } from 'node:url';
+import { Subprocess } from '../../lib/subprocess.ts';
 
 const loader = pathToFileURL(createRequire(import.meta.url).resolve('tsx')).href;
 
@@ -24,30 +22,16 @@ export async function runTool(
   signal: AbortSignal,
 ): Promise<ToolResult> {
   signal.throwIfAborted();
-  const child = spawn(process.execPath, ['--import', loader, ...command], {
+  const tool = new Subprocess([process.execPath, '--import', loader, ...command], {
     cwd: root,
     // Starts a new process group. Windows has none.
     detached: process.platform !== 'win32',
     stdio: ['ignore', 'pipe', 'pipe'],
   });
-  const kill = () => {
-    try {
-      process.kill(-(child.pid as number), 'SIGKILL');
-    } catch {
-      // There is no process group.
-      child.kill('SIGKILL');
-    }
-  };
+  const kill = () => tool.signal('SIGKILL');
   signal.addEventListener('abort', kill);
-  try {
-    const [stdout, stderr] = await Promise.all([
-      text(child.stdout),
-      text(child.stderr),
-      once(child, 'close'),
-    ]);
-    signal.throwIfAborted();
-    return { isSuccess: child.exitCode === 0, stdout, stderr };
-  } finally {
-    signal.removeEventListener('abort', kill);
-  }
+  const { code } = await tool.ended;
+  signal.removeEventListener('abort', kill);
+  signal.throwIfAborted();
+  return { isSuccess: code === 0, stdout: tool.stdout, stderr: tool.stderr };
 }

@@ -112,6 +112,17 @@ describe('merged trace files', () => {
     expect(timeline.last).toBeGreaterThan(10);
   });
 
+  it('leave out a torn line before a restart, as validate-trace does', async () => {
+    const lines = (recorded.n2 ?? '').trimEnd().split('\n');
+    const restarted = withClockAhead(lines, 60_000);
+    const torn = [...lines, '{"kind":"step","step":', ...restarted];
+
+    const { merged, timeline } = await read(file('n2.ndjson', torn.join('\n')));
+
+    expect(merged.warning).toBeNull();
+    expect(stampsOf(timeline, 'n2').at(-1)).toEqual(stampIn(restarted.at(-1) as string));
+  });
+
   it('show the steps before a damaged line, and name the line', async () => {
     const lines = (recorded.n2 ?? '').split('\n');
     const damaged = lines.with(60, (lines[60] as string).replace('"orders":[', '"orders":'));

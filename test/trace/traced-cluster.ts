@@ -6,7 +6,8 @@ import type { ServerCore } from '../../runtime/raft/server-core.ts';
 import { type TraceOutput, TracingCore } from '../../runtime/raft/trace/tracing-core.ts';
 import { ClusterCheck } from '../../tools/trace/cluster-check.ts';
 import { IllegalTrace } from '../../tools/trace/malformed.ts';
-import { type TraceFigures, TraceValidator } from '../../tools/trace/trace-validator.ts';
+import type { TraceFigures } from '../../tools/trace/server-validator.ts';
+import { TraceValidator } from '../../tools/trace/trace-validator.ts';
 import { bytesOf, NodeCluster } from '../raft-node/node-cluster.ts';
 
 /** Keeps every line. It can be told to reject lines for a while. */

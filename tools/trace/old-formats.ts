@@ -5,6 +5,7 @@
 
 import { z } from 'zod';
 import { type ClusterLine, type IncidentLine, TRACE_VERSION } from '../../runtime/raft/trace/trace-lines.ts';
+import { oldWriterOf } from './line-kinds.ts';
 import { fieldError, MalformedTrace } from './malformed.ts';
 
 /** Converts one line, as JSON.parse returns it. Throws MalformedTrace. */
@@ -27,12 +28,9 @@ type ConvertedLine = ClusterLine | IncidentLine | ConvertedStep;
  * trace.
  */
 export function converterFor(first: unknown): ConvertLine | null {
-  const fields = typeof first === 'object' && first !== null ? first : {};
-  if ('kind' in fields && 'steps' in fields && 'server' in fields)
-    return withHeader({ writer: 'explorer', clock: 'steps' }, fromExplorer);
-  if ('tick' in fields && 'what' in fields)
-    return withHeader({ writer: 'simulator', clock: 'simulated' }, fromSimulator);
-  return null;
+  const writer = oldWriterOf(first);
+  if (writer === 'explorer') return withHeader({ writer, clock: 'steps' }, fromExplorer);
+  return writer === null ? null : withHeader({ writer, clock: 'simulated' }, fromSimulator);
 }
 
 function withHeader(header: Pick<ClusterLine, 'writer' | 'clock'>, convert: ConvertLine): ConvertLine {

@@ -4,6 +4,7 @@
  */
 
 import { visibleText } from '../../runtime/raft/trace/visible-text.ts';
+import { fieldsOf } from './line-kinds.ts';
 
 interface Life {
   /** Null for a standalone server. */
@@ -24,7 +25,7 @@ export class TracedGroup {
    * than the earlier ones, and null otherwise.
    */
   conflictIn(line: unknown, file: string): string | null {
-    const { kind, group } = (line ?? {}) as { readonly kind?: unknown; readonly group?: unknown };
+    const { kind, group } = fieldsOf(line);
     if (kind !== 'life') return null;
     const life = { group: typeof group === 'string' ? group : null, file };
     this.#first ??= life;

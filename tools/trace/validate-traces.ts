@@ -7,7 +7,8 @@ import { progressPrinter, type VerdictOutput, withEscapes } from '../lib/termina
 import { ClusterCheck } from './cluster-check.ts';
 import { IllegalTrace, MalformedTrace } from './malformed.ts';
 import { readLines } from './read-lines.ts';
-import { type TraceFigures, TraceValidator } from './trace-validator.ts';
+import type { TraceFigures } from './server-validator.ts';
+import { TraceValidator } from './trace-validator.ts';
 
 /** Every step of every server is legal. */
 export const EXIT_LEGAL = 0;

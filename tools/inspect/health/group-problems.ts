@@ -1,7 +1,7 @@
 /** Detects problems of the Raft groups on a set of hosts. */
 
 import { beganAt, sinceWhen } from './events.ts';
-import type { Verdict } from './problems.ts';
+import type { Verdict } from './health-verdict.ts';
 import { DOWN_MS, type GroupsSample, type HealthSample } from './sample.ts';
 import { duration } from './time-words.ts';
 import { counted, inWords } from './words.ts';

@@ -2,7 +2,8 @@
 
 import { eventsIn, type HealthEvent } from './events.ts';
 import { STALE_MS } from './health-timelines.ts';
-import { etcdctl, type Help, problemsOf, spareMembers, type Verdict } from './problems.ts';
+import type { Help, Verdict } from './health-verdict.ts';
+import { etcdctl, problemsOf, spareMembers } from './problems.ts';
 import { type HealthSample, LIMITS, type MemberSample } from './sample.ts';
 import { clockTime, duration } from './time-words.ts';
 import { counted } from './words.ts';

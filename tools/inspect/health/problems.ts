@@ -1,12 +1,13 @@
 /** Detects the problems of a cluster, with their impact on clients, the remedy and the start time. */
 
-import { beganAt, type HealthEvent, sinceWhen } from './events.ts';
+import { beganAt, sinceWhen } from './events.ts';
 import {
   riskOf,
   withClosedReplicas,
   withLeaderlessGroups,
   withUnderReplicatedShards,
 } from './group-problems.ts';
+import type { Verdict } from './health-verdict.ts';
 import {
   type HealthSample,
   LEADERLESS_MS,
@@ -17,30 +18,6 @@ import {
 } from './sample.ts';
 import { dateAndTime, duration, shortTime } from './time-words.ts';
 import { inWords } from './words.ts';
-
-/** `bad`: requests fail. `risk`: they are slow, or may fail soon. `unknown`: the data is stale. */
-export type Severity = 'bad' | 'risk' | 'well' | 'unknown';
-
-export interface Verdict {
-  readonly severity: Severity;
-  readonly headline: string;
-  /** The text that follows the headline on the same line. */
-  readonly more: string;
-  /** Null if clients are unaffected and no action is needed. */
-  readonly help: Help | null;
-  /** When the problem began; null without one. */
-  readonly sinceMs: number | null;
-}
-
-export interface Help {
-  readonly clientsSee: string;
-  readonly toDo: string;
-  /** A command that the operator can copy into a shell. */
-  readonly command: string | null;
-  readonly began: readonly HealthEvent[];
-  /** The affected groups. */
-  readonly groups?: readonly string[];
-}
 
 /** Writes are slow at this multiple of the usual p99 latency, but never below `NEVER_SLOW_MS`. */
 const SLOW_TIMES = 5;

@@ -1,8 +1,36 @@
 /** The state that all components share. */
 
 import { computed, signal } from '@preact/signals';
+import type { Playground } from '../playground/playground.ts';
+import type { Tour } from '../playground/tours.ts';
 import { Timeline } from '../timeline/timeline.ts';
-import type { EditedSpec, Source } from './sources/source.ts';
+import type { Explainer } from '../why/explainer.ts';
+import type { RuleSource } from '../why/rule-source.ts';
+
+/** A spec that --watch has compiled after the inspector was built. */
+export interface EditedSpec {
+  readonly Playground: typeof Playground;
+  readonly Explainer: typeof Explainer;
+  /** SVG, by path. */
+  readonly diagrams: Readonly<Record<string, string>>;
+  readonly rules: ReadonlyMap<string, RuleSource>;
+}
+
+export interface Source {
+  readonly kind: 'live' | 'trace' | 'simulation' | 'tour';
+  /** Shown in the top bar. Absent if the kind of source says enough. */
+  readonly title?: string;
+  /** The simulated cluster. Null: the source is a trace or a live cluster. */
+  readonly playground: Playground | null;
+  readonly tour?: Tour | undefined;
+  /** True if this run was forked from the one shown before it, and so has the same servers. */
+  readonly isFork?: boolean;
+  /** Absent if the run uses the spec with which the inspector was built. */
+  readonly spec?: EditedSpec | undefined;
+  /** For a trace in an old format: a notice about what it lacks. */
+  readonly formatNotice?: string | null;
+  stop?(): void;
+}
 
 export const source = signal<Source | null>(null);
 /**

@@ -2,7 +2,7 @@
 
 import type { GapLine, IncarnationLine, StepLine } from '../../../runtime/raft/trace/trace-lines.ts';
 import type { TraceView } from '../../../runtime/raft/trace/trace-view.ts';
-import { senderIn } from '../../trace/torn-lines.ts';
+import { senderIn } from '../../trace/line-kinds.ts';
 import type { ClusterNote, KnownView, TracedMoment, TracedStep, TraceLine } from './inspection.ts';
 
 /** A step line that has all of these fields carries the whole state, as in older trace formats. */

@@ -6,7 +6,15 @@ import {
   TRACE_VERSION,
 } from '../../../runtime/raft/trace/trace-lines.ts';
 import { countEntries, formatMessage } from '../../trace/format-message.ts';
-import { lacksBeginning } from '../../trace/torn-lines.ts';
+import {
+  fieldsOf,
+  isOfCluster,
+  isServerLine,
+  isTraceLine,
+  oldWriterOf,
+  WHAT_WRITES_TRACES,
+} from '../../trace/line-kinds.ts';
+import type { ConvertLine } from '../../trace/old-formats.ts';
 import type { ClusterNote, Inspection, TracedMoment, TraceLine } from './inspection.ts';
 import { partitionNote } from './partition-note.ts';
 import { ServerTrace } from './server-trace.ts';
@@ -23,24 +31,20 @@ export interface TraceFormat {
 }
 
 /**
- * Detects the format from the first line. The converters for old formats are loaded on demand. Rejects if the
- * format version is not supported.
+ * Detects the format from the parsed first line. The converters for old formats are loaded on demand. Rejects
+ * if the format version is not supported.
  */
-export async function formatOf(text: string): Promise<TraceFormat> {
-  const first = parsed(firstLineOf(text));
+export async function formatOf(firstLine: unknown): Promise<TraceFormat> {
+  const first = fieldsOf(firstLine);
   if (inspectionTypes.includes(first.type)) return new ProgramLines();
   if (typeof first.version === 'number' && first.version !== TRACE_VERSION)
     throw new Error(
       `it has version ${first.version} of the format, and this inspector reads version ${TRACE_VERSION}. Open it with ` +
         'the version of raftchart that wrote it',
     );
-  // Steps name their server only in a trace of a whole cluster, whose header may be missing.
-  const isOfCluster = first.kind !== 'life' && serverKinds.includes(first.kind) && 'server' in first;
-  if (first.kind === 'cluster' || isOfCluster) return new ClusterLines();
-  if (!('tick' in first || ('steps' in first && 'server' in first))) return new ServerLines();
+  if (oldWriterOf(first) === null) return isOfCluster(first) ? new ClusterLines() : new ServerLines();
   const { converterFor } = await import('../../trace/old-formats.ts');
-  const convert = converterFor(first);
-  if (convert === null) return new ServerLines();
+  const convert = converterFor(first) as ConvertLine;
   const lines = new ClusterLines();
   return {
     isOfServer: false,
@@ -50,43 +54,14 @@ export async function formatOf(text: string): Promise<TraceFormat> {
   };
 }
 
-/** The first line that is complete and not blank. */
-function firstLineOf(text: string): string {
-  const start = Math.max(text.search(/\S/), 0);
-  const end = text.indexOf('\n', start);
-  if (end === -1) return text.slice(start);
-  const line = text.slice(start, end);
-  return lacksBeginning(line) ? firstLineOf(text.slice(end)) : line;
-}
-
-function parsed(line: string): Readonly<Record<string, unknown>> {
-  try {
-    return JSON.parse(line) ?? {};
-  } catch {
-    return {};
-  }
-}
-
-const serverKinds: readonly unknown[] = ['life', 'log', 'step', 'gap', 'end'];
-const incidentKinds: readonly unknown[] = [
-  'cluster',
-  'crash',
-  'replaced',
-  'lost',
-  'links',
-  'violation',
-  'note',
-];
-
-export const whatToOpen =
-  'Open a file written by `raftchart serve --trace`, `npm run simulate -- --trace` or `npm run explore`.';
+export const whatToOpen = `Open a file written by ${WHAT_WRITES_TRACES}.`;
 
 /** Throws an Error if the line is of another kind. */
 function checked<Line extends TraceLine | ClusterLine | IncidentLine>(
   line: unknown,
-  kinds: readonly unknown[],
+  isExpected: (line: unknown) => boolean,
 ): Line {
-  if (kinds.includes((line as Line | null)?.kind)) return line as Line;
+  if (isExpected(line)) return line as Line;
   throw new Error(`it is not a trace line. ${whatToOpen}`);
 }
 
@@ -112,11 +87,11 @@ class ServerLines implements TraceFormat {
   readonly #trace = new ServerTrace();
 
   take(line: unknown): readonly TracedMoment[] {
-    return this.#trace.take(checked(line, serverKinds));
+    return this.#trace.take(checked(line, isServerLine));
   }
 
   follow(line: unknown): boolean {
-    return this.#trace.follow(checked(line, serverKinds));
+    return this.#trace.follow(checked(line, isServerLine));
   }
 }
 
@@ -125,25 +100,16 @@ class ClusterLines implements TraceFormat {
   readonly #traces = new Map<string, ServerTrace>();
 
   take(given: unknown): readonly TracedMoment[] {
-    const line = checked(given, [...serverKinds, ...incidentKinds]);
-    switch (line.kind) {
-      case 'life':
-      case 'log':
-      case 'step':
-      case 'gap':
-      case 'end': {
-        const server = line.server ?? 'server';
-        const trace = this.#traces.get(server) ?? new ServerTrace(server);
-        this.#traces.set(server, trace);
-        return trace.take(line);
-      }
-      case 'cluster':
-        return [];
-      default: {
-        const note = noteOf(line);
-        return note === null ? [] : [{ type: '@raftchart.note', timeMs: line.time, note }];
-      }
+    const line = checked(given, isTraceLine);
+    if (isServerLine(line)) {
+      const server = line.server ?? 'server';
+      const trace = this.#traces.get(server) ?? new ServerTrace(server);
+      this.#traces.set(server, trace);
+      return trace.take(line);
     }
+    if (line.kind === 'cluster') return [];
+    const note = noteOf(line);
+    return note === null ? [] : [{ type: '@raftchart.note', timeMs: line.time, note }];
   }
 }
 

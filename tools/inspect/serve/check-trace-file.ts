@@ -2,16 +2,12 @@
 
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { readTextLines, type TextLine } from '../../../runtime/node/read-text-lines.ts';
-import { lacksBeginning } from '../../trace/torn-lines.ts';
+import { NotUtf8Error } from '../../../runtime/node/decode-text.ts';
+import type { ParsedLine } from '../../trace/line-parser.ts';
+import { MalformedTrace } from '../../trace/malformed.ts';
+import { readLines } from '../../trace/read-lines.ts';
 import { TracedGroup } from '../../trace/traced-group.ts';
 import { formatOf, type TraceFormat } from '../protocol/trace-format.ts';
-
-/**
- * Stops the search for the first line in a large file without line breaks. No trace has a line nearly this
- * long at its start.
- */
-const MAX_FIRST_LINE_BYTES = 16 * 1_048_576;
 
 /** Rejects with an error that names the file, the problem and the fix. */
 export async function checkTraceFiles(paths: readonly string[]): Promise<void> {
@@ -36,13 +32,12 @@ async function beginningOf(path: string): Promise<{ readonly format: TraceFormat
     throw new Error(`Cannot open ${path}: ${cause.message}.`, { cause });
   });
   if (line === null) throw new Error(`Cannot open ${path}: it is empty. Record the run again.`);
-  const format = await formatOf(line.text).catch((cause: Error) => {
+  const format = await formatOf(line.value).catch((cause: Error) => {
     throw new Error(`Cannot open ${path}: ${cause.message}.`, { cause });
   });
   try {
-    const first: unknown = JSON.parse(line.text);
-    format.take(first);
-    return { format, first };
+    format.take(line.value);
+    return { format, first: line.value };
   } catch (cause) {
     throw new Error(
       `Cannot open ${path}: its line ${line.number} is not a trace line. Pass a file written by ` +
@@ -52,14 +47,13 @@ async function beginningOf(path: string): Promise<{ readonly format: TraceFormat
   }
 }
 
-/** The first line that is complete and not blank; null if there is none. */
-async function firstLineOf(path: string): Promise<Pick<TextLine, 'number' | 'text'> | null> {
-  for await (const { lines, bytes } of readTextLines(path)) {
-    const first = lines.find(
-      ({ number, text }) => text.trim() !== '' && !(number === 1 && lacksBeginning(text)),
-    );
-    if (first !== undefined) return first;
-    if (bytes > MAX_FIRST_LINE_BYTES) return { number: 1, text: '' };
+/** The first line that is complete and not blank, or null. Its value is null if it is not JSON. */
+async function firstLineOf(path: string): Promise<Pick<ParsedLine, 'number' | 'value'> | null> {
+  try {
+    for await (const line of readLines(path)) if (line.value !== null) return line;
+    return null;
+  } catch (cause) {
+    if (!(cause instanceof MalformedTrace || cause instanceof NotUtf8Error)) throw cause;
+    return { number: cause.line ?? 1, value: null };
   }
-  return null;
 }

@@ -1,13 +1,17 @@
 /** The connection to one browser. If it is too slow, messages are dropped, and a note says how many. */
 
 import type { ClusterNote } from '../protocol/inspection.ts';
-import type { InspectionSource } from './inspection-source.ts';
 
 /** The part of a WebSocket that is used here. */
 export interface PageSocket {
   send(text: string): void;
   /** The number of bytes queued for sending. */
   readonly bufferedAmount: number;
+}
+
+interface MessageSource {
+  /** Asks the source to resend its whole state to a page that has missed messages. */
+  catchUp(page: PageConnection): void;
 }
 
 /** Messages are dropped while more than this is queued. */
@@ -17,7 +21,7 @@ export class PageConnection {
   readonly #socket: PageSocket;
   readonly #nowMs: () => number;
   /** Sources with dropped messages. The page gets nothing more from them until they resend their state. */
-  readonly #missed = new Set<InspectionSource>();
+  readonly #missed = new Set<MessageSource>();
   #dropped = 0;
   /** The size of the initial backlog, which does not count towards the limit. */
   #allowance: number;
@@ -28,7 +32,7 @@ export class PageConnection {
     this.#allowance = allowance;
   }
 
-  send(source: InspectionSource, text: string): void {
+  send(source: MessageSource, text: string): void {
     const { bufferedAmount } = this.#socket;
     if (bufferedAmount < MAX_BUFFERED_BYTES / 4) this.#allowance = 0;
     if (!this.#missed.has(source) && bufferedAmount <= MAX_BUFFERED_BYTES + this.#allowance)
@@ -38,12 +42,12 @@ export class PageConnection {
     if (bufferedAmount < MAX_BUFFERED_BYTES / 4) source.catchUp(this);
   }
 
-  hasMissed(source: InspectionSource): boolean {
+  hasMissed(source: MessageSource): boolean {
     return this.#missed.has(source);
   }
 
   /** Sends the whole state of a source, after which skipped messages no longer matter. */
-  begin(source: InspectionSource, texts: readonly string[]): void {
+  begin(source: MessageSource, texts: readonly string[]): void {
     if (this.#missed.delete(source)) this.#sendDropped();
     for (const text of texts) this.#socket.send(text);
   }

@@ -1,9 +1,6 @@
 /** Messages as they appear in traces, and the summary of them that is kept in memory. */
 
-export interface TracedMessage {
-  readonly type: string;
-  readonly [field: string]: unknown;
-}
+import { entryCountOf, keyOf, type TracedMessage } from '../../trace/message-key.ts';
 
 /** The properties of a message that are displayed. Equal summaries share one object. */
 export interface BriefMessage {
@@ -49,23 +46,5 @@ export function sentMessage(message: TracedMessage): SentMessage {
 /** The log indexes of the entries in a message, which follow prevLogIndex. Null if it has no entries. */
 function rangeOf({ entries, prevLogIndex }: TracedMessage): EntryRange | null {
   if (!Array.isArray(entries) || entries.length === 0 || typeof prevLogIndex !== 'number') return null;
-  return { first: prevLogIndex + 1, last: prevLogIndex + countOf(entries) };
-}
-
-/** Computes `SentMessage.key`. It excludes the payload, which sender and receiver may trace differently. */
-export function keyOf(message: TracedMessage): string {
-  let key = message.type;
-  for (const name of Object.keys(message).sort()) {
-    const value = message[name];
-    if (name === 'entries') key += ` ${countOf(value)}`;
-    else if (typeof value !== 'object' && name !== 'type') key += ` ${value}`;
-  }
-  return key;
-}
-
-function countOf(entries: unknown): number {
-  return (entries as readonly { readonly log?: readonly [number, number] }[]).reduce(
-    (sum, { log }) => sum + (log === undefined ? 1 : log[1] - log[0] + 1),
-    0,
-  );
+  return { first: prevLogIndex + 1, last: prevLogIndex + entryCountOf(entries) };
 }

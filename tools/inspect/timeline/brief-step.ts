@@ -4,7 +4,8 @@
  */
 
 import type { StepLine } from '../../../runtime/raft/trace/trace-lines.ts';
-import { type SentMessage, sentMessage, type TracedMessage } from './brief-message.ts';
+import type { TracedMessage } from '../../trace/message-key.ts';
+import { type SentMessage, sentMessage } from './brief-message.ts';
 import { type TimerChange, timerChangesIn } from './running-timers.ts';
 import { factsOf, type StepFacts } from './step-facts.ts';
 import { type LogChange, logChangesIn } from './traced-log.ts';

@@ -4,6 +4,7 @@
  * is kept.
  */
 
+import type { TracedMessage } from '../../trace/message-key.ts';
 import type {
   ActorInspection,
   ClusterNote,
@@ -16,7 +17,7 @@ import type {
 import { viewAfter } from '../protocol/server-trace.ts';
 import { type Actor, ActorRecord } from './actor-record.ts';
 import type { Availability, AvailabilityState } from './availability.ts';
-import { type BriefMessage, sentMessage, type TracedMessage } from './brief-message.ts';
+import { type BriefMessage, sentMessage } from './brief-message.ts';
 import { type BriefStep, briefStep } from './brief-step.ts';
 import { Flights } from './flights.ts';
 import { isCut } from './is-cut.ts';

@@ -4,6 +4,7 @@
 
 import { decodeAs, decodeText, encodingOf } from '../../../runtime/node/decode-text.ts';
 import { throwIfPacked } from '../../../runtime/node/packed-files.ts';
+import type { LineParser, ParsedLine } from '../../trace/line-parser.ts';
 
 const LINE_FEED = 0x0a;
 
@@ -27,6 +28,18 @@ export class TextChunks {
 
   get bytesRead(): number {
     return this.#position;
+  }
+
+  /** The remaining lines. Throws as `next` and the parser do. */
+  *lines(parser: LineParser): Generator<ParsedLine, void> {
+    let number = 1;
+    for (let chunk = this.next(number); chunk !== null; chunk = this.next(number))
+      for (const text of chunk.replace(/\n$/, '').split('\n')) {
+        const line = parser.take({ number: number++, text, problem: null });
+        if (line !== null) yield line;
+      }
+    const last = parser.take(null, !this.#bytes.subarray(-2).includes(LINE_FEED));
+    if (last !== null) yield last;
   }
 
   /**

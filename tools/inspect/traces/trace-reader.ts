@@ -1,7 +1,8 @@
 /** Reads one trace line by line, and converts the lines for the timeline. */
 
 import type { StepLine } from '../../../runtime/raft/trace/trace-lines.ts';
-import { lacksBeginning } from '../../trace/torn-lines.ts';
+import { LineParser, type ParsedLine } from '../../trace/line-parser.ts';
+import { MalformedTrace } from '../../trace/malformed.ts';
 import type { Inspection, TracedMoment } from '../protocol/inspection.ts';
 import { formatOf, type TraceFormat, whatToOpen } from '../protocol/trace-format.ts';
 import type { RecordedStep } from '../timeline/recorded-snapshot.ts';
@@ -15,10 +16,10 @@ export class TraceReader {
   /** The offset of the server's clock. All times of this class except `clockMs` are corrected by it. */
   clockAheadMs = 0;
   readonly #chunks: TextChunks;
-  readonly #format: TraceFormat;
+  /** Detected by `open`, from the first line. */
+  #format!: TraceFormat;
   readonly #steps = new StepLines();
-  #text: string;
-  #position = 0;
+  readonly #lines: Generator<ParsedLine, void>;
   #lineNumber = 0;
   #next: Timed | null;
   #timeMs = 0;
@@ -34,19 +35,18 @@ export class TraceReader {
   /** Rejects with an Error that says why the file cannot be read. */
   static async open(name: string, bytes: Uint8Array): Promise<TraceReader> {
     try {
-      const chunks = new TextChunks(bytes);
-      const text = chunks.next(1) ?? '';
-      return new TraceReader(name, chunks, text, await formatOf(text));
+      const reader = new TraceReader(name, new TextChunks(bytes));
+      reader.#format = await formatOf(reader.#next);
+      return reader;
     } catch (cause) {
       throw unreadable(name, cause);
     }
   }
 
-  private constructor(name: string, chunks: TextChunks, text: string, format: TraceFormat) {
+  private constructor(name: string, chunks: TextChunks) {
     this.name = name;
     this.#chunks = chunks;
-    this.#text = text;
-    this.#format = format;
+    this.#lines = chunks.lines(new LineParser((text) => this.#steps.parse(text)));
     this.#next = this.#read();
     if (this.#next === null)
       throw new Error('it has no lines. Record the run again, or open the other files');
@@ -172,43 +172,26 @@ export class TraceReader {
    * line.
    */
   #read(): Timed | null {
-    while (this.#position < this.#text.length || this.#beginChunk()) {
-      const found = this.#text.indexOf('\n', this.#position);
-      const end = found === -1 ? this.#text.length : found;
-      const text = this.#text.slice(this.#position, end);
-      this.#position = end + 1;
-      this.#lineNumber += 1;
-      if (text.trim() === '' || (this.#lineNumber === 1 && found !== -1 && lacksBeginning(text))) continue;
-      const line = this.#parse(text, found === -1);
-      if (line === null) return null;
-      const { time, tick, step } = line;
-      this.#lineText = text;
+    for (let line = this.#nextLine(); line !== undefined; line = this.#nextLine()) {
+      this.#lineNumber = line.number;
+      this.#cutLine = line.value === null ? line.number : null;
+      if (line.value === null) continue;
+      const { time, tick, step } = line.value as Timed;
+      this.#lineText = line.text;
       this.#timeMs = time ?? tick ?? step ?? this.#timeMs;
-      return line;
+      return line.value as Timed;
     }
     return null;
   }
 
-  #beginChunk(): boolean {
+  #nextLine(): ParsedLine | undefined {
     try {
-      const text = this.#chunks.next(this.#lineNumber + 1);
-      this.#text = text ?? '';
-      this.#position = 0;
-      return text !== null;
+      return this.#lines.next().value ?? undefined;
     } catch (cause) {
-      throw unreadable(this.name, cause);
-    }
-  }
-
-  /** Null if the last line is truncated, as it may be when a server was killed. */
-  #parse(text: string, isLast: boolean): Timed | null {
-    try {
-      return this.#steps.parse(text) as Timed;
-    } catch {
-      if (this.#last === null) throw this.#lineError(`the line is not JSON. ${whatToOpen}`);
-      if (!isLast) throw this.#lineError('the line is not JSON. The file is damaged: copy it again.');
-      this.#cutLine = this.#lineNumber;
-      return null;
+      if (!(cause instanceof MalformedTrace)) throw unreadable(this.name, cause);
+      this.#lineNumber = cause.line ?? this.#lineNumber;
+      const advice = this.#last === null ? whatToOpen : 'The file is damaged: copy it again.';
+      throw this.#lineError(`the line is not JSON. ${advice}`);
     }
   }
 

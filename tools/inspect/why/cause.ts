@@ -1,8 +1,8 @@
 /** Finds the cause of a step: the step that sent its message, started its timer or requested its write. */
 
 import { timerKey, timerKeyOf } from '../../lib/chart/child-and-timer-names.ts';
+import { keyOf, type TracedMessage } from '../../trace/message-key.ts';
 import type { TraceLine } from '../protocol/inspection.ts';
-import { keyOf, type TracedMessage } from '../timeline/brief-message.ts';
 import type { StepId } from './replay.ts';
 
 type StepLine = Extract<TraceLine, { readonly kind: 'step' }>;

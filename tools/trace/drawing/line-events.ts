@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { TRACE_VERSION } from '../../../runtime/raft/trace/trace-lines.ts';
 import { type DecodedLine, type DecodedStep, decodeLine } from '../decode-line.ts';
+import { isOfCluster } from '../line-kinds.ts';
 import { fieldError, MalformedTrace } from '../malformed.ts';
 import {
   type DiagramEvent,
@@ -11,8 +12,6 @@ import {
   type TracedState,
 } from './diagram-event.ts';
 import { describeEvent } from './traced-event.ts';
-
-const sendEffects = new Set(['send', 'sendAhead', 'sendPiece']);
 
 const view = z.object({
   role: z.string().optional(),
@@ -123,7 +122,7 @@ export class LineEvents {
  * step.
  */
 function headerBefore(line: DecodedLine): LineOf<'cluster'> | null {
-  if (line.kind === 'life' || !('server' in line) || line.server === undefined) return null;
+  if (!isOfCluster(line)) return null;
   const writer = 'simulator or the explorer';
   return { kind: 'cluster', format: 'raftchart-trace', version: TRACE_VERSION, writer, clock: 'simulated' };
 }
@@ -161,7 +160,7 @@ function stepEvents(
   { time, event, orders, after, threw }: DecodedStep,
 ): readonly DiagramEvent[] {
   const { type, from, text, key } = describeEvent(event, bytesIn);
-  const sent = orders.filter(([effect]) => sendEffects.has(effect)).map(sentBy);
+  const sent = orders.filter(([effect]) => effect.startsWith('send')).map(sentBy);
   const state = stateIn(after);
   const fields = { time, server, sent, state };
   const failure =

@@ -4,13 +4,13 @@ import { z } from 'zod';
 import type { ServerEvent } from '../../../generated/vocabulary.ts';
 import { formatEvent } from '../format-message.ts';
 import { fieldError, MalformedTrace } from '../malformed.ts';
+import { entryCountOf, keyOf, type TracedMessage } from '../message-key.ts';
 
 const count = z.number();
 const name = z.string();
-/** An item with `log` stands for a range of entries in the sender's log. */
-const entries = z.array(z.looseObject({ log: z.tuple([count, count]).optional() })).transform((items) => ({
-  length: items.reduce((sum, { log }) => sum + (log === undefined ? 1 : log[1] - log[0] + 1), 0),
-}));
+const entries = z
+  .array(z.looseObject({ log: z.tuple([count, count]).optional() }))
+  .transform((items) => ({ length: entryCountOf(items) }));
 const snapshot = z.object({ lastIncludedIndex: count, lastIncludedTerm: count, bytes: count });
 const message = { from: name, term: count };
 const candidacy = { ...message, lastLogIndex: count, lastLogTerm: count };
@@ -88,19 +88,12 @@ export function describeEvent(value: unknown, byteCountOf: (data: unknown) => nu
   const chunk = type === 'InstallSnapshotRequest' ? { data: { length: byteCountOf(fields.data) } } : {};
   const event = { ...fields, type, ...chunk } as unknown as ServerEvent;
   const from = typeof fields.from === 'string' ? fields.from : null;
-  return { type, from, text: text ?? formatEvent(event), key: from === null ? '' : keyOf(event) };
-}
-
-/**
- * The key by which a sent message is matched with its arrival. Scalar fields and the lengths of lists
- * identify a message well enough.
- */
-function keyOf(message: object): string {
-  const fields = Object.entries(message).map(([field, value]) => {
-    if (typeof value !== 'object' || value === null) return `${field} ${value}`;
-    return 'length' in value ? `${field} ${value.length}` : '';
-  });
-  return fields.sort().join(' ');
+  return {
+    type,
+    from,
+    text: text ?? formatEvent(event),
+    key: from === null ? '' : keyOf(value as TracedMessage),
+  };
 }
 
 function read<Shape extends z.ZodType>(shape: Shape, value: unknown, what: string): z.infer<Shape> {

@@ -5,7 +5,7 @@
 import { computed, effect, signal } from '@preact/signals';
 import { verdictOn } from '../../health/health-summary.ts';
 import { periodOf } from '../../health/health-timelines.ts';
-import type { Severity } from '../../health/problems.ts';
+import type { Severity } from '../../health/health-verdict.ts';
 import { appended, type HealthSample } from '../../health/sample.ts';
 import { healthSign, source as shown } from '../view-state.ts';
 

@@ -3,7 +3,7 @@
 import { useMemo } from 'preact/hooks';
 import type { HealthEvent } from '../../health/events.ts';
 import { otherProblems } from '../../health/health-summary.ts';
-import type { Help, Severity, Verdict } from '../../health/problems.ts';
+import type { Help, Severity, Verdict } from '../../health/health-verdict.ts';
 import type { HealthSample } from '../../health/sample.ts';
 import { Button } from '../button.tsx';
 import { TimeLink } from './time-axis.tsx';

@@ -3,8 +3,9 @@
 import { Playground } from '../../playground/playground.ts';
 import type { TracedMoment } from '../../protocol/inspection.ts';
 import { Timeline } from '../../timeline/timeline.ts';
+import type { Source } from '../view-state.ts';
 import { editedSpec, isPlaying, prefersReducedMotion, source } from '../view-state.ts';
-import { type Source, showSource } from './source.ts';
+import { showSource } from './source.ts';
 
 /** `make` creates a playground that sends its moments to `onMoment`. */
 export function openSimulation(

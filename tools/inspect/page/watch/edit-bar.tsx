@@ -6,8 +6,8 @@ import { useEffect } from 'preact/hooks';
 import type { SpecBuild, SpecEdit } from '../../watch/edit-progress.ts';
 import { rulesIn } from '../../why/rule-source.ts';
 import { simulate } from '../sources/open-simulation.ts';
-import type { EditedSpec } from '../sources/source.ts';
 import { openTraceFiles } from '../sources/trace-files.ts';
+import type { EditedSpec } from '../view-state.ts';
 import { editedSpec, showError } from '../view-state.ts';
 
 /** By `SpecEdit.status`. */

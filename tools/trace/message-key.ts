@@ -1,0 +1,24 @@
+/** Identifies a message, so that its send in one trace can be matched with its arrival in another. */
+
+export interface TracedMessage {
+  readonly type: string;
+  readonly [field: string]: unknown;
+}
+
+/** The key excludes the payload, which sender and receiver trace differently. */
+export function keyOf(message: TracedMessage): string {
+  let key = message.type;
+  for (const name of Object.keys(message).sort()) {
+    const value = message[name];
+    if (name === 'entries' && Array.isArray(value)) key += ` ${entryCountOf(value)}`;
+    else if (typeof value !== 'object' && name !== 'type') key += ` ${value}`;
+  }
+  return key;
+}
+
+/** An item with `log` stands for a range of entries in the sender's log. */
+export function entryCountOf(
+  items: readonly { readonly log?: readonly [number, number] | undefined }[],
+): number {
+  return items.reduce((sum, { log }) => sum + (log === undefined ? 1 : log[1] - log[0] + 1), 0);
+}

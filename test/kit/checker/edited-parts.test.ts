@@ -15,7 +15,7 @@ it('an edited guard is named with the steps that have used it', () => {
   const found = editedPartsOf(source, run, guard === null ? [] : [guard]);
 
   expect(found).toMatchObject([{ name: 'tokenIsNewest', steps: [8, 9] }]);
-  expect(found[0]?.location).toMatch(/^tools\/project\/lock\/spec\/server\.machine\.ts:\d+$/);
+  expect(found[0]?.location).toMatch(/^tools\/kit\/templates\/lock\/spec\/server\.machine\.ts:\d+$/);
 });
 
 it('the edited lines are those after the edit', () => {

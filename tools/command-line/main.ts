@@ -4,9 +4,10 @@
 import { fileURLToPath } from 'node:url';
 import { reportFailure } from '../../runtime/server/command-line/command-errors.ts';
 import { loadForCommand } from '../../runtime/server/command-line/load-command.ts';
+import { withImpliedCommand } from './implied-command.ts';
 import { currentServeBundle } from './serve-bundle.ts';
 
-const words = process.argv.slice(2);
+const words = withImpliedCommand(process.argv.slice(2));
 // The bundle has no source map, so `node --enable-source-maps` runs the separate modules.
 const bundle =
   words[0] === 'serve' && !process.sourceMapsEnabled ? currentServeBundle(import.meta.url) : null;

@@ -29,7 +29,8 @@ function etcdDataError(path: string, target: string): CommandRefusedError {
   return new CommandRefusedError(
     `Cannot serve the data in ${path}: etcd wrote it (${join(path, 'member')}), in an incompatible ` +
       'format.\n' +
-      'Take a snapshot of the running etcd with etcdctl snapshot save FILE, and convert it on each server:\n' +
+      'Take a snapshot of the running etcd with etcdctl snapshot save FILE, and convert it on each server. ' +
+      'If etcdutl has just restored this directory, use its backup as FILE:\n' +
       `raftchart snapshot restore FILE --data-dir ${target} --name … --initial-cluster …`,
   );
 }

@@ -29,14 +29,14 @@ import type {
   TimeoutNowRequest,
 } from '../../spec/messages.ts';
 import { refuseOldLeader } from '../../spec/rules/append-entries.ts';
+import { abandonProposalsInSnapshot, redirectToLeader } from '../../spec/rules/clients.ts';
 import {
   answerApplied,
   applyCommitted,
   committedIsUnapplied,
   confirmsApplied,
   markApplied,
-} from '../../spec/rules/application.ts';
-import { abandonProposalsInSnapshot, redirectToLeader } from '../../spec/rules/clients.ts';
+} from '../../spec/rules/commitment.ts';
 import {
   abandonOwnSnapshot,
   logIsLong,

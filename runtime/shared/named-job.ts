@@ -16,8 +16,7 @@ import { type JobOutcome, outcomeOf } from '../raft/leadership/job-run.ts';
 import type { LeaderJob } from '../raft/leadership/leader-jobs.ts';
 import { invalidArgument, type TypesOf, validateOptions } from '../raft/option-checks.ts';
 import { AbortError } from './abort.ts';
-import type { Lock } from './locks/lock.ts';
-import type { Locks } from './locks/locks.ts';
+import type { Lock, Locks } from './locks/locks.ts';
 
 export interface NamedJobOptions {
   /** The name of the lock that the job holds; 1 to 1,024 bytes of UTF-8. */

@@ -11,7 +11,7 @@ import type { NodeStatus } from '../raft/node-status.ts';
 import { invalidArgument, validateNumber } from '../raft/option-checks.ts';
 import type { RaftNodeOptions } from '../raft/raft-node-options.ts';
 import { RaftServer } from '../raft/raft-server.ts';
-import type { Cancellation, ResponseCallbacks } from '../raft/requests/client-request.ts';
+import type { Cancellation, ResponseCallbacks } from '../raft/requests/client-requests.ts';
 import type { StateMachine } from '../raft/state-machine.ts';
 import type { SpaceLimits } from '../store/key-value-machine.ts';
 import { MemberLocks } from './locks/member-locks.ts';
@@ -150,8 +150,7 @@ export class RaftNode extends RaftServer {
         `Cannot back up ${this.id}: its state machine lacks snapshot() or restore(). Add both.`,
       );
     await this.sharedStore.read({ kind: 'size' });
-    while (this.isRunning && this.machine.isMidCommand())
-      await new Promise<void>((next) => clock.defer(next));
+    while (this.isRunning && this.isMidCommand()) await new Promise<void>((next) => clock.defer(next));
     const status = this.status();
     const source = takeSnapshot(machine, { time: (_call, run) => run() });
     return { status, source, stateMachine: machine.wrapped };

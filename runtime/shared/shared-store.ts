@@ -1,6 +1,6 @@
 /** A process's client for the replicated key-value store that holds locks, maps and tables. */
 
-import type { Clock } from '../raft/clock/clock.ts';
+import type { Clock, RunningTimer } from '../raft/clock/clock.ts';
 import {
   AnswerTooLargeError,
   MemberLeftError,
@@ -26,7 +26,6 @@ import { decodeResult } from '../store/result-encoding.ts';
 import type { KvResult, Rejection } from '../store/results.ts';
 import type { Watcher } from '../store/watch/watchers.ts';
 import type { Abort } from './abort.ts';
-import { HistoryCompactor, type HistoryLimits } from './history-compactor.ts';
 import { attemptIn, comparedKey, KeyTurns, OwnAttempts } from './key-turns.ts';
 import type { NodeMachine } from './node-machine.ts';
 import { RangeFollower, type RangeReader, readBatch } from './range-follower.ts';
@@ -35,7 +34,7 @@ import { forStore } from './store-prefix.ts';
 /** Opening a session is retried, because the leader may fail before it responds. */
 const OPEN_SESSION_ATTEMPTS = 3;
 
-export interface SharedStoreDependencies {
+interface SharedStoreDependencies {
   readonly clock: Clock;
   /** The local replica. Without one, the store can be changed and read, but not followed. */
   readonly machine?: { readonly localStore: KeyValueMachine } & Pick<NodeMachine, 'watchStore'> &
@@ -343,4 +342,83 @@ export function throwIfRejected(
   if (response.refusal === 'noSpace') throw new StoreFullError();
   if (response.refusal !== 'answerTooLarge') throw new StoreRefusal(response.refusal);
   throw new AnswerTooLargeError('The response of the store is larger than 1 GiB. Read fewer keys at a time.');
+}
+
+/** The number of changes at which the history is compacted. */
+const MAX_CHANGES = 4096;
+/** The number of recent changes that such a compaction keeps, for watchers on lagging servers. */
+const KEPT_CHANGES = 1024;
+const MAX_HISTORY_BYTES = 8 * 1024 * 1024;
+/**
+ * The pause after a compaction. Compacted versions are freed in the background, and until then they still
+ * count as history and would trigger another compaction.
+ */
+const PAUSE_MS = 100;
+
+interface HistoryLimits {
+  /** The size to which the history may grow. */
+  maxBytes(liveBytes: number): number;
+  /** The lowest revision that must stay readable. Infinity if there is none. */
+  heldRevision(): number;
+}
+
+const defaultLimits: HistoryLimits = {
+  // A watcher that has missed compacted changes lists all keys again. The limit grows with the live data, so
+  // that listing costs no more than the writes that triggered the compaction.
+  maxBytes: (liveBytes) => Math.max(MAX_HISTORY_BYTES, liveBytes),
+  heldRevision: () => Number.POSITIVE_INFINITY,
+};
+
+interface HistoryCompactorDependencies {
+  readonly clock: Pick<Clock, 'startTimer'>;
+  readonly localStore: KeyValueMachine;
+  readonly mayCompact: () => boolean;
+  readonly compact: (revision: number) => Promise<unknown>;
+}
+
+/** On the leader, compacts the shared store's history when it has too many changes or too many bytes. */
+class HistoryCompactor {
+  limits = defaultLimits;
+  readonly #dependencies: HistoryCompactorDependencies;
+  #state: 'idle' | 'busy' | 'stopped' = 'idle';
+  #timer: RunningTimer | null = null;
+
+  constructor(dependencies: HistoryCompactorDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  /** Call after each command. The compaction is proposed later, because the log is still being applied. */
+  observe(): void {
+    if (this.#state !== 'idle' || this.#revisionToCompact() === null) return;
+    this.#state = 'busy';
+    this.#timer = this.#dependencies.clock.startTimer(0, () => void this.#compact());
+  }
+
+  stop(): void {
+    this.#state = 'stopped';
+    this.#timer?.cancel();
+  }
+
+  async #compact(): Promise<void> {
+    const { clock, compact, localStore } = this.#dependencies;
+    const revision = Math.min(this.#revisionToCompact() ?? 0, this.limits.heldRevision());
+    // After a failure, the check below triggers a retry.
+    if (revision > localStore.watchers.firstWatchable) await compact(revision).catch(() => undefined);
+    if (this.#state === 'stopped') return;
+    // Check again after the pause. The last commands of a burst may have been applied during the compaction,
+    // and no later command would then trigger a check.
+    this.#timer = clock.startTimer(PAUSE_MS, () => {
+      this.#state = 'idle';
+      this.observe();
+    });
+  }
+
+  #revisionToCompact(): number | null {
+    const { localStore, mayCompact } = this.#dependencies;
+    const { storeBytes, historyBytes, watchers } = localStore;
+    const changes = watchers.through - watchers.firstWatchable;
+    const isTooLarge = changes > 0 && historyBytes > this.limits.maxBytes(storeBytes - historyBytes);
+    if (!(isTooLarge || changes >= MAX_CHANGES) || !mayCompact()) return null;
+    return isTooLarge ? watchers.through : watchers.through - KEPT_CHANGES;
+  }
 }

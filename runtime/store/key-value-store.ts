@@ -16,7 +16,6 @@ import type { DeleteRangeResult, KeyValue, PutResult, SizeResult } from './resul
 import { emptyContents } from './store-contents.ts';
 import { type Hold, type ReadView, StoreHolds } from './store-holds.ts';
 import type { ValueArena } from './value-arena.ts';
-import { putAt, VisibleVersions, versionAt } from './version-reading.ts';
 
 /** The approximate memory overhead of a key in the index and the hash table. */
 export const KEY_BYTES = 60;
@@ -416,5 +415,80 @@ export class KeyValueStore {
       this.#keyBytes -= key.length + KEY_BYTES;
       this.#versionCount -= 1;
     }
+  }
+}
+
+// Looks up the versions of a key by revision.
+
+/** The version at a revision; undefined if the key did not exist then. */
+function versionAt(older: OlderVersions, record: KeyRecord, revision: number): KeyVersion | undefined {
+  const found = record.modRevision <= revision ? record : older.read(older.lastUpTo(record, revision));
+  return found === undefined || found.version === 0 ? undefined : found;
+}
+
+/** The version that was put at exactly this revision; undefined if it has been compacted. */
+function putAt(older: OlderVersions, record: KeyRecord, revision: number): KeyVersion | undefined {
+  if (record.modRevision === revision && record.version > 0) return record;
+  // A transaction may put a key and then delete it.
+  for (let row = older.lastUpTo(record, revision); ; row = older.before(row)) {
+    const version = older.read(row);
+    if (version?.modRevision !== revision) return undefined;
+    if (version.version > 0) return version;
+  }
+}
+
+/**
+ * Iterates over the readable versions of a key, oldest first: the version at the compacted revision, unless
+ * it is a tombstone, and all later ones. The store may change meanwhile, provided that `readView` is pinned.
+ */
+class VisibleVersions {
+  readonly #older: OlderVersions;
+  readonly #record: KeyRecord;
+  readonly #readView: ReadView;
+  /** The row of the last version that was read; undefined before the first one. */
+  #row: number | undefined;
+  /** A stack of later rows, newest first. The search for the next version starts at the top. */
+  readonly #path: number[] = [];
+  #isAtEnd = false;
+
+  constructor(older: OlderVersions, record: KeyRecord, readView: ReadView) {
+    this.#older = older;
+    this.#record = record;
+    this.#readView = readView;
+  }
+
+  /** Returns undefined after the last version. A version is valid until the store changes. */
+  next(): KeyVersion | undefined {
+    if (this.#isAtEnd) return undefined;
+    const version = this.#row === undefined ? this.#first() : this.#after(this.#row);
+    return version === undefined || version.modRevision > this.#readView.revision ? undefined : version;
+  }
+
+  #first(): KeyVersion | undefined {
+    const { compactRevision } = this.#readView;
+    const record = this.#record;
+    if (record.modRevision <= compactRevision) {
+      this.#isAtEnd = true;
+      return record.version === 0 ? undefined : record;
+    }
+    this.#row = this.#older.lastUpTo(record, compactRevision);
+    const compacted = this.#older.read(this.#row);
+    return compacted === undefined || compacted.version === 0 ? this.#after(this.#row) : compacted;
+  }
+
+  #after(row: number): KeyVersion | undefined {
+    const path = this.#path;
+    if (path.length === 0 && this.#record.older > row) path.push(this.#record.older);
+    let next = path.at(-1);
+    this.#isAtEnd = next === undefined;
+    if (next === undefined) return this.#record;
+    for (;;) {
+      const before = this.#older.skipBack(next, row);
+      if (before <= row) break;
+      path.push(before);
+      next = before;
+    }
+    this.#row = path.pop();
+    return this.#older.read(next);
   }
 }

@@ -4,18 +4,18 @@
  */
 
 import type { ByteString } from './byte-string.ts';
-import type { Comparison, DeleteRangeRequest, TxnRequest } from './requests.ts';
-import { RESULT_TAG, writeOperationResult } from './result-encoding.ts';
-import type { Rejection } from './results.ts';
-import { type SlicedExecution, visitPairs, writeRange } from './sliced-range.ts';
-import type { ReadView } from './store-holds.ts';
 import {
   checkSteps,
   comparisonHolds,
   type DecidedTxn,
   holdsForMissingKey,
   type Step,
-} from './txn-execution.ts';
+} from './request-execution.ts';
+import type { Comparison, DeleteRangeRequest, TxnRequest } from './requests.ts';
+import { RESULT_TAG, writeOperationResult } from './result-encoding.ts';
+import type { Rejection } from './results.ts';
+import { type SlicedExecution, visitPairs, writeRange } from './sliced-range.ts';
+import type { ReadView } from './store-holds.ts';
 import type { Steps } from './work-meter.ts';
 
 const KEYS_AT_A_TIME = 128;

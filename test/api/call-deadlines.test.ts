@@ -1,7 +1,7 @@
 /** The deadlines of many calls share one timer. */
 import { beforeEach, expect, it } from 'vitest';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
-import { CallDeadlines } from '../../runtime/server/api/http/rpc/call-deadlines.ts';
+import { CallDeadlines } from '../../runtime/server/api/http/rpc/direct-calls.ts';
 
 let clock: VirtualClock;
 let startedTimers: number;

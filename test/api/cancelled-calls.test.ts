@@ -4,7 +4,7 @@ import { type ClientHttp2Session, connect as connectHttp2, constants } from 'nod
 import { connect } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import type { Cancellation } from '../../runtime/raft/requests/client-request.ts';
+import type { Cancellation } from '../../runtime/raft/requests/client-requests.ts';
 import type { EtcdBackend } from '../../runtime/server/api/etcd/etcd-backend.ts';
 import { CallPacer, type PacedConnection } from '../../runtime/server/http2/call-pacer.ts';
 import { type Served, serve } from './served.ts';

@@ -3,8 +3,7 @@ import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { OpenFiles } from '../../runtime/node/open-files.ts';
-import { ClientLimit } from '../../runtime/server/api/http/connections/client-limit.ts';
-import { IdleConnections } from '../../runtime/server/api/http/connections/idle-connections.ts';
+import { ClientLimit, IdleConnections } from '../../runtime/server/api/http/connections/client-limit.ts';
 
 const SOME_TIME_MS = 1000;
 

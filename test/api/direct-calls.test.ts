@@ -5,7 +5,7 @@ import { createConnection } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { create, type DescMessage, type MessageInitShape, toBinary } from '@bufbuild/protobuf';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { CallDeadlines } from '../../runtime/server/api/http/rpc/call-deadlines.ts';
+import { CallDeadlines } from '../../runtime/server/api/http/rpc/direct-calls.ts';
 import {
   CompactionRequestSchema,
   DeleteRangeRequestSchema,

@@ -7,7 +7,7 @@ import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import fc from 'fast-check';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { NodeStoppedError } from '../../runtime/raft/errors.ts';
-import { SingleKeyMessage } from '../../runtime/server/api/etcd/fast-path/response-messages.ts';
+import { SingleKeyMessage } from '../../runtime/server/api/etcd/fast-path.ts';
 import { HeaderWriter } from '../../runtime/server/api/etcd/kv-responses/protobuf-fields.ts';
 import {
   PutRequestSchema,
@@ -15,7 +15,7 @@ import {
   RangeRequestSchema,
   RangeResponseSchema,
 } from '../../runtime/server/api/protocol/rpc_pb.ts';
-import type { ShortMessage } from '../../runtime/server/http2/response-sender.ts';
+import type { ShortMessage } from '../../runtime/server/http2/server-stream.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import { grant, key as keyOf, put } from '../store/kv-driver.ts';
 import { type Served, serve } from './served.ts';

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { connect as connectHttp2 } from 'node:http2';
 import { connect, type Socket } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
-import { createHttp1Server } from '../../runtime/server/api/http/connections/http1-server.ts';
-import { IdleConnections } from '../../runtime/server/api/http/connections/idle-connections.ts';
+import { IdleConnections } from '../../runtime/server/api/http/connections/client-limit.ts';
+import { createHttp1Server } from '../../runtime/server/api/http/connections/shared-port.ts';
 import { serve } from './served.ts';
 
 const HOUR_MS = 3_600_000;

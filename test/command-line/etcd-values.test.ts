@@ -3,7 +3,7 @@
 import { Server } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { logRejectedClients, WITH_TLS } from '../../runtime/server/api/http/connections/rejected-clients.ts';
+import { logRejectedClients, WITH_TLS } from '../../runtime/server/api/http/connections/shared-port.ts';
 import { bindAddress } from '../../runtime/server/command-line/serve/dual-stack.ts';
 import { type Flags, gatherSettings } from '../../runtime/server/command-line/settings/gathered-settings.ts';
 import { serveSettings } from '../../runtime/server/command-line/settings/serve-settings.ts';

@@ -2,7 +2,7 @@
 
 import { Session } from 'node:inspector/promises';
 import { expect, it, onTestFinished } from 'vitest';
-import type { LockMode } from '../../runtime/shared/locks/lock.ts';
+import type { LockMode } from '../../runtime/shared/locks/locks.ts';
 
 const HANDOVERS = 20;
 

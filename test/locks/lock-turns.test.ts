@@ -3,8 +3,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { QueueFullError } from '../../runtime/raft/errors.ts';
 import { joinCommand, requestKey } from '../../runtime/shared/locks/lock-commands.ts';
-import type { LockTurns } from '../../runtime/shared/locks/lock-request.ts';
-import { Locks } from '../../runtime/shared/locks/locks.ts';
+import { Locks, type LockTurns } from '../../runtime/shared/locks/locks.ts';
 import { deletion } from '../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import { NodeCluster } from '../raft-node/node-cluster.ts';

@@ -1,6 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { Lock } from '../../runtime/shared/locks/lock.ts';
-import type { LockOptions } from '../../runtime/shared/locks/locks.ts';
+import type { Lock, LockOptions } from '../../runtime/shared/locks/locks.ts';
 import { NodeCluster } from '../raft-node/node-cluster.ts';
 
 const TTL_MS = 2000;

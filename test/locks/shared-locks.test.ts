@@ -2,9 +2,8 @@
 
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import type { Lock } from '../../runtime/shared/locks/lock.ts';
 import { joinCommand, requestKey } from '../../runtime/shared/locks/lock-commands.ts';
-import type { LockOptions } from '../../runtime/shared/locks/locks.ts';
+import type { Lock, LockOptions } from '../../runtime/shared/locks/locks.ts';
 import { deletion, put } from '../../runtime/store/build-requests.ts';
 import { bytesOf, NodeCluster } from '../raft-node/node-cluster.ts';
 import { anyScript, checkScript } from './lock-scripts.ts';

@@ -3,7 +3,7 @@
 import { afterEach, expect, it } from 'vitest';
 import type { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import type { Leadership } from '../../runtime/raft/leadership/job-run.ts';
-import type { Lock } from '../../runtime/shared/locks/lock.ts';
+import type { Lock } from '../../runtime/shared/locks/locks.ts';
 import { bytesOf, NodeCluster, textOf } from './node-cluster.ts';
 
 const ELECTION_TIMEOUT_MS = 400;

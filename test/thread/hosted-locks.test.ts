@@ -3,7 +3,7 @@
 import { beforeEach, expect, it } from 'vitest';
 import type { HostedNode } from '../../runtime/node/thread/hosted-node.ts';
 import { LockLostError, NoLeaderError } from '../../runtime/raft/errors.ts';
-import type { Lock } from '../../runtime/shared/locks/lock.ts';
+import type { Lock } from '../../runtime/shared/locks/locks.ts';
 import { eventually } from '../server/eventually.ts';
 import { HostedNodes } from './hosted-nodes.ts';
 

@@ -4,7 +4,7 @@ import type { TLSSocket } from 'node:tls';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { issueCertificate } from '../../runtime/node/tls/certificate.ts';
 import { explainTlsFailure } from '../../runtime/node/tls/tls-failure.ts';
-import { logRejectedClients } from '../../runtime/server/api/http/connections/rejected-clients.ts';
+import { logRejectedClients } from '../../runtime/server/api/http/connections/shared-port.ts';
 import { certificateFrom, inDays, makeAuthority } from './test-certificates.ts';
 
 const authority = makeAuthority();

@@ -25,8 +25,8 @@ import {
 import { kindOfMachine } from '../machine-file.ts';
 import { makeDirectory } from '../storage/file-system.ts';
 import { readDirectory, type StoredData } from '../storage/read-directory.ts';
+import { withoutSizeLimit } from '../storage/shared-log/log-size.ts';
 import { hasGroups } from '../storage/shared-log/read-group.ts';
-import { withoutSizeLimit } from '../storage/shared-log/record-size.ts';
 import { SharedLog } from '../storage/shared-log/shared-log.ts';
 import { systemClock } from '../system-clock.ts';
 import { zlibChecksum } from '../transport/zlib-checksum.ts';

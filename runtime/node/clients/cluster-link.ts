@@ -14,7 +14,7 @@ import {
 } from '../../raft/errors.ts';
 import { checkLimits, defaultRequestLimits } from '../../raft/requests/request-limits.ts';
 import type { Abort } from '../../shared/abort.ts';
-import { isCall } from '../../shared/machines/received-call.ts';
+import { isCall } from '../../shared/machines/change-entry.ts';
 import { withoutMark } from '../../shared/store-prefix.ts';
 import { decodeCall } from '../../store/request-encoding.ts';
 import { fromJson, toJson } from '../json.ts';

@@ -8,8 +8,7 @@ import { invalidArgument, type TypesOf, validateOptions } from '../../raft/optio
 import { MAX_TIMER_MS } from '../../raft/option-ranges.ts';
 import { kindOf } from '../../raft/value-kinds.ts';
 import { abortable, type CallOptions } from '../../shared/abort.ts';
-import type { LockTurns } from '../../shared/locks/lock-request.ts';
-import { Locks } from '../../shared/locks/locks.ts';
+import { Locks, type LockTurns } from '../../shared/locks/locks.ts';
 import type { MapStore } from '../../shared/maps/shared-map.ts';
 import { type NamedJobOptions, runNamedJob } from '../../shared/named-job.ts';
 import { SharedStore } from '../../shared/shared-store.ts';

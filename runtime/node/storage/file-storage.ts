@@ -23,13 +23,11 @@ import { messageOf } from '../../raft/value-kinds.ts';
 import { type FileSystem, nodeFileSystem } from './file-system.ts';
 import { formatsOf } from './format-version.ts';
 import { DirectoryLock } from './lock/directory-lock.ts';
-import { type LogDirectory, recoverLog } from './log/log-recovery.ts';
+import { type LogDirectory, type RecoveredLog, recoverLog } from './log/log-recovery.ts';
 import type { LogReplay } from './log/log-replay.ts';
 import { LogWriter } from './log/log-writer.ts';
-import { repeatLastBatch } from './log/repeat-last-batch.ts';
 import { checkOwner, ordinalOf, type StorageIdentity } from './log/segment-header.ts';
 import { removeLeftovers } from './log/segment-supply.ts';
-import { spaceNeedOf } from './missing-space.ts';
 import { LARGEST_SEGMENT_BYTES, roundUpToDiskBlock, SMALLEST_SEGMENT_BYTES } from './sectors.ts';
 import { SnapshotDirectory } from './snapshots/snapshot-directory.ts';
 import { snapshotPositionOf } from './snapshots/snapshot-format.ts';
@@ -366,4 +364,61 @@ function checkId(id: string): void {
     ? `it has ${id.length} characters. Choose 1 to 64`
     : 'it has a lone surrogate, which UTF-8 cannot encode. Choose another id';
   throw new InvalidOptionsError(`Cannot write "${id}" into the header of a file: ${reason}.`);
+}
+
+/**
+ * Makes the last batch durable at startup. The previous process may have exited before its fsync, or because
+ * that fsync failed, and the kernel does not retry a failed fsync. The batch may thus exist only in the page
+ * cache. Writes the last batch again, unless it is known to be durable. The copy is appended after the
+ * original, because a power failure during an overwrite could destroy acknowledged data. Returns the sequence
+ * number of the last batch that is certainly durable.
+ */
+async function repeatLastBatch(
+  { replay }: RecoveredLog,
+  writer: LogWriter,
+  syncs: SyncRecord,
+): Promise<number> {
+  const lastSequence = replay.nextSequence - 1;
+  if (lastSequence <= syncs.lastSequence) return lastSequence;
+  const last = replay.takeLastBatch();
+  if (last === null) return lastSequence;
+  try {
+    await writer.repeat(last.sequence, last.content);
+    return lastSequence;
+  } catch (cause) {
+    if (!(cause instanceof DiskFullError)) throw cause;
+    // No fsync is known to have failed, and the file was just synced, so the server can start on a full disk.
+    if (syncs.isClean) return syncs.lastSequence;
+    throw cause.cause;
+  }
+}
+
+/** The segment that is being written, and the preallocated next one. */
+const SEGMENTS = 2;
+/** The space for the vote, identity and lock files, and for directory entries. */
+const SMALL_FILES_BYTES = 512 * 1024;
+
+/** Estimates how much space must be freed on a full disk, for error messages. */
+function spaceNeedOf(
+  files: FileSystem,
+  { directory, segmentBytes }: { readonly directory: string; readonly segmentBytes: number },
+): SpaceNeed {
+  const segmentCount = valueOrNull(
+    () => files.list(directory).filter((name) => ordinalOf(name) !== null).length,
+  );
+  // Even if both segments exist, one more may be needed, because the newest may be full.
+  const missingCount = (segmentCount ?? 0) < SEGMENTS ? SEGMENTS : 1;
+  return {
+    directory,
+    neededBytes: missingCount * segmentBytes + SMALL_FILES_BYTES,
+    freeBytes: valueOrNull(() => files.freeBytes?.(directory) ?? null),
+  };
+}
+
+function valueOrNull<Value>(read: () => Value): Value | null {
+  try {
+    return read();
+  } catch {
+    return null;
+  }
 }

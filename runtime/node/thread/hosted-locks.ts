@@ -5,7 +5,7 @@ import { validateSignal } from '../../raft/leadership/job-arguments.ts';
 import type { Leadership } from '../../raft/leadership/job-run.ts';
 import { validateOptions } from '../../raft/option-checks.ts';
 import { abortable, type CallOptions } from '../../shared/abort.ts';
-import type { LockSnapshot } from '../../shared/locks/lock-query.ts';
+import type { LockSnapshot } from '../../shared/locks/lock-queues.ts';
 import { type LockOptions, type Locks, lockOptions, validateMode } from '../../shared/locks/locks.ts';
 import { type HostedJobs, resultOf } from './hosted-jobs.ts';
 import type { CallNode } from './thread-calls.ts';

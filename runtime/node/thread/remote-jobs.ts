@@ -3,7 +3,7 @@
 import { LockLostError } from '../../raft/errors.ts';
 import { endMsOf, type Leadership } from '../../raft/leadership/job-run.ts';
 import type { RemoteJobOptions } from '../../raft/leadership/leader-jobs.ts';
-import type { Lock } from '../../shared/locks/lock.ts';
+import type { Lock } from '../../shared/locks/locks.ts';
 import type { RaftNode } from '../../shared/raft-node.ts';
 import { systemClock } from '../system-clock.ts';
 import { JobTimes, threadClock } from './job-times.ts';

@@ -5,7 +5,7 @@ import type { WhileLeadingOptions } from '../../raft/leadership/leader-jobs.ts';
 import type { NodeStatus } from '../../raft/node-status.ts';
 import type { CloseOptions, NodeTrigger } from '../../raft/raft-node-options.ts';
 import type { RequestedChange } from '../../raft/requests/requested-changes.ts';
-import type { LockSnapshot } from '../../shared/locks/lock-query.ts';
+import type { LockSnapshot } from '../../shared/locks/lock-queues.ts';
 import type { LockOptions } from '../../shared/locks/locks.ts';
 import type { UnreadChange } from '../../shared/maps/map-changes.ts';
 import type { KeyRange } from '../../store/requests.ts';

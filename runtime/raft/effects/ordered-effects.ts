@@ -20,7 +20,7 @@ import type {
 import type { DiskImage, Storage } from '../storage/storage.ts';
 import { DiskFullError } from '../storage/storage-errors.ts';
 import type { Transport } from '../transport/transport.ts';
-import type { MachineScheduler } from './machine-scheduler.ts';
+import type { EntryApplier } from './entry-applier.ts';
 import { type HeldSend, hasWrites, type OrderedBatch, OrderedSaves } from './ordered-saves.ts';
 import type { PacedSends } from './paced-sends.ts';
 import type { SnapshotCoordinator } from './snapshot-coordinator.ts';
@@ -52,7 +52,7 @@ export interface OrderedEffectsDependencies {
   readonly transport: Pick<Transport, 'send' | 'flush'> & Partial<Pick<PacedSends, 'drain'>>;
   readonly handlers: EffectHandlers;
   readonly snapshots: SnapshotCoordinator;
-  readonly applier: MachineScheduler;
+  readonly applier: EntryApplier;
   readonly image: DiskImage;
 }
 
@@ -64,7 +64,7 @@ export class OrderedEffects implements StepEffects {
   readonly #handlers: EffectHandlers;
   readonly #saves: OrderedSaves;
   readonly #snapshots: SnapshotCoordinator;
-  readonly #applier: MachineScheduler;
+  readonly #applier: EntryApplier;
   /** Messages that wait for the write in progress. */
   #held: HeldSend[] = [];
   #writing = false;

@@ -11,8 +11,7 @@ import type {
 import { verifiedCommit } from '../../../generated/vocabulary.ts';
 import { NotLeaderError, QueueFullError, RaftError, RequestTooLargeError } from '../errors.ts';
 import type { Transport } from '../transport/transport.ts';
-import type { ClientRequest } from './client-request.ts';
-import type { OpenRequests } from './open-requests.ts';
+import type { ClientRequest, OpenRequests } from './client-requests.ts';
 
 export interface ForwardHandlerDependencies {
   readonly id: NodeId;

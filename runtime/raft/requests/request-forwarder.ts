@@ -10,7 +10,7 @@ import {
   UnusableAnswerError,
 } from '../errors.ts';
 import type { Transport } from '../transport/transport.ts';
-import type { ClientRequest } from './client-request.ts';
+import type { ClientRequest } from './client-requests.ts';
 
 export interface RequestForwarderDependencies {
   readonly id: NodeId;

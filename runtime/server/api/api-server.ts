@@ -147,10 +147,9 @@ export class ApiServer {
     for (const path of this.#rpcs.keys()) counters.calls.method(path);
     this.#onFailure = onFailure;
     const onWarning = options.onWarning ?? ((warning: string) => onFailure(new Error(warning)));
-    const direct = new DirectCalls(services, counters.calls, scale);
     this.#port = new SharedPort({
       handle: (request, response) => void this.#serve(request, response),
-      handleStream: (stream, passOn) => direct.begin(stream, passOn),
+      direct: new DirectCalls(services, counters.calls, scale),
       traffic: counters.clients,
       maxConnections: options.maxConnections ?? DEFAULT_MAX_CONNECTIONS,
       keepAlive: withDefaults(DEFAULT_KEEP_ALIVE, options.keepAlive),

@@ -1,9 +1,20 @@
 /** One request and its response (RFC 9113 §5.1). */
+
 import type { Duplex } from 'node:stream';
-import { ErrorCode, LARGEST_INTEGER } from './frames.ts';
+import {
+  DEFAULT_FRAME_BYTES,
+  DEFAULT_WINDOW_BYTES,
+  ErrorCode,
+  Flag,
+  FRAME_HEADER_BYTES,
+  FrameType,
+  frameHeader,
+  LARGEST_INTEGER,
+  writeFrameHeader,
+} from './frames.ts';
+import type { Output } from './output.ts';
 import { ReceiveWindow } from './receive-window.ts';
 import type { RequestHead } from './request-head.ts';
-import type { ResponseSender, ShortResponse, WaitingData } from './response-sender.ts';
 
 /** The flow-control window for one request body. */
 export const STREAM_WINDOW_BYTES = 1024 * 1024;
@@ -38,7 +49,7 @@ interface Chunk {
   readonly onSent: (() => void) | undefined;
 }
 
-export class ServerStream implements WaitingData {
+export class ServerStream {
   readonly id: number;
   readonly head: RequestHead;
   /** Must be set by the connection's `onRequest` callback. */
@@ -185,6 +196,7 @@ export class ServerStream implements WaitingData {
     return true;
   }
 
+  /** Negative if the client has reduced the initial window size. */
   get sendWindow(): number {
     return this.#sendWindow;
   }
@@ -193,6 +205,7 @@ export class ServerStream implements WaitingData {
     return this.#chunks.length > 0;
   }
 
+  /** Removes and returns up to `maxBytes` bytes of the data that is not sent yet. */
   take(maxBytes: number): Buffer {
     const chunk = this.#chunks[0] as Chunk;
     const bytes = chunk.bytes.subarray(0, maxBytes);
@@ -202,6 +215,7 @@ export class ServerStream implements WaitingData {
     return bytes;
   }
 
+  /** Called after each `take`, once the bytes are queued for sending. */
   onTaken(): void {
     if ((this.#chunks[0] as Chunk).bytes.length > 0) return;
     this.#chunks.shift()?.onSent?.();
@@ -231,5 +245,138 @@ export class ServerStream implements WaitingData {
     let waitingBytes = 0;
     for (const { bytes } of this.#chunks.splice(0)) waitingBytes += bytes.length;
     this.#owner.sender.countWaiting(-waitingBytes);
+  }
+}
+
+/** Changes the size of the dynamic table to 0 (RFC 7541 §6.3). */
+const EMPTY_TABLE = Buffer.of(0x20);
+
+/** A response whose message fits into one frame. */
+interface ShortResponse {
+  /** Encoded header blocks, each shorter than a frame. */
+  readonly header: Buffer;
+  readonly trailers: Buffer;
+  readonly message: ShortMessage;
+}
+
+/** A message that serializes itself straight into the output buffer, which saves an allocation. */
+export interface ShortMessage {
+  /** An upper bound for its size. */
+  readonly mostBytes: number;
+  /** Writes the message at position `at`, and returns the position after it. */
+  write(target: Buffer, at: number): number;
+}
+
+/** Sends the responses of a connection's streams, subject to flow control (RFC 9113 §5.2). */
+export class ResponseSender {
+  readonly #output: Output;
+  readonly #maxWaitingBytes: number;
+  /** Streams that wait for the window of the connection, or until the client has read enough. */
+  readonly #waiting = new Set<ServerStream>();
+  #waitingBytes = 0;
+  #window = DEFAULT_WINDOW_BYTES;
+  /** Whether the table size update has been sent; undefined if none is needed. */
+  #tableIsEmptied: boolean | undefined;
+
+  constructor(output: Output, maxWaitingBytes: number) {
+    this.#output = output;
+    this.#maxWaitingBytes = maxWaitingBytes;
+  }
+
+  /** Sends a HEADERS frame, and CONTINUATION frames if the block is longer than a frame may be. */
+  sendHeaders(streamId: number, fields: Buffer, endsStream: boolean): void {
+    const block = this.#tableIsEmptied === false ? Buffer.concat([EMPTY_TABLE, fields]) : fields;
+    if (this.#tableIsEmptied === false) this.#tableIsEmptied = true;
+    for (let at = 0; at === 0 || at < block.length; at += DEFAULT_FRAME_BYTES) {
+      const fragment = block.subarray(at, at + DEFAULT_FRAME_BYTES);
+      const isLast = at + DEFAULT_FRAME_BYTES >= block.length;
+      const type = at === 0 ? FrameType.headers : FrameType.continuation;
+      const flags = (isLast ? Flag.endHeaders : 0) | (endsStream && at === 0 ? Flag.endStream : 0);
+      this.#output.send(frameHeader({ type, flags, streamId }, fragment.length));
+      this.#output.send(fragment);
+    }
+  }
+
+  /** Sends a whole response. Returns false and sends nothing if flow control or backpressure prevents it. */
+  sendShort(streamId: number, { header, message, trailers }: ShortResponse): boolean {
+    const { mostBytes } = message;
+    const isLarge = mostBytes > DEFAULT_FRAME_BYTES || mostBytes > this.#window;
+    if (isLarge || this.#tableIsEmptied === false || this.#output.isFull) return false;
+    const output = this.#output;
+    const target = output.reserve(3 * FRAME_HEADER_BYTES + header.length + mostBytes + trailers.length);
+    const { headers: type, data } = FrameType;
+    const start = output.position;
+    writeFrameHeader(target, start, { type, flags: Flag.endHeaders, streamId, length: header.length });
+    target.set(header, start + FRAME_HEADER_BYTES);
+    const dataAt = start + FRAME_HEADER_BYTES + header.length;
+    const end = message.write(target, dataAt + FRAME_HEADER_BYTES);
+    const length = end - dataAt - FRAME_HEADER_BYTES;
+    writeFrameHeader(target, dataAt, { type: data, flags: 0, streamId, length });
+    const flags = Flag.endHeaders | Flag.endStream;
+    writeFrameHeader(target, end, { type, flags, streamId, length: trailers.length });
+    target.set(trailers, end + FRAME_HEADER_BYTES);
+    output.position = end + FRAME_HEADER_BYTES + trailers.length;
+    this.#window -= length;
+    return true;
+  }
+
+  /**
+   * Call it when the client reduces the dynamic table size. The next header block must acknowledge that (RFC
+   * 9113 §4.3.1). The table is unused, so it is set to size 0, which never needs another update.
+   */
+  emptyTable(): void {
+    this.#tableIsEmptied ??= false;
+  }
+
+  /** Ends a response without trailers. */
+  sendEnd(streamId: number): void {
+    this.#output.send(frameHeader({ type: FrameType.data, flags: Flag.endStream, streamId }, 0));
+  }
+
+  /**
+   * Sends as much as the windows allow. If the stream's own window is the limit, call it again when that
+   * grows.
+   */
+  sendData(stream: ServerStream): void {
+    while (stream.hasData && stream.sendWindow > 0) {
+      if (!this.#canSend()) return void this.#waiting.add(stream);
+      const bytes = stream.take(Math.min(stream.sendWindow, this.#window, DEFAULT_FRAME_BYTES));
+      this.#window -= bytes.length;
+      this.#output.send(frameHeader({ type: FrameType.data, streamId: stream.id }, bytes.length));
+      this.#output.send(bytes);
+      stream.onTaken();
+    }
+  }
+
+  /** Adjusts the count of queued bytes. Returns false if it exceeds the limit. */
+  countWaiting(bytes: number): boolean {
+    this.#waitingBytes += bytes;
+    return this.#waitingBytes <= this.#maxWaitingBytes;
+  }
+
+  /** Forgets a stream that was closed. */
+  remove(stream: ServerStream): void {
+    this.#waiting.delete(stream);
+  }
+
+  /** Returns false if the window becomes larger than HTTP/2 allows. */
+  openWindow(bytes: number): boolean {
+    this.#window += bytes;
+    if (this.#window > LARGEST_INTEGER) return false;
+    this.resume();
+    return true;
+  }
+
+  /** Resumes the waiting streams in order. */
+  resume(): void {
+    for (const stream of this.#waiting) {
+      if (!this.#canSend()) return;
+      this.#waiting.delete(stream);
+      this.sendData(stream);
+    }
+  }
+
+  #canSend(): boolean {
+    return this.#window > 0 && !this.#output.isFull;
   }
 }

@@ -4,16 +4,21 @@
  */
 
 import {
+  type LockMode,
   type QueuedRequest,
   type QueuePosition,
   requestHasTurn,
 } from '../../../generated/lock-vocabulary.ts';
 import type { Clock } from '../../raft/clock/clock.ts';
+import { range } from '../../store/build-requests.ts';
 import type { ByteString } from '../../store/byte-string.ts';
-import type { KeyValue } from '../../store/results.ts';
+import { DEFAULT_PAGE_BYTES } from '../../store/page-query.ts';
+import type { KeyRange } from '../../store/requests.ts';
+import type { KeyValue, RangeResult } from '../../store/results.ts';
 import type { KeyEvent } from '../../store/watch/change-reader.ts';
 import type { RangeReader } from '../range-follower.ts';
-import { lockOf, modeOf, readValue } from './lock-commands.ts';
+import { type SharedStore, throwIfRejected } from '../shared-store.ts';
+import { lockOf, modeOf, nameOf, readValue } from './lock-commands.ts';
 
 export interface LockQueueEntry extends QueuedRequest {
   readonly key: ByteString;
@@ -33,7 +38,7 @@ interface LinkedEntry extends LockQueueEntry, QueuePosition {
   next: LinkedEntry | null;
 }
 
-export interface LockQueuesDependencies {
+interface LockQueuesDependencies {
   readonly clock: Pick<Clock, 'nowMs'>;
   /** Called when a request gets its turn, and again if the requests are listed again. */
   readonly onTurn?: (key: ByteString) => void;
@@ -133,4 +138,59 @@ export class LockQueues implements RangeReader {
       this.#dependencies.onTurn?.(entry.key);
     }
   }
+}
+
+const REQUESTS_PER_PAGE = 2000;
+/** A listing starts again if its revision is compacted between two pages. */
+const MAX_RESTARTS = 5;
+
+/** A request for a lock, from any process. */
+export interface LockInfo {
+  readonly name: string;
+  readonly mode: LockMode;
+  /** The id of the member or client that made the request. */
+  readonly clientId: string;
+  /** The fencing token that its job has, or will get. */
+  readonly token: number;
+}
+
+/** The requests at one revision of the store. Both lists are in the order of the requests. */
+export interface LockSnapshot {
+  /** The requests whose turn has come. That of a failed process is listed until it expires. */
+  readonly held: LockInfo[];
+  readonly pending: LockInfo[];
+}
+
+type Store = Pick<SharedStore, 'readPage'>;
+
+/** Lists the requests for locks with linearizable reads, so that it also works without a replica. */
+export async function queryLocks(store: Store, keys: KeyRange): Promise<LockSnapshot> {
+  const { entries } = await readQueues(store, keys, MAX_RESTARTS);
+  const snapshot: LockSnapshot = { held: [], pending: [] };
+  const oldestFirst = [...entries.values()].sort((one, other) => one.token - other.token);
+  for (const { key, mode, clientId, token, hasTurn } of oldestFirst)
+    snapshot[hasTurn ? 'held' : 'pending'].push({ name: nameOf(key), mode, clientId, token });
+  return snapshot;
+}
+
+/** Reads all pages at the revision of the first. Otherwise a handover between them could show two holders. */
+async function readQueues(store: Store, keys: KeyRange, restartsLeft: number): Promise<LockQueues> {
+  // Nothing expires in these queues, so they need no clock.
+  const queues = new LockQueues({ clock: { nowMs: () => 0 } });
+  let { key } = keys;
+  let revision = 0;
+  for (;;) {
+    const request = range({ ...keys, key }, { revision, limit: REQUESTS_PER_PAGE });
+    const page = await store.readPage(request, DEFAULT_PAGE_BYTES);
+    if (page.kind === 'refused' && page.refusal === 'compacted' && restartsLeft > 0)
+      return readQueues(store, keys, restartsLeft - 1);
+    throwIfRejected(page);
+    const { kvs, more } = page as RangeResult;
+    queues.pairs(kvs);
+    if (!more) break;
+    revision ||= page.revision;
+    key = `${kvs.at(-1)?.key}\0` as ByteString;
+  }
+  queues.end();
+  return queues;
 }

@@ -1,16 +1,18 @@
 /** The locks of a member. It also keeps the queues of all locks, reports turns, and expires requests. */
 
+import { requestHasExpired } from '../../../generated/lock-vocabulary.ts';
 import type { Server } from '../../../generated/server/role.ts';
 import { cannotBeReplaced, ledTerm } from '../../../generated/vocabulary.ts';
+import type { Clock } from '../../raft/clock/clock.ts';
+import { deletion, ifUnchanged } from '../../store/build-requests.ts';
 import type { ByteString } from '../../store/byte-string.ts';
 import type { NodeMachine } from '../node-machine.ts';
 import type { SharedStore } from '../shared-store.ts';
 import { allLocks } from './lock-commands.ts';
-import { LockExpiry } from './lock-expiry.ts';
-import { LockQueues } from './lock-queues.ts';
+import { type LockQueueEntry, LockQueues } from './lock-queues.ts';
 import { Locks, type LocksDependencies } from './locks.ts';
 
-export interface MemberLocksDependencies extends Omit<LocksDependencies, 'turns' | 'isIrreplaceableLeader'> {
+interface MemberLocksDependencies extends Omit<LocksDependencies, 'turns' | 'isIrreplaceableLeader'> {
   readonly machine: NodeMachine;
   readonly store: SharedStore;
   /** Null while the server is not running. */
@@ -81,5 +83,91 @@ export class MemberLocks extends Locks {
       callbacks.delete(onTurn);
       onTurn();
     }
+  }
+}
+
+/** How often the leader checks for expired requests. */
+export const CHECK_INTERVAL_MS = 250;
+const MAX_REMOVALS_PER_CHECK = 500;
+
+interface LockExpiryDependencies {
+  readonly clock: Clock;
+  readonly store: Pick<SharedStore, 'attempt'>;
+  /** All lock requests in the local store. */
+  readonly entries: () => ReadonlyMap<unknown, LockQueueEntry>;
+  /** Whether this server is the leader. Only the leader deletes expired requests. */
+  readonly leads: () => boolean;
+  /** The requests that are exempt from expiry, because their process is known to be alive. */
+  readonly exemptKeys: () => ReadonlySet<ByteString>;
+  readonly isStopped: () => boolean;
+}
+
+type ExpiredRequest = Readonly<Pick<LockQueueEntry, 'key' | 'renewal'>>;
+
+/** The leader deletes lock requests that were not renewed within their TTL. */
+export class LockExpiry {
+  readonly #dependencies: LockExpiryDependencies;
+  #isRemoving = false;
+  /** True while the next check is scheduled. */
+  #isScheduled = false;
+
+  constructor(dependencies: LockExpiryDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  /** Call when a request may have been added. Checks continue until no request is left. */
+  begin(): void {
+    const { clock, entries, isStopped } = this.#dependencies;
+    if (this.#isScheduled || isStopped() || entries().size === 0) return;
+    this.#isScheduled = true;
+    clock.startTimer(CHECK_INTERVAL_MS, () => this.#check());
+  }
+
+  #check(): void {
+    this.#isScheduled = false;
+    if (this.#dependencies.leads() && !this.#isRemoving) void this.#removeAll(this.#expired());
+    this.begin();
+  }
+
+  /**
+   * Returns copies of the expired requests, because renewals update the originals in place. A retried
+   * deletion must compare against the revision of the renewal that expired. If it compared against a later
+   * renewal, it would delete a lock that is validly held.
+   */
+  #expired(): readonly ExpiredRequest[] {
+    const { clock, entries, exemptKeys } = this.#dependencies;
+    const nowMs = clock.nowMs();
+    const expired: ExpiredRequest[] = [];
+    let exempt: ReadonlySet<ByteString> | undefined;
+    for (const entry of entries().values()) {
+      if (expired.length >= MAX_REMOVALS_PER_CHECK) break;
+      if (!requestHasExpired(entry, nowMs)) continue;
+      exempt ??= exemptKeys();
+      if (!exempt.has(entry.key)) expired.push({ key: entry.key, renewal: entry.renewal });
+    }
+    return expired;
+  }
+
+  /**
+   * Deletes the requests concurrently, then retries failures one by one: concurrent deletions form one batch,
+   * and if it exceeds the leader's limits, it would be rejected as a whole at every check.
+   */
+  async #removeAll(expired: readonly ExpiredRequest[]): Promise<void> {
+    this.#isRemoving = true;
+    const areDone = await Promise.all(expired.map((entry) => this.#remove(entry)));
+    for (const [position, entry] of expired.entries())
+      if (areDone[position] !== true && !(await this.#remove(entry))) break;
+    this.#isRemoving = false;
+  }
+
+  /**
+   * Deletes the request unless it has been renewed. A renewal may be committed before the deletion, and the
+   * holder then relies on the lock for another TTL. Resolves with false if the command failed.
+   */
+  #remove({ key, renewal }: ExpiredRequest): Promise<boolean> {
+    return this.#dependencies.store.attempt(ifUnchanged(key, renewal, deletion(key))).then(
+      () => true,
+      () => false,
+    );
   }
 }

@@ -3,12 +3,15 @@
  * a command that cannot exist, so a build without such entries stops at it, instead of skipping it.
  */
 
+import { decodeCommand as decodeEnvelope } from '../../raft/sessions/envelope.ts';
+import type { Call } from '../../raft/sessions/session-table.ts';
 import { SharedBuffer } from '../../raft/shared-buffer.ts';
 import { ByteReader, readItems } from '../../store/byte-reader.ts';
 import type { ByteString } from '../../store/byte-string.ts';
 import { ByteWriter } from '../../store/byte-writer.ts';
-import { encodeRequest } from '../../store/request-encoding.ts';
+import { decodeCall, encodeRequest } from '../../store/request-encoding.ts';
 import type { CallRequest } from '../../store/requests.ts';
+import { hasPrefix, isForStore, withoutMark } from '../store-prefix.ts';
 
 /** Every command leaves this record, which identifies it as the predecessor of the next one. */
 export interface Progress {
@@ -44,7 +47,7 @@ export interface Change {
 }
 
 /** The name of a real command has a dot. */
-export const CHANGE_NAME = 'raftchart/5' as ByteString;
+const CHANGE_NAME = 'raftchart/5' as ByteString;
 
 /** The result of a change that did not apply. No result of the store is encoded like this. */
 export const NO_OP: Uint8Array = Uint8Array.of(255);
@@ -119,3 +122,27 @@ const malformed = () => new RangeError('the changes of a typed command cannot be
 
 export const isSameCommand = (one: Change['previous'], other: Change['previous']): boolean =>
   one.term === other.term && one.count === other.count;
+
+export interface ReceivedCall {
+  /** The store's prefix and the session envelope. */
+  readonly head: Uint8Array;
+  readonly call: CallRequest;
+  readonly inSession: Call | undefined;
+}
+
+/** Finds the call of a typed command in a proposal or a log entry. */
+export function callIn(command: Uint8Array): ReceivedCall | undefined {
+  if (!hasPrefix(command) || !isForStore(command)) return undefined;
+  const envelope = decodeEnvelope(withoutMark(command));
+  if (envelope === null || !('payload' in envelope)) return undefined;
+  const call = decodeCall(envelope.payload);
+  if (call === undefined) return undefined;
+  const head = command.subarray(0, command.length - envelope.payload.length);
+  return { head, call, inSession: envelope.kind === 'call' ? envelope : undefined };
+}
+
+/** Whether the command is a call, as opposed to a change. In the log, every replica runs it. */
+export function isCall(command: Uint8Array): boolean {
+  const name = callIn(command)?.call.name;
+  return name !== undefined && name !== CHANGE_NAME;
+}

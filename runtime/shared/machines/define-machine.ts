@@ -1,11 +1,21 @@
 /** Defines a state machine by typed commands and queries. See docs/library/machines.md. */
 
+import { ignoreRejection } from '../../raft/effects/machine-result.ts';
 import { formatValue } from '../../raft/format-value.ts';
 import { invalidArgument, validateNumber, validateOptions } from '../../raft/option-checks.ts';
 import { versionRange } from '../../raft/option-ranges.ts';
 import { isMap, kindOf } from '../../raft/value-kinds.ts';
-import { callDirectly } from './direct-call.ts';
-import type { Handler } from './machine-handler.ts';
+import type { ByteString } from '../../store/byte-string.ts';
+import type { KeyRange } from '../../store/requests.ts';
+import { keyOfText, statePrefix, textOfKey } from '../store-keys.ts';
+import {
+  type CallContext,
+  type Handler,
+  isPromise,
+  isReservedName,
+  runHandler,
+  validArgument,
+} from './machine-handler.ts';
 import type {
   CommandState,
   DirectCalls,
@@ -18,8 +28,8 @@ import type {
   Validated,
   WithJsonResults,
 } from './machine-signatures.ts';
-import type { Json } from './plain-json.ts';
-import { isReservedName } from './reserved-names.ts';
+import { decodePlain, encodePlain, type Json } from './plain-json.ts';
+import { StateDraft } from './state-draft.ts';
 
 export interface MachineOptions<Name, State, AllSchemas, Commands, Queries> {
   /** Identifies the machine's data in the cluster: 1 to 64 letters, digits, '_' or '-'. */
@@ -162,4 +172,53 @@ function handlersFrom(options: UncheckedOptions): readonly Handler[] {
       run: run as Handler['run'],
     };
   });
+}
+
+/**
+ * Runs a command or query on ordinary Maps, for unit tests. It takes the same steps as a cluster. Changes the
+ * Maps only if the command returns. Throws CommandRefusedError or InvalidOptionsError.
+ */
+function callDirectly(
+  handler: Handler,
+  state: StateDeclaration,
+  argument: unknown,
+  { nowMs = 0, version = handler.since }: Partial<CallContext> = {},
+): unknown {
+  const maps = handler.maps.map((name) => {
+    const entries = state?.[name];
+    if (isMap(entries)) return { name, entries, prefix: statePrefix(handler.machine, name) };
+    throw invalidArgument(`Cannot call ${handler.fullName}: its first argument needs a Map named ${name}.`);
+  });
+  const valid = validArgument(handler, encodePlain(argument, 'The argument'));
+  if (isPromise(valid)) {
+    ignoreRejection(valid);
+    throw invalidArgument(
+      `Cannot call ${handler.fullName} directly: its schema is asynchronous. Use testCluster.`,
+    );
+  }
+
+  const stored = new Map<ByteString, Uint8Array>();
+  for (const { name, entries, prefix } of maps)
+    for (const [key, value] of entries)
+      stored.set((prefix + keyOfText(key)) as ByteString, encodePlain(value, `A value of ${name}`));
+  const keysIn = ({ key: start, rangeEnd }: KeyRange) =>
+    [...stored.keys()].filter((key) => key >= start && key < rangeEnd).sort();
+  const draft = new StateDraft(
+    {
+      get: (key) => stored.get(key),
+      keys: (range, limit) => keysIn(range).slice(0, limit),
+      count: (range) => keysIn(range).length,
+    },
+    handler.kind === 'command' ? 'write' : 'read',
+  );
+  const result = runHandler(handler, draft, valid, { nowMs, version });
+
+  for (const { entries, prefix } of maps)
+    for (const [key, value] of draft.changes) {
+      if (!key.startsWith(prefix)) continue;
+      const text = textOfKey(key.slice(prefix.length) as ByteString);
+      if (value === undefined) entries.delete(text);
+      else entries.set(text, decodePlain(value));
+    }
+  return decodePlain(result);
 }

@@ -5,8 +5,8 @@
 
 import { type LogEntry, type LogIndex, LogRecord, type ServerState } from '../../../generated/vocabulary.ts';
 import type { Clock, RunningTimer } from '../../raft/clock/clock.ts';
+import { isCall } from './change-entry.ts';
 import type { MachineStore } from './machine-store.ts';
-import { isCall } from './received-call.ts';
 
 const FIRST_RETRY_MS = 50;
 /** A snapshot may take long, or fail on a full disk. */

@@ -6,7 +6,7 @@
 import type { Checksum } from '../../../generated/messages/byte-reader.ts';
 import { crc32 } from '../../raft/checksum.ts';
 import type { Clock } from '../../raft/clock/clock.ts';
-import { ReplayDivergedError } from '../../raft/errors.ts';
+import { CommandRefusedError, type RefusalDetails, ReplayDivergedError } from '../../raft/errors.ts';
 import { joinBytes } from '../../raft/join-bytes.ts';
 import type { ReportProblem } from '../../raft/node-problem.ts';
 import type { SlicedWork } from '../../raft/state-machine.ts';
@@ -19,7 +19,6 @@ import type { CallRequest } from '../../store/requests.ts';
 import { encodeResult } from '../../store/result-encoding.ts';
 import { bytesOfText, textOfKey } from '../store-keys.ts';
 import { StoreQuota } from '../store-quota.ts';
-import { CallRunner } from './call-runner.ts';
 import {
   type Change,
   changeIn,
@@ -30,17 +29,16 @@ import {
   type Progress,
   partKey,
 } from './change-entry.ts';
-import { CommandTime } from './command-time.ts';
-import type { Handler } from './machine-handler.ts';
-import { decodePlain } from './plain-json.ts';
-import type { StoredState } from './state-draft.ts';
+import { type CallContext, type Handler, runHandler } from './machine-handler.ts';
+import { decodePlain, encodePlain } from './plain-json.ts';
+import { StateDraft, type StoredState } from './state-draft.ts';
 
 export const PROGRESS = 'machines/progress' as ByteString;
 const FIRST_PART = partKey(0);
 /** The number of recent digests that a replica keeps, to compare them with those in the log. */
 const KEPT_DIGESTS = 1024;
 
-export interface MachineStoreDependencies {
+interface MachineStoreDependencies {
   readonly clock: Pick<Clock, 'defer' | 'nowMs'>;
   readonly unixMs: () => number;
   readonly checksum?: Checksum | undefined;
@@ -221,4 +219,136 @@ function digestOf(before: number, { writes }: Effect): number {
     for (const bytes of [bytesOf(key), value ?? new Uint8Array(0)])
       digest = (Math.imul(digest, 31) + crc32(bytes, 0, bytes.length)) >>> 0;
   return digest;
+}
+
+/** A function that takes this long delays heartbeats, which are due every 50 ms by default. */
+const SLOW_CALL_MS = 20;
+const REPORT_INTERVAL_MS = 60_000;
+
+/** What the caller gets. A released client ignores the last two fields, and throws CommandRefusedError. */
+export interface Refusal extends RefusalDetails {
+  /** The leader, if it lacks the command. */
+  readonly lacking?: string;
+  /** True if the call was given up, because its result was lost twice. */
+  readonly isAbandoned?: boolean;
+}
+
+export const NO_SPACE: Effect = { outcome: 'noSpace', value: new Uint8Array(0), writes: [] };
+
+export function refusedWith(refusal: Refusal): Effect {
+  return { outcome: 'refused', value: encodePlain(refusal, 'The refusal'), writes: [] };
+}
+
+/** Runs the functions of typed machines on a member, and reports those that block its event loop. */
+class CallRunner {
+  /** How many functions have been slow so far. */
+  slowCalls = 0;
+  readonly #clock: Pick<Clock, 'nowMs'>;
+  readonly #onProblem: ReportProblem;
+  /** The latest report about each function. */
+  readonly #reported = new Map<Handler, { readonly atMs: number; readonly tookMs: number }>();
+
+  constructor(clock: Pick<Clock, 'nowMs'>, onProblem: ReportProblem) {
+    this.#clock = clock;
+    this.#onProblem = onProblem;
+  }
+
+  /** Changes nothing. */
+  run(handler: Handler, state: StoredState, call: CallRequest, context: CallContext): Effect {
+    const draft = new StateDraft(state, handler.kind === 'command' ? 'write' : 'read');
+    try {
+      const value = this.time(handler, () => runHandler(handler, draft, call.argument, context));
+      // Logged calls are replayed by this rule, so it must not change. A leader asks `StoreQuota` instead.
+      if (call.isStoreFull && draft.growthBytes > 0) return NO_SPACE;
+      const writes = [...draft.changes].sort(([one], [other]) => (one < other ? -1 : 1));
+      return { outcome: 'done', value, writes };
+    } catch (cause) {
+      if (!(cause instanceof CommandRefusedError)) throw cause;
+      return refusedWith({ reason: cause.reason, code: cause.code });
+    }
+  }
+
+  /** Measures the function or the schema of a handler. */
+  time<Result>(handler: Handler, run: () => Result): Result {
+    const beganMs = this.#clock.nowMs();
+    try {
+      return run();
+    } finally {
+      const tookMs = this.#clock.nowMs() - beganMs;
+      if (tookMs >= SLOW_CALL_MS) this.#noteSlowCall(handler, beganMs, tookMs);
+    }
+  }
+
+  /** Reports each function once a minute. A short pause must not hide a much longer one that follows it. */
+  #noteSlowCall(handler: Handler, atMs: number, tookMs: number): void {
+    this.slowCalls += 1;
+    const last = this.#reported.get(handler);
+    if (last !== undefined && atMs - last.atMs < REPORT_INTERVAL_MS && tookMs < 2 * last.tookMs) return;
+    this.#reported.set(handler, { atMs, tookMs });
+    const detail =
+      `The ${handler.kind} ${handler.fullName} blocked the event loop for ${Math.round(tookMs)} ms. Heartbeats and ` +
+      'clients wait meanwhile, and a leader that is silent for too long is replaced. Let it do less at a time, for ' +
+      'example with entries({ limit }). If it is already fast, the process had to wait for a CPU.';
+    this.#onProblem({ kind: 'slowStateMachine', peer: null, detail });
+  }
+}
+
+/** Clocks that differ by more than this are reported. */
+const MAX_SKEW_MS = 10_000;
+/** A call may have waited, while later ones were run. */
+const MAX_AGE_MS = 60_000;
+/** While `nowMs` is ahead it runs this much slower, as NTP slews a clock: durations stay nearly right. */
+const SLEW_RATE = 0.9;
+
+interface CommandTimeDependencies {
+  readonly clock: Pick<Clock, 'nowMs'>;
+  readonly unixMs: () => number;
+  readonly onProblem: ReportProblem;
+}
+
+/** Chooses the `nowMs` of a call. It never decreases, so one wrong clock could otherwise stop it for good. */
+class CommandTime {
+  readonly #dependencies: CommandTimeDependencies;
+  /** Null unless `nowMs` is ahead: its latest value, and when that was on the monotonic clock. */
+  #ahead: { readonly nowMs: number; readonly atMs: number } | null = null;
+  #reportedMs = Number.NEGATIVE_INFINITY;
+
+  constructor(dependencies: CommandTimeDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  /** The Unix time on the clock of this member. */
+  get ownMs(): number {
+    return Math.floor(this.#dependencies.unixMs());
+  }
+
+  /** `lastMs` is the time of the previous command, and `receivedMs` that of the member that got the call. */
+  next(lastMs: number, receivedMs: number): number {
+    const { ownMs } = this;
+    if (lastMs > ownMs + MAX_SKEW_MS) return this.#slew(lastMs, ownMs);
+    this.#ahead = null;
+    const isPlausible = receivedMs <= ownMs + MAX_SKEW_MS && receivedMs >= lastMs - MAX_AGE_MS;
+    if (isPlausible) return Math.max(lastMs, receivedMs);
+    this.#report('The member that received a call', receivedMs - ownMs, "The call got this member's time.");
+    return Math.max(lastMs, ownMs);
+  }
+
+  #slew(lastMs: number, ownMs: number): number {
+    const atMs = this.#dependencies.clock.nowMs();
+    const before = this.#ahead ?? { nowMs: lastMs, atMs };
+    this.#ahead = { nowMs: Math.max(lastMs, before.nowMs + SLEW_RATE * (atMs - before.atMs)), atMs };
+    const remedy = 'It cannot go back, so it runs 10 % slower until the clock has caught up.';
+    this.#report('The nowMs of typed commands', lastMs - ownMs, remedy);
+    return Math.floor(this.#ahead.nowMs);
+  }
+
+  #report(subject: string, aheadMs: number, remedy: string): void {
+    const { clock, onProblem } = this.#dependencies;
+    if (clock.nowMs() - this.#reportedMs < REPORT_INTERVAL_MS) return;
+    this.#reportedMs = clock.nowMs();
+    const detail =
+      `${subject} is ${Math.round(Math.abs(aheadMs) / 1000)} s ${aheadMs > 0 ? 'ahead of' : 'behind'} the clock of ` +
+      `this member. ${remedy} Synchronize the clocks of all members.`;
+    onProblem({ kind: 'clockSkew', peer: null, detail });
+  }
 }

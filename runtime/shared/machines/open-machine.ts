@@ -10,11 +10,11 @@ import { abortable, type CallOptions } from '../abort.ts';
 import { type MapStore, type NodeWithStore, SharedMap } from '../maps/shared-map.ts';
 import { throwIfRejected } from '../shared-store.ts';
 import { isName, keyOfText, statePrefix } from '../store-keys.ts';
-import type { Refusal } from './call-runner.ts';
+import { isReservedName } from './machine-handler.ts';
 import type { MachineDefinition, RemoteCalls, ValueIn } from './machine-signatures.ts';
+import type { Refusal } from './machine-store.ts';
 import { missingCommand } from './machine-support.ts';
 import { decodePlain, encodePlain } from './plain-json.ts';
-import { isReservedName } from './reserved-names.ts';
 
 export interface OpenedMachine<Definition extends MachineDefinition> {
   /**

@@ -200,7 +200,7 @@ const dataBugs: readonly KnownBug[] = [
     id: 'history-bounded-by-count',
     name: 'the history of a shard is compacted after a number of changes, whatever their size',
     why: 'A large value that is overwritten fills the memory.',
-    path: 'runtime/shared/history-compactor.ts',
+    path: 'runtime/shared/shared-store.ts',
     from: 'const isTooLarge =',
     to: 'const isTooLarge = false &&',
   },

@@ -3,7 +3,6 @@
 import type { KnownBug } from './known-bug.ts';
 
 const append = 'spec/rules/append-entries.ts';
-const application = 'spec/rules/application.ts';
 const commitment = 'spec/rules/commitment.ts';
 const answers = 'spec/rules/progress/answers.ts';
 const replication = 'spec/rules/replication.ts';
@@ -155,7 +154,7 @@ export const replicationBugs: readonly KnownBug[] = [
     injectAs: 'applies-one-page',
     name: 'entries are skipped when many are applied at once',
     why: 'The state machine gets a part of them, but all count as applied.',
-    path: application,
+    path: commitment,
     from: '(state.applyingIndex + 1) as LogIndex, through));',
     to: '(state.applyingIndex + 1) as LogIndex, through).slice(0, 2));',
   },
@@ -164,7 +163,7 @@ export const replicationBugs: readonly KnownBug[] = [
     injectAs: 'applies-before-durable',
     name: 'entries are applied before they are on the disk of the server',
     why: 'After a crash the state machine is ahead of its log.',
-    path: application,
+    path: commitment,
     from: 'return Math.min(state.commitIndex, state.durableIndex) as LogIndex;',
     to: 'return state.commitIndex;',
   },
@@ -181,9 +180,9 @@ export const replicationBugs: readonly KnownBug[] = [
     injectAs: 'answers-swapped',
     name: 'results go to the wrong commands',
     why: 'Two results of one batch are swapped.',
-    path: 'runtime/raft/requests/request-batcher.ts',
-    from: 'this.#machine.resultAt(index)',
-    to: 'this.#machine.resultAt(answer.index + answer.count - 1 - offset)',
+    path: 'runtime/raft/requests/client-requests.ts',
+    from: 'this.#applier.resultAt(index)',
+    to: 'this.#applier.resultAt(answer.index + answer.count - 1 - offset)',
   },
   {
     id: 'B53',

@@ -2,7 +2,7 @@
 
 import type { Lock, LockMode } from '../../../runtime/index.ts';
 import { RaftError } from '../../../runtime/raft/errors.ts';
-import { CHECK_INTERVAL_MS } from '../../../runtime/shared/locks/lock-expiry.ts';
+import { CHECK_INTERVAL_MS } from '../../../runtime/shared/locks/member-locks.ts';
 import type { RaftNode } from '../../../runtime/shared/raft-node.ts';
 import type { SeededRandom } from '../../lib/seeded-random.ts';
 import type { Life } from './life.ts';

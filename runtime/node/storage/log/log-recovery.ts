@@ -2,12 +2,11 @@
 
 import { join } from 'node:path';
 import { DamagedStorageError } from '../../../raft/storage/storage-errors.ts';
-import { type FileSystem, writeAllSync } from '../file-system.ts';
+import { type FileSystem, readFullySync, writeAllSync } from '../file-system.ts';
 import { SHARED_BLOCKS_FORMAT } from '../format-version.ts';
-import { isBlank, roundUpToDiskBlock, SECTOR_BYTES } from '../sectors.ts';
+import { DISK_BLOCK_BYTES, isBlank, roundUpToDiskBlock, SECTOR_BYTES } from '../sectors.ts';
 import type { SyncRecord } from '../sync-record.ts';
 import { LogReplay, type ReplayedSegment, type ReplaySettings, type SegmentFile } from './log-replay.ts';
-import { readBlocksSync } from './readable-blocks.ts';
 import {
   ordinalOf,
   readSegmentHeader,
@@ -34,7 +33,7 @@ export interface LogDirectory {
   readonly format: number;
 }
 
-export interface RecoverySettings extends Omit<ReplaySettings, 'files' | 'identity'> {
+interface RecoverySettings extends Omit<ReplaySettings, 'files' | 'identity'> {
   /** True if nothing was ever persisted in this directory. Only then may the first segment be missing. */
   readonly isNew: boolean;
   /** Records whether an earlier fsync has failed. */
@@ -255,4 +254,41 @@ function overwrite(
   } finally {
     files.close(file);
   }
+}
+
+/** The filler for unreadable blocks. It looks neither like a blank sector nor like valid data. */
+const UNREADABLE = 0xff;
+
+/** Give up after this many bad blocks, because reading the rest of a failing disk could take hours. */
+const MAX_FAILURES = 16;
+
+interface ReadBlocks {
+  /** Smaller than requested at the end of the file. */
+  readonly byteLength: number;
+  /** The read errors; empty if all blocks were readable. */
+  readonly failures: readonly unknown[];
+}
+
+/**
+ * Reads a file that may have bad blocks, and salvages the readable ones. Reads into `bytes`, bisecting around
+ * read errors. Throws the read error if there are too many.
+ */
+function readBlocksSync(files: FileSystem, file: number, bytes: Buffer, position: number): ReadBlocks {
+  const failures: unknown[] = [];
+  const readRange = (from: number, to: number): number => {
+    try {
+      return from + readFullySync(files, file, bytes.subarray(from, to), position + from);
+    } catch (cause) {
+      if (to - from > DISK_BLOCK_BYTES) {
+        const middle = from + Math.ceil((to - from) / 2 / DISK_BLOCK_BYTES) * DISK_BLOCK_BYTES;
+        const end = readRange(from, middle);
+        return end < middle ? end : readRange(middle, to);
+      }
+      failures.push(cause);
+      if (failures.length > MAX_FAILURES) throw cause;
+      bytes.fill(UNREADABLE, from, to);
+      return to;
+    }
+  };
+  return { byteLength: readRange(0, bytes.length), failures };
 }

@@ -18,7 +18,6 @@ import { DamagedStorageError, StorageFailedError } from '../../../raft/storage/s
 import { FileStorage, type FileStorageOptions } from '../file-storage.ts';
 import { RecentEntries } from '../log/recent-entries.ts';
 import type { StoredData } from '../read-directory.ts';
-import { type Checkpoint, readCheckpoint } from './checkpoint.ts';
 import { Extent } from './extent.ts';
 import { GroupLog, type GroupSummary } from './group-log.ts';
 import {
@@ -30,8 +29,7 @@ import {
   encodeSaved,
   type GroupRecord,
 } from './group-record.ts';
-import { LogSize, storedBytesOf } from './log-size.ts';
-import { entriesPerRecord, withoutSizeLimit } from './record-size.ts';
+import { entriesPerRecord, LogSize, storedBytesOf, withoutSizeLimit } from './log-size.ts';
 
 export interface SharedLogOptions extends FileStorageOptions {
   readonly clock: Pick<Clock, 'defer'>;
@@ -494,4 +492,23 @@ const emptyBatch: SaveBatch = { termAndVote: null, logStart: null, entries: [] }
 function recordEntry(index: number, command: Uint8Array): LogEntry {
   const fields = { term: TERM, index: index as LogIndex, kind: 'command', configuration: null } as const;
   return new LogRecord(fields, command);
+}
+
+/** The metadata of all groups, stored as JSON. Field names are fixed. */
+interface Checkpoint {
+  readonly groups: readonly GroupSummary[];
+  /** The names of removed groups, which must not be reused. */
+  readonly removed: readonly string[];
+  readonly nextGroup: number;
+}
+
+/** The snapshot of the host's log. */
+function readCheckpoint(disk: Pick<StoredData, 'readSnapshot'>, byteLength: number): Checkpoint {
+  const chunks: Uint8Array[] = [];
+  for (let at = 0; at < byteLength; ) {
+    const chunk = disk.readSnapshot(at, byteLength - at);
+    chunks.push(chunk);
+    at += chunk.length;
+  }
+  return JSON.parse(Buffer.concat(chunks).toString());
 }

@@ -37,7 +37,6 @@ export async function openMetricsPort(
   };
   const opened = new SharedPort({
     handle,
-    handleStream: (stream, passOn) => passOn(stream, []),
     maxConnections: MAX_CONNECTIONS,
     keepAlive: DEFAULT_KEEP_ALIVE,
     onFailure,

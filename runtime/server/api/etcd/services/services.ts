@@ -13,8 +13,7 @@ import { DEFAULT_TOKEN_EXPIRY, type TokenExpiry, tokensOf } from '../auth/tokens
 import { BackendClient, type BackendClientOptions, type Call } from '../backend-client.ts';
 import { KeyQueue } from '../coordination/key-queue.ts';
 import { etcdError, isTemporary } from '../etcd-errors.ts';
-import { FastPuts } from '../fast-path/fast-puts.ts';
-import { FastReads } from '../fast-path/fast-reads.ts';
+import { FastPuts, FastReads } from '../fast-path.ts';
 import { OpenStreams } from '../open-streams.ts';
 import { WatchService, type WatchServiceOptions } from '../watch/watch-service.ts';
 import { AuthService } from './auth-service.ts';

@@ -1,12 +1,12 @@
 /** Limits the number of connected clients. */
+
 import type { Socket } from 'node:net';
 import { type OpenFiles, openFiles } from '../../../../node/open-files.ts';
-import type { IdleConnections } from './idle-connections.ts';
 
 /** One warning per hour is enough for an operator. */
 const WARN_AGAIN_MS = 3_600_000;
 
-export interface ClientLimitOptions {
+interface ClientLimitOptions {
   readonly maxConnections: number;
   readonly idle: IdleConnections;
   readonly onFull: (warning: string) => void;
@@ -65,3 +65,36 @@ const connectionLimitHint = (limit: number) =>
 const fileLimitHint = (limit: number, reserved: number) =>
   `This process may open ${limit} files, and ${reserved} are reserved for the log and the other servers. ` +
   'Start it with a higher limit: ulimit -n, or LimitNOFILE= in the systemd unit.';
+
+/** A client that has just connected or received a response is likely to send a request soon. */
+const MIN_IDLE_MS = 1000;
+
+/**
+ * The connections without an open call, in the order in which they became idle. A server may close an idle
+ * HTTP/1.1 connection at any time, and the client opens another one for its next request.
+ */
+export class IdleConnections {
+  /** The time since which each connection is idle. */
+  readonly #idleSinceMs = new Map<Socket, number>();
+
+  add(socket: Socket): void {
+    this.#idleSinceMs.delete(socket);
+    this.#idleSinceMs.set(socket, performance.now());
+  }
+
+  remove(socket: Socket): void {
+    this.#idleSinceMs.delete(socket);
+  }
+
+  /**
+   * Closes the connection that has been idle for the longest time. Returns false if none has been idle for a
+   * second.
+   */
+  closeLongest(): boolean {
+    const [socket, sinceMs] = this.#idleSinceMs.entries().next().value ?? [];
+    if (socket === undefined || performance.now() - (sinceMs ?? 0) < MIN_IDLE_MS) return false;
+    this.#idleSinceMs.delete(socket);
+    socket.destroy();
+    return true;
+  }
+}

@@ -4,8 +4,14 @@
  */
 
 import { once } from 'node:events';
-import type { Server as Http1Server } from 'node:http';
+import {
+  createServer as createHttpServer,
+  type Server as Http1Server,
+  type IncomingMessage,
+  type ServerResponse,
+} from 'node:http';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import { canonicalHost } from '../../../../node/endpoint.ts';
 import { systemClock } from '../../../../node/system-clock.ts';
 import type { TlsCredentials } from '../../../../node/tls/credentials.ts';
 import { isTlsStart, peekStart, TlsAcceptor } from '../../../../node/tls/tls-acceptor.ts';
@@ -17,22 +23,19 @@ import { serveStream } from '../../../http2/serve-stream.ts';
 import { ServerConnection } from '../../../http2/server-connection.ts';
 import type { ServerStream } from '../../../http2/server-stream.ts';
 import type { CallRequest, CallResponse } from '../call.ts';
-import type { PassOn } from '../rpc/direct-call.ts';
-import { ClientLimit } from './client-limit.ts';
-import { createHttp1Server } from './http1-server.ts';
-import { IdleConnections } from './idle-connections.ts';
+import type { DirectCalls, PassOn } from '../rpc/direct-calls.ts';
+import { ClientLimit, IdleConnections } from './client-limit.ts';
 import { DEFAULT_KEEP_ALIVE, type KeepAlive, keepAlive } from './keep-alive.ts';
-import { logRejectedClients, WITH_TLS, WITHOUT_TLS } from './rejected-clients.ts';
 
 /** How long a client may pause in the middle of a request or a response. */
 const SILENCE_MS = 60_000;
 
 type CallHandler = (request: CallRequest, response: CallResponse) => void;
 
-export interface SharedPortOptions {
+interface SharedPortOptions {
   readonly handle: CallHandler;
-  /** Serves an HTTP/2 call without request and response objects, or passes it on to `handle`. */
-  readonly handleStream: (stream: ServerStream, passOn: PassOn) => void;
+  /** Serves HTTP/2 calls without request and response objects. Default: `handle` serves all calls. */
+  readonly direct?: DirectCalls;
   /** Counts the bytes of HTTP/2 connections. */
   readonly traffic?: SocketTraffic;
   /** Maximum number of connections. A low limit on open files reduces it. */
@@ -82,7 +85,7 @@ export class SharedPort {
   #onIdle: (() => void) | undefined;
 
   constructor(options: SharedPortOptions) {
-    const { handle, handleStream, maxConnections, keepAlive, onFailure, onRefused } = options;
+    const { handle, direct, maxConnections, keepAlive, onFailure, onRefused } = options;
     const { onClientAtLimit = () => {} } = options;
     const track: CallHandler = (request, response) => {
       this.#openCalls.add(response);
@@ -91,7 +94,7 @@ export class SharedPort {
       handle(request, response);
     };
     const passOn: PassOn = (stream, received) => serveStream(stream, handle, received);
-    this.#onRequest = (stream) => handleStream(stream, passOn);
+    this.#onRequest = (stream) => (direct === undefined ? passOn(stream, []) : direct.begin(stream, passOn));
     this.#keepAlive = keepAlive;
     this.#traffic = options.traffic;
     this.#limit = new ClientLimit({ maxConnections, idle: this.#idle, onFull: onRefused, onClientAtLimit });
@@ -213,3 +216,103 @@ function ignoreLostConnection(): void {}
  * three bytes are also enough to detect TLS.
  */
 const HTTP2_START = 'PRI';
+
+interface Connection {
+  openCalls: number;
+  /** The latest request, and its response. */
+  request: IncomingMessage;
+  response: ServerResponse;
+  /** `bytesRead` of the socket when it was last idle. A larger value means that a request has begun. */
+  bytesReadWhenIdle: number;
+}
+
+type Handler = (request: IncomingMessage, response: ServerResponse) => void;
+
+/**
+ * Serves HTTP/1.1 as etcd does: idle connections stay open indefinitely. Only a client that stalls in the
+ * middle of a request or response is disconnected. `silenceMs` is how long a client may pause in the middle
+ * of a request or a response.
+ */
+export function createHttp1Server(handle: Handler, idle: IdleConnections, silenceMs: number): Http1Server {
+  const connections = new WeakMap<Socket, Connection>();
+  const server = createHttpServer((request, response) => {
+    const { socket } = request;
+    const connection = connections.get(socket) ?? { openCalls: 0, request, response, bytesReadWhenIdle: 0 };
+    connections.set(socket, connection);
+    Object.assign(connection, { request, response });
+    connection.openCalls += 1;
+    idle.remove(socket);
+    response.once('close', () => {
+      connection.openCalls -= 1;
+      if (connection.openCalls > 0 || socket.destroyed) return;
+      connection.bytesReadWhenIdle = socket.bytesRead;
+      idle.add(socket);
+    });
+    handle(request, response);
+  });
+  server.keepAliveTimeout = 0;
+  server.timeout = silenceMs;
+  server.on('timeout', (socket) => {
+    if (isStalled(socket, connections.get(socket))) socket.destroy();
+  });
+  return server;
+}
+
+/**
+ * True if the client has stalled in a request or is not reading the response. A streaming call, whose
+ * response starts before its request ends, may stay silent without counting as stalled.
+ */
+function isStalled(socket: Socket, connection: Connection | undefined): boolean {
+  if (connection === undefined) return true;
+  if (connection.openCalls === 0) return socket.bytesRead > connection.bytesReadWhenIdle;
+  const { request, response } = connection;
+  return (!request.complete && !response.headersSent) || socket.writableLength > 0;
+}
+
+/** At most one warning per hour for each cause, because clients keep retrying. */
+const WARN_AGAIN_MS = 3_600_000;
+/** Limits the distinct causes, so that a client cannot flood the log by varying them. */
+const MAX_CAUSES = 50;
+
+const WITHOUT_TLS: TlsFailure = {
+  cause: 'withoutTls',
+  reason: 'it does not use TLS',
+  next: 'Use https:// in its endpoints',
+};
+
+export const WITH_TLS: TlsFailure = {
+  cause: 'withTls',
+  reason: 'it uses TLS, but this port serves plaintext',
+  next: 'Use http:// in its endpoints, or give this server a certificate',
+};
+
+interface Warned {
+  readonly atMs: number;
+  /** Refusals since then. */
+  others: number;
+}
+
+/**
+ * Warns the operator about clients whose TLS handshake fails. Returns a handler for failed handshakes that
+ * calls `warn` at most once an hour for each cause.
+ */
+export function logRejectedClients(
+  warn: (warning: string) => void,
+): (failure: TlsFailure, address: string | undefined) => void {
+  const warned = new Map<string, Warned>();
+  return ({ cause, reason, next }, address) => {
+    const nowMs = performance.now();
+    const last = warned.get(cause);
+    if (last !== undefined && nowMs - last.atMs < WARN_AGAIN_MS) {
+      last.others += 1;
+      return;
+    }
+    if (last === undefined && warned.size >= MAX_CAUSES) return;
+    warned.set(cause, { atMs: nowMs, others: 0 });
+    const origin = address === undefined ? '' : ` It connected from ${canonicalHost(address)}.`;
+    const others = last?.others ?? 0;
+    const count =
+      others === 0 ? '' : ` ${others} others were refused for this reason since the last warning.`;
+    warn(`A client was refused, because the TLS handshake failed: ${reason}. ${next}.${origin}${count}`);
+  };
+}

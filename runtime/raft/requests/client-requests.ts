@@ -1,0 +1,679 @@
+/** The life of a client's request: it is admitted, batched into an event for the core, and completed. */
+
+import {
+  type Answer,
+  type ClientProposal,
+  type ClientRead,
+  type LogIndex,
+  ledTerm,
+  mayEvaluateCommands,
+  type NodeId,
+  type ServerState,
+  type Term,
+} from '../../../generated/vocabulary.ts';
+import type { Clock, RunningTimer } from '../clock/clock.ts';
+import type { EntryApplier } from '../effects/entry-applier.ts';
+import type { MachineResult } from '../effects/machine-result.ts';
+import type { QueryRunner } from '../effects/query-runner.ts';
+import { TurnBudget } from '../effects/turn-budget.ts';
+import {
+  NodeStoppedError,
+  NoLeaderError,
+  NoRoomError,
+  NotLeaderError,
+  OutcomeUnknownError,
+  QueueFullError,
+  type RaftError,
+  RequestTimeoutError,
+  UnusableAnswerError,
+} from '../errors.ts';
+import { type LeaseSettings, leaseClockOf } from './lease-reads.ts';
+import { checkLimits, type RequestKind, type RequestLimits } from './request-limits.ts';
+
+/** An AbortSignal, or a cheaper stand-in. It is polled. */
+export interface Cancellation {
+  readonly aborted: boolean;
+}
+
+/** One error for all cancelled requests: their callers are gone, and capturing a stack trace is expensive. */
+const cancelled = new RequestTimeoutError('The request was dropped: its caller cancelled it.', 'refused');
+
+/** Exactly one of these is called, once. The caller is local, or is the server that forwarded the request. */
+export interface ResponseCallbacks {
+  /** `index` is the command's log index, or the query's read index. */
+  done(result: Uint8Array, index: LogIndex): void;
+  /** `index` is the command's log index, if the command took effect despite the error. */
+  failed(error: RaftError, index?: LogIndex): void;
+  readonly signal?: Cancellation | undefined;
+}
+
+/**
+ * - `queued`: this server will propose the command, or start the read, at the end of the turn.
+ * - `waitingToRun`: this server leads, and will evaluate the command before it proposes the effect.
+ * - `proposed`: the request was passed to this server's core.
+ * - `waitingForLeader`: this server is not the leader, and has not forwarded the request.
+ * - `forwarded`: the request was sent to the leader.
+ * - `waitingToApply`: the leader has responded, but this server has not yet applied that index.
+ * - `querying`: the query is queued for, or running in, the local state machine.
+ * - `timedOut`: the client got an error, but the core still holds the request, so it counts against the
+ *   limits.
+ * - `answered`: the final state.
+ */
+type RequestState =
+  | 'queued'
+  | 'waitingToRun'
+  | 'proposed'
+  | 'waitingForLeader'
+  | 'forwarded'
+  | 'waitingToApply'
+  | 'querying'
+  | 'timedOut'
+  | 'answered';
+
+/** The allowed predecessors of each state. `answered` can follow any state. */
+const previousStates = {
+  queued: ['waitingForLeader'],
+  // From `proposed`: the entry was a no-op.
+  waitingToRun: ['queued', 'proposed'],
+  proposed: ['queued', 'waitingToRun'],
+  waitingForLeader: ['proposed', 'forwarded'],
+  forwarded: ['waitingForLeader'],
+  waitingToApply: ['forwarded'],
+  // From `queued`: a local read.
+  querying: ['queued', 'proposed', 'waitingToApply'],
+} as const satisfies Partial<Record<RequestState, readonly RequestState[]>>;
+
+interface ClientRequestOptions {
+  readonly kind: RequestKind;
+  readonly payload: Uint8Array;
+  readonly deadlineMs: number;
+  /**
+   * False for a request that another server forwarded here. Otherwise two servers could bounce it back and
+   * forth forever.
+   */
+  readonly mayForward: boolean;
+  readonly callbacks: ResponseCallbacks;
+}
+
+/** A client request: a command for the log, or a query. Only this class changes its state. */
+export class ClientRequest {
+  readonly kind: RequestKind;
+  readonly payload: Uint8Array;
+  readonly deadlineMs: number;
+  readonly mayForward: boolean;
+  /** The neighbours in the list of open requests. Only RequestList uses them. */
+  previous: ClientRequest | null = null;
+  next: ClientRequest | null = null;
+  readonly #callbacks: ResponseCallbacks;
+  readonly #onClosed: (request: ClientRequest) => void;
+  #state: RequestState = 'queued';
+  /** Removes the request from whichever collection is waiting for its response. */
+  #forget: (() => void) | null = null;
+
+  /** `onClosed` is called once, when the request stops counting against the limits. */
+  constructor(options: ClientRequestOptions, onClosed: (request: ClientRequest) => void) {
+    this.kind = options.kind;
+    this.payload = options.payload;
+    this.deadlineMs = options.deadlineMs;
+    this.mayForward = options.mayForward;
+    this.#callbacks = options.callbacks;
+    this.#onClosed = onClosed;
+  }
+
+  get state(): RequestState {
+    return this.#state;
+  }
+
+  /** Whether the client has received a result or an error. */
+  get isSettled(): boolean {
+    return this.#state === 'answered' || this.#state === 'timedOut';
+  }
+
+  /** Requeues the request, because a leader may be known now. */
+  queue(): void {
+    this.#enter('queued');
+  }
+
+  /** `forget` is called if the request completes in this state. */
+  waitToRun(forget: () => void): void {
+    this.#enter('waitingToRun', forget);
+  }
+
+  propose(): void {
+    this.#enter('proposed');
+  }
+
+  waitForLeader(): void {
+    this.#enter('waitingForLeader');
+  }
+
+  /** `forget` is called if the request completes in this state. */
+  forward(forget: () => void): void {
+    this.#enter('forwarded', forget);
+  }
+
+  /** `forget` is called if the request completes in this state. */
+  waitToApply(forget: () => void): void {
+    this.#enter('waitingToApply', forget);
+  }
+
+  startQuery(): void {
+    this.#enter('querying');
+  }
+
+  /** Completes the request with a result. The client is not called if it already has a response. */
+  succeed(result: MachineResult, index: LogIndex): void {
+    const isSettled = this.isSettled;
+    this.close();
+    if (isSettled) return;
+    if (result instanceof UnusableAnswerError) this.#callbacks.failed(result, index);
+    else this.#callbacks.done(result, index);
+  }
+
+  /** Fails the request. The client is not called if it already has a response. */
+  fail(error: RaftError): void {
+    const isSettled = this.isSettled;
+    this.close();
+    if (!isSettled) this.#callbacks.failed(error);
+  }
+
+  /**
+   * Fails the request if its caller has cancelled it. Call this only for a query, or for a command that has
+   * not been proposed or forwarded.
+   */
+  dropIfCancelled(): void {
+    if (this.#callbacks.signal?.aborted === true) this.fail(cancelled);
+  }
+
+  /** Fails the request at its deadline. If the core holds it, it stays open until the core responds. */
+  timeOut(error: RaftError): void {
+    if (this.#state !== 'proposed') return this.fail(error);
+    this.#state = 'timedOut';
+    this.#callbacks.failed(error);
+  }
+
+  /** Releases the request without calling the client, as when the core finishes one that has timed out. */
+  close(): void {
+    if (this.#state === 'answered') return;
+    this.#state = 'answered';
+    this.#forget?.();
+    this.#forget = null;
+    this.#onClosed(this);
+  }
+
+  #enter(next: keyof typeof previousStates, forget: (() => void) | null = null): void {
+    const previous: readonly RequestState[] = previousStates[next];
+    if (!previous.includes(this.#state)) {
+      throw new Error(
+        `A request that is ${this.#state} cannot become ${next}. This is a bug in raftchart: please report it.`,
+      );
+    }
+    this.#state = next;
+    this.#forget = forget;
+  }
+}
+
+/** The pending requests of a server, with their limits and deadlines. */
+export class OpenRequests {
+  readonly #clock: Clock;
+  readonly #limits: RequestLimits;
+  /** Ordered by deadline, because all requests have the same timeout. */
+  readonly #open = new RequestList();
+  #openBytes = 0;
+  #sweep: RunningTimer | null = null;
+  /** The total time for which the event loop was blocked while requests were pending. */
+  #blockedMs = 0;
+  readonly #onClosed = (request: ClientRequest) => {
+    this.#open.remove(request);
+    this.#openBytes -= request.payload.byteLength;
+  };
+
+  constructor(clock: Clock, limits: RequestLimits) {
+    this.#clock = clock;
+    this.#limits = limits;
+  }
+
+  get count(): number {
+    return this.#open.count;
+  }
+
+  /**
+   * Admits a request, or returns the reason for rejecting it without calling a callback. A query is copied,
+   * because the caller may reuse its buffer and the state machine may write to it.
+   */
+  admit(
+    kind: RequestKind,
+    payload: Uint8Array,
+    mayForward: boolean,
+    callbacks: ResponseCallbacks,
+  ): ClientRequest | RaftError {
+    const open = { requestCount: this.#open.count, byteCount: this.#openBytes };
+    const rejection = checkLimits({ kind, payload }, this.#limits, open);
+    if (rejection !== null) return rejection;
+    const deadlineMs = this.#runningMs() + this.#limits.requestTimeoutMs;
+    const ownPayload = kind === 'query' ? new Uint8Array(payload) : payload;
+    const request = new ClientRequest(
+      { kind, payload: ownPayload, deadlineMs, mayForward, callbacks },
+      this.#onClosed,
+    );
+    this.#open.add(request);
+    this.#openBytes += payload.byteLength;
+    this.#sweep ??= this.#startSweep();
+    return request;
+  }
+
+  /** Fails all pending requests, each with an error that depends on its state. */
+  failAll(errorFor: (request: ClientRequest) => RaftError): void {
+    this.#sweep?.cancel();
+    this.#sweep = null;
+    for (const request of [...this.#open]) request.fail(errorFor(request));
+  }
+
+  /**
+   * Schedules the next check for overdue requests. If the timer fires late, the event loop was blocked. That
+   * time does not count towards deadlines, because the responses may already be waiting in a socket buffer.
+   */
+  #startSweep(): RunningTimer {
+    const intervalMs = this.#limits.requestTimeoutMs / 10;
+    const dueMs = this.#clock.nowMs() + intervalMs;
+    return this.#clock.startTimer(intervalMs, () => {
+      this.#sweep = null;
+      this.#blockedMs += Math.max(0, this.#clock.nowMs() - dueMs);
+      this.#failOverdue();
+      if (this.#open.count > 0) this.#sweep = this.#startSweep();
+    });
+  }
+
+  /** The clock time, minus the time for which the event loop was blocked. */
+  #runningMs(): number {
+    return this.#clock.nowMs() - this.#blockedMs;
+  }
+
+  #failOverdue(): void {
+    const nowMs = this.#runningMs();
+    for (const request of this.#open) {
+      if (request.deadlineMs > nowMs) return;
+      if (!request.isSettled) request.timeOut(timeoutOf(request));
+    }
+  }
+}
+
+/** The request has reached neither the local core nor the leader, so its outcome is 'refused'. */
+const isUnsent = (state: RequestState): boolean => state === 'queued' || state === 'waitingForLeader';
+
+/** The error for a request that is still pending when its server stops. */
+export function errorOnStop({ state, kind }: ClientRequest, reason: NodeStoppedError): RaftError {
+  if (isUnsent(state) || state === 'waitingToRun' || kind !== 'command') {
+    return new NodeStoppedError(reason.message, { cause: reason, outcome: 'refused' });
+  }
+  if (state === 'waitingToApply') {
+    return new OutcomeUnknownError(
+      `${reason.message} The command took effect, but its result is lost. Do not retry it: read the state instead.`,
+    );
+  }
+  return new OutcomeUnknownError(`${reason.message} The command was in progress and may still take effect.`);
+}
+
+const delays: Readonly<Partial<Record<RequestState, string>>> = {
+  // The outcome is not called 'refused', so that the session of the call goes on waiting for its turn.
+  waitingToRun: 'The leader did not finish the earlier commands',
+  proposed: 'No majority confirmed it',
+  forwarded: 'The leader did not respond',
+  waitingToApply: 'This server did not catch up with the leader',
+  querying: 'The state machine did not finish it',
+};
+
+function timeoutOf({ state, kind }: ClientRequest): RaftError {
+  if (isUnsent(state)) {
+    return new NoLeaderError(
+      `Nothing was ${kind === 'command' ? 'proposed' : 'read'}: no leader could be reached before the deadline. ` +
+        'Check that a majority of the servers is running and connected, then try again.',
+    );
+  }
+  const delay = delays[state];
+  if (kind !== 'command') {
+    return new RequestTimeoutError(`The query failed: ${delay} before the deadline. Try again.`, 'refused');
+  }
+  if (state === 'waitingToApply') {
+    return new RequestTimeoutError(
+      `The command took effect, but its result is lost: ${delay} before the deadline. Do not retry it: read the state instead.`,
+      'unknown',
+    );
+  }
+  return new RequestTimeoutError(
+    `The outcome of the command is unknown: ${delay} before the deadline. It may still take effect: read before ` +
+      'you retry it.',
+    'unknown',
+  );
+}
+
+/** Requests in admission order. A linked list is cheaper per request than a Set. */
+class RequestList {
+  #first: ClientRequest | null = null;
+  #last: ClientRequest | null = null;
+  #count = 0;
+
+  get count(): number {
+    return this.#count;
+  }
+
+  add(request: ClientRequest): void {
+    if (this.#last === null) this.#first = request;
+    else this.#last.next = request;
+    request.previous = this.#last;
+    this.#last = request;
+    this.#count += 1;
+  }
+
+  /** The request must be in the list. */
+  remove(request: ClientRequest): void {
+    const { previous, next } = request;
+    if (previous === null) this.#first = next;
+    else previous.next = next;
+    if (next === null) this.#last = previous;
+    else next.previous = previous;
+    // A leftover link would keep both requests alive until the next major garbage collection.
+    request.previous = null;
+    request.next = null;
+    this.#count -= 1;
+  }
+
+  /** The current request may be removed during iteration. */
+  *[Symbol.iterator](): Iterator<ClientRequest> {
+    for (let request = this.#first; request !== null; ) {
+      const { next } = request;
+      yield request;
+      request = next;
+    }
+  }
+}
+
+const none: readonly never[] = [];
+const noResult = new Uint8Array(0);
+
+/** Sends a request to the leader, or holds it until there is one. */
+type Forward = (request: ClientRequest, leaderId: NodeId | null) => void;
+
+/**
+ * The requests of one event. The core identifies each request by a number, its token. It may respond to the
+ * batch in several parts, each for a range of consecutive tokens.
+ */
+interface Batch {
+  /** The token of the first request. The others have consecutive tokens. */
+  readonly token: number;
+  /** Null for a command whose result no client awaits. */
+  readonly requests: readonly (ClientRequest | null)[];
+  /** By position, if the commands are the effects of calls. */
+  readonly evaluations: readonly Evaluation[];
+  openCount: number;
+}
+
+interface BatcherSettings extends LeaseSettings {
+  readonly stateMachine: { readonly evaluator?: CallEvaluator | undefined };
+}
+
+/** Batches requests into events for the core, and routes the core's responses back to them. */
+export class RequestBatcher {
+  readonly #calls: WaitingCalls;
+  readonly #forward: Forward;
+  readonly #applier: EntryApplier;
+  readonly #queries: QueryRunner;
+  /** Null if lease reads are off. */
+  readonly #leaseClock: (() => number) | null;
+  /** The batches that the core holds, keyed by their first token. */
+  readonly #proposed = new Map<number, Batch>();
+  #nextToken = 1;
+
+  constructor(settings: BatcherSettings, forward: Forward, applier: EntryApplier, queries: QueryRunner) {
+    this.#calls = new WaitingCalls(settings.stateMachine.evaluator, settings.clock);
+    this.#forward = forward;
+    this.#applier = applier;
+    this.#queries = queries;
+    this.#leaseClock = leaseClockOf(settings);
+  }
+
+  /** Whether any request is waiting for the core. */
+  get isAwaited(): boolean {
+    return this.#proposed.size > 0;
+  }
+
+  /**
+   * One proposal for the commands, one for the effects of calls, and one read for all queries. Deliver them
+   * before any other event: a server that had become the leader meanwhile would append calls as they are.
+   */
+  eventsFor(
+    requests: readonly ClientRequest[],
+    server: ServerState,
+  ): readonly (ClientProposal | ClientRead)[] {
+    if (requests.length === 0 && this.#calls.isEmpty) return none;
+    const commands = this.#calls.release(server);
+    const queries: ClientRequest[] = [];
+    for (const request of requests) {
+      request.dropIfCancelled();
+      if (request.isSettled) continue;
+      if (request.kind !== 'command') queries.push(request);
+      else if (!this.#calls.hold(request, server)) commands.push(request);
+    }
+    const events: (ClientProposal | ClientRead)[] = [];
+    if (commands.length > 0) {
+      const payloads = commands.map(({ payload }) => payload);
+      events.push({ type: 'ClientProposal', token: this.#propose(commands), commands: payloads });
+    }
+    const evaluated = this.#calls.evaluate(server);
+    if (evaluated.length > 0) events.push(this.#proposalFor(evaluated));
+    if (queries.length > 0) events.push(this.#readFor(queries));
+    return events;
+  }
+
+  #proposalFor(calls: readonly EvaluatedCall[]): ClientProposal {
+    const commands: Uint8Array[] = [];
+    const requests: (ClientRequest | null)[] = [];
+    const evaluations: Evaluation[] = [];
+    for (const { request, evaluation } of calls)
+      for (const command of evaluation.commands) {
+        commands.push(command);
+        requests.push(command === evaluation.commands.at(-1) ? request : null);
+        evaluations.push(evaluation);
+      }
+    return { type: 'ClientProposal', token: this.#propose(requests, evaluations), commands };
+  }
+
+  /**
+   * Reads the clock now, after the last query has arrived. With an earlier timestamp, an expired lease could
+   * pass the check, and the read would miss a write that a new leader has already acknowledged.
+   */
+  #readFor(queries: readonly ClientRequest[]): ClientRead {
+    const token = this.#propose(queries);
+    const count = queries.length;
+    if (this.#leaseClock === null) return { type: 'ClientRead', token, count };
+    return { type: 'ClientRead', token, count, atMs: this.#leaseClock() };
+  }
+
+  /** Handles the core's response to `answer.count` requests with consecutive tokens. */
+  answer(answer: Answer): void {
+    const batch = this.#batchWith(answer.token);
+    if (batch === undefined) return;
+    batch.openCount -= answer.count;
+    if (batch.openCount === 0) this.#proposed.delete(batch.token);
+    const start = answer.token - batch.token;
+    for (let offset = 0; offset < answer.count; offset += 1) {
+      const request = batch.requests[start + offset] ?? null;
+      const evaluation = batch.evaluations[start + offset];
+      if (request === null) continue;
+      if (evaluation !== undefined) this.#completeCall({ request, evaluation }, answer, offset);
+      else if (request.kind === 'command') this.#completeCommand(request, answer, offset);
+      else this.#completeQuery(request, answer);
+    }
+  }
+
+  #batchWith(token: number): Batch | undefined {
+    const exact = this.#proposed.get(token);
+    if (exact !== undefined) return exact;
+    for (const batch of this.#proposed.values())
+      if (batch.token < token && token < batch.token + batch.requests.length) return batch;
+    return undefined;
+  }
+
+  /** Returns a unique request token. */
+  takeToken(): number {
+    this.#nextToken += 1;
+    return this.#nextToken - 1;
+  }
+
+  /** Assigns consecutive tokens and returns the first. */
+  #propose(requests: Batch['requests'], evaluations: Batch['evaluations'] = none): number {
+    const token = this.#nextToken;
+    this.#nextToken += requests.length;
+    for (const request of requests) request?.propose();
+    this.#proposed.set(token, { token, requests, evaluations, openCount: requests.length });
+    return token;
+  }
+
+  #completeCall({ request, evaluation }: EvaluatedCall, answer: Answer, offset: number): void {
+    const result = answer.outcome === 'done' ? this.#applier.resultAt(answer.index + offset) : null;
+    const next = evaluation.end(result);
+    if (next === 'respond') this.#completeCommand(request, answer, offset);
+    else if (next === 'lost') request.fail(new OutcomeUnknownError('The result of a slow command was lost.'));
+    else if (request.isSettled) request.close();
+    else this.#calls.repeat(request);
+  }
+
+  #completeCommand(request: ClientRequest, answer: Answer, offset: number): void {
+    if (answer.outcome === 'done') {
+      const index = (answer.index + offset) as LogIndex;
+      request.succeed(this.#applier.resultAt(index), index);
+    } else if (answer.outcome === 'refused') {
+      if (answer.reason === 'diskFull') request.fail(new NoRoomError());
+      else if (answer.reason === 'backlogFull') request.fail(tooMuchUncommitted());
+      else this.#forwardToLeader(request, answer.leaderId);
+    } else {
+      request.fail(
+        new OutcomeUnknownError(
+          'Leadership was lost before a majority had the command. It may still take effect: read before you retry it.',
+        ),
+      );
+    }
+  }
+
+  #completeQuery(query: ClientRequest, answer: Answer): void {
+    if (answer.outcome !== 'readable')
+      this.#forwardToLeader(query, answer.outcome === 'refused' ? answer.leaderId : null);
+    else if (query.isSettled) query.close();
+    else if (query.kind === 'query') this.#queries.add(query, answer.index);
+    else query.succeed(noResult, answer.index);
+  }
+
+  /**
+   * Forwards a request to the leader. A request that another server has forwarded here is rejected instead,
+   * and that server retries it.
+   */
+  #forwardToLeader(request: ClientRequest, leaderId: NodeId | null): void {
+    if (request.isSettled) request.close();
+    else if (!request.mayForward) request.fail(notLeading);
+    else {
+      request.waitForLeader();
+      this.#forward(request, leaderId);
+    }
+  }
+}
+
+/**
+ * One error for all requests: capturing a stack trace is expensive, and the peer sees only the error kind.
+ */
+const notLeading = new NotLeaderError(
+  'This server is not the leader. Send the request to the leader, or to a server that knows it.',
+);
+
+function tooMuchUncommitted(): QueueFullError {
+  return new QueueFullError(
+    'Cannot accept another command: the leader has too many uncommitted bytes. Wait for pending requests, then try again.',
+  );
+}
+
+export interface CallEvaluator {
+  /** Whether the leader must evaluate this command, instead of appending it as it is. */
+  isCall(command: Uint8Array): boolean;
+  /** False while too many evaluations have not ended. */
+  readonly hasRoom: boolean;
+  /** Runs the call on the applied state and the effects of the evaluations that have not ended. */
+  evaluate(call: Uint8Array, term: Term): Evaluation;
+}
+
+export interface Evaluation {
+  /** The commands to append, in one proposal. The result of the last one is the caller's. */
+  readonly commands: readonly Uint8Array[];
+  /**
+   * Call this once the core has responded, with the result if the command was applied. Says whether the
+   * caller gets that response or an unknown outcome, or the call must be evaluated again.
+   */
+  end(result: MachineResult | null): 'respond' | 'repeat' | 'lost';
+}
+
+interface EvaluatedCall {
+  readonly request: ClientRequest;
+  readonly evaluation: Evaluation;
+}
+
+/**
+ * Holds the commands that the leader runs before it proposes them. Their entries carry the effects, so no
+ * replica runs them again.
+ */
+class WaitingCalls {
+  readonly #evaluator: CallEvaluator | undefined;
+  readonly #budget: TurnBudget;
+  /** Two FIFO queues. Calls that must be evaluated again go first, because they were made earlier. */
+  readonly #repeated = new Set<ClientRequest>();
+  readonly #new = new Set<ClientRequest>();
+
+  constructor(evaluator: CallEvaluator | undefined, clock: Clock) {
+    this.#evaluator = evaluator;
+    this.#budget = new TurnBudget(clock);
+  }
+
+  get isEmpty(): boolean {
+    return this.#new.size === 0 && this.#repeated.size === 0;
+  }
+
+  /** Returns false if the command is not one that this server must evaluate. */
+  hold(request: ClientRequest, server: ServerState): boolean {
+    if (ledTerm(server) === null || this.#evaluator?.isCall(request.payload) !== true) return false;
+    request.waitToRun(() => this.#new.delete(request));
+    this.#new.add(request);
+    return true;
+  }
+
+  repeat(request: ClientRequest): void {
+    request.waitToRun(() => this.#repeated.delete(request));
+    this.#repeated.add(request);
+  }
+
+  /** Removes and returns all calls if this server no longer leads. The core then names the leader. */
+  release(server: ServerState): ClientRequest[] {
+    if (this.isEmpty || ledTerm(server) !== null) return [];
+    const all = [...this.#repeated, ...this.#new];
+    this.#repeated.clear();
+    this.#new.clear();
+    return all;
+  }
+
+  /**
+   * Evaluates calls for one time slice, so that heartbeats are sent in between. It leaves half of the limit
+   * on uncommitted bytes free, because a small call can have large effects, which the core would refuse.
+   */
+  evaluate(server: ServerState): readonly EvaluatedCall[] {
+    const evaluator = this.#evaluator;
+    if (this.isEmpty || evaluator === undefined || !mayEvaluateCommands(server)) return none;
+    const evaluated: EvaluatedCall[] = [];
+    let freeBytes = server.flowLimits.maxUncommittedBytes / 2 - server.uncommittedBytes;
+    this.#budget.begin();
+    for (const queue of [this.#repeated, this.#new])
+      for (const request of queue) {
+        if (freeBytes <= 0 || !evaluator.hasRoom || this.#budget.isSpent()) return evaluated;
+        queue.delete(request);
+        const evaluation = evaluator.evaluate(request.payload, server.currentTerm);
+        for (const { length } of evaluation.commands) freeBytes -= length;
+        evaluated.push({ request, evaluation });
+      }
+    return evaluated;
+  }
+}

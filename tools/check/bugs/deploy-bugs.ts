@@ -11,8 +11,8 @@ const earlyResponses: readonly Replacement[] = [
   { path: store, from: 'function responseOf(', to: 'export function responseOf(' },
   {
     path: evaluator,
-    from: "import type { MachineStore } from './machine-store.ts';",
-    to: `import { responseOf } from './machine-store.ts';
+    from: "} from './machine-store.ts';",
+    to: `, responseOf } from './machine-store.ts';
       const early = (effect) =>
         ({ response: Uint8Array.from([0, ...responseOf(effect, 1)]), commands: [] });`,
   },

@@ -15,7 +15,14 @@ import { type Safety, searchSafety } from './safety/search-safety.ts';
 import { baseOfEdit, findSpecEdit } from './safety/spec-edit.ts';
 import { testsOfFunctions } from './safety/tests-of-functions.ts';
 import { qualityChecks, simulation, testStep } from './steps.ts';
-import type { VerifyOptions } from './verify.ts';
+
+export interface VerifyOptions {
+  readonly root: string;
+  /** Record the differences as intended, so that the tests expect them from now on. */
+  readonly accepts: boolean;
+  readonly print: (line: string) => void;
+  readonly printProgress: (line: string) => void;
+}
 
 /** The CPU time budget of each search process. */
 export const SEARCH_SECONDS = 15;

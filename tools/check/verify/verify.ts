@@ -1,16 +1,9 @@
 /** Compiles an edited specification and checks it. */
 
 import type { Verdict } from './edit-verdict.ts';
+import type { VerifyOptions } from './judge-edit.ts';
 import { stepRunner } from './run-steps.ts';
 import { generate } from './steps.ts';
-
-export interface VerifyOptions {
-  readonly root: string;
-  /** Record the differences as intended, so that the tests expect them from now on. */
-  readonly accepts: boolean;
-  readonly print: (line: string) => void;
-  readonly printProgress: (line: string) => void;
-}
 
 export async function verify(options: VerifyOptions): Promise<Verdict> {
   const { root, print, printProgress } = options;

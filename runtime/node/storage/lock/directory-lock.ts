@@ -4,17 +4,18 @@
  * taking over from a dead holder is free of races. See "The lock" in ../README.md.
  */
 
+import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { existsSync } from 'node:fs';
+import { closeSync, existsSync, openSync, statfsSync } from 'node:fs';
+import module from 'node:module';
 import { dirname, join } from 'node:path';
-import { isFullDisk } from '../../../raft/storage/storage-errors.ts';
+import { isFullDisk, StorageLockedError } from '../../../raft/storage/storage-errors.ts';
 import { codeOf } from '../../../raft/value-kinds.ts';
+import { moduleFile } from '../../module-file.ts';
 import { type FileSystem, isMissing, writeAllSync } from '../file-system.ts';
 import { VOTE_FILE } from '../vote-file.ts';
-import { KernelLock, kernelLockOf } from './kernel-lock.ts';
-import { holderIn, type LockHolder, thisProcess } from './lock-holder.ts';
-import { keepLockRecord } from './lock-probe.ts';
-import { isHeld, isHeldWithoutProbe, lockedError, unknownHolderError } from './lock-state.ts';
+import { holderIn, isRunning, type LockHolder, thisProcess } from './lock-holder.ts';
+import { holderResponds, keepLockRecord } from './lock-probe.ts';
 
 const fileName = /^lock-(\d+)$/;
 
@@ -222,4 +223,205 @@ function readHolder(files: FileSystem, path: string): LockHolder | null {
     if (isMissing(cause)) return null;
     throw cause;
   }
+}
+
+// Decides whether the holder of a lock file can still write to the directory.
+
+/**
+ * The statfs magic numbers of local Linux file systems: ext2 to ext4, XFS, Btrfs, tmpfs, ramfs, overlay, ZFS,
+ * F2FS, bcachefs, JFS, NILFS, UBIFS. Any other volume may be mounted on several machines.
+ */
+const LOCAL_FILE_SYSTEMS: ReadonlySet<number> = new Set([
+  0xef53, 0x58465342, 0x9123683e, 0x01021994, 0x858458f6, 0x794c7630, 0x2fc12fc1, 0xf2f52010, 0xca451a4e,
+  0x3153464a, 0x3434, 0x24051905,
+]);
+
+/**
+ * Whether the holder is alive. Checks the kernel lock, then the pid, then probes, and stops at the first
+ * conclusive result. `isLocalDisk` means that no other machine can use the volume, and that no second mount
+ * hides the kernel lock.
+ */
+export function isHeld(holder: LockHolder, path: string, isLocalDisk = isLocal(dirname(path))): boolean {
+  return isHeldWithoutProbe(holder, path, isLocalDisk) ?? holderResponds(path);
+}
+
+/** Like `isHeld`, but writes nothing. Returns null if only a probe could decide. */
+function isHeldWithoutProbe(
+  holder: LockHolder,
+  path: string,
+  isLocalDisk = isLocal(dirname(path)),
+): boolean | null {
+  const kernelLock = kernelLockOf(path);
+  if (kernelLock === 'held') return true;
+  // The first releases write no host name, take no kernel lock, and do not respond to probes.
+  if (holder.host === null) return isRunning(holder);
+  // On a local disk, a free kernel lock or a reboot proves that the holder has exited.
+  const isOver = !isOfThisBoot(holder) || (holder.hasKernelLock && kernelLock === 'free');
+  if (isLocalDisk && isOver) return false;
+  return sharesPidNamespace(holder) ? isRunning(holder) : null;
+}
+
+export function lockedError(directory: string, holder: LockHolder): StorageLockedError {
+  const error = new StorageLockedError(directory, holder.pid);
+  if (holder.host === null || sharesPidNamespace(holder)) return error;
+  const where = isOfThisBoot(holder) ? 'in another container of this machine' : 'on another machine';
+  error.message =
+    `Cannot open ${directory}: process ${holder.pid} ${where} (host name ${holder.host}) is using it ` +
+    'and is alive. Stop that process, or give this server its own directory.';
+  if (!isOfThisBoot(holder)) error.message += ` ${AFTER_MACHINE_LOSS}`;
+  return error;
+}
+
+/** The error for a kernel lock that is held although no lock file names the holder. */
+function unknownHolderError(directory: string): StorageLockedError {
+  const error = new StorageLockedError(directory, 0);
+  error.message =
+    `Cannot open ${directory}: a running process has locked it, although its lock file was deleted or ` +
+    'is empty. Find the process (lsof, or the other containers that mount this volume) and stop it, or ' +
+    'give this server its own directory.';
+  return error;
+}
+
+const AFTER_MACHINE_LOSS =
+  'If that machine is gone, nothing needs to be deleted: a network file system releases its lock ' +
+  'automatically, NFS after up to 90 seconds. Start this server again then.';
+
+/**
+ * True if the holder was started on this machine since its last boot. Systems without a boot id have no
+ * containers either, so there the host name identifies the machine.
+ */
+function isOfThisBoot({ boot, host }: LockHolder): boolean {
+  const own = thisProcess(false);
+  return boot === own.boot && (boot !== null || host === own.host);
+}
+
+/** True if the holder's pid refers to the same process here. Only Linux has PID namespaces. */
+function sharesPidNamespace(holder: LockHolder): boolean {
+  const { pidNamespace, boot } = thisProcess(false);
+  const isSameNamespace = holder.pidNamespace === pidNamespace && (pidNamespace !== null || boot === null);
+  return isOfThisBoot(holder) && isSameNamespace;
+}
+
+function isLocal(directory: string): boolean {
+  try {
+    return LOCAL_FILE_SYSTEMS.has(statfsSync(directory).type);
+  } catch {
+    return true;
+  }
+}
+
+/** The timeout of the `flock` utility, which may hang on a network file system whose server is gone. */
+const UTILITY_TIMEOUT_MS = 10_000;
+const UTILITY = 'flock';
+/** Searched after PATH, which may be unset. */
+const UTILITY_DIRECTORIES = '/usr/bin:/bin:/usr/sbin:/sbin';
+
+type LockKind = 'shared' | 'exclusive';
+
+/** As in sys/file.h. */
+const operations: Readonly<Record<LockKind, number>> = { shared: 1, exclusive: 2 };
+const LOCK_NB = 4;
+
+/**
+ * `unknown`: neither koffi nor the `flock` utility is available, the file system has no locks, or the file
+ * exists only in a test's memory.
+ */
+type KernelLockState = 'held' | 'free' | 'unknown';
+
+/**
+ * Locks files with flock(2). The kernel holds the lock exactly as long as the process lives, across
+ * namespaces and while the process is paused. Node has no flock, so this uses the koffi package, or falls
+ * back to the `flock` utility.
+ */
+class KernelLock {
+  readonly #file: number;
+
+  private constructor(file: number) {
+    this.#file = file;
+  }
+
+  /** Returns null if the lock is held or not available. */
+  static take(path: string): KernelLock | null {
+    const file = openedOrNull(path);
+    if (file === null) return null;
+    if (tryLock(file, 'exclusive') === 'free') return new KernelLock(file);
+    closeSync(file);
+    return null;
+  }
+
+  release(): void {
+    closeSync(this.#file);
+  }
+}
+
+/**
+ * Tests the lock by trying a shared lock, so that concurrent checks disturb neither each other nor the
+ * holder.
+ */
+function kernelLockOf(path: string): KernelLockState {
+  const file = openedOrNull(path);
+  if (file === null) return 'unknown';
+  try {
+    return tryLock(file, 'shared');
+  } finally {
+    closeSync(file);
+  }
+}
+
+/** Tries to lock the open file without blocking. Returns `free` if it got the lock. */
+function tryLock(file: number, kind: LockKind): KernelLockState {
+  const call = systemCall();
+  return call === null ? tryLockWithUtility(file, kind) : call(file, kind);
+}
+
+type SystemCall = (file: number, kind: LockKind) => KernelLockState;
+
+/** Undefined before the first use, null if it is not available. */
+let knownSystemCall: SystemCall | null | undefined;
+
+function systemCall(): SystemCall | null {
+  if (knownSystemCall === undefined) knownSystemCall = loadSystemCall();
+  return knownSystemCall;
+}
+
+function loadSystemCall(): SystemCall | null {
+  try {
+    const koffi: typeof import('koffi') = module.createRequire(moduleFile())('koffi');
+    const flock = koffi.load(null).func('int flock(int, int)');
+    return (file, kind) => {
+      if (flock(file, operations[kind] | LOCK_NB) === 0) return 'free';
+      return koffi.errno() === koffi.os.errno.EAGAIN ? 'held' : 'unknown';
+    };
+  } catch {
+    return null;
+  }
+}
+
+/**
+ * An flock belongs to the open file description, not to the process. So the `flock` utility of util-linux or
+ * BusyBox can take it on an inherited descriptor and exit.
+ */
+function tryLockWithUtility(file: number, kind: LockKind): KernelLockState {
+  const { status, stderr } = spawnSync(UTILITY, ['-n', kind === 'shared' ? '-s' : '-x', '3'], {
+    stdio: ['ignore', 'ignore', 'pipe', file],
+    env: { PATH: `${process.env.PATH ?? ''}:${UTILITY_DIRECTORIES}` },
+    timeout: UTILITY_TIMEOUT_MS,
+    killSignal: 'SIGKILL',
+    windowsHide: true,
+  });
+  if (status === 0) return 'free';
+  // Both implementations print nothing if the lock is held, and a message for every other failure.
+  return status === 1 && stderr.length === 0 ? 'held' : 'unknown';
+}
+
+/** Opens a file for writing if possible, because NFS grants exclusive locks only then. */
+function openedOrNull(path: string): number | null {
+  for (const flags of ['r+', 'r']) {
+    try {
+      return openSync(path, flags);
+    } catch {
+      // Try again read-only: a directory or a read-only file can still be locked.
+    }
+  }
+  return null;
 }

@@ -14,7 +14,7 @@ export interface LockHolder {
   readonly start: string | null;
   /** The PID namespace of `pid`; null if unknown. The first releases do not write it. */
   readonly pidNamespace: string | null;
-  /** True if the process has a kernel lock on the file: see kernel-lock.ts. */
+  /** True if the process has a kernel lock on the file: see directory-lock.ts. */
   readonly hasKernelLock: boolean;
   /** The host name of the machine or container, for error messages. The first releases do not write it. */
   readonly host: string | null;

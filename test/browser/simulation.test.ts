@@ -1,7 +1,7 @@
 import type { Page } from 'playwright-core';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { firstLoad } from '../../tools/inspect/browser/first-load.ts';
 import { eventually } from './eventually.ts';
+import { firstLoad } from './first-load.ts';
 import { openPage } from './opened-page.ts';
 import { electedLeader, numberShown, roleOf, SimulatedPages, stepUntil } from './simulated-page.ts';
 

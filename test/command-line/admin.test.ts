@@ -181,7 +181,7 @@ describe('on hosts', () => {
     const command = start('retire-host', 'h2');
     await expect.poll(stateOfH2).toBe('retiring');
 
-    command.child.kill('SIGINT');
+    command.signal('SIGINT');
 
     expect([(await command.ended).code, command.stdout]).toEqual([1, 'h2 is active again.\n']);
     expect(await stateOfH2()).toBe('active');

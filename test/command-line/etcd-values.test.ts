@@ -60,8 +60,7 @@ it('a member restarts with another cluster token, or none, and keeps its cluster
     await server.until(() => server.reports.length >= 2);
     const status = await fetch(`http://127.0.0.1:${clientPort}/v3/maintenance/status`, { method: 'POST' });
     const { header } = (await status.json()) as { header: { cluster_id: string; member_id: string } };
-    server.child.kill('SIGTERM');
-    await server.ended;
+    await server.end('SIGTERM');
     return [header.cluster_id, header.member_id];
   };
 

@@ -65,8 +65,7 @@ describe('raftchart', () => {
     const words = ['start', '--base-port', '0', '--data-dir', dataDir, '--trace', traces, '--json'];
     const cluster = new RaftchartProcess(words);
     await cluster.until(() => cluster.events.some(({ event }) => event === 'ready'));
-    cluster.child.kill('SIGTERM');
-    await cluster.ended;
+    await cluster.end('SIGTERM');
     const files = readdirSync(traces).sort();
 
     const { code, stdout } = await run('validate-trace', ...files.map((file) => join(traces, file)));

@@ -151,10 +151,10 @@ describe('a server whose log', () => {
 
     server.child.stderr?.destroy();
     server.child.stdout?.destroy();
-    server.child.kill('SIGHUP');
+    server.signal('SIGHUP');
     const response = await fetch(`http://127.0.0.1:${clientPort}/version`);
 
-    server.child.kill('SIGTERM');
+    server.signal('SIGTERM');
 
     expect(response.status).toBe(200);
     expect(await server.ended).toEqual({ code: 0, signal: null });
@@ -167,11 +167,10 @@ describe('SIGHUP', () => {
     const server = new RaftchartProcess(words);
     await server.until(() => server.reports.length >= 2);
 
-    server.child.kill('SIGHUP');
+    server.signal('SIGHUP');
 
     await server.until(() => server.stderr.includes('"event":"hangUp"'));
-    server.child.kill('SIGTERM');
-    expect(await server.ended).toEqual({ code: 0, signal: null });
+    expect(await server.end('SIGTERM')).toEqual({ code: 0, signal: null });
   });
 
   it('from a closed terminal stops a server that writes to it, like SIGTERM', async () => {

@@ -58,8 +58,7 @@ describe('a server', () => {
 
     const server = await running(words);
     const health = await fetch(`http://127.0.0.1:${clientPort}/health`);
-    server.child.kill('SIGTERM');
-    const ending = await server.ended;
+    const ending = await server.end('SIGTERM');
 
     expect(server.reports[0]).toEqual({
       ...isListening,
@@ -93,8 +92,7 @@ describe('a server', () => {
     const server = new RaftchartProcess(words, { NODE_OPTIONS });
     await server.until(() => server.reports.length >= 2);
 
-    server.child.kill('SIGUSR2');
-    const ending = await server.ended;
+    const ending = await server.end('SIGUSR2');
 
     expect(ending).toEqual({ code: 70, signal: null });
     expect(server.stderr).toMatch(/raftchart: This is a bug in raftchart, .*: TypeError: injected\n +at /);
@@ -259,8 +257,7 @@ describe('a server refuses', () => {
   it('a corrupt log, and reports the path, offset, expected and actual values, and what to do', async () => {
     const { words, dataDir } = await aloneFlags();
     const server = await running(words);
-    server.child.kill('SIGTERM');
-    await server.ended;
+    await server.end('SIGTERM');
     const segment = join(dataDir, readdirSync(dataDir).find((name) => name.endsWith('.segment')) as string);
     const bytes = readFileSync(segment);
     writeFileSync(segment, bytes.fill(0xff, 0, 64));

@@ -26,7 +26,7 @@ it.each(['file', 'abstract'])('a server notifies systemd through a socket of thi
 
   const server = new RaftchartProcess(words, { NOTIFY_SOCKET: path });
   await systemd.prints('READY=1');
-  server.child.kill('SIGTERM');
+  server.signal('SIGTERM');
   await systemd.prints('STOPPING=1\n');
 
   await server.ended;

@@ -31,13 +31,11 @@ describe('a cluster', () => {
     const greeting = await whenPossible(() => greetings.get('hello'));
     await cluster.until(() => eventsOf(cluster, 'leader').length >= 2);
     await cluster.until(() => eventsOf(cluster, 'node').length >= 4);
-    cluster.child.kill('SIGINT');
-    const ending = await cluster.ended;
+    const ending = await cluster.end('SIGINT');
     const again = new RaftchartProcess(words(dataDir, '--json'));
     await again.until(() => eventsOf(again, 'ready').length === 1);
     const range = await post(`${eventsOf(again, 'node')[0]?.endpoint}/v3/kv/range`, { key: 'aGVsbG8=' });
-    again.child.kill('SIGTERM');
-    const secondEnding = await again.ended;
+    const secondEnding = await again.end('SIGTERM');
 
     expect(greeting).toBe('world');
     expect(put).toMatchObject({ header: { revision: '2' } });
@@ -57,8 +55,7 @@ describe('a cluster', () => {
     const cluster = new RaftchartProcess(words(join(newDirectory(), 'data'), '--nodes', '1'));
 
     await cluster.until(() => cluster.stdout.includes('Ctrl-C'));
-    cluster.child.kill('SIGINT');
-    await cluster.ended;
+    await cluster.end('SIGINT');
 
     expect(cluster.stdout).toMatch(/^n1 {2}pid \d+ {2}http:\/\/127\.0\.0\.1:\d+$/m);
     expect(cluster.stdout).toMatch(/^n1 leads$/m);

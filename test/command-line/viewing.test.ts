@@ -81,8 +81,7 @@ describe('raftchart top', () => {
 
     const findSilent = () => last().find(({ name, silence }) => name === paused.name && silence !== null);
     const silent = await live.until(findSilent);
-    live.child.kill('SIGINT');
-    const { code } = await live.ended;
+    const { code } = await live.end('SIGINT');
 
     expect(silent).toMatchObject({
       endpoint: paused.endpoint,

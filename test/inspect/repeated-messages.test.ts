@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { liveTraffic } from '../../tools/inspect/browser/live-traffic.ts';
 import type { Inspection } from '../../tools/inspect/protocol/inspection.ts';
 import { RepeatedMessages } from '../../tools/inspect/timeline/repeated-messages.ts';
+import { liveTraffic } from './live-traffic.ts';
 
 it('after a lost connection, a page only takes the messages that it does not have', () => {
   const { beginning, cycle } = liveTraffic();

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { liveTraffic } from '../../tools/inspect/browser/live-traffic.ts';
 import { Playground } from '../../tools/inspect/playground/playground.ts';
 import type { Inspection } from '../../tools/inspect/protocol/inspection.ts';
 import { ServerTrace } from '../../tools/inspect/protocol/server-trace.ts';
@@ -9,6 +8,7 @@ import { lastEntries, TracedLog } from '../../tools/inspect/timeline/traced-log.
 import { ValueHistory } from '../../tools/inspect/timeline/value-history.ts';
 import { MergedTraces } from '../../tools/inspect/traces/merged-traces.ts';
 import { takeBatch } from '../../tools/inspect/traces/trace-batch.ts';
+import { liveTraffic } from './live-traffic.ts';
 import { linesOfScript } from './scenario-traces.ts';
 
 /** The timeline of a run with these commands. */

@@ -1,8 +1,8 @@
 /** Messages of an almost idle cluster: heartbeats, and sometimes a put. */
 
-import { Playground } from '../playground/playground.ts';
-import type { TracedMoment } from '../protocol/inspection.ts';
-import { RaftMessages } from '../protocol/raft-messages.ts';
+import { Playground } from '../../tools/inspect/playground/playground.ts';
+import type { TracedMoment } from '../../tools/inspect/protocol/inspection.ts';
+import { RaftMessages } from '../../tools/inspect/protocol/raft-messages.ts';
 
 export interface LiveTraffic {
   /** The messages up to the first election. */

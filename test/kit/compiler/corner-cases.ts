@@ -280,6 +280,25 @@ four\` })) } }`),
   } } }`),
 };
 
+const untyped = (chart: string) =>
+  `import { assign, sendParent, sendTo, setup } from 'xstate';
+  export const machine = setup({ types: { events: {} as { type: 'A'; name: string } } }).createMachine({
+    ${chart}
+  });`;
+
+/** These do not declare the type of their context. */
+export const untypedCharts: Readonly<Record<string, string>> = {
+  untypedParallel: untyped("type: 'parallel', states: { a: {}, b: {} }, on: { A: {} }"),
+  narrowContext: untyped(`context: { owner: null, names: [] }, on: { A: { actions: assign({
+    owner: ({ event }) => event.name, names: ({ context, event }) => [...context.names, event.name],
+  }) } }`),
+  missingContext: untyped('on: { A: { actions: assign({ n: ({ context }) => (context.n ?? 0) + 1 }) } }'),
+  untypedInput: untyped('context: ({ input }) => ({ n: (input as { n: number }).n }), on: { A: {} }'),
+  untypedSender: untyped(
+    "on: { A: { actions: [sendParent({ type: 'Up' }), sendTo('a', { type: 'Down' })] } }",
+  ),
+};
+
 const hidden = "The compiled code needs the name 'event' here, but a local variable has that name.";
 
 /** These must be refused, with a problem that begins as given. */

@@ -16,7 +16,7 @@ const library = 'tools/kit/checker/index';
 const commands = 'tools/kit/commands/project-commands';
 
 /** Other files that the commands read, from the root of the repository. */
-const templates = ['actor.ts', 'parallel.ts', 'parallel-step.ts'];
+const templates = ['actor.ts', 'parallel.ts'];
 const copied = [
   'LICENSE',
   'tools/build/strict.tsconfig.json',

@@ -6,6 +6,7 @@ import type { Refusals } from '../../generate/refusal.ts';
 import { Node } from '../../generate/spec-source.ts';
 import { activeIn } from './active-states.ts';
 import { LOCALS } from './body.ts';
+import type { Scope, TypeNames } from './code-scope.ts';
 import { Copier } from './copy-code.ts';
 import { layOut } from './layout.ts';
 import { OuterNames } from './outer-names.ts';
@@ -13,7 +14,7 @@ import { identifier, isReserved, type ProjectChart } from './project-chart.ts';
 import type { ProjectSource } from './project-source.ts';
 import { StateFunctions } from './state-functions.ts';
 import { typeInSetup } from './types-in-setup.ts';
-import { CodeWriter, type Scope, type TypeNames } from './write-code.ts';
+import { CodeWriter } from './write-code.ts';
 import { DeclarationWriter } from './write-declarations.ts';
 import { HandlerWriter } from './write-handlers.ts';
 import { writeParallel } from './write-parallel.ts';
@@ -101,7 +102,7 @@ class ChartFile {
   }
 
   #namesOfTypes(): TypeNames {
-    const { type, syntax } = this.#model;
+    const { type, syntax, isLoose } = this.#model;
     const context = typeInSetup(syntax, 'context');
     const isTaken =
       (syntax.file.getInterface(type) ?? syntax.file.getTypeAlias(type)) !== undefined ||
@@ -118,7 +119,7 @@ class ChartFile {
       event: `${type}Event`,
       emitted: `${type}Emitted`,
       effects: `${type}Effects`,
-      input: input.includes('{') ? `${type}Input` : input || 'undefined',
+      input: input.includes('{') ? `${type}Input` : input || (isLoose ? 'any' : 'undefined'),
       received: this.#model.results.length === 0 ? `${type}Event` : 'Received',
       state,
     };

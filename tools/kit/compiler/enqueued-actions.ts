@@ -1,21 +1,29 @@
 /** Rewrites the callback of enqueueActions(): each enqueued action is replaced by its statements. */
 
-import { isUnsupported } from '../../generate/read-rules.ts';
+import { isUnsupported, type Unsupported } from '../../generate/read-rules.ts';
 import { type CallExpression, Node } from '../../generate/spec-source.ts';
+import type { Guard } from '../../lib/chart/guard.ts';
 import { Body } from './body.ts';
 import { type FunctionNode, type FunctionReader, isFunction } from './chart-functions.ts';
+import { argumentsIn, type Scope } from './code-scope.ts';
 import { operand } from './code-text.ts';
 import { Constants } from './constants.ts';
-import { type Copier, indentOf, scopeOf } from './copy-code.ts';
-import { argumentsIn } from './named-rules.ts';
+import { type Copied, type Copier, indentOf, scopeOf } from './copy-code.ts';
 import type { ChartCode } from './read-code.ts';
-import type { CodeWriter, Scope } from './write-code.ts';
+
+/** Writes the guards and actions that the callback uses. */
+interface RuleWriter {
+  guard(guard: Guard, scope: Scope, isPart: boolean): Copied;
+  action(name: string, body: Body, scope: Scope): void;
+  builtIn(called: string, args: readonly Node[], body: Body, scope: Scope): void;
+  refuse(node: Node, unsupported: Unsupported): void;
+}
 
 export interface EnqueueOptions {
   readonly code: ChartCode;
   readonly copier: Copier;
   readonly reader: FunctionReader;
-  readonly writer: CodeWriter;
+  readonly writer: RuleWriter;
   readonly scope: Scope;
   readonly freeName: (name: string) => string;
 }

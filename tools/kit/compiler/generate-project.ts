@@ -14,7 +14,8 @@ import { emitChartFile, pathFor } from './emit-chart-file.ts';
 import type { ProjectChart } from './project-chart.ts';
 import { ProjectSource } from './project-source.ts';
 import { readProjectChart } from './read-project-chart.ts';
-import { type Compiled, refuseSyntax, refuseTypes } from './refuse-code.ts';
+import { type Compiled, chartsWith, refuseSyntax, refuseTypes, typeProblemsOf } from './refuse-code.ts';
+import { typeInSetup } from './types-in-setup.ts';
 
 export interface GenerateResult extends Difference {
   /** All files, by their paths in generated/. */
@@ -40,12 +41,17 @@ export interface GenerateOptions {
 }
 
 /** `folder` contains spec/ and generated/. */
-export async function generateProject(
+export const generateProject = (folder: string, options: GenerateOptions): Promise<GenerateResult> =>
+  generateWith(folder, options, []);
+
+/** `loose` are the paths of the charts whose context may have any fields. */
+async function generateWith(
   folder: string,
   { check, stately = false }: GenerateOptions,
+  loose: readonly string[],
 ): Promise<GenerateResult> {
   const refusals = new Refusals();
-  const compiled = await compileProject(folder, refusals);
+  const compiled = await compileProject(folder, loose, refusals);
   const { charts, files } = compiled;
   const generated = join(folder, 'generated');
   const { missing, changed, stale } = differences(generated, files, isGenerated);
@@ -57,7 +63,14 @@ export async function generateProject(
     );
   const isSame = missing.length + changed.length + stale.length === 0;
   // Code that has not changed was type-checked when it was written.
-  if (refusals.all.length === 0 && !isSame) await refuseTypes(folder, compiled, refusals);
+  const problems = refusals.all.length === 0 && !isSame ? await typeProblemsOf(folder, compiled) : [];
+  // The type of the initial context can be too narrow: that of `{ owner: null }` admits no owner.
+  const narrow = chartsWith(problems, charts).filter(({ syntax }) => !typeInSetup(syntax, 'context'));
+  if (narrow.length > 0 && loose.length === 0) {
+    const paths = narrow.map(({ chart }) => chart.source);
+    return generateWith(folder, { check, stately }, paths);
+  }
+  refuseTypes(problems, compiled, refusals);
   const refused = refusals.refused?.refusals ?? [];
   if (refused.length > 0)
     return { files: [], charts: [], refusals: refused, missing: [], changed: [], stale: [] };
@@ -84,7 +97,11 @@ export async function loadCompiled(
   return new Map(await Promise.all(loaded));
 }
 
-async function compileProject(folder: string, refusals: Refusals): Promise<Compiled> {
+async function compileProject(
+  folder: string,
+  loose: readonly string[],
+  refusals: Refusals,
+): Promise<Compiled> {
   const source = new ProjectSource(folder);
   const { isProtocol } = source;
   const charts: ProjectChart[] = [];
@@ -94,13 +111,13 @@ async function compileProject(folder: string, refusals: Refusals): Promise<Compi
     refusals.add('spec/', 'There is no chart.', 'Export a machine from a file spec/NAME.machine.ts.');
   for (const file of source.machineFiles) {
     const chart = await readProjectChart(source, file, refusals);
-    if (chart !== undefined) charts.push(chart);
+    if (chart !== undefined) charts.push({ ...chart, isLoose: loose.includes(chart.chart.source) });
   }
 
   if (refusals.all.length > 0) return { charts, files: [], isProtocol };
   const compiled = charts.map((chart) => emitChartFile(chart, source, refusals));
   const isParallel = compiled.some(({ text }) => text.includes('parallelChart'));
-  const shared = ['actor.ts', ...(isParallel ? ['parallel.ts', 'parallel-step.ts'] : [])];
+  const shared = ['actor.ts', ...(isParallel ? ['parallel.ts'] : [])];
   for (const { chart } of charts.filter((each) => shared.includes(pathFor(each.chart)))) {
     const problem = `This chart would be compiled to generated/${pathFor(chart)}, which all charts share.`;
     refusals.add(chart.source, problem, 'Rename the file.');

@@ -22,6 +22,8 @@ export interface ProjectChart {
    * eventless transitions read the event, or that calls `check(stateIn(…))`.
    */
   readonly isTable: boolean;
+  /** True if a context or an input without a declared type may have any fields, as in XState. */
+  readonly isLoose?: boolean;
   /** The events that the chart handles, but that its declared event type does not include. */
   readonly undeclared: readonly string[];
   /** False if the event types are not plain string literals, so that code must cast them to compare them. */

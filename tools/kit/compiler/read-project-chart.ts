@@ -81,7 +81,7 @@ export async function readProjectChart(
   };
 }
 
-/** True if the chart has a feature that only the interpreter in parallel-step.ts implements. */
+/** True if the chart has a feature that only the interpreter in parallel.ts implements. */
 function needsTable(chart: AnyChart, machine: AnyStateMachine): boolean {
   const endsAtStart = endsChart(initialPlan(chart.root).leaf) && machine.config.output !== undefined;
   return (

@@ -5,6 +5,7 @@ import { isUnusedName } from '../../generate/diagnostics/unfinished.ts';
 import type { GeneratedFile } from '../../generate/printer.ts';
 import type { Refusals } from '../../generate/refusal.ts';
 import { projectProblems, type TypeProblem } from '../../generate/type-check.ts';
+import { pathFor } from './emit-chart-file.ts';
 import type { ProjectChart } from './project-chart.ts';
 import type { ProjectSource } from './project-source.ts';
 import { typeInSetup } from './types-in-setup.ts';
@@ -20,24 +21,26 @@ export function refuseSyntax(source: ProjectSource, refusals: Refusals): void {
   for (const file of source.chartFiles) refuseSyntaxError(source.pathOf(file), file.getFullText(), refusals);
 }
 
+/** The type errors in spec/, and those that the files would have in generated/. */
+export async function typeProblemsOf(folder: string, { files }: Compiled): Promise<readonly TypeProblem[]> {
+  const all = await projectProblems(folder, files);
+  return all.filter((problem) => !isUnusedName(problem) && !isOfPlatform(problem) && !isOfAlias(problem));
+}
+
 /**
  * Reports type errors by their most likely cause: missing type declarations in setup(), then an error in
  * spec/, and otherwise a bug in the generator.
  */
-export async function refuseTypes(
-  folder: string,
+export function refuseTypes(
+  problems: readonly TypeProblem[],
   { charts, files, isProtocol }: Compiled,
   refusals: Refusals,
-): Promise<void> {
-  const all = await projectProblems(folder, files);
-  const problems = all.filter(
-    (problem) => !isUnusedName(problem) && !isOfPlatform(problem) && !isOfAlias(problem),
-  );
+): void {
   const isWrong = problems.some(({ path }) => path.startsWith('generated/'));
   // Without a system to model-check, type errors that do not reach the generated code are ignored.
   const inSpec = problems.filter(({ path }) => path.startsWith('spec/') && (isWrong || isProtocol));
   if (!isWrong && inSpec.length === 0) return;
-  if (isWrong) refuseMissingTypes(charts, refusals);
+  refuseMissingEvents(chartsWith(problems, charts), refusals);
   if (refusals.all.length > 0) return;
   refuseTypeErrors(inSpec, refusals);
   if (inSpec.length > 0) return;
@@ -52,14 +55,15 @@ export async function refuseTypes(
   }
 }
 
-/** Without declared types, the copied code may fail to compile. */
-function refuseMissingTypes(charts: readonly ProjectChart[], refusals: Refusals): void {
-  for (const { syntax } of charts) {
-    const missing = ['events', 'context'].filter((key) => typeInSetup(syntax, key) === undefined);
-    if (missing.length === 0) continue;
-    const problem = `The chart does not give the type of its ${missing.join(' and its ')}.`;
-    const fix = "Write setup({ types: { context: {} as { … }, events: {} as { type: 'Opened' } | … } }).";
-    refusals.add(syntax.locationOfSetup, problem, fix);
+/** The charts whose compiled code has one of these errors. */
+export const chartsWith = (problems: readonly TypeProblem[], charts: readonly ProjectChart[]) =>
+  charts.filter(({ chart }) => problems.some(({ path }) => path === `generated/${pathFor(chart)}`));
+
+/** Without declared events, the copied code may fail to compile. */
+function refuseMissingEvents(charts: readonly ProjectChart[], refusals: Refusals): void {
+  for (const { syntax } of charts.filter((each) => typeInSetup(each.syntax, 'events') === undefined)) {
+    const fix = "Write setup({ types: { events: {} as { type: 'Opened' } | … } }).";
+    refusals.add(syntax.locationOfSetup, 'The chart does not give the type of its events.', fix);
   }
 }
 

@@ -3,8 +3,9 @@
 import { type ChartState, leavesOf, lineage } from '../../generate/chart.ts';
 import type { Plan } from '../../generate/exits-and-entries.ts';
 import { addCall, Body, type Callee, localsIn } from './body.ts';
+import type { Scope, TypeNames } from './code-scope.ts';
 import { camel, isActive, type ProjectChart, pascal, quoted, timerIn } from './project-chart.ts';
-import type { CodeWriter, Scope, TypeNames } from './write-code.ts';
+import type { CodeWriter } from './write-code.ts';
 
 interface Written {
   readonly body: Body;
@@ -135,7 +136,7 @@ export class StateFunctions {
       for (const action of state.exit) this.#writer.action(action, body, scope);
       for (const timer of state.timers)
         body.add(`effects.cancelTimer(${this.#timer(state, timer)});`, ['effects']);
-      // For a table, parallel-step.ts stops the invoked actors itself.
+      // For a table, parallel.ts stops the invoked actors itself.
       for (const { id } of (!this.#model.isTable && this.#model.nodes.get(state)?.invoke) || [])
         body.add(`effects.stop(${quoted(id)});`, ['effects']);
       return body;

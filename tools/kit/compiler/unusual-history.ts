@@ -1,5 +1,5 @@
 /**
- * Finds the history states that only the interpreter in parallel-step.ts implements. A table has another
+ * Finds the history states that only the interpreter in parallel.ts implements. A table has another
  * format of `value`, which applications may have stored, so it is used only if a run can tell the difference.
  */
 

@@ -2,10 +2,10 @@
 
 import { type ChartState, leavesOf } from '../../generate/chart.ts';
 import type { Node } from '../../generate/spec-source.ts';
+import type { TypeNames } from './code-scope.ts';
 import { layOutType } from './layout.ts';
 import { type ProjectChart, propertyName, quoted, timerIn } from './project-chart.ts';
 import { contextIn, eventNamesIn, resultType, typeInSetup } from './types-in-setup.ts';
-import type { TypeNames } from './write-code.ts';
 
 export class DeclarationWriter {
   readonly #model: ProjectChart;
@@ -29,6 +29,7 @@ export class DeclarationWriter {
     const fields = /\bevent\b/.test(syntax.file.getText()) ? '; [field: string]: any' : '';
     const untyped = chart.events.map(({ name }) => `{ type: ${quoted(name)}${fields} }`);
     const events = textOf('events') ?? untyped.join(' | ');
+    const undeclared = this.#model.isLoose ? 'Record<string, any>' : contextIn(syntax);
     const timers = timerNamesOf(this.#model).map(quoted);
     return [
       ...layOutType(`export type ${type}Event =`, events, 0),
@@ -41,7 +42,7 @@ export class DeclarationWriter {
       '',
       `export interface ${this.#types.state} {`,
       ...this.#valueLines(),
-      ...layOutType('readonly context:', textOf('context') ?? contextIn(syntax), 1),
+      ...layOutType('readonly context:', textOf('context') ?? undeclared, 1),
       ...this.#lastLines(),
       ...this.#outputLines(),
       '}',

@@ -13,9 +13,10 @@ import {
 } from '../../generate/chart.ts';
 import { coverAllCases } from '../../generate/guard-cases.ts';
 import { Body, type Local, localsIn } from './body.ts';
+import type { Scope, TypeNames } from './code-scope.ts';
 import { docComment, layOut } from './layout.ts';
 import { camel, isActive, type ProjectChart, pascal, quoted, timerName } from './project-chart.ts';
-import type { CodeWriter, Scope, TypeNames } from './write-code.ts';
+import type { CodeWriter } from './write-code.ts';
 import type { StateWriter } from './write-states.ts';
 
 interface Handler {

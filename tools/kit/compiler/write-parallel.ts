@@ -5,10 +5,11 @@ import { type Branch, type BranchList, type ChartState, listOf } from '../../gen
 import { defaultOf } from '../../generate/read-states.ts';
 import { Body } from './body.ts';
 import { bracketed } from './chart-functions.ts';
+import type { Scope, TypeNames } from './code-scope.ts';
 import { indentBy } from './layout.ts';
 import { nodesIn, type ProjectChart, propertyName, quoted, timerIn } from './project-chart.ts';
 import type { StateFunctions } from './state-functions.ts';
-import type { CodeWriter, Scope, TypeNames } from './write-code.ts';
+import type { CodeWriter } from './write-code.ts';
 import { eventTypeOf, nameOf } from './write-handlers.ts';
 
 export interface ParallelOptions {

@@ -9,9 +9,10 @@ import {
   rememberedTargets,
 } from '../../generate/exits-and-entries.ts';
 import { Body } from './body.ts';
+import type { Scope } from './code-scope.ts';
 import { member, type ProjectChart, propertyName, quoted } from './project-chart.ts';
 import type { StateFunctions, StateOptions } from './state-functions.ts';
-import type { CodeWriter, Scope } from './write-code.ts';
+import type { CodeWriter } from './write-code.ts';
 
 /** The statements of a transition, in the order in which XState runs them. */
 interface Phases {

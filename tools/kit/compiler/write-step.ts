@@ -2,9 +2,10 @@
 
 import { type Trigger, timersOf, triggerText } from '../../generate/chart.ts';
 import { Body, LOCALS, type Local } from './body.ts';
+import type { TypeNames } from './code-scope.ts';
 import { indentBy, layOut } from './layout.ts';
 import { type ProjectChart, quoted, timerName } from './project-chart.ts';
-import type { CodeWriter, TypeNames } from './write-code.ts';
+import type { CodeWriter } from './write-code.ts';
 import type { HandlerWriter } from './write-handlers.ts';
 import type { StateWriter } from './write-states.ts';
 

@@ -3,9 +3,9 @@
 import { type ChartState, endsChart, leavesOf, lineage } from '../../generate/chart.ts';
 import { groupBy } from '../../generate/emit/group-by.ts';
 import { Node } from '../../generate/spec-source.ts';
+import type { TypeNames } from './code-scope.ts';
 import { layOut } from './layout.ts';
 import { isNumeric, type ProjectChart, propertyName, quoted, timerIn } from './project-chart.ts';
-import type { TypeNames } from './write-code.ts';
 
 export class TableWriter {
   readonly #model: ProjectChart;

@@ -18,7 +18,8 @@ import {
   setup,
   stopChild,
 } from 'xstate';
-import { ActorRunner, type ActorStep } from '../../../tools/kit/checker/actor-runner.ts';
+import { ActorRunner } from '../../../tools/kit/checker/actor-runner.ts';
+import type { ActorStep } from '../../../tools/kit/checker/actor-state.ts';
 import { snapshotOf } from '../../../tools/kit/checker/actor-tree.ts';
 import { system } from '../../../tools/kit/checker/index.ts';
 import { SeededRandom } from '../../../tools/lib/seeded-random.ts';

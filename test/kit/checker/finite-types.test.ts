@@ -68,14 +68,14 @@ it('another numeric enum takes only its members, and the verdict says so', () =>
   ).toMatch(/^SAFE.*Grant.role is a member of the enum Role, never another number/s);
 });
 
-it('an enum with too many flags to combine gives no verdict', () => {
+it('an enum with too many flags to combine is sampled', () => {
   const wide = setup({ types: { events: {} as { type: 'Set'; flags: Wide } } }).createMachine({
     ...harm,
     on: { Set: { guard: ({ event }) => event.flags > 600, target: '.harmed' } },
   });
 
   expect(verdictOf(system({ actors: { wide }, never: { a: (now) => now.wide.matches('harmed') } }))).toMatch(
-    /^OPEN.*Only some values of Set.flags/s,
+    /^NO VIOLATION.*Set.flags took only/s,
   );
 });
 
@@ -132,7 +132,7 @@ it('the verdict names the fields that were not tried in every combination', () =
   });
 
   expect(verdictOf(system({ actors: { grid }, never: { a: (now) => now.grid.status === 'error' } }))).toMatch(
-    /^SAFE.*Move.x, Move.y: not every combination was tried/s,
+    /^NO VIOLATION.*Move.x was not tried in every combination/s,
   );
 });
 

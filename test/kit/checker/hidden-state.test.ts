@@ -279,7 +279,7 @@ it('an action that a function makes may change what no step reads', () => {
   const track = (name: string) => () => sent.push(name);
   const tracking = createMachine({ entry: track('start') });
 
-  expect(verdictOf(system({ actors: { tracking } }))).toMatch(/^NOTHING/);
+  expect(verdictOf(system({ actors: { tracking } }))).toMatch(/^NO VIOLATION/);
 });
 
 it('a step may change its own instances and copies', () => {

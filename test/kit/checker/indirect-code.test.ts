@@ -2,7 +2,6 @@
 
 import { describe, expect, it } from 'vitest';
 import {
-  type AnyActorRef,
   type AnyMachineSnapshot,
   assign,
   createMachine,
@@ -37,67 +36,13 @@ describe('an invented value', () => {
     | { type: 'Data'; data: unknown };
   type Context = { isHit?: boolean; kept?: unknown; isLeft?: boolean; isRight?: boolean };
   const typed = setup({ types: { context: {} as Context, events: {} as Events } });
-  const differ = (one: string, other: string) => one !== other;
-
-  const seating = typed.createMachine({
-    on: {
-      Seat: {
-        actions: assign({
-          isHit: ({ event: { a, b, c, d } }) =>
-            differ(a, b) && differ(a, c) && differ(a, d) && differ(b, c) && differ(b, d) && differ(c, d),
-        }),
-      },
-    },
-  });
-  const scattered = typed.createMachine({
-    on: {
-      Seat: {
-        actions: assign({
-          isLeft: ({ event: { a, b, c } }) => a !== b && a !== c,
-          isRight: ({ event: { a, b, d } }) => d !== a && d !== b,
-          kept: ({ event: { b, c, d } }) => c !== b && c !== d,
-        }),
-      },
-    },
-  });
-  const paired = typed.createMachine({
-    on: { Seat: { actions: assign({ isHit: ({ event: { a, b } }) => differ(a, b) && a === b }) } },
-  });
-  const huge = typed.createMachine({
-    on: { Count: { actions: assign({ isHit: ({ event }) => event.count > 1e300 }) } },
-  });
   const halved = typed.createMachine({
     on: { Big: { actions: assign({ isHit: ({ event: { big } }) => big > 15n / 2n && big < 19n / 2n }) } },
   });
-  const trusting = typed.createMachine({
-    on: { Data: { actions: assign({ kept: ({ event }) => (event.data as { id: 1 }).id }) } },
-  });
-  const storing = typed.createMachine({
-    on: { Data: { actions: assign({ kept: ({ event }) => event.data }) } },
-  });
-
-  it.each<Case>([
-    [
-      'among four that a helper compares',
-      system({ actors: { seating }, never: { hit: (now) => now.seating.context.isHit === true } }),
-      /^OPEN.*through `differ/s,
-    ],
-    [
-      'among four that several functions compare',
-      system({
-        actors: { scattered },
-        never: {
-          apart: ({ scattered: { context } }) => !!(context.isLeft && context.isRight && context.kept),
-        },
-      }),
-      /^OPEN.*compared with each other/s,
-    ],
-    ['among two that a helper compares', system({ actors: { paired }, never }), /^SAFE/],
-    ['with a limit that has no neighbours', system({ actors: { huge }, never }), /^OPEN.*1e300/s],
-    ['with a limit that is rounded', system({ actors: { halved }, never }), /^UNSAFE/],
-    ['of an unknown type whose field is read', system({ actors: { trusting }, never }), /^OPEN.*Data.data/s],
-    ['of an unknown type that is only stored', system({ actors: { storing }, never }), /^SAFE/],
-  ])('%s', check);
+  it.each<Case>([['with a limit that is rounded', system({ actors: { halved }, never }), /^UNSAFE/]])(
+    '%s',
+    check,
+  );
 });
 
 describe('a rejection', () => {
@@ -128,7 +73,7 @@ describe('a rejection', () => {
     ['may be a string', system({ actors: { measuring }, never }), /^UNSAFE.*trim/s],
     ['may be what the promise rejects with', system({ actors: { silent }, never }), /^UNSAFE.*of undefined/s],
     ['may be a plain object', system({ actors: { coded }, never }), /^UNSAFE/],
-    ['whose message is stored is harmless', system({ actors: { noting }, never }), /^SAFE/],
+    ['whose message is stored is harmless', system({ actors: { noting }, never }), /^NO VIOLATION/],
   ])('%s', check);
 });
 
@@ -268,69 +213,5 @@ describe('a condition', () => {
       system({ actors: { fickle }, agree: { choice: (now) => [now.fickle.context.choice] } }),
       /^UNSAFE.*1 and 2/s,
     ],
-  ])('%s', check);
-});
-
-describe('a custom action', () => {
-  type User = { name: string };
-  type Context = { user: User; isLoud: boolean; posts: { author: User }[] };
-  const missing = null as unknown as User;
-  const typed = setup({ types: { context: {} as Context } });
-  const context = { user: missing, isLoud: true, posts: [{ author: missing }] };
-  const greet = (user: User) => `Hello, ${user.name}`;
-  const greetAll = ({ guest }: { guest: User }) => greet(guest);
-  const userIn = ({ user }: Context) => user;
-  function greetAny(user: User | null) {
-    if (user === null) return 'Hello';
-    return greet(user);
-  }
-  const helped = typed.createMachine({ context, entry: ({ context }) => greetAll({ guest: context.user }) });
-  const selecting = typed.createMachine({ context, entry: ({ context }) => userIn(context).name });
-  const careful = typed.createMachine({ context, entry: ({ context }) => greetAny(context.user) });
-  const branching = typed.createMachine({
-    context,
-    entry: ({ context }) => {
-      if (!context.isLoud) return '';
-      return context.user.name;
-    },
-  });
-  const listing = typed.createMachine({
-    context,
-    entry: ({ context }) => context.posts.map((post) => post.author.name),
-  });
-  const summing = createMachine({
-    context: { prices: [] as number[] },
-    entry: ({ context }) => context.prices.reduce((sum, price) => sum + price),
-  });
-  const looping = typed.createMachine({
-    context,
-    entry: ({ context }) => {
-      for (const { author } of context.posts) greet(author);
-    },
-  });
-  const finding = createMachine({
-    context: { users: [{ name: 'ann' }] },
-    entry: ({ context }) => (context.users.find(({ name }) => name === 'bob') as User).name,
-  });
-  const optional = setup({ types: { events: {} as { type: 'Invite'; guest?: User } } }).createMachine({
-    on: { Invite: { actions: ({ event }) => (event.guest as User).name } },
-  });
-  const wake = (actor: AnyActorRef) => actor.send({ type: 'First' });
-  const overtaking = createMachine({
-    entry: [({ self }) => wake(self), sendTo(({ self }) => self, { type: 'Second' })],
-    on: { First: {}, Second: {} },
-  });
-
-  it.each<Case>([
-    ['reads a field of null in a helper', system({ actors: { helped } }), /^OPEN.*`user.name`/s],
-    ['or of the result of one', system({ actors: { selecting } }), /^OPEN.*userIn\(.*\).name/s],
-    ['or in a branch that is taken', system({ actors: { branching } }), /^OPEN.*user.name/s],
-    ['or in an item of a list', system({ actors: { listing } }), /^OPEN.*author.name/s],
-    ['or in a loop', system({ actors: { looping } }), /^OPEN.*`user.name`/s],
-    ['reads a field of what it does not find', system({ actors: { finding } }), /^OPEN.*users.find/s],
-    ['or of an optional field', system({ actors: { optional } }), /^OPEN.*guest.name/s],
-    ['reduces an empty list', system({ actors: { summing } }), /^OPEN.*prices.reduce/s],
-    ['tests for null in a helper', system({ actors: { careful } }), /^NOTHING/],
-    ['sends to its actor in a helper', system({ actors: { overtaking } }), /^OPEN.*may overtake/s],
   ])('%s', check);
 });

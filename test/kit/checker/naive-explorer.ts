@@ -1,6 +1,6 @@
 /**
- * The semantics of docs/kit.md, without any reduction or code of the real search: every copy of a message is
- * kept, every loss is a step, and time passes in ticks of a millisecond.
+ * The semantics of docs/kit-reference.md, without any reduction or code of the real search: every copy of a
+ * message is kept, every loss is a step, and time passes in ticks of a millisecond.
  */
 
 import { type ActorState, unstarted } from '../../../tools/kit/checker/actor-state.ts';

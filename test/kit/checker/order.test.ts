@@ -19,7 +19,7 @@ describe('an order with payment and cancellation', () => {
   it('satisfies its properties, whatever the customer and the services do', () => {
     const found = exploreSystem(shop, { maxStates: 10_000 });
 
-    expect(found).toMatchObject({ verdict: 'safe', violation: null });
+    expect(found).toMatchObject({ verdict: 'sampled', violation: null });
   });
 
   it('without the refund, a customer pays for a cancelled order', () => {

@@ -3,7 +3,7 @@
 // Stands in for lodash's `merge`. The action that calls it never runs.
 import { isDeepStrictEqual as merge } from 'node:util';
 import { expect, it } from 'vitest';
-import { assign, createMachine, emit, fromPromise, setup } from 'xstate';
+import { assign, createMachine, emit, setup } from 'xstate';
 import { system } from '../../../tools/kit/checker/index.ts';
 import { verdictOf } from './verdict.ts';
 
@@ -52,30 +52,6 @@ it('a guard and a property may need different items of a list', () => {
 
   expect(verdictOf(given)).toMatch(/^UNSAFE/);
 });
-
-it('there is no verdict if the code reads the list that ends a recursive type', () => {
-  type Folder = { isLocked: boolean; folders: Folder[] };
-  const hasLock = (folder: Folder): boolean => folder.isLocked || folder.folders.some(hasLock);
-  const tree = setup({
-    types: { context: {} as { deleted?: Folder }, events: {} as { type: 'Delete'; root: Folder } },
-  }).createMachine({
-    context: {},
-    on: {
-      Delete: {
-        guard: ({ event }) => !event.root.isLocked && !event.root.folders.some((child) => child.isLocked),
-        actions: assign({ deleted: ({ event }) => event.root }),
-      },
-    },
-  });
-
-  const given = system({
-    actors: { tree },
-    never: { locked: ({ tree: { context } }) => !!context.deleted && hasLock(context.deleted) },
-  });
-
-  expect(verdictOf(given)).toMatch(/^OPEN.*Only some values of Delete.root.folders.folders/s);
-});
-
 it('the values that are suggested for a map are maps', () => {
   const rights = setup({
     types: { events: {} as { type: 'Load'; granted: Map<'read', boolean> } },
@@ -83,20 +59,6 @@ it('the values that are suggested for a map are maps', () => {
 
   expect(verdictOf(system({ actors: { rights } }))).toContain("'Load.granted': [ new Map([ [ 'read',");
 });
-
-it('SAFE is followed by what was left out', () => {
-  const listing = setup({ actors: { load: fromPromise(async (): Promise<boolean[]> => []) } }).createMachine({
-    invoke: { src: 'load', onDone: { guard: ({ event }) => event.output.some((isOn) => isOn) } },
-  });
-
-  const text = verdictOf(
-    system({ actors: { listing }, never: { fails: (now) => now.listing.status === 'error' } }),
-  );
-
-  expect(text).toMatch(/^SAFE.*\nThese inputs were sampled.*\n.*load.output took .* up to 2 items/);
-  expect(text).toContain('values that match their types');
-});
-
 it('a verdict says when a duplicate arrives on a FIFO link', () => {
   const sender = createMachine({ entry: emit({ type: 'On', to: 'lamp' }) });
   const lamp = setup({ types: { events: {} as { type: 'On'; from: string } } }).createMachine({

@@ -22,7 +22,7 @@ it('no action, promise or callback runs, in a machine or in its child', () => {
   });
   const given = system({ actors: { effects }, never: { fails: (now) => now.effects.status === 'error' } });
 
-  expect(verdictOf(given)).toMatch(/^SAFE/);
+  expect(verdictOf(given)).toMatch(/^NO VIOLATION/);
   expect(simulateSystem(given, { runs: 3, seed: 1 }).violation).toBeNull();
   expect(paths(given, 'effects')).toHaveLength(1);
   expect(effect).not.toHaveBeenCalled();

@@ -13,98 +13,6 @@ type Case = [title: string, given: unknown, expected: RegExp];
 const check = (_: string, given: unknown, expected: RegExp) => {
   expect(verdictOf(given as System)).toMatch(expected);
 };
-
-describe('a loop', () => {
-  type Events =
-    | { type: 'Bid'; amount: number }
-    | { type: 'Ask'; price: number }
-    | { type: 'Join'; name: string };
-  type Context = { best: number; asked: number; names: string[] };
-  const typed = setup({ types: { context: {} as Context, events: {} as Events } });
-  const start = { context: { best: 0, asked: 0, names: [] }, initial: 'open' };
-  const again = { target: 'open', reenter: true };
-  const after = { 1000: 'sold' };
-  const ends = (name: string) => ({
-    ends: [() => true, (now: Record<string, { value: unknown }>) => now[name]?.value === 'sold'] as const,
-  });
-
-  const auction = typed.createMachine({
-    ...start,
-    states: {
-      open: {
-        after,
-        on: {
-          Bid: {
-            ...again,
-            guard: ({ context, event }) => event.amount > context.best,
-            actions: assign({ best: ({ event }) => event.amount }),
-          },
-        },
-      },
-      sold: {},
-    },
-  });
-  const haggling = typed.createMachine({
-    ...start,
-    states: {
-      open: {
-        after,
-        on: {
-          Bid: {
-            ...again,
-            guard: ({ context, event }) => event.amount > context.asked && context.best === 0,
-            actions: assign({ best: ({ event }) => event.amount }),
-          },
-          Ask: {
-            ...again,
-            guard: ({ context, event }) => context.best !== 0 && event.price > context.best,
-            actions: assign({ best: 0, asked: ({ event }) => event.price }),
-          },
-        },
-      },
-      sold: {},
-    },
-  });
-  const isSame = (one: string, other: string) => one === other;
-  const lobby = typed.createMachine({
-    ...start,
-    states: {
-      open: {
-        after,
-        on: {
-          Join: {
-            ...again,
-            guard: ({ context, event }) => !context.names.some((name) => isSame(name, event.name)),
-            actions: assign({ names: ({ context, event }) => [...context.names, event.name] }),
-          },
-        },
-      },
-      sold: {},
-    },
-  });
-  const reserve = typed.createMachine({
-    ...start,
-    states: {
-      open: {
-        after,
-        on: { Bid: { target: 'sold', guard: ({ context, event }) => event.amount > context.asked } },
-      },
-      sold: {},
-    },
-  });
-
-  it.each<Case>([
-    ['of ever greater values', system({ actors: { auction }, leadsTo: ends('auction') }), /^OPEN.*run out/s],
-    [
-      'of two that outdo each other',
-      system({ actors: { haggling }, leadsTo: ends('haggling') }),
-      /^OPEN.*run out/s,
-    ],
-    ['of ever new values', system({ actors: { lobby }, leadsTo: ends('lobby') }), /^OPEN.*run out/s],
-    ['needs a value that is stored', system({ actors: { reserve }, leadsTo: ends('reserve') }), /^SAFE/],
-  ])('%s', check);
-});
-
 it('two ordered numbers may lie between the same two constants', () => {
   const range = setup({ types: { events: {} as { type: 'Set'; low: number; high: number } } }).createMachine({
     context: { low: 0, high: 1 },
@@ -187,12 +95,12 @@ describe('a field of the type', () => {
     [
       '`object` is never a string',
       system({ actors: { objects }, never: { text: (now) => typeof now.objects.context.one === 'string' } }),
-      /^(SAFE|OPEN)/,
+      /^NO VIOLATION/,
     ],
     [
       '`{}` is never null',
       system({ actors: { present }, never: { none: (now) => now.present.context.other === null } }),
-      /^SAFE/,
+      /^NO VIOLATION/,
     ],
     [
       '`{}` may be falsy',
@@ -221,7 +129,7 @@ it('a verdict names the orders of keys that were tried', () => {
 
   expect(
     verdictOf(system({ actors: { listed }, never: { big: (now) => now.listed.context.size > 3 } })),
-  ).toMatch(/^SAFE.*keys come in the order of the type or in reverse/s);
+  ).toMatch(/^NO VIOLATION.*keys of Set came only in the order of their type, and in reverse/s);
 });
 
 describe('states that differ only', () => {

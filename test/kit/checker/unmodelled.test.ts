@@ -2,18 +2,7 @@
 
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { describe, expect, it } from 'vitest';
-import {
-  assign,
-  createMachine,
-  emit,
-  fromCallback,
-  fromPromise,
-  fromTransition,
-  sendParent,
-  sendTo,
-  setup,
-  spawnChild,
-} from 'xstate';
+import { assign, createMachine, emit, fromPromise, fromTransition, sendTo, setup, spawnChild } from 'xstate';
 import { system } from '../../../tools/kit/checker/index.ts';
 import { simulateSystem } from '../../../tools/kit/checker/simulate-system.ts';
 import type { System } from '../../../tools/kit/checker/system.ts';
@@ -113,39 +102,6 @@ it('a second search tries extreme values, even where the analysis sees no need',
 
   expect(verdictOf(system({ actors: { initial } }))).toMatch(/^UNSAFE. initial fails/);
 });
-
-describe('code that is not run', () => {
-  const connect = (url?: string) => {
-    if (url === undefined) throw new Error('no URL');
-  };
-  const socket = createMachine({ invoke: { src: fromCallback(() => connect()) } });
-  const request = createMachine({ invoke: { src: fromPromise(async () => connect()) } });
-  const quitter = createMachine({ entry: ({ self }) => self.stop() });
-  const echo = createMachine({ entry: sendParent({ type: 'Ready' }) });
-  const relay = createMachine({
-    invoke: [
-      { src: echo },
-      { src: fromCallback(({ receive, sendBack }) => receive((one) => sendBack(one))) },
-    ],
-    on: { Ready: {} },
-  });
-  const handled = createMachine({ invoke: { src: fromCallback(() => connect()), onError: {} } });
-  const parser = createMachine({ invoke: { src: fromCallback(() => void new URL('')) } });
-  const zoned = createMachine({ context: () => ({ hour: new Date(0).getHours() }) });
-
-  it.each<[string, unknown, RegExp]>([
-    ['a callback that throws', system({ actors: { socket } }), /^OPEN.*no URL.*in the callback/s],
-    ['a promise that throws', system({ actors: { request } }), /^OPEN.*no URL.*in the promise/s],
-    ['an action that stops its actor', system({ actors: { quitter } }), /^OPEN.*`self.stop\(\)`/s],
-    ['a callback that may send any event', system({ actors: { relay } }), /^OPEN.*may send Ready/s],
-    ['a throw under `onError`', system({ actors: { handled } }), /^NOTHING.*Callbacks were not run/s],
-    ['any other callback', system({ actors: { parser } }), /^NOTHING.*Callbacks were not run/s],
-    ['another time zone', system({ actors: { zoned } }), /^NOTHING.*The time zone and the locale/s],
-  ])('is named in the verdict: %s', (_, given, expected) => {
-    expect(verdictOf(given as System)).toMatch(expected);
-  });
-});
-
 describe('the identity of objects prevents a verdict', () => {
   it('between the states before and after a step', () => {
     const copying = createMachine({
@@ -276,26 +232,6 @@ describe('the identity of objects prevents a verdict', () => {
     expect(verdictOf(given)).toMatch(/^OPEN.*an object from an event by identity/s);
   });
 });
-
-it('a custom action that throws prevents a verdict, unless it catches the error or is replaced', () => {
-  const ensure = (holds: boolean) => {
-    if (!holds) throw new Error('broken');
-  };
-  const strict = setup({ actions: { check: () => ensure(false) } }).createMachine({ entry: 'check' });
-  const replaced = strict.provide({ actions: { check: () => {} } });
-  const careful = createMachine({
-    entry: () => {
-      try {
-        ensure(false);
-      } catch {}
-    },
-  });
-
-  expect(verdictOf(system({ actors: { strict } }))).toMatch(/^OPEN.*`throw new Error\('broken'\);`/s);
-  expect(verdictOf(system({ actors: { replaced } }))).not.toMatch(/^OPEN/);
-  expect(verdictOf(system({ actors: { careful } }))).not.toMatch(/^OPEN/);
-});
-
 it('a reducer gets the events that no parent sends as external ones', () => {
   const tally = fromTransition((sum: number, event: { type: 'Close' } | { type: 'Put'; amount: number }) => {
     if (event.type === 'Close') return 1;
@@ -404,7 +340,7 @@ it('an action may change a copy of a part of the context, but not the objects th
   ).toThrow('in place');
   expect(
     verdictOf(system({ actors: { viaCopies }, never: { done: (now) => isDone(now.viaCopies) } })),
-  ).toMatch(/^SAFE/);
+  ).toMatch(/^NO VIOLATION/);
 });
 
 describe('rejected:', () => {

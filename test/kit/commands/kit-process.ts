@@ -20,6 +20,7 @@ process.on('message', async ({ folder, words }) => {
 
 export class KitProcess {
   readonly #child: ChildProcess;
+  readonly #exited: Promise<unknown>;
 
   /** `project` has the kit installed. */
   constructor(project: string) {
@@ -27,12 +28,13 @@ export class KitProcess {
     this.#child = spawn(process.execPath, ['--input-type=module', '--eval', program, commands], {
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     });
+    this.#exited = once(this.#child, 'exit');
   }
 
   /** Node never reads a module again, so each version of a project needs a folder of its own. */
   async run(folder: string, ...words: readonly string[]): Promise<Ended> {
     this.#child.send({ folder, words });
-    const ended = once(this.#child, 'exit').then(() => {
+    const ended = this.#exited.then(() => {
       throw new Error(`The process has ended while it ran ${words.join(' ')}.`);
     });
     const [answer] = await Promise.race([once(this.#child, 'message'), ended]);

@@ -1,7 +1,7 @@
 /** Projects that `raftchart new` creates, with both packages as users install them. */
 
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { repository } from '../../../tools/build/repository.ts';
@@ -9,6 +9,7 @@ import { compilerWords } from '../../packaging/typescript-programs.ts';
 import { putForSure } from '../../server/gateway-client.ts';
 import { LaunchedCluster } from '../../server/launched-cluster.ts';
 import { brokenLinksIn, fileTreeOf } from '../../tidy/documents.ts';
+import { compiledCharts, untypedCharts } from '../compiler/corner-cases.ts';
 import { KitProcess } from './kit-process.ts';
 import { type Ended, KitProjects, runRaftchart } from './kit-projects.ts';
 
@@ -74,6 +75,13 @@ describe('the example', () => {
     expect(tested.code).toBe(0);
   });
 
+  it('is safe, even with --strict', async () => {
+    const { code, text } = await kit.run(lock, 'verify', '--strict');
+
+    expect(text).toMatch(/^SAFE/);
+    expect(code).toBe(0);
+  });
+
   it('is unsafe if the server accepts old tokens, and verify shows the shortest run', async () => {
     const careless = projects.copy(lock, 'careless');
     edit(join(careless, 'spec/server.machine.ts'), 'token >= context.written', 'true');
@@ -86,14 +94,48 @@ describe('the example', () => {
   });
 });
 
+it('a sample passes, except with --strict, which the scripts of a new project use', async () => {
+  const sampled = projects.copy(lock, 'sampled');
+  edit(join(sampled, 'system.ts'), ', bob: client, eve: client', '');
+  edit(join(sampled, 'spec/client.machine.ts'), "type: 'Wanted'", "type: 'Wanted'; note: string");
+  const { scripts } = JSON.parse(readFileSync(join(lock, 'package.json'), 'utf8'));
+
+  for (const command of ['verify', 'explore']) {
+    const lenient = await kit.run(sampled, command);
+    const strict = await kit.run(sampled, ...scripts[command].split(' ').slice(1));
+
+    expect(lenient.text).toMatch(/^NO VIOLATION FOUND in a sample\n.*values: { ann: { 'Wanted.note'/ms);
+    expect([lenient.code, strict.code]).toEqual([0, 2]);
+  }
+});
+
+it('every supported feature compiles with the tsconfig.json of a new project', async () => {
+  const all = projects.copy(lock, 'features');
+  // With a system, the type errors that some corner cases have on purpose would be refused.
+  rmSync(join(all, 'system.ts'));
+  cpSync(join(repository, 'test/kit/compiler/machines/ordinary/spec'), join(all, 'spec'), {
+    recursive: true,
+  });
+  for (const [name, text] of Object.entries({ ...compiledCharts, ...untypedCharts }))
+    writeFileSync(join(all, `spec/${name}.machine.ts`), text);
+
+  const generated = await kit.run(all, 'generate');
+  const checked = await kit.run(all, 'generate', '--check');
+  const compiled = run(all, ...compilerWords('typescript'));
+
+  expect(generated).toEqual({ code: 0, text: expect.stringContaining('generated/parallel.ts') });
+  expect(checked).toEqual({ code: 0, text: '' });
+  expect(compiled.text.match(/^generated\/.*/gm)).toBeNull();
+});
+
 describe('the tutorial', () => {
   const guide = readFileSync(join(repository, 'docs/kit.md'), 'utf8');
-  /** In their order. One file has two versions, and the first one has a bug. */
   const files = [...guide.matchAll(/^```ts\n\/\/ (\S+)\n(.*?)^```/gms)].map(([, path = '', text = '']) => ({
     path,
     text,
   }));
-  const correction = files.findLastIndex(({ path }) => path === 'spec/shop.machine.ts');
+  /** The line that replaces the one with the bug. */
+  const [, correction = ''] = /^```js\n(assign.*)$/m.exec(guide) ?? [];
   const write = (folder: string, written: typeof files) => {
     for (const { path, text } of written) {
       mkdirSync(dirname(join(folder, path)), { recursive: true });
@@ -107,9 +149,9 @@ describe('the tutorial', () => {
     const [, removed = ''] = /^rm -r (.*)$/m.exec(guide) ?? [];
     shop = projects.copy(lock, 'shop');
     for (const name of removed.split(' ')) rmSync(join(shop, name), { recursive: true });
-    write(shop, files.slice(0, correction));
+    write(shop, files);
     corrected = projects.copy(shop, 'corrected');
-    write(corrected, files.slice(correction));
+    edit(join(corrected, 'spec/shop.machine.ts'), /assign\({ paid.*/, correction);
   });
 
   it('begins with a bug, which verify shows as printed there', async () => {
@@ -121,7 +163,7 @@ describe('the tutorial', () => {
   });
 
   it('corrects it, and runs the compiled machines in a program', async () => {
-    const verified = await kit.run(corrected, 'verify');
+    const verified = await kit.run(corrected, 'verify', '--strict');
     const program = run(corrected, 'node_modules/tsx/dist/cli.mjs', 'program.ts');
 
     expect(verified.text).toContain('SAFE.');

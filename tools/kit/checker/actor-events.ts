@@ -6,9 +6,9 @@ import { noteGuess, type TreeEvent } from './actor-runner.ts';
 import type { ActorState, ChildState, SnapshotData } from './actor-state.ts';
 import { resolve } from './actor-tree.ts';
 import { doubtsAboutEnvironment } from './environment-doubts.ts';
-import { type InputBounds, type Invented, type Unoffered, valuesLine } from './input-bounds.ts';
+import { type Field, type InputBounds, type Invented, type Unoffered, valuesLine } from './input-bounds.ts';
 import { eventTypesOf, logicOf, matches, nodesOf } from './machine-nodes.ts';
-import { sourceOfValue, toData } from './plain-data.ts';
+import { toData } from './plain-data.ts';
 import {
   type EventType,
   eventTypesIn,
@@ -20,7 +20,6 @@ import { quote } from './source/parsed-project.ts';
 import { type Invention, Sampler } from './source/sample-values.ts';
 import type { SystemAnalysis } from './source/system-analysis.ts';
 import { membersOf } from './source/type-members.ts';
-import { failuresIn } from './source/visible-failures.ts';
 import { isMachine } from './stub-logic.ts';
 import type { System } from './system.ts';
 import { adviceFor, SystemMistake } from './system-mistake.ts';
@@ -40,10 +39,13 @@ export class ActorEvents {
   readonly #invented = new Map<string, Invented>();
   readonly #unoffered: Unoffered[] = [];
   /** The fix for each problem. */
-  readonly #doubts = new Map<string, string | readonly Invented[]>();
+  readonly #doubts = new Map<string, string>();
+  /** The fix for each thing that was sampled, and that a line of `values` does not settle. */
+  readonly #gaps = new Map<string, string>();
+  readonly #uncombined = new Map<string, Field>();
   readonly #assumptions = new Set<string>();
   readonly #isExtreme: boolean;
-  #hasInventions = false;
+  #hasOtherValues = false;
 
   constructor(given: System, actor: string, analysis: SystemAnalysis, isExtreme = false) {
     this.#isExtreme = isExtreme;
@@ -58,8 +60,8 @@ export class ActorEvents {
           `\`values\` has no list for '${key}'.`,
           'List at least one value, as in [0, 500].',
         );
-    for (const { problem, fix } of doubtsAboutEnvironment(given, actor, analysis))
-      this.#doubts.set(problem, fix);
+    for (const { problem, fix, isRelevant } of doubtsAboutEnvironment(given, actor, analysis))
+      (isRelevant ? this.#doubts : this.#gaps).set(problem, fix);
     this.ofRoot = this.#eventsOf(this.#root);
   }
 
@@ -93,11 +95,13 @@ export class ActorEvents {
     }));
     return {
       invented: [...this.#invented.values()],
+      uncombined: [...this.#uncombined.values()],
+      gaps: [...this.#gaps].map(([problem, fix]) => ({ problem, fix })),
       declared: Object.entries(this.#given.values?.[actor] ?? {}).map(([key, values]) => {
         const [event = '', ...path] = key.split('.');
         return { actor, event, field: path.join('.'), values: frozen(values) };
       }),
-      hasInventions: this.#hasInventions,
+      hasOtherValues: this.#hasOtherValues,
       unoffered: this.#unoffered,
       doubts: [...misspelt, ...[...this.#doubts].map(([problem, fix]) => ({ problem, fix }))],
       assumptions: [...this.#assumptions],
@@ -227,7 +231,6 @@ export class ActorEvents {
   /** `internal` are the types that parents and children send. */
   #isExternal(name: string, internal: ReadonlySet<string>, receiver: unknown): boolean {
     if (!internal.has(name) || this.analysis.senders.byEffects.has(name)) return true;
-    this.#checkUnknownSender(name);
     if (this.#isListed(name)) return false;
     this.#assumptions.add(`${this.#actor}: ${name} comes only from a parent or a child, never from outside.`);
     const isHandled = !isMachine(receiver) || handles(receiver, name);
@@ -274,7 +277,6 @@ export class ActorEvents {
       return;
     }
     if (!strings.has(name)) this.#noteUnoffered(name);
-    else this.#checkUnknownSender(name);
     // A chart that only passes on an event such as `{ type: 'Transfer', from: account }` never gets it.
     const others = Object.keys(this.#given.actors).filter((actor) => actor !== this.#actor);
     if (!others.some((actor) => this.analysis.source.mentions(actor, name)))
@@ -300,21 +302,6 @@ export class ActorEvents {
         `${name} from '${sender}', which is no actor, was never offered to '${this.#actor}'.`,
         this.#fixFor(name),
       );
-  }
-
-  /** Code that is not run may also send an event that is not offered as an external one. */
-  #checkUnknownSender(name: string): void {
-    const { ofUnknownType } = this.analysis.senders;
-    if (ofUnknownType === undefined || this.#isListed(name) || this.#isExcluded(name)) return;
-    this.#doubts.set(
-      `${quote(ofUnknownType)} was not run, and may send ${name} to '${this.#actor}'.`,
-      `Write the type in that call. Or, if it never sends this, add excluded: { ${this.#actor}: ['${name}'] }`,
-    );
-  }
-
-  get #hidesProperties(): boolean {
-    const { never, agree, leadsTo } = this.#given;
-    return (never ?? agree ?? leadsTo) !== undefined && this.analysis.code.property.size === 0;
   }
 
   #hasSource(machine: AnyStateMachine): boolean {
@@ -352,7 +339,6 @@ export class ActorEvents {
       this.#isListed(failed) ||
       [name, actorId].some((key) => `${key}.error` in declared);
     const isRead = child.syncSnapshot || this.analysis.readsSnapshots;
-    if (!mayFail) this.#checkFailures(parent.machine, child, name);
     if (kind === 'promise' && !mayFail)
       this.#assumptions.add(
         `${this.#actor}: the promise ${name} has no \`onError\`, and is assumed never to reject. ` +
@@ -364,22 +350,6 @@ export class ActorEvents {
       ...(kind === 'observable' && isRead ? outcomes(`xstate.snapshot.${actorId}`, 'value') : []),
       ...(mayFail ? outcomes(failed, 'error') : []),
     ];
-  }
-
-  /** A child that is assumed not to fail must not visibly throw. */
-  #checkFailures(parent: AnyStateMachine, { src, kind }: ChildState, name: string): void {
-    const { source } = this.analysis;
-    const failures = this.#cached(parent, `${src} failures`, () => {
-      const written = source.functionsOf(this.#actor, parent, src);
-      return failuresIn(source.syntax, written, [logicOf(parent, src)?.config], kind === 'promise').map(
-        quote,
-      );
-    });
-    for (const code of failures)
-      this.#doubts.set(
-        `${code} may stop '${this.#actor}', in the ${kind} ${name}, which was not run and has no \`onError\`.`,
-        'Add `onError`. If it cannot fail, replace it in system.ts, with machine.provide({ actors }).',
-      );
   }
 
   #resultsOf(
@@ -426,6 +396,7 @@ export class ActorEvents {
       readsKeyOrder: this.analysis.readsKeyOrder,
       extreme: this.#isExtreme ? this.analysis.extremeNumber : null,
       useOf: (path) => this.analysis.useOf(path),
+      hasDeclared: Object.keys(declared).some((key) => names.some((name) => key.startsWith(`${name}.`))),
       declared: (path) => {
         const keys = names.map((name) => [name, ...path].join('.'));
         for (const key of keys) this.#keys.add(key);
@@ -433,46 +404,43 @@ export class ActorEvents {
       },
     });
     const values = sample(sampler);
-    const event = names[0] as string;
-    this.#hasInventions ||= sampler.hasOtherForms;
-    for (const invention of sampler.inventions) this.#note(event, invention);
-    for (const assumption of sampler.assumptionsAbout(event))
-      this.#assumptions.add(`${this.#actor}: ${assumption}`);
-    for (const path of sampler.truncated)
-      this.#doubts.set(
-        `${[event, ...path].join('.')} of '${this.#actor}' has too many combinations of fields to try them all.`,
-        `List fewer values for some fields: values: { ${this.#actor}: { '${[event, ...path].join('.')}.FIELD': […] } }`,
-      );
+    this.#noteSample(names[0] as string, sampler);
     return values;
   }
 
-  #note(event: string, { path, values, use, beyond, isGuessed, isCutOff }: Invention): void {
+  #noteSample(event: string, sampler: Sampler): void {
+    const actor = this.#actor;
+    const keyOf = (path: readonly string[]) => [event, ...path].join('.');
+    this.#hasOtherValues ||=
+      sampler.inventions.length > 0 || sampler.omitsUndefined || sampler.hasOtherOrders;
+    for (const invention of sampler.inventions) this.#noteInvention(event, invention);
+    for (const assumption of sampler.assumptionsAbout(event))
+      this.#assumptions.add(`${actor}: ${assumption}`);
+    for (const { path, values } of sampler.uncombined)
+      this.#uncombined.set(keyOf(path), { actor, event, field: path.join('.'), values });
+    for (const key of sampler.truncated.map(keyOf))
+      this.#gaps.set(
+        `${actor}: ${key} has too many combinations of fields, so only all pairs were tried.`,
+        `List fewer values for some fields: values: { ${actor}: { '${key}.FIELD': […] } }`,
+      );
+    if (sampler.hasOtherOrders)
+      this.#gaps.set(
+        `${actor}: the keys of ${event} came only in the order of their type, and in reverse.`,
+        `List the orders that matter, as whole objects in \`values\` or in outside: { ${actor}: […] }`,
+      );
+  }
+
+  #noteInvention(event: string, { path, values, use, isGuessed }: Invention): void {
     const actor = this.#actor;
     const key = [event, ...path].join('.');
     const field = { actor, event, field: path.join('.'), values };
-    this.#hasInventions = true;
     if (isGuessed)
       noteGuess(
         this.#root,
         key,
         `Give ${key} a type, or declare its values, for example ${valuesLine([field])}`,
       );
-    const fix = [{ ...field, isRelevant: use.isRelevant, relations: use.relations }];
-    this.#invented.set(key, fix[0] as Invented);
-    const subject = `Only some values of ${key} were tried for '${actor}'`;
-    if (beyond !== null)
-      this.#doubts.set(`${subject}, and the verdict may depend on others through ${quote(beyond)}.`, fix);
-    else if (isGuessed && use.accessed.has('...') && values.some((value) => sourceOfValue(value) === '{}'))
-      this.#doubts.set(
-        `${subject}: the names of its fields are unknown, and they are copied with \`...\`.`,
-        fix,
-      );
-    else if (isGuessed && path.join() === 'context')
-      this.#doubts.set(`${subject}: the observable has no type.`, fix);
-    else if (!this.#hasSource(this.#root) || this.#hidesProperties)
-      this.#doubts.set(`${subject}: the call of system() does not name the code that uses it.`, fix);
-    else if (isCutOff || values.length === 0)
-      this.#doubts.set(`${subject}: its type is nested too deeply.`, fix);
+    this.#invented.set(key, { ...field, isRelevant: use.isRelevant });
   }
 }
 

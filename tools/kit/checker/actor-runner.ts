@@ -1,18 +1,14 @@
 /** Runs an actor of a system with its children, one event at a time, without any side effect. */
 
-import type { AnyStateMachine, AnyTransitionDefinition, EventObject } from 'xstate';
-import type { ActorState } from './actor-state.ts';
+import type { AnyStateMachine, EventObject } from 'xstate';
+import type { ActorState, ActorStep } from './actor-state.ts';
 import { ActorTree, provideIt, sendAsMessage } from './actor-tree.ts';
 import { callSite } from './caller.ts';
 import { nodesOf } from './machine-nodes.ts';
 import { returnNewValues } from './plain-data.ts';
 import { sandboxed } from './sandbox.ts';
-import type { SkippedAction, SkippedLogic } from './skipped-action.ts';
 import { changeOfStub } from './stub-logic.ts';
 import { SystemMistake } from './system-mistake.ts';
-
-/** An event that a machine has emitted. With `to`, it is a message to another actor. */
-export type Emitted = EventObject & { readonly to?: unknown };
 
 /** An event for the root, or for the child whose address is `$child`. */
 export type TreeEvent = EventObject & {
@@ -25,36 +21,6 @@ export type TreeEvent = EventObject & {
   /** Marks the completion of an observable, which even a fair run need not have. */
   readonly $mayNotOccur?: true;
 };
-
-export interface Delivery {
-  /** The logic of the actor that got the event. */
-  readonly receiver: unknown;
-  readonly type: string;
-}
-
-export interface ActorStep {
-  readonly after: ActorState;
-  readonly emitted: readonly Emitted[];
-  /** The ids of the timers that were started, and the `xstate.done.actor.…` of each new promise. */
-  readonly started: readonly string[];
-  /** The transitions that XState has taken, in order, including those of children. */
-  readonly taken: readonly AnyTransitionDefinition[];
-  /** The message of an error that has stopped the actor, or null. */
-  readonly error: string | null;
-  /** True if the step has a custom action, which was not run, or a `sendTo`. */
-  readonly hasEffects?: boolean;
-  /** The states before `after` that subscribers see, because the actor got further events in the step. */
-  readonly passed?: readonly ActorState[];
-  readonly skipped?: readonly SkippedAction[];
-  readonly stubs?: readonly SkippedLogic[];
-  /** True if an actor has sent an event within the step, other than the one that began it. */
-  readonly hasFurtherEvents?: boolean;
-  readonly delivered?: readonly Delivery[];
-  /** The ids for which `system.get` has found no actor. */
-  readonly missingIds?: readonly string[];
-  /** The types of the events for the actor's parent, which is not part of the system. */
-  readonly toParent?: readonly string[];
-}
 
 /** For each machine that is offered values of a guessed shape, how to declare them. */
 const guesses = new WeakMap<AnyStateMachine, Map<string, string>>();
@@ -107,7 +73,7 @@ export class ActorRunner {
     });
     for (const cause of tree.errors) this.#rejectUnmodelled(subject, cause);
     const { status, error } = tree.root.getSnapshot();
-    const { taken, hasEffects, skipped, stubs, hasFurtherEvents, delivered, missingIds, toParent } = tree;
+    const { taken, hasEffects, notRun, delivered, missingIds, toParent } = tree;
     const failure = status === 'error' ? messageOf(error) : null;
     const passed = tree.published.slice(0, -1).map((state) => ({ ...state, actor: this.name }));
     return {
@@ -115,9 +81,7 @@ export class ActorRunner {
       passed,
       taken,
       hasEffects,
-      skipped,
-      stubs,
-      hasFurtherEvents,
+      notRun,
       delivered,
       missingIds,
       toParent,

@@ -1,6 +1,6 @@
 /** The state of one actor and its children as plain data, so that states can be compared and renamed. */
 
-import type { EventObject, StateValue } from 'xstate';
+import type { AnyTransitionDefinition, EventObject, StateValue } from 'xstate';
 import type { LogicKind } from './stub-logic.ts';
 
 /** A pending `after`, or a delayed `raise` or `sendTo`. */
@@ -72,3 +72,41 @@ export const unstarted = (actor: string): ActorState => ({
   timers: [],
   children: [],
 });
+
+/** An event that a machine has emitted. With `to`, it is a message to another actor. */
+export type Emitted = EventObject & { readonly to?: unknown };
+
+export interface Delivery {
+  /** The logic of the actor that got the event. */
+  readonly receiver: unknown;
+  readonly type: string;
+}
+
+/** A custom action, a promise, a callback or an observable that XState would have run in a step. */
+export interface UnrunCode {
+  readonly kind: 'custom action' | LogicKind;
+  /** Its name in `setup()`. Null if it is written in place. */
+  readonly name: string | null;
+  readonly code: unknown;
+}
+
+export interface ActorStep {
+  readonly after: ActorState;
+  readonly emitted: readonly Emitted[];
+  /** The ids of the timers that were started, and the `xstate.done.actor.…` of each new promise. */
+  readonly started: readonly string[];
+  /** The transitions that XState has taken, in order, including those of children. */
+  readonly taken: readonly AnyTransitionDefinition[];
+  /** The message of an error that has stopped the actor, or null. */
+  readonly error: string | null;
+  /** True if the step has a custom action, which was not run, or a `sendTo`. */
+  readonly hasEffects?: boolean;
+  /** The states before `after` that subscribers see, because the actor got further events in the step. */
+  readonly passed?: readonly ActorState[];
+  readonly notRun?: readonly UnrunCode[];
+  readonly delivered?: readonly Delivery[];
+  /** The ids for which `system.get` has found no actor. */
+  readonly missingIds?: readonly string[];
+  /** The types of the events for the actor's parent, which is not part of the system. */
+  readonly toParent?: readonly string[];
+}

@@ -16,15 +16,13 @@ import {
   type InspectionEvent,
 } from 'xstate';
 import { limitMicrosteps } from '../../lib/chart/xstate-scope.ts';
-import type { ActorStep, Delivery } from './actor-runner.ts';
-import type { ActorState, ChildState, SnapshotData } from './actor-state.ts';
+import type { ActorState, ActorStep, ChildState, Delivery, SnapshotData, UnrunCode } from './actor-state.ts';
 import { trapActors } from './actor-traps.ts';
 import { recordReadsOf } from './condition-reads.ts';
 import { matchesOf } from './known-states.ts';
 import { logicOf, nodesOf, srcOf } from './machine-nodes.ts';
 import { type ActorPlaceholder, fromData, toData } from './plain-data.ts';
 import { listens, reportImpurity } from './sandbox.ts';
-import type { SkippedAction, SkippedLogic } from './skipped-action.ts';
 import { isMachine, kindOf, type LogicKind, stubLogic, withoutInput } from './stub-logic.ts';
 import { TreeTimers } from './tree-timers.ts';
 
@@ -61,12 +59,7 @@ export class ActorTree {
   readonly timers = new TreeTimers();
   /** True if the step has a custom action or a `sendTo`. */
   hasEffects = false;
-  /** The custom actions, which were not run. */
-  readonly skipped: SkippedAction[] = [];
-  /** The promises, callbacks and observables that the step has started, stopped or sent an event. */
-  readonly stubs: SkippedLogic[] = [];
-  /** True if an actor has sent an event within the step, other than the one that began it. */
-  hasFurtherEvents = false;
+  readonly notRun: UnrunCode[] = [];
   /** The ids for which `system.get` has found no actor. */
   readonly missingIds: string[] = [];
   /** The states that subscribers of the root have seen, if the step has more than one event. */
@@ -78,7 +71,6 @@ export class ActorTree {
   /** In the order of creation, so the root is first. Includes those that have stopped. */
   readonly #members = new Map<LiveActor, Member>();
   readonly #restored = new Map<string, LiveActor>();
-  readonly #callbacks = new Map<unknown, SkippedLogic>();
   #isRestoring = false;
   /** The actors that have stopped, and to which a context or an event still refers. */
   readonly #referenced = new Set<object>();
@@ -97,9 +89,6 @@ export class ActorTree {
       if (this.#isRestoring) return;
       if (target === this.#environment && !event.type.startsWith('xstate.')) this.toParent.push(event.type);
       this.#hasRelayed ||= source !== undefined && target !== this.#environment;
-      const isOutcome = this.delivered.at(-1)?.type === 'xstate.stub';
-      this.hasFurtherEvents ||=
-        source !== undefined && !isOutcome && (target as LiveActor).logic !== stubLogic;
       this.delivered.push({ receiver: (target as LiveActor).logic, type: event.type });
       relay(source, target, event);
     };
@@ -240,8 +229,6 @@ export class ActorTree {
   }
 
   #inspect(event: InspectionEvent): void {
-    const callback = this.#isRestoring ? undefined : this.#callbacks.get(event.actorRef);
-    if (callback !== undefined) this.stubs.push(callback);
     if (event.type === '@xstate.microstep') this.taken.push(...event._transitions);
     else if (event.type === '@xstate.actor') this.#disconnect(event.actorRef as LiveActor);
     else if (event.type === '@xstate.snapshot' && event.actorRef === this.root && this.#hasRelayed)
@@ -277,20 +264,20 @@ export class ActorTree {
   }
 
   #replaceLogic(actor: LiveActor, kind: LogicKind): void {
-    const skipped = { kind, code: actor.logic.config };
+    const name = typeof actor.src === 'string' && !actor.src.startsWith('xstate.') ? actor.src : null;
+    if (!this.#isRestoring) this.notRun.push({ kind, name, code: actor.logic.config });
     actor.logic = stubLogic;
-    if (!this.#isRestoring) this.stubs.push(skipped);
-    // A callback runs again when it gets an event, and when it is stopped.
-    else if (kind === 'callback') this.#callbacks.set(actor, skipped);
   }
 
   /** True for the actions that affect only the tree. */
-  #isInternal({ type, params, exec, info }: ExecutableActionObject, actor: LiveActor): boolean {
+  #isInternal({ type, params, exec }: ExecutableActionObject, actor: LiveActor): boolean {
     // XState binds its own actions. The name alone would also admit a custom action called 'xstate.emit'.
     const isBuiltIn = type.startsWith('xstate.') && exec?.name.startsWith('bound execute') === true;
     if (isBuiltIn ? type === 'xstate.sendTo' : exec !== undefined) this.hasEffects = true;
-    if (!isBuiltIn && exec !== undefined)
-      this.skipped.push({ code: exec, context: info.context, event: info.event, params });
+    if (!isBuiltIn && exec !== undefined) {
+      const isNamed = (actor.logic as AnyStateMachine).implementations.actions[type] === exec;
+      this.notRun.push({ kind: 'custom action', name: isNamed ? type : null, code: exec });
+    }
     const { to, src, actorRef } = (params ?? {}) as Readonly<Record<string, unknown>>;
     if (type === 'xstate.spawnChild' && actorRef === undefined)
       reportImpurity(`starts the actor '${src}', which has no logic`, provideIt('actors', String(src)));

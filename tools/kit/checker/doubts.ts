@@ -1,62 +1,27 @@
-/** Finds the bounds of the tool that may be the reason why a search found no violation. */
+/** Finds the reasons for the verdict OPEN: the search did not finish, or the system is incomplete. */
 
 import type { Coverage } from './coverage.ts';
-import { exactForm } from './exact-form.ts';
 import { growthIn } from './growth.ts';
 import { doubtsAboutIdentity } from './identity-doubts.ts';
-import { type InputBounds, type InputDoubt, valuesLine } from './input-bounds.ts';
+import type { Doubt, InputBounds } from './input-bounds.ts';
 import { matches } from './machine-nodes.ts';
 import { analysisOf } from './outside-events.ts';
 import { defaultCapacity } from './search/links.ts';
 import type { SearchResult } from './search/search-system.ts';
-import { helpersIn, predictedFailures, textWithHelpers } from './skipped-action.ts';
-import { quote } from './source/parsed-project.ts';
-import { failuresIn } from './source/visible-failures.ts';
-import { doubtsAboutRelations, doubtsAboutValues } from './value-doubts.ts';
 
-/** A reason to give no verdict. */
-export interface Doubt {
-  /** A sentence. */
-  readonly problem: string;
-  /** What would settle it: usually a line for system.ts. */
-  readonly fix: string;
-}
-
-const givenUp = { problem: 'The search was stopped early, because it could not end with SAFE.', fix: [] };
-
-export function doubtsAbout(
-  found: SearchResult,
-  inputs: InputBounds,
-  coverage: Coverage,
-  hasGivenUp: boolean,
-): readonly Doubt[] {
-  const unexplored = hasGivenUp ? [givenUp] : doubtsAboutSearch(found);
-  return withOneValuesLine(inputs, [
+export function doubtsAbout(found: SearchResult, inputs: InputBounds, coverage: Coverage): readonly Doubt[] {
+  const unexplored = doubtsAboutSearch(found);
+  const all = [
     ...unexplored,
     ...doubtsAboutEvents(found, inputs, coverage),
     ...inputs.doubts,
-    ...doubtsAboutRelations(inputs, found.obligations.length > 0),
     ...doubtsAboutSystemIds(found),
     ...doubtsAboutIdentity(found),
-    ...doubtsAboutActions(found),
-    ...doubtsAboutSends(found),
     ...doubtsAboutDelays(found),
     // Coverage means little while states are left to explore.
-    ...(unexplored.length > 0
-      ? []
-      : [...doubtsAboutValues(inputs, coverage), ...doubtsAboutProperties(found, coverage)]),
-  ]);
-}
-
-/** A system has one `values`, so the doubts about invented values come last, and share their fix. */
-function withOneValuesLine({ declared }: InputBounds, all: readonly InputDoubt[]): readonly Doubt[] {
-  const doubts = [...new Map(all.map((doubt) => [doubt.problem, doubt])).values()];
-  const line = valuesLine([...declared, ...all.flatMap(({ fix }) => (typeof fix === 'string' ? [] : fix))]);
-  const shared = `Add the values that matter to these, which were tried, and the verdict will hold for them: ${line}`;
-  return [
-    ...doubts.flatMap(({ problem, fix }) => (typeof fix === 'string' ? [{ problem, fix }] : [])),
-    ...doubts.flatMap(({ problem, fix }) => (typeof fix === 'string' ? [] : [{ problem, fix: shared }])),
+    ...(unexplored.length > 0 ? [] : doubtsAboutProperties(found, coverage)),
   ];
+  return [...new Map(all.map((doubt) => [doubt.problem, doubt])).values()];
 }
 
 function doubtsAboutEvents(
@@ -134,74 +99,6 @@ function doubtAboutLimit({ model: { graph }, waiting }: SearchResult): Doubt {
       'still finishes: a bug that needs a higher value stays hidden.',
   };
 }
-
-/** An error in a custom action stops its actor. */
-function doubtsAboutActions({ model: { graph } }: SearchResult): readonly Doubt[] {
-  const { source, code } = analysisOf(graph.given);
-  const results = graph.steps.list.map(({ result }) => result);
-  const skipped = results.flatMap((result) => result.skipped ?? []);
-  const isEverSet = (field: string) =>
-    results.some(({ after, event }) =>
-      exactForm([after, event]).replaceAll(`"${field}":undefined`, '').includes(`"${field}":`),
-    );
-  const helpers = helpersIn(source.syntax, code);
-  const predicted = new Map(skipped.flatMap((action) => [...predictedFailures(action, helpers)]));
-  const failures = [
-    ...failuresIn(
-      source.syntax,
-      [...code.actions],
-      skipped.map((action) => action.code),
-    ).map(quote),
-    ...[...predicted].flatMap(([text, field]) => (field === undefined || isEverSet(field) ? [text] : [])),
-  ];
-  return failures.map((failure) => ({
-    problem: `${failure} may stop the actor, in a custom action that was not run.`,
-    fix:
-      'Move the test into assign(), which does run, or into `never`. If it cannot fail, name the action, ' +
-      'and replace it in system.ts: machine.provide({ actions: { NAME: () => {} } })',
-  }));
-}
-
-/**
- * What code that is not run would send is offered after the step. In XState it arrives within the step:
- * ahead of other events, and at a child before the parent has finished.
- */
-function doubtsAboutSends({ model: { graph } }: SearchResult): readonly Doubt[] {
-  const { source, code } = analysisOf(graph.given);
-  const helpers = helpersIn(source.syntax, code);
-  const words = new Map<unknown, readonly string[]>();
-  const mentions = (code: unknown, names: readonly string[]) => {
-    if (!words.has(code)) words.set(code, textWithHelpers(code, helpers).split(/[^\w$]+/));
-    return words.get(code)?.some((word) => names.includes(word));
-  };
-  return graph.steps.list.flatMap(({ result }) => {
-    const { before, after, skipped = [], stubs = [], hasFurtherEvents } = result;
-    const children = [...before.children, ...after.children];
-    const hasChildren = children.some(({ kind }) => kind === 'machine' || kind === 'reducer');
-    const unrun = [...skipped.map(({ code }) => ({ kind: 'custom action', code })), ...stubs];
-    if (unrun.length === 0 || !(hasFurtherEvents || hasChildren)) return [];
-    const references = [before, after, ...children]
-      .flatMap(({ context }) => Object.entries(context ?? {}))
-      .flatMap(([field, value]) => (exactForm(value).includes('$actor') ? field : []));
-    // Unless it is empty, a callback or an observable may send, fail or complete at once.
-    const maySend = ({ kind, code }: (typeof unrun)[number]) =>
-      mentions(code, ['self', 'system', 'send', ...references]) ||
-      (hasFurtherEvents && /callback|observable/.test(kind) && !/^\(\)\s*=>\s*\{\s*\}$/.test(String(code)));
-    return unrun.filter(maySend).map(({ kind, code }) => ({
-      problem:
-        `In '${before.actor}', an event from the ${kind} \`${excerptOf(code)}\`, ` +
-        'which was not run, may overtake another event or action of its step.',
-      fix:
-        'Send with sendTo(), which does run. If it sends nothing at once, replace it in system.ts: ' +
-        'machine.provide({ actions: { NAME: () => {} }, actors: { NAME: fromCallback(() => {}) } })',
-    }));
-  });
-}
-
-const excerptOf = (code: unknown) =>
-  String(code)
-    .replace(/\s+/g, ' ')
-    .replace(/(?<=.{60}).+/, '…');
 
 /** The longest delay of `setTimeout`, which fires at once for a longer one. */
 const maxDelayMs = 2 ** 31 - 1;

@@ -3,21 +3,25 @@
 import { ts } from 'ts-morph';
 import type { AnyStateMachine } from 'xstate';
 import { inputOf } from './actor-input.ts';
-import type { InputDoubt } from './input-bounds.ts';
+import type { Doubt } from './input-bounds.ts';
 import { quote } from './source/parsed-project.ts';
 import type { SystemAnalysis } from './source/system-analysis.ts';
 import type { System } from './system.ts';
+
+/** `isRelevant` is false if no branch and no property seems to depend on what is missing. */
+type Lack = Doubt & { readonly isRelevant: boolean };
 
 export const doubtsAboutEnvironment = (
   given: System,
   actor: string,
   analysis: SystemAnalysis,
-): readonly InputDoubt[] => [...doubtsAboutBrowser(analysis), ...doubtsAboutInput(given, actor, analysis)];
+): readonly Lack[] => [...doubtsAboutBrowser(analysis), ...doubtsAboutInput(given, actor, analysis)];
 
-function doubtsAboutBrowser({ browserReads }: SystemAnalysis): readonly InputDoubt[] {
+function doubtsAboutBrowser({ browserReads }: SystemAnalysis): readonly Lack[] {
   return [...browserReads]
     .filter(([name]) => !(name in globalThis))
     .map(([name, node]) => ({
+      isRelevant: true,
       problem: `${quote(node)} asks for a browser, so only its outcome in Node.js was checked.`,
       fix:
         'Pass the value in an event or in `input`. Or fix it for this check, in system.ts: ' +
@@ -26,13 +30,18 @@ function doubtsAboutBrowser({ browserReads }: SystemAnalysis): readonly InputDou
 }
 
 /** A machine often starts without its input, and then compares with `undefined` wherever it uses it. */
-function doubtsAboutInput(given: System, actor: string, analysis: SystemAnalysis): readonly InputDoubt[] {
+function doubtsAboutInput(given: System, actor: string, analysis: SystemAnalysis): readonly Lack[] {
   const input = inputOf(given, actor);
   const type = analysis.source.typeOf(actor, given.actors[actor] as AnyStateMachine, 'input');
   const missing = (typeof input === 'object' && type !== null ? type.getProperties() : [])
     .filter(({ name, flags }) => !(flags & ts.SymbolFlags.Optional || name in input))
-    .filter(({ name }) => analysis.useOf([name]).isRelevant)
-    .map(({ name }) => `${name}: …`);
-  const problem = `The input of '${actor}' lacks fields that its type requires.`;
-  return missing.length > 0 ? [{ problem, fix: `Add input: { ${actor}: { ${missing.join(', ')} } }` }] : [];
+    .map(({ name }) => name);
+  if (missing.length === 0) return [];
+  return [
+    {
+      isRelevant: missing.some((name) => analysis.useOf([name]).isRelevant),
+      problem: `The input of '${actor}' lacks fields that its type requires.`,
+      fix: `Add input: { ${actor}: { ${missing.map((name) => `${name}: …`).join(', ')} } }`,
+    },
+  ];
 }

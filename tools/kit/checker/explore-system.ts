@@ -1,10 +1,11 @@
 /** Model-checks a system, and decides whether what was explored justifies a verdict. */
 
 import { type Coverage, coverageOf } from './coverage.ts';
-import { type Doubt, doubtsAbout } from './doubts.ts';
-import type { InputBounds } from './input-bounds.ts';
+import { doubtsAbout } from './doubts.ts';
+import type { Doubt, InputBounds } from './input-bounds.ts';
 import { inputBoundsOf } from './outside-events.ts';
 import type { RunStep } from './run-step.ts';
+import { gapsOf } from './sample-gaps.ts';
 import {
   type Counterexample,
   isExhaustive,
@@ -12,14 +13,17 @@ import {
   searchSystem,
 } from './search/search-system.ts';
 import type { Limits } from './search/state-parts.ts';
-import { inventionsIn, statedBounds, untriedInputs } from './stated-bounds.ts';
+import { inventionsIn, statedBounds } from './stated-bounds.ts';
 import type { System } from './system.ts';
 import { SystemBehaviour, type SystemStep } from './system-behaviour.ts';
 import type { SystemViolation } from './violation.ts';
 
 export interface SystemExploration {
-  /** 'open' means that no violation was found, but a bound of the tool may be the reason. */
-  readonly verdict: 'safe' | 'unsafe' | 'open';
+  /**
+   * 'safe' is exhaustive within the bounds. 'sampled' means that values were invented, or that code was not
+   * run. 'open' means that the search did not finish, or that the system is incomplete.
+   */
+  readonly verdict: 'safe' | 'sampled' | 'unsafe' | 'open';
   readonly violation: SystemViolation | null;
   /** The run to the violation. Empty if there is none. */
   readonly run: readonly RunStep[];
@@ -34,56 +38,69 @@ export interface SystemExploration {
    * line of `values` that lists the invented values of its run.
    */
   readonly bounds: readonly string[];
-  /** If no violation was found, one line for each field of which only some values were tried. */
-  readonly untried?: readonly string[];
+  /** If no violation was found, what was only sampled. Empty if the verdict is 'safe'. */
+  readonly gaps: readonly Doubt[];
   /** Null if the search ended at a violation. */
   readonly coverage: Coverage | null;
 }
 
-/** Each combination of invented values is a step in each state, so few states can take hours. */
-const maxStepsIfOpen = 20_000;
-
 /** Deterministic. Throws a `SystemMistake` if the system cannot be explored. */
 export function exploreSystem(given: System, limits: Limits): SystemExploration {
   const began = performance.now();
-  const behaviour = new SystemBehaviour(given);
-  const lacksValues = inputBoundsOf(given).doubts.some(({ fix }) => typeof fix !== 'string');
-  const isSpent = () => lacksValues && behaviour.steps > maxStepsIfOpen;
-  const found = searchSystem(given, behaviour, { ...limits, isSpent });
+  const found = search(given, new SystemBehaviour(given), limits);
   const statistics = () => ({ distinct: found.distinct, seconds: (performance.now() - began) / 1000 });
   const unsafe = (counterexample: Counterexample, tried: InputBounds): SystemExploration => {
     const bounds = inventionsIn(counterexample.run, tried);
-    return { verdict: 'unsafe', ...counterexample, ...statistics(), doubts: [], bounds, coverage: null };
+    return {
+      verdict: 'unsafe',
+      ...counterexample,
+      ...statistics(),
+      doubts: [],
+      gaps: [],
+      bounds,
+      coverage: null,
+    };
   };
   const inputs = inputBoundsOf(given);
   if (found.counterexample !== null) return unsafe(found.counterexample, inputs);
   const coverage = coverageOf(found, inputs);
-  const doubts = doubtsAbout(found, inputs, coverage, isSpent() && !isExhaustive(found));
-  const missed = doubts.length === 0 && inputs.hasInventions ? searchExtremes(given, found, limits) : null;
-  // The usual values are the better start for `values`. The extreme ones have shown that they matter.
-  const invented = inputs.invented.map((field) => ({ ...field, isRelevant: true }));
-  if (missed !== null) return unsafe({ ...missed, isShortest: false }, { ...inputs, invented });
+  const doubts = doubtsAbout(found, inputs, coverage);
+  const second = inputs.hasOtherValues && isExhaustive(found) ? searchExtremes(given, found, limits) : null;
+  if (second?.counterexample) {
+    // The usual values are the better start for `values`. The extreme ones have shown that they matter.
+    const invented = inputs.invented.map((field) => ({ ...field, isRelevant: true }));
+    return unsafe({ ...second.counterexample, isShortest: false }, { ...inputs, invented });
+  }
+  const gaps = gapsOf(given, found, second);
   return {
-    verdict: doubts.length === 0 ? 'safe' : 'open',
+    verdict: doubts.length > 0 ? 'open' : gaps.length > 0 ? 'sampled' : 'safe',
     violation: null,
     run: [],
     isShortest: false,
     ...statistics(),
     doubts,
     bounds: statedBounds(given, found, inputs),
-    untried: untriedInputs(inputs),
+    gaps,
     coverage,
   };
 }
 
+/** Each combination of invented values is a step in each state, so few states could take hours. */
+const sampledStepsPerState = 10;
+
+function search(given: System, behaviour: SystemBehaviour, limits: Limits): SearchResult {
+  const maxSteps =
+    inputBoundsOf(given).invented.length > 0 ? sampledStepsPerState * limits.maxStates : Infinity;
+  return searchSystem(given, behaviour, { ...limits, isSpent: () => behaviour.steps > maxSteps });
+}
+
 /**
- * The analysis of the source has concluded that the invented values stand for all. It can lose track of a
- * value, so this search tests the conclusion by running the code, with values far from those.
+ * The analysis of the source can lose track of a value, so a second search tries values far from the usual
+ * ones: very large, zero, negative, long and empty.
  */
-function searchExtremes(given: System, { distinct }: SearchResult, limits: Limits): Counterexample | null {
+function searchExtremes(given: System, { distinct }: SearchResult, limits: Limits): SearchResult {
   const maxStates = Math.min(limits.maxStates, 2_000 + 2 * distinct);
-  const behaviour = new SystemBehaviour(given, { isExtreme: true });
-  return searchSystem(given, behaviour, { ...limits, maxStates }).counterexample;
+  return searchSystem(given, new SystemBehaviour(given, { isExtreme: true }), { ...limits, maxStates });
 }
 
 /** The distinct steps of actors that a search of this many states finds. The properties are ignored. */

@@ -4,7 +4,7 @@
  */
 
 import { ts } from 'ts-morph';
-import type { Doubt } from './doubts.ts';
+import type { Doubt } from './input-bounds.ts';
 import { analysisOf } from './outside-events.ts';
 import type { SearchResult } from './search/search-system.ts';
 import { type Syntax, unwrapped } from './source/follow-names.ts';

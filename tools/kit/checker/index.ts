@@ -1,4 +1,5 @@
 /** What the package `raftchart-kit` exports. */
 
+export { system } from './define-system.ts';
 export { type Path, type PathStep, paths } from './paths.ts';
-export { type System, system } from './system.ts';
+export type { System } from './system.ts';

@@ -2,28 +2,33 @@
 
 import type { AnyStateMachine } from 'xstate';
 import { sourceOfValue } from './plain-data.ts';
-import type { Relation } from './source/field-use.ts';
 
 export interface InputBounds {
-  /** The fields for which only some values were tried, whatever the analysis says about their use. */
+  /** The fields for which only some values were tried. */
   readonly invented: readonly Invented[];
+  /** The fields whose values were not tried in every combination with those of the others. */
+  readonly uncombined: readonly Field[];
+  /** What else makes a search of these events a sample. */
+  readonly gaps: readonly Doubt[];
   /** The fields that the system lists in `values`. */
   readonly declared: readonly Field[];
-  /** True if any value was invented, or the second search has other forms of an object. */
-  readonly hasInventions: boolean;
+  /** True if the second search has other values, or other forms of an object. */
+  readonly hasOtherValues: boolean;
   /** The events that a chart handles, and that were never offered to it. */
   readonly unoffered: readonly Unoffered[];
-  /** Reasons why the system may be unsafe even if every transition was taken. */
-  readonly doubts: readonly InputDoubt[];
+  /** What the system lacks, so that there is no verdict. */
+  readonly doubts: readonly Doubt[];
   readonly assumptions: readonly string[];
   /** For each actor, its root machine and the child machines that have run. */
   readonly machines: ReadonlyMap<string, readonly AnyStateMachine[]>;
 }
 
-export interface InputDoubt {
+/** A reason why a search that found no violation does not show the system to be safe. */
+export interface Doubt {
+  /** A sentence. */
   readonly problem: string;
-  /** The line to add to the system, or the fields whose values to declare. */
-  readonly fix: string | readonly Invented[];
+  /** What would settle it: usually a line for system.ts. */
+  readonly fix: string;
 }
 
 export interface Unoffered {
@@ -36,7 +41,7 @@ export interface Unoffered {
   readonly receiver?: unknown;
 }
 
-interface Field {
+export interface Field {
   readonly actor: string;
   /** The type of an event, or the name of a promise. */
   readonly event: string;
@@ -47,8 +52,6 @@ interface Field {
 export interface Invented extends Field {
   /** False if no branch and no property seems to depend on it. */
   readonly isRelevant: boolean;
-  /** Its comparisons with other variables. */
-  readonly relations: readonly Relation[];
 }
 
 /** One `values` for all of these fields. The values of a field include those of its parts. */

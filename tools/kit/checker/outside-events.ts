@@ -78,12 +78,14 @@ export const isOutcome = (event: EventObject): boolean =>
   /^xstate\.(done|error)\.actor\./.test(event.type) && !('$mayNotOccur' in event);
 
 /** Call this after the search, which may have found further children. */
-export function inputBoundsOf(given: System): InputBounds {
-  const all = [...eventsOf(given).values()].map((events) => events.bounds);
+export function inputBoundsOf(given: System, isExtreme = false): InputBounds {
+  const all = [...eventsOf(given, isExtreme).values()].map((events) => events.bounds);
   return {
     invented: all.flatMap(({ invented }) => invented),
+    uncombined: all.flatMap(({ uncombined }) => uncombined),
+    gaps: all.flatMap(({ gaps }) => gaps),
     declared: all.flatMap(({ declared }) => declared),
-    hasInventions: all.some(({ hasInventions }) => hasInventions),
+    hasOtherValues: all.some(({ hasOtherValues }) => hasOtherValues),
     unoffered: all.flatMap(({ unoffered }) => unoffered),
     doubts: [...new Map(all.flatMap(({ doubts }) => doubts).map((one) => [one.problem, one])).values()],
     assumptions: [...new Set(all.flatMap(({ assumptions }) => assumptions))],

@@ -1,8 +1,7 @@
 /** Finds a shortest path to each transition of an actor, using only events that the system can produce. */
 
 import type { AnyStateMachine, AnyTransitionDefinition, EmittedFrom, EventFromLogic } from 'xstate';
-import type { Emitted } from './actor-runner.ts';
-import type { ActorState } from './actor-state.ts';
+import type { ActorState, Emitted } from './actor-state.ts';
 import { exactForm } from './exact-form.ts';
 import { exploredSteps } from './explore-system.ts';
 import type { Actors, System } from './system.ts';

@@ -6,6 +6,7 @@ import type { Coverage } from './coverage.ts';
 import { drawRun, textOfActor, textOfEvent } from './draw-run.ts';
 import { editedLines, editedPartsOf } from './edited-parts.ts';
 import type { SystemExploration } from './explore-system.ts';
+import type { Doubt } from './input-bounds.ts';
 import type { RunStep } from './run-step.ts';
 import type { SystemSimulation } from './simulate-system.ts';
 import { fileOf, type System } from './system.ts';
@@ -101,18 +102,13 @@ function textOfEnding({ lost, steps, states }: Ending): readonly string[] {
 /** Formats a message, such as 'Granted token 1 to ann'. */
 const textOfMessage = ({ to, event }: Message) => `${textOfEvent({ kind: 'message', event })} to ${to}`;
 
-const samples =
-  'These inputs were sampled. Other values are assumed to behave like these, based on a heuristic analysis:';
-
 function textOfNoViolation(given: System, found: SystemExploration): string {
-  const { untried = [] } = found;
+  const { verdict, doubts, gaps } = found;
   return [
-    headlineOf(given, found),
-    ...found.doubts.map(({ problem, fix }, index) =>
-      fix === found.doubts[index + 1]?.fix ? problem : `${problem}\n  Fix: ${fix}`,
-    ),
-    ...(untried.length > 0 ? [found.verdict === 'safe' ? samples : 'Not every input was tried:'] : []),
-    ...untried.map((line) => `  ${line}`),
+    ...headlinesOf(given, verdict),
+    ...textOfDoubts(doubts),
+    ...(gaps.length > 0 ? ['The search was not exhaustive:'] : []),
+    ...textOfDoubts(gaps).map((line) => `  ${line}`),
     '',
     'Bounds and assumptions:',
     ...found.bounds.map((bound) => `  ${bound}`),
@@ -121,12 +117,26 @@ function textOfNoViolation(given: System, found: SystemExploration): string {
   ].join('\n');
 }
 
-function headlineOf({ never, agree, leadsTo }: System, { verdict }: SystemExploration): string {
-  if (verdict === 'open') return 'OPEN. No violation was found, but there is no verdict.';
-  return Object.keys({ ...never, ...agree, ...leadsTo }).length === 0
-    ? 'NOTHING WAS CHECKED, except that no actor throws an error.\n  Fix: Add `never`, `agree` or `leadsTo`.'
-    : 'SAFE. Every interleaving of messages, timers and crashes within these bounds was checked.';
+function headlinesOf({ never, agree, leadsTo }: System, verdict: SystemExploration['verdict']): string[] {
+  if (verdict === 'open') return ['OPEN. No violation was found, but there is no verdict.'];
+  const hasProperties = Object.keys({ ...never, ...agree, ...leadsTo }).length > 0;
+  const unchecked = hasProperties
+    ? []
+    : [
+        'NOTHING WAS CHECKED, except that no actor throws an error.',
+        '  Fix: Add `never`, `agree` or `leadsTo`.',
+      ];
+  if (verdict === 'sampled') return ['NO VIOLATION FOUND in a sample', ...unchecked];
+  return hasProperties
+    ? ['SAFE. Every interleaving of messages, timers and crashes within these bounds was checked.']
+    : unchecked;
 }
+
+/** Consecutive problems with the same fix share its line. */
+const textOfDoubts = (doubts: readonly Doubt[]) =>
+  doubts.flatMap(({ problem, fix }, index) =>
+    fix === doubts[index + 1]?.fix ? [problem] : [problem, `  Fix: ${fix}`],
+  );
 
 function textOfCoverage(given: System, coverage: Coverage): readonly string[] {
   const { transitions, untaken, unusedEvents, vacuous } = coverage;

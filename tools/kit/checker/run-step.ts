@@ -1,8 +1,7 @@
 /** A step of a run, for reports and traces. */
 
 import type { AnyTransitionDefinition } from 'xstate';
-import type { Emitted } from './actor-runner.ts';
-import type { ActorState } from './actor-state.ts';
+import type { ActorState, Emitted } from './actor-state.ts';
 import { exactForm } from './exact-form.ts';
 import type { SystemStep } from './system-behaviour.ts';
 import type { SystemEvent } from './system-event.ts';
@@ -36,10 +35,10 @@ export const isSilent = ({
   sent,
   emitted,
   started,
-  skipped = [],
+  notRun = [],
   passed = [],
   error,
 }: SystemStep): boolean =>
   event.kind === 'message' &&
   error === null &&
-  [sent, emitted, started, skipped, passed].every(({ length }) => length === 0);
+  [sent, emitted, started, notRun, passed].every(({ length }) => length === 0);

@@ -2,7 +2,6 @@
 
 import { assumptionsOf } from './assumptions.ts';
 import { type InputBounds, valuesLine } from './input-bounds.ts';
-import { sourceOfValue } from './plain-data.ts';
 import type { RunStep } from './run-step.ts';
 import type { SearchResult } from './search/search-system.ts';
 import type { System } from './system.ts';
@@ -30,27 +29,10 @@ export function statedBounds(given: System, found: SearchResult, inputs: InputBo
       (title) =>
         `An actor can lose its value again, which \`agree\` allows: ${title}. To forbid that, use \`never\`.`,
     ),
-    ...assumptionsOf(given, results, inputs),
+    ...assumptionsOf(given, results),
     ...inputs.assumptions,
     ...livenessBounds(found),
   ];
-}
-
-/** One line for each field of which only some values were tried. */
-export const untriedInputs = ({ invented }: InputBounds): readonly string[] =>
-  invented.map(({ actor, event, field, values }) => {
-    const text = values.map(sourceOfValue).join(', ');
-    const sizes = values.flatMap((value) => sizeOf(value) ?? []);
-    const limit = sizes.length > 0 ? `, with up to ${Math.max(...sizes)} items` : '';
-    const isShort = text.length <= 50 && values.length > 0;
-    const start = text.length > 30 ? `${text.slice(0, 30)}…` : text;
-    return `${actor}: ${event}.${field} took only ${isShort ? text : `${values.length} values${limit}: ${start}`}`;
-  });
-
-function sizeOf(value: unknown): number | undefined {
-  if (typeof value !== 'object' || value === null) return undefined;
-  if (Symbol.iterator in value) return [...(value as Iterable<unknown>)].length;
-  return Object.getPrototypeOf(value) === Object.prototype ? Object.keys(value).length : undefined;
 }
 
 /** A counterexample is no bug if it needs a value that cannot occur. */

@@ -2,8 +2,8 @@
 
 import type { AnyMachineSnapshot, AnyStateMachine } from 'xstate';
 import { inputAfterCrash, inputOf } from './actor-input.ts';
-import { ActorRunner, type ActorStep, type Emitted } from './actor-runner.ts';
-import type { ActorState } from './actor-state.ts';
+import { ActorRunner } from './actor-runner.ts';
+import type { ActorState, ActorStep, Emitted } from './actor-state.ts';
 import { snapshotOf } from './actor-tree.ts';
 import { Aliases } from './aliases.ts';
 import { exactForm } from './exact-form.ts';

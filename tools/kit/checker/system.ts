@@ -1,8 +1,6 @@
-/** The public API for defining a system of ordinary XState machines. */
+/** The definition of a system of ordinary XState machines: its actors, faults, bounds and properties. */
 
 import type { AnyStateMachine, ContextFrom, EventFromLogic, InputFrom, SnapshotFrom } from 'xstate';
-import { callerOf } from './caller.ts';
-import { checkSystem } from './check-system.ts';
 
 export type Actors = Readonly<Record<string, AnyStateMachine>>;
 
@@ -78,24 +76,7 @@ export interface System<All extends Actors = Actors> {
 }
 
 /** A global symbol, because this module may be loaded twice: by the project's files and by the commands. */
-const fileKey = Symbol.for('raftchart.file');
-
-/**
- * Defines a system for `raftchart verify` to check. Throws a `SystemMistake` if the definition is invalid.
- *
- * ```ts
- * export default system({
- *   actors: { server, ann: client, bob: client },
- *   never: { 'two clients write': ({ ann, bob }) => ann.matches('writing') && bob.matches('writing') },
- * });
- * ```
- */
-export function system<const All extends Actors>(described: System<All>): System<All> {
-  checkSystem(described);
-  const file = callerOf(system);
-  // The property is not enumerable, so a spread copy loses it and must be passed to system() again.
-  return Object.defineProperty({ ...described }, fileKey, { value: file });
-}
+export const fileKey = Symbol.for('raftchart.file');
 
 /** The file that defines the system, from which the charts' sources are found. Null if unknown. */
 export const fileOf = (given: System): string | null => Reflect.get(given, fileKey) ?? null;

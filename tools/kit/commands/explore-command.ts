@@ -4,20 +4,31 @@ import { randomInt } from 'node:crypto';
 import { Command } from 'commander';
 import type { SimulationLimits } from '../checker/simulate-system.ts';
 import { loadSystem } from './load-system.ts';
-import { exitCodes, explore, positiveInteger, report, simulate } from './report-findings.ts';
+import {
+  exitCodeOf,
+  exitCodes,
+  exitCodesHelp,
+  explore,
+  positiveInteger,
+  report,
+  type SearchOptions,
+  simulate,
+  strictHelp,
+} from './report-findings.ts';
 
 export function exploreCommand(end: (exitCode: number) => void): Command {
   return new Command('explore')
     .description(
       'Model-check every interleaving of messages, timers and crashes, without compiling the charts. ' +
-        'Exit code 0: safe. 1: unsafe. 2: no verdict.',
+        exitCodesHelp,
     )
     .option('--states <count>', 'maximum number of states to explore', positiveInteger, 10_000_000)
-    .action(async ({ states }: { readonly states: number }) => {
+    .option('--strict', strictHelp)
+    .action(async (options: SearchOptions) => {
       const given = await loadSystem(process.cwd());
-      const found = explore(given, states);
+      const found = explore(given, options.states);
       report(given, found);
-      end(exitCodes[found.verdict]);
+      end(exitCodeOf(found, options));
     });
 }
 

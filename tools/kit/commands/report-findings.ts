@@ -10,7 +10,25 @@ import type { System } from '../checker/system.ts';
 import { traceOfExploration } from '../checker/trace-of-run.ts';
 
 /** The exit code of each verdict. `open` means inconclusive. */
-export const exitCodes = { safe: 0, unsafe: 1, open: 2 } as const;
+export const exitCodes = { safe: 0, sampled: 0, unsafe: 1, open: 2 } as const;
+
+export const exitCodesHelp =
+  'Exit code 0: safe, or no violation found in a sample. 1: unsafe. 2: no verdict.';
+
+export const strictHelp = 'exit with 2 if values were invented or code was not run';
+
+/** The options of `verify` and `explore`. */
+export interface SearchOptions {
+  readonly states: number;
+  readonly strict?: boolean;
+}
+
+/** Says why, if only `--strict` makes the command fail. */
+export function exitCodeOf({ verdict }: SystemExploration, { strict = false }: SearchOptions): number {
+  if (verdict !== 'sampled' || !strict) return exitCodes[verdict];
+  console.log('With --strict, a sample does not pass. Apply the fixes above, or leave out --strict.');
+  return exitCodes.open;
+}
 
 /** The counterexample trace, written to the current folder. */
 const RUN_FILE = 'unsafe.ndjson';

@@ -12,7 +12,17 @@ import { CompiledChartDiffers } from '../compiler/compare-with-chart.ts';
 import { type GenerateResult, generatedHeader, loadCompiled } from '../compiler/generate-project.ts';
 import { compileCharts } from './generate-command.ts';
 import { loadSystem, withoutActors } from './load-system.ts';
-import { exitCodes, explore, positiveInteger, report, simulate } from './report-findings.ts';
+import {
+  exitCodeOf,
+  exitCodes,
+  exitCodesHelp,
+  explore,
+  positiveInteger,
+  report,
+  type SearchOptions,
+  simulate,
+  strictHelp,
+} from './report-findings.ts';
 
 /** A fixed seed, so that the verdict depends only on the system. */
 const simulation = { runs: 100, seed: 1 };
@@ -22,19 +32,20 @@ export function verifyCommand(end: (exitCode: number) => void): Command {
     .description(
       'Check that the system is safe: model-check every interleaving of messages, timers and crashes, and ' +
         'run random simulations. If the project has compiled charts, update them and compare them with ' +
-        'XState. Exit code 0: safe. 1: unsafe. 2: no verdict.',
+        `XState. ${exitCodesHelp}`,
     )
     .option('--states <count>', 'maximum number of states to explore', positiveInteger, 200_000)
-    .action(async ({ states }: { readonly states: number }) => end(await verify(process.cwd(), states)));
+    .option('--strict', strictHelp)
+    .action(async (options: SearchOptions) => end(await verify(process.cwd(), options)));
 }
 
 /** Resolves with the exit code. */
-async function verify(folder: string, states: number): Promise<number> {
+async function verify(folder: string, options: SearchOptions): Promise<number> {
   const status = new StatusLine();
   status.show('loading the system');
   const given = await loadSystem(folder).finally(() => status.clear());
   const generated = usesCompiler(folder) ? await compile(folder, status) : null;
-  const explored = explore(given, states);
+  const explored = explore(given, options.states);
   const simulated = explored.verdict === 'unsafe' ? null : simulate(given, simulation);
   // Random runs go beyond the bounds of the search. If one of them is unsafe, that is the only verdict.
   report(given, simulated?.violation ? simulated : explored);
@@ -43,7 +54,7 @@ async function verify(folder: string, states: number): Promise<number> {
   const differs = generated?.refusals.length === 0 && !(await matchesXState(folder, given, generated));
   report(given, simulated);
   if (differs) return exitCodes.unsafe;
-  return isOutdated ? exitCodes.open : exitCodes[explored.verdict];
+  return isOutdated ? exitCodes.open : exitCodeOf(explored, options);
 }
 
 /** True if the project has asked for generated code. Its spec/ and generated/ may belong to other tools. */

@@ -53,7 +53,8 @@ export class Budget {
     this.#explored += 1;
     // While XState still runs for most steps, a few states can take a second.
     if (this.#explored % 32 === 0) this.#limits.onProgress?.({ distinct, waiting });
-    if (this.#explored % 4096 === 0) {
+    // With hundreds of external events, a few hundred states can also fill much of the heap.
+    if (this.#explored % 128 === 0) {
       const heap = getHeapStatistics();
       if (heap.used_heap_size > 0.8 * heap.heap_size_limit) return false;
     }

@@ -3,9 +3,8 @@
 import { type FieldUse, maxLength } from './field-use.ts';
 
 /** Each boundary, its neighbours, and fractions between two that are too close for an integer. */
-export function numbersFor({ boundaries, needsThree, isCompared, relations }: FieldUse): readonly number[] {
+export function numbersFor({ boundaries, needsThree, isCompared, isOrdered }: FieldUse): readonly number[] {
   // `low < high` may have to hold with both on the same side of every boundary.
-  const isOrdered = relations.some(({ kind }) => kind === 'order');
   const fractions = [0.5, ...(isOrdered || isCompared ? [0.25] : []), ...(needsThree ? [0.75] : [])];
   const numeric = boundaries.filter(
     ({ constant, isSize }) => !isSize && /number|bigint/.test(typeof constant),

@@ -6,6 +6,7 @@
 import { ts } from 'ts-morph';
 import {
   calleeOf,
+  descendantsOf,
   functionAround,
   isAssignment,
   isFunction,
@@ -14,8 +15,8 @@ import {
   isMember,
   receiverOf,
   type Syntax,
+  storing,
 } from './follow-names.ts';
-import { escapingFrom, iteratedBy, storing } from './harmless-uses.ts';
 import type { SystemCode } from './system-code.ts';
 import {
   anyField,
@@ -23,7 +24,6 @@ import {
   Flow,
   followedBy,
   isComparison,
-  isConstant,
   type Location,
   type Term,
   Terms,
@@ -49,19 +49,11 @@ export interface Access {
   readonly node: ts.Node;
 }
 
-export type Use = Omit<Access, 'name'>;
-
 export class DataFlow {
   readonly decisions: Decision[] = [];
   readonly accesses: Access[] = [];
-  /** The results of properties, and all else where a missed value leaves no transition untaken. */
+  /** The results of properties, and all else that matters without being a branch, such as a delay. */
   readonly observed: Term[] = [];
-  /** The uses that are not on the list of harmless ones. */
-  readonly escapes: Use[] = [];
-  /** The loops that may have an effect for each item. */
-  readonly loops: Use[] = [];
-  /** The operands for some of whose values arithmetic on bigints throws. */
-  readonly divisors: Use[] = [];
   /** The keys of sets and maps, which are compared with each other by identity. */
   readonly keys: Decision[] = [];
   readonly terms: Terms;
@@ -72,7 +64,6 @@ export class DataFlow {
   readonly #targets = new Map<Location, Term[]>();
   /** The locations that each function writes. */
   readonly #written = new Map<ts.Node | undefined, Set<Location>>();
-  readonly #calls = new Map<ts.Node | undefined, ts.Node[]>();
 
   constructor(syntax: Syntax, code: SystemCode) {
     this.#syntax = syntax;
@@ -80,7 +71,7 @@ export class DataFlow {
     const ids = idsIn(syntax, code);
     this.#delays = delaysIn(syntax, code);
     for (const node of new Set([...code.step, ...code.property])) {
-      this.#readEscapes(node, ids);
+      this.#readId(node, ids);
       this.#readDefinition(node);
       this.#readError(node);
       this.#readBranch(node);
@@ -116,13 +107,6 @@ export class DataFlow {
     return closure(terms, this.#sources, (known, next) => followedBy(next, known));
   }
 
-  /** The node, and each call that runs it, once for each way in which it does. */
-  runsOf(node: ts.Node, callees: readonly unknown[] = []): readonly ts.Node[] {
-    const around = functionAround(node);
-    const calls = callees.includes(around) ? [] : (this.#calls.get(around) ?? []);
-    return [node, ...calls.flatMap((call) => this.runsOf(call, [...callees, around]))];
-  }
-
   /** The ways in which a value, which has flowed to `reached`, is part of `terms`. */
   static meet(reached: readonly Term[], terms: readonly Term[]): readonly Term[] {
     return terms.flatMap((term) =>
@@ -133,25 +117,20 @@ export class DataFlow {
     );
   }
 
-  #readEscapes(node: ts.Node, ids: readonly Term[]): void {
-    const collection = iteratedBy(this.#syntax, node);
-    if (collection) this.loops.push({ terms: withFlow(this.terms.of(collection), Flow.Size, node), node });
-    if (ts.isBinaryExpression(node) && /^(\/|%|\*\*)=?$/.test(node.operatorToken.getText()))
-      this.divisors.push({ terms: this.terms.of(node.right), node });
-    for (const operand of escapingFrom(this.#syntax, node)) {
-      const terms = this.terms.of(operand);
-      if (terms.every(({ location }) => isConstant(location))) continue;
-      this.escapes.push({ terms: withFlow(terms, Flow.Computed, node), node });
-      // XState compares these with the ids and tags of the chart, which are thus worth trying.
-      if (takesId.test(calleeOf(node))) this.decisions.push({ kind: 'equality', terms, others: ids, node });
-    }
+  /** XState compares these arguments with the ids and tags of the chart, which are thus worth trying. */
+  #readId(node: ts.Node, ids: readonly Term[]): void {
+    if (!ts.isCallExpression(node) || !takesId.test(calleeOf(node))) return;
+    const terms = descendantsOf(node)
+      .filter(ts.isExpression)
+      .flatMap((part) => this.terms.of(part));
+    this.decisions.push({ kind: 'equality', terms, others: ids, node });
   }
 
   /** A branch decides about everything that its function writes or enqueues. */
   #addControl({ terms, node }: Decision): void {
     const around = functionAround(node);
     if (around === undefined) return;
-    const outcome = withFlow(terms, Flow.Control, node);
+    const outcome = withFlow(terms, Flow.Control);
     if (calleeOf(around.parent) === 'enqueueActions') this.observed.push(...outcome);
     for (const location of this.#written.get(around) ?? []) this.add(location, outcome);
   }
@@ -164,11 +143,11 @@ export class DataFlow {
 
   #assign(target: ts.Node, change: ts.Node): void {
     const key = ts.isElementAccessExpression(target) ? target.argumentExpression : undefined;
-    const terms = [...this.terms.of(change), ...withFlow(this.terms.of(key), Flow.Computed, change)];
+    const terms = [...this.terms.of(change), ...withFlow(this.terms.of(key), Flow.Computed)];
     if (key !== undefined) this.#write(anyField, terms, change);
     // The objects around the target come to contain the value.
     for (const { location, flow } of this.terms.of(target))
-      this.#write(location, flow === 0 ? terms : withFlow(terms, Flow.Inside, change), change);
+      this.#write(location, flow === 0 ? terms : withFlow(terms, Flow.Inside), change);
   }
 
   #readDefinition(node: ts.Node): void {
@@ -197,7 +176,7 @@ export class DataFlow {
   }: ts.VariableDeclaration | ts.ParameterDeclaration | ts.BindingElement) {
     const loop = parent.parent;
     // The keys of an object are no values of it.
-    if (ts.isForInStatement(loop)) return withFlow(this.terms.of(loop.expression), Flow.Computed, loop);
+    if (ts.isForInStatement(loop)) return withFlow(this.terms.of(loop.expression), Flow.Computed);
     return ts.isForOfStatement(loop) ? this.terms.ofItems(loop.expression) : this.terms.of(initializer);
   }
 
@@ -254,15 +233,16 @@ export class DataFlow {
 
   /** A timer races with the others, so their delays are worth trying. */
   #readDelay(node: ts.Node, terms: readonly Term[]): void {
-    this.observed.push(...withFlow(terms, Flow.Computed, node));
+    this.observed.push(...withFlow(terms, Flow.Computed));
     this.decisions.push({ kind: 'order', terms, others: this.#delays, node });
   }
 
   /** `terms` are null for guards that a function makes, which are not found one by one. */
   #readGuard(node: ts.Node, terms: readonly Term[] | null): void {
     // A guard from a package may read anything.
-    const isKnown = terms?.every(({ at }) => at === undefined) && isInProject(this.#syntax.resolve(node));
-    const given = ['context', 'event'].map((location) => ({ location, flow: Flow.Computed, at: node }));
+    const isKnown =
+      terms?.every(({ flow }) => !(flow & Flow.Computed)) && isInProject(this.#syntax.resolve(node));
+    const given = ['context', 'event'].map((location) => ({ location, flow: Flow.Computed }));
     this.decisions.push({ kind: 'truthiness', terms: (isKnown && terms) || given, others: [], node });
   }
 
@@ -296,17 +276,17 @@ export class DataFlow {
     const terms = [{ location: pattern.parent, flow: 0 }];
     if (ts.isArrayBindingPattern(pattern)) {
       // Only the first two items of an invented list take all combinations of values.
-      this.add(node, pattern.elements.indexOf(node) > 1 ? withFlow(terms, Flow.Computed, pattern) : terms);
+      this.add(node, pattern.elements.indexOf(node) > 1 ? withFlow(terms, Flow.Computed) : terms);
     } else if (node.dotDotDotToken !== undefined) {
       this.add(node, terms);
     } else if (ts.isComputedPropertyName(key)) {
-      this.add(node, withFlow(terms, Flow.AnyField, node));
+      this.add(node, withFlow(terms, Flow.AnyField));
     } else {
       const name = ts.isStringLiteral(key) ? key.text : key.getText();
       this.accesses.push({ terms, name, node });
       this.add(node, [
         { location: name, flow: 0 },
-        ...withFlow(terms, /^(length|size)$/.test(name) ? Flow.Size : Flow.IfComputed, node),
+        ...withFlow(terms, /^(length|size)$/.test(name) ? Flow.Size : Flow.IfComputed),
       ]);
     }
   }
@@ -326,7 +306,6 @@ export class DataFlow {
     if (/^(min|max)$/.test(name)) this.#compare('order', call.arguments, call);
     if (name === 'fromTransition') this.#readReducer(call);
     const called = this.#syntax.functionOf(call.expression);
-    if (called !== undefined) append(this.#calls, called, call);
     for (const [index, argument] of call.arguments.entries()) {
       const parameter = called?.parameters[Math.min(index, called.parameters.length - 1)];
       if (parameter !== undefined) this.add(parameter, this.terms.of(argument));
@@ -341,7 +320,7 @@ export class DataFlow {
   #readCallback(call: ts.CallExpression, argument: ts.Node): void {
     const name = calleeOf(call);
     const items = this.terms.of(receiverOf(call));
-    const position = withFlow([...items, { location: call, flow: 0 }], Flow.Computed, call);
+    const position = withFlow([...items, { location: call, flow: 0 }], Flow.Computed);
     const leading =
       name === 'reduce' ? [[...items, ...this.terms.of(call)]] : /sort/i.test(name) ? [items] : [];
     for (const [index, parameter] of this.#syntax.functionOf(argument)?.parameters.entries() ?? [])

@@ -18,8 +18,6 @@ import { membersOf } from './type-members.ts';
 export interface Senders {
   /** The types that custom actions and callbacks send, and where. The model checker does not run those. */
   readonly byEffects: ReadonlyMap<string, ts.Node>;
-  /** A call in them that sends an actor an event whose type is not written there. */
-  readonly ofUnknownType: ts.Node | undefined;
   /** The types that are written in a call of `emit`. */
   readonly emitted: ReadonlySet<string>;
   /** The strings that the charts use as values. An event whose type is none of them cannot be sent. */
@@ -38,7 +36,6 @@ export function sendersIn(syntax: Syntax, code: SystemCode): Senders {
     byEffects: new Map(
       sending.flatMap((node) => [typeAt(syntax, node)].flat().map((type) => [type, node.parent])),
     ),
-    ofUnknownType: effects.find((node) => sendsUnknown(syntax, node)),
     emitted: typesGivenTo(syntax, code, 'emit'),
     strings: new Set([...code.step].filter(isStringValue).map(({ text }) => text)),
     tested: new Set(
@@ -59,17 +56,6 @@ export function isStringValue(node: ts.Node): node is ts.StringLiteralLike {
     ts.isCaseClause(parent) ||
     calleeOf(parent) === 'assertEvent'
   );
-}
-
-function sendsUnknown(syntax: Syntax, node: ts.Node): boolean {
-  if (ts.isCallExpression(node) && /^(send|sendBack|fromEventObservable)$/.test(calleeOf(node))) {
-    const isToActor = receiverOf(node) === undefined || calleeOf(node) !== 'send' || callsActor(node, 'send');
-    return isToActor && !syntax.functionOf(node.expression) && typesIn(syntax, node).length === 0;
-  }
-  // As in `socket.on('message', sendBack)`.
-  const isArgument = ts.isCallExpression(node.parent) && node.parent.expression !== node;
-  const isPassed = isArgument && (ts.isIdentifier(node) || ts.isPropertyAccessExpression(node));
-  return isPassed && /(^|\.)(send|sendBack)$/.test(node.getText());
 }
 
 /** True for `self.stop()` and `context.childRef.stop()`. Sockets and players have such methods, too. */

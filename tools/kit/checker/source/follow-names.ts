@@ -194,3 +194,6 @@ export class Syntax {
     return isCode || isExported || isFunction(whole) || ts.isClassLike(whole) ? whole : undefined;
   }
 }
+
+/** Methods that change their receiver. */
+export const storing: ReadonlySet<string> = new Set('push unshift splice add set delete sort'.split(' '));

@@ -20,12 +20,8 @@ export interface Invention {
   readonly path: readonly string[];
   values: readonly unknown[];
   readonly use: FieldUse;
-  /** Code because of which another value may behave differently from all of these, or null. */
-  readonly beyond: ts.Node | null;
   /** True if the field has no type, so that even its shape was inferred from its use. */
   readonly isGuessed: boolean;
-  /** True if its type was not expanded, although the code reads the field or a part of it. */
-  readonly isCutOff?: boolean;
 }
 
 export interface SamplerOptions {
@@ -38,6 +34,8 @@ export interface SamplerOptions {
   readonly extreme: number | null;
   readonly readsKeyOrder: boolean;
   readonly useOf: (path: readonly string[]) => FieldUse;
+  /** True if the system declares the values of any field of this event. */
+  readonly hasDeclared: boolean;
   /** The values that the system declares for a field. */
   readonly declared: (path: readonly string[]) => readonly unknown[] | undefined;
 }
@@ -59,8 +57,8 @@ const maxCombinations = { invented: 512, exhaustive: 4096 };
 /** Those of eight flags. */
 const maxFlagCombinations = 256;
 
-/** All pairs of a list's items are tried up to this many items, or more if the code may tell them apart. */
-const maxPaired = { always: 4, ifNeeded: 12 };
+/** All pairs of a list's items are tried up to this many items. */
+const maxPaired = 12;
 
 /** Stands for a field that is present with the value `undefined`, which overwrites another in a spread. */
 const explicitUndefined = Symbol('undefined');
@@ -78,12 +76,14 @@ const { TypeFlags: Flags } = ts;
 
 export class Sampler {
   readonly inventions: Invention[] = [];
-  /** The paths of objects and lists for which not all combinations of relevant values are tried. */
+  /** True if only the second search tries an optional field as an explicit `undefined`. */
+  omitsUndefined = false;
+  /** True if the code may read the order of an object's keys. The second search reverses it. */
+  hasOtherOrders = false;
+  /** The fields that take their values in turn, instead of in every combination with the others. */
+  readonly uncombined: Pick<Invention, 'path' | 'values'>[] = [];
+  /** The paths of objects and tuples with too many combinations, of which only all pairs are tried. */
   readonly truncated: (readonly string[])[] = [];
-  /** True if the second search tries more: an explicit `undefined`, or another order of keys. */
-  hasOtherForms = false;
-  /** The paths of fields that were not tried in every combination with the others of their object. */
-  readonly #uncombined: (readonly string[])[] = [];
   /** The fields of numeric enums, to which TypeScript lets any number be assigned, and what they take. */
   readonly #enums: { readonly path: readonly string[]; readonly taken: string }[] = [];
   readonly #options: SamplerOptions;
@@ -97,11 +97,7 @@ export class Sampler {
   /** What the values so far leave out of their finite types, one sentence each. */
   assumptionsAbout(event: string): readonly string[] {
     const keyOf = (path: readonly string[]) => [event, ...path].join('.');
-    const fields = [...new Set(this.#uncombined.map(keyOf))].join(', ');
-    return [
-      ...this.#enums.map(({ path, taken }) => `${keyOf(path)} is ${taken}, never another number.`),
-      ...(fields ? [`${fields}: not every combination was tried, as nothing seems to depend on them.`] : []),
-    ];
+    return this.#enums.map(({ path, taken }) => `${keyOf(path)} is ${taken}, never another number.`);
   }
 
   /** In a context, an empty value that a property mentions may only mean that no result has arrived. */
@@ -137,13 +133,15 @@ export class Sampler {
       ...this.valuesOf(field),
       ...this.#undefinedFor(field),
     ]);
-    const isFew = productOf(lists) <= fewCombinations;
+    // With `values` for all that would be invented, the system asks for an exhaustive search.
+    const isDeclared = this.#options.hasDeclared && this.inventions.length === 0;
+    const isFew = productOf(lists) <= (isDeclared ? maxCombinations.exhaustive : fewCombinations);
     const isCombined = fields.map(({ path }) => isFew || this.#options.useOf(path).isRelevant);
-    const varied = fields.filter((_, index) => lengthOf(lists[index] ?? []) > 1);
-    if (varied.length > 1)
-      this.#uncombined.push(
-        ...varied.filter((field) => !isCombined[fields.indexOf(field)]).map(({ path }) => path),
-      );
+    const varied = fields
+      .map(({ path }, index) => ({ path, values: lists[index] ?? [], isCombined: isCombined[index] }))
+      .filter(({ values }) => values.length > 1);
+    for (const { path, values } of varied.length > 1 ? varied.filter((one) => !one.isCombined) : [])
+      this.uncombined.push({ path, values: values.filter((value) => value !== explicitUndefined) });
     const combined = lists.map((list, index) => (isCombined[index] ? list : [undefined]));
     const rows = this.#rowsOf(fields[0]?.path.slice(0, -1) ?? [], combined);
     const length = lists.some((list) => list.length === 0)
@@ -154,7 +152,7 @@ export class Sampler {
         isCombined[index] ? rows[row % rows.length]?.[index] : list[row % list.length];
       const entries = lists.map((list, index) => [fields[index]?.path.at(-1), valueAt(list, index)]);
       const present = entries.filter(([, value]) => value !== undefined);
-      this.hasOtherForms ||= this.#options.readsKeyOrder && present.length > 1;
+      this.hasOtherOrders ||= this.#options.readsKeyOrder && present.length > 1;
       if (this.#options.readsKeyOrder && this.#options.extreme !== null) present.reverse();
       return Object.fromEntries(
         present.map(([name, value]) => [name, value === explicitUndefined ? undefined : value]),
@@ -169,7 +167,7 @@ export class Sampler {
     if (!members.includes(this.#checker.getUndefinedType()) || declared(path) !== undefined) return [];
     const isSpread = useOf(path.slice(0, -1)).accessed.has('...') && useOf(path).isRelevant;
     if (isSpread || extreme !== null) return [explicitUndefined];
-    this.hasOtherForms = true;
+    this.omitsUndefined = true;
     return [];
   }
 
@@ -181,12 +179,11 @@ export class Sampler {
   }
 
   #ofType(path: readonly string[], type: ts.Type | null, union?: readonly ts.Type[]): readonly unknown[] {
-    if (type === null || type.flags & Flags.Any) return this.#guess(path);
+    if (type === null || type.flags & (Flags.Any | Flags.Unknown)) return this.#guess(path);
     if (type.flags & Flags.TypeParameter) {
       const given = typeArgumentsFor(this.#options.syntax, type, this.#options.code);
       return given.length > 0 ? given.flatMap((one) => this.#ofType(path, one)) : this.#guess(path);
     }
-    if (type.flags & Flags.Unknown) return this.#guess(path, undefined, this.#dereferenceOf(path));
     if (type.isUnion())
       return [
         ...[...type.types].sort(absentLast).flatMap((member) => this.#ofType(path, member, type.types)),
@@ -209,9 +206,8 @@ export class Sampler {
       return this.#invent(
         path,
         this.#numbersFor(use).flatMap((number) => [Math.floor(number), Math.ceil(number)].map(BigInt)),
-        use.beyond.bigint,
       );
-    if (flags & Flags.StringLike) return this.#invent(path, this.#stringsFor(use), this.#beyondStrings(path));
+    if (flags & Flags.StringLike) return this.#invent(path, this.#stringsFor(use));
     return this.#ofObjectType(path, type, union);
   }
 
@@ -219,27 +215,17 @@ export class Sampler {
   #flagsOf(path: readonly string[], type: ts.Type): readonly unknown[] {
     const operation = bitOperationOn(this.#checker, type, this.#options.code);
     const combinations = operation ? combinationsOfFlags(type, maxFlagCombinations) : [];
-    if (combinations === null)
-      return this.#invent(path, [0], this.#options.useOf(path).isRelevant ? operation : undefined);
+    if (combinations === null) return this.#invent(path, [0]);
     const taken = `${operation ? 'a combination of the flags' : 'a member'} of the enum ${type.symbol.name}`;
     this.#enums.push({ path, taken });
     return combinations;
-  }
-
-  /** An `unknown` or an `object` may lack any part, whatever shape the code expects. */
-  #dereferenceOf(path: readonly string[]): ts.Node | undefined {
-    const use = this.#options.useOf(path);
-    const names = this.#listPaths.has(path) ? fieldNamesIn(use) : [...use.accessed.keys()];
-    return use.accessed.get(names.find((name) => !/^(\.\.\.|typeof)$/.test(name)) ?? '');
   }
 
   #numbersFor(use: FieldUse): readonly number[] {
     const { extreme } = this.#options;
     const usual = numbersFor(use);
     if (extreme === null) return usual;
-    // A value that must exceed an earlier one passes only as often as there are values.
-    const isRising = use.relations.some(({ kind, isWithItself }) => kind === 'order' && isWithItself);
-    return distinct([extreme, 0, -extreme, ...usual.slice(2), ...(isRising ? [4, 5, 6, 7] : [])]);
+    return distinct([extreme, 0, -extreme, ...usual.slice(2), ...(use.isOrdered ? [4, 5, 6, 7] : [])]);
   }
 
   #stringsFor(use: FieldUse): readonly string[] {
@@ -249,14 +235,9 @@ export class Sampler {
     return distinct(['x'.repeat(Math.min(extreme, maxLength)), isNeverEmpty ? 'y' : '', ...usual.slice(2)]);
   }
 
-  #beyondStrings(path: readonly string[]): ts.Node | undefined {
-    const { beyond } = this.#options.useOf(path);
-    return this.#listPaths.has(path) ? undefined : beyond.string;
-  }
-
   #ofObjectType(path: readonly string[], type: ts.Type, union?: readonly ts.Type[]): readonly unknown[] {
     const checker = this.#checker;
-    if (type.flags & Flags.NonPrimitive) return this.#guess(path, anyObject, this.#dereferenceOf(path));
+    if (type.flags & Flags.NonPrimitive) return this.#guess(path, anyObject);
     const name = type.getSymbol()?.name ?? '';
     const parts = (type as ts.TypeReference).target ? checker.getTypeArguments(type as ts.TypeReference) : [];
     const valuesOf = (part: ts.Type | undefined) => this.#nested(path, part ?? null);
@@ -266,17 +247,11 @@ export class Sampler {
       return this.#listsOf(path, valuesOf(parts[0]), (list) => new Set(list));
     if (/^(Readonly)?Map$/.test(name))
       return this.#listsOf(path, this.#entriesOf(path, parts[0], parts[1]), (list) => new Map(list));
-    const { beyond, isRelevant, accessed } = this.#options.useOf(path);
     if (name === 'Date') {
       const dates = [0, 86_400_000, ...numbersFor(this.#useOf(path)).slice(2)].map((ms) => new Date(ms));
-      return this.#invent(path, dates, beyond.object);
+      return this.#invent(path, dates);
     }
-    if (name === 'Uint8Array')
-      return this.#invent(
-        path,
-        [Uint8Array.of(1), Uint8Array.of(2)],
-        isRelevant ? [...accessed.values()][0] : undefined,
-      );
+    if (name === 'Uint8Array') return this.#invent(path, [Uint8Array.of(1), Uint8Array.of(2)]);
     if (name === 'Error') return this.errorsOf(path);
     if (type.getCallSignatures().length > 0) return [opaquePlaceholder('a function')];
     const declaration = type.getSymbol()?.valueDeclaration;
@@ -294,10 +269,10 @@ export class Sampler {
     const rows = this.#rowsOf(path, items);
     const { combinedFlags } = (type as ts.TupleTypeReference).target;
     if (!(combinedFlags & ts.ElementFlags.NonRequired)) return rows;
-    return this.#invent(path, rows, [...this.#options.useOf(path).accessed.values()][0]);
+    return this.#invent(path, rows);
   }
 
-  /** A `Record` may have any keys, so those that are tried do not cover code that computes one. */
+  /** A `Record` gets the keys that the code reads, or else invented ones. */
   #dictionariesOf(path: readonly string[], fields: readonly Field[], { keyType, type }: ts.IndexInfo) {
     const use = this.#options.useOf(path);
     // The items have the path of the record, so their fields are among its accesses.
@@ -309,8 +284,7 @@ export class Sampler {
       named.length > 0
         ? this.#recordsOf(path, named)
         : this.#listsOf(path, this.#entriesOf(path, keyType, type), Object.fromEntries);
-    const byKey = use.accessed.get('...') ?? (use.isRelevant ? use.accessed.get('[]') : undefined);
-    return this.#invent(path, records, byKey ?? use.beyond.list);
+    return this.#invent(path, records);
   }
 
   #entriesOf(path: readonly string[], key: ts.Type | undefined, value: ts.Type | undefined) {
@@ -318,22 +292,14 @@ export class Sampler {
   }
 
   #recordsOf(path: readonly string[], fields: readonly Field[]): readonly unknown[] {
-    if (path.length >= maxDepth) return this.#cutOff(path);
-    const objects = this.objectsOf(fields);
-    // A real event may carry the very object that it is compared with, or an equal copy.
-    const comparison = this.#options.useOf(path).beyond.object;
-    return comparison === undefined ? objects : this.#invent(path, objects, comparison);
+    return path.length >= maxDepth ? this.#invent(path, []) : this.objectsOf(fields);
   }
 
   /** The types that are being expanded. A recursive type ends with an empty list. */
   readonly #expanding = new Set<ts.Type | null>();
 
-  /** The items of a list have the path of the list. */
-  readonly #listPaths = new Set<readonly string[]>();
-
   #nested(path: readonly string[], type: ts.Type | null): readonly unknown[] {
-    if (this.#expanding.has(type)) return this.#cutOff(path);
-    this.#listPaths.add(path);
+    if (this.#expanding.has(type)) return this.#invent(path, []);
     this.#expanding.add(type);
     const values = distinct(this.#ofType(path, type));
     this.#expanding.delete(type);
@@ -351,19 +317,10 @@ export class Sampler {
     const longer =
       items.length === 0 ? [] : [2, ...lengthsFor(use), use.isRelevant ? items.length : 0].map(listOf);
     // A guard may look at one item, and a property at another.
-    const [, secondLookup] = use.lookups;
-    const isFew = use.isRelevant && items.length <= maxPaired.always;
-    const few = isFew || (secondLookup !== undefined && items.length <= maxPaired.ifNeeded) ? items : [];
+    const few = use.isRelevant && items.length <= maxPaired ? items : [];
     const repeated = few.flatMap((item) => lengthsFor(use).map((length) => Array(length).fill(item)));
     const lists = [...items.map((item) => [item]), [], ...longer, ...product([few, few]), ...repeated];
-    // Each search may need an item of its own, and a longer list has only some mixtures of items.
-    const isLong = lengthsFor(use).some((length) => length > 2);
-    const mixed =
-      use.isRelevant && items.length > 1 ? use.searches[isLong ? 0 : few.length > 0 ? 2 : 1] : undefined;
-    const ofItems = this.inventions.findLast((invention) => invention.path === path)?.beyond;
-    const unpaired = few.length < items.length ? secondLookup : undefined;
-    const collections = distinct(lists.map((list) => collect(list as readonly Item[])));
-    return this.#invent(path, collections, use.beyond.list ?? mixed ?? ofItems ?? unpaired);
+    return this.#invent(path, distinct(lists.map((list) => collect(list as readonly Item[]))));
   }
 
   /** Errors that have the fields which the code reads, and rejections that are no `Error`, as the `written` ones. */
@@ -387,7 +344,7 @@ export class Sampler {
   }
 
   /** Infers the shape of a value without a type from the fields and methods that are used on it. */
-  #guess(path: readonly string[], type?: WideType, further?: ts.Node): readonly unknown[] {
+  #guess(path: readonly string[], type?: WideType): readonly unknown[] {
     const use = this.#useOf(path);
     const uses = (pattern: RegExp) => [...use.accessed.keys()].some((name) => pattern.test(name));
     const names = fieldNamesIn(use).filter((name) => path.length < maxDepth && !path.includes(name));
@@ -400,7 +357,7 @@ export class Sampler {
     let values = type?.values ?? this.#stringsFor(use);
     if (names.length > 0)
       values = this.objectsOf(names.map((name) => ({ path: [...path, name], type: null })));
-    else if (isNumber || (!isString && (use.beyondBoundaries !== null || uses(/^(\*|toFixed\(\))$/))))
+    else if (isNumber || (!isString && (use.isComputed || uses(/^(\*|toFixed\(\))$/))))
       values = this.#numbersFor(use);
     else if (uses(/^\.\.\.$/)) values = [{}];
     if (uses(listMethods)) values = this.#listsOf(path, values);
@@ -412,36 +369,13 @@ export class Sampler {
     const compared = constants
       .map(({ constant }) => constant)
       .filter((constant) => constant || constant === false);
-    const ofType = use.isRelevant ? use.accessed.get('typeof') : undefined;
-    const ofShape = uses(listMethods)
-      ? this.inventions.at(-1)?.beyond
-      : names.length > 0
-        ? use.beyond.object
-        : use.beyond.string;
     const admitted = distinct([...values, ...compared, ...absent]).filter(type?.admits ?? (() => true));
     const all = admitted.length > 0 ? admitted : (type?.values ?? []);
-    this.inventions.push({
-      path,
-      values: all,
-      use,
-      beyond: use.beyondBoundaries ?? use.escape ?? ofType ?? ofShape ?? further ?? null,
-      isGuessed: true,
-      isCutOff: use.isRelevant && names.length < fieldNamesIn(use).length,
-    });
-    return all;
+    return this.#invent(path, all, true);
   }
 
-  #cutOff(path: readonly string[]): readonly unknown[] {
-    const use = this.#options.useOf(path);
-    const isCutOff = use.isRelevant || use.accessed.size > 0;
-    this.inventions.push({ path, values: [], use, beyond: null, isGuessed: false, isCutOff });
-    return [];
-  }
-
-  #invent(path: readonly string[], values: readonly unknown[], further?: ts.Node): readonly unknown[] {
-    const use = this.#options.useOf(path);
-    const beyond = use.beyondBoundaries ?? use.escape ?? further ?? null;
-    this.inventions.push({ path, values, use, beyond, isGuessed: false });
+  #invent(path: readonly string[], values: readonly unknown[], isGuessed = false): readonly unknown[] {
+    this.inventions.push({ path, values, use: this.#options.useOf(path), isGuessed });
     return values;
   }
 }

@@ -10,8 +10,8 @@ import {
   isMember,
   isWrapper,
   type Syntax,
+  storing,
 } from './follow-names.ts';
-import { storing } from './harmless-uses.ts';
 
 /**
  * 'step': charts, guards and assignments, which the model checker runs. 'effect': custom actions and

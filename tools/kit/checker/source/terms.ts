@@ -14,7 +14,6 @@ import {
   receiverOf,
   type Syntax,
 } from './follow-names.ts';
-import { passedOnBy } from './harmless-uses.ts';
 
 export interface Constant {
   readonly constant: unknown;
@@ -48,8 +47,6 @@ export const Flow = {
 export interface Term {
   readonly location: Location;
   readonly flow: number;
-  /** The first computation on the way. */
-  readonly at?: ts.Node;
 }
 
 export const isConstant = (location: Location): location is Constant =>
@@ -62,7 +59,7 @@ export const isLiteral = (location: Location, kind: (node: ts.Node) => boolean):
 export const constantTerm = (constant: unknown): Term => ({ location: { constant }, flow: 0 });
 
 /** What has happened to a value after two stages. */
-export function followedBy(first: Term, second: Pick<Term, 'flow' | 'at'>): Term {
+export function followedBy(first: Term, second: Pick<Term, 'flow'>): Term {
   // After a branch, code computes with the outcome of the branch, not with the value.
   if (first.flow & Flow.Control) return { ...first, flow: first.flow | (second.flow & Flow.IfComputed) };
   const computes = (second.flow & Flow.Computed) !== 0;
@@ -75,12 +72,11 @@ export function followedBy(first: Term, second: Pick<Term, 'flow' | 'at'>): Term
     (computes || !isInside ? first.flow & ~Flow.Inside : first.flow) |
     (second.flow & ~Flow.IfComputed) |
     condition;
-  const at = first.at ?? second.at;
-  return { ...first, flow, ...(at && { at }) };
+  return { ...first, flow };
 }
 
-export const withFlow = (terms: readonly Term[], flow: number, node: ts.Node): readonly Term[] =>
-  terms.map((term) => followedBy(term, flow === Flow.Computed ? { flow, at: node } : { flow }));
+export const withFlow = (terms: readonly Term[], flow: number): readonly Term[] =>
+  terms.map((term) => followedBy(term, { flow }));
 
 export const isComparison = (node: ts.Node): node is ts.BinaryExpression =>
   ts.isBinaryExpression(node) && /^([=!]==?|[<>]=?)$/.test(node.operatorToken.getText());
@@ -107,6 +103,12 @@ const isFieldOfClass = (declared: ts.Node | undefined) =>
   isInProject(declared) &&
   !ts.isMethodDeclaration(declared) &&
   (ts.isParameter(declared) || ts.isClassLike(declared.parent ?? declared));
+
+/** XState's functions that only store or pass on their arguments. */
+const passedOnBy: ReadonlySet<string> = new Set(
+  `assign emit raise sendParent enqueueActions log assertEvent setup extend createMachine provide createAction
+  createStateConfig sendTo spawn spawnChild stateIn`.split(/\s+/),
+);
 
 /** Methods that return items of their receiver, and methods that return those of their callback. */
 const selecting = /^(filter|find|findLast|concat|flat|values|reverse|toReversed|with|pop|shift)$/;
@@ -153,7 +155,7 @@ export class Terms {
     if (ts.isSpreadElement(node)) return this.ofItems(node.expression);
     const itself = { location: node, flow: 0 };
     if (isFunction(node) || isNondeterministic(node)) return [itself];
-    if (this.readsForeignState(node)) return withFlow([itself], Flow.Computed, node);
+    if (this.readsForeignState(node)) return withFlow([itself], Flow.Computed);
     if (isMember(node)) return this.ofMember(node);
     if (ts.isIdentifier(node)) return this.#ofName(node);
     if (ts.isPropertyAccessExpression(node) || ts.isElementAccessExpression(node))
@@ -168,7 +170,7 @@ export class Terms {
   /** A collection is one with its items, but a string is not with its characters. */
   ofItems(collection: ts.Node): readonly Term[] {
     const isString = this.#syntax.checker.getTypeAtLocation(collection).flags & ts.TypeFlags.StringLike;
-    return withFlow(this.of(collection), isString ? Flow.Computed : 0, collection.parent);
+    return withFlow(this.of(collection), isString ? Flow.Computed : 0);
   }
 
   ofMember(member: ts.ObjectLiteralElement): readonly Term[] {
@@ -183,12 +185,10 @@ export class Terms {
   #ofName(name: ts.Identifier): readonly Term[] {
     const declaration = this.#syntax.functionOf(name) ?? this.#syntax.declarationOf(name);
     if (declaration === undefined)
-      return this.#syntax.packageOf(name)
-        ? withFlow([{ location: name, flow: 0 }], Flow.Computed, name.parent)
-        : [];
+      return this.#syntax.packageOf(name) ? withFlow([{ location: name, flow: 0 }], Flow.Computed) : [];
     // The value of `Number.MAX_SAFE_INTEGER`, or of a package's constant, is not in the source.
     const terms = [{ location: declaration, flow: 0 }];
-    return isInProject(declaration) ? terms : withFlow(terms, Flow.Computed, name.parent);
+    return isInProject(declaration) ? terms : withFlow(terms, Flow.Computed);
   }
 
   #ofAccess(node: ts.PropertyAccessExpression | ts.ElementAccessExpression): readonly Term[] {
@@ -199,19 +199,19 @@ export class Terms {
     if (declared && ts.isVariableDeclaration(declared) && isInProject(declared))
       return [{ location: declared, flow: 0 }];
     // XState or a constructor makes such a value, so no constant in the source stands for it.
-    const made = withFlow([{ location: node, flow: 0 }], Flow.Computed, node);
+    const made = withFlow([{ location: node, flow: 0 }], Flow.Computed);
     if (this.#isStateValue(node, name)) return made;
     const field =
       name === undefined ? [] : [{ location: name, flow: 0 }, ...(isFieldOfClass(declared) ? made : [])];
     if (name === 'length' || name === 'size')
-      return [...field, ...withFlow(this.of(node.expression), Flow.Size, node)];
+      return [...field, ...withFlow(this.of(node.expression), Flow.Size)];
     if (isField || name !== undefined)
-      return [...field, ...withFlow(this.of(node.expression), Flow.IfComputed, node)];
+      return [...field, ...withFlow(this.of(node.expression), Flow.IfComputed)];
     const object = this.ofItems(node.expression);
     const isIndex = typeof this.#constantOf(node.argumentExpression, 0)?.constant === 'number';
     return [
-      ...this.#atPositions(object, [node.argumentExpression], node),
-      ...(isIndex ? [] : withFlow(object, Flow.AnyField, node)),
+      ...this.#atPositions(object, [node.argumentExpression]),
+      ...(isIndex ? [] : withFlow(object, Flow.AnyField)),
     ];
   }
 
@@ -224,13 +224,10 @@ export class Terms {
   }
 
   /** Only the first two items of an invented list take all combinations of values. */
-  #atPositions(list: readonly Term[], positions: readonly ts.Node[], node: ts.Node): readonly Term[] {
+  #atPositions(list: readonly Term[], positions: readonly ts.Node[]): readonly Term[] {
     const isFar = positions.some((position) => Math.abs(Number(this.#constantOf(position, 0)?.constant)) > 1);
     const variable = this.#ofAll(positions).filter(({ location }) => !isConstant(location));
-    return [
-      ...(isFar ? withFlow(list, Flow.Computed, node) : list),
-      ...withFlow(variable, Flow.Computed, node),
-    ];
+    return [...(isFar ? withFlow(list, Flow.Computed) : list), ...withFlow(variable, Flow.Computed)];
   }
 
   #ofCall(call: ts.CallExpression | ts.NewExpression): readonly Term[] {
@@ -248,32 +245,28 @@ export class Terms {
     const receiver = this.of(receiverOf(call) ?? call.expression);
     const [first] = call.arguments ?? [];
     if (withCallback.test(name) && first && !this.#syntax.functionOf(first) && first.getText() !== 'Boolean')
-      return withFlow([...receiver, ...given], Flow.Computed, call);
-    if (name === 'slice' || name === 'at') return this.#atPositions(receiver, call.arguments ?? [], call);
+      return withFlow([...receiver, ...given], Flow.Computed);
+    if (name === 'slice' || name === 'at') return this.#atPositions(receiver, call.arguments ?? []);
     if (selecting.test(name) && call.expression.getText() !== 'Object.values') return [...receiver, ...given];
-    if (mapping.test(name)) return [...withFlow(receiver, Flow.Size, call), ...given];
+    if (mapping.test(name)) return [...withFlow(receiver, Flow.Size), ...given];
     // On a string, `includes` searches for a substring, which is more than a comparison.
     const isSearch =
       name === 'includes' &&
       [first, receiverOf(call)].some((text) => this.#syntax.stringOf(text) !== undefined);
-    return withFlow(
-      [...receiver, ...given],
-      testing.test(name) && !isSearch ? Flow.Control : Flow.Computed,
-      call,
-    );
+    return withFlow([...receiver, ...given], testing.test(name) && !isSearch ? Flow.Control : Flow.Computed);
   }
 
   #inObject(member: ts.ObjectLiteralElementLike): readonly Term[] {
     if (ts.isSpreadAssignment(member)) return this.of(member.expression);
-    if (!ts.isComputedPropertyName(member.name)) return withFlow(this.ofMember(member), Flow.Inside, member);
-    return [...this.ofMember(member), ...withFlow(this.of(member.name.expression), Flow.Computed, member)];
+    if (!ts.isComputedPropertyName(member.name)) return withFlow(this.ofMember(member), Flow.Inside);
+    return [...this.ofMember(member), ...withFlow(this.of(member.name.expression), Flow.Computed)];
   }
 
   #ofOperator(node: ts.Node): readonly Term[] {
     if (ts.isConditionalExpression(node))
       return [
         ...this.#ofAll([node.whenTrue, node.whenFalse]),
-        ...withFlow(this.of(node.condition), Flow.Control, node),
+        ...withFlow(this.of(node.condition), Flow.Control),
       ];
     if (isAssignment(node) && node.operatorToken.kind === ts.SyntaxKind.EqualsToken)
       return this.of(node.right);
@@ -282,7 +275,7 @@ export class Terms {
     if (ts.isBinaryExpression(node) && /^(&&|\|\||\?\?|,)$/.test(node.operatorToken.getText())) return terms;
     const isNot = ts.isPrefixUnaryExpression(node) && node.operator === ts.SyntaxKind.ExclamationToken;
     const isTest = isNot || isComparison(node) || tested !== undefined;
-    return withFlow(terms, isTest ? Flow.Control : Flow.Computed, node);
+    return withFlow(terms, isTest ? Flow.Control : Flow.Computed);
   }
 
   /** Evaluates literals, constants, and arithmetic on them, such as `5 * MINUTE`. */

@@ -1,9 +1,10 @@
-/** Validates a system definition. TypeScript catches most of these errors earlier. */
+/** `system()`, which validates a definition. TypeScript catches most of these errors earlier. */
 
 import { inputOf } from './actor-input.ts';
 import { ActorRunner } from './actor-runner.ts';
+import { callerOf } from './caller.ts';
 import { eventTypesOf } from './machine-nodes.ts';
-import type { Actors, Network, System } from './system.ts';
+import { type Actors, fileKey, type Network, type System } from './system.ts';
 import { adviceFor, SystemMistake } from './system-mistake.ts';
 
 const properties: readonly (keyof System)[] = [
@@ -27,7 +28,24 @@ const ofNetwork = ['delayMs', 'loss', 'order', 'capacity', 'duplicates'];
 const maxFaults = 15;
 const maxActors = 8;
 
-export function checkSystem(given: System): void {
+/**
+ * Defines a system for `raftchart verify` to check. Throws a `SystemMistake` if the definition is invalid.
+ *
+ * ```ts
+ * export default system({
+ *   actors: { server, ann: client, bob: client },
+ *   never: { 'two clients write': ({ ann, bob }) => ann.matches('writing') && bob.matches('writing') },
+ * });
+ * ```
+ */
+export function system<const All extends Actors>(described: System<All>): System<All> {
+  checkSystem(described);
+  const file = callerOf(system);
+  // The property is not enumerable, so a spread copy loses it and must be passed to system() again.
+  return Object.defineProperty({ ...described }, fileKey, { value: file });
+}
+
+function checkSystem(given: System): void {
   checkKeys('A system', given, properties);
   checkActors(given.actors);
   const { network = {}, crashes = 0, clocks, synchrony = 'eventual' } = given;

@@ -1,0 +1,97 @@
+/** Finds what makes a search a sample, and the lines for system.ts that would make it exhaustive. */
+
+import type { UnrunCode } from './actor-state.ts';
+import { type Doubt, type Field, type InputBounds, valuesLine } from './input-bounds.ts';
+import { inputBoundsOf } from './outside-events.ts';
+import { sourceOfValue } from './plain-data.ts';
+import { isExhaustive, type SearchResult } from './search/search-system.ts';
+import type { System } from './system.ts';
+
+/** Empty if every input was tried and all code was run. `second` is the search of the other values. */
+export function gapsOf(given: System, first: SearchResult, second: SearchResult | null): readonly Doubt[] {
+  const ofInputs = gapsInInputs(inputBoundsOf(given));
+  const all = [
+    ...ofInputs,
+    ...(ofInputs.length === 0 && second !== null ? gapsInUndefined(given, second) : []),
+    ...[first, ...(second === null ? [] : [second])].flatMap(gapsInCode),
+  ];
+  return [...new Map(all.map((gap) => [gap.problem, gap])).values()];
+}
+
+function gapsInInputs({ invented, uncombined, declared, gaps }: InputBounds): readonly Doubt[] {
+  const nameOf = ({ actor, event, field }: Field) => `${actor}: ${event}.${field}`;
+  const finite = uncombined.filter((field) => !invented.some((other) => nameOf(other) === nameOf(field)));
+  const problems = [
+    ...invented.map((field) => `${nameOf(field)} took only ${textOfValues(field.values)}`),
+    ...finite.map((field) => `${nameOf(field)} was not tried in every combination with the other fields.`),
+  ];
+  // A system has one `values`, so all fields share their fix.
+  const fix = `Declare the values that matter, starting from ${valuesLine([...declared, ...invented, ...finite])}`;
+  return [...problems.map((problem) => ({ problem, fix })), ...gaps];
+}
+
+function textOfValues(values: readonly unknown[]): string {
+  const text = values.map(sourceOfValue).join(', ');
+  if (text.length <= 50 && values.length > 0) return text;
+  const sizes = values.flatMap((value) => sizeOf(value) ?? []);
+  const limit = sizes.length > 0 ? `, with up to ${Math.max(...sizes)} items` : '';
+  return `${values.length} values${limit}: ${text.length > 30 ? `${text.slice(0, 30)}…` : text}`;
+}
+
+function sizeOf(value: unknown): number | undefined {
+  if (typeof value !== 'object' || value === null) return undefined;
+  if (Symbol.iterator in value) return [...(value as Iterable<unknown>)].length;
+  return Object.getPrototypeOf(value) === Object.prototype ? Object.keys(value).length : undefined;
+}
+
+/** Of finite inputs, only the second search tries an explicit `undefined`, so it must be exhaustive, too. */
+function gapsInUndefined(given: System, second: SearchResult): readonly Doubt[] {
+  if (isExhaustive(second) && gapsInInputs(inputBoundsOf(given, true)).length === 0) return [];
+  return [
+    {
+      problem: 'Optional fields were tried as an explicit `undefined` in only some states or combinations.',
+      fix: "Declare their values, in which `undefined` means absent: values: { ACTOR: { 'EVENT.FIELD': […] } }",
+    },
+  ];
+}
+
+/** Code that no step reaches does not count, because XState would not run it either. */
+function gapsInCode({ model: { graph } }: SearchResult): readonly Doubt[] {
+  const seen = new Map<string, Set<unknown>>();
+  return graph.steps.list.flatMap(({ result: { before, notRun = [] } }) =>
+    notRun.flatMap((unrun) => {
+      const known = seen.get(before.actor) ?? new Set();
+      if (known.has(unrun.code)) return [];
+      seen.set(before.actor, known.add(unrun.code));
+      return emptyFunction.test(String(unrun.code)) ? [] : gapOf(before.actor, unrun);
+    }),
+  );
+}
+
+/** There is nothing to run in `() => {}`. Its parameters must be plain, because destructuring can throw. */
+const emptyFunction = /^[\w$\s]*(\([\w$,\s]*\))?\s*(=>)?\s*\{\s*\}$/;
+
+function gapOf(actor: string, { kind, name, code }: UnrunCode): Doubt {
+  const key = name === null ? 'NAME' : /^[a-z_$][\w$]*$/i.test(name) ? name : sourceOfValue(name);
+  const excerpt = String(code)
+    .replace(/\s+/g, ' ')
+    .replace(/(?<=^.{60}).+/, '…');
+  const advice = name === null ? 'Name it in setup(), and check' : 'Check';
+  return {
+    problem: `${actor}: the ${kind} ${name ?? `\`${excerpt}\``} was not run.`,
+    fix: `${advice} the chart without it: ${replacementOf(actor, kind, key, name ?? key)}`,
+  };
+}
+
+function replacementOf(actor: string, kind: UnrunCode['kind'], key: string, name: string): string {
+  if (kind === 'custom action') return `machine.provide({ actions: { ${key}: () => {} } })`;
+  if (kind === 'callback') return `machine.provide({ actors: { ${key}: fromCallback(() => {}) } })`;
+  const [stub, field] =
+    kind === 'promise'
+      ? ['fromPromise(async () => {})', 'output']
+      : ['fromObservable((() => {}) as never)', 'context'];
+  return (
+    `machine.provide({ actors: { ${key}: ${stub} as never } }), ` +
+    `with its results in values: { ${actor}: { '${name}.${field}': […] } }`
+  );
+}

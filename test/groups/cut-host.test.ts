@@ -1,12 +1,12 @@
 /** The leader of quiesced groups is partitioned away while no client uses them. */
 
 import { join } from 'node:path';
-import { it, onTestFinished } from 'vitest';
-import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
+import { expect, it, onTestFinished } from 'vitest';
 import type { GroupsReport, GroupsRequest } from '../../tools/bench/groups-messages.ts';
 import { GROUPS_HOST } from '../../tools/build/built-program.ts';
 import { Network } from '../../tools/check/torture/network.ts';
-import { ProxiedProcess } from '../../tools/check/torture/proxied-process.ts';
+import { WorkerProcess } from '../../tools/check/torture/worker-process.ts';
+import type { ForkedProgram } from '../../tools/lib/subprocess.ts';
 import { newDirectory } from '../new-directory.ts';
 
 const COUNT = 12;
@@ -15,23 +15,22 @@ const NAMES = ['h1', 'h2', 'h3'] as const;
 /** Three hosts, and the network between them. */
 async function openHosts() {
   const dataDir = newDirectory();
-  const first = await freePortRun(NAMES.length ** 2);
-  const ports = new Map(NAMES.map((name, at) => [name, first + at]));
-  const network = await Network.open(ports, first + NAMES.length);
-  const peers = Object.fromEntries([...ports].map(([name, port]) => [name, `127.0.0.1:${port}`]));
+  const { network, peers } = await Network.between(NAMES);
+  const surroundings = {
+    network,
+    onReport: () => {},
+    onViolation: (message: string) => expect.fail(message),
+  };
   const hosts = NAMES.map((id) => {
     const options = { id, peers, dataDir: join(dataDir, id), count: COUNT };
-    return new ProxiedProcess<GroupsRequest, GroupsReport>({
-      path: GROUPS_HOST,
-      options,
-      proxyPorts: network.proxyPortsFor(id),
-    });
+    const host = new WorkerProcess(id, { path: GROUPS_HOST, options }, surroundings);
+    void host.start();
+    return host as unknown as ForkedProgram<GroupsRequest, GroupsReport>;
   });
   onTestFinished(async () => {
     await Promise.all(hosts.map((host) => host.kill()));
     await network.close();
   });
-  for (const host of hosts) host.fork();
   await Promise.all(hosts.map((host) => host.next('settled')));
   return { hosts, network };
 }

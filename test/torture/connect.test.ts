@@ -3,18 +3,10 @@
 import { describe, expect, it } from 'vitest';
 import { ClientHistory, type ClientReport } from '../../tools/check/torture/connect/client-history.ts';
 import { tortureClients } from '../../tools/check/torture/connect/torture-clients.ts';
-import { SeededRandom } from '../../tools/lib/seeded-random.ts';
-import { newDirectory } from '../new-directory.ts';
+import { shortRun } from './run-options.ts';
 
 it('clients keep their guarantees through each kind of fault, and after a restore', async () => {
-  const result = await tortureClients({
-    directory: newDirectory(),
-    forMs: 0,
-    clientCount: 3,
-    from: null,
-    random: new SeededRandom(1, 'connect'),
-    printProgress: () => {},
-  });
+  const result = await tortureClients({ ...shortRun(), clientCount: 3, from: null });
 
   expect(result.violations).toEqual([]);
   expect(Object.keys(result.faults)).toHaveLength(10);

@@ -4,30 +4,34 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import type { Outcome } from '../../tools/check/torture/gateway.ts';
-import { DataClients } from '../../tools/check/torture/workload/data-clients.ts';
-import { RegisterHistory } from '../../tools/check/torture/workload/register-calls.ts';
-import { compareKeys } from '../../tools/check/torture/workload/registers.ts';
+import { checkLinearizability } from '../../tools/check/simulate/history.ts';
+import { DataClients } from '../../tools/check/torture/data-clients.ts';
+import { RegisterHistory } from '../../tools/check/workload/register-calls.ts';
+import { compareKeys, registerOf } from '../../tools/check/workload/registers.ts';
 import {
   type Change,
   type KeyRange,
+  type Label,
   labelOf,
+  type Outcome,
   type Store,
   sizeOf,
   valueWith,
-} from '../../tools/check/torture/workload/store.ts';
+} from '../../tools/check/workload/store.ts';
+import { casRegister } from '../../tools/judge/models/register.ts';
 import { SeededRandom } from '../../tools/lib/seeded-random.ts';
 import { eventually } from '../server/eventually.ts';
 
 type Bug = 'loses a key' | 'applies refused changes' | 'has no limit' | 'sorts by UTF-16' | null;
 
 const limit = (accepted: number) => ({ accepted, refused: accepted + 4, error: /too large/ });
-const guarantees = { valueBytes: limit(10_000), keysPerChange: limit(8), hasAtomicScans: true };
+const limits = { valueBytes: limit(10_000), keysPerChange: limit(8), splitsByRange: false };
 const ok = <Answer>(answer: Answer) => ({ kind: 'ok', answer }) as const;
 
 class MemoryStore implements Store {
   readonly name = 'memory';
   readonly labels = new Map<string, string>();
+  readonly wasScanAtomic = () => true;
   readonly #bug: Bug;
 
   constructor(bug: Bug) {
@@ -68,9 +72,10 @@ class MemoryStore implements Store {
 
 async function violationsWith(bug: Bug): Promise<string> {
   const violations: string[] = [];
+  const store = new MemoryStore(bug);
   const clients = new DataClients({
-    stores: [new MemoryStore(bug)],
-    guarantees,
+    stores: () => [store],
+    limits,
     count: 100,
     largeBytesPerSecond: 1e9,
     random: new SeededRandom(1),
@@ -91,51 +96,41 @@ describe('the clients', () => {
 
   it.each([
     ['loses a key', /is not linearizable/],
+    ['loses a key', /saw a part of a change/],
     ['applies refused changes', /which no accepted call has written/],
     ['has no limit', /past a limit/],
-    ['sorts by UTF-16', /returned "1\/\uffee.*" after "1\/😀/],
+    ['sorts by UTF-16', /returned "1\/\uffff.*" after "1\/😀/],
   ] as const)('detect a store that %s', async (bug, violation) => {
     expect(await violationsWith(bug)).toMatch(violation);
   });
 });
 
-describe('after a checkpoint', () => {
-  /** The first write is acknowledged, and the second has an unknown outcome and no effect yet. */
-  async function checkpointed() {
-    const violations: string[] = [];
-    const history = new RegisterHistory(true, (message) => void violations.push(message));
-    const store = new MemoryStore(null);
-    history.add(['key']);
-    await history.change(store, { keys: ['key'], label: '1/0' });
-    store.change = async () => ({ kind: 'unknown', reason: 'timeout' });
-    await history.change(store, { keys: ['key'], label: '2/0' });
-    await history.checkpoint(store);
-    return { violations, history, store };
-  }
+it.each([
+  ['a write with an unknown outcome may still take effect', (unknown: Label) => unknown, null],
+  ['the loss of an earlier write is detected', () => null, expect.stringMatching(/has no linearization/)],
+])('after a checkpoint, %s', async (_, laterLabel, refutation) => {
+  const history = new RegisterHistory((message) => expect.fail(message));
+  const [store, register, random] = [new MemoryStore(null), registerOf('key'), new SeededRandom(1)];
+  let unknown: Label = null;
+  history.add([register]);
+  await history.change(store, register, random, { bytes: 0 });
+  const change = async ({ label }: Change) => {
+    unknown = label;
+    return { kind: 'unknown', reason: 'timeout' } as const;
+  };
+  await history.change({ ...(store as Store), change }, register, random, { bytes: 0 });
+  await history.checkpoint(store);
 
-  it('a write with an unknown outcome may still take effect', async () => {
-    const { violations, history, store } = await checkpointed();
+  await store.change({ keys: ['key'], label: laterLabel(unknown) });
+  await history.scan(store, {});
 
-    store.labels.set('key', '2/0');
-    await history.checkpoint(store);
-
-    expect(violations).toEqual([]);
-  });
-
-  it('the loss of an earlier write is detected', async () => {
-    const { violations, history, store } = await checkpointed();
-
-    store.labels.clear();
-    await history.checkpoint(store);
-
-    expect(violations.join()).toMatch(/is not linearizable/);
-  });
+  expect(checkLinearizability(history.calls, casRegister())).toEqual(refutation);
 });
 
-it('a value that is truncated, or has a wrong byte, is labelled as damaged', () => {
+it('a value that is truncated, or has a wrong byte, gets another label', () => {
   const value = valueWith('17/4096');
 
   expect([value.length, labelOf(value)]).toEqual([4096, '17/4096']);
-  expect(labelOf(value.slice(0, -1))).toMatch(/damaged/);
+  expect(labelOf(value.slice(0, -1))).toBe('17/4095');
   expect(labelOf(`${value.slice(0, 2000)}x${value.slice(2001)}`)).toMatch(/damaged/);
 });

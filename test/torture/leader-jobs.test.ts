@@ -3,24 +3,16 @@
 import { describe, expect, it } from 'vitest';
 import { FencedResource, heldJobViolations } from '../../tools/check/torture/leadership/job-check.ts';
 import { holdings } from '../../tools/check/torture/leadership/job-messages.ts';
-import { holderFaults, tortureLeaderJobs } from '../../tools/check/torture/leadership/leader-jobs.ts';
-import { newDirectory } from '../new-directory.ts';
+import { tortureLeaderJobs } from '../../tools/check/torture/leadership/leader-jobs.ts';
 import { HUNG_MS } from '../server/eventually.ts';
+import { shortRun } from './run-options.ts';
 
 it('three processes run each job exactly once, whatever happens to the leader or lock holder', async () => {
-  const directory = newDirectory();
-
-  const result = await tortureLeaderJobs({
-    directory,
-    rounds: 1,
-    jobMs: 100,
-    takeOverMs: HUNG_MS,
-    printProgress: () => {},
-  });
+  const result = await tortureLeaderJobs({ ...shortRun(), rounds: 1, takeOverMs: HUNG_MS });
 
   expect(result.violations).toEqual([]);
   for (const holding of holdings)
-    expect(holderFaults.map((fault) => result.delaysMs[holding][fault].length)).toEqual([1, 1, 1, 1]);
+    expect(Object.values(result.delaysMs[holding]).map(({ length }) => length)).toEqual([1, 1, 1, 1]);
   expect(result.doneCount).toBeGreaterThan(16);
 });
 

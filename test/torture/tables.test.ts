@@ -1,31 +1,17 @@
 /** A table on real processes that are killed, paused and partitioned while its shards change. */
 
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import type { SharedStore } from '../../runtime/shared/shared-store.ts';
 import { initializeShard } from '../../runtime/tables/shard-state.ts';
 import type { ShardRange } from '../../runtime/tables/table-record.ts';
 import { doublyOwnedKey } from '../../tools/check/torture/tables/shard-owners.ts';
 import { tortureTables } from '../../tools/check/torture/tables/torture-tables.ts';
-import { SeededRandom } from '../../tools/lib/seeded-random.ts';
 import { OpenedHosts } from '../groups/opened-hosts.ts';
 import { HUNG_MS } from '../server/eventually.ts';
+import { shortRun } from './run-options.ts';
 
 it('every key of a table has a linearizable history, whichever shards it was in, and in a backup', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'raftchart-tables-'));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
-  const random = new SeededRandom(7, 'tables');
-
-  const result = await tortureTables({
-    directory,
-    forMs: 5000,
-    largeBytesPerSecond: 2e6,
-    checksMemory: false,
-    random,
-    printProgress: () => {},
-  });
+  const result = await tortureTables({ ...shortRun(), largeBytesPerSecond: 2e6, checksMemory: false });
 
   expect(result).toMatchObject({ violations: [], data: { undecided: 0 } });
   expect(result.handovers).toBeGreaterThan(0);

@@ -2,19 +2,13 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { ScheduledFault, Targets } from '../../tools/check/torture/schedule.ts';
-import {
-  type InjectedBug,
-  type TortureOptions,
-  torture,
-  writeEvidence,
-} from '../../tools/check/torture/torture.ts';
+import { torture } from '../../tools/check/torture/torture.ts';
 import { readHistory } from '../../tools/judge/formats/read-history.ts';
-import { newDirectory } from '../new-directory.ts';
 import { HUNG_MS } from '../server/eventually.ts';
 import { oneOf, printedSeed, seededRandom } from '../server/seeded-random.ts';
-import { PROGRAM } from '../server/server-process.ts';
+import { serverRun } from './run-options.ts';
 
 function fault(
   kind: ScheduledFault['kind'],
@@ -24,31 +18,6 @@ function fault(
   return { number: 0, kind, targets, atMs, forMs, strength: 30, draw: 1 };
 }
 
-let directory: string;
-
-beforeEach(() => {
-  directory = newDirectory();
-});
-
-function optionsFor(schedule: readonly ScheduledFault[], injectedBug: InjectedBug | null): TortureOptions {
-  return {
-    seed: 1,
-    serverCount: 3,
-    clientCount: 6,
-    schedule,
-    forMs: 0,
-    longTimeoutMs: HUNG_MS,
-    minCalls: 100,
-    memoryCheckMs: 0,
-    injectedBug,
-    traces: injectedBug === null,
-    ...(injectedBug !== null && { program: PROGRAM }),
-    directory,
-    printProgress: () => undefined,
-    signal: new AbortController().signal,
-  };
-}
-
 /** Runs one round for each element of `targets`, and expects no violation. */
 async function expectSafeRounds(kind: 'kill' | 'pause', targets: readonly Targets[], seed: number) {
   const schedule = targets.map((each, i) => ({
@@ -56,13 +25,12 @@ async function expectSafeRounds(kind: 'kill' | 'pause', targets: readonly Target
     number: i + 1,
     draw: seed + i,
   }));
-  const options = { ...optionsFor(schedule, null), seed, inRounds: true, traces: false, program: PROGRAM };
 
-  const result = await torture(options);
+  const result = await torture({ ...serverRun(schedule), seed, inRounds: true });
 
   expect(result.violations).toEqual([]);
-  expect(result.verdict.verdict).toBe('ok');
-  expect(result.injected).toHaveLength(schedule.length);
+  expect(result.history.verdict).toBe('ok');
+  expect(result.faults).toEqual({ [kind]: schedule.length });
 }
 
 describe('three servers', () => {
@@ -87,30 +55,26 @@ describe('three servers', () => {
   });
 
   it('stay linearizable and lose no write under process, network, disk and membership faults', async () => {
-    const options = optionsFor(
-      [
-        fault('slow-disk', 'all', [0, 500]),
-        fault('kill', 'leader', [100, 500]),
-        fault('failed-sync', 'leader', [700, 300]),
-        fault('isolate-leader', 'leader', [900, 700]),
-        fault('pause', 'leader', [1300, 400]),
-        fault('full-disk', 'one', [1600, 300]),
-        fault('new-member', 'one', [0, 1500]),
-        fault('hand-over', 'one', [1700, 100]),
-      ],
-      null,
-    );
+    const { program: _bundle, ...options } = serverRun([
+      fault('slow-disk', 'all', [0, 500]),
+      fault('kill', 'leader', [100, 500]),
+      fault('failed-sync', 'leader', [700, 300]),
+      fault('isolate-leader', 'leader', [900, 700]),
+      fault('pause', 'leader', [1300, 400]),
+      fault('full-disk', 'one', [1600, 300]),
+      fault('new-member', 'one', [0, 1500]),
+      fault('hand-over', 'one', [1700, 100]),
+    ]);
 
-    const result = await torture(options);
+    const result = await torture({ ...options, traces: true });
 
     expect(result.violations).toEqual([]);
-    expect(result.verdict.verdict).toBe('ok');
-    expect(result.injected).toHaveLength(options.schedule.length);
+    expect(result.history.verdict).toBe('ok');
+    expect(Object.keys(result.faults)).toHaveLength(options.schedule.length);
     expect(result.watches.revisions).toBeGreaterThan(100);
     expect(result.traces.length).toBeGreaterThanOrEqual(options.serverCount);
-    writeEvidence(options, result);
-    const written = readHistory(readFileSync(join(directory, 'history.ndjson'), 'utf8'));
-    expect(written.judge({})).toMatchObject({ verdict: 'ok', operations: result.history.calls.length });
+    const written = readHistory(readFileSync(join(options.directory, 'history.ndjson'), 'utf8'));
+    expect(written.judge({})).toMatchObject({ verdict: 'ok', operations: result.history.operations });
   });
 
   it('keep large values, users and backups intact with authentication and mutual TLS', async () => {
@@ -119,15 +83,13 @@ describe('three servers', () => {
       fault('new-member', 'one', [0, 1000]),
       fault('kill', 'leader', [500, 100]),
     ];
-    const features = {
+
+    const result = await torture({
+      ...serverRun(schedule),
       usesAuth: true,
       usesTls: true,
       largeBytesPerSecond: 1e6,
-      traces: false,
-      program: PROGRAM,
-    };
-
-    const result = await torture({ ...optionsFor(schedule, null), ...features });
+    });
 
     expect(result).toMatchObject({ violations: [], data: { undecided: 0 }, auth: { undecided: 0 } });
     expect(result.data?.writtenBytes).toBeGreaterThan(4e6);
@@ -135,13 +97,16 @@ describe('three servers', () => {
   });
 
   it('lose acknowledged writes when syncs save nothing, and the checks detect it', async () => {
-    const result = await torture(optionsFor([fault('kill', 'all', [0, 100])], 'lying-disk'));
+    const result = await torture({
+      ...serverRun([fault('kill', 'all', [0, 100])]),
+      injectedBug: 'lying-disk',
+    });
 
     expect(result.violations.join('\n')).toMatch(/is lost|was put \d+ times|is not linearizable/);
   });
 
   it('send every event to watchers: the checks detect a response that is lost in transit', async () => {
-    const result = await torture(optionsFor([], 'lost-events'));
+    const result = await torture({ ...serverRun([]), injectedBug: 'lost-events' });
 
     expect(result.violations.join('\n')).toMatch(/Watcher \d received revision \d+, but not \d+/);
   });

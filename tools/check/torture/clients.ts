@@ -6,8 +6,11 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { keyValueStore } from '../../judge/models/key-value-store.ts';
 import { SeededRandom } from '../../lib/seeded-random.ts';
+import type { Outcome } from '../workload/store.ts';
+import { labelFor, labelOf, valueWith } from '../workload/store.ts';
+import { ClientLoops } from './client-loops.ts';
 import { Violation } from './eventually.ts';
-import { type Access, Gateway, type Outcome, type StoredKey } from './gateway.ts';
+import { type Access, Gateway, type StoredKey } from './gateway.ts';
 import { History, KeyHistory } from './history.ts';
 
 type OutcomeKind = Outcome<unknown>['kind'];
@@ -41,6 +44,8 @@ const CONCURRENT_KEYS = 6;
 const MAX_WRITES_PER_KEY = 300;
 const MAX_UNKNOWN_PER_KEY = 6;
 const POLL_MS = 10;
+/** In bytes. Most values are small; some take several sectors, so that the log has records of all sizes. */
+const SIZES: readonly number[] = [0, 16, 16, 100, 100, 300, 700, 3000];
 
 export class Clients {
   readonly history = new History(keyValueStore);
@@ -55,31 +60,36 @@ export class Clients {
   /** The first response to a get, for each key. The injected bug (`staleShare`) replays it. */
   readonly #firstResponses = new Map<string, StoredKey | null>();
   #lastValue = 0;
-  #isRunning = false;
-  #work: Promise<unknown> = Promise.resolve();
-  /** Counts the calls of `start`, so that each of them uses new names for its clients. */
-  #round = 0;
+  #lastClient = 0;
+  readonly #loops = new ClientLoops();
+  readonly #random: SeededRandom;
 
   constructor(options: ClientsOptions) {
     this.#options = options;
+    this.#random = new SeededRandom(options.seed, 'clients');
     this.gateway = new Gateway(options.timeoutMs, options.access);
     this.#current = Array.from({ length: CONCURRENT_KEYS }, (_, slot) => this.#newKey(slot));
   }
 
   /** With `readsOnly`, the clients only get keys, and the log does not grow. */
   start(readsOnly = false): void {
-    this.#isRunning = true;
-    this.#round += 1;
-    const random = new SeededRandom(this.#options.seed, `clients ${this.#round}`);
-    this.#work = Promise.all(
-      Array.from({ length: this.#options.count }, (_, i) => this.#run(i, random.fork(`${i}`), readsOnly)),
-    );
+    const { count, endpoints, isUp = () => true, maxThinkMs } = this.#options;
+    const names = Array.from({ length: count }, () => this.#newName());
+    this.#loops.start(count, async (client) => {
+      const usable = endpoints.filter(isUp);
+      if (usable.length === 0) return POLL_MS;
+      const kind = await this.#call(names[client] as string, this.#random.pick(usable), readsOnly);
+      this.counts[kind] += 1;
+      // The call may still take effect. A client in a history has only one call in flight, so continue under
+      // a new client name.
+      if (kind === 'unknown') names[client] = this.#newName();
+      return 1 + this.#random.below(maxThinkMs) + (kind === 'refused' ? 10 : 0);
+    });
   }
 
   /** Resolves when every call has an outcome. */
-  async stop(): Promise<void> {
-    this.#isRunning = false;
-    await this.#work;
+  stop(): Promise<void> {
+    return this.#loops.stop();
   }
 
   /**
@@ -116,36 +126,17 @@ export class Clients {
     return this.#put('checker', endpoint, keyHistory, gateway);
   }
 
-  async #run(number: number, random: SeededRandom, readsOnly: boolean): Promise<void> {
-    let unknownCalls = 0;
-    const { endpoints, isUp = () => true } = this.#options;
-    while (this.#isRunning) {
-      const usable = endpoints.filter(isUp);
-      if (usable.length === 0) {
-        await pause(POLL_MS);
-        continue;
-      }
-      const kind = await this.#call(`c${number}.${this.#round}.${unknownCalls}`, usable, random, readsOnly);
-      this.counts[kind] += 1;
-      // The call may still take effect. A client in a history has only one call in flight, so continue under
-      // a new client name.
-      if (kind === 'unknown') unknownCalls += 1;
-      await pause(1 + random.below(this.#options.maxThinkMs) + (kind === 'refused' ? 10 : 0));
-    }
+  #newName(): string {
+    this.#lastClient += 1;
+    return `c${this.#lastClient}`;
   }
 
-  #call(
-    client: string,
-    endpoints: readonly string[],
-    random: SeededRandom,
-    readsOnly: boolean,
-  ): Promise<OutcomeKind> {
-    const slot = random.below(CONCURRENT_KEYS);
-    const endpoint = random.pick(endpoints);
-    const chance = readsOnly ? 0 : random.below(100);
+  #call(client: string, endpoint: string, readsOnly: boolean): Promise<OutcomeKind> {
+    const slot = this.#random.below(CONCURRENT_KEYS);
+    const chance = readsOnly ? 0 : this.#random.below(100);
     const keyHistory = this.#keyAt(slot);
     const { key } = keyHistory;
-    if (chance < 45) return this.#get(client, key, () => this.#maybeStale(endpoint, key, random));
+    if (chance < 45) return this.#get(client, key, () => this.#maybeStale(endpoint, key));
     if (chance < 90 || slot % 2 === 0) return this.#put(client, endpoint, keyHistory);
     return this.#remove(client, endpoint, keyHistory);
   }
@@ -171,15 +162,15 @@ export class Clients {
   ): Promise<OutcomeKind> {
     const input = { op: 'get', key } as const;
     const outcome = await this.history.record(client, input, send, (found) => {
-      const value = found === null ? null : numberIn(found.value);
+      const value = found === null ? null : labelOf(found.value);
       if (!this.#firstResponses.has(key)) this.#firstResponses.set(key, found);
       return { value };
     });
     return outcome.kind;
   }
 
-  async #maybeStale(endpoint: string, key: string, random: SeededRandom): Promise<Outcome<StoredKey | null>> {
-    if (random.chance(this.#options.staleShare) && this.#firstResponses.has(key))
+  async #maybeStale(endpoint: string, key: string): Promise<Outcome<StoredKey | null>> {
+    if (this.#random.chance(this.#options.staleShare) && this.#firstResponses.has(key))
       return { kind: 'ok', answer: this.#firstResponses.get(key) ?? null };
     return this.gateway.get(endpoint, key);
   }
@@ -191,9 +182,10 @@ export class Clients {
     gateway = this.gateway,
   ): Promise<OutcomeKind> {
     this.#lastValue += 1;
-    const value = paddedValue(this.#lastValue);
+    const label = labelFor(this.#lastValue, SIZES[this.#lastValue % SIZES.length] ?? 0);
+    const value = valueWith(label);
     keyHistory.writes += 1;
-    const input = { op: 'put', key: keyHistory.key, value: String(this.#lastValue) } as const;
+    const input = { op: 'put', key: keyHistory.key, value: label } as const;
     const send = () => gateway.put(endpoint, keyHistory.key, value);
     const outcome = await this.history.record(client, input, send, () => ({}));
     if (outcome.kind === 'ok') {
@@ -214,18 +206,4 @@ export class Clients {
     if (outcome.kind === 'unknown') keyHistory.recordUnknownRemoval();
     return outcome.kind;
   }
-}
-
-/** In bytes. Most values are small; some take several sectors, so that the log has records of all sizes. */
-const SIZES: readonly number[] = [0, 16, 16, 100, 100, 300, 700, 3000];
-
-function paddedValue(number: number): string {
-  const size = SIZES[number % SIZES.length] ?? 0;
-  return `${number}:${String(number % 10).repeat(size)}`;
-}
-
-/** The number of the put that wrote this value. Returns the value itself if no put can have written it. */
-function numberIn(value: string): string {
-  const number = Number(value.slice(0, value.indexOf(':')));
-  return value === paddedValue(number) ? String(number) : value;
 }

@@ -1,6 +1,7 @@
 /** Chooses the targets of a fault when it begins, because the leader is not known earlier. */
 
 import { SeededRandom } from '../../lib/seeded-random.ts';
+import { shuffled } from '../workload/registers.ts';
 import type { Cut } from './network.ts';
 import type { ScheduledFault } from './schedule.ts';
 
@@ -53,9 +54,4 @@ function separate(some: readonly string[], all: readonly string[]): readonly Cut
       [other, name],
     ]),
   );
-}
-
-function shuffled(names: readonly string[], random: SeededRandom): string[] {
-  const left = [...names];
-  return names.map(() => left.splice(random.below(left.length), 1)[0] as string);
 }

@@ -2,16 +2,15 @@
  * Checks that, after all faults, every server accepts writes, all agree, and no acknowledged write is lost.
  */
 
-import { setTimeout as pause } from 'node:timers/promises';
 import { type Clients, KEY_PREFIX } from './clients.ts';
-import type { StoredKey, StoreHash } from './gateway.ts';
+import { poll } from './eventually.ts';
+import type { Gateway, StoredKey, StoreHash } from './gateway.ts';
 
 /**
  * The time in which servers must accept writes after the last fault. A server notices a dead connection after
  * 5 s, reconnects within 3 s, and needs up to 3 s for the handshake.
  */
 export const PROGRESS_MS = 20_000;
-const POLL_MS = 20;
 
 interface CheckedCluster {
   readonly servers: readonly { readonly name: string; readonly endpoint: string }[];
@@ -45,10 +44,9 @@ export async function awaitProgress(
 ): Promise<number | string> {
   const beganMs = performance.now();
   for (const { name, endpoint } of cluster.servers) {
-    while ((await clients.putAt(endpoint, `after/${name}/${performance.now()}`)) !== 'ok') {
-      if (performance.now() - beganMs > maxMs) return `No put through ${name} succeeded within ${maxMs} ms.`;
-      await pause(POLL_MS);
-    }
+    const put = async () => (await clients.putAt(endpoint, `after/${name}/${performance.now()}`)) === 'ok';
+    if (!(await poll(beganMs + maxMs - performance.now(), put)))
+      return `No put through ${name} succeeded within ${maxMs} ms.`;
   }
   return performance.now() - beganMs;
 }
@@ -69,10 +67,10 @@ export async function differences(
   for (const serializable of [false, true]) {
     for (const { name, endpoint } of cluster.servers) {
       const title = `${name} (${serializable ? 'serializable' : 'linearizable'} read)`;
-      const view = await viewOf({ clients, endpoint, title, serializable, min: latest, maxMs });
-      if (typeof view === 'string') found.push(view);
+      const view = await viewOf(clients.gateway, { endpoint, serializable, min: latest, maxMs });
+      if (typeof view === 'string') found.push(`${title} ${view}`);
       else {
-        views.push(view);
+        views.push({ title, ...view });
         latest = view;
       }
     }
@@ -96,38 +94,26 @@ export async function differences(
 }
 
 interface ReadOptions {
-  readonly clients: Clients;
   readonly endpoint: string;
-  readonly title: string;
   readonly serializable: boolean;
   /** The read is repeated until the server has applied this much. */
   readonly min: Applied;
   readonly maxMs: number;
 }
 
-async function viewOf({
-  clients,
-  endpoint,
-  title,
-  serializable,
-  min,
-  maxMs,
-}: ReadOptions): Promise<View | string> {
-  const endMs = performance.now() + maxMs;
-  for (;;) {
-    const outcome = await clients.gateway.getPrefix(endpoint, KEY_PREFIX, serializable);
-    if (outcome.kind === 'ok' && outcome.answer.revision >= min.revision) {
-      const hash = await clients.gateway.hashOf(endpoint, outcome.answer.revision);
-      if (hash.kind === 'ok' && hash.answer.compactRevision >= min.compactRevision)
-        return { title, ...outcome.answer, ...hash.answer };
-    }
-    if (performance.now() > endMs) {
-      const reason = outcome.kind === 'ok' ? `it is at revision ${outcome.answer.revision}` : outcome.reason;
-      const goal = `revision ${min.revision}, compacted at ${min.compactRevision},`;
-      return `${title} did not reach ${goal} within ${maxMs} ms: ${reason}.`;
-    }
-    await pause(POLL_MS);
-  }
+/** Returns a string if the server does not get that far. */
+async function viewOf(gateway: Gateway, { endpoint, serializable, min, maxMs }: ReadOptions) {
+  let reason = '';
+  const view = await poll(maxMs, async () => {
+    const outcome = await gateway.getPrefix(endpoint, KEY_PREFIX, serializable);
+    reason = outcome.kind === 'ok' ? `it is at revision ${outcome.answer.revision}` : outcome.reason;
+    if (outcome.kind !== 'ok' || outcome.answer.revision < min.revision) return null;
+    const hash = await gateway.hashOf(endpoint, outcome.answer.revision);
+    if (hash.kind !== 'ok' || hash.answer.compactRevision < min.compactRevision) return null;
+    return { ...outcome.answer, ...hash.answer };
+  });
+  const goal = `revision ${min.revision}, compacted at ${min.compactRevision},`;
+  return view ?? `did not reach ${goal} within ${maxMs} ms: ${reason}.`;
 }
 
 function disagreement(first: View, second: View): string | null {

@@ -4,13 +4,7 @@ import { once } from 'node:events';
 import http, { type IncomingMessage } from 'node:http';
 import https from 'node:https';
 import { text } from 'node:stream/consumers';
-
-export type Outcome<Result> =
-  | { readonly kind: 'ok'; readonly answer: Result }
-  /** The call had no effect, and never will. */
-  | { readonly kind: 'refused'; readonly reason: string }
-  /** The call may have taken effect, or may still do so. */
-  | { readonly kind: 'unknown'; readonly reason: string };
+import { mapped, type Outcome } from '../workload/store.ts';
 
 export interface StoredKey {
   readonly key: string;
@@ -180,6 +174,12 @@ export class Gateway {
     });
   }
 
+  /** The revision of the store. Null if the read fails. */
+  async revisionAt(endpoint: string, serializable = false): Promise<number | null> {
+    const outcome = await this.getPrefix(endpoint, 'nothing', serializable);
+    return outcome.kind === 'ok' ? outcome.answer.revision : null;
+  }
+
   /** The hash of all versions up to a revision, as this server has applied and compacted them. */
   async hashOf(endpoint: string, revision: number): Promise<Outcome<StoreHash>> {
     const outcome = await this.call(endpoint, 'maintenance/hashkv', { revision: `${revision}` });
@@ -269,10 +269,6 @@ function hasValue(key: string, value: string | null) {
   const compared =
     value === null ? { target: 'CREATE', create_revision: '0' } : { target: 'VALUE', value: base64(value) };
   return { key: base64(key), result: 'EQUAL', ...compared };
-}
-
-export function mapped<From, To>(outcome: Outcome<From>, map: (response: From) => To): Outcome<To> {
-  return outcome.kind === 'ok' ? { kind: 'ok', answer: map(outcome.answer) } : outcome;
 }
 
 const revisionOf = ({ header }: GatewayResponse) => Number(header?.revision ?? 0);

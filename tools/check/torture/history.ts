@@ -8,7 +8,8 @@ import { judge } from '../../judge/judge.ts';
 import type { Model } from '../../judge/model.ts';
 import { type Operation, UNKNOWN } from '../../judge/operation.ts';
 import type { Illegal, Progress, Verdict } from '../../judge/verdict.ts';
-import type { Outcome, StoredKey } from './gateway.ts';
+import type { Outcome } from '../workload/store.ts';
+import type { StoredKey } from './gateway.ts';
 
 interface AcknowledgedWrite {
   readonly revision: number;
@@ -144,7 +145,7 @@ export class History<State, Input, Output> {
 
 const SHOWN_CALLS = 12;
 
-/** Shows the last of the calls that have no legal order, with their times in milliseconds. */
+/** Shows the last of the calls that have no legal order, with their times. */
 export function textOfIllegal({ key, shrunk }: Illegal<unknown, unknown>): string {
   const lines = shrunk.slice(-SHOWN_CALLS).map(({ client, input, output, call, return: end }) => {
     const result = output === UNKNOWN ? 'unknown' : JSON.stringify(output);

@@ -3,7 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Clients } from './clients.ts';
-import type { Memory } from './process-memory.ts';
+import { poll } from './eventually.ts';
+import { inMiB, type Memory } from './process-memory.ts';
 import type { TortureCluster } from './torture-cluster.ts';
 
 export interface RssRange {
@@ -80,8 +81,6 @@ export function memoryViolations(servers: readonly MemoryCheck[], hadLargeValues
   });
 }
 
-export const inMiB = (bytes: number) => `${(bytes / 1024 / 1024).toFixed(1)} MiB`;
-
 /** Runs the clients in phases, and then restarts all servers. No other client may be active. */
 export async function checkMemory(cluster: TortureCluster, clients: Clients, totalMs: number) {
   await load(clients, { forMs: totalMs / 10, readsOnly: false });
@@ -120,34 +119,10 @@ function memories(cluster: TortureCluster): Promise<readonly Memory[]> {
 /**
  * Shuts all servers down gracefully, and restarts them. Resolves when they have applied the whole log again.
  */
-export async function restart(cluster: TortureCluster, clients: Clients): Promise<void> {
+export async function restart(cluster: TortureCluster, { gateway }: Clients): Promise<void> {
   await Promise.all(cluster.servers.map((server) => server.stop()));
   for (const server of cluster.servers) server.start();
-  const endMs = performance.now() + RESTART_MS;
-  const [first] = cluster.endpoints;
-  const options = { clients, endMs };
-  const revision = await awaitRevision({ ...options, endpoint: first ?? '', serializable: false, min: 0 });
+  const revision = (await poll(RESTART_MS, () => gateway.revisionAt(cluster.endpoints[0] ?? ''))) ?? 0;
   for (const endpoint of cluster.endpoints)
-    await awaitRevision({ ...options, endpoint, serializable: true, min: revision });
-}
-
-interface AwaitedRevision {
-  readonly clients: Clients;
-  readonly endpoint: string;
-  readonly serializable: boolean;
-  readonly min: number;
-  readonly endMs: number;
-}
-
-/**
- * Waits until a server has reached a revision, and returns its current one. Returns 0 if this takes too long.
- */
-async function awaitRevision(awaited: AwaitedRevision): Promise<number> {
-  const { clients, endpoint, serializable, min, endMs } = awaited;
-  while (performance.now() < endMs) {
-    const outcome = await clients.gateway.getPrefix(endpoint, 'nothing', serializable);
-    if (outcome.kind === 'ok' && outcome.answer.revision >= min) return outcome.answer.revision;
-    await pause(20);
-  }
-  return 0;
+    await poll(RESTART_MS, async () => ((await gateway.revisionAt(endpoint, true)) ?? -1) >= revision);
 }

@@ -1,6 +1,6 @@
 /** Injects the scheduled faults into a cluster, and ends each of them. */
 
-import { setTimeout as delay } from 'node:timers/promises';
+import { pauseUnless } from './client-loops.ts';
 import type { DiskFaults } from './disk-faults.ts';
 import { cutsOf, targetsOf } from './fault-targets.ts';
 import type { Gateway } from './gateway.ts';
@@ -51,10 +51,10 @@ export class Nemesis {
   async run(schedule: readonly ScheduledFault[], forMs: number): Promise<void> {
     const runs = faultGroups.map(async (kinds) => {
       for (const fault of schedule.filter(({ kind }) => kinds.includes(kind))) {
-        await this.#wait(fault.atMs - this.#elapsedMs());
+        await pauseUnless(this.#signal, fault.atMs - this.#elapsedMs());
         if (this.#signal.aborted || this.#elapsedMs() > forMs) return;
         const { end } = await this.begin(fault);
-        await this.#wait(fault.forMs);
+        await pauseUnless(this.#signal, fault.forMs);
         await end();
       }
     });
@@ -80,14 +80,6 @@ export class Nemesis {
     this.#beganMs ??= performance.now();
     return performance.now() - this.#beganMs;
   }
-
-  #wait(milliseconds: number): Promise<void> {
-    return wait(milliseconds, this.#signal);
-  }
-}
-
-function wait(milliseconds: number, signal: AbortSignal): Promise<void> {
-  return delay(Math.max(0, milliseconds), undefined, { signal }).catch(() => undefined);
 }
 
 /**
@@ -118,7 +110,7 @@ function faultFunctions(
     'power-loss': async (fault, targets) => {
       const { milliseconds, syncDelayMs } = BEFORE_POWER_LOSS;
       for (const target of targets) target.setDiskFaults('power', { losesUnsynced: true, syncDelayMs });
-      await wait(milliseconds, signal);
+      await pauseUnless(signal, milliseconds);
       const restart = await kill(fault, targets);
       for (const target of targets) target.setDiskFaults('power', {});
       return restart;

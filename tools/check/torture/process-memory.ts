@@ -17,3 +17,5 @@ export async function measureMemory(): Promise<Memory> {
   const { heapUsed, external } = process.memoryUsage();
   return { heapBytes: heapUsed, liveBytes: heapUsed + external };
 }
+
+export const inMiB = (bytes: number) => `${(bytes / 1024 / 1024).toFixed(1)} MiB`;

@@ -14,6 +14,7 @@ import { TortureServer } from './torture-server.ts';
 export interface ClusterOptions {
   readonly directory: string;
   readonly serverCount: number;
+  /** If true, every server writes a trace. */
   readonly traces: boolean;
   /** If true, servers and clients use mutual TLS. */
   readonly usesTls?: boolean;

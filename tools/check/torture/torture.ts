@@ -1,16 +1,16 @@
-/** One run: starts a cluster and clients, injects faults, and checks the results. */
+/** The default kind of run: servers with the etcd API, their clients, and a schedule of faults. */
 
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
+import { writeFileSync } from 'node:fs';
 import { defaultTimers } from '../../../runtime/raft/raft-node-options.ts';
-import type { Verdict } from '../../judge/verdict.ts';
-import { SeededRandom } from '../../lib/seeded-random.ts';
 import { progressPrinter } from '../../lib/terminal/verdict-output.ts';
 import { EXIT_ILLEGAL, validateTraces } from '../../trace/validate-traces.ts';
 import { AuthClients } from './auth/auth-clients.ts';
+import { pauseUnless } from './client-loops.ts';
 import { Clients } from './clients.ts';
-import { reportedTo } from './eventually.ts';
+import { DataClients } from './data-clients.ts';
+import { drive, type Run, type RunOptions, type TortureTest } from './driver.ts';
+import { etcdLimits, etcdStore } from './etcd-store.ts';
+import { poll, reportedTo } from './eventually.ts';
 import { awaitProgress, differences, PROGRESS_MS } from './final-check.ts';
 import { Gateway } from './gateway.ts';
 import { LeaderGap } from './leader-gap.ts';
@@ -19,29 +19,23 @@ import { Nemesis } from './nemesis.ts';
 import { runRounds } from './paced-faults.ts';
 import { buildReleasedProgram } from './released-program.ts';
 import type { ScheduledFault } from './schedule.ts';
-import { TortureCluster } from './torture-cluster.ts';
+import { type ClusterOptions, TortureCluster } from './torture-cluster.ts';
 import type { TortureServer } from './torture-server.ts';
 import { WatchRun } from './watches/watch-run.ts';
-import { DataClients } from './workload/data-clients.ts';
-import { etcdGuarantees, etcdStore } from './workload/etcd-store.ts';
 
 /** A known bug, to test that the checks find it. */
 export type InjectedBug = 'lying-disk' | 'stale-reads' | 'lost-events';
 export const injectedBugs: readonly InjectedBug[] = ['lying-disk', 'stale-reads', 'lost-events'];
 
-export interface TortureOptions {
-  readonly seed: number;
-  readonly serverCount: number;
+/** If `forMs` is 0, the whole schedule runs. The clients run until the last fault has ended. */
+export interface TortureOptions
+  extends RunOptions,
+    Omit<ClusterOptions, 'onUnexpectedExit' | 'onViolation' | 'releasedProgram'> {
   readonly clientCount: number;
   readonly schedule: readonly ScheduledFault[];
   /**
-   * For how long new faults are started; 0 runs the whole schedule. The clients run until the last fault has
-   * ended.
-   */
-  readonly forMs: number;
-  /**
-   * If true, faults are injected one at a time (see rounds.ts). Cannot be combined with `largeBytesPerSecond`
-   * or `usesAuth`.
+   * If true, faults are injected one at a time (see paced-faults.ts). Cannot be combined with
+   * `largeBytesPerSecond` or `usesAuth`.
    */
   readonly inRounds?: boolean;
   /**
@@ -55,23 +49,12 @@ export interface TortureOptions {
   /** The duration of the memory check, or 0 for none. */
   readonly memoryCheckMs: number;
   readonly injectedBug: InjectedBug | null;
-  /** If true, every server writes a trace, and the chart replays it. */
-  readonly traces: boolean;
-  /** If true, servers and clients use mutual TLS. */
-  readonly usesTls?: boolean;
-  /** If true, authentication is enabled, and clients change users and permissions. */
-  readonly usesAuth?: boolean;
   /**
-   * The write rate of large values (see DataClientsOptions). If absent, the clients in workload/ do not run.
+   * The write rate of large values (see DataClientsOptions). If absent, those clients do not run.
    */
   readonly largeBytesPerSecond?: number;
-  /** The `raftchart` binary. Default: the one in dist/. */
-  readonly program?: string;
   /** The commit of an earlier version, with which all servers start. Null: only the current version runs. */
   readonly from?: string | null;
-  /** For data, server logs and the files that explain a failure. It is created if necessary. */
-  readonly directory: string;
-  readonly printProgress: (line: string) => void;
   /** Ends the faults early. The results until then are still checked. */
   readonly signal: AbortSignal;
 }
@@ -85,38 +68,28 @@ const LONG_TIMEOUT_MS = 10_000;
 const AUTH_TIMEOUT_MS = 4000;
 const DATA_CLIENTS = 2;
 const MAX_THINK_MS = 30;
-const POLL_MS = 20;
 const SAMPLE_MS = 500;
 const SAMPLES_PER_PROGRESS_LINE = 10;
 const JUDGE_MS = 120_000;
 /** An election starts after at most two election timeouts. One more timeout allows for the voting. */
 const LONGEST_ELECTION_MS = 3 * defaultTimers.electionTimeoutMs;
 
-export async function torture(options: TortureOptions) {
-  mkdirSync(options.directory, { recursive: true });
-  const violations: string[] = [];
-  const onViolation = (message: string) => {
-    // A server that cannot start is restarted repeatedly, and reports the same error each time.
-    if (violations.includes(message)) return;
-    violations.push(message);
-    options.printProgress(`VIOLATION: ${message}`);
-  };
-  const { from = null, directory } = options;
-  const releasedProgram = from && (await buildReleasedProgram(from, join(directory, 'released')));
-  const cluster = await TortureCluster.prepare({
-    ...options,
-    releasedProgram,
-    onUnexpectedExit: onViolation,
-    onViolation,
+export const torture = (options: TortureOptions) =>
+  drive(options, async (run) => {
+    const { from = null } = options;
+    const cluster = await TortureCluster.prepare({
+      ...options,
+      releasedProgram: from && (await buildReleasedProgram(from, run.path('released'))),
+      onUnexpectedExit: run.violate,
+      onViolation: run.violate,
+    });
+    run.defer(() => cluster.destroy());
+    return new ServersTest(run, options, cluster);
   });
-  const result = await new Run(options, cluster, onViolation).run().finally(() => cluster.destroy());
-  /** For each server with a trace, one line that says whether the chart takes the same steps. */
-  const traces = await checkTraces(cluster.tracePaths, violations, options.printProgress);
-  // The run has succeeded if there is no violation, and nothing is undecided.
-  return { ...result, traces, violations };
-}
 
-class Run {
+/** Goes on after a violation, so that the report has the results of all checks. */
+class ServersTest implements TortureTest<unknown> {
+  readonly #run: Run;
   readonly #options: TortureOptions;
   readonly #cluster: TortureCluster;
   readonly #clients: Clients;
@@ -126,17 +99,26 @@ class Run {
   readonly #longGateway: Gateway;
   readonly #data: DataClients | null;
   readonly #auth: AuthClients | null;
-  readonly #onViolation: (message: string) => void;
   readonly #progressMs: number;
+  readonly #figures = {
+    /** The rate of successful calls while faults were injected. */
+    callsPerSecond: 0,
+    /** The time from the end of the faults until a put had succeeded through every server, or null. */
+    progressMs: null as number | null,
+    /** The longest time without a leader while servers were replaced. Null without an upgrade. */
+    leaderGapMs: null as number | null,
+    memory: [] as readonly MemoryCheck[],
+  };
   #beganMs = performance.now();
   #samples = 0;
 
-  constructor(options: TortureOptions, cluster: TortureCluster, onViolation: (message: string) => void) {
+  constructor(run: Run, options: TortureOptions, cluster: TortureCluster) {
     const { servers, access } = cluster;
-    const { seed, usesAuth, largeBytesPerSecond } = options;
+    const { usesAuth, largeBytesPerSecond } = options;
+    const { random, violate: onViolation } = run;
     this.#options = options;
     this.#cluster = cluster;
-    this.#onViolation = onViolation;
+    this.#run = run;
     this.#progressMs = options.longTimeoutMs ?? PROGRESS_MS;
     // In rounds, calls to a server that is known to be down or paused would only delay the others.
     const isUp = (endpoint: string) =>
@@ -160,9 +142,8 @@ class Run {
     });
     this.#nemesis = new Nemesis(cluster, this.#clients.gateway, options.signal);
     this.#longGateway = new Gateway(options.longTimeoutMs ?? LONG_TIMEOUT_MS, access);
-    const stores = servers.map((server) => etcdStore(this.#longGateway, server));
-    const data = { stores, guarantees: etcdGuarantees, count: DATA_CLIENTS, onViolation };
-    const random = new SeededRandom(seed, 'data');
+    const stores = () => servers.map((server) => etcdStore(this.#longGateway, server));
+    const data = { stores, limits: etcdLimits, count: DATA_CLIENTS, onViolation };
     this.#data =
       largeBytesPerSecond === undefined ? null : new DataClients({ ...data, largeBytesPerSecond, random });
     this.#auth = usesAuth
@@ -176,68 +157,13 @@ class Run {
       : null;
   }
 
-  async run() {
+  async start(): Promise<void> {
     const sampling = setInterval(() => this.#sample(), SAMPLE_MS);
-    try {
-      return await this.#runPhases();
-    } finally {
+    this.#run.defer(async () => {
       clearInterval(sampling);
-      this.#clients.gateway.close();
-      this.#longGateway.close();
-      this.#auth?.close();
-    }
-  }
-
-  async #runPhases() {
-    const { schedule, forMs, signal, printProgress } = this.#options;
-    await this.#begin();
-    if (this.#options.inRounds) await this.#runRounds().catch(reportedTo(this.#onViolation));
-    else await this.#nemesis.run(schedule, forMs || Number.POSITIVE_INFINITY);
-    await untilMs(this.#beganMs + forMs, signal);
-    const faultMs = performance.now() - this.#beganMs;
-    const callsWithFaults = this.#clients.counts.ok;
-    printProgress('Ending all faults.');
-    this.#cluster.heal();
-    const progress = await awaitProgress(this.#cluster, this.#clients, this.#progressMs);
-    await this.#awaitMinCalls();
-    await Promise.all([this.#clients.stop(), this.#data?.stop(), this.#auth?.stop()]);
-    const isAvailable = typeof progress === 'number';
-    if (isAvailable) await this.#data?.checkLimits().catch(reportedTo(this.#onViolation));
-    else this.#onViolation(progress);
-    for (const message of await this.#watches.finish()) this.#onViolation(message);
-    await this.#compareServers();
-    const leaderGapMs = this.#options.from ? await this.#upgrade() : null;
-    const memory = isAvailable && !signal.aborted ? await this.#checkMemory() : [];
-    if (isAvailable) await this.#checkAfterRestart(memory.length > 0).catch(reportedTo(this.#onViolation));
-    return {
-      injected: this.#nemesis.injected,
-      counts: this.#clients.counts,
-      /** The rate of successful calls while faults were injected. */
-      callsPerSecond: (1000 * callsWithFaults) / faultMs,
-      putBytes: this.#clients.putBytes,
-      watches: this.#watches.counts,
-      data: this.#data?.counts ?? null,
-      auth: this.#auth?.counts ?? null,
-      backups: this.#cluster.backups,
-      /** How often a server stopped itself because of its disk, as expected. */
-      diskStops: this.#cluster.servers.reduce((sum, { stops }) => sum + stops, 0),
-      /** How often a server with an empty disk or an older copy was rejected, as expected. */
-      refusedDisks: this.#cluster.servers.reduce((sum, { rejections }) => sum + rejections, 0),
-      /**
-       * The time from the end of the faults until a put had succeeded through every server. Null if that
-       * timed out.
-       */
-      progressMs: typeof progress === 'string' ? null : progress,
-      /** The longest time without a leader while servers were replaced. Null without an upgrade. */
-      leaderGapMs,
-      rss: this.#rss.ranges,
-      memory,
-      verdict: this.#judge(),
-      history: this.#clients.history,
-    };
-  }
-
-  async #begin(): Promise<void> {
+      await Promise.all([this.#stopClients(), this.#watches.stop()]);
+      for (const each of [this.#clients.gateway, this.#longGateway, this.#auth]) each?.close();
+    });
     for (const server of this.#cluster.servers) {
       if (this.#options.injectedBug === 'lying-disk')
         server.setDiskFaults('injectedBug', { losesUnsynced: true, lies: true });
@@ -252,6 +178,77 @@ class Run {
     this.#auth?.start();
     await this.#awaitMinCalls();
     this.#beganMs = performance.now();
+  }
+
+  async injectFaults(): Promise<void> {
+    const { schedule, forMs, signal, printProgress } = this.#options;
+    if (this.#options.inRounds) await this.#runRounds().catch(reportedTo(this.#run.violate));
+    else await this.#nemesis.run(schedule, forMs || Number.POSITIVE_INFINITY);
+    await pauseUnless(signal, this.#beganMs + forMs - performance.now());
+    this.#figures.callsPerSecond = Math.round(
+      (1000 * this.#clients.counts.ok) / (performance.now() - this.#beganMs),
+    );
+    printProgress('Ending all faults.');
+    this.#cluster.heal();
+  }
+
+  async checkCluster(): Promise<void> {
+    const { violate } = this.#run;
+    this.#figures.progressMs = await this.#expectProgress();
+    const isAvailable = this.#figures.progressMs !== null;
+    await this.#awaitMinCalls();
+    await this.#stopClients();
+    if (isAvailable) await this.#data?.checkLimits().catch(reportedTo(violate));
+    for (const message of await this.#watches.finish()) violate(message);
+    await this.#compareServers();
+    if (this.#options.from) this.#figures.leaderGapMs = await this.#upgrade();
+    if (!isAvailable) return;
+    if (!this.#options.signal.aborted) this.#figures.memory = await this.#checkMemory();
+    await this.#checkAfterRestart(this.#figures.memory.length > 0);
+  }
+
+  async conclude() {
+    const { servers, backups } = this.#cluster;
+    const { injected } = this.#nemesis;
+    for (const { kind } of injected) this.#run.countFault(kind);
+    writeFileSync(
+      this.#run.path('schedule.ndjson'),
+      injected.map((fault) => `${JSON.stringify(fault)}\n`).join(''),
+    );
+    this.#clients.history.write(this.#run.path('history.ndjson'));
+    const { undecided, ...history } = this.#judge();
+    const [data, auth] = [this.#data?.counts ?? null, this.#auth?.counts ?? null];
+    return {
+      ...this.#figures,
+      servers: servers.length,
+      clients: this.#options.clientCount,
+      calls: this.#clients.counts,
+      putBytes: this.#clients.putBytes,
+      watches: this.#watches.counts,
+      data,
+      auth,
+      backups,
+      /** How often a server stopped itself because of its disk, as expected. */
+      diskStops: servers.reduce((sum, { stops }) => sum + stops, 0),
+      /** How often a server with an empty disk or an older copy was rejected, as expected. */
+      refusedDisks: servers.reduce((sum, { rejections }) => sum + rejections, 0),
+      rss: this.#rss.ranges,
+      history,
+      undecided: undecided + (data?.undecided ?? 0) + (auth?.undecided ?? 0),
+      traces: await this.#checkTraces(),
+    };
+  }
+
+  #stopClients(): Promise<unknown> {
+    return Promise.all([this.#clients.stop(), this.#data?.stop(), this.#auth?.stop()]);
+  }
+
+  /** Returns the milliseconds until a put has succeeded through every server, or null after a violation. */
+  async #expectProgress(): Promise<number | null> {
+    const progress = await awaitProgress(this.#cluster, this.#clients, this.#progressMs);
+    if (typeof progress === 'number') return Math.round(progress);
+    this.#run.violate(progress);
+    return null;
   }
 
   #runRounds(): Promise<void> {
@@ -271,13 +268,16 @@ class Run {
 
   async #awaitMinCalls(): Promise<void> {
     const goal = this.#clients.counts.ok + this.#options.minCalls;
-    while (this.#clients.counts.ok < goal && !this.#options.signal.aborted) await pause(POLL_MS);
+    await poll(
+      Number.POSITIVE_INFINITY,
+      () => this.#clients.counts.ok >= goal || this.#options.signal.aborted,
+    );
   }
 
   async #compareServers(): Promise<void> {
     this.#options.printProgress('Comparing the data of all servers.');
     for (const message of await differences(this.#cluster, this.#clients, this.#progressMs))
-      this.#onViolation(message);
+      this.#run.violate(message);
   }
 
   /**
@@ -306,11 +306,11 @@ class Run {
         for (const server of servers) if (server.isReleased !== isReleased) await this.#replace(server);
       await this.#raiseVersion();
     } finally {
-      longestMs = gap.end();
+      longestMs = Math.round(gap.end());
       await this.#clients.stop();
     }
     if (longestMs > (this.#options.longTimeoutMs ?? LONGEST_ELECTION_MS))
-      this.#onViolation(`There was no leader for ${Math.round(longestMs)} ms while servers were replaced.`);
+      this.#run.violate(`There was no leader for ${longestMs} ms while servers were replaced.`);
     await this.#compareServers();
     return longestMs;
   }
@@ -319,8 +319,7 @@ class Run {
     const version = server.isReleased ? 'current' : 'earlier';
     this.#options.printProgress(`Starting the ${version} version of ${server.name}.`);
     await server.changeVersion();
-    const progress = await awaitProgress(this.#cluster, this.#clients, this.#progressMs);
-    if (typeof progress === 'string') this.#onViolation(progress);
+    await this.#expectProgress();
   }
 
   /** Raises the cluster version, after which servers of the older version are rejected. */
@@ -328,9 +327,8 @@ class Run {
     this.#options.printProgress('Raising the version of the cluster.');
     const [first = ''] = this.#cluster.endpoints;
     const outcome = await this.#longGateway.call(first, '/upgrade', { order: 'raise' });
-    if (outcome.kind !== 'ok') this.#onViolation(`The version cannot be raised: ${outcome.reason}`);
-    const progress = await awaitProgress(this.#cluster, this.#clients, this.#progressMs);
-    if (typeof progress === 'string') this.#onViolation(progress);
+    if (outcome.kind !== 'ok') this.#run.violate(`The version cannot be raised: ${outcome.reason}`);
+    await this.#expectProgress();
   }
 
   async #checkMemory(): Promise<readonly MemoryCheck[]> {
@@ -338,11 +336,11 @@ class Run {
     if (memoryCheckMs === 0) return [];
     printProgress(`Measuring memory for ${Math.round(memoryCheckMs / 1000)} s.`);
     const memory = await checkMemory(this.#cluster, this.#clients, memoryCheckMs);
-    for (const message of memoryViolations(memory, largeBytesPerSecond > 0)) this.#onViolation(message);
+    for (const message of memoryViolations(memory, largeBytesPerSecond > 0)) this.#run.violate(message);
     return memory;
   }
 
-  #judge(): Verdict {
+  #judge() {
     const { history } = this.#clients;
     const { printProgress } = this.#options;
     printProgress(`Judging the history of ${history.calls.length} calls.`);
@@ -351,8 +349,25 @@ class Run {
       print(() => `${keysDone} of ${keys} keys checked.`),
     );
     if (verdict.verdict === 'illegal')
-      this.#onViolation(`The history of key ${verdict.key} is not linearizable.`);
-    return verdict;
+      this.#run.violate(`The history of key ${verdict.key} is not linearizable.`);
+    const undecided = verdict.verdict === 'undecided' ? verdict.undecidedKeys.length : 0;
+    return { verdict: verdict.verdict, operations: verdict.operations, keys: verdict.keys, undecided };
+  }
+
+  /** Returns a line for each server with a trace, which says whether the chart takes the same steps. */
+  async #checkTraces(): Promise<readonly string[]> {
+    const { tracePaths } = this.#cluster;
+    const { printProgress } = this.#options;
+    if (tracePaths.length === 0) return [];
+    printProgress('Replaying the steps of every server on the chart.');
+    const lines: string[] = [];
+    const code = await validateTraces(tracePaths, {
+      printVerdict: (line) => lines.push(line),
+      printProgress,
+    });
+    if (code === EXIT_ILLEGAL)
+      this.#run.violate(`A server took a step that the chart does not take:\n${lines.join('\n')}`);
+    return lines;
   }
 
   #sample(): void {
@@ -366,32 +381,4 @@ class Run {
         `  leader ${this.#cluster.leader ?? 'none'}`,
     );
   }
-}
-
-async function untilMs(endMs: number, signal: AbortSignal): Promise<void> {
-  const left = endMs - performance.now();
-  if (left > 0) await pause(left, undefined, { signal }).catch(() => undefined);
-}
-
-/** Writes the files that explain a failure. */
-export function writeEvidence({ directory }: TortureOptions, result: TortureResult): void {
-  result.history.write(join(directory, 'history.ndjson'));
-  const schedule = result.injected.map((fault) => JSON.stringify(fault)).join('\n');
-  writeFileSync(join(directory, 'schedule.ndjson'), `${schedule}\n`);
-  writeFileSync(join(directory, 'violations.txt'), `${result.violations.join('\n')}\n`);
-}
-
-/** Returns a line for each server. Adds a violation if a server took a step that the chart does not take. */
-async function checkTraces(
-  paths: readonly string[],
-  violations: string[],
-  printProgress: (line: string) => void,
-): Promise<readonly string[]> {
-  if (paths.length === 0) return [];
-  printProgress('Replaying the steps of every server on the chart.');
-  const lines: string[] = [];
-  const code = await validateTraces(paths, { printVerdict: (line) => lines.push(line), printProgress });
-  if (code === EXIT_ILLEGAL)
-    violations.push(`A server took a step that the chart does not take:\n${lines.join('\n')}`);
-  return lines;
 }

@@ -11,13 +11,18 @@ import type { TableRecord } from '../../../../runtime/tables/table-record.ts';
 import type { Life } from '../life.ts';
 import type { World } from '../world.ts';
 import type { HostsPlan } from './hosts-plan.ts';
-import type { Fit } from './table-data.ts';
 
 /** The clients of a restored cluster use a new table, so that the restored one can be compared at the end. */
 export const TABLES = { old: 'registers', new: 'new registers' };
 const RETRY_TICKS = 100;
 /** The errors that report a documented limit. */
 const limitErrors = [RequestTooLargeError, InvalidOptionsError, DifferentPartsError];
+
+/**
+ * Whether a call is within the documented limits. `near` means that this depends on its encoding or on the
+ * shard boundaries, so it may either succeed or be rejected.
+ */
+export type Fit = 'within' | 'near' | 'beyond';
 
 /** A `refused` call never takes effect, and an `unknown` one may. */
 export type CallOutcome<Result> = { readonly result: Result } | 'refused' | 'unknown';

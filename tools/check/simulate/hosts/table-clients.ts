@@ -1,69 +1,83 @@
-/** The clients of the table, and the history of their calls for the linearizability check. */
+/** Runs the register workload on the table in simulated time, while an operator migrates shards. */
 
+import { defaultRequestLimits } from '../../../../runtime/raft/requests/request-limits.ts';
 import { MAX_NAME_BYTES } from '../../../../runtime/shared/store-keys.ts';
 import { DEFAULT_PAGE_BYTES } from '../../../../runtime/store/page-query.ts';
 import { MigrationCancelledError } from '../../../../runtime/tables/manual-migration.ts';
 import type { Table } from '../../../../runtime/tables/table.ts';
-import type { EntriesOptions, TableChange } from '../../../../runtime/tables/table-data.ts';
-import { type CasRegisterInput, casRegister, type RegisterOutput } from '../../../judge/models/register.ts';
-import { type Operation, UNKNOWN } from '../../../judge/operation.ts';
+import type { TableChange } from '../../../../runtime/tables/table-data.ts';
+import { casRegister } from '../../../judge/models/register.ts';
 import type { SeededRandom } from '../../../lib/seeded-random.ts';
-import { checkLinearizability } from '../history.ts';
-import type { HostProgram } from './host-program.ts';
-import { sample, type TablePlan } from './hosts-plan.ts';
-import type { ShardOwners } from './shard-owners.ts';
+import { type CallMix, type PlannedChange, RegisterHistory } from '../../workload/register-calls.ts';
 import {
   compareKeys,
+  drawKey,
+  drawRange,
   drawRegisters,
-  fitOf,
-  invalidKeys,
-  MAX_CALL_BYTES,
-  MAX_CHANGES,
+  numbered,
   type Register,
   registerOf,
-  Values,
-} from './table-data.ts';
+} from '../../workload/registers.ts';
+import type { KeyRange, Outcome, Store } from '../../workload/store.ts';
+import {
+  changeTable,
+  readTable,
+  scanTable,
+  tableChangesOf,
+  tableLimits,
+} from '../../workload/table-store.ts';
+import { checkLinearizability } from '../history.ts';
+import type { CallOutcome, Fit, HostProgram } from './host-program.ts';
+import { sample, type TablePlan } from './hosts-plan.ts';
+import type { ShardOwners } from './shard-owners.ts';
 import type { Workload } from './workload.ts';
 
 /** The budget for large values, in multiples of `valueBytes`. It keeps a run short. */
 const LARGE_VALUES = 150;
+/** The documented limits of a call. */
+const MAX_CALL_BYTES = defaultRequestLimits.maxRequestBytes;
+const MAX_CHANGES = tableLimits.keysPerChange.accepted;
+/** An upper bound for the encoding overhead, counted once per call and once per change. */
+const ENVELOPE_BYTES = 256;
+const INVALID_KEYS = ['', '\ud800', 'é'.repeat(MAX_NAME_BYTES / 2 + 1)];
 
 interface Caller {
-  readonly client: number;
   readonly program: HostProgram;
   readonly table: Table<string>;
   readonly random: SeededRandom;
 }
 
-interface Change {
-  /** The length of each value; null deletes the keys. */
-  readonly length: number | null;
-  readonly compares?: boolean;
-  /** Extra keys that put the call over the limit, so that it must be rejected. */
-  readonly surplus?: readonly string[];
-}
-
 export class TableClients {
-  readonly history: Operation<CasRegisterInput, RegisterOutput>[] = [];
+  readonly #history: RegisterHistory;
   readonly #workload: Workload;
   readonly #plan: TablePlan;
   readonly #owners: ShardOwners;
   readonly #registers: readonly Register[];
   /** The keys that bursts write. */
   readonly #burst: readonly Register[];
-  readonly #values = new Values();
+  readonly #mix: CallMix = {
+    kinds: ['get', 'get', 'set', 'set', 'set', 'compare', 'compare', 'entries'],
+    drawBytes: (random) => this.#drawLength(random),
+    drawRange: (random) => this.#drawRange(random),
+  };
   #bytesLeft: number;
-  /** A logical clock of calls and responses. A write stores its own timestamp, so all values are distinct. */
-  #timestamp = 0;
 
   constructor(workload: Workload, plan: TablePlan, owners: ShardOwners) {
     const random = workload.world.random.fork('keys');
     this.#workload = workload;
     this.#plan = plan;
     this.#owners = owners;
-    this.#registers = drawRegisters(random, plan);
-    const prefix = `burst${plan.options.keepTogether}`;
-    this.#burst = Array.from({ length: plan.burstWrites }, (_, at) => registerOf(`${prefix}${at}`));
+    const delimiter = `${plan.options.keepTogether}`;
+    this.#registers = drawRegisters(random, {
+      prefix: '',
+      delimiter,
+      families: plan.families,
+      endings: numbered('cart', plan.width),
+      splitsByRange: plan.options.splitBy === 'range',
+    });
+    this.#burst = numbered(`burst${delimiter}`, plan.burstWrites).map((key) => registerOf(key));
+    this.#history = new RegisterHistory((seen, check, host) => workload.world.fail(check, host, seen));
+    this.#history.add([...this.#registers, ...this.#burst]);
     this.#bytesLeft = LARGE_VALUES * plan.valueBytes;
     for (let client = 0; client < plan.clients; client += 1)
       this.#repeat(client, plan.mostThinkTicks, (caller) => this.#use(caller));
@@ -72,17 +86,19 @@ export class TableClients {
       this.#repeat(plan.clients + 1, workload.world.plan.ticks / 2, (caller) => this.#writeBurst(caller));
   }
 
-  /** Returns why the history is not linearizable, or null. */
-  refute(): string | null {
-    return checkLinearizability(this.history, casRegister());
+  get history(): readonly unknown[] {
+    return this.#history.calls;
   }
 
-  /**
-   * Reads the whole table. Resolves with a map from each key to the number that identifies its value (see
-   * `Values`), or with null if the scan fails.
-   */
-  readAll(program: HostProgram): Promise<ReadonlyMap<string, number | null> | null> {
-    return this.#scan({ client: -1, program, table: program.table as Table<string> }, {});
+  /** Returns why the history is not linearizable, or null. */
+  refute(): string | null {
+    return checkLinearizability(this.#history.calls, casRegister());
+  }
+
+  /** Reads the whole table. Resolves with null if the scan fails. */
+  async readAll(program: HostProgram): Promise<unknown> {
+    const outcome = await this.#history.scan(this.#storeOf(program, program.table as Table<string>), {});
+    return outcome.kind === 'ok' ? outcome.answer : null;
   }
 
   /**
@@ -90,24 +106,20 @@ export class TableClients {
    * scan which began now, so it must have all earlier writes.
    */
   beginBackup() {
-    const call = this.#now();
+    const call = this.#history.now();
     return (program: HostProgram, table: Table<string>) =>
-      this.#scan({ client: -1, program, table }, {}, call);
+      this.#history.scan(this.#storeOf(program, table), {}, call);
   }
 
   #repeat(client: number, maxThinkTicks: number, act: (caller: Caller) => Promise<unknown>): void {
     this.#workload.repeat(`client/${client}`, maxThinkTicks, async (program, random) => {
       const { table } = program;
-      if (table !== null && this.#workload.isBusyTime) await act({ client, program, table, random });
+      if (table !== null && this.#workload.isBusyTime) await act({ program, table, random });
     });
   }
 
-  #drawKey(random: SeededRandom): string {
-    return random.pick(random.pick(this.#registers).keys);
-  }
-
   #reshard({ program, table, random }: Caller): Promise<unknown> {
-    const key = this.#drawKey(random);
+    const key = drawKey(random, this.#registers);
     const hosts = sample(random, this.#workload.presentHosts, 3).map(({ id }) => id);
     const kind = random.pick(['split', 'split', 'merge', 'merge', 'move'] as const);
     if (kind !== 'move') return program.call(`${kind} ${key}`, () => table[kind](key));
@@ -124,19 +136,15 @@ export class TableClients {
   }
 
   #use(caller: Caller): Promise<unknown> {
-    const { random } = caller;
+    const { program, table, random } = caller;
     const register = random.pick(this.#registers);
-    if (random.chance(caller.program.isUndisturbed ? 0.2 : 0.02)) return this.#exceedLimit(caller, register);
-    const kind = random.pick(['get', 'get', 'set', 'set', 'set', 'compare', 'compare', 'entries'] as const);
-    if (kind === 'get') return this.#get(caller, register);
-    if (kind === 'entries') return this.#scan(caller, this.#drawRange(random));
-    const length = random.chance(0.1) ? null : Math.floor(this.#drawLength(random) / register.keys.length);
-    return this.#change(caller, register, { length, compares: kind === 'compare' });
+    if (random.chance(program.isUndisturbed ? 0.2 : 0.02)) return this.#exceedLimit(caller, register);
+    return this.#history.randomCall(this.#storeOf(program, table), register, random, this.#mix);
   }
 
-  #drawRange(random: SeededRandom): EntriesOptions {
+  #drawRange(random: SeededRandom): KeyRange {
     if (this.#plan.options.splitBy === 'hash' || random.chance(0.3)) return {};
-    const [from = '', to = ''] = [this.#drawKey(random), this.#drawKey(random)].sort(compareKeys);
+    const { from, to } = drawRange(random, this.#registers);
     return random.pick([{ from }, { to }, { from, to }, { from, to }]);
   }
 
@@ -153,13 +161,12 @@ export class TableClients {
     return length;
   }
 
-  #exceedLimit(caller: Caller, register: Register): Promise<void> {
+  #exceedLimit(caller: Caller, register: Register): Promise<unknown> {
     const { random } = caller;
-    if (random.chance(0.5)) return this.#change(caller, registerOf(random.pick(invalidKeys)), { length: 0 });
+    if (random.chance(0.5)) return this.#change(caller, registerOf(random.pick(INVALID_KEYS)), { bytes: 0 });
     const prefix = `${register.keys.at(-1)}`.slice(0, 50);
     const count = MAX_CHANGES - register.keys.length + random.pick([1, 100]);
-    const surplus = Array.from({ length: count }, (_, at) => `${prefix} surplus ${at}`);
-    return this.#change(caller, register, { length: 0, surplus });
+    return this.#change(caller, register, { bytes: 0, surplus: numbered(`${prefix} surplus `, count) });
   }
 
   /**
@@ -172,72 +179,37 @@ export class TableClients {
     const lengthOf = (register: Register) =>
       register === largest ? MAX_CALL_BYTES - valueBytes : valueBytes;
     await Promise.all(
-      this.#burst.map((register) => this.#change(caller, register, { length: lengthOf(register) })),
+      this.#burst.map((register) => this.#change(caller, register, { bytes: lengthOf(register) })),
     );
-    await Promise.all(this.#burst.map((register) => this.#change(caller, register, { length: null })));
+    await Promise.all(this.#burst.map((register) => this.#change(caller, register, { bytes: null })));
   }
 
-  async #get({ client, program, table, random }: Caller, register: Register): Promise<void> {
-    const key = random.pick(register.keys);
-    const call = this.#now();
-    const outcome = await program.call(`get ${key}`, () => table.get(key));
-    if (typeof outcome !== 'string') this.#recordRead({ client, call }, register, outcome.result);
+  #change({ program, table, random }: Caller, register: Register, change: PlannedChange): Promise<unknown> {
+    return this.#history.change(this.#storeOf(program, table), register, random, change);
   }
 
-  async #change(caller: Caller, register: Register, change: Change): Promise<void> {
-    const { client, program, table, random } = caller;
-    const { length, compares = false, surplus = [] } = change;
-    const { name: key, latest: expected } = register;
-    const call = this.#now();
-    const value = length === null ? undefined : this.#values.make(call, length);
-    const keys = [...sample(random, register.keys, register.keys.length), ...surplus];
-    const changes = keys.map((each) => ({ key: each, value, ...(compares && { expected }) }));
-    const description = `change ${keys.length} keys like ${JSON.stringify(key.slice(0, 50))} to ${length} bytes`;
-    const outcome = await program.call(description, () => write(table, changes), fitOf(register, changes));
-    // A refused call is left out of the history, so the check fails if any read sees its value.
-    if (outcome === 'refused') return;
-    const to = value === undefined ? null : call;
-    const input: CasRegisterInput = compares
-      ? { op: 'cas', key, from: this.#values.numberOf(expected), to }
-      : { op: 'write', key, value: to };
-    if (outcome === 'unknown')
-      return void this.history.push({ client, input, call, output: UNKNOWN, return: null });
-    const succeeded = outcome.result;
-    if (succeeded) register.latest = value;
-    this.history.push({ client, input, call, output: compares ? { succeeded } : {}, return: this.#now() });
-  }
-
-  async #scan({ client, program, table }: Omit<Caller, 'random'>, range: EntriesOptions, call = this.#now()) {
-    const fail = (id: string, seen: string) => this.#workload.world.fail(id, program.host.id, seen);
+  /** Create it right before the call, because it notices whether a scan was interrupted from now on. */
+  #storeOf(program: HostProgram, table: Table<string>): Store {
     const { interruptions } = this.#owners;
-    const outcome = await program.call('entries', async () => {
-      const entries = [];
-      for await (const { key, value } of table.entries(range)) entries.push([key, value] as const);
-      return entries;
-    });
-    if (typeof outcome === 'string') return null;
-    const values = new Map(outcome.result);
-    const allowedKeys: string[] = [];
-    for (const register of [...this.#registers, ...this.#burst]) {
-      for (const inseparable of register.inseparable) {
-        const keys = inseparable.filter((key) => isWithin(key, range));
-        const seen = [...new Set(keys.map((key) => values.get(key)))];
-        if (seen.length > 1 && (this.#familyFitsPage || this.#owners.interruptions === interruptions))
-          fail(
-            'changeAll',
-            `${register.name} has the values ${seen.map((value) => this.#values.numberOf(value))}.`,
-          );
-        // A missing key also counts as a read, so that the history reveals an incomplete scan.
-        for (const value of seen) this.#recordRead({ client, call }, register, value);
-        allowedKeys.push(...keys.filter((key) => values.has(key)));
-      }
-    }
-    const keys = outcome.result.map(([key]) => key);
-    if (this.#plan.options.splitBy === 'hash') keys.sort(compareKeys);
-    const [found, expected] = [keys, allowedKeys.sort(compareKeys)].map((list) => JSON.stringify(list));
-    if (found !== expected)
-      fail('entries', `${JSON.stringify(range)} has the keys ${found}, not ${expected}.`);
-    return new Map(outcome.result.map(([key, value]) => [key, this.#values.numberOf(value)]));
+    const scan = async (range: KeyRange) => {
+      const entries = await scanTable(table, range);
+      // A table that is split by hash promises no order.
+      const isSorted = this.#plan.options.splitBy !== 'hash';
+      return isSorted ? entries : entries.sort(([one], [other]) => compareKeys(one, other));
+    };
+    return {
+      name: program.host.id,
+      read: (key) => program.call(`get ${key}`, () => readTable(table, key)).then(outcomeOf),
+      scan: (range) => program.call('entries', () => scan(range)).then(outcomeOf),
+      wasScanAtomic: () => this.#familyFitsPage || this.#owners.interruptions === interruptions,
+      change: (change) => {
+        const [key = ''] = change.keys;
+        const changes = tableChangesOf(change, 'all');
+        const description = `change ${changes.length} keys like ${JSON.stringify(key.slice(0, 50))} to ${change.label}`;
+        const fit = fitOf(changes, this.#history.byKey.get(key));
+        return program.call(description, () => changeTable(table, changes), fit).then(outcomeOf);
+      },
+    };
   }
 
   /**
@@ -250,30 +222,19 @@ export class TableClients {
     const familyBytes = 2 * maxValueBytes + MAX_NAME_BYTES + 100 * (width + 1);
     return familyBytes <= Math.min(DEFAULT_PAGE_BYTES, (options.partBytes ?? Number.POSITIVE_INFINITY) / 4);
   }
-
-  #recordRead(call: Pick<Operation, 'client' | 'call'>, register: Register, value: string | undefined): void {
-    register.latest = value;
-    const input = { op: 'read', key: register.name } as const;
-    const output = { value: this.#values.numberOf(value) };
-    this.history.push({ ...call, input, output, return: this.#now() });
-  }
-
-  #now(): number {
-    this.#timestamp += 1;
-    return this.#timestamp;
-  }
 }
 
-/** Applies the changes with the simplest method that fits. Resolves with false if a comparison failed. */
-async function write(table: Table<string>, changes: readonly TableChange<string>[]): Promise<boolean> {
-  const [change] = changes;
-  if (change === undefined || changes.length > 1) return await table.changeAll(changes);
-  const { key, value, expected } = change;
-  if ('expected' in change) return await table.compareAndSet(key, expected, value);
-  await (value === undefined ? table.delete(key) : table.set(key, value));
-  return true;
-}
+const outcomeOf = <Result>(outcome: CallOutcome<Result>): Outcome<Result> =>
+  typeof outcome === 'string' ? { kind: outcome, reason: outcome } : { kind: 'ok', answer: outcome.result };
 
-function isWithin(key: string, { from = '', to }: EntriesOptions): boolean {
-  return compareKeys(from, key) <= 0 && (to === undefined || compareKeys(key, to) < 0);
+/** Only an invalid key has no register. */
+function fitOf(changes: readonly TableChange<string>[], register: Register | undefined): Fit {
+  if (changes.length > MAX_CHANGES || register === undefined) return 'beyond';
+  let [minBytes, maxBytes] = [0, ENVELOPE_BYTES];
+  for (const { key, value = '', expected = '' } of changes) {
+    minBytes += Buffer.byteLength(key) + value.length + expected.length;
+    maxBytes += 2 * Buffer.byteLength(key) + value.length + expected.length + ENVELOPE_BYTES;
+  }
+  if (minBytes > MAX_CALL_BYTES) return 'beyond';
+  return maxBytes > MAX_CALL_BYTES || register.inseparable.length > 1 ? 'near' : 'within';
 }

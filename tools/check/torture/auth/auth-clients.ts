@@ -3,10 +3,11 @@
  * at all of them.
  */
 
-import { setTimeout as pause } from 'node:timers/promises';
 import type { SeededRandom } from '../../../lib/seeded-random.ts';
+import type { Outcome } from '../../workload/store.ts';
+import { ClientLoops } from '../client-loops.ts';
 import { eventually } from '../eventually.ts';
-import { type Access, base64, DENIAL, Gateway, type Outcome, reasonOf } from '../gateway.ts';
+import { type Access, base64, DENIAL, Gateway, reasonOf } from '../gateway.ts';
 import { History, textOfIllegal } from '../history.ts';
 import { type AccountCall, type AccountChange, accountModel } from './account-model.ts';
 
@@ -70,8 +71,7 @@ export class AuthClients {
   readonly #history = new History(accountModel);
   readonly #users: User[] = [];
   #lastNumber = 0;
-  #isRunning = false;
-  #work: Promise<unknown> = Promise.resolve();
+  readonly #loops = new ClientLoops();
 
   constructor(options: AuthClientsOptions) {
     this.#options = options;
@@ -100,14 +100,12 @@ export class AuthClients {
   }
 
   start(): void {
-    this.#isRunning = true;
-    this.#work = Promise.all(Array.from({ length: CLIENTS }, (_, slot) => this.#run(slot)));
+    this.#loops.start(CLIENTS, (slot) => this.#act(slot));
   }
 
   /** Resolves when every call has an outcome. */
-  async stop(): Promise<void> {
-    this.#isRunning = false;
-    await this.#work;
+  stop(): Promise<void> {
+    return this.#loops.stop();
   }
 
   /** After the faults, probes the latest users once more on every server, and checks the history. */
@@ -128,19 +126,17 @@ export class AuthClients {
     this.#gateway.close();
   }
 
-  async #run(slot: number): Promise<void> {
+  async #act(slot: number): Promise<number> {
     const { random, servers } = this.#options;
-    while (this.#isRunning) {
-      const user = this.#users[slot] as User;
-      if (user.unknownChanges >= MAX_UNKNOWN_PER_USER) await this.#replaceUser(slot);
-      else {
-        const op = user.planned.shift() ?? random.pick(CHANGES);
-        await this.#change(random.pick(servers), user, op);
-        // Probe immediately after the acknowledgement, when a follower is most likely to lag.
-        await Promise.all(servers.map((server) => this.#probe(server, user, setsPassword(op))));
-      }
-      await pause(PAUSE_MS * random.fraction());
+    const user = this.#users[slot] as User;
+    if (user.unknownChanges >= MAX_UNKNOWN_PER_USER) await this.#replaceUser(slot);
+    else {
+      const op = user.planned.shift() ?? random.pick(CHANGES);
+      await this.#change(random.pick(servers), user, op);
+      // Probe immediately after the acknowledgement, when a follower is most likely to lag.
+      await Promise.all(servers.map((server) => this.#probe(server, user, setsPassword(op))));
     }
+    return PAUSE_MS * random.fraction();
   }
 
   async #replaceUser(slot: number): Promise<Outcome<unknown>> {

@@ -16,6 +16,7 @@ import {
   UnsupportedVersionError,
 } from '../../../../runtime/raft/errors.ts';
 import { isTransient } from '../../../../runtime/shared/named-job.ts';
+import { report, serve, workerOptions } from '../worker-side.ts';
 import type { ClientReport } from './client-history.ts';
 import type { Ledger } from './ledger.ts';
 
@@ -24,7 +25,7 @@ export interface ClientOptions {
   readonly secret: string;
 }
 
-const options: ClientOptions = JSON.parse(process.argv[2] ?? '');
+const options: ClientOptions = workerOptions();
 /** Unique even if the system reuses the process id. */
 const id = `${process.pid}.${process.hrtime.bigint()}`;
 /** The shortest that is allowed, so that most faults outlast it. */
@@ -37,15 +38,17 @@ const nowMs = () => Number(process.hrtime.bigint()) / 1e6;
 const pauseUpTo = (ms: number) => pause(Math.random() * ms);
 
 const reports: ClientReport[] = [];
-setInterval(() => reports.length > 0 && process.send?.(reports.splice(0)), REPORT_MS);
+setInterval(() => reports.length > 0 && report(reports.splice(0)), REPORT_MS);
 
 let isWriting = true;
-process.on('message', () => {
-  isWriting = false;
-});
-/** Exit with the parent process, so that no orphan remains. */
-process.on('disconnect', () => process.exit());
-if (!process.connected) process.exit();
+const calls = {
+  /** The client reports 'finished' when its writes have settled. */
+  stopWriting() {
+    isWriting = false;
+  },
+};
+export type ClientCalls = typeof calls;
+serve(calls);
 
 const client = connect({ ...options, id });
 const { commands, state } = openMachine<Ledger>(client, 'ledger');

@@ -1,13 +1,14 @@
 /** Checks the jobs that run under one kind of exclusive right: leadership, or a lock. */
 
 import { readFileSync, writeFileSync } from 'node:fs';
-import type { ReportingProcess } from '../proxied-process.ts';
-import type { Holding, WorkerReport, WorkerRequest } from './job-messages.ts';
+import type { WorkerProcess } from '../worker-process.ts';
+import type { Holding, WorkerOptions } from './job-messages.ts';
+import type { JobCalls } from './job-worker.ts';
 
-export type WorkerProcess = ReportingProcess<WorkerReport, WorkerRequest>;
+export type JobWorker = WorkerProcess<WorkerOptions, JobCalls>;
 
-interface Holder {
-  readonly worker: WorkerProcess;
+export interface Holder {
+  readonly worker: JobWorker;
   readonly token: number;
 }
 
@@ -27,9 +28,9 @@ export class JobCheck {
   }
 
   /** Called when a worker has become the holder. */
-  begin(worker: WorkerProcess, token: number): void {
+  begin(worker: JobWorker, token: number): void {
     const after = this.resource.begin(token);
-    worker.send({ kind: 'continue', holding: this.#holding, token, after });
+    void worker.call('continue', this.#holding, token, after);
     this.holder = { worker, token };
   }
 

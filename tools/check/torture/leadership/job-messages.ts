@@ -28,14 +28,3 @@ export type WorkerReport =
   | { readonly kind: 'tick' };
 
 export const TICK_MS = 100;
-
-export type WorkerRequest =
-  /** The response to `begin`. Jobs up to and including `after` are done, and must not be repeated. */
-  | {
-      readonly kind: 'continue';
-      readonly holding: Holding;
-      readonly token: number;
-      readonly after: number;
-    }
-  /** The worker blocks its event loop until this file is removed. */
-  | { readonly kind: 'block'; readonly file: string };

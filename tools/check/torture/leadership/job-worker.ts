@@ -7,21 +7,13 @@ import { appendFileSync, existsSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Leadership, RaftError } from '../../../../runtime/index.ts';
 import { openNode } from '../../../../runtime/node/open-node.ts';
-import {
-  type Holding,
-  TICK_MS,
-  type WorkerOptions,
-  type WorkerReport,
-  type WorkerRequest,
-} from './job-messages.ts';
+import { report, serve, workerOptions } from '../worker-side.ts';
+import { type Holding, TICK_MS, type WorkerOptions, type WorkerReport } from './job-messages.ts';
 
-const options: WorkerOptions = JSON.parse(process.argv[2] ?? '');
-const { id, dataDir, peers, clockRate, jobMs, logPaths } = options;
+const { id, dataDir, peers, clockRate, jobMs, logPaths } = workerOptions<WorkerOptions>();
 
 const now = performance.now.bind(performance);
 performance.now = () => now() * clockRate;
-
-const report = (message: WorkerReport) => process.send?.(message);
 
 /** How often a blocked worker checks whether it may continue. */
 const BLOCK_MS = 20;
@@ -29,28 +21,30 @@ const BLOCK_MS = 20;
 /** Callbacks that receive the last completed job, by holding and fencing token. */
 const beginnings = new Map<string, (after: number) => void>();
 
-process.on('message', (request: WorkerRequest) => {
-  if (request.kind === 'continue') beginnings.get(`${request.holding} ${request.token}`)?.(request.after);
-  else
-    while (existsSync(request.file)) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, BLOCK_MS);
-});
+const calls = {
+  /** The response to `begin`. Jobs up to and including `after` are done, and must not be repeated. */
+  continue: (holding: Holding, token: number, after: number) =>
+    beginnings.get(`${holding} ${token}`)?.(after),
+  /** Blocks the event loop until this file is removed. */
+  block(file: string) {
+    while (existsSync(file)) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, BLOCK_MS);
+  },
+};
+export type JobCalls = typeof calls;
+serve(calls);
 
 let lastTickMs = now();
 setInterval(() => {
   const isOnTime = now() - lastTickMs < 2 * TICK_MS;
   lastTickMs = now();
-  if (isOnTime) report({ kind: 'tick' });
+  if (isOnTime) report<WorkerReport>({ kind: 'tick' });
 }, TICK_MS);
-
-/** Exit with the parent process, so that no orphan remains. */
-process.on('disconnect', () => process.exit());
-if (!process.connected) process.exit();
 
 const work =
   (holding: Holding) =>
   async ({ token, signal, isHeld }: Leadership): Promise<void> => {
     const lastDone = new Promise<number>((resolve) => beginnings.set(`${holding} ${token}`, resolve));
-    report({ kind: 'begin', holding, token });
+    report<WorkerReport>({ kind: 'begin', holding, token });
     for (let done = await lastDone; !signal.aborted; ) {
       const job = Math.max(done + 1, Math.ceil(Date.now() / jobMs));
       await pause(job * jobMs - Date.now());
@@ -58,7 +52,7 @@ const work =
       // Report only after the write to the file, because the report may trigger the next fault, and a process
       // paused between `isHeld()` and the write would do the job late. The report itself is not guarded by
       // `isHeld()`, because the resource that receives it rejects stale fencing tokens.
-      report({ kind: 'job', holding, token, job });
+      report<WorkerReport>({ kind: 'job', holding, token, job });
       done = job;
     }
   };
@@ -80,5 +74,5 @@ async function workWithLock(): Promise<never> {
 }
 
 const working = Promise.all([node.whileLeading(work('leadership')), workWithLock()]);
-for await (const { leaderId } of node.leaders()) report({ kind: 'leader', leaderId });
+for await (const { leaderId } of node.leaders()) report<WorkerReport>({ kind: 'leader', leaderId });
 await working;

@@ -3,216 +3,176 @@
  * round injects a fault into the process that runs a job, and measures how soon another one takes over.
  */
 
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { rmSync, writeFileSync } from 'node:fs';
+import { defaultTimers } from '../../../../runtime/raft/raft-node-options.ts';
 import { LEADER_JOB_WORKER } from '../../../build/built-program.ts';
-import { Network } from '../network.ts';
-import { ReportingProcess } from '../proxied-process.ts';
-import { JobCheck, type WorkerProcess } from './job-check.ts';
-import { type Holding, holdings, TICK_MS, type WorkerOptions, type WorkerReport } from './job-messages.ts';
+import { drive, type Run, type RunOptions, type TortureTest } from '../driver.ts';
+import { type Fault, workerFaults } from '../worker-process.ts';
+import { type Holder, JobCheck, type JobWorker } from './job-check.ts';
+import { type Holding, holdings, TICK_MS, type WorkerReport } from './job-messages.ts';
 
-export const holderFaults = ['stop', 'kill', 'block', 'partition'] as const;
-export type HolderFault = (typeof holderFaults)[number];
-
-export interface LeaderJobsOptions {
-  /** For the data of the workers. It is created if necessary. */
-  readonly directory: string;
-  /** The number of rounds with each fault, for each job. */
+export interface LeaderJobsOptions extends RunOptions {
+  /** The number of rounds with each fault, for each job. It replaces `forMs`. */
   readonly rounds: number;
-  readonly jobMs: number;
   /** The time in which another process must take over. Default: 20 s. */
   readonly takeOverMs?: number;
-  readonly printProgress: (line: string) => void;
 }
 
-export type LeaderJobsResult = Awaited<ReturnType<typeof tortureLeaderJobs>>;
-
 /** For each fault, the milliseconds until another process took over, in the order of the rounds. */
-export type DelaysMs = Readonly<Record<HolderFault, readonly number[]>>;
+type DelaysMs = Record<string, readonly number[]>;
+type Figures = ReturnType<LeaderJobsTest['conclude']>;
 
-const NAMES = ['n1', 'n2', 'n3'] as const;
 /** The workers' clock rates. 5% is the maximum drift that leadership and locks tolerate. */
 const CLOCK_RATES = { n1: 1.05, n2: 0.95, n3: 1 } as const;
+/** The time between two jobs. Short, so that most faults begin while a job is being done. */
+const JOB_MS = 100;
 /**
  * The timeout for a takeover. It counts only time in which the workers got CPU time, so that a busy machine
  * does not fail the run.
  */
 const TAKE_OVER_MS = 20_000;
 
-export async function tortureLeaderJobs(options: LeaderJobsOptions) {
-  mkdirSync(options.directory, { recursive: true });
-  const { network, peers } = await Network.between(NAMES);
-  const run = new LeaderJobsRun(options, network, peers);
-  try {
-    return await run.run();
-  } finally {
-    await run.end();
-    await network.close();
-  }
-}
+const holderFaults: Readonly<Record<string, Fault<JobWorker>>> = {
+  stop: workerFaults.pause,
+  kill: workerFaults.kill,
+  async block(worker, wait) {
+    const file = `${worker.program.options.dataDir}.block`;
+    writeFileSync(file, '');
+    void worker.call('block', file);
+    await wait();
+    rmSync(file);
+  },
+  partition: workerFaults.cut,
+};
 
-class LeaderJobsRun {
+export const tortureLeaderJobs = (options: LeaderJobsOptions) =>
+  drive(
+    options,
+    async (run) => new LeaderJobsTest(run, options, await run.openNetwork(Object.keys(CLOCK_RATES))),
+  );
+
+class LeaderJobsTest implements TortureTest<unknown> {
+  readonly #run: Run;
   readonly #options: LeaderJobsOptions;
-  readonly #network: Network;
-  readonly #workers: readonly WorkerProcess[];
+  readonly #workers: readonly JobWorker[];
   readonly #checks: Readonly<Record<Holding, JobCheck>>;
+  readonly #delaysMs: Record<Holding, DelaysMs> = { leadership: {}, lock: {} };
   readonly #leaders = new Map<string, string | null>();
-  /** The target of the current fault. Null if there is none. */
-  #target: WorkerProcess | null = null;
   /** How long each worker has been able to run since the current wait began. */
-  readonly #ranMs = new Map<WorkerProcess, number>();
-  /** Called after each report of a worker. */
-  #onReport: () => void = () => {};
-  #onFailure: (reason: string) => void = () => {};
-  #crashed: string | null = null;
+  readonly #ranMs = new Map<JobWorker, number>();
 
-  constructor(options: LeaderJobsOptions, network: Network, peers: Readonly<Record<string, string>>) {
-    const { directory, jobMs } = options;
+  constructor(run: Run, options: LeaderJobsOptions, peers: Readonly<Record<string, string>>) {
+    this.#run = run;
     this.#options = options;
-    this.#network = network;
-    const logPaths = {
-      leadership: join(directory, 'jobs-of-leaders.txt'),
-      lock: join(directory, 'jobs-with-lock.txt'),
-    };
+    const logPaths = { leadership: run.path('jobs-of-leaders.txt'), lock: run.path('jobs-with-lock.txt') };
     this.#checks = {
       leadership: new JobCheck('leadership', logPaths.leadership),
       lock: new JobCheck('lock', logPaths.lock),
     };
-    this.#workers = NAMES.map((id) => {
-      const dataDir = join(directory, id);
-      const own: WorkerOptions = { id, dataDir, peers, clockRate: CLOCK_RATES[id], jobMs, logPaths };
-      const program = { path: LEADER_JOB_WORKER, options: own, proxyPorts: network.proxyPortsFor(id) };
-      const worker: WorkerProcess = new ReportingProcess(id, program, {
-        onReport: (report) => this.#receive(worker, report),
-        onCrash: (message) => {
-          this.#crashed = message;
-          this.#onFailure(message);
-        },
-      });
+    this.#workers = Object.entries(CLOCK_RATES).map(([id, clockRate]) => {
+      const own = { id, dataDir: run.path(id), peers, clockRate, jobMs: JOB_MS, logPaths };
+      const onReport = (report: WorkerReport) => this.#receive(worker, report);
+      const worker: JobWorker = run.addWorker(id, { path: LEADER_JOB_WORKER, options: own }, onReport);
       return worker;
     });
   }
 
-  async run() {
-    const delaysMs = { leadership: noDelays(), lock: noDelays() };
-    for (const worker of this.#workers) worker.start();
-    await this.#until('all workers have a leader, and it works', () => this.#isSettled());
-    for (let round = 1; round <= this.#options.rounds; round += 1) {
-      for (const holding of holdings) {
-        for (const fault of holderFaults) {
-          const delayMs = await this.#measureTakeover(fault, holding);
-          delaysMs[holding][fault].push(delayMs);
+  async start(): Promise<void> {
+    await Promise.all(this.#workers.map((worker) => worker.start()));
+    await this.#untilSettled();
+  }
+
+  async injectFaults(): Promise<void> {
+    for (let round = 1; round <= this.#options.rounds; round += 1)
+      for (const holding of holdings)
+        for (const [kind, fault] of Object.entries(holderFaults)) {
+          const delayMs = await this.#measureTakeover(kind, fault, this.#checks[holding]);
+          this.#delaysMs[holding][kind] = [...(this.#delaysMs[holding][kind] ?? []), delayMs];
           this.#options.printProgress(
-            `${round} ${holding} ${fault}: the next process took over after ${Math.round(delayMs)} ms`,
+            `${round} ${holding} ${kind}: the next process took over after ${Math.round(delayMs)} ms`,
           );
         }
-      }
-    }
-    const checks = holdings.map((holding) => this.#checks[holding]);
+  }
+
+  conclude() {
+    const checks = Object.values(this.#checks);
+    for (const message of checks.flatMap(({ violations }) => violations)) this.#run.violate(message);
     return {
-      delaysMs,
+      delaysMs: this.#delaysMs,
       doneCount: checks.reduce((sum, { resource }) => sum + resource.doneCount, 0),
       /** Jobs that a resource rejected because of a stale fencing token. */
       refusedCount: checks.reduce((sum, { resource }) => sum + resource.refusedCount, 0),
-      violations: checks.flatMap(({ violations }) => violations),
     };
   }
 
-  async end(): Promise<void> {
-    await Promise.all(this.#workers.map((worker) => worker.kill()));
-  }
-
   /** Returns the milliseconds until another worker has taken over. */
-  async #measureTakeover(fault: HolderFault, holding: Holding): Promise<number> {
-    const check = this.#checks[holding];
-    const { worker, token } = check.holder as NonNullable<JobCheck['holder']>;
+  async #measureTakeover(kind: string, fault: Fault<JobWorker>, check: JobCheck): Promise<number> {
+    const { worker, token } = check.holder as Holder;
     // Forget which leader the worker knows only if it is killed, because it then reports one after its
     // restart. After other faults, it may have reported the new leader already and would not do so again.
-    if (fault === 'kill') this.#leaders.delete(worker.name);
+    if (kind === 'kill') this.#leaders.delete(worker.name);
+    const isReplaced = () =>
+      check.holder !== null && check.holder.token > token && check.holder.worker !== worker;
     const beganMs = performance.now();
-    this.#target = worker;
-    const heal = await this.#inject(fault, worker);
-    await this.#until(`another process continues after ${fault} of ${worker.name}`, () => {
-      return check.holder !== null && check.holder.token > token && check.holder.worker !== worker;
+    let delayMs = 0;
+    this.#run.countFault(kind);
+    await fault(worker, async () => {
+      await this.#until(`another process continues after ${kind} of ${worker.name}`, isReplaced, worker);
+      delayMs = performance.now() - beganMs;
+      await this.#untilWorkIsDone([check], worker);
     });
-    const delayMs = performance.now() - beganMs;
-    await this.#untilWorkIsDone([check]);
-    heal();
-    this.#target = null;
-    await this.#until('all workers have a leader, and it works', () => this.#isSettled());
+    await this.#untilSettled();
     await this.#untilWorkIsDone(Object.values(this.#checks));
     return delayMs;
   }
 
-  #untilWorkIsDone(checks: readonly JobCheck[]): Promise<void> {
+  #untilWorkIsDone(checks: readonly JobCheck[], faulty?: JobWorker): Promise<void> {
     const goals = checks.map(({ resource }) => ({ resource, count: resource.doneCount + 2 }));
-    return this.#until('the next process works', () =>
-      goals.every(({ resource, count }) => resource.doneCount >= count),
-    );
+    const isDone = () => goals.every(({ resource, count }) => resource.doneCount >= count);
+    return this.#until('the next process works', isDone, faulty);
   }
 
-  /** Returns the function that ends the fault. */
-  async #inject(fault: HolderFault, worker: WorkerProcess): Promise<() => void> {
-    switch (fault) {
-      case 'stop':
-        worker.signal('SIGSTOP');
-        return () => worker.signal('SIGCONT');
-      case 'kill':
-        await worker.kill();
-        return () => worker.start();
-      case 'block': {
-        const file = join(this.#options.directory, 'block');
-        writeFileSync(file, '');
-        worker.send({ kind: 'block', file });
-        return () => rmSync(file);
-      }
-      case 'partition':
-        this.#network.isolate(worker.name);
-        return () => this.#network.restore();
-    }
+  #untilSettled(): Promise<void> {
+    const { leadership, lock } = this.#checks;
+    const knowsLeader = ({ name }: JobWorker) =>
+      this.#leaders.get(name) === (leadership.holder?.worker.name ?? '');
+    const isSettled = () => this.#workers.every(knowsLeader) && lock.holder !== null;
+    return this.#until('all workers have a leader, and it works', isSettled);
   }
 
-  #receive(worker: WorkerProcess, report: WorkerReport): void {
-    if (report.kind === 'tick') return this.#countTick(worker);
-    if (report.kind === 'leader') this.#leaders.set(worker.name, report.leaderId);
+  /** Rejects after the takeover timeout, for which the time of the `faulty` worker does not count. */
+  async #until(what: string, isTrue: () => boolean, faulty?: JobWorker): Promise<void> {
+    const { takeOverMs = TAKE_OVER_MS } = this.#options;
+    const isLate = (worker: JobWorker) => worker === faulty || (this.#ranMs.get(worker) ?? 0) >= takeOverMs;
+    this.#ranMs.clear();
+    await this.#run.until(() => isTrue() || this.#workers.every(isLate));
+    if (!isTrue())
+      throw new Error(`Gave up waiting until ${what}: the processes could run for ${takeOverMs} ms.`);
+  }
+
+  #receive(worker: JobWorker, report: WorkerReport): void {
+    if (report.kind === 'tick') this.#ranMs.set(worker, (this.#ranMs.get(worker) ?? 0) + TICK_MS);
+    else if (report.kind === 'leader') this.#leaders.set(worker.name, report.leaderId);
     else if (report.kind === 'job') this.#checks[report.holding].resource.take(report.token, report.job);
     else this.#checks[report.holding].begin(worker, report.token);
-    this.#onReport();
-  }
-
-  #isSettled(): boolean {
-    const known = new Set(this.#leaders.values());
-    const { leadership, lock } = this.#checks;
-    const leader = leadership.holder?.worker.name ?? '';
-    return (
-      this.#leaders.size === NAMES.length && known.size === 1 && known.has(leader) && lock.holder !== null
-    );
-  }
-
-  #countTick(worker: WorkerProcess): void {
-    this.#ranMs.set(worker, (this.#ranMs.get(worker) ?? 0) + TICK_MS);
-    const { takeOverMs = TAKE_OVER_MS } = this.#options;
-    const others = this.#workers.filter((each) => each !== this.#target);
-    if (others.every((each) => (this.#ranMs.get(each) ?? 0) >= takeOverMs))
-      this.#onFailure(`the processes could run for ${takeOverMs} ms`);
-  }
-
-  /** Resolves when `isTrue` returns true. Rejects after the takeover timeout, or if a worker crashes. */
-  #until(what: string, isTrue: () => boolean): Promise<void> {
-    this.#ranMs.clear();
-    return new Promise((resolve, reject) => {
-      this.#onFailure = (reason) => reject(new Error(`Gave up waiting until ${what}: ${reason}.`));
-      if (this.#crashed !== null) this.#onFailure(this.#crashed);
-      this.#onReport = () => {
-        if (!isTrue()) return;
-        this.#onReport = () => {};
-        resolve();
-      };
-      this.#onReport();
-    });
   }
 }
 
-function noDelays(): Record<HolderFault, number[]> {
-  return { stop: [], kill: [], block: [], partition: [] };
+export function describeLeaderJobs({ delaysMs, doneCount, refusedCount }: Figures): readonly string[] {
+  return [
+    'Leadership failover time, in election timeouts:',
+    ...delayLines(delaysMs.leadership),
+    'Lock failover time, in election timeouts:',
+    ...delayLines(delaysMs.lock),
+    `${doneCount} jobs were done; the resources rejected ${refusedCount} others because of stale fencing tokens.`,
+  ];
+}
+
+function delayLines(byFault: DelaysMs): readonly string[] {
+  const inTimeouts = (ms = 0) => (ms / defaultTimers.electionTimeoutMs).toFixed(2);
+  return Object.entries({ ...byFault, all: Object.values(byFault).flat() }).map(([name, delaysMs]) => {
+    const sorted = delaysMs.toSorted((one, other) => one - other);
+    const [median, most] = [sorted[Math.floor(sorted.length / 2)], sorted.at(-1)].map(inTimeouts);
+    return `${name.padEnd(9)} ${sorted.length} rounds, median ${median}, at most ${most}`;
+  });
 }

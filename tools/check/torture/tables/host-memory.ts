@@ -1,10 +1,8 @@
 /** Checks that the memory of each host is bounded by the live data, however much has been written. */
 
 import { eventually } from '../eventually.ts';
-import { inMiB } from '../memory.ts';
-import type { DataClients } from '../workload/data-clients.ts';
-import type { HostMemory } from './table-messages.ts';
-import type { TableWorker } from './table-worker.ts';
+import { inMiB } from '../process-memory.ts';
+import type { TableCluster, TableHost } from './table-cluster.ts';
 
 const MIB = 1024 * 1024;
 /** The allowance for code and connection buffers. */
@@ -19,21 +17,18 @@ const BYTES_PER_LIVE_BYTE = 4;
  */
 const OVERWRITES = { count: 256, bytes: MIB } as const;
 
-export async function checkHostMemory(
-  workers: readonly TableWorker[],
-  clients: DataClients,
-  onViolation: (message: string) => void,
-) {
-  const measure = (worker: TableWorker) =>
-    eventually(`measuring ${worker.name}`, () => worker.call<HostMemory>({ op: 'memory' }));
-  const before = await Promise.all(workers.map(measure));
+export async function checkHostMemory(cluster: TableCluster, onViolation: (message: string) => void) {
+  const { clients } = cluster;
+  const measure = (host: TableHost) => eventually(`measuring ${host.name}`, () => host.call('memory'));
+  const before = await Promise.all(cluster.hosts.map(measure));
   await clients.overwrite(OVERWRITES.count, OVERWRITES.bytes);
-  const after = await Promise.all(workers.map(measure));
   const dataBytes = clients.liveBytes;
-  const hosts = workers.map(({ name }, at) => {
-    const { liveBytes: afterBytes, replicas } = after[at] as HostMemory;
-    return { name, replicas, beforeBytes: (before[at] as HostMemory).liveBytes, afterBytes };
-  });
+  const hosts = await Promise.all(
+    cluster.hosts.map(async (host, at) => {
+      const { liveBytes: afterBytes, replicas } = await measure(host);
+      return { name: host.name, replicas, beforeBytes: before[at]?.liveBytes ?? 0, afterBytes };
+    }),
+  );
   for (const { name, replicas, beforeBytes, afterBytes } of hosts) {
     const needs = `${name} needs ${inMiB(afterBytes)} for ${inMiB(dataBytes)} of data in ${replicas} replicas`;
     if (afterBytes > HOST_BYTES + BYTES_PER_LIVE_BYTE * dataBytes + replicas * REPLICA_BYTES)

@@ -2,8 +2,7 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 import type { SeededRandom } from '../../../lib/seeded-random.ts';
-import type { ShardChange } from './table-messages.ts';
-import type { TableWorker } from './table-worker.ts';
+import type { TableCluster, TableHost } from './table-cluster.ts';
 
 const CHANGE_MS = 1000;
 const REPLICAS = 3;
@@ -19,16 +18,13 @@ export class ShardChanges {
   most = 0;
   /** The duration of each completed migration. */
   readonly tookMs: number[] = [];
-  readonly #workers: readonly TableWorker[];
+  readonly #cluster: TableCluster;
   readonly #random: SeededRandom;
   readonly #inProgress = new Set<Promise<void>>();
-  readonly #anyKey: () => string;
   #timer: NodeJS.Timeout | undefined;
 
-  /** `anyKey` returns a key that clients use. */
-  constructor(workers: readonly TableWorker[], anyKey: () => string, random: SeededRandom) {
-    this.#workers = workers;
-    this.#anyKey = anyKey;
+  constructor(cluster: TableCluster, random: SeededRandom) {
+    this.#cluster = cluster;
     this.#random = random;
   }
 
@@ -59,28 +55,27 @@ export class ShardChanges {
   async #changeAny(): Promise<void> {
     const beginMs = performance.now();
     for (; this.#timer !== undefined; await pause(RETRY_MS)) {
-      const worker = this.#random.pick(this.#workers);
-      const shards = await worker.call<readonly string[]>({ op: 'parts' });
+      const host = this.#cluster.anyHost();
+      const shards = await host.call('shards');
       if (shards.kind !== 'ok') continue;
-      const change = this.#anyChange(shards.answer);
-      const outcome = await worker.call<boolean>(change);
+      const drawn = this.#random.pick(['split', 'split', 'merge', 'move'] as const);
+      const op = shards.answer.length > MAX_SHARDS ? 'merge' : drawn;
+      const outcome = await this.#request(host, op, shards.answer);
       if (outcome.kind === 'unknown') return;
       if (outcome.kind === 'refused' || !outcome.answer) continue;
-      this.counts[change.op] += 1;
+      this.counts[op] += 1;
       this.tookMs.push(performance.now() - beginMs);
       return;
     }
   }
 
   /** `shards` holds the first key of each shard. */
-  #anyChange(shards: readonly string[]): ShardChange {
-    const op = this.#random.pick(['split', 'split', 'merge', 'move'] as const);
-    if (op === 'merge' || shards.length > MAX_SHARDS)
-      return { op: 'merge', key: this.#random.pick(shards) || this.#anyKey() };
-    const key = this.#anyKey();
-    if (op === 'split') return { op, key };
-    const hosts = this.#workers.map(({ name }) => name);
+  #request(host: TableHost, op: 'split' | 'merge' | 'move', shards: readonly string[]) {
+    const key = this.#cluster.clients.anyKey();
+    if (op === 'merge') return host.call(op, this.#random.pick(shards) || key);
+    if (op === 'split') return host.call(op, key);
+    const hosts = this.#cluster.hosts.map(({ name }) => name);
     while (hosts.length > REPLICAS) hosts.splice(this.#random.below(hosts.length), 1);
-    return { op, key, hosts };
+    return host.call(op, key, hosts);
   }
 }

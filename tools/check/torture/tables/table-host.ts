@@ -2,24 +2,29 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
-import type { Table } from '../../../../runtime/server/index.ts';
 import { HostTables } from '../../../../runtime/tables/host-tables.ts';
 import { activeShards, type TableRecord } from '../../../../runtime/tables/table-record.ts';
-import type { Outcome } from '../gateway.ts';
+import type { Change, KeyRange, Outcome } from '../../workload/store.ts';
+import { changeTable, readTable, scanTable, tableChangesOf } from '../../workload/table-store.ts';
+import { DELIMITER } from '../data-clients.ts';
 import { measureMemory } from '../process-memory.ts';
-import { DELIMITER } from '../workload/registers.ts';
-import { type Change, type Entry, type KeyRange, type Label, labelOf, valueWith } from '../workload/store.ts';
+import { fail, serve, workerOptions } from '../worker-side.ts';
 import { doublyOwnedKey } from './shard-owners.ts';
-import type {
-  LockResult,
-  TableCall,
-  TableReport,
-  TableRequest,
-  TableWorkerOptions,
-} from './table-messages.ts';
 
-const options: TableWorkerOptions = JSON.parse(process.argv[2] ?? '');
-const report = (message: TableReport) => process.send?.(message);
+export interface TableHostOptions {
+  readonly id: string;
+  readonly dataDir: string;
+  readonly peers: Readonly<Record<string, string>>;
+  readonly joinExisting?: boolean;
+  readonly clusterToken?: string;
+  readonly lostAfterMs?: number;
+  /** The path of a release's `raftchart/node`. Default: this checkout's. */
+  readonly library?: string | null;
+  /** The table comes from this backup. The first of the peers restores it, and the others wait for it. */
+  readonly restoresFrom?: string;
+}
+
+const options = workerOptions<TableHostOptions>();
 
 const NAME = 'registers';
 /** Small enough that the large values trigger automatic splits. */
@@ -32,11 +37,7 @@ const tableOptions = {
 } as const;
 const RETRY_MS = 100;
 
-/** Exit with the parent process, so that no orphan remains. */
-process.on('disconnect', () => process.exit());
-if (!process.connected) process.exit();
-
-process.on('uncaughtException', (error) => report({ kind: 'failed', reason: `${error.stack}` }));
+process.on('uncaughtException', (error) => fail(`${error.stack}`));
 
 const { library = null, lostAfterMs, restoresFrom, ...hostOptions } = options;
 /** A release has only some of these exports. */
@@ -49,7 +50,7 @@ const host = await raftchart.openHost({
   ...hostOptions,
   ...(library === null && lostAfterMs !== undefined && { lostAfterMs }),
   onProblem: ({ kind, detail }) => {
-    if (kind === 'damagedPart') report({ kind: 'failed', reason: detail });
+    if (kind === 'damagedPart') fail(detail);
   },
 });
 
@@ -75,23 +76,19 @@ async function waitForRestore(file: string): Promise<void> {
 if (restoresFrom !== undefined) await waitForRestore(restoresFrom);
 const table = await retried(() => raftchart.openTable<string>(host, NAME, tableOptions));
 
-async function scan(scanned: Table<string>, range: KeyRange): Promise<readonly Entry[]> {
-  const entries: Entry[] = [];
-  for await (const { key, value } of scanned.entries(range)) entries.push([key, labelOf(value)]);
-  return entries;
-}
-
-async function scanBackup(file: string, range: KeyRange): Promise<readonly Entry[]> {
+/** Backs the table up, restores it under another name, scans that table, and drops it. */
+async function scanBackup(file: string) {
   const name = `${NAME}, restored`;
   await raftchart.backUpTable(table, file);
   await raftchart.dropTable(host, name);
   await raftchart.restoreTable(host, name, [file]);
-  const entries = await scan(await raftchart.openTable(host, name, tableOptions), range);
+  const entries = await scanTable(await raftchart.openTable(host, name, tableOptions), {});
   await raftchart.dropTable(host, name);
   return entries;
 }
 
-async function storeToken(token: number): Promise<LockResult> {
+/** Stores the token in a map. Returns it, and the one that the map had before. */
+async function storeToken(token: number) {
   const tokens = raftchart.openMap<number>(host, 'tokens');
   const stored = (await tokens.get('last')) ?? 0;
   await tokens.set('last', token);
@@ -99,68 +96,37 @@ async function storeToken(token: number): Promise<LockResult> {
 }
 
 /** Reads internals, so it works only with this checkout's library. */
-async function inspect(op: 'sharedPlace' | 'handovers'): Promise<unknown> {
+async function inspect() {
   const tables = await HostTables.of(host);
-  const record = tables.record(NAME) as TableRecord;
-  if (op === 'handovers') return record.underWay.length === 0 ? record.handovers : null;
-  const shards = await Promise.all(activeShards(record).map(({ id }) => tables.shard(id)));
-  return await doublyOwnedKey(shards.map(({ store }) => store));
+  return { tables, record: tables.record(NAME) as TableRecord };
 }
 
-async function change({ keys, label, expected }: Change): Promise<boolean> {
-  const stored = (of: Label) => (of === null ? undefined : valueWith(of));
-  const [last, value] = [keys.at(-1) as string, stored(label)];
-  if (keys.length > 1) {
-    const condition = (key: string) =>
-      key === last && expected !== undefined ? { expected: stored(expected) } : {};
-    return await table.changeAll(keys.map((key) => ({ key, value, ...condition(key) })));
-  }
-  if (expected !== undefined) return await table.compareAndSet(last, stored(expected), value);
-  await (value === undefined ? table.delete(last) : table.set(last, value));
-  return true;
-}
-
-async function execute(call: TableCall): Promise<unknown> {
-  switch (call.op) {
-    case 'read': {
-      const value = await table.get(call.key);
-      return value === undefined ? null : labelOf(value);
-    }
-    case 'change':
-      return await change(call.change);
-    case 'scan':
-      return await scan(table, call.range);
-    case 'scanBackup':
-      return await scanBackup(call.file, call.range);
-    case 'parts':
-      return table.parts;
-    case 'split':
-      return await table.split(call.key);
-    case 'merge':
-      return await table.merge(call.key);
-    case 'move':
-      return await table.move(call.key, call.hosts);
-    case 'sharedPlace':
-    case 'handovers':
-      return await inspect(call.op);
-    case 'status':
-      return await raftchart.tablesStatus(host);
-    case 'retire':
-      return await raftchart.retireHost(host, call.name);
-    case 'remove':
-      return await raftchart.removeHost(host, call.name);
-    case 'backUp':
-      return await raftchart.backUpTable(table, call.file);
-    case 'backUpAll':
-      return await raftchart.backUp(host, call.file);
-    case 'lock':
-      return await host.locks.request('lock', ({ token }) => storeToken(token));
-    case 'memory':
-      return { ...(await measureMemory()), replicas: host.groupNames.length };
-    case 'close':
-      return await host.close();
-  }
-}
+const calls = {
+  read: (key: string) => readTable(table, key),
+  change: (change: Change) => changeTable(table, tableChangesOf(change, 'last')),
+  scan: (range: KeyRange) => scanTable(table, range),
+  scanBackup,
+  /** Returns the first key of each shard. */
+  shards: () => table.parts,
+  split: (key: string) => table.split(key),
+  merge: (key: string) => table.merge(key),
+  move: (key: string, hosts: readonly string[]) => table.move(key, hosts),
+  async doublyOwnedKey() {
+    const { tables, record } = await inspect();
+    const shards = await Promise.all(activeShards(record).map(({ id }) => tables.shard(id)));
+    return await doublyOwnedKey(shards.map(({ store }) => store));
+  },
+  /** Returns the number of migrations started so far, or null while any is in progress. */
+  migrations: () => inspect().then(({ record }) => (record.underWay.length === 0 ? record.handovers : null)),
+  status: () => raftchart.tablesStatus(host),
+  retire: (name: string) => raftchart.retireHost(host, name),
+  remove: (name: string) => raftchart.removeHost(host, name),
+  backUp: (file: string) => raftchart.backUpTable(table, file),
+  backUpAll: (file: string) => raftchart.backUp(host, file),
+  lock: () => host.locks.request('lock', ({ token }) => storeToken(token)),
+  memory: async () => ({ ...(await measureMemory()), replicas: host.groupNames.length }),
+};
+export type TableCalls = typeof calls;
 
 /** Any error other than a RaftError is a bug. */
 function outcomeOf(cause: unknown): Outcome<never> {
@@ -169,8 +135,6 @@ function outcomeOf(cause: unknown): Outcome<never> {
   return { kind: isRefused ? 'refused' : 'unknown', reason: `${cause}` };
 }
 
-process.on('message', async ({ id, call }: TableRequest) => {
-  const outcome = await execute(call).then((answer) => ({ kind: 'ok', answer }) as const, outcomeOf);
-  report({ kind: 'done', id, outcome });
-});
-report({ kind: 'opened' });
+// Exit in a later turn, so that the calls which the close has ended can still send their outcomes.
+process.on('SIGTERM', () => host.close().then(() => setImmediate(() => process.exit())));
+serve(calls, outcomeOf);

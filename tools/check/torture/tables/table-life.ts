@@ -4,27 +4,19 @@
  * documented calls. The history of each key must be linearizable from the first host to the last.
  */
 
-import { mkdirSync } from 'node:fs';
-import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { freePortRun } from '../../../../runtime/server/command-line/start/cluster-ports.ts';
 import type { TablesStatus } from '../../../../runtime/tables/tables-status.ts';
-import { eventually, Violation } from '../eventually.ts';
-import type { Outcome } from '../gateway.ts';
+import { describeData } from '../data-clients.ts';
+import { drive, type Run, type TortureTest } from '../driver.ts';
+import { eventually } from '../eventually.ts';
 import { buildReleasedProgram } from '../released-program.ts';
-import { DataClients } from '../workload/data-clients.ts';
-import type { Entry, Store } from '../workload/store.ts';
-import type { TableCall, TableWorkerOptions } from './table-messages.ts';
-import { RunSteps } from './table-phases.ts';
-import { TableWorker } from './table-worker.ts';
-import { CLIENTS, guarantees, type TortureTablesOptions } from './torture-tables.ts';
+import { TableCluster, type TableHost, type TableRunOptions } from './table-cluster.ts';
+import type { TableHostOptions } from './table-host.ts';
 
-export interface TableLifeOptions extends Omit<TortureTablesOptions, 'checksMemory'> {
+export interface TableLifeOptions extends TableRunOptions {
   /** The commit, or an archive of it, with which the first hosts start. Null: there is no upgrade. */
   readonly from: string | null;
 }
-
-export type TableLifeResult = Awaited<ReturnType<typeof tableLife>>;
 
 const ORIGINAL = ['h1', 'h2', 'h3', 'h4', 'h5', 'h6'] as const;
 const SUCCESSORS = ['h7', 'h8', 'h9'] as const;
@@ -38,60 +30,38 @@ const STAGES = 8;
 /** The longest time between two crashes, while a stage waits for its end. */
 const CRASH_INTERVAL_MS = 20_000;
 
-export async function tableLife(options: TableLifeOptions) {
-  const { directory, from } = options;
-  mkdirSync(directory, { recursive: true });
-  const released =
-    from === null
-      ? null
-      : await buildReleasedProgram(from, join(directory, 'release'), 'runtime/server/index.ts');
-  const life = new TableLife(options, await freePortRun(NAMES.length), released);
-  try {
-    return await life.run();
-  } finally {
-    await life.end();
-  }
-}
+export const tableLife = (options: TableLifeOptions) =>
+  drive(options, async (run) => {
+    const { from } = options;
+    const released =
+      from && (await buildReleasedProgram(from, run.path('release'), 'runtime/server/index.ts'));
+    return new TableLifeTest(run, options, await freePortRun(NAMES.length), released);
+  });
 
-class TableLife {
+class TableLifeTest implements TortureTest<unknown> {
+  readonly #run: Run;
   readonly #options: TableLifeOptions;
   readonly #firstPort: number;
-  /** The path of the previous release's library. */
-  readonly #released: string | null;
-  readonly #steps: RunSteps;
-  readonly #clients: DataClients;
-  readonly #workers = new Map<string, TableWorker>();
-  readonly #workerOptions = new Map<string, TableWorkerOptions>();
-  /** The hosts that clients use. The clients share this array. */
-  readonly #stores: Store[] = [];
-  readonly #counts = { crashes: 0, versionChanges: 0, backups: 0 };
-  /** The previous release loses large values, and keys that a split separates, so it gets neither. */
-  #isUpgraded: boolean;
-  /** While this is set, the next scan reads a backup instead of the table. */
-  #wantsBackup = false;
+  readonly #cluster: TableCluster;
+  readonly #counts = { versionChanges: 0, backups: 0 };
+  /** The path of the previous release's library, until all hosts are upgraded. */
+  #released: string | null;
 
-  constructor(options: TableLifeOptions, firstPort: number, released: string | null) {
+  constructor(run: Run, options: TableLifeOptions, firstPort: number, released: string | null) {
+    this.#run = run;
     this.#options = options;
     this.#firstPort = firstPort;
     this.#released = released;
-    this.#isUpgraded = released === null;
-    this.#steps = new RunSteps(options.printProgress);
-    const largeBytesPerSecond = () => (this.#isUpgraded ? options.largeBytesPerSecond : 0);
-    this.#clients = new DataClients({
-      stores: this.#stores,
-      guarantees,
-      count: CLIENTS,
-      get largeBytesPerSecond() {
-        return largeBytesPerSecond();
-      },
-      random: options.random.fork('clients'),
-      onViolation: this.#steps.violate,
-    });
+    // The previous release loses large values, and keys that a split separates, so it gets neither.
+    this.#cluster = new TableCluster(run, released === null ? options.largeBytesPerSecond : 0);
   }
 
-  async run() {
-    await this.#step('Starting h1', () => this.#found(['h1']));
-    this.#clients.start();
+  async start(): Promise<void> {
+    await this.#run.step('Starting h1', () => this.#add(['h1']));
+    this.#cluster.clients.start();
+  }
+
+  async injectFaults(): Promise<void> {
     await this.#stage(() => this.#join(['h2', 'h3']), false);
     await this.#stage(() => this.#upgrade());
     await this.#stage(() => this.#join(['h4', 'h5', 'h6']));
@@ -103,52 +73,53 @@ class TableLife {
     });
     await this.#stage(() => this.#checkLiveBackup());
     await this.#stage(() => this.#moveToNewCluster());
-    await this.#step('Comparing all data', () => this.#clients.stop().then(() => this.#clients.compareAll()));
-    return { data: this.#clients.counts, ...this.#counts, violations: [...this.#steps.violations] };
   }
 
-  async end(): Promise<void> {
-    await Promise.all([...this.#workers.values()].map((worker) => worker.kill()));
-    await this.#clients.stop();
+  checkCluster(): Promise<void> {
+    const { clients } = this.#cluster;
+    return this.#run.step('Comparing all data', () => clients.stop().then(() => clients.compareAll()));
+  }
+
+  conclude() {
+    const data = this.#cluster.clients.counts;
+    return { data, undecided: data.undecided, crashes: this.#run.faults.kill ?? 0, ...this.#counts };
   }
 
   /** Does the work, and then lets the clients run for the rest of the stage, while hosts crash. */
   async #stage(work: () => Promise<void>, hasCrashes = true): Promise<void> {
-    const { forMs, random } = this.#options;
-    const endMs = performance.now() + forMs / STAGES;
+    const run = this.#run;
+    const stageMs = this.#options.forMs / STAGES;
+    const endMs = performance.now() + stageMs;
+    const crash = () => run.injectFault({ ...this.#cluster.faults, maxFaultMs: 0 }, 'kill');
     await work();
     // On a slow machine the work takes up the whole stage, and no host would ever crash.
-    if (hasCrashes && forMs / STAGES >= CRASH_INTERVAL_MS) await this.#crash();
-    while (this.#steps.violations.length === 0 && performance.now() < endMs) {
-      await pause(Math.min(endMs - performance.now(), CRASH_INTERVAL_MS * random.fraction()));
-      if (hasCrashes && performance.now() < endMs) await this.#crash();
+    if (hasCrashes && stageMs >= CRASH_INTERVAL_MS) await crash();
+    while (performance.now() < endMs) {
+      await run.pause(Math.min(endMs - performance.now(), CRASH_INTERVAL_MS * run.random.fraction()));
+      if (hasCrashes && performance.now() < endMs) await crash();
     }
   }
 
-  #crash(): Promise<void> {
-    const worker = this.#anyWorker();
-    return this.#step(`Killing and starting ${worker.name}`, async () => {
-      await worker.kill();
-      await worker.start();
-      this.#counts.crashes += 1;
-    });
-  }
-
-  async #found(names: readonly string[], options: Partial<TableWorkerOptions> = {}): Promise<void> {
-    await Promise.all(names.map((id) => this.#start({ ...this.#optionsOf(id, names), ...options })));
+  /** Starts hosts that know each other and the `contacts`. */
+  async #add(names: readonly string[], options: Partial<TableHostOptions> = {}, contacts: string[] = []) {
+    const addressOf = (name: string) => `127.0.0.1:${this.#firstPort + NAMES.indexOf(name)}`;
+    const peers = Object.fromEntries([...names, ...contacts].map((name) => [name, addressOf(name)]));
+    const common = { peers, library: this.#released, lostAfterMs: LOST_AFTER_MS };
+    const added = await this.#cluster.startHosts(names, { ...common, ...options });
+    this.#cluster.hosts = [...this.#cluster.hosts, ...added];
   }
 
   async #join(names: readonly string[]): Promise<void> {
-    for (const id of names) {
-      const options = this.#optionsOf(id, [id, this.#anyWorker().name]);
-      await this.#step(`Adding ${id}`, () => this.#start({ ...options, joinExisting: true }));
+    for (const name of names) {
+      const contact = this.#cluster.anyHost().name;
+      await this.#run.step(`Adding ${name}`, () => this.#add([name], { joinExisting: true }, [contact]));
     }
-    if (this.#isUpgraded) await this.#settle();
+    if (this.#released === null) await this.#settle();
   }
 
   /** Goes back once while that is allowed, with everything that the new version has written meanwhile. */
   async #upgrade(): Promise<void> {
-    const released = this.#released;
+    const [run, cluster, released] = [this.#run, this.#cluster, this.#released];
     const changes = [
       ['h1', null],
       ['h2', null],
@@ -159,71 +130,72 @@ class TableLife {
       ['h2', null],
     ] as const;
     for (const [name, library] of released === null ? [] : changes)
-      await this.#step(`Starting ${name} with the ${library === null ? 'new' : 'old'} version`, async () => {
-        await this.#workers.get(name)?.stop();
-        await this.#start({ ...(this.#workerOptions.get(name) as TableWorkerOptions), library });
+      await run.step(`Starting ${name} with the ${library === null ? 'new' : 'old'} version`, async () => {
+        const host = this.#named(name);
+        await host.restart('SIGTERM', { library });
         this.#counts.versionChanges += 1;
-        await eventually(`a scan at ${name}`, () => (this.#workers.get(name) as TableWorker).scan({}));
-        await pause(this.#options.forMs / STAGES / (2 * changes.length));
+        await eventually(`a scan at ${name}`, () => host.call('scan', {}));
+        await run.pause(this.#options.forMs / STAGES / (2 * changes.length));
       });
     await this.#waitFor('version 2', ({ version }) => version === 2);
-    await this.#step('Splitting the table', async () => {
-      // The clients read the rate of large values when they start.
-      await this.#clients.stop();
-      this.#isUpgraded = true;
-      this.#clients.start();
-      for (let count = 1; count < SHARDS; count += 1)
-        await this.#call({ op: 'split', key: this.#clients.anyKey() });
+    this.#released = null;
+    cluster.clients.largeBytesPerSecond = this.#options.largeBytesPerSecond;
+    await run.step('Splitting the table', async () => {
+      for (let count = 1; count < SHARDS; count += 1) {
+        const key = cluster.clients.anyKey();
+        await cluster.retry(`a split at ${JSON.stringify(key)}`, (host) => host.call('split', key));
+      }
     });
     await this.#settle();
   }
 
   async #lose(name: string, removal: 'at once' | 'after its replicas were replaced'): Promise<void> {
-    await this.#step(`Losing ${name}, and removing it ${removal}`, () => this.#forget(name).kill());
+    await this.#run.step(`Losing ${name}, and removing it ${removal}`, () => this.#forget(name).kill());
     if (removal !== 'at once')
       await this.#waitFor(`no replica on ${name}`, ({ hosts }) =>
         hosts.some((host) => host.name === name && host.replicas === 0),
       );
-    await this.#step(`Removing ${name}`, () => this.#call({ op: 'remove', name }));
+    await this.#operate(`Removing ${name}`, (host) => host.call('remove', name));
     await this.#settle();
   }
 
   async #retire(name: string): Promise<void> {
-    await this.#step(`Retiring ${name}`, async () => {
-      const worker = this.#forget(name);
-      await this.#call({ op: 'retire', name }).finally(() => worker.kill());
-    });
+    const retired = this.#forget(name);
+    await this.#operate(`Retiring ${name}`, (host) => host.call('retire', name));
+    await retired.kill();
     await this.#settle();
   }
 
   /** The rows of a backup enter the history as the result of a scan. */
-  async #checkLiveBackup(): Promise<void> {
-    await this.#step('Restoring a backup that is taken under load', async () => {
-      const { backups } = this.#counts;
-      this.#wantsBackup = true;
-      while (this.#counts.backups === backups && this.#steps.violations.length === 0) await pause(100);
+  #checkLiveBackup(): Promise<void> {
+    const { clients } = this.#cluster;
+    const scanBackup = (host: TableHost) => host.call('scanBackup', this.#run.path('live.table'));
+    return this.#run.step('Restoring a backup that is taken under load', async () => {
+      await clients.stop();
+      await clients.scanUnderLoad('a backup', () => this.#cluster.retry('a scan of a backup', scanBackup));
+      this.#counts.backups += 1;
+      clients.start();
     });
   }
 
   /** The clients pause, because a write to the old cluster after the backup would be lost by design. */
   async #moveToNewCluster(): Promise<void> {
-    const file = join(this.#options.directory, 'final.table');
-    await this.#step('Taking the last backup', async () => {
-      await this.#clients.stop();
-      await this.#call({ op: 'backUp', file });
-      await Promise.all([...this.#workers.keys()].map((name) => this.#forget(name).kill()));
+    const { clients } = this.#cluster;
+    const file = this.#run.path('final.table');
+    await this.#run.step('Stopping the clients', () => clients.stop());
+    await this.#operate('Taking the last backup', (host) => host.call('backUp', file));
+    await this.#cluster.onAll(({ name }) => this.#forget(name).kill());
+    await this.#run.step('Restoring it into a new cluster', async () => {
+      await this.#add(RESTORED, { clusterToken: 'restored tables', restoresFrom: file });
+      await clients.compareAll();
     });
-    await this.#step('Restoring it into a new cluster', async () => {
-      await this.#found(RESTORED, { clusterToken: 'restored tables', restoresFrom: file });
-      await this.#clients.compareAll();
-      this.#clients.start();
-    });
+    clients.start();
     await this.#settle();
   }
 
   /** Compares the cluster with what the operator asked for, and not only with its own opinion. */
-  #settle(): Promise<void> {
-    const names = [...this.#workers.keys()];
+  #settle(): Promise<unknown> {
+    const names = this.#cluster.hosts.map(({ name }) => name);
     const isInPlace = ({ hosts, liveCopies }: TablesStatus['tables'][number]['parts'][number]) =>
       hosts.length === COPIES && liveCopies === COPIES && hosts.every((host) => names.includes(host));
     return this.#waitFor(
@@ -232,77 +204,25 @@ class TableLife {
     );
   }
 
-  #waitFor(what: string, isReached: (status: TablesStatus) => boolean): Promise<void> {
-    return this.#step(`Waiting for ${what}`, () =>
-      eventually(`reaching ${what}`, async () => {
-        const outcome = await this.#anyWorker().call<TablesStatus>({ op: 'status' });
-        if (outcome.kind !== 'ok' || isReached(outcome.answer)) return outcome;
-        return { kind: 'refused', reason: JSON.stringify(outcome.answer) };
-      }),
-    );
+  #waitFor(what: string, isReached: (status: TablesStatus) => boolean): Promise<unknown> {
+    return this.#operate(`Waiting for ${what}`, (host) => host.call('status'), isReached);
   }
 
-  #optionsOf(id: string, peers: readonly string[]): TableWorkerOptions {
-    return {
-      id,
-      dataDir: join(this.#options.directory, id),
-      peers: Object.fromEntries(
-        peers.map((name) => [name, `127.0.0.1:${this.#firstPort + NAMES.indexOf(name)}`]),
-      ),
-      library: this.#isUpgraded ? null : this.#released,
-      lostAfterMs: LOST_AFTER_MS,
-    };
-  }
-
-  async #start(options: TableWorkerOptions): Promise<void> {
-    const { id } = options;
-    const worker = new TableWorker(options, {}, this.#steps.violate);
-    const isNew = !this.#workers.has(id);
-    this.#workerOptions.set(id, options);
-    this.#workers.set(id, worker);
-    await worker.start();
-    if (isNew) this.#stores.push(this.#storeOf(id, worker));
-    else this.#stores[this.#stores.findIndex(({ name }) => name === id)] = this.#storeOf(id, worker);
-  }
-
-  #storeOf(name: string, worker: TableWorker): Store {
-    const scanBackup: Store['scan'] = async (range) => {
-      this.#wantsBackup = false;
-      const file = join(this.#options.directory, 'live.table');
-      const outcome: Outcome<readonly Entry[]> = await worker.call({ op: 'scanBackup', file, range });
-      if (outcome.kind === 'ok') this.#counts.backups += 1;
-      else this.#wantsBackup = true;
-      return outcome;
-    };
-    return {
-      name,
-      read: (key) => worker.read(key),
-      change: (change) => worker.change(change),
-      scan: (range) => (this.#wantsBackup ? scanBackup(range) : worker.scan(range)),
-    };
-  }
+  readonly #operate: TableCluster['retry'] = (title, call, isReached) =>
+    this.#run.step(title, () => this.#cluster.retry(`"${title}"`, call, isReached));
 
   /** Clients and the operator stop using the host. */
-  #forget(name: string): TableWorker {
-    const worker = this.#workers.get(name);
-    if (worker === undefined) throw new Violation(`${name} is not running.`);
-    this.#workers.delete(name);
-    this.#stores.splice(
-      this.#stores.findIndex((store) => store.name === name),
-      1,
-    );
-    return worker;
+  #forget(name: string): TableHost {
+    const forgotten = this.#named(name);
+    this.#cluster.hosts = this.#cluster.hosts.filter((host) => host !== forgotten);
+    return forgotten;
   }
 
-  #call(call: TableCall): Promise<unknown> {
-    return eventually(JSON.stringify(call), () => this.#anyWorker().call(call));
+  #named(name: string): TableHost {
+    return this.#cluster.hosts.find((host) => host.name === name) as TableHost;
   }
+}
 
-  #anyWorker(): TableWorker {
-    return this.#options.random.pick([...this.#workers.values()]);
-  }
-
-  #step(title: string, work: () => Promise<unknown>): Promise<void> {
-    return this.#steps.step(title, work);
-  }
+export function describeTableLife({ data, versionChanges, backups }: ReturnType<TableLifeTest['conclude']>) {
+  return [describeData(data), `${versionChanges} changes of version, ${backups} backups under load`];
 }

@@ -4,231 +4,153 @@
  * and no two shards may own the same key.
  */
 
-import { mkdirSync } from 'node:fs';
-import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { restoreBackup } from '../../../../runtime/node/backup/restore-backup.ts';
-import type { SeededRandom } from '../../../lib/seeded-random.ts';
+import { ClientLoops } from '../client-loops.ts';
+import { describeData } from '../data-clients.ts';
+import { drive, type Run, type TortureTest } from '../driver.ts';
 import { eventually } from '../eventually.ts';
-import { Network } from '../network.ts';
-import { DataClients } from '../workload/data-clients.ts';
-import type { Guarantees, Store } from '../workload/store.ts';
+import { inMiB } from '../process-memory.ts';
 import { checkHostMemory } from './host-memory.ts';
 import { ShardChanges } from './shard-changes.ts';
-import type { LockResult } from './table-messages.ts';
-import { RunSteps } from './table-phases.ts';
-import { TableWorker } from './table-worker.ts';
+import { TableCluster, type TableHost, type TableRunOptions } from './table-cluster.ts';
 
-export interface TortureTablesOptions {
-  /** For the data of the hosts. It is created if necessary. */
-  readonly directory: string;
-  /** How long to inject faults. Extended until at least one migration has completed. */
-  readonly forMs: number;
-  /** As in DataClientsOptions. */
-  readonly largeBytesPerSecond: number;
+export interface TortureTablesOptions extends TableRunOptions {
   readonly checksMemory: boolean;
-  readonly random: SeededRandom;
-  readonly printProgress: (line: string) => void;
 }
 
-export type TortureTablesResult = Awaited<ReturnType<typeof tortureTables>>;
+type Peers = Readonly<Record<string, string>>;
 
 const NAMES = ['h1', 'h2', 'h3', 'h4'] as const;
 /** The subdirectory for the data of the restored hosts, which are all but the first. */
 const RESTORED = 'restored';
-export const CLIENTS = 12;
-/** The longest time between two faults, and the longest duration of a fault. */
-const PAUSE_MS = 4000;
-const FAULT_MS = 3000;
 const CHECK_MS = 500;
 
-/** The limits that the manual documents for tables. */
-export const guarantees: Guarantees = {
-  valueBytes: {
-    accepted: 3_999_900,
-    refused: 4 * 1024 * 1024 + 1,
-    error: /RequestTooLargeError.*\d/,
-  },
-  keysPerChange: { accepted: 127, refused: 128, error: /RequestTooLargeError.*127/ },
-  keyBytes: { accepted: 1024, refused: 1025, error: /1024 bytes/ },
-  hasAtomicScans: false,
-};
+export const tortureTables = (options: TortureTablesOptions) =>
+  drive(options, async (run) => new TablesTest(run, options, await run.openNetwork(NAMES)));
 
-export async function tortureTables(options: TortureTablesOptions) {
-  mkdirSync(options.directory, { recursive: true });
-  const { network, peers } = await Network.between(NAMES);
-  const run = new TablesRun(options, network, peers);
-  try {
-    return await run.run();
-  } finally {
-    await run.end();
-    await network.close();
-  }
-}
-
-class TablesRun {
-  readonly #options: TortureTablesOptions;
-  readonly #network: Network;
-  /** The clients share this array. A restore replaces its elements. */
-  readonly #workers: TableWorker[];
-  /** The hosts that are restored from a backup. They do not run until then. */
-  readonly #restored: readonly TableWorker[];
-  readonly #clients: DataClients;
+class TablesTest implements TortureTest<unknown> {
+  readonly #run: Run;
+  readonly #checksMemory: boolean;
+  readonly #peers: Peers;
+  readonly #cluster: TableCluster;
   readonly #changes: ShardChanges;
-  readonly #faults = { kill: 0, close: 0, stop: 0, cut: 0 };
-  readonly #steps: RunSteps;
-  #migrations = 0;
+  readonly #ownerChecks = new ClientLoops();
+  #migrations: number | null = 0;
   #memory: Awaited<ReturnType<typeof checkHostMemory>> | null = null;
-  #isOver = false;
 
-  constructor(options: TortureTablesOptions, network: Network, peers: Readonly<Record<string, string>>) {
-    const { directory, largeBytesPerSecond, random } = options;
-    this.#steps = new RunSteps(options.printProgress);
-    const onViolation = this.#steps.violate;
-    this.#options = options;
-    this.#network = network;
-    const workersOf = (own: typeof peers, parent: string) =>
-      Object.keys(own).map(
-        (id) =>
-          new TableWorker(
-            { id, dataDir: join(parent, id), peers: own },
-            network.proxyPortsFor(id),
-            onViolation,
-          ),
-      );
-    this.#workers = workersOf(peers, directory);
-    this.#restored = workersOf(Object.fromEntries(Object.entries(peers).slice(1)), join(directory, RESTORED));
-    this.#clients = new DataClients({
-      stores: this.#workers,
-      guarantees,
-      count: CLIENTS,
-      largeBytesPerSecond,
-      random: random.fork('clients'),
-      onViolation,
-    });
-    this.#changes = new ShardChanges(this.#workers, () => this.#clients.anyKey(), random.fork('changes'));
+  constructor(run: Run, { checksMemory, largeBytesPerSecond }: TortureTablesOptions, peers: Peers) {
+    this.#run = run;
+    this.#checksMemory = checksMemory;
+    this.#peers = peers;
+    this.#cluster = new TableCluster(run, largeBytesPerSecond);
+    this.#changes = new ShardChanges(this.#cluster, run.random.fork('changes'));
+    run.defer(() => Promise.all([this.#changes.stop(), this.#ownerChecks.stop()]));
   }
 
-  /** Ends after the first violation: if a host has failed, the later checks would only time out. */
-  async run() {
-    await this.#steps.step('Starting the hosts', () => this.#onAll((worker) => worker.start()));
-    const endMs = performance.now() + this.#options.forMs;
-    this.#clients.start();
+  async start(): Promise<void> {
+    const cluster = this.#cluster;
+    cluster.hosts = await this.#run.step('Starting the hosts', () =>
+      cluster.startHosts(NAMES, { peers: this.#peers }),
+    );
+    cluster.clients.start();
     this.#changes.start();
-    const checking = this.#checkOwners();
-    const isDone = () => performance.now() >= endMs && this.#changes.count > 0;
-    while (!isDone() && this.#steps.violations.length === 0) await this.#injectFault();
-    this.#isOver = true;
-    const stopped = Promise.all([this.#clients.stop(), this.#changes.stop(), checking]);
-    await this.#steps.step('Waiting for all calls and migrations', () => stopped);
-    await this.#checkWithoutFaults();
-    await this.#steps.step('Backing up under load, and restoring', () => this.#checkRestore());
+    this.#ownerChecks.start(1, async () => {
+      const outcome = await cluster.anyHost().call('doublyOwnedKey');
+      if (outcome.kind === 'ok' && outcome.answer !== null)
+        this.#run.violate(`Two shards own the shard key ${JSON.stringify(outcome.answer)}.`);
+      return CHECK_MS;
+    });
+  }
+
+  /** Goes on until at least one migration has completed. */
+  injectFaults(): Promise<void> {
+    return this.#run.injectFaults(this.#cluster.faults, () => this.#changes.count > 0);
+  }
+
+  async checkCluster(): Promise<void> {
+    const [run, cluster] = [this.#run, this.#cluster];
+    const { clients } = cluster;
+    await run.step('Waiting for all calls and migrations', async () => {
+      await Promise.all([clients.stop(), this.#changes.stop(), this.#ownerChecks.stop()]);
+      const count = (host: TableHost) => host.call('migrations');
+      this.#migrations = await cluster.retry('finishing all migrations', count, (answer) => answer !== null);
+    });
+    await run.step('Comparing all data', () => clients.compareAll());
+    if (this.#checksMemory)
+      this.#memory = await run.step('Measuring memory', () => checkHostMemory(cluster, run.violate));
+    await run.step('Trying the limits', () => clients.checkLimits());
+    await run.step('Closing all hosts', () => cluster.onAll((host) => host.kill('SIGTERM')));
+    await run.step('Opening all hosts again', () => cluster.onAll((host) => host.start()));
+    await run.step('Comparing all data after the restart', () => clients.compareAll());
+    await run.step('Backing up under load, and restoring', () => this.#checkRestore());
+  }
+
+  conclude() {
     const { counts, most, tookMs } = this.#changes;
+    const data = this.#cluster.clients.counts;
     return {
-      data: this.#clients.counts,
+      data,
+      undecided: data.undecided,
       changes: { ...counts, most, tookMs: tookMs.toSorted((one, other) => one - other) },
       handovers: this.#migrations,
-      faults: this.#faults,
       memory: this.#memory,
-      violations: [...this.#steps.violations],
     };
-  }
-
-  async end(): Promise<void> {
-    await Promise.all([...this.#workers, ...this.#restored].map((worker) => worker.kill()));
-  }
-
-  async #checkWithoutFaults(): Promise<void> {
-    await this.#steps.step('Waiting for the last migrations', async () => {
-      this.#migrations = await eventually<number>('finishing all migrations', async () => {
-        const outcome = await this.#anyWorker().call<number>({ op: 'handovers' });
-        return outcome.kind === 'ok' && outcome.answer === null
-          ? { kind: 'unknown', reason: 'some are in progress' }
-          : outcome;
-      });
-    });
-    await this.#steps.step('Comparing all data', () => this.#clients.compareAll());
-    if (this.#options.checksMemory)
-      await this.#steps.step('Measuring memory', async () => {
-        this.#memory = await checkHostMemory(this.#workers, this.#clients, this.#steps.violate);
-      });
-    await this.#steps.step('Trying the limits', () => this.#clients.checkLimits());
-    await this.#steps.step('Closing all hosts', () => this.#onAll((worker) => worker.stop()));
-    await this.#steps.step('Opening all hosts again', () => this.#onAll((worker) => worker.start()));
-    await this.#steps.step('Comparing all data after the restart', () => this.#clients.compareAll());
   }
 
   /** The restored table enters the history as a scan that began with the backup. */
   async #checkRestore(): Promise<void> {
-    const before = await this.#lock();
+    const [run, cluster] = [this.#run, this.#cluster];
+    const lock = () => cluster.retry('a lock', (host) => host.call('lock'));
+    const before = await lock();
     let after = before;
-    const scan: Store['scan'] = async (range) => {
-      const file = join(this.#options.directory, 'cluster.backup');
+    let restored: readonly TableHost[] = [];
+    await cluster.clients.scanUnderLoad('the restored cluster', async () => {
+      const file = run.path('cluster.backup');
       await this.#backUpDuringFault(file);
-      after = await this.#lock();
-      await this.#onAll((worker) => worker.kill());
-      for (const { name } of this.#restored)
-        await restoreBackup(file, join(this.#options.directory, RESTORED, name));
-      await Promise.all(this.#restored.map((worker) => worker.start()));
-      const host = this.#options.random.pick(this.#restored);
-      return { kind: 'ok', answer: await eventually('a scan of the restored table', () => host.scan(range)) };
-    };
-    await this.#clients.scanUnderLoad({ name: 'the restored cluster', scan });
-    this.#workers.splice(0, NAMES.length, ...this.#restored);
-    const { token, stored } = await this.#lock();
-    if (token <= after.token)
-      this.#steps.violate(`The restored cluster gave out ${token}, after ${after.token}.`);
+      after = await lock();
+      await cluster.onAll((host) => host.kill());
+      restored = await this.#restore(file);
+      const host = run.random.pick(restored);
+      return await eventually('a scan of the restored table', () => host.call('scan', {}));
+    });
+    // Only now do the clients switch: they must not write to the restored table before it has been scanned.
+    cluster.hosts = restored;
+    const { token, stored } = await lock();
+    if (token <= after.token) run.violate(`The restored cluster gave out ${token}, after ${after.token}.`);
     // A higher value is that of an attempt in the restored cluster whose outcome was unknown.
     if (stored !== before.token && stored <= after.token)
-      this.#steps.violate(`The restored map has ${stored}, not ${before.token}.`);
-    await this.#clients.overwrite(1, 1);
+      run.violate(`The restored map has ${stored}, not ${before.token}.`);
+    await cluster.clients.overwrite(1, 1);
   }
 
   /** Migrations go on meanwhile. */
   async #backUpDuringFault(file: string): Promise<void> {
     this.#changes.start();
-    const backUp = () => eventually('a backup', () => this.#anyWorker().call({ op: 'backUpAll', file }));
-    await Promise.all([this.#injectFault(0), backUp()]).finally(() => this.#changes.stop());
+    await Promise.all([
+      this.#run.injectFault(this.#cluster.faults),
+      this.#cluster.retry('a backup', (host) => host.call('backUpAll', file)),
+    ]);
+    await this.#changes.stop();
   }
 
-  #lock(): Promise<LockResult> {
-    return eventually('a lock', () => this.#anyWorker().call<LockResult>({ op: 'lock' }));
+  async #restore(file: string): Promise<readonly TableHost[]> {
+    const peers = Object.fromEntries(Object.entries(this.#peers).slice(1));
+    for (const name of Object.keys(peers)) await restoreBackup(file, this.#run.path(RESTORED, name));
+    return await this.#cluster.startHosts(Object.keys(peers), { peers }, RESTORED);
   }
+}
 
-  async #checkOwners(): Promise<void> {
-    while (!this.#isOver) {
-      const outcome = await this.#anyWorker().call<string | null>({ op: 'sharedPlace' });
-      if (outcome.kind === 'ok' && outcome.answer !== null)
-        this.#steps.violate(`Two shards own the shard key ${JSON.stringify(outcome.answer)}.`);
-      await pause(CHECK_MS);
-    }
-  }
-
-  #onAll(act: (worker: TableWorker) => Promise<void>): Promise<unknown> {
-    return Promise.all(this.#workers.map(act));
-  }
-
-  #anyWorker(): TableWorker {
-    return this.#options.random.pick(this.#workers);
-  }
-
-  async #injectFault(maxPauseMs = PAUSE_MS): Promise<void> {
-    const { random } = this.#options;
-    await pause(maxPauseMs * random.fraction());
-    const worker = this.#anyWorker();
-    const fault = random.pick(['kill', 'close', 'stop', 'stop', 'cut', 'cut'] as const);
-    const forMs = FAULT_MS * random.fraction();
-    const title = `After ${this.#clients.counts.ok} calls and ${this.#changes.count} migrations: ${fault} ${worker.name}`;
-    await this.#steps.step(title, async () => {
-      this.#faults[fault] += 1;
-      if (fault === 'kill') await worker.kill();
-      else if (fault === 'close') await worker.stop();
-      else if (fault === 'stop') worker.signal('SIGSTOP');
-      else this.#network.isolate(worker.name);
-      await pause(forMs);
-      if (fault === 'stop') worker.signal('SIGCONT');
-      else if (fault === 'cut') this.#network.restore();
-      else await worker.start();
-    });
-  }
+export function describeTables({ data, changes, handovers, memory }: ReturnType<TablesTest['conclude']>) {
+  const { split, merge, move, most, tookMs } = changes;
+  const seconds = (share: number) => ((tookMs[Math.floor(tookMs.length * share)] ?? 0) / 1000).toFixed(1);
+  return [
+    describeData(data),
+    `migrations: ${handovers}. Clients completed ${split} splits, ${merge} merges and ${move} moves`,
+    `  duration: p50 ${seconds(0.5)} s, p90 ${seconds(0.9)} s; at most ${most} at a time`,
+    ...(memory?.hosts ?? []).map(
+      ({ name, replicas, beforeBytes, afterBytes }) =>
+        `${name} memory: ${inMiB(beforeBytes)}, after overwrites ${inMiB(afterBytes)}; ` +
+        `${replicas} replicas, ${inMiB(memory?.dataBytes ?? 0)} in the table`,
+    ),
+  ];
 }

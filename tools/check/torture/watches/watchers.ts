@@ -2,6 +2,8 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 import type { SeededRandom } from '../../../lib/seeded-random.ts';
+import { ClientLoops } from '../client-loops.ts';
+import { poll } from '../eventually.ts';
 import { fromBase64, type Gateway } from '../gateway.ts';
 import type { WatchedEvent, WatchedHistory } from './watched-history.ts';
 
@@ -12,7 +14,7 @@ const COUNT = 4;
  */
 const MAX_READ_DELAY_MS = 500;
 const MAX_RECONNECT_DELAY_MS = 4000;
-const POLL_MS = 20;
+const USUAL_RECONNECT_DELAY_MS = 20;
 
 export interface WatchersOptions {
   readonly endpoints: readonly string[];
@@ -37,8 +39,7 @@ export class Watchers {
   compactedCount = 0;
   readonly #options: WatchersOptions;
   readonly #watchers: readonly Watcher[];
-  readonly #end = new AbortController();
-  #work: Promise<unknown> = Promise.resolve();
+  readonly #loops = new ClientLoops();
 
   constructor(options: WatchersOptions) {
     this.#options = options;
@@ -50,7 +51,14 @@ export class Watchers {
   /** `next` is the first revision to watch. */
   start(next: number): void {
     for (const watcher of this.#watchers) watcher.next = next;
-    this.#work = Promise.all(this.#watchers.map((watcher) => this.#run(watcher)));
+    this.#loops.start(COUNT, async (number, signal) => {
+      const watcher = this.#watchers[number] as Watcher;
+      // The server may be down or unresponsive. The watcher then resumes on another one.
+      await this.#watch(watcher, signal).catch(() => undefined);
+      return watcher.random.below(
+        watcher.random.chance(0.1) ? MAX_RECONNECT_DELAY_MS : USUAL_RECONNECT_DELAY_MS,
+      );
+    });
   }
 
   /**
@@ -58,32 +66,23 @@ export class Watchers {
    * each one that takes too long.
    */
   async finish(revision: number, maxMs: number): Promise<readonly string[]> {
-    const endMs = performance.now() + maxMs;
     const late = () => this.#watchers.filter(({ next }) => next <= revision);
-    while (late().length > 0 && performance.now() < endMs) await pause(POLL_MS);
+    await poll(maxMs, () => late().length === 0);
     const messages = late().map(
       ({ name, next }) => `${name} did not receive revisions ${next} to ${revision} within ${maxMs} ms.`,
     );
-    this.#end.abort();
-    await this.#work;
+    await this.stop();
     return messages;
   }
 
-  async #run(watcher: Watcher): Promise<void> {
-    const { signal } = this.#end;
-    while (!signal.aborted) {
-      // The server may be down or unresponsive. The watcher then resumes on another one.
-      await this.#watch(watcher).catch(() => undefined);
-      const delayMs = watcher.random.below(watcher.random.chance(0.1) ? MAX_RECONNECT_DELAY_MS : POLL_MS);
-      await pause(delayMs, undefined, { signal }).catch(() => undefined);
-    }
+  stop(): Promise<void> {
+    return this.#loops.stop();
   }
 
   /** Resolves when the watcher leaves this server. */
-  async #watch(watcher: Watcher): Promise<void> {
+  async #watch(watcher: Watcher, signal: AbortSignal): Promise<void> {
     const { endpoints, gateway, history, lostShare } = this.#options;
     const { random, name } = watcher;
-    const { signal } = this.#end;
     const create_request = { key: ALL_KEYS, range_end: ALL_KEYS, start_revision: `${watcher.next}` };
     const responses = gateway.stream<WatchResponse>(
       random.pick(endpoints),

@@ -1,22 +1,23 @@
 /** Adapts a server with the etcd API to the `Store` interface. */
 
-import { type Gateway, mapped } from '../gateway.ts';
-import { type Entry, type Guarantees, labelOf, type Store, valueWith } from './store.ts';
+import { type Entry, type Limits, labelOf, mapped, type Store, valueWith } from '../workload/store.ts';
+import type { Gateway } from './gateway.ts';
 
 /** The default of `--max-request-bytes`. */
 const REQUEST_BYTES = 1_572_864;
 const PREFIX = 'data/';
 const AFTER_PREFIX = 'data0';
 
-export const etcdGuarantees: Guarantees = {
+export const etcdLimits: Limits = {
   valueBytes: { accepted: REQUEST_BYTES - 2048, refused: REQUEST_BYTES + 1, error: /request is too large/ },
   keysPerChange: { accepted: 128, refused: 129, error: /too many operations/ },
-  hasAtomicScans: true,
+  splitsByRange: false,
 };
 
 export function etcdStore(gateway: Gateway, { name, endpoint }: { name: string; endpoint: string }): Store {
   return {
     name,
+    wasScanAtomic: () => true,
     read: async (key) =>
       mapped(await gateway.get(endpoint, PREFIX + key), (found) => found && labelOf(found.value)),
     async change({ keys, label, expected }) {

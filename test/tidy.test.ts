@@ -2,7 +2,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { repeatedNames, unexpectedAtTheRoot, untidiness } from './tidy/file-rules.ts';
-import { forbiddenImports } from './tidy/import-table.ts';
+import { forbiddenImports, importCycles } from './tidy/import-table.ts';
 import { importsOf, repositoryFiles } from './tidy/source-file.ts';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
@@ -12,6 +12,10 @@ const texts = repositoryFiles(root, /\.(ts|mjs|md|json|ya?ml|txt|proto|svg)$|^\.
 describe('the repository', () => {
   it('imports only what the table of the architecture allows', () => {
     expect(sources.flatMap(forbiddenImports)).toEqual([]);
+  });
+
+  it('has no import cycles, not even between types', () => {
+    expect(importCycles(repositoryFiles(root, /\.(tsx?|mjs)$/))).toEqual([]);
   });
 
   it('has the files, and the imports, that make these checks mean something', () => {
@@ -90,6 +94,15 @@ describe('a planted violation is found:', () => {
 
   it.each(plantedFiles)('%s: %s', (path, text) => {
     expect(untidiness({ path, text })).toHaveLength(1);
+  });
+
+  it('a cycle that an import of types closes', () => {
+    const files = [
+      { path: 'runtime/a.ts', text: "import { b } from './b.ts';" },
+      { path: 'runtime/b.ts', text: "import type { A } from './a.ts';" },
+      { path: 'runtime/c.ts', text: "import { a } from './a.ts';\nimport { b } from './b.ts';" },
+    ];
+    expect(importCycles(files)).toEqual(['runtime/a.ts → runtime/b.ts → runtime/a.ts']);
   });
 
   it('a folder that does not belong at the root', () => {

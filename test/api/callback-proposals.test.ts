@@ -1,7 +1,8 @@
 /** Proposals whose responses are passed to callbacks. */
 
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { type EtcdBackend, proposeFor } from '../../runtime/server/api/etcd/etcd-backend.ts';
+import type { EtcdBackend } from '../../runtime/server/api/etcd/etcd-backend.ts';
+import { proposeFor } from '../../runtime/server/backend/callback-proposals.ts';
 import { raftBackend } from '../../runtime/server/raft-backend.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';

@@ -4,7 +4,6 @@ import type { VersionReport } from '../../../node/machine-versions.ts';
 import type { Metric } from '../../../node/metrics/metric-text.ts';
 import type { Cancellation } from '../../../raft/requests/client-requests.ts';
 import type { SnapshotSource } from '../../../raft/state-machine.ts';
-import { RaftNode } from '../../../shared/raft-node.ts';
 import type { Access, ReadableAuth } from '../../../store/auth/auth-state.ts';
 import type { Caller } from '../../../store/auth/caller.ts';
 import type { ReadableStore } from '../../../store/key-value-store.ts';
@@ -234,33 +233,4 @@ export interface ServedMember {
   readonly isFutureVoter: boolean;
   /** Whether this server is connected to the member. Always true for itself. */
   readonly isReachable: boolean;
-}
-
-/** Exactly one of the methods is called, once. */
-export interface ProposalCallbacks {
-  done(result: Uint8Array): void;
-  failed(error: unknown): void;
-  /** If this aborts while the command is waiting for a leader, the command is dropped. */
-  readonly signal?: Cancellation | undefined;
-}
-
-/**
- * The node behind each backend. Keyed by the `propose` function, so a backend that overrides `propose` still
- * sees every proposal.
- */
-export const proposingNodes = new WeakMap<EtcdBackend['propose'], RaftNode>();
-
-/** Proposes a command, and reports to callbacks, because a promise per put costs more than its log entry. */
-export function proposeFor(backend: EtcdBackend, command: Uint8Array, callbacks: ProposalCallbacks): void {
-  try {
-    const node = proposingNodes.get(backend.propose);
-    // The application may have overridden the node's `propose` too.
-    if (node?.propose === RaftNode.prototype.propose) return node.proposeFor(command, callbacks);
-    backend.propose(command).then(
-      (result) => callbacks.done(result),
-      (thrown: unknown) => callbacks.failed(thrown),
-    );
-  } catch (thrown) {
-    callbacks.failed(thrown);
-  }
 }

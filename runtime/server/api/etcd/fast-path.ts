@@ -6,11 +6,11 @@ import { onlyKey } from '../../../store/build-requests.ts';
 import type { ByteString } from '../../../store/byte-string.ts';
 import { type PutBytes, PutEncoder } from '../../../store/plain-put.ts';
 import type { KeyValue } from '../../../store/results.ts';
+import { type ProposalCallbacks, proposeFor } from '../../backend/callback-proposals.ts';
 import type { ShortMessage } from '../../http2/server-stream.ts';
 import type { Identity } from './auth/client.ts';
 import { READ_LOCALLY, USER } from './auth/method-rules.ts';
 import { type BackendClient, isMissingCaller } from './backend-client.ts';
-import { type ProposalCallbacks, proposeFor } from './etcd-backend.ts';
 import {
   type HeaderWriter,
   integerTag,

@@ -91,8 +91,8 @@ describe('the page of a running cluster', () => {
 
     await page.keyboard.press('x');
 
-    await eventually(() => page.getByRole('alert').textContent()).toContain('npm start -- --allow-faults');
-    expect(await actions.textContent()).toContain('start them with npm start -- --allow-faults');
+    await eventually(() => page.getByRole('alert').textContent()).toContain('without --allow-faults');
+    expect(await actions.textContent()).toContain('start them and the inspector with --allow-faults');
     expect(await actions.getByRole('button', { name: 'Kill' }).isDisabled()).toBe(true);
     expect(await page.getAttribute('[data-role=leader]', 'data-server')).toBe(leader);
   });

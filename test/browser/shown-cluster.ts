@@ -1,4 +1,4 @@
-/** A cluster as `npm start` starts it, for all tests of a file, and pages that show it. */
+/** A cluster as `raftchart start` starts it, for all tests of a file, and pages that show it. */
 
 import type { Browser, Page } from 'playwright-core';
 import { RaftchartProcess } from '../command-line/raftchart-process.ts';

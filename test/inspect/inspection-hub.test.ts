@@ -181,9 +181,9 @@ describe('a server that sends more messages than are stored', () => {
     expect(early.messages.filter(({ type }) => type === '@xstate.actor')).toHaveLength(1);
     expect(early.messages.some(isNote('down'))).toBe(false);
     expect(late.messages.length).toBeLessThan(early.messages.length);
-    expect(late.messages.slice(0, 3)).toMatchObject([
+    expect(early.messages.some(isNote('dropped'))).toBe(false);
+    expect(late.messages.slice(0, 2)).toMatchObject([
       { type: '@xstate.actor', sessionId: 'n1' },
-      { note: { kind: 'dropped' } },
       {
         type: '@xstate.snapshot',
         raft: { lines: expect.arrayContaining([expect.objectContaining({ kind: 'gap' })]) },

@@ -186,7 +186,7 @@ describe('the inspector', () => {
 
     expect([response.status, await response.text()]).toEqual([
       403,
-      expect.stringContaining('npm start -- --allow-faults'),
+      expect.stringContaining('without --allow-faults'),
     ]);
   });
 

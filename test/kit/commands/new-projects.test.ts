@@ -237,7 +237,7 @@ describe('a project made from Raft', () => {
     const answer = await putAndRead(cluster).finally(() => cluster.end('SIGTERM'));
 
     expect(createdRaft.code).toBe(0);
-    expect(scripts.start).toBe('raftchart generate && raftchart start');
+    expect(scripts.start).toBe('raftchart generate && raftchart start --allow-faults --view now');
     expect(text).toMatch(/^changed generated\//);
     expect(code).toBe(0);
     expect(answer).toMatchObject({

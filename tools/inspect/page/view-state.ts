@@ -3,6 +3,7 @@
 import { computed, signal } from '@preact/signals';
 import type { Playground } from '../playground/playground.ts';
 import type { Tour } from '../playground/tours.ts';
+import { serverStatusAt } from '../run/server-status.ts';
 import { Timeline } from '../timeline/timeline.ts';
 import type { Explainer } from '../why/explainer.ts';
 import type { RuleSource } from '../why/rule-source.ts';
@@ -65,7 +66,8 @@ export const speeds: readonly number[] = [0.25, 0.5, 1, 2, 4, 16];
 export const chosenActor = signal<string | null>(null);
 /**
  * The server that the chart and the explanation are about. Selecting a server sets it. Stepping through the
- * run resets it to null, which means the server that took the shown step.
+ * run resets it to null, which means the server that took the shown step, or the leader while following a
+ * live cluster.
  */
 export const explainedServer = signal<string | null>(null);
 chosenActor.subscribe((id) => {
@@ -107,14 +109,26 @@ export const shownMoment = computed(() => {
 /** The servers, or the actors of another program. */
 export const rootActors = computed(() => timeline.value.actorsAt(shownMoment.value));
 
-/** The actor in the chart and the panels: the selected one, or the one that took the shown step. */
+/** The running leader with the highest term in a live cluster. Null for other sources. */
+export const liveLeader = computed(() => {
+  if (source.value?.kind !== 'live') return null;
+  const leaders = rootActors.value
+    .map(({ id }) => ({ ...serverStatusAt(timeline.value, id, shownMoment.value), id }))
+    .filter(({ role, availability }) => role === 'leader' && availability !== 'down');
+  return leaders.sort((one, other) => other.term - one.term)[0]?.id ?? null;
+});
+
+/**
+ * The actor in the chart and the panels: the selected one, or else the leader of a live cluster, or else the
+ * one that took the shown step.
+ */
 export const actorInView = computed(() => {
   const known = rootActors.value;
   const isKnown = (id: string | null | undefined) => known.some((actor) => actor.id === id);
   const chosen = chosenActor.value;
   if (chosen !== null && isKnown(chosen)) return chosen;
   const isStill = !isPlaying.value && source.value?.kind !== 'live';
-  const acting = isStill ? timeline.value.moment(shownMoment.value)?.actor : null;
+  const acting = isStill ? timeline.value.moment(shownMoment.value)?.actor : liveLeader.value;
   return acting != null && isKnown(acting) ? acting : (known[0]?.id ?? null);
 });
 

@@ -14,7 +14,7 @@ export const startClusterInspector: StartInspector = (...given) => inspectorWith
 /** `page` is the folder of the built web app. Resolves with null if the app is not built. */
 export async function inspectorWith(
   page: string | null,
-  ...[members, { port, user, processes }]: Parameters<StartInspector>
+  ...[members, { port, user, processes, view }]: Parameters<StartInspector>
 ): ReturnType<StartInspector> {
   if (page === null) return null;
   const client = new ClusterClient({ user });
@@ -24,6 +24,7 @@ export async function inspectorWith(
     isAlwaysOn: false,
     stately: false,
     page,
+    view,
     ...(processes === null ? {} : { controls: { processes } }),
   };
   return InspectorServer.start({ ...options, port }).catch((cause: NodeJS.ErrnoException) => {

@@ -11,6 +11,7 @@ import { type WebSocket, WebSocketServer } from 'ws';
 import { isLocalRequest } from '../../../runtime/server/api/pages/local-request.ts';
 import type { ClusterClient } from '../../../runtime/server/command-line/client/cluster-client.ts';
 import type { ProcessFaults } from '../../../runtime/server/command-line/start/local-cluster.ts';
+import type { InspectorView } from '../../../runtime/server/command-line/start/start-settings.ts';
 import { LiveControls } from '../controls/live-controls.ts';
 import { HealthWatch } from '../health/health-watch.ts';
 import { HostPoller } from '../health/hosts/host-poller.ts';
@@ -46,6 +47,8 @@ export interface InspectorOptions {
    * started them.
    */
   readonly controls?: { readonly processes: ProcessFaults | null };
+  /** The view in which a live cluster opens, unless the URL selects one. Default: 'health'. */
+  readonly view?: InspectorView | undefined;
   /** The source of edits for --watch. */
   readonly spec?: SpecWatch;
   /** The trace files to open initially. */
@@ -133,7 +136,8 @@ export class InspectorServer {
     const commands = this.#controls === null ? '' : COMMANDS_META;
     const edits = this.#options.spec === undefined ? '' : EDITS_META;
     const health = this.#health === null ? '' : HEALTH_META;
-    return WATCH_META + health + commands + edits + this.#traces.meta;
+    const view = `<meta name="view" content="${this.#options.view ?? 'health'}" />`;
+    return WATCH_META + health + commands + edits + view + this.#traces.meta;
   }
 
   #openControls(processes: ProcessFaults | null): LiveControls {

@@ -111,7 +111,7 @@ export class LiveServer {
     const messages = this.#trace.take(line).flatMap((step) => this.#messages.take(step));
     const isSeamless = isRenewal && line.kind !== 'step' && this.#continues(line);
     if (this.#beginning === null) for (const message of messages) this.#source.publish(message);
-    else this.#begin(messages, isSeamless);
+    else this.#begin(isRenewal && !isSeamless ? messages : withoutGapNote(messages), isSeamless);
     if (line.kind === 'step') this.#nextStep = line.step + 1;
     if (line.kind === 'gap') this.#nextStep = line.step;
   }
@@ -151,3 +151,10 @@ export class LiveServer {
     this.#source.publish({ type: '@raftchart.note', timeMs: this.#options.nowMs(), note });
   }
 }
+
+/**
+ * A stream begins with a gap, which stands for the steps before the connection. They are no loss, unless an
+ * earlier connection should have delivered them.
+ */
+const withoutGapNote = (messages: readonly Inspection[]) =>
+  messages.filter((message) => message.type !== '@raftchart.note' || message.note.kind !== 'dropped');

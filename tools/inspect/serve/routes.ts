@@ -70,8 +70,8 @@ export function streamHealth(watch: HealthWatch, response: ServerResponse): void
 }
 
 const FAULTS_NOT_ALLOWED =
-  'Cannot change this cluster: it was started without --allow-faults. Stop it, and start it with ' +
-  '`npm start -- --allow-faults`.\n';
+  'Cannot change this cluster: the inspector was started without --allow-faults. Start it and the ' +
+  'servers with that flag, as `npm start` does.\n';
 const MAX_COMMAND_BYTES = 65_536;
 
 /** Responds when the command has completed: 200, or 409 with the reason why it failed. */

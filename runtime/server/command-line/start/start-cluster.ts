@@ -17,7 +17,7 @@ import { firstLibraryPort, firstPort } from './cluster-ports.ts';
 import { LocalCluster, type ProcessFaults } from './local-cluster.ts';
 import { type Member, membersFrom, serverNames } from './members.ts';
 import { serverEnvironment } from './server-process.ts';
-import { inspectorPort, type StartSettings, serverFlags } from './start-settings.ts';
+import { type InspectorView, inspectorPort, type StartSettings, serverFlags } from './start-settings.ts';
 
 export interface ClusterDependencies {
   /** The file that is forked for each server. */
@@ -38,6 +38,8 @@ export interface InspectorOptions {
   readonly user: User | null;
   /** Null if the inspector may not inject faults. */
   readonly processes: ProcessFaults | null;
+  /** The view in which it opens. Default: 'health'. */
+  readonly view?: InspectorView;
 }
 
 interface Inspector {
@@ -79,6 +81,7 @@ export async function startCluster(
       port: inspectorPort(settings),
       user: settings.user,
       processes: settings.allowFaults ? processes : null,
+      view: settings.view,
     };
     const shown = (await inspect?.(members, options).catch(reportNoInspector)) ?? null;
     if (shown !== null && !isEnding) report({ event: 'inspector', url: shown.url });

@@ -9,6 +9,8 @@ import { path, readSetting, wholeNumber } from '../settings/setting-type.ts';
 import { timersFrom } from '../settings/timer-settings.ts';
 import { type Member, memberFlags } from './members.ts';
 
+export type InspectorView = 'health' | 'now';
+
 /** The options as Commander returns them. */
 export interface StartFlags extends UserFlags {
   readonly dataDir: string;
@@ -18,6 +20,7 @@ export interface StartFlags extends UserFlags {
   readonly heartbeatInterval?: string;
   readonly trace?: string;
   readonly allowFaults?: true;
+  readonly view?: InspectorView;
   readonly json?: true;
 }
 
@@ -25,7 +28,7 @@ export type StartSettings = ReturnType<typeof startSettings>;
 
 /** Throws CommandRefusedError. */
 export function startSettings(flags: StartFlags) {
-  const { allowFaults = false, json = false } = flags;
+  const { allowFaults = false, view = 'health', json = false } = flags;
   const dataDir = readSetting(path('directory'), flags.dataDir, '--data-dir');
   const nodes = readSetting(wholeNumber('count', 1, 9), flags.nodes, '--nodes');
   const basePort = readSetting(wholeNumber('port', 0, 65_535), flags.basePort, '--base-port');
@@ -36,7 +39,7 @@ export function startSettings(flags: StartFlags) {
   const trace =
     flags.trace === undefined ? undefined : readSetting(path('directory'), flags.trace, '--trace');
   checkPortRange(basePort, nodes);
-  return { dataDir, nodes, basePort, ...timers, trace, allowFaults, user: userOf(flags), json };
+  return { dataDir, nodes, basePort, ...timers, trace, allowFaults, view, user: userOf(flags), json };
 }
 
 function timerOf(name: 'election-timeout' | 'heartbeat-interval', text: string | undefined) {

@@ -137,7 +137,7 @@ function Note() {
   if (!areActionsPossible())
     return (
       <p class="note row">
-        To act on these servers, start them with <code>npm start -- --allow-faults</code>.
+        To act on these servers, start them and the inspector with <code>--allow-faults</code>.
       </p>
     );
   const { last } = timeline.value;

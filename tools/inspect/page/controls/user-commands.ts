@@ -7,6 +7,7 @@ import {
   actorInView,
   chosenActor,
   errorMessage,
+  explainedServer,
   goTo,
   isPlaying,
   shownMoment,
@@ -73,6 +74,8 @@ export function forkHere(): void {
 async function sendCommands(commands: readonly string[]): Promise<void> {
   errorMessage.value = null;
   goTo(timeline.value.last);
+  // The chart of a killed server no longer changes, so show that of the leader, or of its successor.
+  if (commands.some((command) => command.startsWith('crash '))) explainedServer.value = null;
   for (const command of commands) {
     errorMessage.value = await rejectionOf(command);
     if (errorMessage.value !== null) return;

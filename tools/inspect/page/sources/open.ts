@@ -52,8 +52,9 @@ async function openSource(parameters: URLSearchParams): Promise<void> {
   await showLive(live);
   if (health === undefined) return;
   const { followHealth } = await import('../health/health-state.ts');
+  const opensHealth = document.querySelector('meta[name=view][content=now]') === null;
   // Switches to Health only once a sample arrives, because other XState programs have none.
   followHealth(health, () => {
-    if (!parameters.has('view')) view.value = 'health';
+    if (opensHealth && !parameters.has('view')) view.value = 'health';
   });
 }

@@ -14,8 +14,8 @@ const MAX_MOMENTS_BACK = 5_000;
 /** The selected server, or that of the step if a step was selected later. */
 export const explainedActor = computed(() => {
   const actor = timeline.value.moment(lastStepAt(timeline.value, shownMoment.value))?.actor ?? null;
-  // During playback, the acting server changes too quickly to follow.
-  const acting = state.isMoving.value && !state.isProgram(actor) ? null : actor;
+  // During playback and in a live cluster, the acting server changes too quickly to follow.
+  const acting = state.isMoving.value && !state.isProgram(actor) ? state.liveLeader.value : actor;
   const isKnown = (id: string | null) => state.rootActors.value.some((known) => known.id === id);
   return [state.explainedServer.value, acting].find(isKnown) ?? state.actorInView.value;
 });

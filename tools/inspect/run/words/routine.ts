@@ -80,7 +80,7 @@ function eventWords({ id, before, after }: Step, { type, peer }: BriefEvent): Wo
     case 'PeerUnreachable':
       return [`${id} loses its connection to ${peer}`, 'step'];
     case 'Gap':
-      return [`${id} continues after the gap`, 'step'];
+      return [`${id} reports its whole state`, 'step'];
     default:
       return null;
   }

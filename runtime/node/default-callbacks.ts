@@ -17,7 +17,7 @@ export const REJECTIONS: readonly string[] = [
 
 /** Ignores the problems that pass by themselves, such as a peer that is down. */
 export function warnOfProblem({ kind, detail }: { readonly kind: string; readonly detail: string }): void {
-  if (['replicasDiverged', 'damagedPart', 'clockSkew', ...REJECTIONS].includes(kind))
+  if (['replicasDiverged', 'damagedPart', 'clockSkew', 'messageTooNew', ...REJECTIONS].includes(kind))
     warn(detail, 'onProblem');
 }
 

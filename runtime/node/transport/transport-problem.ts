@@ -13,6 +13,8 @@ export interface TransportProblem {
     | 'frameTooLarge'
     /** An outgoing message was dropped because it exceeds the maximum frame size. */
     | 'messageTooLarge'
+    /** An outgoing message was dropped because its type needs a later cluster version. */
+    | 'messageTooNew'
     /** The peer has acknowledged no data for silenceMs. */
     | 'silentPeer'
     /** A connection was not accepted, for example at maxConnections or at the limit on open files. */
@@ -89,6 +91,9 @@ const nextSteps: Partial<Readonly<Record<TransportProblem['kind'], string>>> = {
   malformedFrame: `${RECONNECTS} that all servers run the same version.`,
   frameTooLarge: `${RECONNECTS} that all servers have the same limits.`,
   messageTooLarge: 'The message was dropped. Raise the limit on all servers.',
+  messageTooNew:
+    'Start all members with this build. A cluster with earlier data then needs `raftchart upgrade --now`, ' +
+    'or in the library waits for machineVersionDelayMs.',
   silentPeer: `${RECONNECTS} the network, and whether the process there hangs.`,
   acceptFailed: 'Find out which processes connect here, or let this process open more files (ulimit -n).',
   unreachablePeer: 'Start that server, or correct its address. This server keeps trying.',

@@ -51,6 +51,12 @@ export interface FrameTools {
   readonly checksum: Checksum;
 }
 
+/**
+ * A message is 'tooLarge' if it does not fit even in a frame of its own, and 'tooNew' if the connection's
+ * cluster version does not have its type. Neither is added.
+ */
+export type AddResult = 'added' | 'tooLarge' | 'tooNew';
+
 /** Collects messages in a writer, as frames of at most maxFrameBytes. */
 export class FrameBuilder {
   #writer: ByteWriter;
@@ -74,11 +80,7 @@ export class FrameBuilder {
     return this.#writer.length;
   }
 
-  /**
-   * Adds a message. Returns false if it does not fit even in a frame of its own. A message is silently
-   * skipped if the connection's cluster version does not support its type.
-   */
-  add(message: PeerMessage): boolean {
+  add(message: PeerMessage): AddResult {
     const writer = this.#writer;
     if (writer.length === 0) this.#beginFrame();
     const start = writer.length;
@@ -93,11 +95,11 @@ export class FrameBuilder {
     const byteLength = writer.length - start;
     if (byteLength === LENGTH_BYTES) {
       this.#rollBack(start);
-      return true;
+      return 'tooNew';
     }
     if (byteLength + CHECKSUM_BYTES > this.#maxFrameBytes) {
       this.#rollBack(start);
-      return false;
+      return 'tooLarge';
     }
     if (writer.length - this.#frameStart - LENGTH_BYTES > this.#maxFrameBytes) {
       this.#rollBack(start);
@@ -107,7 +109,7 @@ export class FrameBuilder {
     }
     writer.setU32(start, byteLength - LENGTH_BYTES);
     writer.setU32(this.#frameStart, writer.length - this.#frameStart - LENGTH_BYTES);
-    return true;
+    return 'added';
   }
 
   /** The bytes of all frames, as a view of the writer. */

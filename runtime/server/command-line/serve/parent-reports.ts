@@ -4,7 +4,9 @@ export type ServerReport =
   /** Clients can connect. Sent once. */
   | { readonly kind: 'listening'; readonly clientEndpoints: readonly string[] }
   /** The leader has changed; null if none is known. */
-  | { readonly kind: 'leader'; readonly leaderId: string | null };
+  | { readonly kind: 'leader'; readonly leaderId: string | null }
+  /** A warning that the user of a local cluster should see without reading the log. */
+  | { readonly kind: 'warning'; readonly text: string };
 
 /**
  * Sends a report to the parent process. Does nothing if this process was not forked or the parent has exited;

@@ -33,6 +33,7 @@ export interface LocalClusterOptions {
   readonly members: readonly Member[];
   readonly entryPoint: string;
   readonly onEvent: (event: ClusterEvent) => void;
+  readonly onWarning: (name: string, text: string) => void;
   /** Called with the server's output if it will not be restarted. */
   readonly onServerFailed: (name: string, reason: string) => void;
   /** Called when the cluster cannot continue. */
@@ -113,6 +114,8 @@ export class LocalCluster {
       const forLibrary = library === undefined ? {} : { libraryEndpoint: hostAndPort(library) };
       this.#options.onEvent({ event: 'node', name, pid, endpoint: urlOf(client), ...forLibrary });
       this.#haveListened.add(name);
+    } else if (report.kind === 'warning') {
+      this.#options.onWarning(name, report.text);
     } else if (report.leaderId === name && this.#leaderId !== name) {
       this.#options.onEvent({ event: 'leader', leaderId: name, isFirst: !this.#hasHadLeader });
       this.#leaderId = name;

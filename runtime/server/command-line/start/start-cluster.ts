@@ -99,6 +99,7 @@ export async function startCluster(
         inspector = showInspector(cluster.faults);
         void notifyServiceManager('READY=1').catch(reportNotNotified);
       },
+      onWarning: (name, text) => say(`${name}: ${text}`),
       onServerFailed: (name, reason) => say(serverFailedText(name, reason)),
       onEnd: () => end(EXIT_REFUSED),
     });

@@ -9,15 +9,13 @@ import type { LockRequestEvent, LockRequestState } from '../../spec/locks.ts';
 import { lockRequestMachine } from '../../spec/machines/lock-request.machine.ts';
 import { BranchTable } from '../../tools/lib/chart/branch-table.ts';
 import type { EffectCall } from '../../tools/lib/chart/effect-call.ts';
-import { BranchCoverage } from '../../tools/paths/branch-coverage.ts';
-import { derivePaths } from '../../tools/paths/derive-paths.ts';
 import { type Edge, Lockstep } from '../../tools/paths/lockstep.ts';
-import { ShortestPaths } from '../../tools/paths/shortest-paths.ts';
 import { explore, type Model } from '../../tools/paths/state-graph.ts';
-import { beforeBoot } from '../../tools/paths/traced-chart.ts';
 import { transitionsOf } from '../../tools/paths/transitions.ts';
-import { compareEdges, walkerOf } from '../model/compare-steps.ts';
+import { reportCoverage } from '../model/chart-coverage.ts';
+import { compareEdges } from '../model/compare-steps.ts';
 import { walkOf } from '../model/random-walk.ts';
+import { replayPaths } from '../model/replay-paths.ts';
 
 const TTL_MS = 1000;
 
@@ -59,22 +57,10 @@ describe('the generated code of a lock request', () => {
     expect(compareEdges(lockstep, edges())).toBeNull();
   });
 
-  it('behaves like the chart on the @xstate/test paths, which cover every transition', () => {
-    const shortest = new ShortestPaths<LockRequestState>();
-    for (const edge of edges()) shortest.record(edge);
-    const coverage = new BranchCoverage(transitionsOf(table));
+  it('behaves like the chart on the @xstate/test paths, which cover every transition', ({ task }) => {
+    const coverage = replayPaths(model, lockstep);
 
-    for (const path of derivePaths(model, shortest.paths)) {
-      const compare = walkerOf(lockstep);
-      let before = beforeBoot;
-      const take = ({ event, state }: (typeof path.steps)[number]) => {
-        expect(compare({ before, event, after: state })).toBeNull();
-        coverage.record(state.trace);
-        before = state;
-      };
-      path.testSync({ events: Object.fromEntries(path.steps.map(({ event }) => [event.type, take])) });
-    }
-
+    reportCoverage(task.meta, { name: 'lock-request', transitions: transitionsOf(table), coverage });
     expect(coverage.complaints([])).toEqual([]);
   });
 });

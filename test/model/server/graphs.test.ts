@@ -17,6 +17,7 @@ import {
 } from '../../../tools/paths/server/server-model.ts';
 import { Survey, type Surveyed } from '../../../tools/paths/server/survey.ts';
 import { beforeBoot, type Traced } from '../../../tools/paths/traced-chart.ts';
+import { reportCoverage } from '../chart-coverage.ts';
 import { walkerOf } from '../compare-steps.ts';
 import { breakStep } from './planted-faults.ts';
 
@@ -62,11 +63,15 @@ describe('the paths that are derived from the graphs', () => {
     paths = [...survey.all()].flatMap(({ graph, paths: found }) => derivePaths(graph.model, found));
   });
 
-  test('take every possible transition of both charts', () => {
+  test('take every possible transition of both charts', ({ task }) => {
     const coverage = new BranchCoverage(serverTransitions);
 
     for (const { steps } of paths) for (const { state } of steps) coverage.record(state.trace);
 
+    for (const [name, child] of Object.entries({ server: '', 'follower-progress': 'follower' })) {
+      const transitions = serverTransitions.filter((transition) => transition.child === child);
+      reportCoverage(task.meta, { name, transitions, coverage, impossible: impossibleTransitions });
+    }
     expect(coverage.complaints(impossibleTransitions)).toEqual([]);
   });
 

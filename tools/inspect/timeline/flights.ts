@@ -1,5 +1,6 @@
 /** Tracks each message from the moment at which it is sent to the moment at which it arrives or is lost. */
 
+import { MessageMatcher } from '../../trace/message-matcher.ts';
 import type { BriefMessage, EntryRange, SentMessage } from './brief-message.ts';
 import { firstFrom } from './sorted.ts';
 
@@ -23,27 +24,23 @@ export class Flights {
   /** In the order in which they first appeared. */
   #flights: Flight[] = [];
   /** By link: the messages whose send or arrival has not been seen yet. */
-  readonly #open = new Map<string, Open[]>();
+  readonly #matchers = new Map<string, MessageMatcher<Flight>>();
 
   /**
    * Records a send. `isLost` is true if the receiver is down or cut off: traces do not always record a loss,
    * so it is presumed. If the message arrives after all, `arrived` corrects this.
    */
-  sent({ from, to, message, moment }: Sending, isLost = false): void {
-    const early = this.#take(from, to, ({ flight, key }) => flight.sentIn === null && key === message.key);
-    if (early !== undefined) early.sentIn = moment;
-    else
-      this.#add({ from, to, message, moment }, { sentIn: moment, endedIn: isLost ? moment : null, isLost });
+  sent(sending: Sending, isLost = false): void {
+    const { from, to, message, moment } = sending;
+    const flight = flightOf(sending, { sentIn: moment, endedIn: isLost ? moment : null, isLost });
+    const early = this.#matcherOf(from, to).match('send', message.key, flight);
+    if (early === undefined) this.#flights.push(flight);
+    else early.sentIn = moment;
   }
 
   /** The arrival may be recorded before the send, because the servers' clocks are skewed. */
-  arrived({ from, to, message, moment }: Sending): BriefMessage {
-    const flight =
-      this.#take(from, to, ({ flight, key }) => flight.sentIn !== null && key === message.key) ??
-      this.#add({ from, to, message, moment }, { sentIn: null, endedIn: moment, isLost: false });
-    flight.endedIn = moment;
-    flight.isLost = false;
-    return flight.message;
+  arrived(sending: Sending): BriefMessage {
+    return this.#arrive(sending, null);
   }
 
   /**
@@ -51,30 +48,25 @@ export class Flights {
    * unless its send was recorded earlier.
    */
   passed(sending: Sending): BriefMessage {
-    const { from, to, message, moment } = sending;
-    if (this.#open.get(linkOf(from, to))?.some(({ key }) => key === message.key) === true)
-      return this.arrived(sending);
-    const flight = flightOf(sending, { sentIn: moment, endedIn: moment, isLost: false });
-    this.#flights.push(flight);
-    return flight.message;
+    return this.#arrive(sending, sending.moment);
   }
 
   /** Marks the oldest unmatched message of this type on the link as lost. */
   lost(from: string, to: string, type: string, moment: number): void {
-    const flight = this.#take(
-      from,
-      to,
-      ({ flight }) => flight.sentIn !== null && flight.message.type === type,
-    );
+    const matcher = this.#matcherOf(from, to);
+    const [flight] = matcher.unmatched
+      .filter(({ sentIn, message }) => sentIn !== null && message.type === type)
+      .sort((one, other) => beginOf(one) - beginOf(other));
     if (flight === undefined) return;
+    matcher.forget((one) => one === flight);
     flight.endedIn = moment;
     flight.isLost = true;
   }
 
   /** Marks all messages in flight on broken links as lost. */
   loseAll(isBroken: (from: string, to: string) => boolean, moment: number): void {
-    for (const open of this.#open.values())
-      for (const { flight } of open) {
+    for (const { unmatched } of this.#matchers.values())
+      for (const flight of unmatched) {
         if (flight.endedIn !== null || !isBroken(flight.from, flight.to)) continue;
         flight.endedIn = moment;
         flight.isLost = true;
@@ -98,30 +90,26 @@ export class Flights {
 
   forgetBefore(moment: number): void {
     this.#flights = this.#flights.slice(firstFrom(this.#flights, moment, beginOf));
-    for (const [link, open] of this.#open)
-      this.#open.set(
-        link,
-        open.filter(({ flight }) => beginOf(flight) >= moment),
-      );
+    for (const matcher of this.#matchers.values()) matcher.forget((flight) => beginOf(flight) < moment);
   }
 
-  #add(sending: Sending, times: FlightTimes): Flight {
-    const { from, to, message } = sending;
-    const flight = flightOf(sending, times);
-    this.#flights.push(flight);
-    const link = linkOf(from, to);
-    const open = this.#open.get(link) ?? [];
-    open.push({ flight, key: message.key });
-    // Lost messages are never matched. Without a bound, every search would get slower.
-    if (open.length > 2 * MAX_OPEN_FLIGHTS) open.splice(0, MAX_OPEN_FLIGHTS);
-    this.#open.set(link, open);
-    return flight;
+  /** `sentIn` applies if no send was recorded. If it is null, the arrival waits for the send. */
+  #arrive(sending: Sending, sentIn: number | null): BriefMessage {
+    const { from, to, message, moment } = sending;
+    const unsent = flightOf(sending, { sentIn, endedIn: moment, isLost: false });
+    const early = sentIn === null ? unsent : undefined;
+    const flight = this.#matcherOf(from, to).match('arrival', message.key, early) ?? unsent;
+    if (flight === unsent) this.#flights.push(flight);
+    flight.endedIn = moment;
+    flight.isLost = false;
+    return flight.message;
   }
 
-  #take(from: string, to: string, fits: (one: Open) => boolean): Flight | undefined {
-    const open = this.#open.get(linkOf(from, to));
-    const position = open?.findIndex(fits) ?? -1;
-    return position === -1 ? undefined : open?.splice(position, 1)[0]?.flight;
+  #matcherOf(from: string, to: string): MessageMatcher<Flight> {
+    const link = `${from} ${to}`;
+    const matcher = this.#matchers.get(link) ?? new MessageMatcher();
+    this.#matchers.set(link, matcher);
+    return matcher;
   }
 }
 
@@ -143,15 +131,6 @@ const flightOf = ({ from, to, message }: Sending, { sentIn, endedIn, isLost }: F
   endedIn,
   isLost,
 });
-
-interface Open {
-  readonly flight: Flight;
-  readonly key: string;
-}
-
-const MAX_OPEN_FLIGHTS = 500;
-
-const linkOf = (from: string, to: string) => `${from} ${to}`;
 
 /** The sort key: the first moment in which the message appeared. */
 const beginOf = ({ sentIn, endedIn }: Flight) => Math.min(sentIn ?? Infinity, endedIn ?? Infinity);

@@ -2,8 +2,8 @@
 
 import { cut } from '../../lib/terminal/text-width.ts';
 import type { TracedState } from './diagram-event.ts';
+import { MessageSenders, type MessageSurvey } from './drawn-messages.ts';
 import { Lanes, legend, type Mark } from './lanes.ts';
-import { MessageMatcher, type MessageSurvey } from './message-matcher.ts';
 import type { NumberedEvent } from './read-traces.ts';
 
 export interface DiagramOptions {
@@ -28,7 +28,7 @@ const TIME_COLUMNS = 11;
 export class Diagram {
   readonly #options: DiagramOptions;
   readonly #survey: MessageSurvey;
-  readonly #messages: MessageMatcher;
+  readonly #messages: MessageSenders;
   readonly #laneOf: ReadonlyMap<string, number>;
   readonly #lanes: Lanes;
   readonly #states = new Map<string, TracedState>();
@@ -43,7 +43,7 @@ export class Diagram {
       .sort((one, other) => one.localeCompare(other, 'en', { numeric: true }));
     this.#options = options;
     this.#survey = survey;
-    this.#messages = new MessageMatcher(survey);
+    this.#messages = new MessageSenders(survey);
     this.#laneOf = new Map(names.map((name, lane) => [name, lane]));
     this.#lanes = new Lanes(names);
   }

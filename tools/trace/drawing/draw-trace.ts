@@ -4,7 +4,7 @@ import { visibleText } from '../../../runtime/raft/trace/visible-text.ts';
 import { CommandRefusedError } from '../../../runtime/server/command-line/command-errors.ts';
 import { TracedGroup } from '../traced-group.ts';
 import { Diagram } from './diagram.ts';
-import { MessageSurvey } from './message-matcher.ts';
+import { MessageSurvey } from './drawn-messages.ts';
 import { type NumberedEvent, readTraces } from './read-traces.ts';
 import { isAfter, isBefore, type TraceRange } from './trace-range.ts';
 

@@ -1,27 +1,14 @@
-/** Matches each message that arrives with the oldest message in flight that has the same receiver and key. */
+/** Finds out, in two passes through a trace, which messages arrive and which step has sent them. */
 
+import { MessageMatcher } from '../message-matcher.ts';
 import type { NumberedEvent } from './read-traces.ts';
 
 const matchKeyOf = (to: string, key: string) => `${to} ${key}`;
 
-/** Messages in flight, the oldest first. */
-class InFlight {
-  readonly #queues = new Map<string, number[]>();
-
-  add(matchKey: string, message: number): void {
-    const queue = this.#queues.get(matchKey);
-    if (queue === undefined) this.#queues.set(matchKey, [message]);
-    else queue.push(message);
-  }
-
-  take(matchKey: string): number | undefined {
-    const queue = this.#queues.get(matchKey);
-    if (queue?.length === 1) this.#queues.delete(matchKey);
-    return queue?.shift();
-  }
-}
 /** The number of arrived messages that are kept, to recognise duplicates. */
 const MAX_ARRIVED = 50_000;
+/** Stands for an arrival that precedes its send in the merged trace, because of clock skew. */
+const EARLY = -1;
 
 /** For the first pass through the trace: collects the servers, and the messages that arrive. */
 export class MessageSurvey {
@@ -33,9 +20,7 @@ export class MessageSurvey {
   readonly incomplete = new Set<string>();
   #sentCount = 0;
   #arrived = new Uint8Array(1024);
-  readonly #inFlight = new InFlight();
-  /** Counts the messages whose arrival precedes their sending in the merged trace, because of clock skew. */
-  readonly #early = new Map<string, number>();
+  readonly #matcher = new MessageMatcher<number>();
 
   add({ server, kind, from, key, sent, isOfCluster }: NumberedEvent): void {
     if (server === null) return;
@@ -58,20 +43,12 @@ export class MessageSurvey {
   #send(matchKey: string): void {
     const message = this.#sentCount;
     this.#sentCount += 1;
-    const early = this.#early.get(matchKey) ?? 0;
-    if (early > 0) {
-      this.#markArrived(message);
-      if (early === 1) this.#early.delete(matchKey);
-      else this.#early.set(matchKey, early - 1);
-      return;
-    }
-    this.#inFlight.add(matchKey, message);
+    if (this.#matcher.match('send', matchKey, message) === EARLY) this.#markArrived(message);
   }
 
   #receive(matchKey: string, mayBeEarly: boolean): void {
-    const message = this.#inFlight.take(matchKey);
+    const message = this.#matcher.match('arrival', matchKey, mayBeEarly ? EARLY : undefined);
     if (message !== undefined) this.#markArrived(message);
-    else if (mayBeEarly) this.#early.set(matchKey, (this.#early.get(matchKey) ?? 0) + 1);
   }
 
   /** `#arrived` has one bit per message. */
@@ -87,10 +64,10 @@ export class MessageSurvey {
 }
 
 /** For the second pass through the trace: finds the step that sent each message. */
-export class MessageMatcher {
+export class MessageSenders {
   readonly #survey: MessageSurvey;
   #sentCount = 0;
-  readonly #inFlight = new InFlight();
+  readonly #matcher = new MessageMatcher<number>();
   readonly #arrived = new Set<string>();
 
   constructor(survey: MessageSurvey) {
@@ -102,14 +79,14 @@ export class MessageMatcher {
     const message = this.#sentCount;
     this.#sentCount += 1;
     if (!this.#survey.arrives(message)) return false;
-    this.#inFlight.add(matchKeyOf(to, key), step);
+    this.#matcher.match('send', matchKeyOf(to, key), step);
     return true;
   }
 
   /** Returns the step that sent the message, 'again' if it has arrived before, or null if it is unknown. */
   receive(to: string, key: string): number | 'again' | null {
     const matchKey = matchKeyOf(to, key);
-    const step = this.#inFlight.take(matchKey);
+    const step = this.#matcher.match('arrival', matchKey);
     if (step === undefined) return this.#arrived.has(matchKey) ? 'again' : null;
     this.#arrived.add(matchKey);
     if (this.#arrived.size > MAX_ARRIVED) this.#forgetOldest();

@@ -2,11 +2,10 @@
 
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import type { GroupsReport, GroupsRequest } from '../../tools/bench/groups-messages.ts';
+import type { GroupsCalls } from '../../tools/bench/groups-host.ts';
 import { GROUPS_HOST } from '../../tools/build/built-program.ts';
 import { Network } from '../../tools/check/torture/network.ts';
 import { WorkerProcess } from '../../tools/check/torture/worker-process.ts';
-import type { ForkedProgram } from '../../tools/lib/subprocess.ts';
 import { newDirectory } from '../new-directory.ts';
 
 const COUNT = 12;
@@ -23,21 +22,19 @@ async function openHosts() {
   };
   const hosts = NAMES.map((id) => {
     const options = { id, peers, dataDir: join(dataDir, id), count: COUNT };
-    const host = new WorkerProcess(id, { path: GROUPS_HOST, options }, surroundings);
-    void host.start();
-    return host as unknown as ForkedProgram<GroupsRequest, GroupsReport>;
+    return new WorkerProcess<object, GroupsCalls>(id, { path: GROUPS_HOST, options }, surroundings);
   });
   onTestFinished(async () => {
     await Promise.all(hosts.map((host) => host.kill()));
     await network.close();
   });
-  await Promise.all(hosts.map((host) => host.next('settled')));
+  await Promise.all(hosts.map((host) => host.start()));
   return { hosts, network };
 }
 
 it('all groups elect a reachable leader, in whichever direction the connection is cut', async () => {
   const { hosts, network } = await openHosts();
-  const look = () => Promise.all(hosts.map((host) => host.request({ kind: 'idle', forMs: 50 }, 'idle')));
+  const look = () => Promise.all(hosts.map((host) => host.ask('idle', 50)));
 
   for (const lost of ['sent', 'received']) {
     while ((await look()).some(({ resting }) => resting < COUNT));

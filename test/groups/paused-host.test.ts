@@ -3,10 +3,10 @@
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
-import type { GroupsReport, GroupsRequest } from '../../tools/bench/groups-messages.ts';
+import type { GroupsCalls } from '../../tools/bench/groups-host.ts';
 import { freePeers } from '../../tools/bench/with-servers.ts';
 import { GROUPS_HOST } from '../../tools/build/built-program.ts';
-import { ForkedProgram } from '../../tools/lib/subprocess.ts';
+import { WorkerProcess } from '../../tools/check/torture/worker-process.ts';
 import { newDirectory } from '../new-directory.ts';
 
 it('a host that pauses for 300 ms wakes none of its 1000 quiesced groups', async () => {
@@ -14,16 +14,13 @@ it('a host that pauses for 300 ms wakes none of its 1000 quiesced groups', async
   const peers = await freePeers(['h1', 'h2', 'h3']);
   const hosts = Object.keys(peers).map((id) => {
     const options = { id, peers, dataDir: join(directory, id), count: 1000 };
-    const host = new ForkedProgram<GroupsRequest, GroupsReport>({ path: GROUPS_HOST, options });
-    host.fork();
+    const host = new WorkerProcess<object, GroupsCalls>(id, { path: GROUPS_HOST, options });
     onTestFinished(() => host.kill());
     return host;
   });
-  await Promise.all(hosts.map((host) => host.next('settled')));
+  await Promise.all(hosts.map((host) => host.start()));
   const restingIn = async () => {
-    const reports = await Promise.all(
-      hosts.map((host) => host.request({ kind: 'idle', forMs: 200 }, 'idle')),
-    );
+    const reports = await Promise.all(hosts.map((host) => host.ask('idle', 200)));
     return reports.map(({ resting }) => resting);
   };
   while ((await restingIn()).some((count) => count < 1000));

@@ -1,4 +1,7 @@
-/** The messages between the benchmark and its server processes. */
+/**
+ * The messages between the benchmark and its server processes. They must stay compatible, because `--compare`
+ * starts the server of another checkout.
+ */
 
 import type { LoadFigures, LoadOptions } from './load.ts';
 import type { LongestBlock } from './loop-monitor.ts';

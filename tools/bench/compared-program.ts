@@ -1,12 +1,12 @@
 /** The programs that a comparison starts: etcd, this checkout of raftchart, and another version. */
 
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, relative, resolve, sep } from 'node:path';
+import { existsSync } from 'node:fs';
+import { join, relative, resolve } from 'node:path';
 import { COMMAND_LINE } from '../build/built-program.ts';
 import { repository } from '../build/repository.ts';
 import { buildReleasedProgram } from '../check/torture/released-program.ts';
+import { temporaryFolder } from './with-servers.ts';
 
 export interface ComparedProgram {
   readonly name: string;
@@ -39,9 +39,7 @@ export function installedEtcd(): ComparedProgram {
 /** `source` is the folder of a built checkout, or a commit of this repository, which is then bundled. */
 export async function otherVersion(source: string): Promise<ComparedProgram> {
   if (existsSync(source)) return otherCheckout(source);
-  const folder = mkdtempSync(join(tmpdir(), 'raftchart-bench-'));
-  process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
-  const program = await buildReleasedProgram(source, folder);
+  const program = await buildReleasedProgram(source, temporaryFolder());
   return { name: source, command: [process.execPath, program, 'serve'], checkout: null };
 }
 
@@ -60,6 +58,7 @@ export function otherCheckout(folder: string): ComparedProgram {
  * Maps the path of a program in this checkout to another checkout, which may have an older directory layout.
  */
 export function programIn(checkout: string, program: string): string {
-  const path = join(checkout, relative(repository, program));
-  return existsSync(path) ? path : path.replace(`processes${sep}`, '');
+  const path = relative(repository, program);
+  const olderPath = path.replace('bench', join('processes', 'bench'));
+  return join(checkout, existsSync(join(checkout, path)) ? path : olderPath);
 }

@@ -1,12 +1,11 @@
 /** Measures many groups in three processes: idle, busy, after a restart, and after a process was killed. */
 
-import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { GROUPS_HOST } from '../build/built-program.ts';
-import { ForkedProgram } from '../lib/subprocess.ts';
-import type { GroupsHostOptions, GroupsReport, GroupsRequest } from './groups-messages.ts';
+import type { WorkerProcess } from '../check/torture/worker-process.ts';
+import type { GroupsCalls } from './groups-host.ts';
 import { progress } from './progress.ts';
-import { freePeers, withServers } from './with-servers.ts';
+import { withMembers } from './with-servers.ts';
 
 const NAMES = ['h1', 'h2', 'h3'] as const;
 const IDLE_MS = 5000;
@@ -19,26 +18,28 @@ const CALLERS_PER_HOST = 100;
 /** The number of groups whose total throughput is compared with that of a single group. */
 const BUSY_GROUPS = 100;
 
+type GroupsHost = WorkerProcess<object, GroupsCalls>;
+
 export type GroupsFigures = Awaited<ReturnType<typeof benchGroups>>;
 
 export async function benchGroups(count: number) {
   progress('puts into one group');
-  const alone = await withHosts(1, (hosts) => putsPerSecond(hosts));
+  const alone = await withHosts(1, putsPerSecond);
   progress(`puts into ${BUSY_GROUPS} groups`);
-  const busy = await withHosts(BUSY_GROUPS, (hosts) => putsPerSecond(hosts));
+  const busy = await withHosts(BUSY_GROUPS, putsPerSecond);
   return await withHosts(count, async (hosts) => {
     progress(`${count} idle groups`);
     await pause(SETTLE_MS);
-    const idle = await requestAll(hosts, { kind: 'idle', forMs: IDLE_MS }, 'idle');
+    const idle = await Promise.all(hosts.map((host) => host.ask('idle', IDLE_MS)));
     const most = idle.reduce((best, { leads }, at) => (leads > (idle[best]?.leads ?? 0) ? at : best), 0);
     progress('a process is killed');
     const killed = hosts[most] as GroupsHost;
     await killed.kill();
     const beganMs = performance.now();
-    await (hosts.find((host) => host !== killed) as GroupsHost).request({ kind: 'reach all' }, 'reach all');
+    await (hosts.find((host) => host !== killed) as GroupsHost).ask('reachAll');
     const takeoverSeconds = (performance.now() - beganMs) / 1000;
     progress('it restarts');
-    const restarted = await killed.start();
+    await killed.start();
     return {
       count,
       putsPerSecond: { alone, busyGroups: BUSY_GROUPS, busy },
@@ -47,7 +48,7 @@ export async function benchGroups(count: number) {
         memoryBytes: Math.max(...idle.map(({ memoryBytes }) => memoryBytes)),
       },
       killed: { leaders: idle[most]?.leads ?? 0, takeoverSeconds },
-      restart: restarted,
+      restart: await killed.ask('startup'),
     };
   });
 }
@@ -62,42 +63,13 @@ export function linesOfGroups({ count, putsPerSecond: puts, idle, killed, restar
   ];
 }
 
-class GroupsHost extends ForkedProgram<GroupsRequest, GroupsReport> {
-  constructor(options: GroupsHostOptions) {
-    super({ path: GROUPS_HOST, options });
-  }
-
-  /** Resolves with the seconds until its groups were open, and until they had leaders. */
-  async start() {
-    this.fork();
-    const { seconds: opened } = await this.next('opened');
-    const { seconds: settled } = await this.next('settled');
-    return { opened, settled };
-  }
-}
-
-async function withHosts<Result>(
-  count: number,
-  use: (hosts: readonly GroupsHost[]) => Promise<Result>,
-): Promise<Result> {
-  const peers = await freePeers(NAMES);
-  return withServers(
-    (folder) => NAMES.map((id) => new GroupsHost({ id, dataDir: join(folder, id), peers, count })),
-    use,
-  );
-}
-
-function requestAll<Kind extends GroupsReport['kind']>(
-  hosts: readonly GroupsHost[],
-  request: GroupsRequest,
-  kind: Kind,
-) {
-  return Promise.all(hosts.map((host) => host.request(request, kind)));
+function withHosts<Result>(count: number, use: (hosts: readonly GroupsHost[]) => Promise<Result>) {
+  return withMembers(NAMES, { path: GROUPS_HOST, options: { count } }, use);
 }
 
 async function putsPerSecond(hosts: readonly GroupsHost[]): Promise<number> {
-  const request = { kind: 'puts', forMs: BUSY_MS, callers: CALLERS_PER_HOST } as const;
-  await requestAll(hosts, { ...request, forMs: WARM_UP_MS }, 'puts');
-  const reports = await requestAll(hosts, request, 'puts');
-  return reports.reduce((sum, { perSecond }) => sum + perSecond, 0);
+  const run = (forMs: number) =>
+    Promise.all(hosts.map((host) => host.ask('putsPerSecond', forMs, CALLERS_PER_HOST)));
+  await run(WARM_UP_MS);
+  return (await run(BUSY_MS)).reduce((sum, perSecond) => sum + perSecond, 0);
 }

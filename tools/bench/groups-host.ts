@@ -5,13 +5,14 @@ import { openHost } from '../../runtime/node/hosts/open-host.ts';
 import { RaftError } from '../../runtime/raft/errors.ts';
 import type { StateMachine } from '../../runtime/raft/state-machine.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
-import type { GroupsHostOptions, GroupsReport, GroupsRequest } from './groups-messages.ts';
+import { serve, workerOptions } from '../check/torture/worker-side.ts';
+import type { MemberOptions } from './with-servers.ts';
 
 const OPENED_AT_A_TIME = 50;
 const POLL_INTERVAL_MS = 10;
 
-const { count, ...options }: GroupsHostOptions = JSON.parse(process.argv[2] ?? '');
-const report = (message: GroupsReport) => process.send?.(message);
+/** `count` is the number of groups. */
+const { count, ...options } = workerOptions<MemberOptions & { readonly count: number }>();
 const response = new Uint8Array(1);
 const value = new Uint8Array(256).fill(120);
 
@@ -28,20 +29,26 @@ while (nodes.length < count) {
   );
   nodes.push(...(await Promise.all(next)));
 }
-report({ kind: 'opened', seconds: process.uptime() });
+const opened = process.uptime();
 while (!nodes.every((node) => node.status().leaderId !== null)) await pause(POLL_INTERVAL_MS);
-report({ kind: 'settled', seconds: process.uptime() });
+const settled = process.uptime();
 
-async function idle(forMs: number): Promise<GroupsReport> {
+/** Measures CPU and memory use while the groups are idle. */
+async function idle(forMs: number) {
   const quiescedBefore = quiescedCount();
   const before = process.cpuUsage();
   const beganMs = performance.now();
   await pause(forMs);
   const { user, system } = process.cpuUsage(before);
   const cores = (user + system) / 1000 / (performance.now() - beganMs);
-  const resting = Math.min(quiescedBefore, quiescedCount());
-  const memoryBytes = process.memoryUsage.rss();
-  return { kind: 'idle', cores, memoryBytes, leads: nodes.filter(leads).length, resting };
+  return {
+    cores,
+    memoryBytes: process.memoryUsage.rss(),
+    /** The number of groups that this host leads. */
+    leads: nodes.filter(leads).length,
+    /** The number of quiesced groups at the start or the end of the measurement, whichever is smaller. */
+    resting: Math.min(quiescedBefore, quiescedCount()),
+  };
 }
 
 /**
@@ -61,7 +68,8 @@ async function reach(node: RaftNode): Promise<void> {
   while (!(await tryPut(node)));
 }
 
-async function puts(forMs: number, callers: number): Promise<GroupsReport> {
+/** Callers put values of 256 bytes into the groups that this host leads. */
+async function putsPerSecond(forMs: number, callers: number): Promise<number> {
   const led = nodes.filter(leads);
   const beganMs = performance.now();
   let done = 0;
@@ -71,15 +79,16 @@ async function puts(forMs: number, callers: number): Promise<GroupsReport> {
     }
   };
   if (led.length > 0) await Promise.all(Array.from({ length: callers }, (_, caller) => call(caller)));
-  return { kind: 'puts', perSecond: (done * 1000) / (performance.now() - beganMs) };
+  return (done * 1000) / (performance.now() - beganMs);
 }
 
-process.on('message', async (request: GroupsRequest) => {
-  if (request.kind === 'idle') report(await idle(request.forMs));
-  else if (request.kind === 'puts') report(await puts(request.forMs, request.callers));
-  else {
-    await Promise.all(nodes.map(reach));
-    report({ kind: 'reach all' });
-  }
-});
-process.on('disconnect', () => process.exit());
+const calls = {
+  /** The seconds from the start of the process until its groups were open, and until they had leaders. */
+  startup: () => ({ opened, settled }),
+  idle,
+  putsPerSecond,
+  /** Puts a value into each group. */
+  reachAll: () => Promise.all(nodes.map(reach)),
+};
+export type GroupsCalls = typeof calls;
+serve(calls);

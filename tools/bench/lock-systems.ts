@@ -10,8 +10,9 @@ import type { RaftClient } from '../../runtime/node/clients/raft-client.ts';
 import { messageOf } from '../../runtime/raft/value-kinds.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { CONNECT_MEMBER } from '../build/built-program.ts';
-import type { MemberOptions, MemberReport } from '../check/torture/connect/member.ts';
-import { ForkedProgram, type Subprocess } from '../lib/subprocess.ts';
+import type { MemberCalls, MemberOptions } from '../check/torture/connect/member.ts';
+import { WorkerProcess } from '../check/torture/worker-process.ts';
+import type { Subprocess } from '../lib/subprocess.ts';
 import { ComparedCluster, startServer } from './compared-cluster.ts';
 import { type ComparedProgram, installedEtcd } from './compared-program.ts';
 
@@ -30,7 +31,7 @@ export class RaftchartLocks implements LockSystem {
   readonly name = 'raftchart/client';
   client!: RaftClient;
   readonly #folder: string;
-  #members: readonly ForkedProgram<{ kind: 'cpu' }, MemberReport>[] = [];
+  #members: readonly WorkerProcess<MemberOptions, MemberCalls>[] = [];
 
   constructor(folder: string) {
     this.#folder = folder;
@@ -43,10 +44,9 @@ export class RaftchartLocks implements LockSystem {
     this.#members = endpoints.map((listen, at) => {
       const id = `n${at}`;
       const options: MemberOptions = { id, peers, dataDir: join(this.#folder, id), clients: { listen } };
-      return new ForkedProgram({ path: CONNECT_MEMBER, options });
+      return new WorkerProcess(id, { path: CONNECT_MEMBER, options });
     });
-    for (const member of this.#members) member.fork();
-    await Promise.all(this.#members.map((member) => member.next('leader')));
+    await Promise.all(this.#members.map((member) => member.start()));
     this.client = connect({ endpoints });
   }
 
@@ -63,9 +63,8 @@ export class RaftchartLocks implements LockSystem {
 
   /** The CPU time of this process and the members so far. */
   async cpuMs(): Promise<number> {
-    const reports = await Promise.all(this.#members.map((member) => member.request({ kind: 'cpu' }, 'cpu')));
-    const { user, system } = process.cpuUsage();
-    return reports.reduce((sum, { microseconds }) => sum + microseconds, user + system) / 1000;
+    const usages = await Promise.all(this.#members.map((member) => member.ask('cpuUsage')));
+    return [process.cpuUsage(), ...usages].reduce((sum, { user, system }) => sum + user + system, 0) / 1000;
   }
 }
 

@@ -3,6 +3,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { BenchSettings } from './command-line.ts';
 import type { Report } from './comparison-reports.ts';
+import { median } from './load.ts';
 import { type LockSystem, RaftchartLocks, rivalsOf } from './lock-systems.ts';
 import { progress } from './progress.ts';
 import { withServers } from './with-servers.ts';
@@ -13,9 +14,6 @@ const WAITER_COUNTS = [300, 10_000];
 /** A quarter of the default TTL. The cost of a handover must include the renewals of the waiters. */
 const FIRST_RENEWAL_MS = 2500;
 const BATCH = 500;
-
-const median = (values: readonly number[]) =>
-  values.toSorted((one, other) => one - other)[Math.floor(values.length / 2)] as number;
 
 export async function reportLocks(rounds: number, { isQuick, redlock }: BenchSettings): Promise<Report> {
   const durationMs = isQuick ? 500 : 2000;

@@ -1,28 +1,23 @@
 /** The throughput of typed commands on one key, side by side with that of an earlier commit. */
 
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buildWithLibrary } from '../check/torture/released-program.ts';
-import { ForkedProgram } from '../lib/subprocess.ts';
+import type { WorkerProcess } from '../check/torture/worker-process.ts';
 import type { BenchSettings } from './command-line.ts';
 import type { Report } from './comparison-reports.ts';
 import { type LoadOptions, median } from './load.ts';
-import type { MachinesReport, MachinesRequest } from './machines-member.ts';
+import type { MachinesCalls } from './machines-member.ts';
 import { scramble } from './measured-machine.ts';
 import { progress } from './progress.ts';
-import { freePeers, withServers } from './with-servers.ts';
+import { temporaryFolder, withMembers } from './with-servers.ts';
 
 const MEMBER = 'tools/bench/machines-member.ts';
 const NAMES = ['n1', 'n2', 'n3'];
 
-class Member extends ForkedProgram<MachinesRequest, MachinesReport> {
-  start = async () => void this.fork();
-}
+type Member = WorkerProcess<object, MachinesCalls>;
 
 export async function reportMachines(rounds: number, { isQuick, against }: BenchSettings): Promise<Report> {
-  const folder = mkdtempSync(join(tmpdir(), 'raftchart-bench-'));
-  process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
+  const folder = temporaryFolder();
   const own = await buildWithLibrary(null, join(folder, 'own'), MEMBER);
   const other = against && (await buildWithLibrary(against, join(folder, 'other'), MEMBER));
   const load = { clients: 64, warmupMs: isQuick ? 500 : 2000, durationMs: isQuick ? 500 : 3000 };
@@ -57,13 +52,12 @@ function iterationsFor(microseconds: number): number {
 }
 
 /** Starts a new cluster, so that no measurement inherits the log or the heap of another. */
-async function commandsPerSecond(program: string, load: LoadOptions, iterations: number): Promise<number> {
-  const peers = await freePeers(NAMES);
-  const create = (folder: string) =>
-    NAMES.map((id) => new Member({ path: program, options: { id, peers, dataDir: join(folder, id) } }));
-  return await withServers(create, async (members) => {
-    const leader = await Promise.any(members.map((member) => member.next('leading').then(() => member)));
-    const { figures, leads } = await leader.request({ kind: 'load', load, iterations }, 'figures');
+function commandsPerSecond(path: string, load: LoadOptions, iterations: number): Promise<number> {
+  return withMembers(NAMES, { path, options: {} }, async (members: readonly Member[]) => {
+    const leader = await Promise.any(
+      members.map((member) => member.ask('awaitLeadership').then(() => member)),
+    );
+    const { figures, leads } = await leader.ask('run', load, iterations);
     if (leads && figures.failed === 0) return figures.putsPerSecond;
     throw new Error('The leader changed or a command failed during a round. Run again on an idle machine.');
   });

@@ -2,10 +2,10 @@
 
 import { join } from 'node:path';
 import { TABLES_HOST } from '../build/built-program.ts';
-import { ForkedProgram } from '../lib/subprocess.ts';
+import { WorkerProcess } from '../check/torture/worker-process.ts';
 import { progress } from './progress.ts';
-import type { TablesHostOptions, TablesReport, TablesRequest } from './tables-messages.ts';
-import { freePeers, withServers } from './with-servers.ts';
+import type { TablesCalls, TablesHostOptions } from './tables-host.ts';
+import { freePeers, withMembers, withServers } from './with-servers.ts';
 
 /** With its key, a row has 1,000 bytes. */
 const VALUE_BYTES = 989;
@@ -14,33 +14,16 @@ const SPREAD_MEGABYTES = 60;
 /** The host with the large table is killed as soon as it has acknowledged this much. */
 const KILLED_MEGABYTES = 1000;
 
-export class TablesHost extends ForkedProgram<TablesRequest, TablesReport> {
-  constructor(options: TablesHostOptions) {
-    super({ path: TABLES_HOST, options });
-  }
+export type TablesHost = WorkerProcess<object, TablesCalls>;
 
-  start(): Promise<unknown> {
-    this.fork();
-    return this.next('opened');
-  }
+/** Writes the rows between these sizes of the table. */
+const load = (host: TablesHost, fromMegabytes: number, megabytes: number) =>
+  host.ask('fill', megabytes * KEYS_PER_MEGABYTE, VALUE_BYTES, fromMegabytes * KEYS_PER_MEGABYTE);
 
-  /** Waits until no shard is being split or moved, and returns what the process has used until then. */
-  settle() {
-    return this.request({ kind: 'settle' }, 'settled');
-  }
-
-  /** Writes the rows between these sizes of the table. */
-  load(fromMegabytes: number, megabytes: number) {
-    const [first, keys] = [fromMegabytes * KEYS_PER_MEGABYTE, megabytes * KEYS_PER_MEGABYTE];
-    return this.request({ kind: 'fill', first, keys, bytes: VALUE_BYTES }, 'filled');
-  }
-
-  /** Kills the process, and returns the CPU time of the next one until all shards serve reads. */
-  async restart(): Promise<number> {
-    await this.kill();
-    await this.start();
-    return (await this.request({ kind: 'read' }, 'read')).cpuMs;
-  }
+/** Kills the process, and returns the CPU time of the next one until all shards serve reads. */
+async function restart(host: TablesHost): Promise<number> {
+  await host.restart('SIGKILL');
+  return (await host.ask('read')).cpuMs;
 }
 
 export type TableSizeFigures = Awaited<ReturnType<typeof benchTableSize>>;
@@ -52,27 +35,26 @@ export async function benchTableSize(megabytes: number) {
 }
 
 async function benchOneHost(megabytes: number, killedMegabytes = 0) {
-  const peers = await freePeers(['h1']);
-  const create = (folder: string) =>
-    [new TablesHost({ id: 'h1', dataDir: join(folder, 'h1'), peers, splitBy: 'hash', copies: 1 })] as const;
-  return await withServers(create, async ([host]) => {
+  const program = { path: TABLES_HOST, options: { splitBy: 'hash', copies: 1 } };
+  return await withMembers(['h1'], program, async (hosts: readonly TablesHost[]) => {
+    const host = hosts[0] as TablesHost;
     progress(`loading ${megabytes} MB into one host`);
-    const empty = await host.settle();
+    const empty = await host.ask('settle');
     const killed = killedMegabytes > 0 ? await killWhileLoading(host, killedMegabytes) : null;
-    await host.load(killedMegabytes, megabytes);
-    const loaded = await host.settle();
+    await load(host, killedMegabytes, megabytes);
+    const loaded = await host.ask('settle');
     const { residentBytes, peakBytes, shards } = loaded;
     const loadCpuMs = loaded.cpuMs - empty.cpuMs + (killed === null ? 0 : killed.cpuMs - killed.restartCpuMs);
     const cost = `${seconds(loadCpuMs)} of CPU time, ${memory(residentBytes, megabytes)} resident`;
     progress(`restarting with ${megabytes} MB, which took ${cost}`);
-    const restartCpuMs = await host.restart();
+    const restartCpuMs = await restart(host);
     return { megabytes, shards, loadCpuMs, residentBytes, peakBytes, restartCpuMs, killed };
   });
 }
 
 async function killWhileLoading(host: TablesHost, megabytes: number) {
-  const { cpuMs } = await host.load(0, megabytes);
-  const restartCpuMs = await host.restart();
+  const { cpuMs } = await load(host, 0, megabytes);
+  const restartCpuMs = await restart(host);
   progress(`killed after ${megabytes} MB and ${seconds(cpuMs)}, restarted in ${seconds(restartCpuMs)}`);
   return { megabytes, cpuMs, restartCpuMs };
 }
@@ -84,26 +66,23 @@ async function benchSpreading(megabytes: number) {
     Object.fromEntries(addresses.filter(([id]) => ids.includes(id)));
   let hostOf: (id: string, peers: readonly string[]) => TablesHost;
   const create = (folder: string) => {
-    hostOf = (id, peers) =>
-      new TablesHost({
-        id,
-        dataDir: join(folder, id),
-        peers: peersOf(peers),
-        splitBy: 'hash',
-        joinExisting: peers.length === 2,
-      });
+    hostOf = (id, peers) => {
+      const member = { id, dataDir: join(folder, id), peers: peersOf(peers) };
+      const options: TablesHostOptions = { ...member, splitBy: 'hash', joinExisting: peers.length === 2 };
+      return new WorkerProcess<object, TablesCalls>(id, { path: TABLES_HOST, options });
+    };
     return names.slice(0, 3).map((id, _, founders) => hostOf(id, founders));
   };
   return await withServers(create, async ([first]) => {
     const host = first as TablesHost;
     progress(`loading ${megabytes} MB into three hosts`);
-    await host.load(0, megabytes);
-    await host.settle();
+    await load(host, 0, megabytes);
+    await host.ask('settle');
     progress('three more hosts join');
     const beganMs = performance.now();
     const joining = () => names.slice(3).map((id) => hostOf(id, [id, 'h1']));
     return await withServers(joining, async () => {
-      const { replicas, settledMs } = await host.settle();
+      const { replicas, settledMs } = await host.ask('settle');
       return { megabytes, replicas, tookMs: performance.now() - beganMs - settledMs };
     });
   });

@@ -1,10 +1,10 @@
 /** Measures how a shard split affects clients that write to a table, with hosts in three processes. */
 
-import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { TABLES_HOST } from '../build/built-program.ts';
 import { progress } from './progress.ts';
-import { TablesHost } from './table-size-bench.ts';
-import { freePeers, withServers } from './with-servers.ts';
+import type { TablesHost } from './table-size-bench.ts';
+import { withMembers } from './with-servers.ts';
 
 const NAMES = ['h1', 'h2', 'h3'] as const;
 /** The number of clients per host, 100 in total. */
@@ -15,18 +15,16 @@ const WRITE_MS = 5000;
 export type TablesFigures = Awaited<ReturnType<typeof benchTables>>;
 
 export async function benchTables(keys: number) {
-  const peers = await freePeers(NAMES);
-  const create = (folder: string) =>
-    NAMES.map((id) => new TablesHost({ id, dataDir: join(folder, id), peers, splitBy: 'range' }));
-  return await withServers(create, async (hosts) => {
+  const program = { path: TABLES_HOST, options: { splitBy: 'range' } };
+  return await withMembers(NAMES, program, async (hosts: readonly TablesHost[]) => {
     const splitting = hosts[0] as TablesHost;
     progress(`writing ${keys} keys`);
-    await splitting.request({ kind: 'fill', keys, bytes: 256 }, 'filled');
+    await splitting.ask('fill', keys, 256);
     await write(hosts, keys, () => pause(WARM_UP_MS));
     progress('clients write');
     const before = await write(hosts, keys, () => pause(WRITE_MS));
     progress('clients write during a split');
-    const split = () => splitting.request({ kind: 'split', at: Math.floor(keys / 2) }, 'split');
+    const split = () => splitting.ask('split', Math.floor(keys / 2));
     return { keys, before, during: await write(hosts, keys, split) };
   });
 }
@@ -34,12 +32,10 @@ export async function benchTables(keys: number) {
 /** Runs the writing clients for as long as `work` takes. */
 async function write(hosts: readonly TablesHost[], keys: number, work: () => Promise<unknown>) {
   const beganMs = performance.now();
-  const writing = hosts.map((host, at) =>
-    host.request({ kind: 'write', keys, clients: CLIENTS[at] ?? 0 }, 'written'),
-  );
+  const writing = hosts.map((host, at) => host.ask('write', keys, CLIENTS[at] ?? 0));
   await work();
   const forMs = performance.now() - beganMs;
-  for (const host of hosts) host.send({ kind: 'stop' });
+  await Promise.all(hosts.map((host) => host.ask('stop')));
   const reports = await Promise.all(writing);
   const tookMs = reports.flatMap((report) => report.tookMs).sort((one, other) => one - other);
   return {

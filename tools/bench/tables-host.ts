@@ -6,10 +6,16 @@ import { RaftError } from '../../runtime/index.ts';
 import { openHost } from '../../runtime/node/hosts/open-host.ts';
 import { openTable } from '../../runtime/tables/table.ts';
 import { tablesStatus } from '../../runtime/tables/tables-status.ts';
-import type { TablesHostOptions, TablesReport, TablesRequest } from './tables-messages.ts';
+import { serve, workerOptions } from '../check/torture/worker-side.ts';
+import type { MemberOptions } from './with-servers.ts';
 
-const { splitBy, copies = 3, ...options }: TablesHostOptions = JSON.parse(process.argv[2] ?? '');
-const report = (message: TablesReport) => process.send?.(message);
+export interface TablesHostOptions extends MemberOptions {
+  readonly joinExisting?: boolean;
+  readonly splitBy: 'range' | 'hash';
+  readonly copies?: number;
+}
+
+const { splitBy, copies = 3, ...options } = workerOptions<TablesHostOptions>();
 let value = 'x'.repeat(256);
 const FILLED_AT_A_TIME = 100;
 const READ_KEYS = 1000;
@@ -27,21 +33,23 @@ const retried = <Result>(call: () => Promise<Result>): Promise<Result> =>
   );
 const table = await retried(() => openTable<string>(host, 'bench', { splitBy, copies }));
 const keyOf = (at: number) => String(at).padStart(9, '0');
+/** The CPU time since the start of the process. */
 const cpuMs = ({ user, system } = process.cpuUsage()) => (user + system) / 1000;
 
-async function fill(keys: number, bytes: number, first = 0): Promise<TablesReport> {
+/** Sets each key from `first` up to `keys` once, to a string of this length. */
+async function fill(keys: number, bytes: number, first = 0) {
   value = 'x'.repeat(bytes);
   const client = async (own: number) => {
     for (let at = own; at < keys; at += FILLED_AT_A_TIME) await table.set(keyOf(at), value);
   };
   await Promise.all(Array.from({ length: FILLED_AT_A_TIME }, (_, at) => client(first + at)));
-  return { kind: 'filled', cpuMs: cpuMs() };
+  return { cpuMs: cpuMs() };
 }
 
-/** The keys are so many that each shard of a hash table has one. */
-async function read(): Promise<TablesReport> {
+/** Reads from every shard: the keys are so many that each shard of a hash table has one. */
+async function read() {
   await Promise.all(Array.from({ length: READ_KEYS }, (_, at) => retried(() => table.get(keyOf(at)))));
-  return { kind: 'read', cpuMs: cpuMs() };
+  return { cpuMs: cpuMs() };
 }
 
 /** Snapshots are paced, so they leave the event loop mostly idle. */
@@ -50,7 +58,8 @@ function isWritingSnapshot(): boolean {
   return names.some((name) => name.endsWith('.new'));
 }
 
-async function settle(): Promise<TablesReport> {
+/** Waits until every shard responds and the planner is quiet, and returns what the process has used. */
+async function settle() {
   let plannedMs = performance.now();
   let loop = performance.eventLoopUtilization();
   for (let sinceMs = performance.now(); ; await pause(POLL_MS)) {
@@ -64,12 +73,13 @@ async function settle(): Promise<TablesReport> {
     if (!isSettled || !hasRecovered || isBusy) sinceMs = performance.now();
     if (performance.now() - sinceMs < QUIET_MS) continue;
     return {
-      kind: 'settled',
+      /** How long the table had been settled when the figures were taken. */
       settledMs: performance.now() - plannedMs,
       cpuMs: cpuMs(),
       residentBytes: process.memoryUsage.rss(),
       peakBytes: process.resourceUsage().maxRSS * 1024,
       shards: tables[0]?.parts.length ?? 0,
+      /** For each host of the cluster. */
       replicas: hosts.map(({ replicas }) => replicas),
     };
   }
@@ -77,7 +87,8 @@ async function settle(): Promise<TablesReport> {
 
 let isWriting = false;
 
-async function write(keys: number, clients: number): Promise<TablesReport> {
+/** Clients set keys, one request at a time each, until `stop`. Returns the latency of each successful call. */
+async function write(keys: number, clients: number) {
   isWriting = true;
   const tookMs: number[] = [];
   let failed = 0;
@@ -94,22 +105,19 @@ async function write(keys: number, clients: number): Promise<TablesReport> {
     }
   };
   await Promise.all(Array.from({ length: clients }, client));
-  return { kind: 'written', tookMs, failed };
+  return { tookMs, failed };
 }
 
-async function split(at: number): Promise<TablesReport> {
-  const beganMs = performance.now();
-  await table.split(keyOf(at));
-  return { kind: 'split', ms: performance.now() - beganMs };
-}
-
-process.on('message', async (request: TablesRequest) => {
-  if (request.kind === 'fill') report(await fill(request.keys, request.bytes, request.first));
-  else if (request.kind === 'read') report(await read());
-  else if (request.kind === 'settle') report(await settle());
-  else if (request.kind === 'write') report(await write(request.keys, request.clients));
-  else if (request.kind === 'split') report(await split(request.at));
-  else isWriting = false;
-});
-process.on('disconnect', () => process.exit());
-report({ kind: 'opened' });
+const calls = {
+  fill,
+  read,
+  settle,
+  write,
+  stop() {
+    isWriting = false;
+  },
+  /** Splits the shard that holds the key with this number. */
+  split: (at: number) => table.split(keyOf(at)),
+};
+export type TablesCalls = typeof calls;
+serve(calls);

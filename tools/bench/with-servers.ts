@@ -1,13 +1,44 @@
 /** Runs the server processes of a benchmark, and cleans up after them. */
 
 import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
+import { WorkerProcess, type WorkerProgram } from '../check/torture/worker-process.ts';
+
+/** A folder for bundled programs, which is removed when this process exits. */
+export function temporaryFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'raftchart-bench-'));
+  process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
+  return folder;
+}
 
 /** A free loopback address for each name. */
 export async function freePeers(names: readonly string[]): Promise<Record<string, string>> {
   const first = await freePortRun(names.length);
   return Object.fromEntries(names.map((name, at) => [name, `127.0.0.1:${first + at}`]));
+}
+
+/** The options of `openNode` and `openHost` that differ between the members of a benchmark. */
+export interface MemberOptions {
+  readonly id: string;
+  readonly dataDir: string;
+  readonly peers: Readonly<Record<string, string>>;
+}
+
+/** Like `withServers`, for a cluster whose members all run one program. It also gets its `MemberOptions`. */
+export async function withMembers<Calls, Result>(
+  names: readonly string[],
+  { path, options }: WorkerProgram<object>,
+  use: (members: readonly WorkerProcess<object, Calls>[]) => Promise<Result>,
+): Promise<Result> {
+  const peers = await freePeers(names);
+  const memberIn = (folder: string, id: string) =>
+    new WorkerProcess<object, Calls>(id, {
+      path,
+      options: { ...options, id, peers, dataDir: join(folder, id) },
+    });
+  return await withServers((folder) => names.map((id) => memberIn(folder, id)), use);
 }
 
 /** One process, or a cluster of them. */

@@ -25,6 +25,9 @@ interface Surroundings {
   readonly onViolation: (message: string) => void;
 }
 
+/** For a worker that meets no faults. If it exits, its calls reject. */
+const undisturbed: Surroundings = { network: null, onReport: () => {}, onViolation: console.error };
+
 type ArgumentsOf<Call> = Call extends (...given: infer Arguments) => unknown ? Arguments : never;
 type AnswerOf<Call> = Call extends (...given: never) => infer Answer ? Awaited<Answer> : never;
 
@@ -44,7 +47,7 @@ export class WorkerProcess<
   #isClosed = false;
   #lastId = 0;
 
-  constructor(name: string, program: WorkerProgram<Options>, surroundings: Surroundings) {
+  constructor(name: string, program: WorkerProgram<Options>, surroundings = undisturbed) {
     super(program);
     this.name = name;
     this.network = surroundings.network;

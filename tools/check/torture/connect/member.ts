@@ -12,23 +12,29 @@ import type { MapStore } from '../../../../runtime/shared/maps/shared-map.ts';
 import { report, serve, workerOptions } from '../worker-side.ts';
 import { ledgerOf } from './ledger.ts';
 
-/** `program` is an index into `programs`. */
-export type MemberOptions = Omit<OpenNodeOptions, 'clusterToken'> & { readonly program?: number };
+export interface MemberOptions extends Omit<OpenNodeOptions, 'clusterToken' | 'clients'> {
+  readonly clients: NonNullable<OpenNodeOptions['clients']>;
+  /** An index into `programs`. */
+  readonly program?: number;
+  /** True while the member runs an earlier library, which may reject the option `clients.admin`. */
+  readonly isReleased?: boolean;
+}
 
 export type MemberReport =
   | { readonly kind: 'leader'; readonly leaderId: string | null }
-  | { readonly kind: 'cpu'; readonly microseconds: number }
   /** The fencing token of a job that has run on the leader. */
   | { readonly kind: 'token'; readonly token: number }
   | { readonly kind: 'stalled'; readonly command: string };
 
 const POLL_MS = 50;
 
-const { program = 0, ...options } = workerOptions<MemberOptions>();
+const { program = 0, isReleased, ...options } = workerOptions<MemberOptions>();
+const { admin: _, ...withoutAdmin } = options.clients;
 
 const ledger = ledgerOf(program, (command) => report<MemberReport>({ kind: 'stalled', command }));
 const node = await openNode({
   ...options,
+  ...(isReleased && { clients: withoutAdmin }),
   clusterToken: 'clients',
   machines: [ledger],
   onFailure: (error) => {
@@ -47,6 +53,7 @@ async function replica() {
 }
 
 const calls = {
+  cpuUsage: () => process.cpuUsage(),
   liveBytes: () => node.sharedStore.liveBytes,
   replica: async () => ({ lastApplied: node.status().lastApplied, replica: await replica() }),
   /** Resolves when the member has applied its log again. */
@@ -69,11 +76,6 @@ const calls = {
 export type MemberCalls = typeof calls;
 serve(calls);
 
-// The benchmark starts members without a `WorkerProcess`.
-process.on('message', ({ kind }: { readonly kind?: string }) => {
-  const { user, system } = process.cpuUsage();
-  if (kind === 'cpu') report<MemberReport>({ kind, microseconds: user + system });
-});
 process.on('SIGTERM', async () => {
   await node.close({ handOver: true });
   process.exit();

@@ -146,6 +146,7 @@ class ClientsTest implements TortureTest<unknown> {
       // A member that was down then often needs a snapshot, which replaces the store under its watches.
       compactionLimits: { maxEntries: 2000, keptEntries: 10 },
       machineVersionDelayMs: VERSION_DELAY_MS,
+      isReleased: this.#setup.release !== null,
     };
     const onReport = (report: MemberReport) => {
       if (report.kind === 'leader' && report.leaderId === member.program.options.id) this.#leader = member;

@@ -53,6 +53,14 @@ const withFileLimit = (limit: number, words: readonly string[]) => [
 ];
 
 describe('a server', () => {
+  it('starts without the word `serve`, as etcd does', async () => {
+    const { words, clientPort } = await aloneFlags();
+
+    await running(words.filter((word) => word !== 'serve'));
+
+    expect((await fetch(`http://127.0.0.1:${clientPort}/health`)).status).toBe(200);
+  });
+
   it('reports its addresses and leader to its parent, logs JSON, and exits with 0 on SIGTERM', async () => {
     const { words, clientPort } = await aloneFlags();
 

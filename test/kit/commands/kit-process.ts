@@ -1,8 +1,7 @@
 /** One process for many commands of projects, because most of them take less time than its start. */
 
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { join } from 'node:path';
+import { Subprocess } from '../../../tools/lib/subprocess.ts';
 import type { Ended } from './kit-projects.ts';
 
 const program = `
@@ -18,30 +17,20 @@ process.on('message', async ({ folder, words }) => {
   process.send({ code, text });
 });`;
 
-export class KitProcess {
-  readonly #child: ChildProcess;
-  readonly #exited: Promise<unknown>;
+export class KitProcess extends Subprocess {
+  readonly #results: Ended[] = [];
 
   /** `project` has the kit installed. */
   constructor(project: string) {
     const commands = join(project, 'node_modules/raftchart-kit/dist/tools/kit/commands/project-commands.js');
-    this.#child = spawn(process.execPath, ['--input-type=module', '--eval', program, commands], {
-      stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
-    });
-    this.#exited = once(this.#child, 'exit');
+    const command = [process.execPath, '--input-type=module', '--eval', program, commands];
+    super(command, { stdio: ['ignore', 'pipe', 'pipe', 'ipc'] });
+    this.child.on('message', (result: Ended) => this.#results.push(result));
   }
 
   /** Node never reads a module again, so each version of a project needs a folder of its own. */
-  async run(folder: string, ...words: readonly string[]): Promise<Ended> {
-    this.#child.send({ folder, words });
-    const ended = this.#exited.then(() => {
-      throw new Error(`The process has ended while it ran ${words.join(' ')}.`);
-    });
-    const [answer] = await Promise.race([once(this.#child, 'message'), ended]);
-    return answer;
-  }
-
-  end(): void {
-    this.#child.kill();
+  run(folder: string, ...words: readonly string[]): Promise<Ended> {
+    this.child.send({ folder, words });
+    return this.until(() => this.#results.shift());
   }
 }

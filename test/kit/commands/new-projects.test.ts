@@ -25,7 +25,7 @@ beforeAll(async () => {
   kit = new KitProcess(lock);
 });
 afterAll(() => {
-  kit.end();
+  void kit.end();
   projects.remove();
 });
 

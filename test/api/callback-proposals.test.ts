@@ -1,12 +1,13 @@
 /** Proposals whose responses are passed to callbacks. */
 
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import type { EtcdBackend } from '../../runtime/server/api/etcd/etcd-backend.ts';
 import { proposeFor } from '../../runtime/server/backend/callback-proposals.ts';
 import { raftBackend } from '../../runtime/server/raft-backend.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
-import { NodeCluster } from '../raft-node/node-cluster.ts';
+import type { NodeCluster } from '../raft-node/node-cluster.ts';
+import { electedCluster } from '../raft-node/started-cluster.ts';
 import { put } from '../store/kv-driver.ts';
 
 let cluster: NodeCluster;
@@ -15,13 +16,10 @@ let backend: EtcdBackend;
 let seen: Uint8Array[];
 beforeEach(async () => {
   const machine = new KeyValueMachine();
-  cluster = new NodeCluster(1, { stateMachine: machine });
-  await cluster.start();
-  await cluster.elect('n1');
+  cluster = await electedCluster(1, { stateMachine: machine });
   backend = raftBackend(cluster.node('n1'), machine, 'callbacks');
   seen = [];
 });
-afterEach(() => cluster.stop());
 
 const command = encodeRequest(put('a', 'value'));
 

@@ -7,6 +7,7 @@ import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import type { Cancellation } from '../../runtime/raft/requests/client-requests.ts';
 import type { EtcdBackend } from '../../runtime/server/api/etcd/etcd-backend.ts';
 import { CallPacer, type PacedConnection } from '../../runtime/server/http2/call-pacer.ts';
+import { beginCall } from './raw-grpc.ts';
 import { type Served, serve } from './served.ts';
 
 /** A deadline that only a hung call exceeds. */
@@ -25,12 +26,7 @@ beforeEach(async () => {
 const range = () => rangeOver(session);
 
 function rangeOver(connection: ClientHttp2Session) {
-  const call = connection.request({
-    ':method': 'POST',
-    ':path': '/etcdserverpb.KV/Range',
-    'content-type': 'application/grpc',
-    te: 'trailers',
-  });
+  const call = beginCall(connection, 'Range', { te: 'trailers' });
   call.end(rangeOfA);
   return call;
 }

@@ -15,6 +15,7 @@ import {
 } from '../../runtime/server/api/protocol/rpc_pb.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import { put } from '../store/kv-driver.ts';
+import { beginCall, enveloped } from './raw-grpc.ts';
 import { type Served, serve } from './served.ts';
 
 let served: Served;
@@ -30,23 +31,12 @@ function messageOf<Request extends DescMessage>(schema: Request, fields: Message
   return enveloped(toBinary(schema, create(schema, fields)));
 }
 
-function enveloped(message: Uint8Array, flags = 0): Buffer {
-  const head = Buffer.alloc(5, flags);
-  head.writeUInt32BE(message.length, 1);
-  return Buffer.concat([head, message]);
-}
-
 /** A call that requires a leader always goes through the library. */
 const throughLibrary = { hasleader: 'true' };
 
 /** Returns everything that a client can observe of the response, except its time. */
 async function answerTo(method: string, parts: readonly Buffer[], headers: Record<string, string> = {}) {
-  const stream = session.request({
-    ':method': 'POST',
-    ':path': `/etcdserverpb.KV/${method}`,
-    'content-type': 'application/grpc',
-    ...headers,
-  });
+  const stream = beginCall(session, method, headers);
   let trailers: object = {};
   stream.once('trailers', (received) => {
     trailers = { ...received };
@@ -144,12 +134,7 @@ it('a response that waits for flow control is cancelled at its deadline', async 
   const slow = connect(served.url, { settings: { initialWindowSize: 1 } });
   onTestFinished(() => slow.destroy());
   await once(slow, 'localSettings');
-  const stream = slow.request({
-    ':method': 'POST',
-    ':path': '/etcdserverpb.KV/Range',
-    'content-type': 'application/grpc',
-    'grpc-timeout': '1H',
-  });
+  const stream = beginCall(slow, 'Range', { 'grpc-timeout': '1H' });
   const closed = new Promise((resolve) => stream.on('error', resolve).on('close', resolve));
   stream.end(messageOf(RangeRequestSchema, { key }));
   await once(stream, 'response');
@@ -194,11 +179,7 @@ it('each call is counted once by status, including cancelled calls', async () =>
   await answerTo('Put', [putA], throughLibrary);
   served.node.gate = new Promise(() => {});
   const asked = served.node.asked.length;
-  const stream = session.request({
-    ':method': 'POST',
-    ':path': '/etcdserverpb.KV/Put',
-    'content-type': 'application/grpc',
-  });
+  const stream = beginCall(session, 'Put');
   stream.end(putA);
   await expect.poll(() => served.node.asked.length).toBe(asked + 1);
   stream.close(constants.NGHTTP2_CANCEL);

@@ -18,6 +18,7 @@ import {
 import type { ShortMessage } from '../../runtime/server/http2/server-stream.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import { grant, key as keyOf, put } from '../store/kv-driver.ts';
+import { beginCall, enveloped } from './raw-grpc.ts';
 import { type Served, serve } from './served.ts';
 
 let served: Served;
@@ -28,15 +29,8 @@ beforeEach(async () => {
   onTestFinished(() => session.destroy());
 });
 
-function enveloped(message: Uint8Array): Buffer {
-  const head = Buffer.alloc(5);
-  head.writeUInt32BE(message.length, 1);
-  return Buffer.concat([head, message]);
-}
-
 async function call(method: string, message: Uint8Array): Promise<Buffer> {
-  const path = `/etcdserverpb.KV/${method}`;
-  const stream = session.request({ ':method': 'POST', ':path': path, 'content-type': 'application/grpc' });
+  const stream = beginCall(session, method);
   stream.end(enveloped(message));
   return (await buffer(stream)).subarray(5);
 }
@@ -157,8 +151,7 @@ it('a read fails, and the process survives, if the node stops after it has confi
     };
     return read(query);
   };
-  const path = '/etcdserverpb.KV/Range';
-  const stream = session.request({ ':method': 'POST', ':path': path, 'content-type': 'application/grpc' });
+  const stream = beginCall(session, 'Range');
 
   stream.end(enveloped(Buffer.from([10, 1, 97])));
   const [trailers] = await once(stream.resume(), 'trailers');

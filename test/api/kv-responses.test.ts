@@ -28,6 +28,7 @@ import { encodeResult } from '../../runtime/store/result-encoding.ts';
 import type { KeyValue, OperationResult } from '../../runtime/store/results.ts';
 import { key, put } from '../store/kv-driver.ts';
 import { deleteRangeResponse, putResponse, rangeResponse, txnResponse } from './general-responses.ts';
+import { beginCall } from './raw-grpc.ts';
 import { post, type Served, serve } from './served.ts';
 
 const count = fc.oneof(fc.constant(0), fc.nat(300), fc.maxSafeNat());
@@ -188,13 +189,7 @@ describe('a client that does not read its response', () => {
   function callAndWait(url: string, headers: Record<string, string>): Promise<string> {
     const session = http2Connect(url, { settings: { initialWindowSize: 1000 } });
     onTestFinished(() => session.destroy());
-    const stream = session.request({
-      ':method': 'POST',
-      ':path': '/etcdserverpb.KV/Range',
-      'content-type': 'application/grpc',
-      te: 'trailers',
-      ...headers,
-    });
+    const stream = beginCall(session, 'Range', { te: 'trailers', ...headers });
     stream.end(Buffer.from([0, 0, 0, 0, 6, 0x0a, 1, 0x6b, 0x12, 1, 0x6c]));
     return new Promise((resolve) => {
       for (const event of ['response', 'trailers'])

@@ -73,7 +73,7 @@ class LeasedCluster extends NodeCluster {
   }
 
   /** Advances time in steps of one heartbeat interval. */
-  async pass(ms: number): Promise<void> {
+  override async pass(ms: number): Promise<void> {
     for (let left = ms; left > 0; left -= 50) await this.advance(Math.min(50, left));
   }
 
@@ -237,7 +237,7 @@ describe('a lease', () => {
   it('is not renewed by a leader without a majority', async () => {
     const cluster = await leasedCluster();
     await cluster.pass(1000);
-    cluster.isLost = ({ from, to }) => from === 'n1' || to === 'n1';
+    cluster.isolate('n1');
 
     const renewal = (cluster.expiries.get('n1') as LeaseExpiry).renew([7n]).catch(() => 'failed');
     await cluster.pass(6000);

@@ -8,17 +8,14 @@ import {
   RaftNode,
   VirtualClock,
 } from '../../runtime/server/index.ts';
-import { NodeCluster } from '../raft-node/node-cluster.ts';
+import { electedCluster } from '../raft-node/started-cluster.ts';
 
 async function samplesOf(node: RaftNode): Promise<readonly string[]> {
   return (await nodeMetrics(node)).split('\n').filter((line) => /^[a-z]/.test(line));
 }
 
 it('the metrics of a leader describe its log and each follower, by name', async () => {
-  const cluster = new NodeCluster(2);
-  onTestFinished(() => cluster.stop());
-  await cluster.start();
-  await cluster.elect('n1');
+  const cluster = await electedCluster(2);
 
   const leader = await samplesOf(cluster.node('n1'));
   const follower = await samplesOf(cluster.node('n2'));

@@ -1,7 +1,6 @@
 /** `raftchart snapshot save --data-dir`: a snapshot of a stopped server. */
 
-import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { openNode } from '../../runtime/node/open-node.ts';
@@ -13,13 +12,13 @@ import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { byteString } from '../../runtime/store/byte-string.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
+import { newDirectory } from '../new-directory.ts';
 
 let directory: string;
 let dataDir: string;
 let file: string;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'raftchart-saved-'));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  directory = newDirectory();
   dataDir = join(directory, 'n1');
   file = join(directory, 'saved.db');
 });

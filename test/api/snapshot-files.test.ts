@@ -1,14 +1,5 @@
 /** Files from `etcdctl snapshot save`: reading them, and restoring them as the data of a new cluster. */
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command } from 'commander';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -21,14 +12,14 @@ import { raftBackend } from '../../runtime/server/raft-backend.ts';
 import { addSnapshotCommands } from '../../runtime/server/snapshot-files/snapshot-commands.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { COMMAND_LINE } from '../../tools/build/built-program.ts';
+import { newDirectory } from '../new-directory.ts';
 import { base64, post, serve } from './served.ts';
 
 let directory: string;
 let file: string;
 let printed: string;
 beforeEach(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'raftchart-snapshots-'));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  directory = newDirectory();
   file = join(directory, 'saved.db');
   printed = '';
   vi.spyOn(process.stdout, 'write').mockImplementation((text) => {

@@ -1,12 +1,9 @@
-/** The auth token of an open stream across a server restart. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { TokenUses } from '../../runtime/server/api/etcd/auth/token-uses.ts';
 import { Tokens } from '../../runtime/server/api/etcd/auth/tokens.ts';
 import { ROOT } from '../../runtime/store/auth/auth-state.ts';
 import { openWatch } from '../api/watch-client.ts';
+import { newDirectory } from '../new-directory.ts';
 import { eventually } from '../server/eventually.ts';
 import { by, serveUsers } from './served-users.ts';
 
@@ -20,8 +17,7 @@ it('is recorded while the stream is open', async () => {
 });
 
 it('expires as usual, and is valid again after the restart', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'raftchart-tokens-'));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const directory = newDirectory();
   const [life, secret] = [{ lifeMs: 10_000, isRenewedByUse: true }, Buffer.from('key')];
   let nowMs = 1_000_000;
   const uses = new TokenUses(directory, life.lifeMs, nowMs);

@@ -1,11 +1,11 @@
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { TokenUses } from '../../runtime/server/api/etcd/auth/token-uses.ts';
 import { DEFAULT_TOKEN_EXPIRY, Tokens } from '../../runtime/server/api/etcd/auth/tokens.ts';
 import { byteString } from '../../runtime/store/byte-string.ts';
+import { newDirectory } from '../new-directory.ts';
 
 const secret = Buffer.from('the secret of the cluster');
 const ann = { name: byteString(Buffer.from('Änn.1')), since: 7 };
@@ -85,8 +85,7 @@ it('a token that was verified is rejected when the key has changed, and none is 
 
 describe('with a data directory', () => {
   function directory(): string {
-    const dataDir = mkdtempSync(join(tmpdir(), 'raftchart-tokens-'));
-    onTestFinished(() => rmSync(dataDir, { recursive: true, force: true }));
+    const dataDir = newDirectory();
     return dataDir;
   }
 

@@ -115,11 +115,6 @@ export class ClientCluster extends NodeCluster {
     await this.node(id).stop();
   }
 
-  /** Cuts the member off from the other members, but not from its clients. */
-  isolate(id: string): void {
-    this.isLost = ({ from, to }) => from === id || to === id;
-  }
-
   connect(id = 'client', options: Partial<RaftClientDependencies> & { members?: string[] } = {}): RaftClient {
     const endpoints = new Map((options.members ?? MEMBERS).map((member) => [member, this.dial(id, member)]));
     const random = () => this.#random.fraction();

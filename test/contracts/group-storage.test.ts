@@ -8,11 +8,11 @@ import { crc32 } from '../../runtime/raft/checksum.ts';
 import { sealedEntryCodec } from '../../runtime/raft/storage/entry-codec.ts';
 import type { DiskImage, SaveBatch } from '../../runtime/raft/storage/storage.ts';
 import { entries, saving, vote, voting } from '../storage/entries.ts';
-import { MemoryDisk } from '../storage/memory-disk.ts';
+import type { MemoryDisk } from '../storage/memory-disk.ts';
 import { plainEntryCodec } from '../storage/plain-entry-codec.ts';
 import { describeFullDisk } from './full-disk.contract.ts';
 import { describeSnapshots } from './snapshot.contract.ts';
-import type { SnapshotHarness } from './snapshot-harness.ts';
+import { onMemoryDisk } from './snapshot-harness.ts';
 import { describeStorage } from './storage.contract.ts';
 
 const identity = { clusterId: 'orchard', nodeId: 'n1' };
@@ -59,21 +59,8 @@ class BusyStorage extends GroupStorage {
   }
 }
 
-function onFiles(options: Partial<SharedLogOptions>): SnapshotHarness {
-  let disk: MemoryDisk | null = null;
-  const restart = () => {
-    disk = new MemoryDisk('/data', disk?.files());
-    return new BusyStorage(disk, options);
-  };
-  return {
-    restart,
-    afterCrash: () =>
-      disk === null ? restart() : new BusyStorage(new MemoryDisk('/data', disk.files()), options),
-    setFull(isFull) {
-      if (disk !== null) disk.capacityBytes = isFull ? disk.usedBytes : Number.POSITIVE_INFINITY;
-    },
-  };
-}
+const onFiles = (options: Partial<SharedLogOptions>) =>
+  onMemoryDisk((files) => new BusyStorage(files, options));
 
 const disks: Readonly<Record<string, Partial<SharedLogOptions>>> = {
   GroupStorage: {},

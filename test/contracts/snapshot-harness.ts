@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto';
 import type { Storage } from '../../runtime/raft/storage/storage.ts';
 import { legibleEntry, wholeSnapshot } from '../storage/entries.ts';
+import { MemoryDisk } from '../storage/memory-disk.ts';
 import type { StorageHarness } from './storage.contract.ts';
 
 /** Snapshots are compared by digest, because a diff of two large ones is unreadable. */
@@ -14,6 +15,22 @@ export interface SnapshotHarness extends StorageHarness {
   setFull(isFull: boolean): void;
   /** As afterCrash; later calls use the restarted server. */
   restart(): Storage;
+}
+
+/** `restart` replaces the disk by its durable contents; `afterCrash` opens a copy of them. */
+export function onMemoryDisk(storageOn: (files: MemoryDisk) => Storage): SnapshotHarness {
+  let disk: MemoryDisk | null = null;
+  const restart = () => {
+    disk = new MemoryDisk('/data', disk?.files());
+    return storageOn(disk);
+  };
+  return {
+    restart,
+    afterCrash: () => (disk === null ? restart() : storageOn(new MemoryDisk('/data', disk.files()))),
+    setFull(isFull) {
+      if (disk !== null) disk.capacityBytes = isFull ? disk.usedBytes : Number.POSITIVE_INFINITY;
+    },
+  };
 }
 
 /** The contents after a crash and a restart. */

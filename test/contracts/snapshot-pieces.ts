@@ -5,13 +5,16 @@ import type { SnapshotSink, SnapshotSource, StateMachine } from '../../runtime/r
 /** A state machine with snapshots. */
 export type Snapshotting = StateMachine & Required<Pick<StateMachine, 'snapshot' | 'restore'>>;
 
-/** Concatenates the remaining chunks, and closes the snapshot. */
-export function wholeOf(source: SnapshotSource): Uint8Array {
+/** Reads the remaining chunks, and closes the snapshot. */
+export function piecesOf(source: SnapshotSource): Uint8Array[] {
   const pieces: Uint8Array[] = [];
   for (let piece = source.next(); piece !== null; piece = source.next()) pieces.push(piece);
   source.close();
-  return Uint8Array.from(Buffer.concat(pieces));
+  return pieces;
 }
+
+export const wholeOf = (source: SnapshotSource): Uint8Array =>
+  Uint8Array.from(Buffer.concat(piecesOf(source)));
 
 /** The split positions, as fractions of the length. */
 export const anyCuts = fc.array(fc.double({ min: 0, max: 1, noNaN: true }), { maxLength: 12 });

@@ -3,11 +3,11 @@ import type { FileStorageOptions } from '../../runtime/node/storage/file-storage
 import { crc32 } from '../../runtime/raft/checksum.ts';
 import { sealedEntryCodec } from '../../runtime/raft/storage/entry-codec.ts';
 import { MemoryStorage } from '../../runtime/raft/storage/memory-storage.ts';
-import { MemoryDisk } from '../storage/memory-disk.ts';
 import { storageIn } from '../storage/storage-directory.ts';
 import { describeFullDisk } from './full-disk.contract.ts';
 import { describeSnapshots } from './snapshot.contract.ts';
 import type { SnapshotHarness } from './snapshot-harness.ts';
+import { onMemoryDisk } from './snapshot-harness.ts';
 
 function inMemory(completeWhen?: (complete: () => void) => void): SnapshotHarness {
   let disk: MemoryStorage | null = null;
@@ -29,22 +29,8 @@ function inMemory(completeWhen?: (complete: () => void) => void): SnapshotHarnes
   };
 }
 
-/** `restart` replaces the disk by its durable contents; `afterCrash` opens a copy of them. */
-function onFiles(options: Partial<FileStorageOptions>): SnapshotHarness {
-  let disk: MemoryDisk | null = null;
-  const on = (files: MemoryDisk) => storageIn('/data', { ...options, files });
-  const restart = () => {
-    disk = new MemoryDisk('/data', disk?.files());
-    return on(disk);
-  };
-  return {
-    restart,
-    afterCrash: () => (disk === null ? restart() : on(new MemoryDisk('/data', disk.files()))),
-    setFull(isFull) {
-      if (disk !== null) disk.capacityBytes = isFull ? disk.usedBytes : Number.POSITIVE_INFINITY;
-    },
-  };
-}
+const onFiles = (options: Partial<FileStorageOptions>) =>
+  onMemoryDisk((files) => storageIn('/data', { ...options, files }));
 
 const disks: Readonly<Record<string, () => SnapshotHarness>> = {
   MemoryStorage: () => inMemory(),

@@ -2,7 +2,8 @@ import { createPeerCodec } from '../../generated/messages/peer-codec.ts';
 import { crc32 } from '../../runtime/raft/checksum.ts';
 import { sealedEntryCodec } from '../../runtime/raft/storage/entry-codec.ts';
 import { MemoryStorage } from '../../runtime/raft/storage/memory-storage.ts';
-import { copyOf, newDirectory, storageIn } from '../storage/storage-directory.ts';
+import { newDirectory } from '../new-directory.ts';
+import { copyOf, storageIn } from '../storage/storage-directory.ts';
 import { describeStorage } from './storage.contract.ts';
 
 describeStorage('MemoryStorage', () => {

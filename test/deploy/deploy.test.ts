@@ -1,10 +1,9 @@
 /** The files in `runtime/server/deploy/` are consistent with the server. */
 
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
 import { diskSyncs } from '../../runtime/node/storage/disk-syncs.ts';
 import { SocketTraffic } from '../../runtime/node/transport/socket-traffic.ts';
@@ -82,8 +81,7 @@ it('all settings exist, and the systemd unit has the exit code of a removed memb
 });
 
 it('in Kubernetes, three servers bootstrap the cluster, and later ones add themselves once', () => {
-  const work = mkdtempSync(join(tmpdir(), 'raftchart-deploy-'));
-  onTestFinished(() => rmSync(work, { recursive: true, force: true }));
+  const work = newDirectory();
   for (const program of ['node', 'raftchart']) {
     const script = `#!/bin/sh\necho ${program} "$@" $RAFTCHART_INITIAL_CLUSTER_STATE $RAFTCHART_INITIAL_CLUSTER\n`;
     writeFileSync(join(work, program), script, { mode: 0o755 });

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Server, Timeout } from '../../generated/server/role.ts';
-import type { LogIndex, NodeId, ServerEvent } from '../../generated/vocabulary.ts';
+import type { LogIndex, NodeId } from '../../generated/vocabulary.ts';
 import { generatedCore, type ServerCore } from '../../runtime/raft/server-core.ts';
 import { InvariantChecker } from '../../spec/invariant-checker.ts';
 import type { Violation } from '../../spec/invariants.ts';
@@ -13,18 +12,8 @@ import { presets } from '../../tools/check/explore/presets.ts';
 import { textOfTrace } from '../../tools/check/explore/report.ts';
 import { stepView, viewOf } from '../../tools/check/explore/views.ts';
 import type { TraceStep } from '../../tools/check/explore/violating-run.ts';
+import { withFault } from './faulty-core.ts';
 import { oneTerm, two } from './tiny-bounds.ts';
-
-type Meddle = (server: Server, event: ServerEvent | Timeout) => void;
-
-const withFault = (before: Meddle, after: Meddle = () => undefined): ServerCore => ({
-  start: generatedCore.start,
-  step: (server, event, effects) => {
-    before(server, event);
-    generatedCore.step(server, event, effects);
-    after(server, event);
-  },
-});
 
 const forgetsItsVote = withFault((server, event) => {
   if (event.type === 'RequestVoteRequest' && event.term === server.currentTerm) server.votedFor = null;

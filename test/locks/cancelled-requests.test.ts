@@ -1,14 +1,12 @@
 /** Lock requests that are cancelled, or exceed the limit. */
 
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import type { RaftNodeOptions } from '../../runtime/raft/raft-node-options.ts';
-import { bytesOf, NodeCluster } from '../raft-node/node-cluster.ts';
+import { bytesOf } from '../raft-node/node-cluster.ts';
+import { electedCluster } from '../raft-node/started-cluster.ts';
 
 async function started(options: Partial<RaftNodeOptions> = {}) {
-  const cluster = new NodeCluster(3, options);
-  onTestFinished(() => cluster.stop());
-  await cluster.start();
-  await cluster.elect('n1');
+  const cluster = await electedCluster(3, options);
   /** Advances time by much less than the TTL of a lock. */
   const pass = async () => {
     for (let passed = 0; passed < 300; passed += 10) await cluster.advance(10);

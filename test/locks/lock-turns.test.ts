@@ -1,18 +1,15 @@
 /** `Locks` without a replica, as in a client: a member relays its commands and reports its turns. */
 
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { QueueFullError } from '../../runtime/raft/errors.ts';
 import { joinCommand, requestKey } from '../../runtime/shared/locks/lock-commands.ts';
 import { Locks, type LockTurns } from '../../runtime/shared/locks/locks.ts';
 import { deletion } from '../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
-import { NodeCluster } from '../raft-node/node-cluster.ts';
+import { electedCluster } from '../raft-node/started-cluster.ts';
 
 async function started() {
-  const cluster = new NodeCluster(1);
-  onTestFinished(() => cluster.stop());
-  await cluster.start();
-  await cluster.elect('n1');
+  const cluster = await electedCluster(1);
   const member = cluster.node('n1');
   const pass = async (milliseconds = 100) => {
     for (let passed = 0; passed < milliseconds; passed += 10) await cluster.advance(10);

@@ -44,40 +44,23 @@ function ask(id: string, options: LockOptions = {}, name = 'invoice/42'): void {
     );
 }
 
-/** Advances time in small steps, and lets promises settle between them. */
-async function pass(milliseconds: number): Promise<void> {
-  for (let passed = 0; passed < milliseconds; passed += 5) await cluster.advance(5);
-}
-
-/** Completes all writes of slow disks. */
-async function passWithDisk(milliseconds: number): Promise<void> {
-  for (let passed = 0; passed < milliseconds; passed += 5) {
-    for (const complete of cluster.slowWrites.splice(0)) complete();
-    await cluster.advance(5);
-  }
-}
-
 const runners = () => runs.map(({ id }) => id);
 const holders = () => runs.filter(({ isHeld }) => isHeld()).map(({ id }) => id);
-
-function isolate(id: string): void {
-  cluster.isLost = ({ from, to }) => from === id || to === id;
-}
 
 describe('a lock', () => {
   it('goes from one process to the next, in the order of their requests', async () => {
     for (const id of ['n2', 'n1', 'n3']) {
       ask(id);
-      await pass(100);
+      await cluster.pass(100);
     }
     const first = runners();
     runs[0]?.end('one');
-    await pass(100);
+    await cluster.pass(100);
     const second = runners();
     runs[1]?.end('two');
-    await pass(100);
+    await cluster.pass(100);
     runs[2]?.end('three');
-    await pass(100);
+    await cluster.pass(100);
 
     expect([first, second, runners()]).toEqual([['n2'], ['n2', 'n1'], ['n2', 'n1', 'n3']]);
     expect(outcomes).toEqual({ n1: 'two', n2: 'one', n3: 'three' });
@@ -87,10 +70,10 @@ describe('a lock', () => {
 
   it('is no longer held once its job has ended', async () => {
     ask('n2');
-    await pass(100);
+    await cluster.pass(100);
     ask('n3');
     runs[0]?.end();
-    await pass(100);
+    await cluster.pass(100);
 
     expect([runners(), holders()]).toEqual([['n2', 'n3'], ['n3']]);
   });
@@ -98,7 +81,7 @@ describe('a lock', () => {
   it('is renewed for as long as the job runs', async () => {
     ask('n2');
     ask('n3');
-    await pass(5 * TTL_MS);
+    await cluster.pass(5 * TTL_MS);
 
     expect([runners(), holders()]).toEqual([['n2'], ['n2']]);
     expect(runs[0]?.signal.aborted).toBe(false);
@@ -108,17 +91,17 @@ describe('a lock', () => {
     ask('n1', {}, 'a');
     ask('n2', {}, 'a/1');
     ask('n3', {}, 'ä/\0');
-    await pass(100);
+    await cluster.pass(100);
 
     expect(holders().sort()).toEqual(['n1', 'n2', 'n3']);
   });
 
   it('moves when its holder is partitioned away, and the holder finds out first', async () => {
     ask('n3');
-    await pass(100);
+    await cluster.pass(100);
     ask('n2');
-    await pass(100);
-    isolate('n3');
+    await cluster.pass(100);
+    cluster.isolate('n3');
     for (let passed = 0; runs.length < 2 && passed < 5 * TTL_MS; passed += 1) await cluster.advance(1);
 
     expect(runners()).toEqual(['n3', 'n2']);
@@ -129,15 +112,15 @@ describe('a lock', () => {
     // The job is still running, so its caller does not know yet.
     expect(outcomes).toEqual({});
     runs[0]?.end('too late');
-    await pass(100);
+    await cluster.pass(100);
     expect(outcomes).toEqual({ n3: 'LockLostError' });
   });
 
   it('survives the failure of the leader', async () => {
     ask('n3');
-    await pass(100);
-    isolate('n1');
-    await pass(5 * TTL_MS);
+    await cluster.pass(100);
+    cluster.isolate('n1');
+    await cluster.pass(5 * TTL_MS);
 
     expect(holders()).toEqual(['n3']);
     expect(runs[0]?.signal.aborted).toBe(false);
@@ -145,10 +128,10 @@ describe('a lock', () => {
 
   it('moves after its TTL if its holder and the leader fail together', async () => {
     ask('n1');
-    await pass(100);
+    await cluster.pass(100);
     ask('n2');
-    await pass(100);
-    isolate('n1');
+    await cluster.pass(100);
+    cluster.isolate('n1');
     for (let passed = 0; runs.length < 2 && passed < 10 * TTL_MS; passed += 1) await cluster.advance(1);
 
     expect(runners()).toEqual(['n1', 'n2']);
@@ -159,29 +142,29 @@ describe('a lock', () => {
     await cluster.stop();
     cluster = new NodeCluster(3, {}, ['n3']);
     const starting = cluster.start();
-    await passWithDisk(100);
+    await cluster.passWithDisk(100);
     await starting;
     cluster.node('n1').trigger({ type: 'ElectionRequested' });
-    await passWithDisk(100);
+    await cluster.passWithDisk(100);
     for (const id of ['n1', 'n3', 'n2']) {
       ask(id);
-      await passWithDisk(100);
+      await cluster.passWithDisk(100);
     }
 
     // From now on, no disk write on n3 completes. Its renewals still reach the leader.
     runs[0]?.end();
-    await pass(5 * TTL_MS);
+    await cluster.pass(5 * TTL_MS);
     const served = runners();
-    await passWithDisk(100);
+    await cluster.passWithDisk(100);
 
     expect(served).toEqual(['n1', 'n2']);
   });
 
   it('is known to have expired from the clock alone', async () => {
     ask('n2');
-    await pass(100);
+    await cluster.pass(100);
     const [run] = runs;
-    isolate('n2');
+    cluster.isolate('n2');
     // No timer fires while the event loop is blocked.
     const held: boolean[] = [];
     const nowMs = cluster.clock.nowMs();
@@ -199,18 +182,18 @@ describe('a lock', () => {
 describe('after a restart of all servers from snapshots', () => {
   it('a lock whose process is gone becomes free, even if no other process waits for it', async () => {
     ask('n1');
-    await pass(200);
+    await cluster.pass(200);
     for (const id of ['n1', 'n2', 'n3']) cluster.node(id).trigger({ type: 'CompactionRequested' });
-    await pass(100);
+    await cluster.pass(100);
     for (const id of ['n1', 'n2', 'n3']) await cluster.node(id).stop();
     await cluster.start();
     await cluster.elect('n2');
-    await pass(3 * TTL_MS);
+    await cluster.pass(3 * TTL_MS);
 
     const result = cluster
       .node('n3')
       .locks.request('invoice/42', { ifAvailable: true }, (lock) => lock?.name);
-    await pass(200);
+    await cluster.pass(200);
 
     expect(await result).toBe('invoice/42');
   });
@@ -224,7 +207,7 @@ describe('a lock request', () => {
     await cluster.elect('n1');
 
     const result = cluster.node('n1').locks.request('a', (lock) => lock.name);
-    await pass(100);
+    await cluster.pass(100);
 
     expect(await result).toBe('a');
   });
@@ -238,7 +221,7 @@ describe('a lock request', () => {
     };
     const result = cluster.node('n2').locks.request('a', { ttlMs: TTL_MS }, job);
     const outcome = result.catch((error: Error) => error.name);
-    await pass(100);
+    await cluster.pass(100);
     clock.nowMs = nowMs;
 
     expect(await outcome).toBe('LockLostError');
@@ -246,10 +229,10 @@ describe('a lock request', () => {
 
   it('rejects with the job’s error, and releases the lock', async () => {
     ask('n1');
-    await pass(100);
+    await cluster.pass(100);
     runs[0]?.fail(new TypeError('no invoice'));
     ask('n2');
-    await pass(100);
+    await cluster.pass(100);
 
     expect(outcomes).toEqual({ n1: 'TypeError' });
     expect(holders()).toEqual(['n2']);
@@ -258,14 +241,14 @@ describe('a lock request', () => {
   it('leaves the queue when its signal is aborted', async () => {
     const controller = new AbortController();
     ask('n1');
-    await pass(100);
+    await cluster.pass(100);
     ask('n2', { signal: controller.signal });
-    await pass(100);
+    await cluster.pass(100);
     controller.abort(new RangeError('enough'));
     ask('n3');
-    await pass(100);
+    await cluster.pass(100);
     runs[0]?.end();
-    await pass(100);
+    await cluster.pass(100);
 
     expect(outcomes).toEqual({ n1: 'nothing', n2: 'RangeError' });
     expect(runners()).toEqual(['n1', 'n3']);
@@ -275,9 +258,9 @@ describe('a lock request', () => {
     const controller = new AbortController();
     ask('n2', { signal: controller.signal });
     controller.abort(new RangeError('at once'));
-    await pass(100);
+    await cluster.pass(100);
     ask('n3');
-    await pass(100);
+    await cluster.pass(100);
 
     expect(outcomes).toEqual({ n2: 'RangeError' });
     expect(runners()).toEqual(['n3']);
@@ -287,11 +270,11 @@ describe('a lock request', () => {
     const once = (id: string) =>
       cluster.node(id).locks.request('a', { ifAvailable: true }, (lock) => lock?.name ?? 'not free');
     const free = once('n1');
-    await pass(100);
+    await cluster.pass(100);
     ask('n2', {}, 'a');
-    await pass(100);
+    await cluster.pass(100);
     const taken = once('n3');
-    await pass(100);
+    await cluster.pass(100);
 
     expect([await free, await taken]).toEqual(['a', 'not free']);
   });
@@ -321,7 +304,7 @@ describe('a lock request', () => {
     const request = cluster.node('n1').locks.request('a', { signal: {} as never }, job);
 
     await expect(request).rejects.toThrow('its signal is Object');
-    await pass(TTL_MS);
+    await cluster.pass(TTL_MS);
     expect(runCount).toBe(0);
   });
 });
@@ -333,9 +316,9 @@ describe('a waiting lock request, when servers fail,', () => {
   /** n1 holds the lock, and this process waits for it. */
   async function waitAt(id: string, options: LockOptions = {}): Promise<void> {
     ask('n1', options);
-    await pass(100);
+    await cluster.pass(100);
     ask(id, options);
-    await pass(100);
+    await cluster.pass(100);
     expect([runners(), outcomes]).toEqual([['n1'], {}]);
   }
 
@@ -347,9 +330,9 @@ describe('a waiting lock request, when servers fail,', () => {
     await waitAt(id, { ttlMs: 60_000 });
 
     for (const other of ['n1', 'n3']) await cluster.node(other).stop();
-    await pass(2000);
+    await cluster.pass(2000);
     const early = outcomes[id];
-    await pass(LONG_MS);
+    await cluster.pass(LONG_MS);
 
     expect([early, outcomes[id]]).toEqual([undefined, 'NoLeaderError']);
   });
@@ -357,8 +340,8 @@ describe('a waiting lock request, when servers fail,', () => {
   it('is rejected if its process cannot reach the others', async () => {
     await waitAt('n3');
 
-    isolate('n3');
-    await pass(LONG_MS);
+    cluster.isolate('n3');
+    await cluster.pass(LONG_MS);
 
     expect(outcomes).toEqual({ n3: 'NoLeaderError' });
   });
@@ -367,13 +350,13 @@ describe('a waiting lock request, when servers fail,', () => {
     await waitAt('n2');
 
     for (const next of ['n3', 'n1', 'n2', 'n3', 'n1', 'n3']) {
-      await pass(1500);
+      await cluster.pass(1500);
       cluster.node(next).trigger({ type: 'ElectionRequested' });
     }
     ask('n3');
-    await pass(100);
+    await cluster.pass(100);
     runs[0]?.end();
-    await pass(200);
+    await cluster.pass(200);
 
     expect(outcomes).toEqual({ n1: 'nothing' });
     expect(runners()).toEqual(['n1', 'n2']);
@@ -384,13 +367,13 @@ describe('a waiting lock request, when servers fail,', () => {
     await waitAt('n2', { ttlMs });
     runs[0]?.end();
     cluster.isLost = () => true;
-    await pass(3 * LONG_MS);
+    await cluster.pass(3 * LONG_MS);
     const during = { ...outcomes };
     cluster.isLost = () => false;
-    await pass(1000);
+    await cluster.pass(1000);
 
     ask('n3', { ttlMs });
-    await pass(200);
+    await cluster.pass(200);
 
     expect(during).toMatchObject({ n2: 'NoLeaderError' });
     expect(holders()).toContain('n3');
@@ -402,21 +385,21 @@ describe('a lock request whose response is lost', () => {
     const ttlMs = 60_000;
     // The first request of a process also opens its session.
     ask('n1', {}, 'other');
-    await pass(100);
-    isolate('n1');
+    await cluster.pass(100);
+    cluster.isolate('n1');
     ask('n1', { ttlMs });
     for (const id of ['n2', 'n3']) await cluster.node(id).stop();
-    await pass(7000);
+    await cluster.pass(7000);
     const during = { ...outcomes };
     cluster.isLost = () => false;
     // Of these two, only n1 can lead, because it has the command.
     await cluster.startNode('n2');
-    await pass(3000);
+    await cluster.pass(3000);
     await cluster.startNode('n3');
-    await pass(100);
+    await cluster.pass(100);
 
     ask('n3', { ttlMs });
-    await pass(200);
+    await cluster.pass(200);
 
     expect(during).toEqual({ n1: 'OutcomeUnknownError' });
     expect(holders()).toContain('n3');
@@ -426,15 +409,15 @@ describe('a lock request whose response is lost', () => {
 describe('a node that is closed', () => {
   it('keeps its locks until their jobs have ended, and then releases them immediately', async () => {
     ask('n2');
-    await pass(100);
+    await cluster.pass(100);
     ask('n3');
     const closed = cluster.node('n2').close({ timeoutMs: TTL_MS });
-    await pass(500);
+    await cluster.pass(500);
     const [run] = runs;
     expect([run?.signal.aborted, run?.isHeld(), runners()]).toEqual([true, true, ['n2']]);
 
     run?.end('cleaned up');
-    await pass(200);
+    await cluster.pass(200);
     await closed;
 
     expect(outcomes).toEqual({ n2: 'cleaned up' });
@@ -443,14 +426,14 @@ describe('a node that is closed', () => {
 
   it('rejects waiting and later requests', async () => {
     ask('n1');
-    await pass(100);
+    await cluster.pass(100);
     ask('n2');
-    await pass(100);
+    await cluster.pass(100);
     const closed = cluster.node('n2').close();
-    await pass(200);
+    await cluster.pass(200);
     await closed;
     ask('n2');
-    await pass(100);
+    await cluster.pass(100);
 
     expect(outcomes).toEqual({ n2: 'NodeStoppedError' });
     await expect(cluster.node('n2').locks.request('a', () => 1)).rejects.toThrow('Server n2 was stopped');
@@ -458,12 +441,12 @@ describe('a node that is closed', () => {
 
   it('loses its locks if it is stopped abruptly', async () => {
     ask('n2');
-    await pass(100);
+    await cluster.pass(100);
     await cluster.node('n2').stop();
     const [run] = runs;
     expect([run?.signal.aborted, run?.isHeld()]).toEqual([true, false]);
     run?.end();
-    await pass(100);
+    await cluster.pass(100);
 
     expect(outcomes).toEqual({ n2: 'LockLostError' });
   });

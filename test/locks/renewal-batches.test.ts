@@ -1,13 +1,10 @@
 /** The renewals of a process with many lock requests. */
 
-import { expect, it, onTestFinished, vi } from 'vitest';
-import { NodeCluster } from '../raft-node/node-cluster.ts';
+import { expect, it, vi } from 'vitest';
+import { electedCluster } from '../raft-node/started-cluster.ts';
 
 it('many requests are each renewed four times per TTL, but in few batches', async () => {
-  const cluster = new NodeCluster(1);
-  onTestFinished(() => cluster.stop());
-  await cluster.start();
-  await cluster.elect('n1');
+  const cluster = await electedCluster(1);
   const { locks, sharedStore } = cluster.node('n1');
   const request = (ttlMs: number) =>
     locks.request('a', { ttlMs }, () => new Promise(() => {})).catch(() => {});

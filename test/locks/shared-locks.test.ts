@@ -1,20 +1,18 @@
 /** Shared locks, and `locks.query`. */
 
 import fc from 'fast-check';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { joinCommand, requestKey } from '../../runtime/shared/locks/lock-commands.ts';
 import type { Lock, LockOptions } from '../../runtime/shared/locks/locks.ts';
 import { deletion, put } from '../../runtime/store/build-requests.ts';
-import { bytesOf, NodeCluster } from '../raft-node/node-cluster.ts';
+import { bytesOf } from '../raft-node/node-cluster.ts';
+import { electedCluster } from '../raft-node/started-cluster.ts';
 import { anyScript, checkScript } from './lock-scripts.ts';
 
 const TTL_MS = 2000;
 
 async function started(size = 3) {
-  const cluster = new NodeCluster(size);
-  onTestFinished(() => cluster.stop());
-  await cluster.start();
-  await cluster.elect('n1');
+  const cluster = await electedCluster(size);
   const pass = async (milliseconds = 200) => {
     for (let passed = 0; passed < milliseconds; passed += 10) await cluster.advance(10);
   };

@@ -16,7 +16,7 @@ import { restoreDirectory } from '../../runtime/server/snapshot-files/restored-d
 import { saveDirectory } from '../../runtime/server/snapshot-files/saved-directory.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
-import { newDirectory } from '../storage/storage-directory.ts';
+import { newDirectory } from '../new-directory.ts';
 import { put } from '../store/kv-driver.ts';
 
 const SERVICE = 65_534;

@@ -1,9 +1,8 @@
 /** `raftchart snapshot rehearse`: a backup is restored to a temporary cluster, and compared. */
 
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeEach, expect, it, onTestFinished } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { Passwords } from '../../runtime/server/api/etcd/auth/passwords.ts';
 import { snapshotBlobs } from '../../runtime/server/api/etcd/services/snapshot-blobs.ts';
 import { rehearse } from '../../runtime/server/snapshot-files/rehearsal.ts';
@@ -11,13 +10,13 @@ import { type AuthState, ROOT } from '../../runtime/store/auth/auth-state.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import { COMMAND_LINE } from '../../tools/build/built-program.ts';
+import { newDirectory } from '../new-directory.ts';
 import { put } from '../store/kv-driver.ts';
 
 let directory: string;
 let path: string;
 beforeEach(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'raftchart-backup-'));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  directory = newDirectory();
   path = join(directory, 'saved.db');
   await save(() => undefined);
 });

@@ -1,14 +1,14 @@
 /** Maps with readers that stall or abort, and with a store that fails. */
 
 import fc from 'fast-check';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { HostedStore } from '../../runtime/node/thread/hosted-store.ts';
 import { OutcomeUnknownError } from '../../runtime/raft/errors.ts';
 import { MapChanges } from '../../runtime/shared/maps/map-changes.ts';
 import { type MapStore, openMap } from '../../runtime/shared/maps/shared-map.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import type { KeyValue } from '../../runtime/store/results.ts';
-import { NodeCluster } from '../raft-node/node-cluster.ts';
+import { electedCluster } from '../raft-node/started-cluster.ts';
 
 const MEBIBYTE = 1024 * 1024;
 const large = new Uint8Array(MEBIBYTE);
@@ -76,10 +76,7 @@ it('gives a slow reader the latest state, and never an older value than before',
 });
 
 it('watches a map that is larger than the queue of its reader', async () => {
-  const cluster = new NodeCluster(1);
-  onTestFinished(() => cluster.stop());
-  await cluster.start();
-  await cluster.elect('n1');
+  const cluster = await electedCluster(1);
   const map = openMap<string>(cluster.node('n1'), 'large');
   const keys = [...'abcdef'];
   const written = Promise.all(keys.map((key) => map.set(key, key.repeat(MEBIBYTE))));

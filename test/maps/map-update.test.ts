@@ -1,11 +1,12 @@
 /** Concurrent updates of one key by several processes. */
 
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { type MapUpdate, openMap, type SharedMap } from '../../runtime/shared/maps/shared-map.ts';
 import { revisionOf } from '../../runtime/shared/shared-store.ts';
 import { keysWith } from '../../runtime/shared/store-keys.ts';
 import { range } from '../../runtime/store/build-requests.ts';
-import { NodeCluster } from '../raft-node/node-cluster.ts';
+import type { NodeCluster } from '../raft-node/node-cluster.ts';
+import { electedCluster } from '../raft-node/started-cluster.ts';
 
 type Counts = Record<string, number>;
 
@@ -14,12 +15,8 @@ const servers = ['n1', 'n2', 'n3'];
 let cluster: NodeCluster;
 
 beforeEach(async () => {
-  cluster = new NodeCluster(3);
-  await cluster.start();
-  await cluster.elect('n1');
+  cluster = await electedCluster(3);
 });
-
-afterEach(() => cluster.stop());
 
 const mapOf = <Value>(id: string): SharedMap<Value> => openMap<Value>(cluster.node(id), 'any');
 

@@ -1,6 +1,7 @@
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { type MapChange, openMap, type SharedMap } from '../../runtime/shared/maps/shared-map.ts';
-import { bytesOf, NodeCluster, textOf } from '../raft-node/node-cluster.ts';
+import { bytesOf, type NodeCluster, textOf } from '../raft-node/node-cluster.ts';
+import { electedCluster } from '../raft-node/started-cluster.ts';
 
 interface Cart {
   readonly items: readonly string[];
@@ -9,12 +10,8 @@ interface Cart {
 let cluster: NodeCluster;
 
 beforeEach(async () => {
-  cluster = new NodeCluster(3);
-  await cluster.start();
-  await cluster.elect('n1');
+  cluster = await electedCluster(3);
 });
-
-afterEach(() => cluster.stop());
 
 const carts = (id: string): SharedMap<Cart> => openMap<Cart>(cluster.node(id), 'carts');
 
@@ -28,10 +25,6 @@ async function resultOf<Result>(promise: Promise<Result>): Promise<Result> {
   for (let passed = 0; !isSettled && passed < 10_000; passed += 5) await cluster.advance(5);
   expect(isSettled).toBe(true);
   return promise;
-}
-
-async function pass(milliseconds: number): Promise<void> {
-  for (let passed = 0; passed < milliseconds; passed += 5) await cluster.advance(5);
 }
 
 const pear: Cart = { items: ['pear'] };
@@ -127,17 +120,17 @@ describe('a watcher of a map', () => {
       for await (const change of carts(id).watch()) seen.push(change);
       seen.push({ key: 'end', value: undefined });
     })();
-    await pass(100);
+    await cluster.pass(100);
     return seen;
   }
 
   it('gets the entries, and then each change', async () => {
     await resultOf(carts('n1').set('ann', pear));
-    await pass(100);
+    await cluster.pass(100);
     const seen = await watch('n3');
     await resultOf(carts('n1').set('bob', plum));
     await resultOf(carts('n1').delete('ann'));
-    await pass(100);
+    await cluster.pass(100);
 
     expect(seen).toEqual([
       { key: 'ann', value: pear },
@@ -151,7 +144,7 @@ describe('a watcher of a map', () => {
     const first = changes.next();
     for (let turn = 0; turn < 5; turn += 1)
       await resultOf(carts('n1').set(`k${turn % 2}`, { items: [String(turn)] }));
-    await pass(100);
+    await cluster.pass(100);
 
     expect(await first).toMatchObject({ value: { key: 'k0', value: { items: ['0'] } } });
     const rest = [await changes.next(), await changes.next()].map(({ value }) => value);
@@ -163,16 +156,16 @@ describe('a watcher of a map', () => {
     await resultOf(carts('n1').set('old', pear));
     await resultOf(carts('n1').set('same', pear));
     const seen = await watch('n3');
-    cluster.isLost = ({ from, to }) => from === 'n3' || to === 'n3';
+    cluster.isolate('n3');
     await resultOf(carts('n1').delete('old'));
     await resultOf(carts('n1').set('new', plum));
     for (const id of ['n1', 'n2']) cluster.node(id).trigger({ type: 'CompactionRequested' });
     const { revision } = (await resultOf(
       cluster.node('n1').sharedStore.attempt({ kind: 'compact', revision: 4 }),
     )) as { readonly revision: number };
-    await pass(500);
+    await cluster.pass(500);
     cluster.isLost = () => false;
-    await pass(3000);
+    await cluster.pass(3000);
 
     expect(revision).toBeGreaterThan(4);
     expect(seen.slice(2)).toHaveLength(2);
@@ -187,7 +180,7 @@ describe('a watcher of a map', () => {
     const next = changes.next();
     controller.abort();
     await cluster.node('n2').stop();
-    await pass(10);
+    await cluster.pass(10);
 
     expect(seen).toEqual([{ key: 'end', value: undefined }]);
     expect(await next).toEqual({ done: true, value: undefined });

@@ -1,11 +1,9 @@
-import { expect, it, onTestFinished } from 'vitest';
-import { bytesOf, NodeCluster } from './node-cluster.ts';
+import { expect, it } from 'vitest';
+import { bytesOf } from './node-cluster.ts';
+import { electedCluster } from './started-cluster.ts';
 
 it('a leader lets its storage evict a command only once every follower has it', async () => {
-  const cluster = new NodeCluster(3);
-  onTestFinished(() => cluster.stop());
-  await cluster.start();
-  await cluster.elect('n1');
+  const cluster = await electedCluster(3);
   let evictable = 0;
   Object.assign(cluster.storages.get('n1') ?? {}, {
     evict(index: number) {

@@ -1,27 +1,14 @@
-import { afterEach, describe, expect, it } from 'vitest';
-import { bytesOf, NodeCluster, textOf } from './node-cluster.ts';
-
-const clusters: NodeCluster[] = [];
-
-async function clusterOf(flowLimits: Record<string, number>): Promise<NodeCluster> {
-  const cluster = new NodeCluster(3, { flowLimits });
-  clusters.push(cluster);
-  await cluster.start();
-  await cluster.elect('n1');
-  return cluster;
-}
+import { describe, expect, it } from 'vitest';
+import { bytesOf, type NodeCluster, textOf } from './node-cluster.ts';
+import { electedCluster } from './started-cluster.ts';
 
 function followerOf(cluster: NodeCluster, id: string) {
   return cluster.node('n1').status().followers[id];
 }
 
-afterEach(async () => {
-  for (const cluster of clusters.splice(0)) await cluster.stop();
-});
-
 describe('a leader', () => {
   it('rejects commands beyond the limit for uncommitted bytes, until a majority has answered (thesis §10.2)', async () => {
-    const cluster = await clusterOf({ maxUncommittedBytes: 2 });
+    const cluster = await electedCluster(3, { flowLimits: { maxUncommittedBytes: 2 } });
     cluster.isLost = () => true;
     const taken = cluster.node('n1').propose(bytesOf('ab'));
     await cluster.settle();
@@ -47,7 +34,7 @@ describe('a leader', () => {
   });
 
   it('has no more messages in flight to a follower than the window allows (thesis §10.2.1)', async () => {
-    const cluster = await clusterOf({ maxInFlightMessages: 1 });
+    const cluster = await electedCluster(3, { flowLimits: { maxInFlightMessages: 1 } });
     cluster.isLost = ({ to }) => to === 'n3';
     for (const text of ['a', 'b', 'c']) {
       const answer = cluster.node('n1').propose(bytesOf(text));
@@ -65,7 +52,7 @@ describe('a leader', () => {
   });
 
   it('stops sending to a follower that does not answer, and continues at its last entry (§5.3)', async () => {
-    const cluster = await clusterOf({ maxInFlightMessages: 1 });
+    const cluster = await electedCluster(3, { flowLimits: { maxInFlightMessages: 1 } });
     cluster.isLost = ({ to }) => to === 'n3';
     const answer = cluster.node('n1').propose(bytesOf('a'));
     await cluster.settle();

@@ -1,19 +1,13 @@
 /** Requests of clients at a follower, which forwards them. */
 
-import { afterEach, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import type { StateMachine } from '../../runtime/raft/state-machine.ts';
 import type { MemoryPacket } from '../../runtime/raft/transport/memory-transport.ts';
-import { bytesOf, NodeCluster, textOf } from './node-cluster.ts';
+import { bytesOf, type NodeCluster, textOf } from './node-cluster.ts';
+import { electedCluster } from './started-cluster.ts';
 
 const mebibyte = 1024 * 1024;
 let cluster: NodeCluster;
-afterEach(() => cluster.stop());
-
-async function begin(...given: ConstructorParameters<typeof NodeCluster>): Promise<void> {
-  cluster = new NodeCluster(...given);
-  await cluster.start();
-  await cluster.elect('n1');
-}
 
 /** Drops the messages with log entries from the leader to n2, and no others. */
 const logForN2 = ({ to, type }: MemoryPacket) => to === 'n2' && type === 'AppendEntriesRequest';
@@ -26,7 +20,7 @@ async function answerSoFar(answer: Promise<Uint8Array>): Promise<string | null> 
 }
 
 test('a follower answers a command when it has applied it, without waiting for a periodic heartbeat (thesis §6.2)', async () => {
-  await begin(3);
+  cluster = await electedCluster(3);
 
   for (const text of ['a', 'b', 'c']) {
     const seen = cluster
@@ -40,7 +34,7 @@ test('a follower answers a command when it has applied it, without waiting for a
 });
 
 test('commands of one batch cost one extra heartbeat, and commands at the leader none (§5.3)', async () => {
-  await begin(3);
+  cluster = await electedCluster(3);
   const counts: number[] = [];
   let count = 0;
   cluster.isLost = ({ to, type }) => {
@@ -60,7 +54,7 @@ test('commands of one batch cost one extra heartbeat, and commands at the leader
 });
 
 test('a follower that learns the commit index late answers late (thesis §6.2)', async () => {
-  await begin(3);
+  cluster = await electedCluster(3);
   cluster.isLost = logForN2;
   const answer = cluster.node('n2').propose(bytesOf('a'));
   const early = await answerSoFar(answer);
@@ -74,7 +68,7 @@ test('a follower that learns the commit index late answers late (thesis §6.2)',
 });
 
 test('a follower also answers when a snapshot includes the command (§7)', async () => {
-  await begin(3, { compactionLimits: { maxEntries: 10, keptEntries: 0 } });
+  cluster = await electedCluster(3, { compactionLimits: { maxEntries: 10, keptEntries: 0 } });
   cluster.isLost = logForN2;
   const answer = cluster.node('n2').propose(bytesOf('a'));
   await cluster.settle();
@@ -91,7 +85,7 @@ test('a follower also answers when a snapshot includes the command (§7)', async
 });
 
 test('a follower that cannot apply the command before the deadline says that it took effect (thesis §6.2)', async () => {
-  await begin(3);
+  cluster = await electedCluster(3);
   cluster.isLost = logForN2;
 
   const answer = cluster.node('n2').propose(bytesOf('a'));
@@ -106,7 +100,7 @@ test('a follower that cannot apply the command before the deadline says that it 
 });
 
 test('a follower that stops before it has applied the command says that it took effect', async () => {
-  await begin(3);
+  cluster = await electedCluster(3);
   cluster.isLost = logForN2;
   const answer = cluster.node('n2').propose(bytesOf('a'));
   const lost = expect(answer).rejects.toThrow(/The command took effect, but its result is lost/);
@@ -118,7 +112,7 @@ test('a follower that stops before it has applied the command says that it took 
 });
 
 test('a query at a follower waits until all earlier commands are applied (thesis §6.4)', async () => {
-  await begin(3);
+  cluster = await electedCluster(3);
   cluster.isLost = logForN2;
   const done = cluster.node('n1').propose(bytesOf('a'));
   await cluster.settle();
@@ -134,8 +128,8 @@ test('a query at a follower waits until all earlier commands are applied (thesis
 });
 
 test('a query at a follower goes to the next leader if the current one is cut off (thesis §6.4)', async () => {
-  await begin(3);
-  cluster.isLost = ({ to, from }) => to === 'n1' || from === 'n1';
+  cluster = await electedCluster(3);
+  cluster.isolate('n1');
   const answer = cluster.node('n2').read(bytesOf('all'));
   const early = await answerSoFar(answer);
 
@@ -146,7 +140,7 @@ test('a query at a follower goes to the next leader if the current one is cut of
 });
 
 test('the response to a query at a follower may be larger than a message (thesis §6.4)', async () => {
-  await begin(3);
+  cluster = await electedCluster(3);
   const part = 'x'.repeat(3 * mebibyte);
   for (let count = 0; count < 3; count += 1) {
     const done = cluster.node('n1').propose(bytesOf(part));
@@ -166,7 +160,7 @@ test('a command whose answer is larger than a message is not refused: it took ef
     return new Uint8Array(8 * mebibyte + 1);
   };
   const stateMachine: StateMachine = { apply, query: () => new Uint8Array(0) };
-  await begin(3, { stateMachine });
+  cluster = await electedCluster(3, { stateMachine });
 
   const answer = cluster.node('n2').propose(bytesOf('a'));
   const tooLarge = expect(answer).rejects.toMatchObject({ name: 'AnswerTooLargeError', outcome: 'unknown' });

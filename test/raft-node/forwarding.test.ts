@@ -1,22 +1,15 @@
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { NodeId } from '../../generated/vocabulary.ts';
-import { bytesOf, NodeCluster, textOf } from './node-cluster.ts';
+import { bytesOf, type NodeCluster, textOf } from './node-cluster.ts';
+import { electedCluster } from './started-cluster.ts';
 
 const n1 = 'n1' as NodeId;
 const n2 = 'n2' as NodeId;
 let cluster: NodeCluster;
 
-async function begin(...given: ConstructorParameters<typeof NodeCluster>): Promise<void> {
-  cluster = new NodeCluster(...given);
-  await cluster.start();
-  await cluster.elect('n1');
-}
-
-afterEach(() => cluster.stop());
-
 describe('a forwarded request (thesis §6.2)', () => {
   it('takes effect once, however often it arrives', async () => {
-    await begin(3, {}, [], { copies: 2 });
+    cluster = await electedCluster(3, {}, [], { copies: 2 });
 
     const answer = cluster.node('n2').propose(bytesOf('once'));
     await cluster.settle();
@@ -26,7 +19,7 @@ describe('a forwarded request (thesis §6.2)', () => {
   });
 
   it('gets no answer to a request from before a restart of its sender', async () => {
-    await begin(3);
+    cluster = await electedCluster(3);
     await cluster.node('n3').stop();
     cluster.isLost = ({ type }) => type === 'AppendEntriesResponse';
     const old = cluster.node('n2').propose(bytesOf('old'));
@@ -53,7 +46,7 @@ describe('a forwarded request (thesis §6.2)', () => {
   });
 
   it('that waits for a ping when the leader stops is forwarded to the next leader', async () => {
-    await begin(3);
+    cluster = await electedCluster(3);
     cluster.isLost = ({ to }) => to === n1;
     const answer = cluster.node('n2').propose(bytesOf('patient'));
     await cluster.settle();
@@ -65,8 +58,8 @@ describe('a forwarded request (thesis §6.2)', () => {
   });
 
   it('that waits for a ping when the leader changes is forwarded to the new leader', async () => {
-    await begin(3);
-    cluster.isLost = ({ to, from }) => to === n1 || from === n1;
+    cluster = await electedCluster(3);
+    cluster.isolate(n1);
     const answer = cluster.node('n2').propose(bytesOf('patient'));
     await cluster.settle();
 
@@ -76,7 +69,7 @@ describe('a forwarded request (thesis §6.2)', () => {
   });
 
   it('frees its resources when its response is lost', async () => {
-    await begin(3);
+    cluster = await electedCluster(3);
     let answers = 0;
     cluster.isLost = ({ type }) => {
       if (type === 'ForwardResponse') answers += 1;
@@ -92,7 +85,7 @@ describe('a forwarded request (thesis §6.2)', () => {
   });
 
   it('that is too large for the leader is rejected at once, for that reason', async () => {
-    await begin(3);
+    cluster = await electedCluster(3);
     await cluster.node('n1').stop();
     await cluster.startNode('n1', { requestLimits: { maxRequestBytes: 4 } });
     await cluster.elect('n1');
@@ -110,7 +103,7 @@ describe('a forwarded request (thesis §6.2)', () => {
 
 describe('the limits of a leader without a majority', () => {
   it('include commands that have timed out, because the log still contains them', async () => {
-    await begin(3, { requestLimits: { maxOpenRequests: 2, requestTimeoutMs: 50 } });
+    cluster = await electedCluster(3, { requestLimits: { maxOpenRequests: 2, requestTimeoutMs: 50 } });
     await cluster.node('n2').stop();
     await cluster.node('n3').stop();
     const given = [cluster.node('n1').propose(bytesOf('a')), cluster.node('n1').propose(bytesOf('b'))];
@@ -128,7 +121,7 @@ describe('the limits of a leader without a majority', () => {
 
 describe('a node', () => {
   it('rejects an empty command', async () => {
-    await begin(1);
+    cluster = await electedCluster(1);
 
     const answer = cluster.node('n1').propose(new Uint8Array(0));
 
@@ -136,7 +129,7 @@ describe('a node', () => {
   });
 
   it('that is stopped while it starts does not start', async () => {
-    await begin(3);
+    cluster = await electedCluster(3);
     await cluster.node('n1').stop();
 
     const starting = cluster.startNode('n1');
@@ -148,7 +141,7 @@ describe('a node', () => {
   });
 
   it('starts once', async () => {
-    await begin(1);
+    cluster = await electedCluster(1);
 
     await expect(cluster.node('n1').start()).rejects.toThrow(/was started before/);
   });

@@ -1,19 +1,9 @@
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { NodeProblem } from '../../runtime/raft/node-problem.ts';
-import type { RaftNodeOptions } from '../../runtime/raft/raft-node-options.ts';
 import type { MemoryStorage } from '../../runtime/raft/storage/memory-storage.ts';
 import { DiskFullError } from '../../runtime/raft/storage/storage-errors.ts';
-import { bytesOf, NodeCluster } from './node-cluster.ts';
-
-const clusters: NodeCluster[] = [];
-
-async function clusterOf(size: number, options: Partial<RaftNodeOptions> = {}): Promise<NodeCluster> {
-  const cluster = new NodeCluster(size, options);
-  clusters.push(cluster);
-  await cluster.start();
-  await cluster.elect('n1');
-  return cluster;
-}
+import { bytesOf, type NodeCluster } from './node-cluster.ts';
+import { electedCluster } from './started-cluster.ts';
 
 /** The answer, or the name of the error. */
 async function put(cluster: NodeCluster, at: string, text: string, byMs = 0): Promise<string> {
@@ -32,13 +22,9 @@ function fill(cluster: NodeCluster, id: string, isFull: boolean): void {
   if (storage !== undefined) storage.isFull = isFull;
 }
 
-afterEach(async () => {
-  for (const cluster of clusters.splice(0)) await cluster.stop();
-});
-
 describe('a server whose disk is full', () => {
   it('is not ready, although it hears the leader', async () => {
-    const cluster = await clusterOf(3);
+    const cluster = await electedCluster(3);
     await put(cluster, 'n1', 'first', 100);
     expect(cluster.node('n3').isReady()).toBe(true);
 
@@ -49,7 +35,7 @@ describe('a server whose disk is full', () => {
   });
 
   it('gives up leadership, so that the other servers continue (thesis §10.2.1)', async () => {
-    const cluster = await clusterOf(3);
+    const cluster = await electedCluster(3);
 
     fill(cluster, 'n1', true);
     const first = put(cluster, 'n1', 'first', 3000);
@@ -62,7 +48,7 @@ describe('a server whose disk is full', () => {
   });
 
   it('follows, and catches up when there is space again (thesis §10.2.1)', async () => {
-    const cluster = await clusterOf(3);
+    const cluster = await electedCluster(3);
     fill(cluster, 'n3', true);
 
     const answers = [await put(cluster, 'n1', 'one'), await put(cluster, 'n1', 'two')];
@@ -78,8 +64,8 @@ describe('a server whose disk is full', () => {
   });
 
   it('answers its leader while received entries wait for space (thesis §10.2.1)', async () => {
-    const cluster = await clusterOf(3);
-    cluster.isLost = ({ from, to }) => from === 'n2' || to === 'n2';
+    const cluster = await electedCluster(3);
+    cluster.isolate('n2');
 
     fill(cluster, 'n3', true);
     await put(cluster, 'n1', 'taken by n1 and n2', 10_000);
@@ -90,7 +76,7 @@ describe('a server whose disk is full', () => {
   });
 
   it('rejects commands at once, even if there is a leader, because it could not apply them (thesis §6.2)', async () => {
-    const cluster = await clusterOf(3);
+    const cluster = await electedCluster(3);
     fill(cluster, 'n3', true);
     await put(cluster, 'n1', 'one', 100);
 
@@ -99,11 +85,11 @@ describe('a server whose disk is full', () => {
   });
 
   it('votes while received entries wait for space (thesis §10.2.1)', async () => {
-    const cluster = await clusterOf(3);
+    const cluster = await electedCluster(3);
     fill(cluster, 'n3', true);
     await put(cluster, 'n1', 'one');
 
-    cluster.isLost = ({ from, to }) => from === 'n1' || to === 'n1';
+    cluster.isolate('n1');
     await cluster.advance(5000);
 
     expect(cluster.node('n2').status().role).toMatch(/^leader/);
@@ -115,7 +101,7 @@ describe('a server whose disk is full', () => {
     ['leader', 'n1'],
   ])('is visible in its status, and reported with its end: a %s', async (_, id) => {
     const problems: NodeProblem[] = [];
-    const cluster = await clusterOf(3, { onProblem: (problem) => problems.push(problem) });
+    const cluster = await electedCluster(3, { onProblem: (problem) => problems.push(problem) });
 
     const before = cluster.node(id).status().diskIsFull;
     fill(cluster, id, true);
@@ -133,7 +119,7 @@ describe('a server whose disk is full', () => {
 
   it('reports that it has no space for the snapshot of its leader, and then that it has (§7)', async () => {
     const problems: NodeProblem[] = [];
-    const cluster = await clusterOf(3, {
+    const cluster = await electedCluster(3, {
       compactionLimits: { keptEntries: 0 },
       onProblem: (problem) => problems.push(problem),
     });
@@ -159,7 +145,7 @@ describe('a server whose disk is full', () => {
   });
 
   it('rejects commands with the reason if no other server can lead, and recovers by itself (§8)', async () => {
-    const cluster = await clusterOf(1);
+    const cluster = await electedCluster(1);
 
     fill(cluster, 'n1', true);
     await put(cluster, 'n1', 'lost in time', 6000);

@@ -1,15 +1,6 @@
-import { afterEach, expect, it } from 'vitest';
-import { bytesOf, NodeCluster } from './node-cluster.ts';
-
-const clusters: NodeCluster[] = [];
-
-async function clusterOf(options: object): Promise<NodeCluster> {
-  const cluster = new NodeCluster(3, options);
-  clusters.push(cluster);
-  await cluster.start();
-  await cluster.elect('n1');
-  return cluster;
-}
+import { expect, it } from 'vitest';
+import { bytesOf, type NodeCluster } from './node-cluster.ts';
+import { electedCluster } from './started-cluster.ts';
 
 /** Whether n1 answers a read although nothing that it sends arrives. */
 async function readsAlone(cluster: NodeCluster): Promise<boolean> {
@@ -32,19 +23,15 @@ async function readOnce(cluster: NodeCluster): Promise<void> {
   await first;
 }
 
-afterEach(async () => {
-  for (const cluster of clusters.splice(0)) await cluster.stop();
-});
-
 it('a leader with a lease answers reads without messages from other servers (thesis §6.4.1)', async () => {
-  const cluster = await clusterOf({ leaseReads: { clockDrift: 0.1 } });
+  const cluster = await electedCluster(3, { leaseReads: { clockDrift: 0.1 } });
   await readOnce(cluster);
 
   expect(await readsAlone(cluster)).toBe(true);
 });
 
 it('a lease ends before the other servers can elect a leader (thesis §6.4.1)', async () => {
-  const cluster = await clusterOf({ leaseReads: { clockDrift: 0.1 } });
+  const cluster = await electedCluster(3, { leaseReads: { clockDrift: 0.1 } });
   await readOnce(cluster);
   // The rest of the election timeout of 400 ms if both clocks are wrong.
   await cluster.advance(Math.ceil((400 * 0.9) / 1.1));
@@ -53,7 +40,7 @@ it('a lease ends before the other servers can elect a leader (thesis §6.4.1)', 
 });
 
 it('without the option for leases, a leader asks a majority for every read (thesis §6.4)', async () => {
-  const cluster = await clusterOf({});
+  const cluster = await electedCluster(3, {});
   await readOnce(cluster);
 
   expect(await readsAlone(cluster)).toBe(false);

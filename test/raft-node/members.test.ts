@@ -1,24 +1,9 @@
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { MemberChange, NodeId } from '../../generated/vocabulary.ts';
-import { bytesOf, NodeCluster } from './node-cluster.ts';
+import type { NodeCluster } from './node-cluster.ts';
+import { electedCluster, startedCluster } from './started-cluster.ts';
 
 const small = { maxEntries: 10, maxBytes: 1_000_000, keptEntries: 2, pieceBytes: 7 };
-const clusters: NodeCluster[] = [];
-
-async function clusterOf(...given: ConstructorParameters<typeof NodeCluster>): Promise<NodeCluster> {
-  const cluster = new NodeCluster(...given);
-  clusters.push(cluster);
-  await cluster.start();
-  return cluster;
-}
-
-async function propose(cluster: NodeCluster, count: number, at = 'n1'): Promise<void> {
-  for (let number = 1; number <= count; number += 1) {
-    const answer = cluster.node(at).propose(bytesOf(`${at}-${number}`));
-    await cluster.settle();
-    await answer;
-  }
-}
 
 /** The result of a request after some time. */
 async function outcome(cluster: NodeCluster, request: Promise<void>, byMs = 200): Promise<string> {
@@ -36,15 +21,10 @@ const change = (kind: MemberChange['kind'], id: string): MemberChange => ({
   address: '',
 });
 
-afterEach(async () => {
-  for (const cluster of clusters.splice(0)) await cluster.stop();
-});
-
 describe('the members of a cluster', () => {
   it('grow by a learner that catches up from a snapshot and is promoted (§6, thesis §4.2.1)', async () => {
-    const cluster = await clusterOf(3, { compactionLimits: small });
-    await cluster.elect('n1');
-    await propose(cluster, 30);
+    const cluster = await electedCluster(3, { compactionLimits: small });
+    await cluster.proposeMany(30);
     await cluster.startNode('n4', { voters: [] });
 
     const added = await outcome(cluster, cluster.node('n1').reconfigure([change('addLearner', 'n4')]));
@@ -62,9 +42,8 @@ describe('the members of a cluster', () => {
   });
 
   it('grow by a future voter, which is promoted after a snapshot and a change of leaders (§6, thesis §4.2.1)', async () => {
-    const cluster = await clusterOf(3, { compactionLimits: small });
-    await cluster.elect('n1');
-    await propose(cluster, 30);
+    const cluster = await electedCluster(3, { compactionLimits: small });
+    await cluster.proposeMany(30);
 
     const added = await outcome(cluster, cluster.node('n1').reconfigure([change('addFutureVoter', 'n4')]));
     await cluster.elect('n2');
@@ -81,8 +60,7 @@ describe('the members of a cluster', () => {
   });
 
   it('do not vote before they have caught up (thesis §4.2.1)', async () => {
-    const cluster = await clusterOf(3);
-    await cluster.elect('n1');
+    const cluster = await electedCluster(3);
 
     await outcome(cluster, cluster.node('n1').reconfigure([change('addLearner', 'n4')]));
     const promoted = await outcome(cluster, cluster.node('n1').reconfigure([change('promote', 'n4')]), 2000);
@@ -91,14 +69,13 @@ describe('the members of a cluster', () => {
   });
 
   it('are replaced in one step (§6)', async () => {
-    const cluster = await clusterOf(3);
-    await cluster.elect('n1');
+    const cluster = await electedCluster(3);
     await cluster.node('n3').stop();
     await cluster.startNode('n4', { voters: [] });
 
     const changes = [change('addVoter', 'n4'), change('remove', 'n3')];
     const replaced = await outcome(cluster, cluster.node('n1').reconfigure(changes), 1000);
-    await propose(cluster, 3);
+    await cluster.proposeMany(3);
     await cluster.advance(100);
 
     expect(replaced).toBe('done');
@@ -107,13 +84,12 @@ describe('the members of a cluster', () => {
   });
 
   it('continue after their leader was removed (§6, thesis §4.2.2)', async () => {
-    const cluster = await clusterOf(3);
-    await cluster.elect('n1');
-    await propose(cluster, 3);
+    const cluster = await electedCluster(3);
+    await cluster.proposeMany(3);
 
     const removed = await outcome(cluster, cluster.node('n1').reconfigure([change('remove', 'n1')]));
     await cluster.advance(5000);
-    await propose(cluster, 3, 'n2');
+    await cluster.proposeMany(3, 'n2');
 
     expect(removed).toBe('done');
     expect(cluster.node('n1').status().role).toMatch(/^follower/);
@@ -122,8 +98,7 @@ describe('the members of a cluster', () => {
   });
 
   it('accept one change at a time (§6)', async () => {
-    const cluster = await clusterOf(3);
-    await cluster.elect('n1');
+    const cluster = await electedCluster(3);
     cluster.isLost = () => true;
 
     const first = cluster.node('n1').reconfigure([change('addLearner', 'n4')]);
@@ -139,14 +114,13 @@ describe('the members of a cluster', () => {
     ['a server without a name', [{ kind: 'remove', id: '' }], 'Cannot use "" as the name of a server'],
     ['an endless address', [{ kind: 'update', id: 'n2', address: 'x'.repeat(5000) }], 'at most 4096 bytes'],
   ])('are not changed by %s', async (_what, changes, said) => {
-    const cluster = await clusterOf(1);
+    const cluster = await startedCluster(1);
 
     await expect(cluster.node('n1').reconfigure(changes as never)).rejects.toThrow(said);
   });
 
   it('can only be changed by the leader (§6)', async () => {
-    const cluster = await clusterOf(3);
-    await cluster.elect('n1');
+    const cluster = await electedCluster(3);
 
     const asked = await outcome(cluster, cluster.node('n2').reconfigure([change('remove', 'n3')]));
 
@@ -156,13 +130,12 @@ describe('the members of a cluster', () => {
 
 describe('leadership', () => {
   it('moves to the target, and no put is lost (thesis §3.10)', async () => {
-    const cluster = await clusterOf(3);
-    await cluster.elect('n1');
-    await propose(cluster, 3);
+    const cluster = await electedCluster(3);
+    await cluster.proposeMany(3);
 
     const transferred = await outcome(cluster, cluster.node('n1').transferLeadership('n3'), 20);
     await cluster.advance(100);
-    await propose(cluster, 3, 'n2');
+    await cluster.proposeMany(3, 'n2');
 
     expect(transferred).toBe('done');
     expect(cluster.node('n3').status().role).toBe('leader.supported.heartbeat');
@@ -170,10 +143,9 @@ describe('leadership', () => {
   });
 
   it('stays if the target does not answer (thesis §3.10)', async () => {
-    const cluster = await clusterOf(3);
-    await cluster.elect('n1');
+    const cluster = await electedCluster(3);
     await cluster.node('n3').stop();
-    await propose(cluster, 1);
+    await cluster.proposeMany(1);
 
     const transferred = await outcome(cluster, cluster.node('n1').transferLeadership('n3'), 500);
 
@@ -182,8 +154,7 @@ describe('leadership', () => {
   });
 
   it('does not move to a server that is not a member (thesis §3.10)', async () => {
-    const cluster = await clusterOf(3);
-    await cluster.elect('n1');
+    const cluster = await electedCluster(3);
 
     const transferred = await outcome(cluster, cluster.node('n1').transferLeadership('n9'));
 

@@ -47,6 +47,8 @@ class Journal implements StateMachine {
 export const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 export const textOf = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
 
+const STEP_MS = 5;
+
 export class NodeCluster {
   readonly clock = new VirtualClock();
   readonly network: MemoryNetwork;
@@ -152,6 +154,33 @@ export class NodeCluster {
   async advance(byMs: number): Promise<void> {
     this.clock.advance(byMs);
     await this.settle();
+  }
+
+  /** Advances time in small steps, and lets promises settle between them. */
+  async pass(milliseconds: number): Promise<void> {
+    for (let passed = 0; passed < milliseconds; passed += STEP_MS) await this.advance(STEP_MS);
+  }
+
+  /** Like `pass`, and completes the writes of slow disks before each step. */
+  async passWithDisk(milliseconds: number): Promise<void> {
+    for (let passed = 0; passed < milliseconds; passed += STEP_MS) {
+      for (const complete of this.slowWrites.splice(0)) complete();
+      await this.advance(STEP_MS);
+    }
+  }
+
+  /** Proposes the commands `n1-1`, `n1-2` and so on, each after the response to the one before. */
+  async proposeMany(count: number, at = 'n1'): Promise<void> {
+    for (let number = 1; number <= count; number += 1) {
+      const answer = this.node(at).propose(bytesOf(`${at}-${number}`));
+      await this.settle();
+      await answer;
+    }
+  }
+
+  /** From now on, all messages from and to this server are lost, and no others. */
+  isolate(id: string): void {
+    this.isLost = ({ from, to }) => from === id || to === id;
   }
 
   async stop(): Promise<void> {

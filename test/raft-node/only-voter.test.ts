@@ -18,15 +18,11 @@ function block(clock: VirtualClock, milliseconds: number): void {
   clock.nowMs = () => nowMs() + milliseconds;
 }
 
-async function pass(milliseconds: number): Promise<void> {
-  for (let passed = 0; passed < milliseconds; passed += 5) await cluster.advance(5);
-}
-
 /** Opens one voter, elects it, and lets it run a job. */
 async function begin(slowDisks: readonly string[] = []): Promise<readonly Leadership[]> {
   cluster = new NodeCluster(1, {}, slowDisks);
   const starting = cluster.start();
-  await passWithDisk(100);
+  await cluster.passWithDisk(100);
   await starting;
   await cluster.elect('n1');
   const runs: Leadership[] = [];
@@ -35,17 +31,9 @@ async function begin(slowDisks: readonly string[] = []): Promise<readonly Leader
     return new Promise((resolve) => leadership.signal.addEventListener('abort', resolve));
   };
   void cluster.node('n1').whileLeading(job);
-  await passWithDisk(200);
+  await cluster.passWithDisk(200);
   expect(runs).toHaveLength(1);
   return runs;
-}
-
-/** Completes all writes of slow disks. */
-async function passWithDisk(milliseconds: number): Promise<void> {
-  for (let passed = 0; passed < milliseconds; passed += 5) {
-    for (const complete of cluster.slowWrites.splice(0)) complete();
-    await cluster.advance(5);
-  }
 }
 
 it('continues its job, which knows it directly after the process was blocked (thesis §6.4.1)', async () => {
@@ -53,7 +41,7 @@ it('continues its job, which knows it directly after the process was blocked (th
 
   block(cluster.clock, 100 * ELECTION_TIMEOUT_MS);
   const isHeld = runs[0]?.isHeld();
-  await pass(3 * ELECTION_TIMEOUT_MS);
+  await cluster.pass(3 * ELECTION_TIMEOUT_MS);
 
   expect([isHeld, runs[0]?.isHeld(), runs[0]?.signal.aborted, runs.length]).toEqual([true, true, false, 1]);
 });
@@ -63,8 +51,8 @@ it('commits a proposal whose write ends after several election timeouts (thesis 
   const term = cluster.node('n1').currentTerm;
 
   const proposal = cluster.node('n1').propose(bytesOf('kept'));
-  await pass(5 * ELECTION_TIMEOUT_MS);
-  await passWithDisk(100);
+  await cluster.pass(5 * ELECTION_TIMEOUT_MS);
+  await cluster.passWithDisk(100);
 
   expect(textOf(await proposal)).toBe('1');
   expect([cluster.node('n1').currentTerm, runs.length]).toEqual([term, 1]);
@@ -75,10 +63,10 @@ it('gives up leadership when its disk has stalled for longer, until the disk con
 
   const proposal = cluster.node('n1').propose(bytesOf('unknown'));
   const outcome = proposal.catch((error: { readonly outcome: string }) => error.outcome);
-  await pass(12 * ELECTION_TIMEOUT_MS);
+  await cluster.pass(12 * ELECTION_TIMEOUT_MS);
   const { leaderId } = cluster.node('n1').status();
   const aborted = runs[0]?.signal.aborted;
-  await passWithDisk(3 * ELECTION_TIMEOUT_MS);
+  await cluster.passWithDisk(3 * ELECTION_TIMEOUT_MS);
 
   expect([await outcome, leaderId, aborted, runs.length]).toEqual(['unknown', null, true, 2]);
 });
@@ -89,8 +77,8 @@ it('answers a proposal that was open while the process was blocked for longer th
   const proposal = cluster.node('n1').propose(bytesOf('kept'));
   await cluster.settle();
   block(cluster.clock, 60_000);
-  await pass(500);
-  await passWithDisk(100);
+  await cluster.pass(500);
+  await cluster.passWithDisk(100);
 
   expect(textOf(await proposal)).toBe('1');
 });
@@ -101,11 +89,11 @@ it('keeps a lock for its program while the process is blocked for longer than th
   const held: Lock[] = [];
   const job = (lock: Lock) => new Promise(() => held.push(lock));
   for (let count = 0; count < 2; count += 1) locks.request('a', { ttlMs: 2000 }, job).catch(() => undefined);
-  await pass(100);
+  await cluster.pass(100);
 
   block(cluster.clock, 100_000);
   const isHeld = held[0]?.isHeld();
-  await pass(5000);
+  await cluster.pass(5000);
 
   expect([isHeld, held[0]?.isHeld(), held[0]?.signal.aborted, held.length]).toEqual([true, true, false, 1]);
 });

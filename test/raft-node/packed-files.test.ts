@@ -1,16 +1,15 @@
 /** Text files that were packed, joined, cut off or packed with another program. */
 import { constants } from 'node:buffer';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { readTextFile, unpackedChunks } from '../../runtime/node/read-text-file.ts';
 import { readTextLines } from '../../runtime/node/read-text-lines.ts';
+import { newDirectory } from '../new-directory.ts';
 
 function fileWith(bytes: Uint8Array): string {
-  const directory = mkdtempSync(join(tmpdir(), 'raftchart-packed-'));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const directory = newDirectory();
   writeFileSync(join(directory, 'file'), bytes);
   return join(directory, 'file');
 }

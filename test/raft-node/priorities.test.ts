@@ -1,20 +1,9 @@
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { checkedOptions } from '../../runtime/raft/raft-node-options.ts';
 import { bytesOf, NodeCluster } from './node-cluster.ts';
+import { startedCluster } from './started-cluster.ts';
 
-let running: NodeCluster | null = null;
-
-async function clusterOf(priorities: Record<string, number>): Promise<NodeCluster> {
-  const cluster = new NodeCluster(3, { priorities });
-  running = cluster;
-  await cluster.start();
-  return cluster;
-}
-
-afterEach(async () => {
-  await running?.stop();
-  running = null;
-});
+const clusterOf = (priorities: Record<string, number>) => startedCluster(3, { priorities });
 
 const leaderOf = (cluster: NodeCluster) => cluster.node('n2').status().leaderId;
 
@@ -64,7 +53,7 @@ describe('a server with a higher priority', () => {
 
   it('leadership moves only a few times if the servers have different priorities (thesis §3.10)', async () => {
     const cluster = new NodeCluster(3);
-    running = cluster;
+    onTestFinished(() => cluster.stop());
     const leaders: (string | null)[] = [];
     await cluster.startNode('n1', { priorities: { n2: 1 }, onLeader: (id) => leaders.push(id) });
     await cluster.startNode('n2', { priorities: { n3: 2 } });

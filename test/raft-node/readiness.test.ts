@@ -1,9 +1,10 @@
 /** `isReady`, and what a cluster does while a member is still applying its log. */
 
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import type { Clock } from '../../runtime/raft/clock/clock.ts';
 import type { StateMachine } from '../../runtime/raft/state-machine.ts';
-import { bytesOf, NodeCluster } from './node-cluster.ts';
+import { bytesOf, type NodeCluster } from './node-cluster.ts';
+import { electedCluster } from './started-cluster.ts';
 
 const ELECTION_TIMEOUT_MS = 1000;
 const timers = { electionTimeoutMs: ELECTION_TIMEOUT_MS, heartbeatIntervalMs: 100 };
@@ -13,12 +14,9 @@ const COMMAND_MS = 10;
 let cluster: NodeCluster;
 
 beforeEach(async () => {
-  cluster = new NodeCluster(3, { timers });
-  await cluster.start();
-  await cluster.elect('n1');
+  cluster = await electedCluster(3, { timers });
   await run(200);
 });
-afterEach(() => cluster.stop());
 
 async function run(forMs: number, eachTick = () => {}): Promise<void> {
   for (let spentMs = 0; spentMs < forMs; spentMs += COMMAND_MS) {

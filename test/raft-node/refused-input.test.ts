@@ -1,24 +1,11 @@
 /** Invalid arguments: each is rejected with a typed error that says why. */
 
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { openNode } from '../../runtime/node/open-node.ts';
 import { InvalidOptionsError, RaftError } from '../../runtime/raft/errors.ts';
 import { checkedOptions, type RaftNodeOptions } from '../../runtime/raft/raft-node-options.ts';
 import { bytesOf, NodeCluster, textOf } from './node-cluster.ts';
-
-const clusters: NodeCluster[] = [];
-
-afterEach(async () => {
-  for (const cluster of clusters.splice(0)) await cluster.stop();
-});
-
-async function leaderAlone(): Promise<NodeCluster> {
-  const cluster = new NodeCluster(1);
-  clusters.push(cluster);
-  await cluster.start();
-  await cluster.elect('n1');
-  return cluster;
-}
+import { electedCluster } from './started-cluster.ts';
 
 describe('a request', () => {
   it.each<readonly [string, unknown]>([
@@ -32,7 +19,7 @@ describe('a request', () => {
     ['Array', [1, 2]],
     ['Object', { byteLength: 2, [Symbol.toStringTag]: 'Object' }],
   ])('is rejected if its type is %s', async (kind, payload) => {
-    const cluster = await leaderAlone();
+    const cluster = await electedCluster(1);
     const node = cluster.node('n1');
 
     const thrown = [
@@ -51,7 +38,7 @@ describe('a request', () => {
   it.each([['ElectionRequested'], [{ type: 'Election' }], [{}], [null], [undefined]])(
     'of the node itself is refused if it is %j, and the server goes on',
     async (event) => {
-      const cluster = await leaderAlone();
+      const cluster = await electedCluster(1);
       const node = cluster.node('n1');
 
       expect(() => node.trigger(event as never)).toThrow(
@@ -63,7 +50,7 @@ describe('a request', () => {
   );
 
   it('is accepted if it is a Buffer', async () => {
-    const cluster = await leaderAlone();
+    const cluster = await electedCluster(1);
 
     const answer = cluster.node('n1').propose(Buffer.from('text'));
     await cluster.advance(100);
@@ -73,7 +60,7 @@ describe('a request', () => {
   });
 
   it('counts against no limit if it is rejected', async () => {
-    const cluster = await leaderAlone();
+    const cluster = await electedCluster(1);
     const node = cluster.node('n1');
     await expect(node.propose('text' as never)).rejects.toThrow(RaftError);
 

@@ -1,17 +1,15 @@
 /** Local reads of a server that has restarted. */
 
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { NodeId } from '../../generated/vocabulary.ts';
-import { bytesOf, NodeCluster, textOf } from './node-cluster.ts';
+import { bytesOf, type NodeCluster, textOf } from './node-cluster.ts';
+import { electedCluster } from './started-cluster.ts';
 
 let cluster: NodeCluster;
-afterEach(() => cluster.stop());
 
 /** A cluster in which every server has applied three commands. */
 async function begin(): Promise<void> {
-  cluster = new NodeCluster(3);
-  await cluster.start();
-  await cluster.elect('n1');
+  cluster = await electedCluster(3);
   for (const command of ['a', 'b', 'c']) {
     const answered = cluster.node('n3').propose(bytesOf(command));
     await cluster.settle();

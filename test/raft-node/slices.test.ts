@@ -132,7 +132,7 @@ describe('a command in slices', () => {
     await until(() => outcome.text !== null);
     cluster.node('n2').trigger({ type: 'HeartbeatRequested' });
     await until(() => sliceCount('big 1000000') > 0);
-    cluster.isLost = ({ from, to }) => from === 'n1' || to === 'n1';
+    cluster.isolate('n1');
     for (let number = 1; number <= 9; number += 1) {
       const next = outcomeOf(cluster.node('n2').propose(bytesOf(String(number))));
       await until(() => next.text !== null);

@@ -1,5 +1,6 @@
-import { afterEach, describe, expect, it } from 'vitest';
-import { NodeCluster } from './node-cluster.ts';
+import { describe, expect, it } from 'vitest';
+import type { NodeCluster } from './node-cluster.ts';
+import { electedCluster } from './started-cluster.ts';
 
 /** 1 MB/s. */
 const bytesPerMs = 1000;
@@ -7,17 +8,13 @@ const command = new Uint8Array(64 * 1024).fill(120);
 
 let cluster: NodeCluster;
 
-afterEach(() => cluster.stop());
-
 /** n1 leads. n3 has missed this many commands; from now on, sending 16 of them takes 1 s. */
 async function withBacklog(
   commandCount: number,
   options: ConstructorParameters<typeof NodeCluster>[1] = {},
 ): Promise<void> {
-  cluster = new NodeCluster(3, options);
-  await cluster.start();
-  await cluster.elect('n1');
-  cluster.isLost = ({ from, to }) => from === 'n3' || to === 'n3';
+  cluster = await electedCluster(3, options);
+  cluster.isolate('n3');
   for (let count = 0; count < commandCount; count += 1) {
     const done = cluster.node('n1').propose(command);
     await cluster.settle();

@@ -1,39 +1,18 @@
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { OrderedSaves } from '../../runtime/raft/effects/ordered-saves.ts';
 import { InvalidOptionsError } from '../../runtime/raft/errors.ts';
 import type { StateMachine } from '../../runtime/raft/state-machine.ts';
 import type { NodeId, Term } from '../../spec/vocabulary.ts';
 import { snapshotMark } from '../paper/events.ts';
-import { bytesOf, NodeCluster } from './node-cluster.ts';
+import { electedCluster, startedCluster } from './started-cluster.ts';
 
 const small = { maxEntries: 10, maxBytes: 1_000_000, keptEntries: 2, pieceBytes: 7 };
-const clusters: NodeCluster[] = [];
-
-async function clusterOf(...given: ConstructorParameters<typeof NodeCluster>): Promise<NodeCluster> {
-  const cluster = new NodeCluster(...given);
-  clusters.push(cluster);
-  await cluster.start();
-  return cluster;
-}
-
-async function propose(cluster: NodeCluster, count: number, at = 'n1'): Promise<void> {
-  for (let number = 1; number <= count; number += 1) {
-    const answer = cluster.node(at).propose(bytesOf(`${at}-${number}`));
-    await cluster.settle();
-    await answer;
-  }
-}
-
-afterEach(async () => {
-  for (const cluster of clusters.splice(0)) await cluster.stop();
-});
 
 describe('the log of a node', () => {
   it('is compacted when enough entries are applied, on every server independently (§7)', async () => {
-    const cluster = await clusterOf(3, { compactionLimits: small });
-    await cluster.elect('n1');
+    const cluster = await electedCluster(3, { compactionLimits: small });
 
-    await propose(cluster, 30);
+    await cluster.proposeMany(30);
     await cluster.advance(100);
 
     for (const id of ['n1', 'n2', 'n3']) {
@@ -48,9 +27,8 @@ describe('the log of a node', () => {
   });
 
   it('is restored with its snapshot when the server restarts (§7)', async () => {
-    const cluster = await clusterOf(3, { compactionLimits: small });
-    await cluster.elect('n1');
-    await propose(cluster, 30);
+    const cluster = await electedCluster(3, { compactionLimits: small });
+    await cluster.proposeMany(30);
     await cluster.advance(100);
     await cluster.node('n3').stop();
 
@@ -62,9 +40,8 @@ describe('the log of a node', () => {
   });
 
   it('is compacted when an operator requests it (§7)', async () => {
-    const cluster = await clusterOf(1);
-    await cluster.elect('n1');
-    await propose(cluster, 5);
+    const cluster = await electedCluster(1);
+    await cluster.proposeMany(5);
 
     cluster.node('n1').trigger({ type: 'CompactionRequested' });
     await cluster.settle();
@@ -74,10 +51,9 @@ describe('the log of a node', () => {
 
   it('is not compacted, with an error, if the state machine has no snapshots (§7)', async () => {
     const stateMachine: StateMachine = { apply: () => new Uint8Array(0), query: () => new Uint8Array(0) };
-    const cluster = await clusterOf(1, { stateMachine, compactionLimits: small });
-    await cluster.elect('n1');
+    const cluster = await electedCluster(1, { stateMachine, compactionLimits: small });
 
-    await propose(cluster, 30);
+    await cluster.proposeMany(30);
 
     expect(cluster.node('n1').status()).toMatchObject({ snapshotIndex: 0, firstLogIndex: 1 });
     expect(() => cluster.node('n1').trigger({ type: 'CompactionRequested' })).toThrow(InvalidOptionsError);
@@ -86,10 +62,10 @@ describe('the log of a node', () => {
 
 describe('a follower that needs compacted entries', () => {
   it('receives the snapshot in chunks and continues with the log (§7)', async () => {
-    const cluster = await clusterOf(3, { compactionLimits: small });
-    cluster.isLost = ({ from, to }) => from === 'n3' || to === 'n3';
+    const cluster = await startedCluster(3, { compactionLimits: small });
+    cluster.isolate('n3');
     await cluster.elect('n1');
-    await propose(cluster, 35);
+    await cluster.proposeMany(35);
 
     cluster.isLost = () => false;
     await cluster.advance(2000);
@@ -100,15 +76,15 @@ describe('a follower that needs compacted entries', () => {
   });
 
   it('catches up although every third packet is lost and puts continue (§7)', async () => {
-    const cluster = await clusterOf(3, { compactionLimits: small });
-    cluster.isLost = ({ from, to }) => from === 'n3' || to === 'n3';
+    const cluster = await startedCluster(3, { compactionLimits: small });
+    cluster.isolate('n3');
     await cluster.elect('n1');
-    await propose(cluster, 35);
+    await cluster.proposeMany(35);
 
     let count = 0;
     cluster.isLost = ({ from, to }) => (from === 'n3' || to === 'n3') && ++count % 3 === 0;
     for (let round = 0; round < 20; round += 1) {
-      await propose(cluster, 3);
+      await cluster.proposeMany(3);
       await cluster.advance(200);
     }
     cluster.isLost = () => false;

@@ -52,32 +52,23 @@ async function begin(): Promise<Run> {
   await cluster.start();
   await cluster.elect('n1');
   for (const id of servers) work(id);
-  await pass(100);
+  await cluster.pass(100);
   return runs[0] as Run;
-}
-
-/** Time passes in small steps, between which promises are settled. */
-async function pass(milliseconds: number): Promise<void> {
-  for (let passed = 0; passed < milliseconds; passed += 5) await cluster.advance(5);
 }
 
 async function transfer(from: string, to: string): Promise<void> {
   const transferred = cluster.node(from).transferLeadership(to);
-  await pass(100);
+  await cluster.pass(100);
   await transferred;
 }
 
 const runners = () => runs.map(({ id }) => id);
 const holders = () => runs.filter(({ isHeld }) => isHeld()).map(({ id }) => id);
 
-function isolate(id: string): void {
-  cluster.isLost = ({ from, to }) => from === id || to === id;
-}
-
 describe('a job', () => {
   it('runs on the leader, for as long as it leads', async () => {
     const run = await begin();
-    await pass(10 * ELECTION_TIMEOUT_MS);
+    await cluster.pass(10 * ELECTION_TIMEOUT_MS);
 
     expect(runners()).toEqual(['n1']);
     expect([run.isHeld(), run.signal.aborted]).toEqual([true, false]);
@@ -86,12 +77,12 @@ describe('a job', () => {
   it('waits until its server leads', async () => {
     await cluster.start();
     work('n2');
-    await pass(3 * ELECTION_TIMEOUT_MS);
+    await cluster.pass(3 * ELECTION_TIMEOUT_MS);
     const leaderId = cluster.node('n2').status().leaderId;
     const early = runners();
 
     await cluster.elect('n2');
-    await pass(100);
+    await cluster.pass(100);
 
     expect(early).toEqual(leaderId === 'n2' ? ['n2'] : []);
     expect(runners()).toEqual(['n2']);
@@ -102,7 +93,7 @@ describe('a job', () => {
     const holdersAtStart: string[][] = [];
     const abortedAtStart: boolean[] = [];
 
-    isolate('n1');
+    cluster.isolate('n1');
     for (let passed = 0; runs.length === 1 && passed < 5000; passed += 1) await cluster.advance(1);
     holdersAtStart.push(holders());
     abortedAtStart.push(run.signal.aborted);
@@ -125,7 +116,7 @@ describe('a job', () => {
     for (const id of ['n2', 'n3']) await cluster.startNode(id);
     await cluster.elect('n1');
     work('n1');
-    await pass(100);
+    await cluster.pass(100);
     const [run] = runs as [Run];
 
     const before = run.isHeld();
@@ -141,12 +132,12 @@ describe('a job', () => {
     await cluster.start();
     await cluster.elect('n1');
     work('n1', { maxBlockedMs: 200 });
-    await pass(100);
+    await cluster.pass(100);
 
-    isolate('n1');
-    await pass(100);
+    cluster.isolate('n1');
+    await cluster.pass(100);
     const early = holders();
-    await pass(105);
+    await cluster.pass(105);
 
     expect([early, holders()]).toEqual([['n1'], []]);
     expect(() => work('n1', { maxBlockedMs: 100 })).toThrow(/maxBlockedMs/);
@@ -172,7 +163,7 @@ describe('a job', () => {
     const run = await begin();
     await transfer('n1', 'n2');
     run.end('too late');
-    await pass(100);
+    await cluster.pass(100);
 
     await transfer('n2', 'n1');
 
@@ -187,7 +178,7 @@ describe('the call of whileLeading', () => {
     const run = await begin();
 
     run.end('done');
-    await pass(2 * ELECTION_TIMEOUT_MS);
+    await cluster.pass(2 * ELECTION_TIMEOUT_MS);
 
     expect(outcomes).toEqual({ n1: 'done' });
     expect(runners()).toEqual(['n1']);
@@ -197,7 +188,7 @@ describe('the call of whileLeading', () => {
     const run = await begin();
 
     run.fail(new RangeError('no paper'));
-    await pass(200);
+    await cluster.pass(200);
 
     expect(outcomes).toEqual({ n1: 'RangeError' });
     expect(runners()).toHaveLength(2);
@@ -209,11 +200,11 @@ describe('the call of whileLeading', () => {
 
     await cluster.node('n2').stop();
     await cluster.node('n1').stop();
-    await pass(10);
+    await cluster.pass(10);
     const early = { ...outcomes };
     const told = [run.isHeld(), run.signal.aborted];
     run.fail(run.signal.reason as Error);
-    await pass(10);
+    await cluster.pass(10);
 
     expect(told).toEqual([false, true]);
     expect(early).toEqual({ n2: 'nothing' });
@@ -225,9 +216,9 @@ describe('the call of whileLeading', () => {
 
     cluster.storages.get('n1')?.fail(new Error('no disk'));
     const refused = cluster.node('n1').propose(bytesOf('kept?'));
-    await expect(Promise.all([refused, pass(200)])).rejects.toMatchObject({ outcome: 'unknown' });
+    await expect(Promise.all([refused, cluster.pass(200)])).rejects.toMatchObject({ outcome: 'unknown' });
     run.end();
-    await pass(10);
+    await cluster.pass(10);
 
     expect(outcomes).toEqual({ n1: 'NodeStoppedError' });
   });
@@ -238,10 +229,10 @@ describe('close()', () => {
     const run = await begin();
 
     const closed = cluster.node('n1').close({ handOver: true });
-    await pass(ELECTION_TIMEOUT_MS);
+    await cluster.pass(ELECTION_TIMEOUT_MS);
     const asked = [run.signal.aborted, run.isHeld()];
     run.end('finished');
-    await pass(100);
+    await cluster.pass(100);
     await closed;
 
     expect(asked).toEqual([true, true]);
@@ -254,9 +245,9 @@ describe('close()', () => {
     const run = await begin();
 
     const closed = cluster.node('n1').close({ timeoutMs: 1000 });
-    await pass(990);
+    await cluster.pass(990);
     const before = run.isHeld();
-    await pass(20);
+    await cluster.pass(20);
     await closed;
 
     expect([before, run.isHeld()]).toEqual([true, false]);
@@ -269,9 +260,9 @@ it('a server whose earlier job does not end lets another one lead', async () => 
   await transfer('n1', 'n2');
   await transfer('n2', 'n1');
   // The job of n1 has not ended, so it cannot run again.
-  await pass(100);
+  await cluster.pass(100);
   const early = runners();
-  await pass(3 * ELECTION_TIMEOUT_MS);
+  await cluster.pass(3 * ELECTION_TIMEOUT_MS);
 
   expect(early).toEqual(['n1', 'n2']);
   expect(cluster.node('n1').status().leaderId).not.toBe('n1');
@@ -279,7 +270,7 @@ it('a server whose earlier job does not end lets another one lead', async () => 
 
 it('restarted servers keep the promise that they made to a leader (thesis §6.4.1)', async () => {
   const run = await begin();
-  isolate('n1');
+  cluster.isolate('n1');
 
   for (const id of ['n2', 'n3']) {
     await cluster.node(id).stop();
@@ -304,7 +295,7 @@ describe('leaders()', () => {
     const watching = (async () => {
       for await (const { leaderId, term } of cluster.node('n3').leaders()) seen.push(`${leaderId} ${term}`);
     })();
-    await pass(10);
+    await cluster.pass(10);
 
     await transfer('n1', 'n2');
     await cluster.node('n3').stop();

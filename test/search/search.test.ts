@@ -1,24 +1,13 @@
 /** The search for violations in random runs, with faults that are planted into the core. */
 
 import { describe, expect, it } from 'vitest';
-import type { Server, Timeout } from '../../generated/server/role.ts';
-import type { LogIndex, ServerEvent } from '../../generated/vocabulary.ts';
+import type { LogIndex } from '../../generated/vocabulary.ts';
 import { generatedCore, type ServerCore } from '../../runtime/raft/server-core.ts';
 import { isLeader } from '../../spec/cluster-view.ts';
 import { type Finding, repeat } from '../../tools/check/search/finding.ts';
 import { RunEffects } from '../../tools/check/search/run-effects.ts';
 import { search } from '../../tools/check/search/search.ts';
-
-type Change = (server: Server, event: ServerEvent | Timeout) => void;
-
-const withFault = (before: Change, after: Change = () => undefined): ServerCore => ({
-  start: generatedCore.start,
-  step: (server, event, effects) => {
-    before(server, event);
-    generatedCore.step(server, event, effects);
-    after(server, event);
-  },
-});
+import { withFault } from '../explore/faulty-core.ts';
 
 const searchWith = (core: ServerCore, phases = 5_000) =>
   search({ core, seed: 1, mayContinue: (taken) => taken < phases });

@@ -5,8 +5,8 @@ import { onTestFinished } from 'vitest';
 import { type OpenNodeOptions, openNode } from '../../runtime/node/open-node.ts';
 import { NoLeaderError, OutcomeUnknownError, RequestTimeoutError } from '../../runtime/raft/errors.ts';
 import type { StateMachine } from '../../runtime/raft/state-machine.ts';
-import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
+import { freePeers } from '../../tools/bench/with-servers.ts';
 import { newDirectory } from '../new-directory.ts';
 import { HUNG_MS, pollPause } from './eventually.ts';
 
@@ -99,9 +99,7 @@ export class OpenedNodes {
 
   /** Chooses ports for servers of these names; no node is open yet. */
   static async prepare(names: readonly string[]): Promise<OpenedNodes> {
-    const firstPort = await freePortRun(names.length);
-    const peers = names.map((name, position) => [name, `127.0.0.1:${firstPort + position}`] as const);
-    return new OpenedNodes(newDirectory(), Object.fromEntries(peers));
+    return new OpenedNodes(newDirectory(), await freePeers(names));
   }
 
   /** All nodes that were opened, including those that have stopped. */

@@ -1,7 +1,6 @@
 /** A program starts on its old data with another kind of state machine, or with an incomplete one. */
 
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { openNode } from '../../runtime/node/open-node.ts';
@@ -15,6 +14,7 @@ import { freePortRun } from '../../runtime/server/command-line/start/cluster-por
 import { openMap } from '../../runtime/shared/maps/shared-map.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
+import { newDirectory } from '../new-directory.ts';
 import { bytesOf, NodeCluster, textOf } from '../raft-node/node-cluster.ts';
 
 /** Accepts any command and any snapshot, so it cannot notice a mistake itself. */
@@ -52,8 +52,7 @@ const kinds = {
 };
 
 async function directory() {
-  const dataDir = mkdtempSync(join(tmpdir(), 'raftchart-machine-'));
-  onTestFinished(() => rmSync(dataDir, { recursive: true, force: true }));
+  const dataDir = newDirectory();
   const peers = { n1: `127.0.0.1:${await freePortRun(1)}` };
   const open = async (kind: keyof typeof kinds) => {
     const stateMachine = kinds[kind].machine();

@@ -14,8 +14,8 @@ import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import type { TableOptions } from '../../runtime/tables/create-table.ts';
 import { openTable } from '../../runtime/tables/table.ts';
 import { base64 } from '../api/served.ts';
+import { newDirectory } from '../new-directory.ts';
 import { peersNamed } from './released-peers.ts';
-import { newDirectory } from './storage-directory.ts';
 
 /** What the release returned before it was stopped. */
 type Expected = {

@@ -12,8 +12,8 @@ import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
 import { openMap } from '../../runtime/shared/maps/shared-map.ts';
 import { openTable } from '../../runtime/tables/table.ts';
 import { whenPossible } from '../groups/opened-hosts.ts';
+import { newDirectory } from '../new-directory.ts';
 import { peersNamed } from './released-peers.ts';
-import { newDirectory } from './storage-directory.ts';
 
 /** What the release returned before it was stopped. */
 interface Expected {

@@ -9,8 +9,9 @@ import { type FileSystem, nodeFileSystem } from '../../runtime/node/storage/file
 import { thisProcess } from '../../runtime/node/storage/lock/lock-holder.ts';
 import { StorageLockedError } from '../../runtime/raft/storage/storage-errors.ts';
 import { failure } from '../../tools/check/fuzz/memory-file-system.ts';
+import { newDirectory } from '../new-directory.ts';
 import { entries, legible, vote, voting } from './entries.ts';
-import { imageIn, newDirectory, storageIn } from './storage-directory.ts';
+import { imageIn, storageIn } from './storage-directory.ts';
 
 function noRoom(): never {
   throw failure('ENOSPC', 'disk');

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { type OpenNodeOptions, openNode } from '../../runtime/node/open-node.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
-import { newDirectory } from './storage-directory.ts';
+import { newDirectory } from '../new-directory.ts';
 
 it('a rejected server does not change the identity file of the other one', async () => {
   const dataDir = newDirectory();

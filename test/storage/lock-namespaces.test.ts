@@ -8,8 +8,9 @@ import { isHeld, lockedError } from '../../runtime/node/storage/lock/directory-l
 import { thisProcess } from '../../runtime/node/storage/lock/lock-holder.ts';
 import { holderResponds } from '../../runtime/node/storage/lock/lock-probe.ts';
 import { LOCK_ANSWERER, LOCK_HOLDER } from '../../tools/build/built-program.ts';
+import { newDirectory } from '../new-directory.ts';
 import { TestProcess } from '../test-process.ts';
-import { imageIn, newDirectory } from './storage-directory.ts';
+import { imageIn } from './storage-directory.ts';
 
 const ownProcesses = ['--pid', '--fork', '--kill-child'];
 

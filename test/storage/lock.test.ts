@@ -6,8 +6,9 @@ import { describe, expect, it } from 'vitest';
 import { nodeFileSystem } from '../../runtime/node/storage/file-system.ts';
 import { StorageLockedError } from '../../runtime/raft/storage/storage-errors.ts';
 import { STORAGE_WRITER } from '../../tools/build/built-program.ts';
+import { newDirectory } from '../new-directory.ts';
 import { TestProcess } from '../test-process.ts';
-import { imageIn, newDirectory, storageIn } from './storage-directory.ts';
+import { imageIn, storageIn } from './storage-directory.ts';
 
 const lockNames = (directory: string) => readdirSync(directory).filter((name) => /^(lock|claim)-/.test(name));
 

@@ -22,7 +22,7 @@ import type { RangeRequest } from '../../runtime/store/requests.ts';
 import { decodeResult } from '../../runtime/store/result-encoding.ts';
 import type { KvResult } from '../../runtime/store/results.ts';
 import { keyOf, range } from '../../tools/check/fuzz/key-value-requests.ts';
-import { newDirectory } from './storage-directory.ts';
+import { newDirectory } from '../new-directory.ts';
 
 const names = ['n1', 'n2', 'n3'] as const;
 

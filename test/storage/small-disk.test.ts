@@ -5,6 +5,7 @@ import { rmSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { nodeFileSystem } from '../../runtime/node/storage/file-system.ts';
 import { DiskFullError } from '../../runtime/raft/storage/storage-errors.ts';
+import { newDirectory } from '../new-directory.ts';
 import {
   entries,
   legibleEntry,
@@ -17,7 +18,7 @@ import {
   voting,
 } from './entries.ts';
 import { MemoryDisk } from './memory-disk.ts';
-import { newDirectory, storageIn } from './storage-directory.ts';
+import { storageIn } from './storage-directory.ts';
 
 const segmentBytes = 256 * 1024;
 

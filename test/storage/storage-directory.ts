@@ -1,22 +1,15 @@
 /** Directories for file storage tests. They can be copied as if after a crash, and are removed at the end. */
 
-import { copyFileSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { copyFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { onTestFinished } from 'vitest';
 import { FileStorage, type FileStorageOptions } from '../../runtime/node/storage/file-storage.ts';
 import type { DiskImage } from '../../runtime/raft/storage/storage.ts';
 import { MemoryFileSystem } from '../../tools/check/fuzz/memory-file-system.ts';
+import { newDirectory } from '../new-directory.ts';
 import { plainEntryCodec } from './plain-entry-codec.ts';
 
 /** The files of a directory by name, without the lock. */
 export type Files = ReadonlyMap<string, Buffer>;
-
-export function newDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), 'raftchart-storage-'));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
-  return directory;
-}
 
 export function storageIn(directory: string, options: Partial<FileStorageOptions> = {}): FileStorage {
   return new FileStorage({

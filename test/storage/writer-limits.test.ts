@@ -23,9 +23,10 @@ import { snapshotStatus } from '../../runtime/server/snapshot-files/snapshot-sta
 import { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
+import { newDirectory } from '../new-directory.ts';
 import { put } from '../store/kv-driver.ts';
 import { entry, mark, saving, snapshotData, takeSnapshot, vote, voting, wholeSnapshot } from './entries.ts';
-import { imageIn, newDirectory, storageIn } from './storage-directory.ts';
+import { imageIn, storageIn } from './storage-directory.ts';
 
 const codec = sealedEntryCodec(createPeerCodec(zlibChecksum));
 const COMMAND_BYTES = 10 * 1024 * 1024;

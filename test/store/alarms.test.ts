@@ -1,18 +1,12 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { SnapshotSource } from '../../runtime/raft/state-machine.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import type { KvRequest } from '../../runtime/store/requests.ts';
+import { wholeOf } from '../contracts/snapshot-pieces.ts';
 import { answerTo, ask, compact, del, key, put, range, txn } from './kv-driver.ts';
 
 const alarm = (action: 'activate' | 'deactivate', member: bigint) =>
   ({ kind: 'alarm', action, member }) as const;
 const largest = 2n ** 64n - 1n;
-
-function piecesOf(source: SnapshotSource): Buffer {
-  const pieces: Uint8Array[] = [];
-  for (let piece = source.next(); piece !== null; piece = source.next()) pieces.push(piece);
-  return Buffer.concat(pieces);
-}
 
 describe('while an alarm is raised', () => {
   let machine: KeyValueMachine;
@@ -56,16 +50,16 @@ describe('while an alarm is raised', () => {
     answerTo(machine, alarm('activate', largest));
     const restored = new KeyValueMachine();
     const sink = restored.restore();
-    const snapshot = piecesOf(machine.snapshot());
+    const snapshot = wholeOf(machine.snapshot());
     sink.write(snapshot);
     sink.finish();
 
     expect(answerTo(restored, { kind: 'alarms' })).toMatchObject({ members: [7n, largest] });
-    expect(piecesOf(restored.snapshot()).equals(snapshot)).toBe(true);
+    expect(wholeOf(restored.snapshot())).toEqual(snapshot);
   });
 
   it('a snapshot has format 2 only if there are alarms: the first release reads format 1', () => {
-    const formatOf = () => piecesOf(machine.snapshot())[6];
+    const formatOf = () => wholeOf(machine.snapshot())[6];
 
     const during = formatOf();
     answerTo(machine, alarm('deactivate', 7n));

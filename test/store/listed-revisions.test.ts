@@ -5,7 +5,7 @@ import { WITH_LISTED_REVISIONS } from '../../runtime/store/command-version.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import type { KeyValueStore } from '../../runtime/store/key-value-store.ts';
 import type { KvRequest } from '../../runtime/store/requests.ts';
-import { wholeOf } from '../contracts/snapshot-pieces.ts';
+import { wholeOf, writeAll } from '../contracts/snapshot-pieces.ts';
 import { seededRandom } from '../server/seeded-random.ts';
 import { ask, compact, del, key, put, txn } from './kv-driver.ts';
 
@@ -18,9 +18,7 @@ function machineAt(version: number, ...requests: KvRequest[]): KeyValueMachine {
 
 function restored(snapshot: Uint8Array): KeyValueMachine {
   const machine = machineAt(WITH_LISTED_REVISIONS);
-  const sink = machine.restore();
-  sink.write(snapshot);
-  sink.finish();
+  writeAll(machine.restore(), [snapshot]);
   return machine;
 }
 

@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
-import type { SnapshotSource } from '../../runtime/raft/state-machine.ts';
 import type { ValueFile, ValueFiles } from '../../runtime/store/disk-values.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import type { SizeResult } from '../../runtime/store/results.ts';
+import { piecesOf, writeAll } from '../contracts/snapshot-pieces.ts';
 import { ask, compact, del, key, put, range } from './kv-driver.ts';
 import { anyRequest } from './random-requests.ts';
 
@@ -72,19 +72,11 @@ async function settle(): Promise<void> {
   for (let turn = 0; turn < 30; turn += 1) await new Promise(setImmediate);
 }
 
-function snapshotOf(machine: KeyValueMachine): Buffer {
-  const source: SnapshotSource = machine.snapshot();
-  const pieces: Uint8Array[] = [];
-  for (let piece = source.next(); piece !== null; piece = source.next()) pieces.push(piece);
-  source.close();
-  return Buffer.concat(pieces);
-}
+const snapshotOf = (machine: KeyValueMachine) => Buffer.concat(piecesOf(machine.snapshot()));
 
 function restored(snapshot: Uint8Array, files: ValueFiles): KeyValueMachine {
   const machine = machineWith(files);
-  const sink = machine.restore();
-  sink.write(snapshot);
-  sink.finish();
+  writeAll(machine.restore(), [snapshot]);
   return machine;
 }
 

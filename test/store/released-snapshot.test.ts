@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
+import { writeAll } from '../contracts/snapshot-pieces.ts';
 import { ask, compact, del, key, put, range } from './kv-driver.ts';
 
 /** Written by version 0.1.0, after the commands below. */
@@ -17,9 +18,7 @@ const commands = [
 it('a snapshot of the first release is restored, and the same state still gives the same bytes', () => {
   const [restored, machine] = [new KeyValueMachine(), new KeyValueMachine()];
   for (const command of commands) ask(machine, command);
-  const sink = restored.restore();
-  sink.write(released);
-  sink.finish();
+  writeAll(restored.restore(), [released]);
 
   expect(ask(restored, range('a', { rangeEnd: key('\0'), revision: 4 }))).toMatchObject({
     revision: 6,

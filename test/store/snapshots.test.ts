@@ -6,7 +6,14 @@ import type { KvRequest } from '../../runtime/store/requests.ts';
 import { decodeResult } from '../../runtime/store/result-encoding.ts';
 import { CONTENT_BYTES } from '../../runtime/store/snapshot-format.ts';
 import { StoreHolds } from '../../runtime/store/store-holds.ts';
-import { anyCuts, cutAt, type Snapshotting, wholeOf, writeAll } from '../contracts/snapshot-pieces.ts';
+import {
+  anyCuts,
+  cutAt,
+  piecesOf,
+  type Snapshotting,
+  wholeOf,
+  writeAll,
+} from '../contracts/snapshot-pieces.ts';
 import { answerBytes, answerTo, ask, compact, del, key, put, range, txn } from './kv-driver.ts';
 import { anyRequest } from './random-requests.ts';
 
@@ -309,10 +316,3 @@ describe('a planted fault is found:', () => {
     expect(isFound()).toBe(true);
   });
 });
-
-function piecesOf(source: SnapshotSource): Uint8Array[] {
-  const pieces: Uint8Array[] = [];
-  for (let piece = source.next(); piece !== null; piece = source.next()) pieces.push(piece);
-  source.close();
-  return pieces;
-}

@@ -1,15 +1,14 @@
 /** Nodes in threads of this process, with real files and sockets. */
 
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { onTestFinished } from 'vitest';
 import type { HostedNode } from '../../runtime/node/thread/hosted-node.ts';
 import { type OpenNodeInThreadOptions, openNodeWith } from '../../runtime/node/thread/open-node-in-thread.ts';
 import type { OpenedNode } from '../../runtime/node/thread/opened-node.ts';
-import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
+import { freePeers } from '../../tools/bench/with-servers.ts';
 import { JOURNAL_MACHINE } from '../../tools/build/built-program.ts';
+import { newDirectory } from '../new-directory.ts';
 
 /** The thread that `openNodeInThread` starts, from bundle-thread.ts. */
 const NODE_THREAD = join(import.meta.dirname, '../../dist/tools/bundled/paced-thread.mjs');
@@ -29,14 +28,12 @@ export class HostedNodes {
   private constructor(directory: string, peers: Readonly<Record<string, string>>) {
     this.directory = directory;
     this.peers = peers;
-    onTestFinished(() => this.#destroy());
+    onTestFinished(async () => void (await Promise.all([...this.#open].map((node) => node.stop()))));
   }
 
   /** Chooses ports for servers of these names; no node is open yet. */
   static async prepare(...names: readonly string[]): Promise<HostedNodes> {
-    const firstPort = await freePortRun(names.length);
-    const peers = names.map((name, position) => [name, `127.0.0.1:${firstPort + position}`] as const);
-    return new HostedNodes(await mkdtemp(join(tmpdir(), 'raftchart-thread-')), Object.fromEntries(peers));
+    return new HostedNodes(newDirectory(), await freePeers(names));
   }
 
   /** Opens the node `id` in its previous directory. */
@@ -51,10 +48,5 @@ export class HostedNodes {
     });
     this.#open.add(node);
     return node;
-  }
-
-  async #destroy(): Promise<void> {
-    await Promise.all([...this.#open].map((node) => node.stop()));
-    await rm(this.directory, { recursive: true, force: true });
   }
 }

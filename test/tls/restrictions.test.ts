@@ -4,7 +4,7 @@ import { X509Certificate } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { request } from 'node:https';
 import { type ConnectionOptions, getCiphers } from 'node:tls';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { IssuedCertificate } from '../../runtime/node/tls/certificate.ts';
 import { TlsCredentials } from '../../runtime/node/tls/credentials.ts';
 import type { TlsOptions } from '../../runtime/node/tls/tls-options.ts';
@@ -12,8 +12,8 @@ import { ciphersOf } from '../../runtime/server/command-line/settings/cipher-sui
 import { gatherSettings } from '../../runtime/server/command-line/settings/gathered-settings.ts';
 import { serveSettings } from '../../runtime/server/command-line/settings/serve-settings.ts';
 import { serve } from '../api/served.ts';
-import { Listener, n1, n2 } from '../transport/messages.ts';
-import { LOOPBACK, type ServerOptions, TestServer } from '../transport/tcp-cluster.ts';
+import { n1, n2 } from '../transport/messages.ts';
+import { nowhere, serve as serveTransport } from '../transport/tcp-cluster.ts';
 import { certificateDirectory, certificateFrom, makeAuthority } from './test-certificates.ts';
 
 type Flags = Readonly<Record<string, string>>;
@@ -133,19 +133,14 @@ describe.each([
   ['not allowed', () => ({ 'peer-cert-allowed-cn': 'ann' })],
   ['revoked', () => ({ 'peer-crl-file': fileWith(revocationList(bob)) })],
 ])('a peer whose certificate is %s', (reason, flags) => {
-  async function start(options: ServerOptions): Promise<TestServer> {
-    const server = new TestServer(options);
-    onTestFinished(() => server.transport.stop());
-    await server.transport.start(new Listener());
-    return server;
-  }
-
   async function connect(dialling: TlsOptions, dialled: TlsOptions) {
-    const second = await start({ id: n2, peers: new Map([[n1, { host: LOOPBACK, port: 1 }]]), tls: dialled });
-    return {
-      second,
-      first: await start({ id: n1, peers: new Map([[n2, second.transport.address]]), tls: dialling }),
-    };
+    const second = await serveTransport({
+      id: n2,
+      peers: new Map([[n1, nowhere]]),
+      tls: dialled,
+    });
+    const peers = new Map([[n2, second.transport.address]]);
+    return { second, first: await serveTransport({ id: n1, peers, tls: dialling }) };
   }
 
   it('cannot connect', async () => {

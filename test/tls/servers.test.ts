@@ -1,6 +1,6 @@
 /** Servers that connect to each other with TLS. */
 
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { TlsCredentials } from '../../runtime/node/tls/credentials.ts';
 import { sendPeerQuery } from '../../runtime/node/transport/peer-query.ts';
 import { openPeerQueryPort } from '../../runtime/node/transport/peer-query-port.ts';
@@ -8,25 +8,11 @@ import { freePortRun } from '../../runtime/server/command-line/start/cluster-por
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { HUNG_MS } from '../server/eventually.ts';
 import { OpenedNodes, proposeText, readText } from '../server/opened-nodes.ts';
-import { Listener, n1, n2 } from '../transport/messages.ts';
-import { LOOPBACK, type ServerOptions, TestServer } from '../transport/tcp-cluster.ts';
+import { n1, n2 } from '../transport/messages.ts';
+import { LOOPBACK, nowhere, type ServerOptions, serve, type TestServer } from '../transport/tcp-cluster.ts';
 import { certificateDirectory, certificateFrom, makeAuthority } from './test-certificates.ts';
 
 const authority = makeAuthority();
-const started: TestServer[] = [];
-
-async function serve(options: ServerOptions): Promise<TestServer> {
-  const server = new TestServer(options);
-  started.push(server);
-  await server.transport.start(new Listener());
-  return server;
-}
-
-afterEach(async () => {
-  await Promise.all(started.splice(0).map((server) => server.transport.stop()));
-});
-
-const nowhere = { host: LOOPBACK, port: 1 };
 
 /** Starts n2, and n1, which dials it. */
 async function pair(

@@ -1,10 +1,9 @@
 /** Certificates that a test generates, in a directory that is removed afterwards. */
 
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { onTestFinished } from 'vitest';
 import { type IssuedCertificate, issueCertificate } from '../../runtime/node/tls/certificate.ts';
+import { newDirectory } from '../new-directory.ts';
 
 const DAY_MS = 86_400_000;
 export const inDays = (days: number) => new Date(Date.now() + days * DAY_MS);
@@ -37,8 +36,7 @@ export function certificateDirectory(
   authority: IssuedCertificate,
   certificate: IssuedCertificate = certificateFrom(authority),
 ): CertificateDirectory {
-  const directory = mkdtempSync(join(tmpdir(), 'raftchart-tls-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = newDirectory();
   const [certFile, keyFile, trustedCaFile] = ['cert.pem', 'key.pem', 'ca.pem'].map((file) =>
     join(directory, file),
   ) as [string, string, string];

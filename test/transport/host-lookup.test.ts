@@ -1,23 +1,15 @@
 /** Peers with host names: the lookup may be slow, fail, or return several addresses. */
 
 import type { LookupAddress } from 'node:dns';
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { HostLookup } from '../../runtime/node/transport/host-lookup.ts';
 import { sendPeerQuery } from '../../runtime/node/transport/peer-query.ts';
 import { Listener, n1, n2 } from './messages.ts';
-import { LOOPBACK, type ServerOptions, TestServer } from './tcp-cluster.ts';
+import { LOOPBACK, serve, type TestServer } from './tcp-cluster.ts';
 
-const started: TestServer[] = [];
 const loopback: LookupAddress = { address: LOOPBACK, family: 4 };
 /** A lookup that takes longer than this is late. */
 const limits = { handshakeMs: 50 };
-
-async function serve(options: ServerOptions, listener = new Listener()): Promise<TestServer> {
-  const server = new TestServer(options);
-  started.push(server);
-  await server.transport.start(listener);
-  return server;
-}
 
 /** Connects n1 to n2 by a host name. */
 async function connectByName(
@@ -39,11 +31,6 @@ class HeldLookup extends HostLookup {
     this.waiting = waiting;
   }
 }
-
-afterEach(async () => {
-  await Promise.all(started.map((server) => server.transport.stop()));
-  for (const server of started.splice(0)) expect(server.clock.running.size).toBe(0);
-});
 
 describe('a peer that is known by name', () => {
   it('is reached after a lookup that outlasts the handshake timeout, and the log says why', async () => {

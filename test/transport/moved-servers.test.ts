@@ -1,24 +1,8 @@
 /** Servers whose addresses have changed. */
 
-import { afterEach, describe, expect, it } from 'vitest';
-import type { PeerAddress } from '../../runtime/node/transport/tcp-transport-options.ts';
+import { describe, expect, it } from 'vitest';
 import { Listener, n1, n2, n3 } from './messages.ts';
-import { hostAndPort, LOOPBACK, type ServerOptions, TestServer } from './tcp-cluster.ts';
-
-const started: TestServer[] = [];
-const nowhere: PeerAddress = { host: LOOPBACK, port: 1 };
-
-async function serve(options: ServerOptions, listener = new Listener()): Promise<TestServer> {
-  const server = new TestServer(options);
-  started.push(server);
-  await server.transport.start(listener);
-  return server;
-}
-
-afterEach(async () => {
-  await Promise.all(started.map((server) => server.transport.stop()));
-  for (const server of started.splice(0)) expect(server.clock.running.size).toBe(0);
-});
+import { hostAndPort, LOOPBACK, nowhere, serve } from './tcp-cluster.ts';
 
 describe('a server that has moved', () => {
   it('is found at its last known address, if it is not at the one in the configuration', async () => {
@@ -66,8 +50,9 @@ describe('a server that has moved', () => {
     const seen = new Listener();
     const first = await serve({ id: n1, limits: { lingerMs: 60_000 } }, seen);
     first.transport.setPeers([{ id: n2, address: hostAndPort(nowhere) }]);
-    const port = (await serve({ id: n3 })).transport.address.port;
-    await started.at(-1)?.transport.stop();
+    const { transport: former } = await serve({ id: n3 });
+    const { port } = former.address;
+    await former.stop();
 
     const own = { host: LOOPBACK, port };
     const peers = new Map([

@@ -1,28 +1,17 @@
 /** Queries on the peer port, which non-members may also send. */
 
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { encodeQueryFrame, sendPeerQuery } from '../../runtime/node/transport/peer-query.ts';
 import { openPeerQueryPort } from '../../runtime/node/transport/peer-query-port.ts';
 import type { PeerAddress } from '../../runtime/node/transport/tcp-transport-options.ts';
 import { TransportFailedError } from '../../runtime/raft/transport/transport.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { HUNG_MS } from '../server/eventually.ts';
-import { Listener, n1 } from './messages.ts';
-import { customServer, LOOPBACK, type ServerOptions, sendBytes, TestServer } from './tcp-cluster.ts';
+import { n1 } from './messages.ts';
+import { customServer, LOOPBACK, type ServerOptions, sendBytes, serve } from './tcp-cluster.ts';
 
-const started: TestServer[] = [];
-
-async function serve(options: Partial<ServerOptions> = {}): Promise<PeerAddress> {
-  const server = new TestServer({ id: n1, ...options });
-  started.push(server);
-  await server.transport.start(new Listener());
-  return server.transport.address;
-}
-
-afterEach(async () => {
-  await Promise.all(started.map((server) => server.transport.stop()));
-  for (const server of started.splice(0)) expect(server.clock.running.size).toBe(0);
-});
+const portWith = async (options: Partial<ServerOptions> = {}) =>
+  (await serve({ id: n1, ...options })).transport.address;
 
 const bytes = (text: string) => new TextEncoder().encode(text);
 const ask = (address: PeerAddress, clusterId = 'test') =>
@@ -43,9 +32,10 @@ describe('a peer query', () => {
       asks();
       return bytes(await later);
     };
-    const asked = ask(await serve({ onPeerQuery }));
+    const server = await serve({ id: n1, onPeerQuery });
+    const asked = ask(server.transport.address);
     await isAsked;
-    expect(started[0]?.clock.running.size).toBe(0);
+    expect(server.clock.running.size).toBe(0);
 
     answer('x'.repeat(200_000));
 
@@ -53,7 +43,7 @@ describe('a peer query', () => {
   });
 
   it('is rejected, naming the limit, if it is too large for the server', async () => {
-    const options = { address: await serve({ onPeerQuery: echo }), clusterId: 'test', timeoutMs: HUNG_MS };
+    const options = { address: await portWith({ onPeerQuery: echo }), clusterId: 'test', timeoutMs: HUNG_MS };
 
     await expect(sendPeerQuery(new Uint8Array(2 ** 14), options)).rejects.toThrow('the limit is 16384');
   });
@@ -64,22 +54,21 @@ describe('a peer query', () => {
     ['failed to handle the query', { onPeerQuery: () => Promise.reject(new Error('…')) }, 'test'],
     ['failed to handle the query', { onPeerQuery: async () => new Uint8Array(2 ** 20) }, 'test'],
   ])('is rejected by a server that %s', async (reason, options, clusterId) => {
-    const asked = ask(await serve(options), clusterId);
+    const asked = ask(await portWith(options), clusterId);
 
     await expect(asked).rejects.toThrow(TransportFailedError);
     await expect(asked).rejects.toThrow(reason);
   });
 
   it('fails if no process listens there, or a process that is not raftchart', async () => {
-    const { server, address } = await customServer((socket) => socket.end('HTTP/1.1 400 Bad Request\r\n'));
+    const address = await customServer((socket) => socket.end('HTTP/1.1 400 Bad Request\r\n'));
 
     await expect(ask({ host: LOOPBACK, port: 1 })).rejects.toThrow('ECONNREFUSED');
     await expect(ask(address)).rejects.toThrow('not a raftchart server');
-    server.close();
   });
 
   it('is rejected if it is corrupt or of another version, and the server keeps serving', async () => {
-    const address = await serve({ onPeerQuery: echo, limits: { handshakeMs: 20 } });
+    const address = await portWith({ onPeerQuery: echo, limits: { handshakeMs: 20 } });
     const query = encodeQueryFrame('test', bytes('who?'));
     for (const place of query.keys()) {
       if (place < 4) continue;

@@ -2,9 +2,11 @@
  * TCP transports on free ports of the loopback interface, and servers and clients that break the protocol.
  */
 
-import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { expect, onTestFinished } from 'vitest';
 import type { ClusterVersion } from '../../runtime/node/cluster-version.ts';
 import type { TlsOptions } from '../../runtime/node/tls/tls-options.ts';
+import { encodeHello } from '../../runtime/node/transport/handshake.ts';
 import type { HostLookup } from '../../runtime/node/transport/host-lookup.ts';
 import { TcpTransport } from '../../runtime/node/transport/tcp-transport.ts';
 import type {
@@ -14,9 +16,13 @@ import type {
 } from '../../runtime/node/transport/tcp-transport-options.ts';
 import type { TransportProblem } from '../../runtime/node/transport/transport-problem.ts';
 import type { NodeId } from '../../spec/vocabulary.ts';
+import { Listener, n1, n2 } from './messages.ts';
 import { TestClock } from './test-clock.ts';
 
 export const LOOPBACK = '127.0.0.1';
+
+/** An address at which nothing listens. */
+export const nowhere: PeerAddress = { host: LOOPBACK, port: 1 };
 
 export interface ServerOptions {
   readonly id: NodeId;
@@ -34,6 +40,16 @@ export interface ServerOptions {
 }
 
 export const hostAndPort = (address: PeerAddress | undefined) => `${address?.host}:${address?.port}`;
+
+/** The greeting with which n2 dials n1. */
+export const hello = encodeHello({
+  clusterId: 'test',
+  from: n2,
+  to: n1,
+  asMember: true,
+  address: '',
+  initialVotersId: '',
+});
 
 /** A transport and the problems that it has reported. */
 export class TestServer {
@@ -78,6 +94,17 @@ export class TestServer {
   }
 }
 
+/** Starts a transport. It is stopped after the test, and must then have no timer left. */
+export async function serve(options: ServerOptions, listener = new Listener()): Promise<TestServer> {
+  const server = new TestServer(options);
+  onTestFinished(async () => {
+    await server.transport.stop();
+    expect(server.clock.running.size).toBe(0);
+  });
+  await server.transport.start(listener);
+  return server;
+}
+
 /** Returns everything that a socket has received when the other end has closed it. */
 export function received(socket: Socket): Promise<Buffer> {
   const pieces: Buffer[] = [];
@@ -96,10 +123,8 @@ export function sendBytes(address: PeerAddress, bytes: Uint8Array): Promise<Buff
   return answer;
 }
 
-/** A server that treats each connection as `behave` does. */
-export async function customServer(
-  behave: (socket: Socket) => void,
-): Promise<{ server: Server; address: PeerAddress }> {
+/** Starts a server that treats each connection as `behave` does, until the end of the test. */
+export async function customServer(behave: (socket: Socket) => void): Promise<PeerAddress> {
   const server = createServer((socket) => {
     socket.on('error', () => undefined);
     behave(socket.resume());
@@ -107,5 +132,6 @@ export async function customServer(
   await new Promise<void>((resolve) => {
     server.listen({ host: LOOPBACK, port: 0 }, resolve);
   });
-  return { server, address: { host: LOOPBACK, port: (server.address() as AddressInfo).port } };
+  onTestFinished(() => void server.close());
+  return { host: LOOPBACK, port: (server.address() as AddressInfo).port };
 }

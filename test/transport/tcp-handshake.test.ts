@@ -1,37 +1,15 @@
 /** Servers reject connections from other clusters, versions and programs. */
 
-import { once } from 'node:events';
+import { EventEmitter, once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { ClusterVersion } from '../../runtime/node/cluster-version.ts';
 import { encodeHello, encodeReply } from '../../runtime/node/transport/handshake.ts';
 import type { PeerAddress } from '../../runtime/node/transport/tcp-transport-options.ts';
-import { Listener, n1, n2, n3 } from './messages.ts';
-import {
-  customServer,
-  LOOPBACK,
-  received,
-  type ServerOptions,
-  sendBytes,
-  TestServer,
-} from './tcp-cluster.ts';
-
-const started: TestServer[] = [];
-
-async function serve(options: ServerOptions, listener = new Listener()): Promise<TestServer> {
-  const server = new TestServer(options);
-  started.push(server);
-  await server.transport.start(listener);
-  return server;
-}
+import { n1, n2, n3 } from './messages.ts';
+import { customServer, hello, nowhere, received, sendBytes, serve, type TestServer } from './tcp-cluster.ts';
 
 const at = (server: TestServer): PeerAddress => server.transport.address;
-const nowhere: PeerAddress = { host: LOOPBACK, port: 1 };
-
-afterEach(async () => {
-  await Promise.all(started.map((server) => server.transport.stop()));
-  for (const server of started.splice(0)) expect(server.clock.running.size).toBe(0);
-});
 
 describe('two servers reject each other', () => {
   it('if they belong to different clusters, and both report it', async () => {
@@ -62,23 +40,22 @@ describe('two servers reject each other', () => {
 
   it('and report the same reason only once for repeated attempts', async () => {
     const refusal = encodeReply({ refusal: 'otherFounders', clusterId: 'test', from: n2 });
-    const { server, address } = await customServer((socket) => socket.end(refusal));
+    const dials = new EventEmitter();
+    const address = await customServer((socket) => {
+      socket.end(refusal);
+      dials.emit('dial');
+    });
     const first = await serve({ id: n1, peers: new Map([[n2, address]]) });
 
-    for (let dial = 0; dial < 5; dial++) await once(server, 'connection');
+    for (let dial = 0; dial < 5; dial++) await once(dials, 'dial');
 
     expect(first.problems.map((problem) => problem.kind)).toEqual(['otherFounders']);
-    await first.transport.stop();
-    await new Promise((resolve) => {
-      server.close(resolve);
-    });
   });
 });
 
 describe('a server that dials', () => {
   async function dialling(behave: (socket: Socket) => void): Promise<TestServer> {
-    const { server, address } = await customServer(behave);
-    server.unref();
+    const address = await customServer(behave);
     return serve({ id: n1, peers: new Map([[n2, address]]), limits: { handshakeMs: 40 } });
   }
 
@@ -116,15 +93,6 @@ describe('a server that dials', () => {
 });
 
 describe('a server that accepts a connection', () => {
-  const hello = encodeHello({
-    clusterId: 'test',
-    from: n2,
-    to: n1,
-    asMember: true,
-    address: '',
-    initialVotersId: '',
-  });
-
   it('closes it without a response if it gets no valid hello', async () => {
     const first = await serve({ id: n1 });
     const answer = await sendBytes(at(first), Buffer.from('GET / HTTP/1.1\r\nHost: n1\r\n\r\n'));

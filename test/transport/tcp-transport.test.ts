@@ -2,11 +2,10 @@
 
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { ByteWriter } from '../../generated/messages/byte-writer.ts';
 import { createPeerCodec } from '../../generated/messages/peer-codec.ts';
-import { encodeHello, encodeReply } from '../../runtime/node/transport/handshake.ts';
-import type { PeerAddress } from '../../runtime/node/transport/tcp-transport-options.ts';
+import { encodeReply } from '../../runtime/node/transport/handshake.ts';
 import { zlibChecksum } from '../../runtime/node/transport/zlib-checksum.ts';
 import { FrameBuilder, MessageEncoder } from '../../runtime/raft/transport/message-frame.ts';
 import { TransportFailedError } from '../../runtime/raft/transport/transport.ts';
@@ -14,39 +13,16 @@ import type { PeerMessage } from '../../spec/messages.ts';
 import { append, Listener, n1, n2, n3, vote } from './messages.ts';
 import {
   customServer,
+  hello,
   hostAndPort,
-  LOOPBACK,
+  nowhere,
   received,
-  type ServerOptions,
   sendBytes,
+  serve,
   TestServer,
 } from './tcp-cluster.ts';
 
-const started: TestServer[] = [];
-const customServers: { close(): unknown }[] = [];
-const nowhere: PeerAddress = { host: LOOPBACK, port: 1 };
-const hello = encodeHello({
-  clusterId: 'test',
-  from: n2,
-  to: n1,
-  asMember: true,
-  address: '',
-  initialVotersId: '',
-});
 const welcome = encodeReply({ refusal: null, clusterId: 'test', from: n2 });
-
-async function serve(options: ServerOptions, listener = new Listener()): Promise<TestServer> {
-  const server = new TestServer(options);
-  started.push(server);
-  await server.transport.start(listener);
-  return server;
-}
-
-async function startServer(behave: (socket: Socket) => void): Promise<PeerAddress> {
-  const { server, address } = await customServer(behave);
-  customServers.push(server);
-  return address;
-}
 
 function frameOf(...messages: readonly PeerMessage[]): Uint8Array {
   const encoder = new MessageEncoder(createPeerCodec(zlibChecksum));
@@ -60,12 +36,6 @@ function resealed(frame: Uint8Array): Uint8Array {
   new DataView(frame.buffer, frame.byteOffset).setUint32(4, zlibChecksum(frame, 8, frame.length), true);
   return frame;
 }
-
-afterEach(async () => {
-  await Promise.all(started.map((server) => server.transport.stop()));
-  for (const server of started.splice(0)) expect(server.clock.running.size).toBe(0);
-  for (const server of customServers.splice(0)) server.close();
-});
 
 describe('a server that accepts a connection', () => {
   const peers = new Map([[n2, nowhere]]);
@@ -189,7 +159,7 @@ describe('a server that accepts a connection', () => {
 describe('a slow peer', () => {
   it('loses only its own messages', async () => {
     const sockets: Socket[] = [];
-    const unresponsive = await startServer((socket) => {
+    const unresponsive = await customServer((socket) => {
       sockets.push(socket.pause());
       socket.write(welcome);
     });
@@ -243,7 +213,7 @@ describe('a slow peer', () => {
 describe('a silent peer', () => {
   it('is probed again and again while there is nothing to send', async () => {
     let bytes = Buffer.alloc(0);
-    const silent = await startServer((socket) => {
+    const silent = await customServer((socket) => {
       socket.on('data', (chunk) => {
         bytes = Buffer.concat([bytes, chunk]);
       });
@@ -256,7 +226,7 @@ describe('a silent peer', () => {
   });
 
   it('is disconnected when it has acknowledged nothing for too long', async () => {
-    const silent = await startServer((socket) => socket.write(welcome));
+    const silent = await customServer((socket) => socket.write(welcome));
     const seen = new Listener();
     const limits = { probeMs: 10, silenceMs: 40 };
     const first = await serve({ id: n1, peers: new Map([[n2, silent]]), limits }, seen);

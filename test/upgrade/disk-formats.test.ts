@@ -22,6 +22,7 @@ import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import type { AuthChange } from '../../runtime/store/requests.ts';
 import { buildReleasedProgram } from '../../tools/check/torture/released-program.ts';
 import { wholeOf } from '../contracts/snapshot-pieces.ts';
+import { newDirectory } from '../new-directory.ts';
 import {
   entries,
   entry,
@@ -35,7 +36,6 @@ import {
   voting,
   wholeSnapshot,
 } from '../storage/entries.ts';
-import { newDirectory } from '../storage/storage-directory.ts';
 import { ask, del, grant, key, put } from '../store/kv-driver.ts';
 import { releasedSource } from './released-source.ts';
 

@@ -1,13 +1,11 @@
 /** Two versions of an application form a cluster, and switch the meaning of their commands together. */
 
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import type { openNode } from '../../runtime/node/open-node.ts';
 import type { StateMachine } from '../../runtime/raft/state-machine.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { buildReleasedProgram } from '../../tools/check/torture/released-program.ts';
+import { newDirectory } from '../new-directory.ts';
 import { eventually } from '../server/eventually.ts';
 import { OpenedNodes, proposeText, readText, withoutTimeouts } from '../server/opened-nodes.ts';
 import { releasedSource } from './released-source.ts';
@@ -108,8 +106,7 @@ it('once it is raised, an older binary stops with a reason, from the log and fro
 });
 
 it('a member with an older raftchart holds the version back, and later cannot open its data', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'raftchart-released-'));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const directory = newDirectory();
   const path = await buildReleasedProgram(releasedSource, directory, 'runtime/node/index.ts');
   const released: { readonly openNode: typeof openNode } = await import(path);
   const cluster = await OpenedNodes.prepare(['n1', 'n2']);

@@ -1,7 +1,6 @@
 /** The key-value store of `raftchart serve` gets a new version when a client needs it. */
 
-import { appendFileSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { createPeerCodec } from '../../generated/messages/peer-codec.ts';
@@ -20,6 +19,7 @@ import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import type { AuthChange } from '../../runtime/store/requests.ts';
 import { buildReleasedProgram } from '../../tools/check/torture/released-program.ts';
+import { newDirectory } from '../new-directory.ts';
 import { eventually } from '../server/eventually.ts';
 import { OpenedNodes } from '../server/opened-nodes.ts';
 import { key, put } from '../store/kv-driver.ts';
@@ -117,8 +117,7 @@ it('a cluster that is restored with users begins with the version that has them'
 });
 
 it('a server of commit 81d82b8, or one that is down, is named in the error', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'raftchart-released-'));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const directory = newDirectory();
   const path = await buildReleasedProgram(releasedSource, directory, 'runtime/node/index.ts');
   const released: { readonly openNode: typeof openNode } = await import(path);
   const cluster = await OpenedNodes.prepare(['n1', 'n2', 'n3']);

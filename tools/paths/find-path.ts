@@ -3,6 +3,7 @@
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { closestName } from '../../runtime/raft/closest-name.ts';
 import type { ChildOf } from '../../spec/machines/child-chart.ts';
+import { nodesOf } from '../lib/chart/branch-table.ts';
 import type { Edge } from './lockstep.ts';
 import { type Path, ShortestPaths } from './shortest-paths.ts';
 import { explore, type FoundEdge, type Graph } from './state-graph.ts';
@@ -101,7 +102,7 @@ function takes(wanted: readonly Transition[]): IsReached {
 /** Matches steps that end in the state, or pass through it by an eventless transition. */
 function isIn(node: AnyStateNode, charts: Charts): IsReached {
   const path = pathOf(node);
-  const inside = withStates(node).flatMap((one) => declaredBy(one, charts));
+  const inside = nodesOf(node).flatMap((one) => declaredBy(one, charts));
   const isLeftAtOnce = takes(inside.filter(({ on }) => on === 'always'));
   return (edge) => rolesIn(edge.after, node).some((role) => isWithin(role, path)) || isLeftAtOnce(edge);
 }
@@ -115,7 +116,7 @@ function rolesIn({ at, role }: Edge<unknown>['after'], { machine }: AnyStateNode
 }
 
 function stateNamed(name: string, machines: readonly AnyStateMachine[]): AnyStateNode {
-  const nodes = machines.flatMap(({ root }) => withStates(root));
+  const nodes = machines.flatMap(({ root }) => nodesOf(root));
   const found = nodes.find((node) => nameOf(node) === name);
   if (found !== undefined) return found;
   const names = nodes.map(nameOf);
@@ -123,11 +124,6 @@ function stateNamed(name: string, machines: readonly AnyStateMachine[]): AnyStat
   const advice = nearest === null ? '' : ` Did you mean ${nearest}?`;
   throw new Error(`No state is named "${name}".${advice} There are: ${names.join(', ')}.`);
 }
-
-const withStates = (node: AnyStateNode): readonly AnyStateNode[] => [
-  node,
-  ...Object.values(node.states).flatMap(withStates),
-];
 
 function withParents(node: AnyStateNode): readonly AnyStateNode[] {
   return node.parent === undefined ? [node] : [node, ...withParents(node.parent)];

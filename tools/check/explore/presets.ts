@@ -14,7 +14,7 @@ export interface Preset {
   readonly why: string;
 }
 
-const faultFree: Bounds = {
+export const faultFree: Bounds = {
   servers: 3,
   voters: 3,
   kinds: changeKinds,

@@ -138,7 +138,8 @@ function readLists(
 
 const keyOf = (state: string, on: string) => `${state} × ${on}`;
 
-const nodesOf = (node: AnyStateNode): readonly AnyStateNode[] => [
+/** The state and all its descendants. */
+export const nodesOf = (node: AnyStateNode): readonly AnyStateNode[] => [
   node,
   ...Object.values(node.states).flatMap(nodesOf),
 ];

@@ -53,12 +53,8 @@ export class Flights {
 
   /** Marks the oldest unmatched message of this type on the link as lost. */
   lost(from: string, to: string, type: string, moment: number): void {
-    const matcher = this.#matcherOf(from, to);
-    const [flight] = matcher.unmatched
-      .filter(({ sentIn, message }) => sentIn !== null && message.type === type)
-      .sort((one, other) => beginOf(one) - beginOf(other));
+    const flight = this.#matcherOf(from, to).matchOldestSend(({ message }) => message.type === type);
     if (flight === undefined) return;
-    matcher.forget((one) => one === flight);
     flight.endedIn = moment;
     flight.isLost = true;
   }
@@ -90,7 +86,11 @@ export class Flights {
 
   forgetBefore(moment: number): void {
     this.#flights = this.#flights.slice(firstFrom(this.#flights, moment, beginOf));
-    for (const matcher of this.#matchers.values()) matcher.forget((flight) => beginOf(flight) < moment);
+    for (const [link, matcher] of this.#matchers) {
+      matcher.forget((flight) => beginOf(flight) < moment);
+      // A program may spawn any number of actors.
+      if (matcher.unmatched.length === 0) this.#matchers.delete(link);
+    }
   }
 
   /** `sentIn` applies if no send was recorded. If it is null, the arrival waits for the send. */

@@ -1,7 +1,15 @@
 /** Invented values and code that was not run make a search a sample, until the printed fix is applied. */
 
 import { describe, expect, it } from 'vitest';
-import { assign, createMachine, fromCallback, fromObservable, fromPromise, setup } from 'xstate';
+import {
+  type AnyEventObject,
+  assign,
+  createMachine,
+  fromCallback,
+  fromObservable,
+  fromPromise,
+  setup,
+} from 'xstate';
 import { system } from '../../../tools/kit/checker/index.ts';
 import type { System } from '../../../tools/kit/checker/system.ts';
 import { verdictOf } from './verdict.ts';
@@ -13,6 +21,8 @@ const never = {
   fails: (now: Record<string, { status: string }>) =>
     Object.values(now).some((one) => one.status === 'error'),
 };
+const suggestionIn = (text: string) =>
+  new Function(`return ${/starting from values: (.*)/.exec(text)?.[1]}`)();
 
 describe('invented values', () => {
   type Five = 1 | 2 | 3 | 4 | 5;
@@ -25,8 +35,6 @@ describe('invented values', () => {
     verdictOf(
       system({ actors: { tripled }, values, never: { 21: (now) => now.tripled.context.total === 21 } }),
     );
-  const suggestionIn = (text: string) =>
-    new Function(`return ${/starting from values: (.*)/.exec(text)?.[1]}`)();
 
   it('are listed, with a line that makes the search exhaustive', () => {
     const text = verdictWith({});
@@ -126,4 +134,43 @@ it('a verdict says that it holds for one time zone', () => {
   const zoned = createMachine({ context: () => ({ hour: new Date(0).getHours() }) });
 
   expect(verdictOf(system({ actors: { zoned } }))).toMatch(/^NOTHING.*The time zone and the locale/s);
+});
+
+it('an action without code is not SAFE, because the application may provide an assignment', () => {
+  const unprovided = createMachine({ on: { Go: { actions: ['count', 'save all'] } } });
+  const provided = unprovided.provide({ actions: { count: () => {}, 'save all': () => {} } });
+
+  expect(verdictOf(system({ actors: { unprovided }, never }))).toMatch(
+    /^NO VIOLATION.*action count has no code.*actions: { 'save all': … }/s,
+  );
+  expect(verdictOf(system({ actors: { provided }, never }))).toMatch(/^SAFE/);
+});
+
+it('an event without a type is not SAFE if the code may read a field that was not tried', () => {
+  const spread = createMachine({ on: { Set: { actions: assign(({ event }) => ({ ...event })) } } });
+  const rest = createMachine({ on: { Set: { actions: assign(({ event: { type, ...all } }) => all) } } });
+  const isLarge = (order: AnyEventObject) => order.count > 9;
+  const passed = createMachine({ on: { Set: { guard: ({ event }) => isLarge(event) } } });
+  const named = createMachine({ on: { Set: { guard: ({ event }) => event.input === 'yes' } } });
+  const listed = spread.provide({});
+  const gap = /^NO VIOLATION.*\n.*\n.*Set has no type.*\n.*Fix.*\n\n/;
+  const outside = { listed: [{ type: 'Set' }] };
+
+  expect(verdictOf(system({ actors: { spread }, never }))).toMatch(gap);
+  expect(verdictOf(system({ actors: { rest }, never }))).toMatch(gap);
+  expect(verdictOf(system({ actors: { passed }, never }))).toMatch(gap);
+  expect(verdictOf(system({ actors: { named }, never }))).toMatch(gap);
+  expect(verdictOf(system({ actors: { listed }, outside, never }))).toMatch(/^SAFE/);
+});
+
+it('the printed fix and the bounds are source code, whatever the names and values', () => {
+  const awkward = setup({ types: { events: {} as { type: "it's"; at?: Date } } }).createMachine({
+    on: { "it's": {} },
+  });
+  const verdictWith = (values: NonNullable<System['values']>) =>
+    verdictOf(system({ actors: { 'my-actor': awkward }, values, never }));
+
+  const text = verdictWith(suggestionIn(verdictWith({})));
+
+  expect(text).toMatch(/^SAFE.*it's\.at is one of \[ new Date\(.*, undefined \]/s);
 });

@@ -8,7 +8,7 @@ import { resolve } from './actor-tree.ts';
 import { doubtsAboutEnvironment } from './environment-doubts.ts';
 import { type Field, type InputBounds, type Invented, type Unoffered, valuesLine } from './input-bounds.ts';
 import { eventTypesOf, logicOf, matches, nodesOf } from './machine-nodes.ts';
-import { toData } from './plain-data.ts';
+import { sourceOfKey, toData } from './plain-data.ts';
 import {
   type EventType,
   eventTypesIn,
@@ -29,6 +29,8 @@ export class ActorEvents {
   readonly analysis: SystemAnalysis;
   readonly #given: System;
   readonly #actor: string;
+  /** The name of the actor as a key in system.ts. */
+  readonly #key: string;
   readonly #root: AnyStateMachine;
   /** The events that the system lists in `outside`. */
   readonly #listed: readonly EventObject[] | undefined;
@@ -51,6 +53,7 @@ export class ActorEvents {
     this.#isExtreme = isExtreme;
     this.#given = given;
     this.#actor = actor;
+    this.#key = sourceOfKey(actor);
     this.#root = given.actors[actor] as AnyStateMachine;
     this.analysis = analysis;
     this.#listed = given.outside?.[actor];
@@ -134,7 +137,7 @@ export class ActorEvents {
     if (!this.#hasSource(machine) && external.length > 0)
       this.#doubts.set(
         `The source of the machine '${machine.id}' was not found, so the fields of its events are unknown.`,
-        `List its events: outside: { ${this.#actor}: [{ type: '…' }] }`,
+        `List its events: outside: { ${this.#key}: [{ type: '…' }] }`,
       );
     return this.#withFields(external);
   }
@@ -142,7 +145,7 @@ export class ActorEvents {
   #notePattern(name: string, pattern: string): void {
     this.#doubts.set(
       `Of the event types ${pattern}, only '${name}' was offered to '${this.#actor}'.`,
-      `Declare them as literal types, or list the events: outside: { ${this.#actor}: [{ type: '${name}' }, …] }`,
+      `Declare them as literal types, or list the events: outside: { ${this.#key}: [{ type: '${name}' }, …] }`,
     );
   }
 
@@ -169,6 +172,7 @@ export class ActorEvents {
     for (const { name, pattern } of external) if (pattern !== undefined) this.#notePattern(name, pattern);
     const untyped = external.filter(({ type }) => type === null).map(({ name }) => name);
     const guessed = fieldsOfUntyped(source.syntax, code, untyped);
+    this.#checkGuessedFields(guessed);
     // With its optional `from`, the event would be a message.
     const isGiven = (name: string, field: unknown) =>
       field !== 'type' && !(field === 'from' && senders.emitted.has(name));
@@ -181,6 +185,18 @@ export class ActorEvents {
         return sampler.objectsOf(fields).map((values) => ({ type: name, ...values }));
       }),
     );
+  }
+
+  /** The guess lacks XState's own field names, and what is read after an event was spread or passed on. */
+  #checkGuessedFields(guessed: ReadonlyMap<string, readonly string[]>): void {
+    if (guessed.size === 0) return;
+    const known = ['type', ...[...guessed.values()].flat()];
+    if ([...this.analysis.useOf([]).accessed].every((name) => known.includes(name))) return;
+    for (const name of guessed.keys())
+      this.#gaps.set(
+        `${this.#actor}: ${name} has no type, and may have fields that were not tried.`,
+        `Write setup({ types: { events: {} as … } }), or list the events: outside: { ${this.#key}: […] }`,
+      );
   }
 
   /** The declared events and the others that the chart handles, without those that an actor sends. */
@@ -197,7 +213,7 @@ export class ActorEvents {
       if (this.#listed !== undefined || handled.length === 0) return [];
       throw new SystemMistake(
         `The chart of '${this.#actor}' does not declare its event types, so its external events are unknown.`,
-        `Write setup({ types: { events: {} as … } }), or list them: outside: { ${this.#actor}: [{ type: '…' }] }.`,
+        `Write setup({ types: { events: {} as … } }), or list them: outside: { ${this.#key}: [{ type: '…' }] }.`,
       );
     }
     // A wildcard also handles what a custom action sends without declaring it.
@@ -261,8 +277,8 @@ export class ActorEvents {
 
   #fixFor(event: string): string {
     return (
-      `Add { type: '${event}', … } to outside: { ${this.#actor}: […] }, or, if it never comes from outside, ` +
-      `add excluded: { ${this.#actor}: ['${event}'] }`
+      `Add { type: '${event}', … } to outside: { ${this.#key}: […] }, or, if it never comes from outside, ` +
+      `add excluded: { ${this.#key}: ['${event}'] }`
     );
   }
 
@@ -342,7 +358,7 @@ export class ActorEvents {
     if (kind === 'promise' && !mayFail)
       this.#assumptions.add(
         `${this.#actor}: the promise ${name} has no \`onError\`, and is assumed never to reject. ` +
-          `If it can, add values: { ${this.#actor}: { '${name}.error': [new Error('failed')] } }`,
+          `If it can, add values: { ${this.#key}: { '${name}.error': [new Error('failed')] } }`,
       );
     return [
       ...(kind === 'promise' ? outcomes(done, 'output') : []),
@@ -421,12 +437,12 @@ export class ActorEvents {
     for (const key of sampler.truncated.map(keyOf))
       this.#gaps.set(
         `${actor}: ${key} has too many combinations of fields, so only all pairs were tried.`,
-        `List fewer values for some fields: values: { ${actor}: { '${key}.FIELD': […] } }`,
+        `List fewer values for some fields: values: { ${this.#key}: { '${key}.FIELD': […] } }`,
       );
     if (sampler.hasOtherOrders)
       this.#gaps.set(
         `${actor}: the keys of ${event} came only in the order of their type, and in reverse.`,
-        `List the orders that matter, as whole objects in \`values\` or in outside: { ${actor}: […] }`,
+        `List the orders that matter, as whole objects in \`values\` or in outside: { ${this.#key}: […] }`,
       );
   }
 

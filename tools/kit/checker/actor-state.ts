@@ -87,6 +87,7 @@ export interface UnrunCode {
   readonly kind: 'custom action' | LogicKind;
   /** Its name in `setup()`. Null if it is written in place. */
   readonly name: string | null;
+  /** Undefined for an action that the chart names, but nothing implements. */
   readonly code: unknown;
 }
 

@@ -32,7 +32,6 @@ export type LiveActor = AnyActorRef & {
   sessionId: string;
   logic: AnyActorLogic;
   readonly systemId?: string;
-  readonly mailbox: { start(): void };
   readonly _parent?: LiveActor;
   readonly _syncSnapshot?: boolean;
   readonly _actorScope: AnyActorScope;
@@ -274,7 +273,7 @@ export class ActorTree {
     // XState binds its own actions. The name alone would also admit a custom action called 'xstate.emit'.
     const isBuiltIn = type.startsWith('xstate.') && exec?.name.startsWith('bound execute') === true;
     if (isBuiltIn ? type === 'xstate.sendTo' : exec !== undefined) this.hasEffects = true;
-    if (!isBuiltIn && exec !== undefined) {
+    if (!isBuiltIn) {
       const isNamed = (actor.logic as AnyStateMachine).implementations.actions[type] === exec;
       this.notRun.push({ kind: 'custom action', name: isNamed ? type : null, code: exec });
     }

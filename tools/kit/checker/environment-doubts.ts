@@ -4,6 +4,7 @@ import { ts } from 'ts-morph';
 import type { AnyStateMachine } from 'xstate';
 import { inputOf } from './actor-input.ts';
 import type { Doubt } from './input-bounds.ts';
+import { sourceOfKey } from './plain-data.ts';
 import { quote } from './source/parsed-project.ts';
 import type { SystemAnalysis } from './source/system-analysis.ts';
 import type { System } from './system.ts';
@@ -41,7 +42,7 @@ function doubtsAboutInput(given: System, actor: string, analysis: SystemAnalysis
     {
       isRelevant: missing.some((name) => analysis.useOf([name]).isRelevant),
       problem: `The input of '${actor}' lacks fields that its type requires.`,
-      fix: `Add input: { ${actor}: { ${missing.map((name) => `${name}: …`).join(', ')} } }`,
+      fix: `Add input: { ${sourceOfKey(actor)}: { ${missing.map((name) => `${name}: …`).join(', ')} } }`,
     },
   ];
 }

@@ -1,7 +1,7 @@
 /** What the external events of a search leave out, and the line of `values` that would declare it. */
 
 import type { AnyStateMachine } from 'xstate';
-import { sourceOfValue } from './plain-data.ts';
+import { sourceOfKey, sourceOfValue } from './plain-data.ts';
 
 export interface InputBounds {
   /** The fields for which only some values were tried. */
@@ -61,8 +61,8 @@ export function valuesLine(fields: readonly Field[]): string {
     const own = fields.filter((field) => field.actor === actor);
     const entries = own
       .filter((field) => !own.some((whole) => keyOf(field).startsWith(`${keyOf(whole)}.`)))
-      .map((field) => `'${keyOf(field)}': ${sourceOfValue(field.values)}`);
-    return `${actor}: { ${[...new Set(entries)].join(', ')} }`;
+      .map((field) => `${sourceOfKey(keyOf(field))}: ${sourceOfValue(field.values)}`);
+    return `${sourceOfKey(actor)}: { ${[...new Set(entries)].join(', ')} }`;
   });
   return `values: { ${actors.join(', ')} }`;
 }

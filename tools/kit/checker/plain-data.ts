@@ -113,6 +113,9 @@ function freeze(value: object): object {
   return Object.freeze(value);
 }
 
+/** Formats the key of an object literal. */
+export const sourceOfKey = (key: string): string => (/^[a-z_$][\w$]*$/i.test(key) ? key : sourceOfValue(key));
+
 /** Formats a value as source code, on one line. */
 export function sourceOfValue(value: unknown): string {
   if (typeof value === 'string' && /^x{20,}$/.test(value)) return `'x'.repeat(${value.length})`;
@@ -121,9 +124,7 @@ export function sourceOfValue(value: unknown): string {
   if (types.isDate(value)) return `new Date(${sourceOfValue(value.toJSON())})`;
   if (types.isMap(value) || types.isSet(value) || types.isUint8Array(value))
     return `new ${value.constructor.name}(${sourceOfValue([...value])})`;
-  const fields = Object.entries(value).map(
-    ([key, part]) => `${/^[a-z_$][\w$]*$/i.test(key) ? key : sourceOfValue(key)}: ${sourceOfValue(part)}`,
-  );
+  const fields = Object.entries(value).map(([key, part]) => `${sourceOfKey(key)}: ${sourceOfValue(part)}`);
   const object = fields.length === 0 ? '{}' : `{ ${fields.join(', ')} }`;
   if (!(value instanceof Error)) return object;
   const error = `new Error(${sourceOfValue(value.message)})`;

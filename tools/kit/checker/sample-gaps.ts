@@ -1,9 +1,10 @@
 /** Finds what makes a search a sample, and the lines for system.ts that would make it exhaustive. */
 
 import type { UnrunCode } from './actor-state.ts';
+import { provideIt } from './actor-tree.ts';
 import { type Doubt, type Field, type InputBounds, valuesLine } from './input-bounds.ts';
 import { inputBoundsOf } from './outside-events.ts';
-import { sourceOfValue } from './plain-data.ts';
+import { sourceOfKey, sourceOfValue } from './plain-data.ts';
 import { isExhaustive, type SearchResult } from './search/search-system.ts';
 import type { System } from './system.ts';
 
@@ -61,8 +62,8 @@ function gapsInCode({ model: { graph } }: SearchResult): readonly Doubt[] {
   return graph.steps.list.flatMap(({ result: { before, notRun = [] } }) =>
     notRun.flatMap((unrun) => {
       const known = seen.get(before.actor) ?? new Set();
-      if (known.has(unrun.code)) return [];
-      seen.set(before.actor, known.add(unrun.code));
+      if (known.has(unrun.code ?? unrun.name)) return [];
+      seen.set(before.actor, known.add(unrun.code ?? unrun.name));
       return emptyFunction.test(String(unrun.code)) ? [] : gapOf(before.actor, unrun);
     }),
   );
@@ -72,7 +73,10 @@ function gapsInCode({ model: { graph } }: SearchResult): readonly Doubt[] {
 const emptyFunction = /^[\w$\s]*(\([\w$,\s]*\))?\s*(=>)?\s*\{\s*\}$/;
 
 function gapOf(actor: string, { kind, name, code }: UnrunCode): Doubt {
-  const key = name === null ? 'NAME' : /^[a-z_$][\w$]*$/i.test(name) ? name : sourceOfValue(name);
+  const key = sourceOfKey(name ?? 'NAME');
+  // XState skips such an action, but the application may provide an assignment for it.
+  if (code === undefined)
+    return { problem: `${actor}: the action ${name} has no code.`, fix: provideIt('actions', key) };
   const excerpt = String(code)
     .replace(/\s+/g, ' ')
     .replace(/(?<=^.{60}).+/, '…');
@@ -92,6 +96,6 @@ function replacementOf(actor: string, kind: UnrunCode['kind'], key: string, name
       : ['fromObservable((() => {}) as never)', 'context'];
   return (
     `machine.provide({ actors: { ${key}: ${stub} as never } }), ` +
-    `with its results in values: { ${actor}: { '${name}.${field}': […] } }`
+    `with its results in values: { ${sourceOfKey(actor)}: { '${name}.${field}': […] } }`
   );
 }

@@ -2,16 +2,16 @@
 
 import { assumptionsOf } from './assumptions.ts';
 import { type InputBounds, valuesLine } from './input-bounds.ts';
+import { sourceOfValue } from './plain-data.ts';
 import type { RunStep } from './run-step.ts';
 import type { SearchResult } from './search/search-system.ts';
 import type { System } from './system.ts';
-import { toJson } from './value-text.ts';
 
 export function statedBounds(given: System, found: SearchResult, inputs: InputBounds): readonly string[] {
   const { graph } = found.model;
   const results = graph.steps.list.map(({ result }) => result);
-  const declared = Object.entries(given.values ?? {}).flatMap(([actor, fields = {}]) =>
-    Object.entries(fields).map(([field, values]) => `${actor}: ${field} is one of ${toJson(values)}.`),
+  const declared = inputs.declared.map(
+    ({ actor, event, field, values }) => `${actor}: ${event}.${field} is one of ${sourceOfValue(values)}.`,
   );
   return [
     ...(results.some(({ sent }) => sent.length > 0) ? networkBounds(given, found) : []),

@@ -8,7 +8,7 @@ import { snapshotOf } from './actor-tree.ts';
 import { Aliases } from './aliases.ts';
 import { exactForm } from './exact-form.ts';
 import { analysisOf, externalEventsIn } from './outside-events.ts';
-import { sourceOfValue } from './plain-data.ts';
+import { sourceOfKey, sourceOfValue } from './plain-data.ts';
 import type { System } from './system.ts';
 import type { Message, SystemEvent } from './system-event.ts';
 import { adviceFor, SystemMistake } from './system-mistake.ts';
@@ -130,7 +130,7 @@ export class SystemBehaviour implements Behaviour {
       `'${actor}' sends '${event.type}' to '${String(to)}', but the system has no such actor.`,
       /^(x*|y|z)$/.test(String(to))
         ? 'If an external event names the receiver, list the actors: ' +
-            `values: { ${actor}: { '${key}': ${sourceOfValue(names)} } }`
+            `values: { ${sourceOfKey(actor)}: { '${key}': ${sourceOfValue(names)} } }`
         : adviceFor(String(to), names),
     );
   }
@@ -141,7 +141,7 @@ function started(runner: ActorRunner, input: object): ActorStep {
   if (step.error === null) return step;
   throw new SystemMistake(
     `'${runner.name}' cannot start with the input ${textOfValue(input)}: ${step.error}`,
-    `Provide what it needs in \`input: { ${runner.name}: { … } }\`, and what survives a crash in \`disk\`.`,
+    `Provide what it needs in \`input: { ${sourceOfKey(runner.name)}: { … } }\`, and what survives a crash in \`disk\`.`,
   );
 }
 

@@ -169,6 +169,6 @@ function fieldOfEvent(syntax: Syntax, node: ts.Node): string | undefined {
     return /(^|\.)event$/.test((ts.isParameter(found) ? found.name : name).getText());
   };
   if (ts.isPropertyAccessExpression(node)) return isEvent(node.expression) ? node.name.text : undefined;
-  const isField = ts.isBindingElement(node) && isEvent(node.parent.parent);
+  const isField = ts.isBindingElement(node) && !node.dotDotDotToken && isEvent(node.parent.parent);
   return isField ? (node.propertyName ?? node.name).getText() : undefined;
 }

@@ -1,6 +1,5 @@
 /** How a system uses one field of an external event, which suggests the values that are worth trying. */
 
-import type { ts } from 'ts-morph';
 import { DataFlow, type Decision } from './data-flow.ts';
 import type { SystemCode } from './system-code.ts';
 import { Flow, isConstant, type Term } from './terms.ts';
@@ -19,7 +18,7 @@ export interface FieldUse {
   /** A test of truthiness counts as a comparison with each falsy value. */
   readonly boundaries: readonly Boundary[];
   /** What is used on it, by the name of the `Access`. */
-  readonly accessed: ReadonlyMap<string, ts.Node>;
+  readonly accessed: ReadonlySet<string>;
   /** False if no branch and no property seems to depend on it. */
   readonly isRelevant: boolean;
   /** True if it is compared with its earlier values, or with several other variables. */
@@ -57,7 +56,7 @@ export function useOf(flow: DataFlow, code: SystemCode, path: readonly string[])
   const accesses = flow.accesses.filter(({ terms }) => meet(terms).some(isCopy));
   return {
     boundaries: tests.flatMap((test) => boundariesOf(flow, code, test)),
-    accessed: new Map(accesses.map(({ name, node }) => [name, node])),
+    accessed: new Set(accesses.map(({ name }) => name)),
     isRelevant: observed.length > 0 || decisions.length > 0,
     needsThree: relations.length > 1 || tests.some(({ isWithItself }) => isWithItself),
     isCompared:

@@ -346,7 +346,7 @@ export class Sampler {
   /** Infers the shape of a value without a type from the fields and methods that are used on it. */
   #guess(path: readonly string[], type?: WideType): readonly unknown[] {
     const use = this.#useOf(path);
-    const uses = (pattern: RegExp) => [...use.accessed.keys()].some((name) => pattern.test(name));
+    const uses = (pattern: RegExp) => [...use.accessed].some((name) => pattern.test(name));
     const names = fieldNamesIn(use).filter((name) => path.length < maxDepth && !path.includes(name));
     const constants = use.boundaries.filter(({ isSize }) => !isSize);
     const isNumber = constants.some(
@@ -385,7 +385,7 @@ const listMethods =
 const stringMethods = /^(trim|to(Lower|Upper)Case|startsWith|endsWith|split|replace|match)\(\)$/;
 
 const fieldNamesIn = ({ accessed }: FieldUse) =>
-  [...accessed.keys()].filter((name) => !/^(\.\.\.|\[\]|\*|typeof|length|constructor|.*\(\))$/.test(name));
+  [...accessed].filter((name) => !/^(\.\.\.|\[\]|\*|typeof|length|constructor|.*\(\))$/.test(name));
 
 const isAbsent = (type: ts.Type) => Number((type.flags & (Flags.Null | Flags.Undefined)) !== 0);
 const absentLast = (one: ts.Type, other: ts.Type) => isAbsent(one) - isAbsent(other);

@@ -96,9 +96,11 @@ export function projectProblems(
   };
   const include = ['generated/**/*.ts', 'spec/**/*.ts'];
   const base = hasOwn ? own : null;
-  return withCopy(join(real, 'node_modules/.cache'), { real, files }, (folder) =>
-    check(folder, { base, rootDir: folder, compilerOptions, include }),
-  );
+  return withCopy(join(real, 'node_modules/.cache'), { real, files }, (folder) => {
+    // An import that leaves the copy, such as '../src/limits.ts', is looked up in the project and above it.
+    const options = { ...compilerOptions, rootDirs: [...foldersAbove(folder), ...foldersAbove(real)] };
+    return check(folder, { base, rootDir: folder, compilerOptions: options, include });
+  });
 }
 
 /** The folder itself, then its parents. */

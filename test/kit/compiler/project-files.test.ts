@@ -1,8 +1,10 @@
-/** A project may keep files of other tools in generated/. */
+/** A project has its own layout and tsconfig.json, and may keep files of other tools in generated/. */
 
+import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { nativeCompiler } from '../../../tools/generate/native-compiler.ts';
 import { generateProject } from '../../../tools/kit/compiler/generate-project.ts';
 import { Workshop } from '../../generate/workshop.ts';
 
@@ -48,4 +50,26 @@ it('refuses a chart whose compiled file would replace a shared file', async () =
   const { refusals } = await generateProject(workshop.root, { check: false });
 
   expect(refusals).toMatchObject([{ location: 'spec/actor.machine.ts', fix: 'Rename the file.' }]);
+});
+
+it.each([
+  ['commonjs', { module: 'commonjs', noUnusedParameters: true }, ''],
+  ['a bundler', { module: 'preserve', noPropertyAccessFromIndexSignature: true }, ''],
+  ['Node.js', { module: 'nodenext' }, '.js'],
+  ['type stripping', { module: 'nodenext', allowImportingTsExtensions: true }, '.ts'],
+])('a chart that imports from src/ compiles with a tsconfig.json for %s', async (_, options, extension) => {
+  const compilerOptions = { ...options, strict: true, noEmit: true, skipLibCheck: true, types: [] };
+  workshop.write({
+    'tsconfig.json': JSON.stringify({ compilerOptions, include: ['generated'] }),
+    'src/limits.ts': 'export const isOpen = () => true;',
+    'spec/gate.machine.ts': `import { createMachine, emit } from 'xstate';
+import { isOpen } from '../src/limits${extension}';
+export const gate = createMachine({ entry: emit({ type: 'B' }), on: { A: { guard: () => isOpen() } } });`,
+  });
+
+  const { refusals } = await generateProject(workshop.root, { check: false });
+
+  expect(refusals).toEqual([]);
+  expect(read('generated/gate.ts')).toContain(`from '../src/limits${extension}';`);
+  expect(spawnSync(nativeCompiler, { cwd: workshop.root, encoding: 'utf8' }).stdout).toBe('');
 });

@@ -36,7 +36,8 @@ export function generateCommand(end: (exitCode: number) => void): Command {
 export async function compileCharts(folder: string, options: GenerateOptions): Promise<GenerateResult> {
   if (existsSync(join(folder, 'spec'))) return withoutActors(folder, () => generateProject(folder, options));
   throw new CommandRefusedError(
-    'This folder has no spec/ with charts. Go to the folder of a project, or create one: raftchart new my-protocol',
+    'This folder has no spec/, from which charts are compiled. Move each chart to spec/NAME.machine.ts, or ' +
+      'create a project: raftchart new my-protocol',
   );
 }
 

@@ -72,8 +72,8 @@ export async function loadSystem(folder: string): Promise<System> {
   const path = join(folder, 'system.ts');
   if (!existsSync(path))
     throw new CommandRefusedError(
-      'This folder has no system.ts, which describes the actors and their properties. Go to the folder of ' +
-        'a project, or create one: raftchart new my-protocol',
+      'This folder has no system.ts, which describes the actors and their properties. Write one, as in ' +
+        'node_modules/raftchart-kit/docs/kit.md, or create a project: raftchart new my-protocol',
     );
   if (!('setup' in xstateOf(folder)))
     throw new CommandRefusedError(

@@ -18,3 +18,10 @@ export function tsconfigOf(folder: string): Tsconfig | null {
   const all = [nearest, ...references].map((path) => ({ path, options: read(path)?.options ?? {} }));
   return all.find(({ options }) => options.paths !== undefined) ?? (all[0] as Tsconfig);
 }
+
+/** The extension with which the project's compiler accepts a relative import of a TypeScript file. */
+export function importExtensionIn(folder: string): '.ts' | '.js' | '' {
+  const options = tsconfigOf(folder)?.options;
+  if (!options || options.allowImportingTsExtensions || options.rewriteRelativeImportExtensions) return '.ts';
+  return /^Node/.test(ts.ModuleKind[options.module ?? ts.ModuleKind.ESNext]) ? '.js' : '';
+}

@@ -29,11 +29,14 @@ export class DeclarationWriter {
     const fields = /\bevent\b/.test(syntax.file.getText()) ? '; [field: string]: any' : '';
     const untyped = chart.events.map(({ name }) => `{ type: ${quoted(name)}${fields} }`);
     const events = textOf('events') ?? untyped.join(' | ');
+    const emitted = /\bemit\(/.test(syntax.file.getText())
+      ? '{ type: string; [field: string]: any }'
+      : 'never';
     const undeclared = this.#model.isLoose ? 'Record<string, any>' : contextIn(syntax);
     const timers = timerNamesOf(this.#model).map(quoted);
     return [
       ...layOutType(`export type ${type}Event =`, events, 0),
-      ...layOutType(`export type ${type}Emitted =`, textOf('emitted') ?? 'never', 0),
+      ...layOutType(`export type ${type}Emitted =`, textOf('emitted') ?? emitted, 0),
       ...(this.#types.input === `${type}Input`
         ? layOutType(`export type ${type}Input =`, textOf('input') ?? '', 0)
         : []),

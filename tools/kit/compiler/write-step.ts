@@ -272,6 +272,6 @@ interface Settling {
 const settled = (raises: boolean): readonly Local[] => (raises ? ['effects', 'raised'] : ['effects']);
 
 function startParameters({ uses }: Body): readonly string[] {
-  if (uses.has('effects')) return ['input', 'effects'];
+  if (uses.has('effects')) return [uses.has('input') ? 'input' : '_input', 'effects'];
   return uses.has('input') ? ['input'] : [];
 }

@@ -254,7 +254,8 @@ class Actor<State extends AnyState, Event, Emitted, Input> implements Receiver {
 
   /** Resolves the special targets of XState: '#_parent', '#_internal', and '#_' before an id. */
   #addressed(to: Delivery['to']): Delivery['to'] {
-    if (to === '#_parent') return this.#options.system?.parent;
+    const { parent } = this.#options.system ?? {};
+    if (to === '#_parent') return parent;
     if (to === '#_internal') return this;
     return typeof to === 'string' ? to.replace(/^#_/, '') : to;
   }

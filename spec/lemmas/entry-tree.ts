@@ -39,6 +39,21 @@ export const isUpToDate = (one: Position, other: Position) =>
 export const sameConfiguration = (one: Configuration | null, other: Configuration | null) =>
   one === other || JSON.stringify(one) === JSON.stringify(other);
 
+/** `the learners n3, but that of its log has none`: the first part in which the two differ. */
+export function contrast(own: Configuration, ofLog: Configuration): string {
+  const partsOf = ({ voters, oldVoters, learners, futureVoters, addresses }: Configuration) => [
+    ...[voters, oldVoters, learners, futureVoters].map((ids) => ids.join(' ') || 'none'),
+    addresses.map(({ id, address }) => `${id}=${address}`).join(' ') || 'none',
+  ];
+  const [parts, others] = [partsOf(own), partsOf(ofLog)];
+  const at = Math.max(
+    0,
+    parts.findIndex((part, index) => part !== others[index]),
+  );
+  const name = ['voters', 'old voters', 'learners', 'future voters', 'addresses'][at];
+  return `the ${name} ${parts[at]}, but that of its log has ${others[at]}`;
+}
+
 export class EntryTree {
   readonly root = nodeAfter(null, null);
   /** By term and index. */

@@ -14,7 +14,7 @@ import {
 } from '../cluster-view.ts';
 import { votingServers } from '../majorities.ts';
 import type { Configuration, LogEntry, NodeId } from '../vocabulary.ts';
-import { commonPrefix, contains, type EntryNode, sameConfiguration } from './entry-tree.ts';
+import { commonPrefix, contains, contrast, type EntryNode, sameConfiguration } from './entry-tree.ts';
 import { configurationAt, type History, type RecordedStep } from './history.ts';
 import { firstOf, type Guarantee } from './lemma.ts';
 import { quorumsMeet, sameIds } from './quorums.ts';
@@ -81,7 +81,7 @@ function latestConfigurationIsUsed({ running, state }: ServerView): string | nul
   const latest = log.findLast((entry) => entry.configuration !== null)?.configuration;
   const expected = latest ?? snapshot?.configuration;
   if (expected !== undefined && !sameMembers(expected, configuration))
-    return `Its configuration is ${nameOf(configuration)}, but the latest in its log is ${nameOf(expected)}.`;
+    return `Its configuration has ${contrast(configuration, expected)}.`;
   const changes = log.filter((entry) => entry.configuration !== null);
   const wrong = changes.find(({ index }, place) => {
     const earlier = changes[place - 1];
@@ -97,16 +97,19 @@ function configurationsAreThoseOfTheLog(step: RecordedStep): string | null {
   const { state, log } = step;
   const { configurations, lastApplied } = state;
   if (!sameConfiguration(state.configuration, configurationAt(step, log)))
-    return `It uses ${nameOf(state.configuration)}, which is not the latest configuration of its log.`;
-  if ((configurations.at(-1)?.index ?? 0) > log.index)
-    return 'It keeps the configuration of a removed entry.';
+    return `Its configuration has ${contrast(state.configuration, configurationAt(step, log))}.`;
+  const latestIndex = configurations.at(-1)?.index ?? 0;
+  if (latestIndex > log.index) return `It keeps the configuration of the removed entry ${latestIndex}.`;
   for (let index: number = lastApplied; index <= log.index; index += 1) {
     const node = log.path[index] as EntryNode;
     const placed = configurations.findLast((one) => one.index <= index);
     const isInPlace =
       placed && Math.max(placed.index, lastApplied) === Math.max(node.configurationIndex, lastApplied);
-    if (!isInPlace || !sameConfiguration(placed.configuration, configurationAt(step, node)))
-      return `Its configuration at index ${index} is not that of its log.`;
+    const own = `At index ${index}, its configuration`;
+    if (!isInPlace)
+      return `${own} is from entry ${placed?.index ?? 'none'}, but that of its log is from entry ${node.configurationIndex}.`;
+    if (!sameConfiguration(placed.configuration, configurationAt(step, node)))
+      return `${own} has ${contrast(placed.configuration, configurationAt(step, node))}.`;
   }
   return null;
 }

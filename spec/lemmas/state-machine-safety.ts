@@ -7,7 +7,7 @@ import {
   type PreviousView,
   type ServerView,
 } from '../cluster-view.ts';
-import { contains, type EntryNode, formatNode, sameConfiguration } from './entry-tree.ts';
+import { contains, contrast, type EntryNode, formatNode, sameConfiguration } from './entry-tree.ts';
 import type { History, RecordedStep } from './history.ts';
 import { firstOf, type Guarantee } from './lemma.ts';
 
@@ -133,9 +133,10 @@ function snapshotsDescribeCommittedLog(step: RecordedStep, { committed }: Histor
     const { lastIncludedIndex: index, lastIncludedTerm: term, configuration } = snapshot;
     const node = committed.path[index];
     if (node?.term !== term) return `A snapshot ends at ${index}@${term}, which is not committed.`;
+    if (node.configuration === null) return `A snapshot ends at ${index}@${term}, before any configuration.`;
     return sameConfiguration(node.configuration, configuration)
       ? null
-      : `The snapshot through ${index}@${term} has other members than the committed log has there.`;
+      : `The snapshot through ${index}@${term} has ${contrast(configuration, node.configuration)}.`;
   });
 }
 

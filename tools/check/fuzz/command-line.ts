@@ -2,11 +2,13 @@
 
 import type { Command } from 'commander';
 import { oneOf, scriptCommand, wholeNumber } from '../../lib/script-command.ts';
+import { ONLY_SHARD, type Shard, shardOption } from '../../lib/shard.ts';
 import { type SubjectName, subjectNames } from './exhaustive/subject.ts';
 
 export interface Settings {
   readonly seed: number;
   readonly runs: number;
+  readonly shard: Shard;
   readonly workers: number;
   readonly json: boolean;
   /** Null for all targets. */
@@ -22,6 +24,7 @@ export function fuzzCommand(): Command {
     .description('Feeds random and corrupted input to every decoder and to storage recovery.')
     .option('--runs <N>', 'the number of inputs for each target', wholeNumber(0, 1e9), 20_000)
     .option('--seed <N>', 'the seed of the inputs', wholeNumber(0), 1)
+    .addOption(shardOption('the inputs of each target').conflicts(['replay', 'exhaustive']))
     .option('--target <name>', 'only this target, without the injected bugs')
     .option('--replay <file>', 'run one saved input of that target')
     .option(
@@ -42,8 +45,8 @@ export function fuzzCommand(): Command {
 /** Throws an Error that names the invalid flag. */
 export function readCommandLine(given: readonly string[], command = fuzzCommand()): Settings {
   const flags = command.parse(given, { from: 'user' }).opts<Settings>();
-  const { json = false, target = null, replay = null, exhaustive = null } = flags;
+  const { json = false, target = null, replay = null, exhaustive = null, shard = ONLY_SHARD } = flags;
   if (replay !== null && target === null)
     throw new Error('--replay needs the target of the file: add --target NAME.');
-  return { ...flags, json, target, replay, exhaustive };
+  return { ...flags, json, target, replay, exhaustive, shard };
 }

@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { ONLY_SHARD, type Shard } from '../../lib/shard.ts';
 import { examine, type Finding, type FuzzReport, inputOf } from './fuzz-target.ts';
 import type { FuzzJob } from './job.ts';
 import { targetNamed } from './load-targets.ts';
@@ -16,6 +17,8 @@ export interface FuzzSettings {
   readonly seed: number;
   readonly runs: number;
   readonly workers: number;
+  /** Default: all inputs. */
+  readonly shard?: Shard;
 }
 
 /** The result of one target. */
@@ -32,9 +35,18 @@ export async function fuzzAll(
   settings: FuzzSettings,
   onProgress: (text: string) => void,
 ): Promise<readonly TargetLine[]> {
-  const { seed, runs, workers } = settings;
-  const jobs = targets.map(({ name }): FuzzJob => ({ kind: 'fuzz', target: name, seed, runs }));
-  const expected = jobs.length * runs;
+  const { seed, runs, workers, shard = ONLY_SHARD } = settings;
+  // A share of the inputs might not catch a canary. Its job ends as soon as it is caught.
+  const jobs = targets.map(
+    ({ name, canary }): FuzzJob => ({
+      kind: 'fuzz',
+      target: name,
+      seed,
+      runs,
+      shard: canary ? ONLY_SHARD : shard,
+    }),
+  );
+  const expected = Math.ceil((jobs.length * runs) / shard.count);
   let done = 0;
   const outcomes = await runJobs(jobs, workers, (count) => {
     done += count;
@@ -42,17 +54,19 @@ export async function fuzzAll(
   });
   const lines: TargetLine[] = [];
   for (const [index, target] of targets.entries())
-    lines.push(lineOf(target, await reportOf(target, settings, outcomes[index] as Outcome<FuzzJob>)));
+    lines.push(
+      lineOf(target, await reportOf(target, jobs[index] as FuzzJob, outcomes[index] as Outcome<FuzzJob>)),
+    );
   return lines;
 }
 
 async function reportOf(
   target: FuzzTarget,
-  { seed }: FuzzSettings,
+  { seed, shard }: FuzzJob,
   { result, lost }: Outcome<FuzzJob>,
 ): Promise<FuzzReport> {
   if (lost === null) return result;
-  const input = inputOf(target, await target.seeds(), seed, lost.step);
+  const input = inputOf(target, await target.seeds(), seed, shard.number - 1 + lost.step * shard.count);
   const finding: Finding = { kind: lost.kind, reason: lost.reason, drawn: input, input };
   return { target: target.name, inputs: lost.step + 1, accepted: 0, refused: 0, finding };
 }

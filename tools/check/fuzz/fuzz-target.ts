@@ -1,6 +1,7 @@
 /** Generates inputs for one target and checks them, until one violates its property. */
 
 import { SeededRandom } from '../../lib/seeded-random.ts';
+import { ONLY_SHARD, type Shard, shareOf } from '../../lib/shard.ts';
 import { drawInput } from './mutation.ts';
 import type { FindingKind, FuzzTarget, Verdict } from './target.ts';
 
@@ -20,6 +21,8 @@ export interface Finding {
 export interface FuzzOptions {
   readonly seed: number;
   readonly runs: number;
+  /** Default: all inputs. */
+  readonly shard?: Shard;
   /** Called before each input, with its number. */
   readonly onInput?: (number: number) => void;
 }
@@ -36,11 +39,11 @@ export interface FuzzReport {
 export async function fuzzTarget(target: FuzzTarget, options: FuzzOptions): Promise<FuzzReport> {
   const seeds = await target.seeds();
   const counts = { accepted: 0, refused: 0 };
-  for (let number = 0; number < seeds.length + options.runs; number += 1) {
+  for (const number of shareOf(seeds.length + options.runs, options.shard ?? ONLY_SHARD)) {
     options.onInput?.(number);
     const drawn = inputOf(target, seeds, options.seed, number);
     const result = await examineTwice(target, drawn);
-    const inputs = number + 1;
+    const inputs = counts.accepted + counts.refused + 1;
     if (result === 'accepted' || (result === 'refused' && number >= seeds.length)) counts[result] += 1;
     else {
       const problem = result === 'refused' ? refusedSeed : result;
@@ -48,7 +51,7 @@ export async function fuzzTarget(target: FuzzTarget, options: FuzzOptions): Prom
       return { target: target.name, inputs, ...counts, finding };
     }
   }
-  return { target: target.name, inputs: seeds.length + options.runs, ...counts, finding: null };
+  return { target: target.name, inputs: counts.accepted + counts.refused, ...counts, finding: null };
 }
 
 /**

@@ -1,5 +1,6 @@
 /** The jobs of worker threads. They run in threads because a hanging job can be terminated there. */
 
+import type { Shard } from '../../lib/shard.ts';
 import { type Survey, survey } from './exhaustive/every-corruption.ts';
 import { type SubjectName, subjectNamed } from './exhaustive/subject.ts';
 import { type FuzzReport, fuzzTarget } from './fuzz-target.ts';
@@ -10,6 +11,7 @@ export interface FuzzJob {
   readonly target: string;
   readonly seed: number;
   readonly runs: number;
+  readonly shard: Shard;
 }
 
 export interface SurveyJob {
@@ -30,5 +32,5 @@ export async function carryOut(job: Job, onStep: () => void): Promise<FuzzReport
     return survey(await subjectNamed(job.subject, job.bytes), { from, to, onDamage: onStep });
   }
   const target = targetNamed(await loadTargets(), job.target);
-  return fuzzTarget(target, { seed: job.seed, runs: job.runs, onInput: onStep });
+  return fuzzTarget(target, { seed: job.seed, runs: job.runs, shard: job.shard, onInput: onStep });
 }

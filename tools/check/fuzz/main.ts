@@ -33,7 +33,9 @@ async function run(settings: Settings): Promise<boolean> {
     ...line,
     finding: finding && { kind: finding.kind, reason: finding.reason, bytes: finding.input.length },
   }));
-  console.log(json ? JSON.stringify({ targets: short, seconds: seconds() }) : textOfLines(lines));
+  console.log(
+    json ? JSON.stringify({ shard: settings.shard, targets: short, seconds: seconds() }) : textOfLines(lines),
+  );
   return lines.every(({ isFine }) => isFine);
 }
 

@@ -3,6 +3,7 @@
 import { availableParallelism } from 'node:os';
 import { type Command, Option } from 'commander';
 import { listOf, oneOf, scriptCommand, wholeNumber } from '../../lib/script-command.ts';
+import { ONLY_SHARD, type Shard, shardOption } from '../../lib/shard.ts';
 import {
   allInjectableBugs,
   injectableDeployBugs,
@@ -14,7 +15,9 @@ import type { PlanLimits } from './plan.ts';
 
 export interface Settings {
   readonly seed: number;
+  /** Of all shards together. */
   readonly runs: number;
+  readonly shard: Shard;
   readonly ticks: number;
   readonly limits: PlanLimits;
   /** The name of an injected bug, or null. */
@@ -42,6 +45,7 @@ export function simulateCommand(): Command {
     .description('Runs whole clusters in simulated time, injects faults, and checks all invariants.')
     .option('--seed <N>', 'the first seed (1)', count)
     .option('--runs <N>', 'the number of seeds (100; 1 with --trace)', count)
+    .addOption(shardOption('the seeds').conflicts(['trace', 'measureInjectedBugs', 'measurePlants']))
     .option(
       '--ticks <N>',
       'duration of fault injection, in simulated ms (10000; hosts 30000; deploys 3000)',
@@ -73,7 +77,10 @@ export function simulateCommand(): Command {
 }
 
 /** The flags that have the name and the type of a setting. */
-type PlainFlags = Pick<Settings, 'seed' | 'runs' | 'ticks' | 'workers' | 'json' | 'shrink' | 'trace'>;
+type PlainFlags = Pick<
+  Settings,
+  'seed' | 'runs' | 'shard' | 'ticks' | 'workers' | 'json' | 'shrink' | 'trace'
+>;
 type Flags = Partial<PlainFlags> &
   PlanLimits &
   Partial<Record<'injectBug' | 'plant' | 'traceGroup', string>> &
@@ -89,6 +96,7 @@ export function readCommandLine(given: readonly string[], command = simulateComm
   return {
     seed: flags.seed ?? 1,
     runs: flags.runs ?? (flags.trace === undefined ? 100 : 1),
+    shard: flags.shard ?? ONLY_SHARD,
     ticks: flags.ticks ?? (deploys ? 3000 : hosts === undefined ? 10_000 : 30_000),
     limits,
     injectedBug,

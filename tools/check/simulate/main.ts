@@ -5,6 +5,7 @@
 
 import { writeFileSync } from 'node:fs';
 import { reportFailure } from '../../lib/script-command.ts';
+import { shareOf } from '../../lib/shard.ts';
 import { serveTasks } from '../../lib/worker-pool.ts';
 import { runBatch, runTask, type SeedResult, simulatorWith, type Task } from './batch.ts';
 import { measureInjectedBugs, textOfDetections } from './bug-detection.ts';
@@ -20,10 +21,10 @@ async function traced(settings: Settings, path: string): Promise<readonly SeedRe
 }
 
 function seeds(settings: Settings): Promise<readonly SeedResult[]> {
-  const { runs, seed, injectedBug, json } = settings;
-  const tasks = Array.from({ length: runs }, (_, offset) => ({ seed: seed + offset, injectedBug }));
+  const { runs, seed, shard, injectedBug, json } = settings;
+  const tasks = Array.from(shareOf(runs, shard), (offset) => ({ seed: seed + offset, injectedBug }));
   return runBatch(tasks, settings, (done) => {
-    if (done % 100 === 0 && !json) process.stderr.write(`${done} of ${runs} seeds\n`);
+    if (done % 100 === 0 && !json) process.stderr.write(`${done} of ${tasks.length} seeds\n`);
   });
 }
 

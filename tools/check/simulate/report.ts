@@ -1,6 +1,7 @@
 /** Summarizes the results of many seeds, as text and as JSON. */
 
 import { allBranches } from '../../lib/chart/all-branches.ts';
+import type { Shard } from '../../lib/shard.ts';
 import type { SeedResult } from './batch.ts';
 import { replayLine, type Settings } from './command-line.ts';
 import { drawPlan } from './plan.ts';
@@ -14,7 +15,9 @@ interface ReportedFailure extends Failure {
 
 export interface Report {
   readonly seeds: number;
+  /** Of all shards together. */
   readonly firstSeed: number;
+  readonly shard: Shard;
   readonly ticks: number;
   readonly coreSteps: number;
   readonly commands: number;
@@ -49,6 +52,7 @@ export function reportOf(
   return {
     seeds: results.length,
     firstSeed: settings.seed,
+    shard: settings.shard,
     ticks: sum(({ ticks }) => ticks),
     coreSteps,
     commands: sum(({ commands }) => commands),
@@ -68,9 +72,10 @@ export function reportOf(
 const number = new Intl.NumberFormat('en-US', { maximumFractionDigits: 1 });
 
 export function textOfReport(report: Report): string {
-  const { seeds, firstSeed, ticks, coreSteps, commands, operations, seconds } = report;
+  const { seeds, firstSeed, shard, ticks, coreSteps, commands, operations, seconds } = report;
+  const share = shard.count === 1 ? '' : `, shard ${shard.number}/${shard.count}`;
   const lines = [
-    `${number.format(seeds)} seeds from ${firstSeed}: ${number.format(ticks)} ticks, ` +
+    `${number.format(seeds)} seeds from ${firstSeed}${share}: ${number.format(ticks)} ticks, ` +
       `${number.format(coreSteps)} core steps, ${number.format(operations)} client calls, ` +
       `${number.format(commands)} commands applied`,
     `${number.format(seconds)} s, ${number.format(report.coreStepsPerSecond)} core steps/s; ` +

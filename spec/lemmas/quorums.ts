@@ -62,8 +62,8 @@ export function sameIds(one: readonly NodeId[], other: readonly NodeId[]): boole
   return one.length === other.length && one.every((id, position) => id === other[position]);
 }
 
-export function subsetsOf(ids: readonly NodeId[]): readonly (readonly NodeId[])[] {
-  const subsets: NodeId[][] = [[]];
-  for (const id of ids) subsets.push(...subsets.map((subset) => [...subset, id]));
+export function subsetsOf<Item>(items: readonly Item[]): readonly (readonly Item[])[] {
+  const subsets: Item[][] = [[]];
+  for (const item of items) subsets.push(...subsets.map((subset) => [...subset, item]));
   return subsets;
 }

@@ -1,4 +1,4 @@
-/** Plausible edits of the rules of locks, lost disks and forced clusters. */
+/** Plausible edits of the rules of locks, migrations, lost disks and forced clusters. */
 
 export interface ModelEdit {
   readonly name: string;
@@ -155,4 +155,28 @@ const forcedClusters = inFile('rules/forced-cluster.ts', [
   ['the term jumps ahead', null, newTerm, `${newTerm}000`],
 ]);
 
-export const modelEdits: readonly ModelEdit[] = [...lockRules, ...lockChart, ...disks, ...forcedClusters];
+const migrationRules = inFile('rules/migration.ts', [
+  ['an active target is filled again', 'migration', 'targetEpoch >= number', 'targetEpoch > number'],
+  ['the target is never thought to be empty', 'migration', 'targetEpoch >= number', 'true'],
+  ['the target is not fenced', 'migrationStandstill', 'effects.fenceTarget();', 'effects.copyRows();'],
+  ['a cancellation counts as a completion', 'migration', "('cancelled')", "('completed')"],
+  ['the outcome is not recorded', 'migrationStandstill', "effects.recordOutcome('completed');", ''],
+]);
+
+const migrationChart = inFile('machines/migration.machine.ts', [
+  [
+    'a late cancellation activates the target',
+    'migration',
+    "SourceSealed: { target: 'preparing' }",
+    "SourceSealed: { target: 'activating' }",
+  ],
+]);
+
+export const modelEdits: readonly ModelEdit[] = [
+  ...lockRules,
+  ...lockChart,
+  ...disks,
+  ...forcedClusters,
+  ...migrationRules,
+  ...migrationChart,
+];

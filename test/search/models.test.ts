@@ -1,9 +1,8 @@
-/** The random runs of locks, lost disks and forced clusters, with and without edits of their rules. */
+/** The random runs of locks, migrations, lost disks and forced clusters, with and without edits. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { branches as lockBranches } from '../../generated/lock-request/branches.ts';
 import { forcedClusters } from '../../spec/lemmas/forced-cluster.ts';
 import { lockSafety } from '../../spec/lemmas/locks.ts';
 import { lostDisks } from '../../spec/lemmas/lost-disks.ts';
@@ -13,9 +12,10 @@ import { touchesChart, withGenerated } from '../../tools/check/bugs/regenerate.t
 import { diskModel } from '../../tools/check/search/models/disk-model.ts';
 import { forcedClusterModel } from '../../tools/check/search/models/forced-cluster-model.ts';
 import { lockModel } from '../../tools/check/search/models/lock-model.ts';
+import { migrationModel } from '../../tools/check/search/models/migration-model.ts';
 import { quorumModel } from '../../tools/check/search/models/quorum-model.ts';
 import { play, type RandomModel, searchModel } from '../../tools/check/search/models/random-runs.ts';
-import { numberOfLockBranch } from '../../tools/check/search/searched-branches.ts';
+import { chartOf, searchedBranches } from '../../tools/check/search/searched-branches.ts';
 import { SeededRandom } from '../../tools/lib/seeded-random.ts';
 import { type ModelEdit, modelEdits } from './model-edits.ts';
 
@@ -31,7 +31,7 @@ async function modelWith({ path, from, to }: ModelEdit): Promise<AnyModel> {
   expect(text).toContain(from);
   const sources = { [`spec/${path}`]: text.replace(from, to) };
   const overlay = touchesChart(sources) ? await withGenerated(sources) : sources;
-  const name = /lock|disk|forced-cluster/.exec(path)?.[0];
+  const name = /lock|disk|forced-cluster|migration/.exec(path)?.[0];
   const exported = await loadEdited(overlay, [`tools/check/search/models/${name}-model.ts`], kept);
   return Object.values(exported)[0];
 }
@@ -45,11 +45,11 @@ const searchEdit = async (name: string) =>
 it('the specification breaks no lemma, and the runs take every transition that does something', () => {
   const taken = new Set<number>();
 
-  for (const model of [lockModel, diskModel, forcedClusterModel, quorumModel])
+  for (const model of [lockModel, migrationModel, diskModel, forcedClusterModel, quorumModel])
     expect(search(model as AnyModel, 3 * RUNS, taken)).toBeNull();
 
-  const acting = lockBranches.filter(({ target, actions }) => target !== null || actions.length > 0);
-  expect(acting.filter(({ number }) => !taken.has(numberOfLockBranch(number)))).toEqual([]);
+  const acting = searchedBranches.filter(({ target, actions }) => target !== null || actions.length > 0);
+  expect(acting.filter((one) => chartOf(one) !== 'server' && !taken.has(one.number))).toEqual([]);
 });
 
 it.each(modelEdits)('$path: $name: $expected', async (edit) => {
@@ -77,6 +77,7 @@ it.each([
   ['a shared request joins an exclusive holder', 'lock'],
   ['all jobs get one token', 'fencingToken'],
   ['the log is counted', 'forcedCluster'],
+  ['a late cancellation activates the target', 'migration'],
 ])('the search goes on from a broken lemma to a safety violation: %s', async (name, id) => {
   expect(await searchEdit(name)).toMatchObject({ violation: { id }, isLemma: false, isLiveness: false });
 });
@@ -93,6 +94,15 @@ it('a process that never gets the lock is a liveness violation', async () => {
     isLemma: false,
     isLiveness: true,
   });
+});
+
+it('the story of a run numbers each step once, and ends with the violation', async () => {
+  const story = (await searchEdit('a job is not told to end'))?.story ?? [];
+
+  const numbers = story.flatMap((line) => /^ +(\d+) {2}/.exec(line)?.[1] ?? []);
+  expect(new Set(numbers).size).toBe(numbers.length);
+  expect(numbers.length).toBeLessThan(story.length - 2);
+  expect(story.at(-1)).toMatch(/^ +VIOLATION on n\d: /);
 });
 
 it('a run about locks shows the clocks, the deadlines, the expiry and the broken lemma', async () => {

@@ -66,3 +66,12 @@ test('a report has at most 40 lines, and a file has all differences', () => {
   expect(report.at(-1)).toBe(`All differences: ${ALL_DIFFERENCES}`);
   expect(readFileSync(join(root, ALL_DIFFERENCES), 'utf8')).toContain('test 59');
 });
+
+test('a long text is cut around its difference', () => {
+  const text = (word: string) =>
+    `${'The server halts. '.repeat(12)}It is ${word}. ${'Restart it. '.repeat(12)}`;
+
+  const report = reportDifferences(root, [broken('a halt is explained', text('safe'), text('late'))]);
+
+  expect(report).toMatch(/: … \S.* It is safe\. Restart .* … → … \S.* It is late\. Restart /);
+});

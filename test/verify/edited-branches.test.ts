@@ -5,7 +5,7 @@ import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, wri
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { nameOfBranch, searchedBranches } from '../../tools/check/search/searched-branches.ts';
+import { allCharts, nameOfBranch, searchedBranches } from '../../tools/check/search/searched-branches.ts';
 import { compareCharts } from '../../tools/check/verify/safety/chart-changes.ts';
 import { findEditedBranches } from '../../tools/check/verify/safety/edited-branches.ts';
 import { rulesOf } from '../../tools/check/verify/safety/rules-of-branch.ts';
@@ -172,6 +172,11 @@ it.each([
     change: ['machines/lock-request.machine.ts', "LockTimeEnded: { target: 'lost' },", ''],
     expected: 'lock request:, LockTimeEnded',
   },
+  {
+    what: 'the migration chart',
+    change: ['machines/migration.machine.ts', "{ target: 'copying' }", "{ target: '#migration.sealing' }"],
+    expected: 'migration:preparing.fencing, TargetFenced',
+  },
 ] as const)('an edit of $what affects a transition', ({ change: [path, from, to], expected }) => {
   edit(`spec/${path}`, from, to);
 
@@ -180,7 +185,7 @@ it.each([
 
 it.each([
   ['log-record.ts', 'this.#start = start;', 'this.#start = 0;', ['spec/log-record.ts']],
-  ['machines/migration.machine.ts', "'sealSource'", "'copyRows'", ['spec/machines/migration.machine.ts']],
+  ['machines/migration.machine.ts', "'sealSource'", "'copyRows'", []],
   ['machines/lift-plain-rules.ts', '{ ...context }', 'context', ['spec/machines/lift-plain-rules.ts']],
   ['rules/membership.ts', 'learners.includes(id) ||', '', ['countsAsLearner']],
   ['disks.ts', 'startsSince >= 0 &&', '', []],
@@ -188,6 +193,24 @@ it.each([
   edit(`spec/${path}`, from, to);
 
   expect(findEditedBranches(folder, searchedBranches).unsearched).toEqual(expected);
+});
+
+it.each([
+  ['machines/migration.machine.ts', "entry: 'sealSource'", "entry: 'copyRows'", ['migration']],
+  ['rules/migration.ts', 'targetEpoch >= number', 'targetEpoch > number', ['migration']],
+  ['rules/locks.ts', 'effects.abortJob();', '', ['lock request']],
+  ['rules/elections.ts', 'event.candidateId;', 'event.from;', ['server']],
+  // The deadline of a lock is computed like a lease.
+  ['rules/leases.ts', '(1 - clockDrift)', '1', ['server', 'lock request']],
+  ['lemmas/locks.ts', 'The deadline has passed', 'It is late', allCharts],
+])('an edit of %s is given to the checkers of its charts', (path, from, to, expected) => {
+  edit(`spec/${path}`, from, to);
+
+  expect(findEditedBranches(folder, searchedBranches).charts).toEqual(expected);
+});
+
+it('without an edit, all charts are checked', () => {
+  expect(findEditedBranches(folder, searchedBranches).charts).toEqual(allCharts);
 });
 
 it('each file that no lemma covers exists, and gets all of its tests', () => {

@@ -10,6 +10,7 @@ import type { Action } from '../../tools/check/search/actions.ts';
 import { type Finding, repeatActions } from '../../tools/check/search/finding.ts';
 import { recordRun } from '../../tools/check/search/record-run.ts';
 import { RunEffects } from '../../tools/check/search/run-effects.ts';
+import { describeCluster } from '../../tools/check/search/run-notes.ts';
 import { search } from '../../tools/check/search/search.ts';
 import { type FirstEffect, firstEffectOf } from '../../tools/check/verify/safety/first-effect.ts';
 import { describeCounterexample, describeSafety } from '../../tools/check/verify/safety/format-safety.ts';
@@ -38,7 +39,7 @@ async function describe(
   severity: Finding['severity'] = 'safety',
 ) {
   const folder = mkdtempSync(join(tmpdir(), 'raftchart-finding-'));
-  const { violation, actions } = found;
+  const { violation } = found;
   const { lines: run, branches } = recordRun(found, forgetsItsVote);
   const trace = relative(root, join(folder, 'run.ndjson'));
   writeFileSync(join(root, trace), run.join('\n'));
@@ -46,7 +47,8 @@ async function describe(
   const finding = {
     severity,
     violation: change(violation),
-    eventCount: actions.length,
+    eventCount: branches.length,
+    cluster: describeCluster(found.settings),
     trace,
     fatal,
     affected: fatal.map((branch) => ({ branch, steps: [7, 3] })),
@@ -72,6 +74,27 @@ it('a violation is explained with the property, the run, and the locations of th
     /^ {2}countVote .*: steps 3, 7$/,
   );
   expect(lines.at(-1)).toBe(`Open it in the inspector: npm run inspect -- ${trace}`);
+});
+
+it('a run begins with the members, numbers each step once, and ends with the violation', async () => {
+  const { lines } = await describe();
+
+  const numbers = lines.flatMap((line) => /^ +(\d+) {2}/.exec(line)?.slice(1).map(Number) ?? []);
+  expect(lines[3]).toMatch(/^At the start: voters n\d/);
+  expect(numbers).toEqual([...numbers.keys()]);
+  expect(lines[1]).toContain(`after ${numbers.at(-1)} steps`);
+  expect(lines[lines.indexOf('1@2 is the entry at index 1 of term 2.') - 1]).toContain('VIOLATION I1');
+});
+
+it('the start of a run names the learners, the other servers, and the rate of each clock', () => {
+  const leaseLimits = { minimumElectionTimeoutMs: 100, clockDrift: 0.1 };
+  const limits = { ...found.settings.limits, leaseLimits };
+  const settings = { size: 3, voters: 2, firstVoter: 1, clockRates: [1.1, 0.9, 1.1], limits };
+
+  expect(describeCluster({ ...settings, hasLearners: true })[0]).toBe(
+    'At the start: voters n2 n3, learners n1.',
+  );
+  expect(describeCluster(settings).join('\n')).toMatch(/not members: n1\..*`atMs`.*n1 1.1, n2 0.9, n3 1.1/s);
 });
 
 it('a violation is explained with the first step in which the edit matters', async () => {
@@ -101,9 +124,7 @@ it('of two long values, the parts with the first difference are shown', async ()
 
   const { lines } = await describe(undefined, { step: 3, server: 'n1', changes });
 
-  expect(lines).toContain(
-    '  configurations: … mbers, members, n1 n3}; without the edit: … mbers, members, n1 n2}',
-  );
+  expect(lines).toContain('  configurations: … members, n1 n3}; without the edit: … members, n1 n2}');
 });
 
 it('a broken lemma is explained with its source and its guarantee, and cannot be accepted', async () => {
@@ -122,6 +143,7 @@ it('a run whose last step takes no transition has no heading for its rules', asy
     severity: 'safety',
     violation: found.violation,
     eventCount: 1,
+    cluster: [],
     trace: null,
     fatal: [],
     affected: [],
@@ -145,7 +167,7 @@ it('if a server fails, the edited function is named first', async () => {
 
 it('edited transitions that no run has taken are named', () => {
   const safety = { phases: 5000, branches: new Set([1, 2]) };
-  const edited = { affected: new Set([1, 3]) };
+  const edited = { affected: new Set([1, 3]), charts: ['server'] } as const;
 
   const text = describeSafety(safety, edited).join('\n');
 

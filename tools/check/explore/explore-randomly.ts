@@ -23,7 +23,7 @@ const reasons: readonly (readonly [reason: string, fits: (branch: Branch) => boo
   ['the target of a transfer already knows the term of its leader', ({ on }) => on === 'TimeoutNowRequest'],
   [
     'the report cannot arrive in this state',
-    ({ state, actions }) => state === 'lock request:' && actions.length === 0,
+    ({ state, actions }) => state.endsWith(':') && state !== 'follower:' && actions.length === 0,
   ],
 ];
 
@@ -42,8 +42,9 @@ export function exploreAtRandom(seconds: number, seed: number): RandomRuns {
     const { id, name, server, seen } = finding.violation;
     if (finding.kind === 'model')
       return { text: [counts, `VIOLATED: ${id} (${name}): ${seen}`, ...finding.story], trace: [] };
-    const text = `VIOLATED after ${finding.actions.length} steps: ${id} (${name}) on ${server}: ${seen}`;
-    return { text: [counts, text], trace: recordRun(finding, generatedCore).lines };
+    const { lines, branches: steps } = recordRun(finding, generatedCore);
+    const text = `VIOLATED after ${steps.length} steps: ${id} (${name}) on ${server}: ${seen}`;
+    return { text: [counts, text], trace: lines };
   }
   const missed = searchedBranches.filter(({ number }) => !branches.has(number));
   return { text: ['No violation was found.', `${counts}. Not taken:`, ...missed.map(lineOf)], trace: null };

@@ -406,7 +406,7 @@ export class Run {
 }
 
 /** The configuration that a server is started with. */
-function firstConfiguration(settings: ClusterSettings, index: number): Configuration {
+export function firstConfiguration(settings: ClusterSettings, index: number): Configuration {
   const { size, voters, firstVoter = 0, hasLearners, learnersBecomeVoters } = settings;
   const servers = Array.from({ length: size }, (_, other) => nameOfServer((firstVoter + other) % size));
   const members = servers.slice(0, voters).sort();

@@ -152,3 +152,8 @@ function rejection(type: RejectionType, from: NodeId, term: Term): ServerMessage
     return { ...stale, lastIncludedIndex: 0, offset: 0, installed: false } as ServerMessage;
   return { type, from, term, voteGranted: false } as ServerMessage;
 }
+
+export function messageTypeOf({ type }: Invention): string {
+  if (type === 'entries') return 'AppendEntriesRequest';
+  return type.endsWith('Response') ? type : 'InstallSnapshotRequest';
+}

@@ -4,32 +4,28 @@ import type { SeededRandom } from '../../lib/seeded-random.ts';
 import { diskModel } from './models/disk-model.ts';
 import { forcedClusterModel } from './models/forced-cluster-model.ts';
 import { lockModel } from './models/lock-model.ts';
+import { migrationModel } from './models/migration-model.ts';
 import { quorumModel } from './models/quorum-model.ts';
-import { type ModelFinding, searchModel } from './models/random-runs.ts';
-import { isLockBranch } from './searched-branches.ts';
+import { type ModelFinding, type ModelOptions, type RandomModel, searchModel } from './models/random-runs.ts';
+import type { ChartName } from './searched-branches.ts';
 
 export type { ModelFinding };
 
-/** Called once per round of the search. It adds the transitions that it takes to `taken`. */
-export type Model = (options: {
-  readonly random: SeededRandom;
-  readonly affected: ReadonlySet<number>;
-  readonly taken: Set<number>;
-}) => ModelFinding | null;
-
-/** The runs of each model per round. They take a few milliseconds. */
-const RUNS = 20;
-/** Replaces RUNS for locks, if the edit affects the lock request chart. */
-const AFFECTED_LOCK_RUNS = 400;
-
-export const models: readonly Model[] = [
-  ({ random, affected, taken }) => {
-    const runs = [...affected].some(isLockBranch) ? AFFECTED_LOCK_RUNS : RUNS;
-    return searchModel(lockModel, { random, runs, taken });
-  },
-  ({ random, taken }) => searchModel(diskModel, { random, runs: RUNS, taken }),
-  ({ random, taken }) => searchModel(forcedClusterModel, { random, runs: RUNS, taken }),
+const models: readonly (readonly [ChartName, RandomModel<unknown, unknown>])[] = [
+  ['lock request', lockModel],
+  ['migration', migrationModel],
+  ['server', diskModel],
+  ['server', forcedClusterModel],
 ];
+
+/** One round of the models that belong to these charts. Returns the first finding. */
+export function searchModels(charts: readonly ChartName[], options: ModelOptions): ModelFinding | null {
+  for (const [chart, model] of models) {
+    const finding = charts.includes(chart) ? searchModel(model, options) : null;
+    if (finding !== null) return finding;
+  }
+  return null;
+}
 
 const QUORUM_RUNS = 500;
 

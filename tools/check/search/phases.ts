@@ -25,6 +25,12 @@ export interface EventMix {
   readonly takeovers?: number;
   /** The probability of another invented message after a phase. */
   readonly inventions?: number;
+  /** The probability that the delivery of messages stops at a milestone. */
+  readonly interruptions?: number;
+  /** The probability of a phase in which a follower falls behind. */
+  readonly lags?: number;
+  /** The probability that an earlier message of the raced type arrives after a phase. */
+  readonly repeats?: number;
   /** The receiver of such a message often gets an event just before it, so that other guards hold. */
   readonly racedType?: string;
 }
@@ -63,23 +69,28 @@ const electionTimer = serverTimers.indexOf('electionTimeout');
 const minimumTimer = serverTimers.indexOf('minimumElectionTimeout');
 
 export function takePhase(run: Run, random: SeededRandom, mix: EventMix): void {
-  const { kinds, loss, leaderEvents = 0, takeovers = 0, inventions = 0 } = mix;
+  const { kinds, loss, leaderEvents = 0, repeats = 0, inventions = 0 } = mix;
   const happens = (probability: number) => run.safety.violation === null && random.chance(probability);
   if (happens(loss)) run.take({ kind: 'loss' });
   if (run.settings.limits.leaseLimits && happens(0.2))
     run.take({ kind: 'time', ms: random.pick([0.1, 0.3, 0.6]) * TIMEOUT_MS });
   if (happens(0.3)) repair(run, random);
-  const hasLeader = run.servers.some(({ live }) => leads(live) && live.currentTerm === run.safety.ledTerm);
-  if (happens(hasLeader ? takeovers : 0.7)) passTakeover(run, random, mix);
-  else if (hasLeader && happens(0.1)) passFaultFreePeriod(run, random, mix);
-  else passBusyPeriod(run, random, mix);
+  if (run.safety.violation === null) drawPeriod(run, random, mix)(run, random, mix);
   while (happens(leaderEvents)) actOn(({ live }) => leads(live), run, random, random.pick(kinds));
   while (happens(0.3)) deliverOld(run, random);
+  if (repeats > 0 && happens(repeats)) repeatRaced(run, random, mix);
   while (happens(inventions)) run.take({ ...drawInvention(run, random), slowness: drawSlowness(random) });
   // Only a fault during a write shows whether the server has relied on that write too early.
   const fault = random.pick(['crash', 'disk']);
   if (kinds.includes(fault) && happens(0.25))
     actOn(({ disk }) => disk.orders.length > 0 || disk.snapshot !== null, run, random, fault);
+}
+
+function drawPeriod(run: Run, random: SeededRandom, { lags = 0, takeovers = 0 }: EventMix) {
+  const hasLeader = run.servers.some(({ live }) => leads(live) && live.currentTerm === run.safety.ledTerm);
+  if (hasLeader && lags > 0 && random.chance(lags)) return passLag;
+  if (random.chance(hasLeader ? takeovers : 0.7)) return passTakeover;
+  return hasLeader && random.chance(0.1) ? passFaultFreePeriod : passBusyPeriod;
 }
 
 export function restartAll(run: Run, random: SeededRandom): void {
@@ -132,7 +143,7 @@ function passBusyPeriod(run: Run, random: SeededRandom, mix: EventMix): void {
   }
   const most = random.chance(0.8) ? MAX_ARRIVALS : random.below(6);
   const silent = random.chance(0.15) ? 1 << random.below(run.servers.length) : 0;
-  deliverAmong(run, connected, { random, mix, slowness, most, silent, endsWith: drawMilestone(random) });
+  deliverAmong(run, connected, { random, mix, slowness, most, silent, endsWith: drawMilestone(random, mix) });
 }
 
 /**
@@ -164,12 +175,60 @@ function passTakeover(run: Run, random: SeededRandom, mix: EventMix): void {
     live.configuration.voters.includes(live.id) &&
     (connected & (1 << indexOfServer(live.id))) !== 0;
   const { ledTerm } = run.safety;
-  const endsWith = random.chance(0.3) ? 'election' : drawMilestone(random);
+  const endsWith = random.chance(0.3) ? 'election' : drawMilestone(random, mix);
   for (let attempt = 0; attempt < MAX_ELECTIONS && run.safety.ledTerm === ledTerm; attempt += 1) {
     actOn(mayLead, run, random, 'election');
     // A rival splits the votes, and may then follow another leader than it has voted for.
     if (random.chance(0.2)) actOn(mayLead, run, random, 'election');
     deliverAmong(run, connected, { random, mix, endsWith });
+  }
+}
+
+/**
+ * The leader works on while it hears nothing from one server. Otherwise it would rarely be wrong about a
+ * follower's log, or send a snapshot.
+ */
+function passLag(run: Run, random: SeededRandom, mix: EventMix): void {
+  const silent = 1 << random.below(run.servers.length);
+  const connected = random.chance(0.6) ? everyone(run) : everyone(run) & ~silent;
+  const isLeader = ({ live }: SearchedServer) => leads(live);
+  for (let count = random.between(1, 3); count > 0; count -= 1) {
+    actOn(isLeader, run, random, random.pick(['proposal', 'change', random.pick(mix.kinds)]));
+    if (random.chance(0.3)) continue;
+    deliverAmong(run, connected, { random, mix, silent, endsWith: drawMilestone(random, mix) });
+    if (random.chance(0.5)) actOn(isLeader, run, random, 'snapshot');
+  }
+}
+
+/** An earlier message of the raced type arrives, often just after a restart, and its exchange goes on. */
+function repeatRaced(run: Run, random: SeededRandom, mix: EventMix): void {
+  const sent = run.sent.filter(({ message }) => message.type === mix.racedType);
+  if (sent.length === 0) return;
+  const sending = random.pick(sent.slice(-random.pick([2, sent.length])));
+  const { to, message } = sending;
+  run.take({ kind: 'loss' });
+  if (random.chance(0.6))
+    actOn(({ live }) => live.id === to, run, random, random.pick(['crash', random.pick(mix.kinds)]));
+  if (run.safety.violation === null) deliverAgain(run, random, sending);
+  const pair = (1 << indexOfServer(to)) | (1 << indexOfServer(message.from));
+  deliverAmong(run, random.chance(0.5) ? pair : drawConnected(run, random), { random, mix });
+}
+
+/**
+ * Takes the actions, with one more event for a leader somewhere among them. Whether a faulty step does harm
+ * often depends on what has happened long before it.
+ */
+export function replayVaried(
+  run: Run,
+  actions: readonly Action[],
+  random: SeededRandom,
+  mix: EventMix,
+): void {
+  const position = random.below(actions.length);
+  const kind = random.pick(['proposal', 'change', random.pick(mix.kinds)]);
+  for (const [index, action] of actions.entries()) {
+    if (index === position) actOn(({ live }) => leads(live), run, random, kind);
+    if (run.safety.violation === null) run.take(action);
   }
 }
 
@@ -203,6 +262,10 @@ function deliverOld(run: Run, random: SeededRandom): void {
   const sending = random.pick(
     random.chance(0.3) ? run.sent : run.sent.filter((one) => one.message.type === type),
   );
+  deliverAgain(run, random, sending);
+}
+
+function deliverAgain(run: Run, random: SeededRandom, sending: Sending): void {
   run.take({
     ...arrivalOf(run.sent, run.sent.indexOf(sending)),
     isOld: true,
@@ -210,8 +273,8 @@ function deliverOld(run: Run, random: SeededRandom): void {
   });
 }
 
-const drawMilestone = (random: SeededRandom): Milestone | null =>
-  random.chance(0.25) ? random.pick(['election', 'commit', 'change']) : null;
+const drawMilestone = (random: SeededRandom, { interruptions = 0.25 }: EventMix): Milestone | null =>
+  random.chance(interruptions) ? random.pick(['election', 'commit', 'change']) : null;
 
 /** Delivers messages among these servers, mostly in order, until none is left. */
 function deliverAmong(run: Run, connected: number, delivery: Delivery): void {
@@ -281,6 +344,6 @@ function passFaultFreePeriod(run: Run, random: SeededRandom, mix: EventMix): voi
         const { live, timers } = run.servers[server] as (typeof run.servers)[number];
         if (!leads(live) || (timers[timer] as number) < 0) continue;
         run.take({ kind: 'timer', server, timer });
-        deliverAmong(run, everyone(run), { random, mix, endsWith: drawMilestone(random) });
+        deliverAmong(run, everyone(run), { random, mix, endsWith: drawMilestone(random, mix) });
       }
 }

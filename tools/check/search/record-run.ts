@@ -1,88 +1,125 @@
-/** Replays a counterexample, and records its trace and the transitions of each action. */
+/** Replays a counterexample, and records its trace and the transitions of each step. */
 
 import type { NodeId } from '../../../generated/vocabulary.ts';
 import type { ServerCore } from '../../../runtime/raft/server-core.ts';
 import { ClusterTrace } from '../../../runtime/raft/trace/cluster-trace.ts';
 import { toBase64 } from '../../trace/base64.ts';
 import type { Action } from './actions.ts';
-import { Run, type RunContext } from './cluster-run.ts';
+import { type ObservedStep, Run } from './cluster-run.ts';
 import { nameOfServer } from './cluster-settings.ts';
 import { livenessViolationOf } from './fair-run.ts';
 import { type Finding, LIVENESS } from './finding.ts';
+import { LemmaChecker } from './lemma-checker.ts';
 import { RunEffects } from './run-effects.ts';
 import { RunNotes, timeIn } from './run-notes.ts';
+import type { SearchedServer } from './searched-server.ts';
 
+/** A step is an action that a server notices. The loss of messages, for example, is none. */
 export interface RecordedRun {
   /** The lines of a trace, which `raftchart trace` draws. */
   readonly lines: readonly string[];
-  /** For each action, the transitions that were taken, by their numbers in searched-branches.ts. */
+  /** For each step, the transitions that were taken, by their numbers in searched-branches.ts. */
   readonly branches: readonly (readonly number[])[];
+  /** For each action, the number of its step, or of the step before it. */
+  readonly steps: readonly number[];
 }
 
 /** For a liveness violation, the trace also includes the fault-free continuation. */
 export function recordRun(finding: Omit<Finding, 'severity'>, core: ServerCore): RecordedRun {
-  const lines: string[] = [];
-  let action = 0;
-  const file = new ClusterTrace({
-    writeLine: (line) => lines.push(line),
-    nowMs: () => action,
+  return new Recording(finding, core).record();
+}
+
+class Recording {
+  readonly #finding: Omit<Finding, 'severity'>;
+  readonly #core: ServerCore;
+  readonly #lines: string[] = [];
+  readonly #effects = new RunEffects();
+  readonly #notes = new RunNotes();
+  readonly #checker = new LemmaChecker();
+  #run: Run | null = null;
+  #step = 0;
+  /** True once a server has noticed the current action. */
+  #isNoticed = false;
+  /** True after the violation. Its action may go on. */
+  #isOver = false;
+  #toldMs = 0;
+  readonly #file = new ClusterTrace({
+    writeLine: (line) => {
+      if (!this.#isOver) this.#lines.push(line);
+    },
+    nowMs: () => this.#step,
     base64: toBase64,
     version: 'explorer',
     writer: 'explorer',
     clock: 'steps',
   });
-  const onAction = () => {
-    action += 1;
-  };
-  const branches = repeatCluster(finding, { file, core, onAction });
-  const { id, name, server, seen } = finding.violation;
-  file.add({ kind: 'violation', server, id, text: `${name}: ${seen}` });
-  return { lines, branches };
-}
 
-interface Recording {
-  readonly file: ClusterTrace;
-  readonly core: ServerCore;
-  readonly onAction: () => void;
-}
+  constructor(finding: Omit<Finding, 'severity'>, core: ServerCore) {
+    this.#finding = finding;
+    this.#core = core;
+  }
 
-function repeatCluster(
-  { settings, actions, violation }: Omit<Finding, 'severity'>,
-  { file, core, onAction }: Recording,
-) {
-  const effects = new RunEffects();
-  const notes = new RunNotes();
-  let run: Run | null = null;
-  let toldMs = 0;
-  // The time is noted only with leases, because no rule depends on it otherwise.
-  const tellTime = () => {
-    if (run === null || !settings.limits.leaseLimits || run.nowMs - toldMs < 1) return;
-    toldMs = run.nowMs;
-    file.add({ kind: 'note', what: 'time', text: timeIn(run) });
-  };
-  const context: RunContext = {
-    effects,
-    core: tracedCore(file, core, tellTime),
-    observer: {
-      stepped: (stepping, step) => {
-        for (const text of notes.afterStep(stepping, step)) file.add({ kind: 'note', what: 'step', text });
+  record(): RecordedRun {
+    const { settings, actions, violation } = this.#finding;
+    const run = Run.start(settings, { effects: this.#effects, core: this.#tracedCore(), observer: this });
+    this.#run = run;
+    const branches: number[][] = [];
+    const steps = actions.map((action) => {
+      this.#step = branches.length + 1;
+      this.#isNoticed = false;
+      this.#effects.branches.length = 0;
+      const note = noteBefore(action);
+      if (note !== null) this.#file.add({ kind: 'note', what: 'step', text: note });
+      run.take(action);
+      if (this.#isNoticed) branches.push(this.#effects.branches.slice());
+      return branches.length;
+    });
+    this.#step = branches.length + 1;
+    if (violation.id === LIVENESS) livenessViolationOf(run);
+    const { id, name, server, seen } = violation;
+    this.#isOver = false;
+    this.#file.add({ kind: 'violation', server, id, text: `${name}: ${seen}` });
+    return { lines: this.#lines, branches, steps };
+  }
+
+  stepped(run: Run, step: ObservedStep): void {
+    this.#isNoticed = true;
+    for (const text of this.#notes.afterStep(run, step)) this.#file.add({ kind: 'note', what: 'step', text });
+    this.#checker.stepped(run, step);
+    const found = [this.#checker.brokenLemma, run.safety.violation];
+    this.#isOver ||= found.some((one) => one?.id === this.#finding.violation.id);
+  }
+
+  crashed(run: Run, server: SearchedServer): void {
+    this.#file.add({ kind: 'crash', server: server.live.id, text: 'crashes' });
+    this.#checker.crashed(run, server);
+  }
+
+  /** Gives each server its own tracing core. */
+  #tracedCore(): ServerCore {
+    const cores = new Map<NodeId, ServerCore>();
+    return {
+      start: (state, effects) => {
+        const traced = this.#file.coreOf(this.#core);
+        cores.set(state.id, traced);
+        return traced.start(state, effects);
       },
-      crashed: (_run, { live }) => file.add({ kind: 'crash', server: live.id, text: 'crashes' }),
-    },
-  };
-  const started = Run.start(settings, context);
-  run = started;
-  const branches = actions.map((action) => {
-    onAction();
-    const note = noteBefore(action);
-    if (note !== null) file.add({ kind: 'note', what: 'step', text: note });
-    effects.branches.length = 0;
-    started.take(action);
-    return effects.branches.slice();
-  });
-  onAction();
-  if (violation.id === LIVENESS) livenessViolationOf(started);
-  return branches;
+      step: (server, event, effects) => {
+        // Some lemmas try a step on a copy of the server.
+        if (effects !== this.#effects) return this.#core.step(server, event, effects);
+        this.#tellTime();
+        cores.get(server.id)?.step(server, event, effects);
+      },
+    };
+  }
+
+  /** The time is noted only with leases, because no rule depends on it otherwise. */
+  #tellTime(): void {
+    const run = this.#run;
+    if (run === null || !run.settings.limits.leaseLimits || run.nowMs - this.#toldMs < 1) return;
+    this.#toldMs = run.nowMs;
+    this.#file.add({ kind: 'note', what: 'time', text: timeIn(run) });
+  }
 }
 
 function noteBefore(action: Action): string | null {
@@ -91,20 +128,4 @@ function noteBefore(action: Action): string | null {
   return action.kind === 'arrival' && action.isOld
     ? `an earlier ${action.type} of ${action.from} arrives, late or again`
     : null;
-}
-
-/** Gives each server its own tracing core. */
-function tracedCore(file: ClusterTrace, core: ServerCore, beforeStep: () => void): ServerCore {
-  const cores = new Map<NodeId, ServerCore>();
-  return {
-    start: (state, effects) => {
-      const traced = file.coreOf(core);
-      cores.set(state.id, traced);
-      return traced.start(state, effects);
-    },
-    step: (server, event, effects) => {
-      beforeStep();
-      cores.get(server.id)?.step(server, event, effects);
-    },
-  };
 }

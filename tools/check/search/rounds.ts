@@ -70,6 +70,17 @@ export function drawRound(random: SeededRandom, editedTypes: readonly string[] =
   };
 }
 
+/** Harm mostly needs work that is cut short, a server that falls behind, or a late message. */
+export function drawHarmfulMix(random: SeededRandom, editedTypes: readonly string[]): EventMix {
+  const { eventMix } = drawRound(random, editedTypes);
+  return {
+    ...eventMix,
+    interruptions: random.pick([0.25, 0.7]),
+    lags: random.pick([0, 0.1, 0.4]),
+    repeats: random.pick([0, 0.5]),
+  };
+}
+
 /** Small limits, so that they are reached now and then. */
 export function drawLimits(
   random: SeededRandom,

@@ -4,7 +4,8 @@ import type { Configuration, PeerMessage } from '../../../generated/vocabulary.t
 import { sameMembers } from '../../../spec/cluster-view.ts';
 import { leaseLengthMs } from '../../../spec/rules/leases.ts';
 import { confirmedRound } from '../../../spec/rules/reads.ts';
-import type { ObservedStep, Run } from './cluster-run.ts';
+import { firstConfiguration, type ObservedStep, type Run } from './cluster-run.ts';
+import { type ClusterSettings, nameOfServer } from './cluster-settings.ts';
 import { leads } from './safety-checker.ts';
 import { searchedBranches } from './searched-branches.ts';
 
@@ -26,6 +27,24 @@ export class RunNotes {
       if (message.type === 'PreVoteResponse') notes.push(preVoteText(to, message, branch));
     return notes;
   }
+}
+
+/** What a reader must know before the first step: the members and, with leases, the clocks. */
+export function describeCluster(settings: ClusterSettings): readonly string[] {
+  const { size, firstVoter = 0, clockRates, limits } = settings;
+  const first = firstConfiguration(settings, firstVoter);
+  const names = Array.from({ length: size }, (_, index) => nameOfServer(index));
+  const others = names.filter((id) => !first.voters.includes(id) && !first.learners.includes(id));
+  const rest = others.length > 0 ? `; not members: ${others.join(' ')}` : '';
+  const members = `At the start: ${membersIn(first)}${rest}.`;
+  if (!limits.leaseLimits) return [members];
+  const rates = names.map((id, index) => `${id} ${clockRates[index]}`);
+  const timeout = `The minimum election timeout is ${limits.leaseLimits.minimumElectionTimeoutMs} ms`;
+  return [
+    members,
+    `Leases are on. ${timeout}.`,
+    `\`atMs\` is on the clock of the server, which shows the real time multiplied by: ${rates.join(', ')}.`,
+  ];
 }
 
 export function membersIn({ voters, oldVoters, learners }: Configuration): string {
@@ -64,8 +83,8 @@ export function timeIn(run: Run): string {
     if (confirmedRound(server.live) < readRound) return [];
     const rate = run.clockOf(server) / run.nowMs;
     return [
-      `the lease of ${id} ends at ${Math.round((roundBeganMs + leaseLengthMs(leaseLimits)) / rate)} ms`,
+      `the lease of ${id} ends at ${Math.round((roundBeganMs + leaseLengthMs(leaseLimits)) / rate)} ms of real time`,
     ];
   });
-  return [`it is ${Math.round(run.nowMs)} ms`, ...ends].join('; ');
+  return [`the real time is ${Math.round(run.nowMs)} ms`, ...ends].join('; ');
 }

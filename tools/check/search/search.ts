@@ -6,24 +6,43 @@
 import type { ServerCore } from '../../../runtime/raft/server-core.ts';
 import { SeededRandom } from '../../lib/seeded-random.ts';
 import { listActions } from './actions.ts';
-import type { Run, RunContext } from './cluster-run.ts';
-import { checkLiveness, type Finding, findingIn, findingOf, repeat, repeatActions } from './finding.ts';
+import { Run, type RunContext } from './cluster-run.ts';
+import {
+  checkLiveness,
+  checkRest,
+  type Finding,
+  findingIn,
+  findingOf,
+  isFinal,
+  repeat,
+  repeatActions,
+} from './finding.ts';
+import { HarmPool, type Lead } from './harm-pool.ts';
+import { messageTypeOf } from './invented-messages.ts';
 import { designInvariants, LemmaChecker } from './lemma-checker.ts';
-import { type ModelFinding, models, searchQuorums } from './models.ts';
+import { FURTHER_RUNS } from './models/random-runs.ts';
+import { type ModelFinding, searchModels, searchQuorums } from './models.ts';
 import { type Comparison, PhaseComparison } from './phase-comparison.ts';
-import { restartAll, takePhase } from './phases.ts';
+import { replayVaried, restartAll, takePhase } from './phases.ts';
 import { type Prefix, PrefixPool } from './prefix-pool.ts';
-import { drawLimits, drawRound, messageTypes, type Round } from './rounds.ts';
+import { drawHarmfulMix, drawLimits, drawRound, messageTypes, type Round } from './rounds.ts';
 import { RunEffects } from './run-effects.ts';
 import { RunPool } from './run-pool.ts';
-import { searchedBranches } from './searched-branches.ts';
+import { allCharts, type ChartName, chartOf, searchedBranches } from './searched-branches.ts';
 import { shorten } from './shorten.ts';
 import { classOfState } from './state-classes.ts';
 
 export interface SearchOptions {
   readonly core: ServerCore;
   readonly seed: number;
-  /** Called before each phase with the number of phases so far. */
+  /** The charts to check. Default: all. */
+  readonly charts?: readonly ChartName[];
+  /**
+   * Looks for a violation that users would see. Only a final finding ends it early, and a
+   * broken lemma counts for less than a liveness violation.
+   */
+  readonly isDeep?: boolean;
+  /** Called before each phase with the number of phases so far. Without a cluster, a run counts as one. */
   readonly mayContinue: (phases: number) => boolean;
   /** The core from before the edit. The search continues from steps in which the two differ. */
   readonly oldCore?: ServerCore | null;
@@ -58,10 +77,21 @@ const RUN_PHASES = 30;
 const EXPLORED_PHASES = 300;
 /** The phases that a checked run adds to a prefix. */
 const CONTINUED_PHASES = 10;
+/** The runs of each model per round, which take a few milliseconds, and if the edit is in its chart. */
+const MODEL_RUNS = 20;
+const EDITED_MODEL_RUNS = 400;
 /** Until this many divergences are known, half of the phases with an affected transition are compared. */
 const WANTED_DIVERGENCES = 300;
 /** The first phases that take an affected transition are all compared, up to this many. */
 const RARE_COUNT = 100;
+/** After a broken lemma, a round has fewer checked runs. */
+const CHECKED_AFTER_LEMMA = 5;
+/** In the search for harm, a round also continues leads for this many phases. */
+const HARM_PHASES = 2000;
+/** A replay takes about as long as this many phases. */
+const REPLAY_PHASES = 3;
+/** A deep search that has broken no lemma in this many phases looks for harm nevertheless. */
+const PHASES_FOR_LEMMAS = 10_000;
 const PHASES_AFTER_FINDING = 20_000;
 
 /** Deterministic, if `mayContinue` is. */
@@ -74,8 +104,8 @@ class Search {
   readonly #random: SeededRandom;
   readonly #context: RunContext;
   readonly #affected: ReadonlySet<number>;
-  /** The message types of the affected transitions. */
-  readonly #editedTypes: readonly string[];
+  /** The message types of the affected transitions, and of the invented messages that broke a lemma. */
+  readonly #editedTypes: string[];
   readonly #comparison: PhaseComparison | null;
   readonly #taken = new Set<number>();
   /** The number of phases that have taken each affected transition. */
@@ -84,8 +114,8 @@ class Search {
   readonly #divergences: PrefixPool;
   /** Runs up to an affected transition. A divergence may be only a few steps away from them. */
   readonly #approaches: PrefixPool;
-  /** Runs up to a broken lemma, without invented messages. A safety violation may follow them. */
-  readonly #brokenRuns: Prefix[] = [];
+  /** Null until the search looks for harm. */
+  #leads: HarmPool | null = null;
   /** How often each coarse state class was new in an exploration. */
   readonly #classCounts = new Map<number, number>();
   readonly #findings: { [Severity in 'safety' | 'lemma' | 'liveness']?: Finding } = {};
@@ -107,22 +137,13 @@ class Search {
   }
 
   run(): SearchResult {
-    const random = this.#random;
-    let modelFinding: ModelFinding | null = null;
-    while (this.#mayContinue()) {
-      for (const model of models)
-        modelFinding ??= model({ random, affected: this.#affected, taken: this.#taken });
-      if (modelFinding !== null) break;
-      const isFollowing = this.#brokenRuns.length > 0;
-      for (let count = isFollowing ? 2 : CHECKED_RUNS; count > 0; count -= 1) this.#check(this.#drawPrefix());
-      this.#explore(
-        isFollowing ? this.#remixed(random.pick(this.#brokenRuns)) : this.#drawPrefix(random.chance(0.5)),
-      );
-    }
+    const { charts = allCharts, isDeep } = this.#options;
+    const modelFinding = this.#runRounds(charts);
     const { safety, lemma, liveness } = this.#findings;
-    const finding = safety ?? lemma ?? liveness;
+    const finding = safety ?? (isDeep ? (liveness ?? lemma) : (lemma ?? liveness));
+    const inQuorums = () => (charts.includes('server') ? searchQuorums(this.#random) : null);
     return {
-      finding: modelFinding ?? (finding === undefined ? searchQuorums(random) : this.#shortened(finding)),
+      finding: modelFinding ?? (finding === undefined ? inQuorums() : this.#shortened(finding)),
       brokenInvariants: finding
         ? []
         : [...this.#brokenInvariants.values()].map((one) => this.#shortened(one)),
@@ -134,6 +155,29 @@ class Search {
         differences: this.#comparison.differences,
       },
     };
+  }
+
+  /** Returns the finding of a model. Those of the clusters are in `#findings`. */
+  #runRounds(charts: readonly ChartName[]): ModelFinding | null {
+    const edited = searchedBranches.filter(({ number }) => this.#affected.has(number)).map(chartOf);
+    const runs = edited.some((chart) => chart !== 'server') ? EDITED_MODEL_RUNS : MODEL_RUNS;
+    let found: ModelFinding | null = null;
+    while (this.#mayContinue()) {
+      found = searchModels(charts, { random: this.#random, runs, taken: this.#taken }) ?? found;
+      if (found !== null && !(this.#options.isDeep && found.isLemma)) break;
+      if (found !== null) this.#phases += FURTHER_RUNS;
+      else if (charts.includes('server')) this.#searchClusters();
+      else this.#phases += runs;
+    }
+    return found;
+  }
+
+  #searchClusters(): void {
+    for (let count = this.#findings.lemma ? CHECKED_AFTER_LEMMA : CHECKED_RUNS; count > 0; count -= 1)
+      this.#check(this.#drawPrefix());
+    this.#explore(this.#drawPrefix(this.#random.chance(0.5) && this.#findings.lemma === undefined));
+    if (this.#options.isDeep && this.#phases > PHASES_FOR_LEMMAS) this.#leads ??= new HarmPool(this.#random);
+    if (this.#leads !== null) this.#seekHarm(this.#leads);
   }
 
   #mayContinue(): boolean {
@@ -212,12 +256,66 @@ class Search {
         findingOf(run) ?? (isRare && !run.hasInventions && random.chance(0.5) ? checkLiveness(run) : null);
       if (finding !== null) this.#record(finding, prefix);
       this.#countBranches();
-      if (finding !== null || this.#findings.lemma !== undefined) continue;
+      if (finding !== null) continue;
+      if (isRare) this.#follow(run, prefix, 'nothing');
       this.#keepApproaches(run, affected, prefix);
       const isNewDivergence = this.#isCompared(affected) && this.#compare(before, run, prefix);
       if (isNewDivergence || (isRare && random.chance(0.05)))
         this.#check({ ...prefix, actions: listActions(run.lastAction) });
     }
+  }
+
+  /** Continues the most dangerous runs, in many short branches. */
+  #seekHarm(leads: HarmPool): void {
+    const random = this.#random;
+    for (const end = this.#phases + HARM_PHASES; this.#phases < end && this.#mayContinue(); ) {
+      const lead = leads.draw();
+      if (lead === null) return;
+      const eventMix = random.chance(0.5) ? lead.eventMix : drawHarmfulMix(random, this.#editedTypes);
+      const start = random.chance(0.25) ? this.#varied({ ...lead, eventMix }, leads) : { ...lead, eventMix };
+      const run = this.#branchOff(start, leads);
+      const round = { settings: run.settings, eventMix };
+      const finding = findingOf(run) ?? checkRest(run) ?? (random.chance(0.02) ? checkLiveness(run) : null);
+      if (finding !== null) this.#record(finding, round);
+      // Most lemmas need the history of a run, which only a replay has.
+      else if (random.chance(0.005)) this.#check({ ...round, actions: listActions(run.lastAction) });
+      this.#countBranches();
+    }
+  }
+
+  /** The faulty step may not happen in the varied run, so only its state counts. */
+  #varied({ run, eventMix }: Lead, leads: HarmPool): Lead {
+    const random = this.#random;
+    const limits = random.chance(0.3) ? drawLimits(random, run.servers.length) : {};
+    const start = Run.start({ ...run.settings, ...limits }, this.#context);
+    replayVaried(start, listActions(run.lastAction), random, eventMix);
+    this.#phases += REPLAY_PHASES;
+    const lead: Lead = { run: start, eventMix, cause: 'nothing', age: 0 };
+    if (start.safety.violation === null) leads.add(lead);
+    return lead;
+  }
+
+  /** Takes a few phases, and offers the state after each as a lead. Returns the last state. */
+  #branchOff({ run, eventMix, cause, age }: Lead, leads: HarmPool): Run {
+    const random = this.#random;
+    const phases = random.between(1, 3);
+    for (let phase = 1; phase <= phases && this.#mayContinue(); phase += 1) {
+      this.#phases += 1;
+      const before = run;
+      run = before.copy(this.#context);
+      takePhase(run, random, eventMix);
+      if (run.safety.violation !== null) break;
+      if (this.#countBranches().length > 0 && random.chance(0.5))
+        this.#compare(before, run, { settings: run.settings, eventMix });
+      leads.add({ run, eventMix, cause, age: age + phase });
+    }
+    return run;
+  }
+
+  /** What follows an invented message shows no harm. */
+  #follow(run: Run, { eventMix }: Round, cause: Lead['cause']): void {
+    if (!run.hasInventions)
+      this.#leads?.add({ run, eventMix: { ...eventMix, inventions: 0 }, cause, age: 0 });
   }
 
   #keepApproaches(run: Run, affected: readonly number[], round: Round): void {
@@ -244,6 +342,7 @@ class Search {
   #compare(before: Run, after: Run, round: Round): boolean {
     let isNew = false;
     for (const { run, branches } of this.#comparison?.divergences(before, after) ?? []) {
+      this.#follow(run, round, 'divergence');
       const affected = branches.find((branch) => this.#affected.has(branch));
       if (this.#divergences.add(run, affected ?? branches[0] ?? -1, round)) isNew = true;
     }
@@ -270,18 +369,21 @@ class Search {
     const { severity, violation } = finding;
     if (severity === 'invariant') return void this.#brokenInvariants.set(violation.id, finding);
     const known = this.#findings[severity];
-    const { phasesAfterFinding = PHASES_AFTER_FINDING, onBrokenLemma } = this.#options;
-    this.#maxPhases = Math.min(
-      this.#maxPhases,
-      this.#phases + (severity === 'safety' ? 0 : phasesAfterFinding),
-    );
+    const { isDeep, phasesAfterFinding = PHASES_AFTER_FINDING, onBrokenLemma } = this.#options;
+    const further = isFinal(finding) ? 0 : isDeep ? Infinity : phasesAfterFinding;
+    this.#maxPhases = Math.min(this.#maxPhases, this.#phases + further);
     if (severity === 'lemma' && known === undefined) onBrokenLemma?.();
     // A run without invented messages shows best what the edit does.
     const isReal = severity === 'lemma' && !hasInventions(finding);
-    const isFirstReal = isReal && this.#brokenRuns.length === 0;
+    const isFirstReal = isReal && (known === undefined || hasInventions(known));
     const kept = isFirstReal ? this.#shortened(finding) : finding;
     if (known === undefined || isFirstReal) this.#findings[severity] = kept;
-    if (isReal) this.#brokenRuns.push({ ...round, actions: kept.actions });
+    if (severity !== 'lemma') return;
+    this.#leads ??= new HarmPool(this.#random);
+    if (isReal) return this.#follow(repeatActions(kept, this.#context), round, 'broken lemma');
+    // The harm needs a real message in the place of the invented one.
+    const invention = kept.actions.findLast((action) => action.kind === 'invention');
+    if (invention !== undefined) this.#editedTypes.push(messageTypeOf(invention));
   }
 }
 

@@ -1,27 +1,29 @@
-/**
- * One table of all transitions that the search can take: those of the cluster's charts and of the lock
- * request chart.
- */
+/** One table of all transitions that the search can take, in all charts. */
 
 import type { Branch } from '../../../generated/branch.ts';
-import { branches } from '../../../generated/lock-request/branches.ts';
+import { branches as lockBranches } from '../../../generated/lock-request/branches.ts';
+import { branches as migrationBranches } from '../../../generated/migration/branches.ts';
 import { allBranches } from '../../lib/chart/all-branches.ts';
+
+/** Each has a checker of its own. The server's chart includes that of a follower's progress. */
+export const allCharts = ['server', 'lock request', 'migration'] as const;
+export type ChartName = (typeof allCharts)[number];
+
+const named = (chart: ChartName, branches: readonly Branch[]) =>
+  branches.map((branch) => ({ ...branch, state: `${chart}:${branch.state}` }));
 
 export const searchedBranches: readonly Branch[] = [
   ...allBranches,
-  ...branches.map((branch) => ({
-    ...branch,
-    number: numberOfLockBranch(branch.number),
-    state: `lock request:${branch.state}`,
-  })),
-];
+  ...named('lock request', lockBranches),
+  ...named('migration', migrationBranches),
+].map((branch, number) => ({ ...branch, number }));
 
-/** Converts a transition's number in the lock request chart to its number in `searchedBranches`. */
-export function numberOfLockBranch(branch: number): number {
-  return allBranches.length + branch;
-}
+/** These convert a transition's number in its chart to its number in `searchedBranches`. */
+export const numberOfLockBranch = (branch: number) => allBranches.length + branch;
+export const numberOfMigrationBranch = (branch: number) => numberOfLockBranch(lockBranches.length) + branch;
 
-export const isLockBranch = (number: number) => number >= allBranches.length;
+export const chartOf = ({ state }: Pick<Branch, 'state'>): ChartName =>
+  allCharts.find((chart) => state.startsWith(`${chart}:`)) ?? 'server';
 
 /** For example `follower.silent, AppendEntriesRequest, if termIsCurrent`. */
 export const nameOfBranch = (branch: Branch) =>

@@ -1,6 +1,6 @@
 /** Checks an edited specification. Each part of the verdict is printed as soon as it is known. */
 
-import { nameOfBranch, searchedBranches } from '../search/searched-branches.ts';
+import { chartOf, nameOfBranch, searchedBranches } from '../search/searched-branches.ts';
 import { acceptDifferences } from './differences/accepted-failures.ts';
 import { type Difference, isSafetyCritical, titleOf } from './differences/difference.ts';
 import { findDifferences } from './differences/find-differences.ts';
@@ -11,7 +11,9 @@ import { insertProbes } from './safety/edit-probes.ts';
 import { type EditedBranches, findEditedBranches } from './safety/edited-branches.ts';
 import { describeCounterexample, describeSafety, meaningOf } from './safety/format-safety.ts';
 import { judgeSimulation } from './safety/judge-simulation.ts';
-import { type Safety, searchSafety } from './safety/search-safety.ts';
+import { type DeepOptions, type DeepSearch, searchDeeply } from './safety/search-deeply.ts';
+import { type PreparedSearch, prepareSearch, type Safety, searchSafety } from './safety/search-safety.ts';
+import type { ReportedFinding } from './safety/search-worker.ts';
 import { baseOfEdit, findSpecEdit } from './safety/spec-edit.ts';
 import { testsOfFunctions } from './safety/tests-of-functions.ts';
 import { qualityChecks, simulation, testStep } from './steps.ts';
@@ -20,56 +22,109 @@ export interface VerifyOptions {
   readonly root: string;
   /** Record the differences as intended, so that the tests expect them from now on. */
   readonly accepts: boolean;
+  /** Null without `--deep`. */
+  readonly deep: DeepOptions | null;
   readonly print: (line: string) => void;
   readonly printProgress: (line: string) => void;
 }
 
-/** The CPU time budget of each search process. */
-export const SEARCH_SECONDS = 15;
 /** How many lines of a failed step's output are shown. */
 const MAX_LINES = 40;
 const NO_BASELINE =
   'git has no earlier version of spec/, so the edit is unknown: it does not guide the search, and parts of it ' +
   'that no run exercises go unnoticed. Commit the unedited spec first.';
 
-export async function judgeEdit(options: VerifyOptions): Promise<Verdict> {
-  const { root, print, printProgress } = options;
+export interface VerifyResult {
+  readonly verdict: Verdict;
+  /** Only with `--deep`. */
+  readonly searches?: readonly DeepSearch[];
+}
+
+export async function judgeEdit(options: VerifyOptions): Promise<VerifyResult> {
+  const { root, deep, print, printProgress } = options;
   if (baseOfEdit(root) === null) print(`${NO_BASELINE}\n`);
   const edit = findSpecEdit(root);
   const edited = findEditedBranches(root, searchedBranches, edit);
-  const safety = await searchSafety(root, {
-    seconds: SEARCH_SECONDS,
-    affectedBranches: edited.affected,
-    probes: insertProbes(root, edit, edited.guardsOfNewEvents),
-    onProgress: (fraction) => printProgress(`searching for violations: ${percent(fraction)}`),
+  const prepared = await prepareSearch(root, edited, insertProbes(root, edit, edited.guardsOfNewEvents));
+  const safety = await searchSafety(prepared, (done) =>
+    printProgress(`searching for violations: ${percent(done)}`),
+  );
+  const { counterexample } = safety;
+  if (counterexample === null) print(describeSafety(safety, edited).join('\n'));
+  const verdict = await (counterexample
+    ? object(options, counterexample, edited)
+    : judgeRest(options, safety, edited));
+  if (deep !== null && verdict !== 'unsafe')
+    return judgeDeeply({ ...options, deep }, { prepared, edited, first: counterexample, verdict });
+  if (counterexample?.severity === 'lemma') print('Search on for the harm:   npm run verify -- --deep');
+  return deep === null ? { verdict } : { verdict, searches: [] };
+}
+
+/** Prints the counterexample, and returns its verdict. */
+async function object(
+  { root, print }: VerifyOptions,
+  finding: ReportedFinding,
+  edited: EditedBranches,
+): Promise<Verdict> {
+  print((await describeCounterexample(root, finding, edited)).join('\n'));
+  return finding.severity === 'safety' ? 'unsafe' : finding.severity === 'liveness' ? 'stuck' : 'uncertain';
+}
+
+interface FirstJudgement {
+  readonly prepared: PreparedSearch;
+  readonly edited: EditedBranches;
+  readonly first: ReportedFinding | null;
+  readonly verdict: Verdict;
+}
+
+/** The first verdict stands, unless the deep search finds something worse. That is printed at once. */
+async function judgeDeeply(
+  options: VerifyOptions & { readonly deep: DeepOptions },
+  { prepared, edited, first, verdict }: FirstJudgement,
+): Promise<VerifyResult> {
+  const { deep, print, printProgress } = options;
+  const rankOf = (finding: ReportedFinding | null) =>
+    ['lemma', 'liveness', 'safety'].indexOf(finding?.severity ?? '');
+  let worst = first;
+  let judged = Promise.resolve(verdict);
+  let searched = '0 phases';
+  print('\nSearching on for a worse violation. Ctrl-C ends the search.\n');
+  const searches = await searchDeeply(prepared, deep, {
+    onProgress: (phases) => {
+      searched = `${phases.toLocaleString('en')} phases`;
+      printProgress(`deep search: ${searched}`);
+    },
+    onFinding: (finding) => {
+      if (rankOf(finding) <= rankOf(worst)) return;
+      worst = finding;
+      judged = judged.then(() => object(options, finding, edited));
+    },
   });
-  if (safety.counterexample !== null) {
-    for (const line of await describeCounterexample(root, safety.counterexample, edited)) print(line);
-    const { severity } = safety.counterexample;
-    return severity === 'safety' ? 'unsafe' : severity === 'liveness' ? 'stuck' : 'uncertain';
-  }
-  for (const line of describeSafety(safety, edited)) print(line);
-  return judgeRest(options, safety, edited);
+  if (worst === first) print(`The deep search found nothing worse in ${searched}. The verdict above stands.`);
+  return { verdict: await judged, searches };
 }
 
 /** Runs the simulation, the protocol tests and the static checks concurrently. */
 async function judgeRest(options: VerifyOptions, safety: Safety, edited: EditedBranches): Promise<Verdict> {
   const { root, print, printProgress } = options;
-  const ownTests = testsOfFunctions(root, edited);
+  const affected = searchedBranches.filter(({ number }) => edited.affected.has(number));
+  const editsMigration = affected.map(chartOf).includes('migration');
+  const ownTests = testsOfFunctions(root, { ...edited, editsMigration });
+  // The simulated clusters, the scenarios and the tests of the paper have no tables.
+  const hasRaft = edited.charts.some((chart) => chart !== 'migration');
   // `findDifferences` runs those in test/paper.
   const moreTests = ownTests.filter((path) => !path.startsWith('test/paper/'));
   const tests = moreTests.length === 0 ? null : testStep(moreTests);
-  const affected = searchedBranches.filter(({ number }) => edited.affected.has(number));
   const missed = affected.filter(({ number }) => !safety.branches.has(number));
   // Deriving all paths takes longer than everything else, and `npm test` does it too. It is worth that time
   // only if a transition may have become unreachable.
   const checksPaths = edited.changesPaths && missed.length > 0;
   const others = [...(tests === null ? [] : [tests]), ...qualityChecks(root, checksPaths)];
-  const steps = runSteps([simulation, ...others], stepRunner(root), () => undefined);
+  const steps = runSteps(hasRaft ? [simulation, ...others] : others, stepRunner(root), () => undefined);
   const onProgress = (fraction: number) => printProgress(`running the tests: ${percent(fraction)}`);
-  const found = await findDifferences(root, { onProgress });
-  const [simulated, ...checked] = (await steps) as [Outcome, ...Outcome[]];
-  const { violation, brokenRules } = judgeSimulation(simulated);
+  const found = hasRaft ? await findDifferences(root, { onProgress }) : [];
+  const checked = [...(await steps)];
+  const { violation, brokenRules } = judgeSimulation(hasRaft ? checked.shift() : undefined);
   if (violation !== null) {
     for (const line of ['', 'SAFETY VIOLATION', ...violation]) print(line);
     return 'unsafe';
@@ -127,7 +182,7 @@ function describeCritical(unsafe: readonly Difference[]): readonly string[] {
 
 /** Records the differences as intended if `--accept` was given and applies. Returns those that remain. */
 export function accept(
-  { root, accepts, print }: Omit<VerifyOptions, 'printProgress'>,
+  { root, accepts, print }: Pick<VerifyOptions, 'root' | 'accepts' | 'print'>,
   differences: readonly Difference[],
   acceptance: ReturnType<typeof acceptanceOf>,
 ): readonly Difference[] {

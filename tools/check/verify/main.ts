@@ -1,10 +1,14 @@
 /** `npm run verify` checks an edit of `spec/` for violations. */
 
 import { fileURLToPath } from 'node:url';
-import { reportFailure, scriptCommand } from '../../lib/script-command.ts';
+import { reportFailure, scriptCommand, wholeNumber } from '../../lib/script-command.ts';
+import { ONLY_SHARD, type Shard, shardOption } from '../../lib/shard.ts';
 import { StatusLine } from '../../lib/terminal/status-line.ts';
 import { runStaticChecks } from './static-checks.ts';
 import { verify } from './verify.ts';
+
+/** Enough for a search to build on the rare states that it has reached. It takes about a minute. */
+const DEEP_PHASES = 100_000;
 
 const command = scriptCommand('verify')
   .description(
@@ -12,6 +16,13 @@ const command = scriptCommand('verify')
       'Exit code 0: no violation was found, and all tests pass. 1: any other verdict. ' +
       '2: verify itself failed.',
   )
+  .option(
+    '--deep [searches]',
+    'then search on for a violation that users would see: until Ctrl-C, or this many times',
+    wholeNumber(1),
+  )
+  .option('--phases <N>', 'the length of each deep search', wholeNumber(1), DEEP_PHASES)
+  .addOption(shardOption('the deep searches'))
   .option('--accept', 'record the differences as intended, so that the tests expect them')
   .option('--check', 'run only the steps of `npm run check`: types, style, unused code, generated files')
   .option('--self-check', 'plant known bugs in the specification, and report which of them the search finds')
@@ -23,6 +34,9 @@ const root = fileURLToPath(new URL('../../..', import.meta.url));
 interface Flags {
   readonly accept?: true;
   readonly check?: true;
+  readonly deep?: true | number;
+  readonly phases: number;
+  readonly shard?: Shard;
   readonly induction?: true;
   readonly json?: true;
   readonly selfCheck?: true;
@@ -31,6 +45,9 @@ interface Flags {
 async function main(words: readonly string[]): Promise<void> {
   const flags = command.parse(words, { from: 'user' }).opts<Flags>();
   const json = flags.json === true;
+  const { deep, phases, shard = ONLY_SHARD } = flags;
+  if (deep === undefined && (shard !== ONLY_SHARD || phases !== DEEP_PHASES))
+    throw new Error('--shard and --phases apply to the deep search. Add --deep.');
   if (flags.check === true) return runStaticChecks(root, json);
   if (flags.induction === true) return (await import('./report-induction.ts')).reportInduction(json);
   if (flags.selfCheck === true) {
@@ -46,17 +63,20 @@ async function main(words: readonly string[]): Promise<void> {
     if (json) lines.push(line);
     else console.log(line);
   };
-  const verdict = await verify({
+  const { verdict, searches } = await verify({
     root,
     accepts: flags.accept === true,
+    deep: deep === undefined ? null : { searches: deep === true ? Infinity : deep, phases, shard },
     print,
     printProgress: (line) => status.show(line),
   });
   status.clear();
   const seconds = (performance.now() - began) / 1000;
-  if (verdict !== 'unchanged' && verdict !== 'no difference') process.exitCode = 1;
+  if (verdict !== 'unchanged' && verdict !== 'no difference') process.exitCode ||= 1;
   console.log(
-    json ? JSON.stringify({ verdict, seconds, text: lines.join('\n') }) : `\n${seconds.toFixed(0)} s`,
+    json
+      ? JSON.stringify({ verdict, searches, seconds, text: lines.join('\n') })
+      : `\n${seconds.toFixed(0)} s`,
   );
 }
 

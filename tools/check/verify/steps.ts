@@ -64,12 +64,23 @@ export const generate: Step = {
   command: generator,
 };
 
+/** The bundle that search-program.ts writes. */
+export const SIMULATOR = '.cache/search/simulate.mjs';
+
+/** They save a fifth of the time of a few seeds: see tools/check/simulate/batch.ts. */
+const SHORT_RUN_V8_OPTIONS = [
+  '--max-semi-space-size=32',
+  '--max-inlined-bytecode-size-cumulative=200',
+  '--no-lazy-feedback-allocation',
+];
+
 export const simulation: Step = {
   name: 'simulation',
   question: 'Do larger clusters stay safe under faults, and recover?',
   command: [
-    'tsx',
-    'tools/check/simulate/main.ts',
+    process.execPath,
+    ...SHORT_RUN_V8_OPTIONS,
+    SIMULATOR,
     '--runs',
     '24',
     '--workers',

@@ -1,18 +1,17 @@
 /** Compiles an edited specification and checks it. */
 
-import type { Verdict } from './edit-verdict.ts';
-import type { VerifyOptions } from './judge-edit.ts';
+import type { VerifyOptions, VerifyResult } from './judge-edit.ts';
 import { stepRunner } from './run-steps.ts';
 import { generate } from './steps.ts';
 
-export async function verify(options: VerifyOptions): Promise<Verdict> {
+export async function verify(options: VerifyOptions): Promise<VerifyResult> {
   const { root, print, printProgress } = options;
   printProgress('compiling the specification');
   // The parser for the probes takes a moment to load, and this process is idle meanwhile.
   const [generated] = await Promise.all([stepRunner(root)(generate), import('../bugs/syntax.ts')]);
   if (generated.isPassed === false) {
     print(`The specification has errors.\n\n${generated.output.trim()}`);
-    return 'invalid';
+    return { verdict: 'invalid' };
   }
   // Imported late, because it loads the code that was just generated.
   const { judgeEdit } = await import('./judge-edit.ts');

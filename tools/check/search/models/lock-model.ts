@@ -123,7 +123,7 @@ class LockRun implements LockWorld {
   }
 
   take(action: LockAction): void {
-    this.#perform(action, this.#processes[action.process] as LockProcess);
+    this.#perform(action, this.#processes[action.process % this.#processes.length] as LockProcess);
     for (const process of this.#processes) {
       if (!process.isPaused) process.checkDeadline();
       process.checkLemmas(null);

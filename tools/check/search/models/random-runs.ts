@@ -25,7 +25,10 @@ export interface RandomModel<Settings, Action> {
   readonly livenessId?: string;
   /** Draws a whole run. */
   draw(random: SeededRandom): DrawnRun<Settings, Action>;
-  /** `take` must do nothing if the action is impossible, so that any sublist of the actions is a run, too. */
+  /**
+   * `take` must do nothing if the action is impossible, so that any sublist of the actions is a run, too, and
+   * the actions of one run can continue another.
+   */
   start(settings: Settings, journal: Journal): { take(action: Action): void };
 }
 
@@ -34,12 +37,17 @@ export interface DrawnRun<Settings, Action> {
   readonly actions: readonly Action[];
 }
 
+/** How the last line of a printed run begins. */
+const endings = { brokenLemma: 'This breaks lemma', violation: 'VIOLATION' };
+
 /** What a run reports. */
 export class Journal {
   /** The first violation that users would see. */
   violation: Violation | null = null;
   /** The first broken lemma. The run goes on, to find out whether users would see it. */
   brokenLemma: Violation | null = null;
+  /** The number of actions before the one that broke it. */
+  soundActions = 0;
   /** The transitions that were taken, by their numbers in searched-branches.ts. */
   readonly branches: number[] = [];
   /** Null during the search, which would spend most of its time on formatting. */
@@ -55,39 +63,52 @@ export class Journal {
       const seen = checkModel(view);
       if (seen === null) continue;
       this.brokenLemma = { id, name, server, seen };
-      this.lines?.push(`This breaks lemma ${id} (${name}) on ${server}: ${seen}`);
+      this.lines?.push(`${endings.brokenLemma} ${id} (${name}) on ${server}: ${seen}`);
       return;
     }
   }
 
   report(property: Pick<Violation, 'id' | 'name'>, server: NodeId, seen: string): void {
-    this.violation ??= { ...property, server, seen };
+    if (this.violation !== null) return;
+    this.violation = { ...property, server, seen };
+    this.lines?.push(`${endings.violation} on ${server}: ${seen}`);
   }
 }
 
 /** After a broken lemma or a liveness violation, this many runs search for a safety violation. */
-const FURTHER_RUNS = 2000;
+export const FURTHER_RUNS = 2000;
 
-/**
- * Prefers a safety violation to a broken lemma, and that to a liveness violation. Adds the transitions of all
- * runs to `taken`.
- */
+export interface ModelOptions {
+  readonly random: SeededRandom;
+  readonly runs: number;
+  /** Gets the transitions of all runs. */
+  readonly taken: Set<number>;
+}
+
+/** Prefers a safety violation to a broken lemma, and that to a liveness violation. */
 export function searchModel<Settings, Action>(
   model: RandomModel<Settings, Action>,
-  { random, runs, taken }: { random: SeededRandom; runs: number; taken: Set<number> },
+  { random, runs, taken }: ModelOptions,
 ): ModelFinding | null {
-  let breaking: DrawnRun<Settings, Action> | null = null;
+  /** Each ends with the action that breaks a lemma. */
+  const breaking: DrawnRun<Settings, Action>[] = [];
   let stalled: DrawnRun<Settings, Action> | null = null;
-  for (let count = 0; count < runs + ((breaking ?? stalled) ? FURTHER_RUNS : 0); count += 1) {
-    const run = model.draw(random);
-    const { violation, brokenLemma, branches } = play(model, run);
-    for (const branch of branches) taken.add(branch);
+  for (let count = 0; count < runs + ((breaking[0] ?? stalled) ? FURTHER_RUNS : 0); count += 1) {
+    const start = breaking.length > 0 && random.chance(0.7) ? random.pick(breaking) : null;
+    const run = continued(start, model.draw(random));
+    const { violation, brokenLemma, soundActions, branches } = play(model, run);
+    branches.forEach(taken.add, taken);
     if (violation !== null && violation.id !== model.livenessId) return findingOf(model, run, 'violation');
-    if (brokenLemma !== null) breaking ??= run;
+    if (brokenLemma !== null && start === null)
+      breaking.push({ ...run, actions: run.actions.slice(0, soundActions + 1) });
     if (violation !== null) stalled ??= run;
   }
-  if (breaking !== null) return findingOf(model, breaking, 'brokenLemma');
+  if (breaking[0] !== undefined) return findingOf(model, breaking[0], 'brokenLemma');
   return stalled && findingOf(model, stalled, 'violation');
+}
+
+function continued<Run extends DrawnRun<unknown, unknown>>(start: Run | null, rest: Run): Run {
+  return start === null ? rest : { ...start, actions: [...start.actions, ...rest.actions] };
 }
 
 /** Takes the actions, up to the first violation. Calls `onStep` after the start (0) and each action. */
@@ -104,6 +125,7 @@ export function play<Settings, Action>(
       // With a planted bug, the loops of the rules are limited per step, and no core starts one here.
       resetRounds();
       run.take(actions[step - 1] as Action);
+      if (journal.brokenLemma === null) journal.soundActions = step;
       onStep?.(step);
     }
   } catch (thrown) {
@@ -130,11 +152,13 @@ function findingOf<Settings, Action>(
   const story: string[] = [];
   const branches: number[][] = [];
   play(model, shortest, journal, (step) => {
-    story.push(
-      ...lines.splice(0).map((line) => (step === 0 ? line : `${String(step).padStart(7)}  ${line}`)),
-    );
+    const numbered = (line: string, index: number) =>
+      `${String(index === 0 ? step : '').padStart(7)}  ${line}`;
+    story.push(...(step === 0 ? lines.splice(0) : lines.splice(0).map(numbered)));
     if (step > 0) branches.push(journal.branches.splice(0));
   });
+  const end = story.findIndex((line) => line.includes(endings[kind]));
+  if (end >= 0) story.length = end + 1;
   const violation = journal[kind] as Violation;
   const isLiveness = violation.id === model.livenessId;
   return { kind: 'model', violation, isLemma: kind === 'brokenLemma', isLiveness, story, branches };

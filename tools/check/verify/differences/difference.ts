@@ -73,3 +73,20 @@ export function isSafetyCritical(difference: Difference): boolean {
 
 export const titleOf = (difference: Difference) =>
   'title' in difference ? difference.title : difference.testName;
+
+/** Longer values are cut. */
+const MAX_VALUE = 60;
+const SHOWN_BEFORE_DIFFERENCE = 20;
+
+/** Cuts long values, so that their first difference and some whole words before it remain. */
+export function aroundDifference({ name, before, after }: Change): Change {
+  if (before === '' || Math.max(before.length, after.length) <= MAX_VALUE) return { name, before, after };
+  let same = 0;
+  while (same < before.length && before[same] === after[same]) same += 1;
+  const earliest = Math.max(0, same - SHOWN_BEFORE_DIFFERENCE);
+  const start = earliest === 0 ? 0 : earliest + before.slice(earliest - 1, same).indexOf(' ');
+  const end = start + MAX_VALUE;
+  const cut = (text: string) =>
+    `${start > 0 ? '… ' : ''}${text.slice(start, end)}${text.length > end ? ' …' : ''}`;
+  return { name, before: cut(before), after: cut(after) };
+}

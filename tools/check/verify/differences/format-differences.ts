@@ -3,7 +3,13 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { formatChange } from './accepted-failures.ts';
-import type { Difference, FailureDifference, OutdatedDifference, TestDifference } from './difference.ts';
+import {
+  aroundDifference,
+  type Difference,
+  type FailureDifference,
+  type OutdatedDifference,
+  type TestDifference,
+} from './difference.ts';
 import {
   type ChangedLine,
   type ComparedScenario,
@@ -116,7 +122,7 @@ function testBlock(group: Group<TestDifference>): Block {
   return [
     ...group.slice(0, MAX_TESTS).map(({ testName }) => testName),
     ...(rest > 0 ? [`… ${counted(group.slice(MAX_TESTS), 'more test')} with the same change:`] : []),
-    ...changes.map((change) => detail(formatChange(change))),
+    ...changes.map((change) => detail(formatChange(aroundDifference(change)))),
   ];
 }
 

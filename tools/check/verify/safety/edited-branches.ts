@@ -4,6 +4,7 @@
  */
 
 import type { Branch } from '../../../../generated/branch.ts';
+import { allCharts, type ChartName, chartOf } from '../../search/searched-branches.ts';
 import { compareCharts, type Transition } from './chart-changes.ts';
 import {
   findSpecEdit,
@@ -47,7 +48,15 @@ const calledBySearch = [
   'withAcknowledged',
 ];
 
+/** The files that only one chart uses. All others count as the server's. */
+const ownFiles: readonly (readonly [ChartName, RegExp])[] = [
+  ['lock request', /^spec\/((rules|lemmas)\/)?locks\.ts$|^spec\/machines\/lock-request\./],
+  ['migration', /^spec\/(rules\/|machines\/)?migration\./],
+];
+
 export interface EditedBranches {
+  /** The charts whose checkers must run: all of them, if the edit is unknown or changes the proof. */
+  readonly charts: readonly ChartName[];
   /**
    * The numbers of the affected branches: those that were edited, run an edited function directly or through
    * others, or take over from a branch whose condition was edited.
@@ -72,7 +81,7 @@ export interface EditedBranches {
   readonly unsearched: readonly string[];
   /**
    * True if every change of behaviour shows in a step of the core. A change does not if the search calls the
-   * edited function itself, or if it is one of locks, of a delay, or a new field.
+   * edited function itself, or if it is one of another chart, of a delay, or a new field.
    */
   readonly isComparable: boolean;
   /**
@@ -105,7 +114,9 @@ export function findEditedBranches(
   const guardsOf = (isNew: boolean) =>
     transitions.flatMap(({ on, guards }) => (newEvents.has(on) === isNew ? guards : []));
   const otherGuards = new Set(guardsOf(false));
+  const paths = functions.filter(({ name }) => reached.has(name)).map(({ path }) => path);
   return {
+    charts: edit.lemmaFiles.length > 0 ? allCharts : chartsUsing([...edit.before.keys(), ...paths]),
     affected: new Set(affected.flatMap(numberOf).sort((one, other) => one - other)),
     editedGroups: [...new Set(edited.values())].map((change) =>
       [...edited].flatMap(([transition, own]) => (own === change ? numberOf(transition) : [])),
@@ -121,7 +132,7 @@ export function findEditedBranches(
     ],
     isComparable:
       !calledBySearch.some((name) => reached.has(name)) &&
-      ![...all].some(isOfLocks) &&
+      [...all].every(isOfServer) &&
       ![...edited.keys()].some(isTimed) &&
       !['spec/messages.ts', 'spec/followers.ts'].some((path) => edit.before.has(path)),
     changesPaths:
@@ -130,7 +141,12 @@ export function findEditedBranches(
   };
 }
 
-const isOfLocks = ({ state }: Transition) => state.startsWith('lock request:');
+function chartsUsing(paths: readonly string[]): readonly ChartName[] {
+  const charts = paths.map((path) => ownFiles.find(([, pattern]) => pattern.test(path))?.[0] ?? 'server');
+  return allCharts.filter((chart) => charts.length === 0 || charts.includes(chart));
+}
+
+const isOfServer = (transition: Transition) => chartOf(transition) === 'server';
 const isTimed = ({ on }: Transition) => on.startsWith('after ');
 
 function editedLimits(root: string, { before }: SpecEdit): readonly string[] {
@@ -146,8 +162,8 @@ function editedLimits(root: string, { before }: SpecEdit): readonly string[] {
 
 /** The functions that decide whether and when a transition is taken, and what it does. */
 function functionsOf(transition: Transition): readonly string[] {
-  // The length of a timer of the lock request chart does not come from timers.ts.
-  const timing = isTimed(transition) && !isOfLocks(transition) ? ['timerLengthMs'] : [];
+  // Only the lengths of the server's timers come from timers.ts.
+  const timing = isTimed(transition) && isOfServer(transition) ? ['timerLengthMs'] : [];
   return [...transition.guards, ...transition.actions, ...timing];
 }
 

@@ -9,7 +9,7 @@ import { changesBetween } from '../differences/changes-between.ts';
 import type { Change } from '../differences/difference.ts';
 
 export interface FirstEffect {
-  /** The number of the step in the diagram of the run. */
+  /** The number of the action, from 1. In a report it is that of the step in the diagram. */
   readonly step: number;
   readonly server: string;
   /** The state of the server after the step, and the messages in flight, without and with the edit. */

@@ -6,7 +6,14 @@ import type { Branch } from '../../../../generated/branch.ts';
 import { invariants, type Violation } from '../../../../spec/invariants.ts';
 import { guarantees, lemmas } from '../../../../spec/lemmas/proof.ts';
 import { drawTrace } from '../../../trace/drawing/draw-trace.ts';
-import { eventOfBranch, nameOfBranch, searchedBranches } from '../../search/searched-branches.ts';
+import {
+  type ChartName,
+  chartOf,
+  eventOfBranch,
+  nameOfBranch,
+  searchedBranches,
+} from '../../search/searched-branches.ts';
+import { aroundDifference } from '../differences/difference.ts';
 import type { EditedBranches } from './edited-branches.ts';
 import type { FirstEffect } from './first-effect.ts';
 import { allRulesOf } from './rules-of-branch.ts';
@@ -18,9 +25,6 @@ const DIAGRAM_COLUMNS = 130;
 const MAX_TRANSITIONS = 5;
 const MAX_CHANGED_LINES = 16;
 const MAX_CHANGES = 8;
-/** Longer values are truncated. */
-const MAX_VALUE = 80;
-const SHOWN_BEFORE_DIFFERENCE = 20;
 
 /** Properties that are checked outside of spec/invariants.ts. */
 const otherMeanings: Readonly<Record<string, string>> = {
@@ -30,6 +34,7 @@ const otherMeanings: Readonly<Record<string, string>> = {
   lock: 'A lock has one exclusive holder, or only shared ones.',
   lockResult: 'Every lock request gets exactly one result, and that result is correct.',
   lockStandstill: 'Once all faults have ended, every waiting process eventually acquires the lock.',
+  rest: 'A cluster quiesces only when its timers have no work left.',
   halt: 'A server must not throw, and must not halt on a violated invariant.',
   standstill: 'Once all faults have ended, a leader must commit new entries, and all servers must converge.',
 };
@@ -45,24 +50,29 @@ export async function describeCounterexample(
   finding: ReportedFinding,
   edited: Pick<EditedBranches, 'affected' | 'functions'>,
 ): Promise<readonly string[]> {
-  const { severity, violation, eventCount, trace, fatal, affected, story, firstEffect } = finding;
+  const { severity, violation, eventCount, cluster, trace, fatal, affected, story, firstEffect } = finding;
   const isStuck = severity === 'liveness';
   const locate = locatorFor(root);
   const lastRules = new Set(fatal.flatMap((branch) => describeActions(branch, locate)));
   const run =
     trace === null
       ? story
-      : [...(await diagramOf(join(root, trace), eventCount)), '1@2 is the entry at index 1 of term 2.'];
+      : [
+          ...cluster,
+          '',
+          ...(await diagramOf(join(root, trace), eventCount)),
+          '1@2 is the entry at index 1 of term 2.',
+        ];
   return [
     ...headline(
       finding,
       [...edited.functions].map((name) => `${name} (${locate(name)})`),
     ),
-    `${isStuck ? 'After' : `Violated on ${violation.server} after`} ${eventCount} steps: ${violation.seen}`,
+    `${isStuck && violation.id !== 'rest' ? 'After' : `Violated on ${violation.server} after`} ${eventCount} steps: ${violation.seen}`,
     '',
     ...run,
     '',
-    ...(isStuck && trace !== null
+    ...(isStuck && trace !== null && story.length > 0
       ? ['Then all faults end, but the cluster makes no progress:', ...story.map((line) => `  ${line}`), '']
       : []),
     ...describeLines(changedLines(root)),
@@ -119,10 +129,15 @@ function headline({ severity, violation }: ReportedFinding, functions: readonly 
  */
 async function diagramOf(path: string, eventCount: number): Promise<readonly string[]> {
   const lines: string[] = [];
+  const numbers = new Set<string>();
   // The trace of a liveness violation continues beyond the counterexample.
   const options = { from: null, to: { step: eventCount }, only: null, width: DIAGRAM_COLUMNS };
   await drawTrace([path], options, (line) => {
-    if (!line.includes('(never arrives)')) lines.push(line);
+    if (line.includes('(never arrives)')) return undefined;
+    // A step has several rows if the server also writes or applies. It is numbered once.
+    const [number = ''] = /^ +\d+/.exec(line) ?? [];
+    lines.push(numbers.has(number) ? line.slice(number.length).padStart(line.length) : line);
+    numbers.add(number);
     return undefined;
   });
   return lines;
@@ -140,10 +155,9 @@ function describeLines(lines: readonly string[]): readonly string[] {
 function describeFirstEffect(effect: FirstEffect | null): readonly string[] {
   if (effect === null || effect.changes.length === 0) return [];
   const { step, server, changes } = effect;
-  const lines = changes.map(({ name, before, after }) => {
-    const start = startOfDifference(before, after);
-    return `  ${name}: ${shortened(after, start)}; without the edit: ${shortened(before, start)}`;
-  });
+  const lines = changes
+    .map(aroundDifference)
+    .map(({ name, before, after }) => `  ${name}: ${after}; without the edit: ${before}`);
   const rest = lines.length - MAX_CHANGES;
   return [
     `The edit first takes effect in step ${step}. State of ${server} after that step:`,
@@ -151,20 +165,6 @@ function describeFirstEffect(effect: FirstEffect | null): readonly string[] {
     ...(rest > 0 ? [`  … ${rest} more differences`] : []),
     '',
   ];
-}
-
-/** The offset from which to show long strings so that their first difference is visible. */
-function startOfDifference(before: string, after: string): number {
-  if (Math.max(before.length, after.length) <= MAX_VALUE) return 0;
-  let same = 0;
-  while (same < before.length && before[same] === after[same]) same += 1;
-  return Math.max(0, same - SHOWN_BEFORE_DIFFERENCE);
-}
-
-function shortened(text: string, start: number): string {
-  const rest = text.slice(start);
-  const cut = rest.length > MAX_VALUE ? `${rest.slice(0, MAX_VALUE)} …` : rest;
-  return start === 0 ? cut : `… ${cut}`;
 }
 
 type Locate = (name: string) => string;
@@ -222,16 +222,23 @@ function locatorFor(root: string): Locate {
   };
 }
 
+const subjects: Readonly<Record<ChartName, string>> = {
+  server: 'clusters with 2 to 5 servers',
+  'lock request': 'processes that compete for a lock',
+  migration: 'a migration with two leaders',
+};
+
 /** Describes the extent of the search, and the edited code that no run exercised. */
 export function describeSafety(
   { phases, branches }: Pick<Safety, 'phases' | 'branches'>,
-  { affected }: Pick<EditedBranches, 'affected'>,
+  { affected, charts }: Pick<EditedBranches, 'affected' | 'charts'>,
 ): readonly string[] {
+  const ofCharts = searchedBranches.filter((branch) => charts.includes(chartOf(branch)));
   const missed = searchedBranches.filter(({ number }) => affected.has(number) && !branches.has(number));
   const more = missed.length > MAX_TRANSITIONS ? [`  … ${missed.length - MAX_TRANSITIONS} more`] : [];
   return [
-    `All ${lemmas.length} lemmas held in ${phases.toLocaleString('en')} random phases of clusters with 2 to 5 servers. ` +
-      `${branches.size} of ${searchedBranches.length} transitions were taken.`,
+    `No lemma or property broke in ${phases.toLocaleString('en')} random phases of ${charts.map((chart) => subjects[chart]).join(', and of ')}. ` +
+      `${branches.size} of ${ofCharts.length} transitions were taken.`,
     ...(missed.length === 0
       ? []
       : ['Not checked, because no run took these transitions, which the edit affects:']),

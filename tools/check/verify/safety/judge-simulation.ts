@@ -16,9 +16,10 @@ export interface SimulationVerdict {
 const OPEN_REQUESTS = 'I19';
 const ANSWERED = 'Every request is answered when nothing fails any more.';
 
-/** Interprets the outcome of `simulate --json --only-harm`. */
-export function judgeSimulation({ isPassed, output }: Outcome): SimulationVerdict {
-  if (isPassed !== false) return { violation: null, brokenRules: [] };
+/** Interprets the outcome of `simulate --json --only-harm`, if it ran. */
+export function judgeSimulation(outcome: Outcome | undefined): SimulationVerdict {
+  if (outcome?.isPassed !== false) return { violation: null, brokenRules: [] };
+  const { output } = outcome;
   const report = reportIn(output);
   if (report === null || report.failures.length === 0)
     return { violation: [output.trimEnd()], brokenRules: [] };

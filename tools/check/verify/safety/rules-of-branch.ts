@@ -4,12 +4,14 @@ import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import type { Branch } from '../../../../generated/branch.ts';
 import { followerProgressMachine } from '../../../../spec/machines/follower-progress.machine.ts';
 import { lockRequestMachine } from '../../../../spec/machines/lock-request.machine.ts';
+import { migrationMachine } from '../../../../spec/machines/migration.machine.ts';
 import { serverMachine } from '../../../../spec/machines/server.machine.ts';
 
 /** Each chart, with the prefix that searched-branches.ts adds to the names of its states. */
 export const searchedCharts = [
   { prefix: 'follower:', file: 'follower-progress.machine.ts', machine: followerProgressMachine },
   { prefix: 'lock request:', file: 'lock-request.machine.ts', machine: lockRequestMachine },
+  { prefix: 'migration:', file: 'migration.machine.ts', machine: migrationMachine },
   { prefix: '', file: 'server.machine.ts', machine: serverMachine },
 ] as const;
 

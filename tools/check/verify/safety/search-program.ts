@@ -1,10 +1,11 @@
 /**
- * Bundles the search worker, and the core from before the edit. A process that loads one file starts seconds
- * faster than one that compiles hundreds.
+ * Bundles the search worker, the simulator, and the core from before the edit. A process that loads one file
+ * starts seconds faster than one that compiles hundreds.
  */
 
 import { join, resolve } from 'node:path';
 import { build, type Plugin } from 'esbuild';
+import { SIMULATOR } from '../steps.ts';
 import { baseOfEdit, gitIn, pathsIn } from './spec-edit.ts';
 
 /** Paths relative to the root. */
@@ -31,6 +32,7 @@ export async function bundleSearch(
   const oldCore = before && `${folder}/old-core.mjs`;
   await Promise.all([
     bundle(root, 'tools/check/verify/safety/search-worker.ts', worker, [loading(probed)]),
+    bundle(root, 'tools/check/simulate/main.ts', SIMULATOR, []),
     oldCore && bundle(root, 'generated/server/step.ts', oldCore, [withoutExistenceCheck, loading(before)]),
   ]);
   return { worker, oldCore };

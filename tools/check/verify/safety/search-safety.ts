@@ -8,16 +8,20 @@ import { join } from 'node:path';
 import type { Severity } from '../../search/finding.ts';
 import type { Comparison } from '../../search/phase-comparison.ts';
 import { describeUnexercised, type EditProbes } from './edit-probes.ts';
+import type { EditedBranches } from './edited-branches.ts';
 import { bundleSearch } from './search-program.ts';
 import type { ReportedFinding, SearchTask, WorkerReport } from './search-worker.ts';
 
-export interface SafetyOptions {
-  /** CPU time per process. */
-  readonly seconds: number;
-  readonly affectedBranches: ReadonlySet<number>;
+/** The phases of each of the two searches that give the first verdict. */
+export const SEARCH_PHASES = 30_000;
+export const SEARCH_SEEDS = [1, 2];
+
+/** A search for one edit, which any number of processes can run. */
+export interface PreparedSearch {
+  readonly root: string;
+  readonly worker: string;
   readonly probes: EditProbes;
-  /** Called with the completed fraction of the search, from 0 to 1. */
-  readonly onProgress?: (fraction: number) => void;
+  readonly task: Omit<SearchTask, 'seed' | 'phases' | 'isDeep'>;
 }
 
 export interface Safety {
@@ -51,12 +55,25 @@ export const SEARCH_V8_OPTIONS = [
 
 type Result = Extract<WorkerReport, { kind: 'result' }>;
 
-/** Deterministic, except that the processes race to report the first violation. */
-export async function searchSafety(root: string, options: SafetyOptions): Promise<Safety> {
-  const { seconds, affectedBranches, probes, onProgress } = options;
+export async function prepareSearch(
+  root: string,
+  { affected, charts }: Pick<EditedBranches, 'affected' | 'charts'>,
+  probes: EditProbes,
+): Promise<PreparedSearch> {
   const { worker, oldCore } = await bundleSearch(root, probes.sources);
-  const shared = { seconds, affectedBranches: [...affectedBranches], folder: TRACE_FOLDER, oldCore };
-  const tasks: readonly SearchTask[] = [1, 2].map((seed) => ({ ...shared, seed }));
+  const task = { affectedBranches: [...affected], charts, folder: TRACE_FOLDER, oldCore };
+  return { root, worker, probes, task };
+}
+
+/**
+ * Deterministic, except that the processes race to report the first violation. `onProgress` gets the
+ * completed fraction, from 0 to 1.
+ */
+export async function searchSafety(
+  prepared: PreparedSearch,
+  onProgress: (fraction: number) => void,
+): Promise<Safety> {
+  const tasks = SEARCH_SEEDS.map((seed) => ({ seed, phases: SEARCH_PHASES, isDeep: false }));
   const done = tasks.map(() => 0);
   const children: ChildProcess[] = [];
   const withBrokenLemma = new Set<number>();
@@ -66,11 +83,11 @@ export async function searchSafety(root: string, options: SafetyOptions): Promis
   };
   const searches = Promise.all(
     tasks.map((task, index) =>
-      runWorker({ root, worker }, task, {
+      runWorker(prepared, task, {
         onStart: (child) => children.push(child),
-        onProgress: (fraction) => {
-          done[index] = fraction;
-          onProgress?.(Math.min(...done));
+        onProgress: (phases) => {
+          done[index] = phases / SEARCH_PHASES;
+          onProgress(Math.min(1, ...done));
         },
         onBrokenLemma: () => withBrokenLemma.add(index),
         onFinding: (severity) => {
@@ -82,7 +99,7 @@ export async function searchSafety(root: string, options: SafetyOptions): Promis
   try {
     return merged(
       (await searches).filter((result) => result !== null),
-      probes,
+      prepared.probes,
     );
   } finally {
     kill();
@@ -91,15 +108,15 @@ export async function searchSafety(root: string, options: SafetyOptions): Promis
 
 interface WorkerEvents {
   readonly onStart: (child: ChildProcess) => void;
-  readonly onProgress: (fraction: number) => void;
-  readonly onBrokenLemma: () => void;
-  readonly onFinding: (severity: Severity) => void;
+  readonly onProgress: (phases: number) => void;
+  readonly onBrokenLemma?: () => void;
+  readonly onFinding?: (severity: Severity) => void;
 }
 
-/** Returns null if the process was killed because another one found a violation. */
-function runWorker(
-  { root, worker }: { readonly root: string; readonly worker: string },
-  task: SearchTask,
+/** Returns null if the process was killed because another one found a violation, or by Ctrl-C. */
+export function runWorker(
+  { root, worker, task: shared }: PreparedSearch,
+  task: Pick<SearchTask, 'seed' | 'phases' | 'isDeep'>,
   events: WorkerEvents,
 ): Promise<Result | null> {
   return new Promise((resolve, reject) => {
@@ -115,17 +132,17 @@ function runWorker(
     events.onStart(child);
     child.stderr?.on('data', (chunk: Buffer) => output.push(chunk));
     child.on('message', (report: WorkerReport) => {
-      if (report.kind === 'progress') return events.onProgress(report.fraction);
-      if (report.kind === 'broken lemma') return events.onBrokenLemma();
+      if (report.kind === 'progress') return events.onProgress(report.phases);
+      if (report.kind === 'broken lemma') return events.onBrokenLemma?.();
       result = report;
-      if (report.counterexample !== null) events.onFinding(report.counterexample.severity);
+      if (report.counterexample !== null) events.onFinding?.(report.counterexample.severity);
     });
     child.once('error', reject);
     child.once('close', () => {
-      if (result !== null || child.killed) resolve(result);
+      if (result !== null || child.killed || child.signalCode === 'SIGINT') resolve(result);
       else reject(new Error(`The search process failed:\n${Buffer.concat(output).toString('utf8')}`));
     });
-    child.send(task);
+    child.send({ ...shared, ...task });
   });
 }
 

@@ -7,23 +7,25 @@ import type { Branch } from '../../../../generated/branch.ts';
 import { generatedCore, type ServerCore } from '../../../../runtime/raft/server-core.ts';
 import type { Violation } from '../../../../spec/invariants.ts';
 import { repository } from '../../../build/repository.ts';
-import { VERDICT_PHASES, within } from '../../search/cpu-budget.ts';
 import { explainLivenessViolation } from '../../search/explain-liveness.ts';
-import { type Finding, type Severity, severityOf } from '../../search/finding.ts';
+import { type Finding, LIVENESS, type Severity, severityOf } from '../../search/finding.ts';
 import type { ModelFinding } from '../../search/models.ts';
 import type { Comparison } from '../../search/phase-comparison.ts';
 import { recordRun } from '../../search/record-run.ts';
 import { RunEffects } from '../../search/run-effects.ts';
+import { describeCluster } from '../../search/run-notes.ts';
 import { search } from '../../search/search.ts';
-import { searchedBranches } from '../../search/searched-branches.ts';
+import { type ChartName, searchedBranches } from '../../search/searched-branches.ts';
 import { type FirstEffect, firstEffectOf } from './first-effect.ts';
 import { outcomes } from './probe.ts';
 
 /** What to search. Sent to the worker once. */
 export interface SearchTask {
   readonly seed: number;
-  /** The CPU time budget of the search. */
-  readonly seconds: number;
+  /** The budget. It is work and not time, so a seed gives the same result on every machine. */
+  readonly phases: number;
+  readonly isDeep: boolean;
+  readonly charts: readonly ChartName[];
   readonly affectedBranches: readonly number[];
   /** The folder for traces. */
   readonly folder: string;
@@ -36,6 +38,8 @@ export interface ReportedFinding {
   readonly severity: Severity;
   readonly violation: Violation;
   readonly eventCount: number;
+  /** The members and clocks at the start. Empty without a trace. */
+  readonly cluster: readonly string[];
   /** The path of the trace file; null if the run is not one of a Raft cluster. */
   readonly trace: string | null;
   /** The transitions that the last step of the run took. */
@@ -59,7 +63,7 @@ export interface TakenBranch {
 
 export type WorkerReport =
   | { readonly kind: 'broken lemma' }
-  | { readonly kind: 'progress'; readonly fraction: number }
+  | { readonly kind: 'progress'; readonly phases: number }
   | {
       readonly kind: 'result';
       readonly counterexample: ReportedFinding | null;
@@ -77,10 +81,12 @@ export type WorkerReport =
 /** The objection is certain by then, so the user should not wait long for a stronger one. */
 const PHASES_AFTER_FINDING = 5000;
 
+const PHASES_PER_REPORT = 500;
+
 const report = (message: WorkerReport) => process.send?.(message);
 
 async function runTask(task: SearchTask): Promise<void> {
-  const { seed, seconds, affectedBranches, folder } = task;
+  const { seed, isDeep, charts, affectedBranches, folder } = task;
   const context = { core: generatedCore, effects: new RunEffects() };
   const oldCore: ServerCore | null =
     task.oldCore === null ? null : await import(pathToFileURL(join(repository, task.oldCore)).href);
@@ -95,19 +101,22 @@ async function runTask(task: SearchTask): Promise<void> {
     if (finding.kind === 'model')
       return {
         ...summaryOf(finding, finding.branches),
+        cluster: [],
         trace: null,
         story: finding.story,
         firstEffect: null,
       };
-    const { lines, branches } = recordRun(finding, generatedCore);
+    const { lines, branches, steps } = recordRun(finding, generatedCore);
+    const effect = oldCore && firstEffectOf(finding, oldCore, generatedCore);
     const trace = `${folder}/${finding.violation.id}-${seed}.ndjson`;
     mkdirSync(dirname(trace), { recursive: true });
     writeFileSync(trace, lines.map((line) => `${line}\n`).join(''));
     return {
       ...summaryOf(finding, branches),
+      cluster: describeCluster(finding.settings),
       trace,
-      story: finding.severity === 'liveness' ? explainLivenessViolation(finding, context) : [],
-      firstEffect: oldCore && firstEffectOf(finding, oldCore, generatedCore),
+      story: finding.violation.id === LIVENESS ? explainLivenessViolation(finding, context) : [],
+      firstEffect: effect && { ...effect, step: steps[effect.step - 1] as number },
     };
   };
   const found = search({
@@ -115,7 +124,9 @@ async function runTask(task: SearchTask): Promise<void> {
     oldCore,
     seed,
     affectedBranches: new Set(affectedBranches),
-    mayContinue: within(seconds, VERDICT_PHASES, (fraction) => report({ kind: 'progress', fraction })),
+    charts,
+    mayContinue: within(task.phases),
+    isDeep,
     phasesAfterFinding: PHASES_AFTER_FINDING,
     onBrokenLemma: () => report({ kind: 'broken lemma' }),
   });
@@ -129,6 +140,18 @@ async function runTask(task: SearchTask): Promise<void> {
     comparison: found.comparison,
     outcomes,
   });
+}
+
+/** Also reports the progress. */
+function within(budget: number): (phases: number) => boolean {
+  let reported = 0;
+  return (phases) => {
+    if (phases >= reported + PHASES_PER_REPORT) {
+      reported = phases;
+      report({ kind: 'progress', phases });
+    }
+    return phases < budget;
+  };
 }
 
 function takenIn(branches: readonly (readonly number[])[]): readonly TakenBranch[] {

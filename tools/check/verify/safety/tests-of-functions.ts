@@ -1,4 +1,4 @@
-/** Finds the tests of edited functions and files that no lemma covers. */
+/** Finds the tests of edited functions and files that no lemma covers, and of the migration chart. */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -6,12 +6,20 @@ import type { EditedBranches } from './edited-branches.ts';
 import { protocolFunctions } from './spec-edit.ts';
 import { testsOfUncoveredFiles } from './uncovered-files.ts';
 
-type Unsearched = Pick<EditedBranches, 'unsearched' | 'reached'>;
+type Unsearched = Pick<EditedBranches, 'unsearched' | 'reached'> & { readonly editsMigration?: boolean };
+
+/** They compare the generated code with the chart, try every interleaving, and run the real tables. */
+const migrationTests = [
+  'test/model/migration-paths.test.ts',
+  'test/groups/migration-chart.test.ts',
+  'test/groups/migration.test.ts',
+];
 
 export function testsOfFunctions(root: string, edited: Unsearched): readonly string[] {
   // A project created from the Raft template has only some of the tests.
   const listed = edited.unsearched
     .flatMap((path) => testsOfUncoveredFiles.get(path) ?? [])
+    .concat(edited.editsMigration ? migrationTests : [])
     .filter((test) => existsSync(join(root, test)));
   return [...new Set([...listed, ...testsThatName(root, edited)])].sort();
 }

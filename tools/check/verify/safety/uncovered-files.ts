@@ -1,13 +1,9 @@
 /** The files of spec/ that no lemma covers. Their tests are the only evidence for an edit of them. */
 
-const migration = ['test/groups/migration-chart.test.ts', 'test/groups/migration.test.ts'];
 const serverPaths = 'test/model/server/random-walks.test.ts';
 const childChart = ['test/model/child-chart.test.ts', serverPaths];
 
 export const testsOfUncoveredFiles: ReadonlyMap<string, readonly string[]> = new Map([
-  ['spec/migration.ts', migration],
-  ['spec/rules/migration.ts', migration],
-  ['spec/machines/migration.machine.ts', migration],
   // The search encodes and decodes nothing.
   ['spec/log-record.ts', ['test/storage/log-record.test.ts', 'test/transport/frames.test.ts']],
   [

@@ -1,7 +1,7 @@
 /** A worker process that plants one edit at a time and searches for a violation. */
 
 import { serveTasks } from '../../../lib/worker-pool.ts';
-import { cpuClock, VERDICT_PHASES, within } from '../../search/cpu-budget.ts';
+import { cpuClock } from '../../search/cpu-budget.ts';
 import { type Severity, severityOf } from '../../search/finding.ts';
 import { plantedEdits } from './planted-edits.ts';
 import { EditPlanter } from './search-edit.ts';
@@ -11,8 +11,8 @@ export interface EditTask {
   readonly index: number;
   /** One search per seed, until a violation is found. */
   readonly seeds: readonly number[];
-  /** CPU time per search. */
-  readonly seconds: number;
+  /** Of each search. */
+  readonly phases: number;
 }
 
 export interface SearchedEdit {
@@ -31,7 +31,7 @@ export interface SearchedEdit {
 
 const planter = new EditPlanter();
 
-async function searchEdit({ index, seeds, seconds }: EditTask): Promise<SearchedEdit> {
+async function searchEdit({ index, seeds, phases: budget }: EditTask): Promise<SearchedEdit> {
   const search = await planter.plant(plantedEdits[index] as (typeof plantedEdits)[number]);
   let last: SearchedEdit | null = null;
   for (const seed of seeds) {
@@ -40,7 +40,7 @@ async function searchEdit({ index, seeds, seconds }: EditTask): Promise<Searched
     const { finding, phases } = search({
       seed,
       phasesAfterFinding: 0,
-      mayContinue: within(seconds, VERDICT_PHASES),
+      mayContinue: (done) => done < budget,
     });
     const { id = null, seen = null } = finding?.violation ?? {};
     last = {

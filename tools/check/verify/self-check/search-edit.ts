@@ -9,7 +9,7 @@ import { findEditedBranches } from '../safety/edited-branches.ts';
 import type { PlantedEdit } from './planted-edits.ts';
 
 type SearchEdit = (
-  options: Pick<SearchOptions, 'seed' | 'mayContinue' | 'phasesAfterFinding'>,
+  options: Pick<SearchOptions, 'seed' | 'isDeep' | 'mayContinue' | 'phasesAfterFinding'>,
 ) => SearchResult;
 
 export class EditPlanter {
@@ -20,9 +20,10 @@ export class EditPlanter {
     try {
       const overlay = await edit.plant(this.#copy);
       const { search, searchedBranches, generatedCore } = await loadEditedSearch(overlay);
-      const { affected } = findEditedBranches(this.#copy.folder, searchedBranches);
+      const { affected, charts } = findEditedBranches(this.#copy.folder, searchedBranches);
 
-      return (options) => search({ ...options, core: generatedCore, oldCore, affectedBranches: affected });
+      return (options) =>
+        search({ ...options, core: generatedCore, oldCore, charts, affectedBranches: affected });
     } finally {
       this.#copy.restore();
     }

@@ -6,14 +6,10 @@ import { join } from 'node:path';
 import { repository } from '../../../build/repository.ts';
 import { StatusLine } from '../../../lib/terminal/status-line.ts';
 import { runTasks } from '../../../lib/worker-pool.ts';
-import { SEARCH_SECONDS } from '../judge-edit.ts';
-import { SEARCH_V8_OPTIONS } from '../safety/search-safety.ts';
+import { SEARCH_PHASES, SEARCH_SEEDS, SEARCH_V8_OPTIONS } from '../safety/search-safety.ts';
 import type { EditTask, SearchedEdit } from './edit-worker.ts';
 import { hiddenBugs } from './hidden-bugs.ts';
 import { isExpected, otherBugs, type PlantedEdit, plantedEdits } from './planted-edits.ts';
-
-/** The seeds that `npm run verify` uses. */
-const SEEDS = [1, 2];
 
 export type Judgement = 'found' | 'missed' | 'hidden' | 'silent' | 'false alarm';
 
@@ -33,8 +29,8 @@ const startWorker = () =>
 export async function selfCheck(json: boolean): Promise<boolean> {
   const tasks: EditTask[] = plantedEdits.map((_, index) => ({
     index,
-    seeds: SEEDS,
-    seconds: SEARCH_SECONDS,
+    seeds: SEARCH_SEEDS,
+    phases: SEARCH_PHASES,
   }));
   const status = new StatusLine();
   const found = await runTasks<SearchedEdit>(tasks, {

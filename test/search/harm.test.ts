@@ -1,0 +1,96 @@
+/** From a broken lemma to a violation that users would see. */
+
+import { afterAll, expect, it } from 'vitest';
+import { generatedCore } from '../../runtime/raft/server-core.ts';
+import { Run } from '../../tools/check/search/cluster-run.ts';
+import { dangerOf } from '../../tools/check/search/danger.ts';
+import { checkRest, severityOf } from '../../tools/check/search/finding.ts';
+import { takePhase } from '../../tools/check/search/phases.ts';
+import { drawHarmfulMix, drawRound } from '../../tools/check/search/rounds.ts';
+import { RunEffects } from '../../tools/check/search/run-effects.ts';
+import { search } from '../../tools/check/search/search.ts';
+import { plantedBug } from '../../tools/check/verify/self-check/planted-edits.ts';
+import { EditPlanter } from '../../tools/check/verify/self-check/search-edit.ts';
+import { SeededRandom } from '../../tools/lib/seeded-random.ts';
+
+/** The length of one search of `verify --deep`. */
+const PHASES = 100_000;
+
+const planter = new EditPlanter();
+afterAll(() => planter.close());
+
+const plant = (file: string, from: string, to: string) =>
+  planter.plant(plantedBug({ id: file, name: file, why: '', path: `spec/rules/${file}`, from, to }));
+
+it.each([
+  {
+    name: 'a lease returns after a failed transfer',
+    edit: [
+      'transfer.ts',
+      '  if (transfer.token !== null) effects',
+      '  state.leaseIsRevoked = false;\n  if (transfer.token !== null) effects',
+    ],
+  },
+  {
+    name: 'a snapshot replaces the configurations after it',
+    edit: [
+      'install-snapshot.ts',
+      'forgetConfigurationsBefore(state, index);',
+      'restartConfigurations(state, index, snapshot.configuration);',
+    ],
+  },
+] as const)('if $name, a lemma breaks first, and the deep search shows the harm', async ({ edit }) => {
+  const [file, from, to] = edit;
+  const searchEdit = await plant(file, from, to);
+  const options = { seed: 3, mayContinue: (phases: number) => phases < PHASES };
+
+  const findings = [
+    searchEdit({ ...options, phasesAfterFinding: 0 }),
+    searchEdit({ ...options, isDeep: true }),
+  ];
+
+  expect(findings.map(({ finding }) => finding && severityOf(finding))).toEqual(['lemma', 'safety']);
+});
+
+it.each([
+  [' && hasFinishedItsWork(state);', ';', /n\d never applies entry/],
+  ['futureVoters.includes(id) || ', '', /n\d is never promoted/],
+  [' && isMajority(state.configuration, new Set([state.id, ...connected]))', '', /never steps down/],
+])('a cluster that quiesces without `%s` stalls', async (from, to, expected) => {
+  const searchEdit = await plant('rest.ts', from, to);
+
+  const { finding } = searchEdit({
+    seed: 1,
+    isDeep: true,
+    mayContinue: (phases) => phases < PHASES,
+  });
+
+  expect(finding).toMatchObject({
+    severity: 'liveness',
+    violation: { id: 'rest', seen: expect.stringMatching(expected) },
+  });
+});
+
+it('the deep search finds nothing in the unedited protocol', () => {
+  const { finding } = search({
+    core: generatedCore,
+    seed: 1,
+    isDeep: true,
+    mayContinue: (phases) => phases < 15_000,
+  });
+
+  expect(finding).toBeNull();
+});
+
+/** Otherwise the search would spend most of its time on harmless states. */
+it('no state of the unedited protocol looks dangerous, or stalls when it quiesces', () => {
+  const random = new SeededRandom(1);
+  for (let runs = 0; runs < 300; runs += 1) {
+    const run = Run.start(drawRound(random).settings, { core: generatedCore, effects: new RunEffects() });
+    const mix = drawHarmfulMix(random, []);
+    for (let phases = 0; phases < 20; phases += 1) {
+      takePhase(run, random, mix);
+      expect([dangerOf(run), checkRest(run)]).toEqual([0, null]);
+    }
+  }
+});

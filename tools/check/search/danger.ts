@@ -1,0 +1,114 @@
+/**
+ * Estimates how close a state is to a safety violation. Runs that are copied have no history, so this reads
+ * only the state. It guides the search, and never decides a verdict.
+ */
+
+import {
+  type ClusterHistory,
+  type ClusterView,
+  holds,
+  lastIndexOf,
+  type PreviousView,
+  type ServerView,
+  termIn,
+} from '../../../spec/cluster-view.ts';
+import { isUpToDate } from '../../../spec/lemmas/entry-tree.ts';
+import type { Lemma } from '../../../spec/lemmas/lemma.ts';
+import { lemmas } from '../../../spec/lemmas/proof.ts';
+import { isElectionQuorum, sameIds } from '../../../spec/lemmas/quorums.ts';
+import { votingServers } from '../../../spec/majorities.ts';
+import type { Run } from './cluster-run.ts';
+import { leads } from './safety-checker.ts';
+import { isSureToLead, type SearchedServer } from './searched-server.ts';
+
+/** The lemmas that a state alone can break. The later ones are further up in the proof. */
+const stateLemmas = ['I30', 'I13', 'I10', 'I21', 'I29', 'I3'].flatMap((id) =>
+  lemmas.filter((lemma) => lemma.id === id),
+);
+/** These look only at a new commit, so the last commit is presented to them as new. */
+const ofNewCommits = ['I21', 'I3'];
+
+/** 0 if the state breaks none of these lemmas; otherwise the rank of the highest one that it breaks. */
+export function dangerOf({ servers, safety }: Run): number {
+  const views = servers.map(
+    ({ live, disk }): ServerView => ({ running: true, role: live.role, state: live, disk: disk.contents }),
+  );
+  const byId = new Map(views.map((view) => [view.state.id, view]));
+  const committed = safety.committed.map((entry) => ({ entry, in: entry.term, by: [] }));
+  const breaks = ({ id, check }: Lemma, own: ServerView) =>
+    check?.(
+      own,
+      { running: true, role: own.role, currentTerm: own.state.currentTerm } as PreviousView,
+      { servers: byId, step: { server: own.state.id } } as unknown as ClusterView,
+      {
+        committed: ofNewCommits.includes(id) ? committed.slice(0, -1) : committed,
+      } as unknown as ClusterHistory,
+    );
+  return 1 + stateLemmas.findLastIndex((lemma) => views.some((own) => breaks(lemma, own)));
+}
+
+type Live = SearchedServer['live'];
+
+const endOf = (live: Live) => ({ index: lastIndexOf(live), term: termIn(live, lastIndexOf(live)) });
+const changeIndexOf = ({ configurations }: Live) => configurations.at(-1)?.index ?? 0;
+const bitsOf = (facts: readonly boolean[]) => facts.reduce((bits, fact) => 2 * bits + Number(fact), 0);
+
+/**
+ * Describes how the servers stand to the newest leader: once for all its rivals, and once for each follower.
+ * There are far fewer such situations than state classes, so a search can return to the rare ones often.
+ */
+export function situationsOf(run: Run): readonly string[] {
+  const { servers } = run;
+  const newest = (one: SearchedServer, other: SearchedServer) =>
+    Number(leads(other.live)) - Number(leads(one.live)) || other.live.currentTerm - one.live.currentTerm;
+  const { live: leader } = servers.toSorted(newest)[0] as SearchedServer;
+  const rivals = servers.filter(({ live }) => live !== leader && (leads(live) || couldWin(live, servers)));
+  const ofLeader = bitsOf([
+    leads(leader),
+    leader.configuration.oldVoters.length > 0,
+    changeIndexOf(leader) > leader.commitIndex,
+    termIn(leader, leader.commitIndex) === leader.currentTerm,
+    servers.some((server) => isSureToLead(server, run.clockOf(server))),
+  ]);
+  return [
+    `${ofLeader}: ${[...new Set(rivals.map(({ live }) => describeRival(live, leader)))].sort()}`,
+    ...servers.flatMap((one) => (leader.followers.has(one.live.id) ? describeFollower(one, leader) : [])),
+  ];
+}
+
+function couldWin(live: Live, servers: readonly SearchedServer[]): boolean {
+  const isVote = (id: string) =>
+    servers.some((voter) => voter.live.id === id && isUpToDate(endOf(live), endOf(voter.live)));
+  return votingServers(live.configuration).includes(live.id) && isElectionQuorum(live.configuration, isVote);
+}
+
+/** A rival leads an earlier term, or could win an election. Most harm needs one. */
+function describeRival(live: Live, leader: Live): number {
+  const last = live.log.at(-1);
+  const conflicts = last !== undefined && !holds(leader, last);
+  return bitsOf([
+    leads(live),
+    live.currentTerm > leader.currentTerm,
+    conflicts,
+    conflicts && termIn(leader, last.index) < last.term,
+    live.configuration.oldVoters.length > 0,
+    !sameIds(live.configuration.voters, leader.configuration.voters),
+    leader.configuration.voters.includes(live.id),
+  ]);
+}
+
+/** What the leader knows of a follower's log, what that log really has, and what a snapshot would replace. */
+function describeFollower({ live }: SearchedServer, leader: Live): string {
+  const { matchIndex = 0, role = '' } = leader.followers.get(live.id) ?? {};
+  const snapshotIndex = leader.snapshot?.lastIncludedIndex ?? 0;
+  const agrees = termIn(live, lastIndexOf(live)) === termIn(leader, lastIndexOf(live));
+  return `follower ${bitsOf([
+    matchIndex < leader.logStart.index,
+    matchIndex < lastIndexOf(live),
+    role.startsWith('snapshot'),
+    lastIndexOf(live) > snapshotIndex && agrees,
+    live.commitIndex < snapshotIndex,
+    changeIndexOf(live) > snapshotIndex && agrees,
+    live.incomingSnapshot !== null,
+  ])}`;
+}

@@ -1,0 +1,88 @@
+/**
+ * `verify --deep`: long searches for a violation that users would see. They are numbered by their seeds, and
+ * independent, so any machine can run any of them.
+ */
+
+import type { ChildProcess } from 'node:child_process';
+import { availableParallelism } from 'node:os';
+import { type Shard, shareOf } from '../../../lib/shard.ts';
+import { isFinal, type Severity } from '../../search/finding.ts';
+import { type PreparedSearch, runWorker } from './search-safety.ts';
+import type { ReportedFinding } from './search-worker.ts';
+
+export interface DeepOptions {
+  /** Of all shards together. It may be infinite. */
+  readonly searches: number;
+  readonly shard: Shard;
+  /** Of each search. */
+  readonly phases: number;
+}
+
+export interface DeepSearch {
+  readonly seed: number;
+  readonly phases: number;
+  /** The number of transitions that it took. */
+  readonly transitions: number;
+  /** The id of the property or lemma. Null if the search found nothing. */
+  readonly violation: string | null;
+  readonly severity: Severity | null;
+}
+
+interface DeepEvents {
+  /** Gets the phases of all searches so far. */
+  readonly onProgress: (phases: number) => void;
+  readonly onFinding: (finding: ReportedFinding) => void;
+}
+
+/** Many edits only stall the cluster, so a liveness violation leaves this many searches for a worse one. */
+const SEARCHES_AFTER_STALL = 6;
+
+/** Returns the searches that have ended. Ctrl-C ends all of them, as a safety violation does. */
+export async function searchDeeply(
+  prepared: PreparedSearch,
+  options: DeepOptions,
+  { onProgress, onFinding }: DeepEvents,
+): Promise<readonly DeepSearch[]> {
+  const searches: DeepSearch[] = [];
+  const children: ChildProcess[] = [];
+  const done = new Map<number, number>();
+  const indexes = shareOf(options.searches, options.shard);
+  const stop = () => {
+    indexes.return();
+    for (const child of children) child.kill();
+  };
+  const runSearches = async () => {
+    for (const index of indexes) {
+      const task = { seed: index + 1, phases: options.phases, isDeep: true };
+      const result = await runWorker(prepared, task, {
+        onStart: (child) => children.push(child),
+        onProgress: (phases) =>
+          onProgress([...done.set(index, phases).values()].reduce((sum, one) => sum + one)),
+      });
+      if (result === null) return;
+      const { phases, branches, counterexample: found } = result;
+      const outcome = { violation: found?.violation.id ?? null, severity: found?.severity ?? null };
+      searches.push({ seed: task.seed, phases, transitions: branches.length, ...outcome });
+      if (found !== null) onFinding(found);
+      const stall = searches.findIndex(({ severity }) => severity === 'liveness');
+      if (
+        (found !== null && isFinal(found)) ||
+        (stall >= 0 && searches.length > stall + SEARCHES_AFTER_STALL)
+      )
+        stop();
+    }
+  };
+  // A search that is evicted from its machine must not look as if it were complete.
+  const abort = () => {
+    process.exitCode = 143;
+    stop();
+  };
+  process.on('SIGINT', stop).on('SIGTERM', abort);
+  try {
+    await Promise.all(Array.from({ length: availableParallelism() }, runSearches));
+  } finally {
+    stop();
+    process.off('SIGINT', stop).off('SIGTERM', abort);
+  }
+  return searches.sort((one, other) => one.seed - other.seed);
+}

@@ -139,7 +139,7 @@ async function applyRestricted(file: string, namespace: string): Promise<number>
   await create('/api/v1/namespaces', { metadata: { name: namespace, labels } });
   // No controller runs that would create the service account, the pods and their volumes.
   await create(`/api/v1/namespaces/${namespace}/serviceaccounts`, { metadata: { name: 'default' } });
-  const manifest = readFileSync(join(repository, 'runtime/server/deploy', file), 'utf8');
+  const manifest = readFileSync(join(repository, file), 'utf8');
   let pods = 0;
   for (const object of parseAllDocuments(manifest).map((document) => document.toJS())) {
     const api = object.apiVersion === 'v1' ? '/api/v1' : `/apis/${object.apiVersion}`;
@@ -151,18 +151,22 @@ async function applyRestricted(file: string, namespace: string): Promise<number>
       name,
       persistentVolumeClaim: { claimName: name },
     }));
-    const spec = { ...template.spec, volumes: [...template.spec.volumes, ...claims] };
+    const spec = { ...template.spec, volumes: [...(template.spec.volumes ?? []), ...claims] };
     await create(`/api/v1/namespaces/${namespace}/pods`, { metadata: { name: `pod-${++pods}` }, spec });
   }
   return pods;
 }
 
 test('Kubernetes accepts the manifest for a program that uses the library', async () => {
-  expect(await applyRestricted('kubernetes-library.yaml', 'library')).toBe(3);
+  expect(await applyRestricted('runtime/server/deploy/kubernetes-library.yaml', 'library')).toBe(3);
+});
+
+test('Kubernetes accepts the Job for long searches', async () => {
+  expect(await applyRestricted('tools/check/long-search.yaml', 'search')).toBe(1);
 });
 
 test('Kubernetes accepts the manifests, and reads lists from its cache', async () => {
-  expect(await applyRestricted('kubernetes.yaml', 'server')).toBe(1);
+  expect(await applyRestricted('runtime/server/deploy/kubernetes.yaml', 'server')).toBe(1);
 
   // Kubernetes falls back to the store if its cache does not catch up within three seconds.
   const metricsAfterList = async () => {

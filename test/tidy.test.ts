@@ -57,6 +57,8 @@ describe('a planted violation is found:', () => {
     ['runtime/groups/a.ts', "import { x } from '../tables/table.ts';"],
     ['runtime/tables/a.ts', "import { x } from 'node:zlib';"],
     ['runtime/node/a.ts', "import { x } from '../server/raft-backend.ts';"],
+    ['runtime/actors/a.ts', "import { x } from '../raft/errors.ts';"],
+    ['runtime/index.ts', "export { x } from './actors/index.ts';"],
     ['tools/trace/a.ts', "import { x } from '../check/simulate/plan.ts';"],
     ['tools/check/a.ts', "import { x } from '../new-folder/a.ts';"],
     ['runtime/node/a.ts', "import { x } from '../../spec/state.ts';"],

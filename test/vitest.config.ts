@@ -41,6 +41,7 @@ const projects = [
     name: 'system:runtime',
     include: [
       'test/fuzz/**/*.test.ts',
+      'test/actors/{backup,large-values,random-charts}.test.ts',
       'test/clients/{client-tables,fuzzed-port,sockets}.test.ts',
       'test/api/{etcd-fixes,paged-range}.test.ts',
       'test/auth/{new-passwords,signing-key}.test.ts',
@@ -62,6 +63,7 @@ const projects = [
     include: [
       'test/{bench,deploy,inspect,judge,maintenance,packaging,terminal,top,trace}/**/*.test.ts',
       'test/kit/{checker,commands}/**/*.test.ts',
+      'test/actors/xstate-versions.test.ts',
       'test/{explore,mutate,search,simulate,variants,verify}/**/*.test.ts',
       'test/kit/compiler/corner-cases.test.ts',
       'test/generate/{labyrinth,many-guards,new-message,refused-children,single-errors}.test.ts',
@@ -75,7 +77,7 @@ const projects = [
     name: 'runtime',
     include: [
       'test/{clients,contracts,groups,locks,machines,maps,raft-node,sessions,storage,store}/**/*.test.ts',
-      'test/{api,auth,http2,tls,transport}/**/*.test.ts',
+      'test/{actors,api,auth,http2,tls,transport}/**/*.test.ts',
     ],
     setupFiles: pacedClock,
   },

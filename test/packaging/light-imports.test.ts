@@ -1,4 +1,4 @@
-/** A program that uses the library does not pay for loading the etcd server. */
+/** A program that uses the library does not pay for loading the etcd server, and needs no XState. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,8 +8,8 @@ import { repository } from '../../tools/build/repository.ts';
 
 const { exports: entries } = JSON.parse(readFileSync(join(repository, 'package.json'), 'utf8'));
 
-/** The files and packages of the etcd server that Node loads when it imports this file. */
-async function serverModulesOf(file: string): Promise<readonly string[]> {
+/** The files and packages that Node loads when it imports this file. */
+async function modulesOf(file: string): Promise<readonly string[]> {
   const { metafile } = await build({
     absWorkingDir: repository,
     entryPoints: [file],
@@ -24,8 +24,13 @@ async function serverModulesOf(file: string): Promise<readonly string[]> {
   for (const path of loaded)
     for (const { kind, path: imported } of metafile.inputs[path]?.imports ?? [])
       if (kind !== 'dynamic-import') loaded.add(imported);
-  return [...loaded].filter((path) => /^(@connectrpc|@bufbuild|zod|pino)|server\/(api|http2)\//.test(path));
+  return [...loaded];
 }
+
+const serverModulesOf = async (file: string) =>
+  (await modulesOf(file)).filter((path) =>
+    /^(@connectrpc|@bufbuild|zod|pino)|server\/(api|http2)\//.test(path),
+  );
 
 it.each(Object.keys(entries))('the entry point %s loads nothing of the etcd API', async (name) => {
   expect(await serverModulesOf(entries[name].default ?? entries[name])).toEqual([]);
@@ -34,3 +39,12 @@ it.each(Object.keys(entries))('the entry point %s loads nothing of the etcd API'
 it('a module that does load it is found', async () => {
   expect(await serverModulesOf('dist/runtime/server/api/api-server.js')).toContain('@connectrpc/connect');
 });
+
+it.each(Object.keys(entries))(
+  'the entry point %s loads XState only if it is that of actors',
+  async (name) => {
+    const modules = await modulesOf(entries[name].default ?? entries[name]);
+
+    expect(modules.includes('xstate')).toBe(name === './actors');
+  },
+);

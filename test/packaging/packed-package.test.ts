@@ -3,11 +3,11 @@
  * if the compiler checks the types of all dependencies.
  */
 
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import {
   type Member,
@@ -98,6 +98,22 @@ it('has a test cluster, also as CommonJS', () => {
   expect(packed.run('--no-experimental-require-module', '--input-type=commonjs', '--eval', script)).toBe(
     'hello',
   );
+});
+
+it('has durable actors, also as CommonJS, once XState is installed', () => {
+  const folder = join(packed.project, 'node_modules/xstate');
+  const script = `
+    const { actorStore, openActors } = require('raftchart/actors');
+    const door = require('xstate').createMachine({ id: 'door', initial: 'shut', states: { shut: {} } });
+    require('raftchart/testing').testCluster({ machines: [actorStore] }).then(async (cluster) => {
+      console.log((await openActors(cluster, door).start('front')).value);
+      await cluster.close();
+    });`;
+  packed.link('xstate', 'xstate');
+  onTestFinished(() => rmSync(folder));
+
+  for (const flags of [[], ['--no-experimental-require-module']])
+    expect(packed.run(...flags, '--input-type=commonjs', '--eval', script)).toBe('shut');
 });
 
 it('has the command line', () => {

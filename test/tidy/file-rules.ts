@@ -8,7 +8,7 @@ type FileRule = (file: SourceFile) => readonly string[];
 const isTypeScript = (path: string) => path.endsWith('.ts');
 const isPure = (path: string) => /^(spec|generated)\//.test(path);
 const isBrowserSafe = (path: string) =>
-  isPure(path) || (/^runtime\//.test(path) && !/^runtime\/(node|server)\//.test(path));
+  isPure(path) || (/^runtime\//.test(path) && !/^runtime\/(node|server|actors)\//.test(path));
 const isCompiledElsewhere = (path: string) => path.endsWith('_pb.ts');
 
 function withoutComments(text: string): string {

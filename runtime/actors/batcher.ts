@@ -1,0 +1,63 @@
+/** Commits the changes of one turn of the event loop in one command, which costs much less than one each. */
+
+import { setImmediate } from 'node:timers';
+import type { Change, Committed } from './store.ts';
+
+/** This keeps a command within a few milliseconds. A larger change travels alone. */
+const MAX_WEIGHT = 256 * 1024;
+/** Each record, task or message costs about as much as this many characters. */
+const ITEM_WEIGHT = 2048;
+
+interface Waiting {
+  readonly change: Change;
+  readonly resolve: (result: Committed | null) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+type Send = (changes: Change[]) => Promise<readonly (Committed | null)[]>;
+
+export class Batcher {
+  readonly #send: Send;
+  #batch: Waiting[] = [];
+  #weight = 0;
+
+  constructor(send: Send) {
+    this.#send = send;
+  }
+
+  /** Resolves with null after a conflict. */
+  commit(change: Change): Promise<Committed | null> {
+    const { state, added, removed, messages } = change;
+    const texts = [
+      state,
+      ...removed,
+      ...added.map(({ work }) => work),
+      ...messages.map((one) => one.message),
+    ];
+    const weight = texts.reduce((sum, text) => sum + ITEM_WEIGHT + text.length, 0);
+    if (this.#weight + weight > MAX_WEIGHT) this.#flush();
+    if (this.#batch.length === 0) setImmediate(() => this.#flush());
+    this.#weight += weight;
+    return new Promise((resolve, reject) => this.#batch.push({ change, resolve, reject }));
+  }
+
+  #flush(): void {
+    if (this.#batch.length > 0) void this.#run(this.#batch);
+    this.#batch = [];
+    this.#weight = 0;
+  }
+
+  async #run(batch: readonly Waiting[]): Promise<void> {
+    try {
+      const results = await this.#send(batch.map(({ change }) => change));
+      for (const [index, { resolve }] of batch.entries()) resolve(results[index] ?? null);
+    } catch (error) {
+      // The reserve of a full store admits only small commands, so each change gets a chance of its own.
+      const isSplit = batch.length > 1 && (error as Error).name === 'StoreFullError';
+      for (const waiting of batch) {
+        if (isSplit) void this.#run([waiting]);
+        else waiting.reject(error);
+      }
+    }
+  }
+}

@@ -1,0 +1,60 @@
+/** A user's machine with its options, after the check that it can be durable. */
+
+import type { AnyStateMachine, InspectionEvent, Observer, StateValue } from 'xstate';
+import { NotDurableError } from './actor-errors.ts';
+import { isChartName } from './addresses.ts';
+import { checkOptions, invalid } from './check-options.ts';
+import { actorNames, isMachine, obstaclesIn } from './interpreter.ts';
+
+export interface StoredPosition {
+  readonly value: StateValue;
+  // biome-ignore lint/suspicious/noExplicitAny: an earlier version of the chart has defined this type.
+  readonly context: any;
+}
+
+export interface RetryPolicy {
+  /** How often the promise runs before the chart gets its error. Default: without end. */
+  readonly attempts?: number;
+  /** The pause after the first failure. It doubles each time, up to an hour. Default: 1,000. */
+  readonly delayMs?: number;
+}
+
+export interface ActorsOptions {
+  /** Runs a rejected promise again with the same idempotency key, by its name in `actors`. */
+  readonly retries?: Readonly<Record<string, RetryPolicy>>;
+  /** How long a finished actor can be read, and its id stays taken. At least a minute. Default: one day. */
+  readonly retainMs?: number;
+  /** A process with a lower version leaves an actor alone once a higher one has written it. Default: 1. */
+  readonly version?: number;
+  /** Converts what a lower version has stored. It is called for the actor, and for each child machine. */
+  readonly migrate?: (stored: StoredPosition, from: { version: number; machineId: string }) => StoredPosition;
+  /** As in XState's `createActor`. It gets the steps that this process commits. */
+  readonly inspect?: Observer<InspectionEvent> | ((event: InspectionEvent) => void);
+}
+
+export interface Chart extends ActorsOptions {
+  readonly machine: AnyStateMachine;
+  readonly retainMs: number;
+  readonly version: number;
+}
+
+const DAY_MS = 86_400_000;
+
+/** Throws InvalidOptionsError or NotDurableError. */
+export function chartOf(machine: AnyStateMachine, options: ActorsOptions): Chart {
+  if (!isMachine(machine))
+    throw invalid('Cannot open actors without a machine. Pass what createMachine returns.');
+  const obstacles = new Set(obstaclesIn(machine));
+  if (machine.config.id === undefined || !isChartName(machine.id))
+    obstacles.add('The machine needs an id of 1 to 64 bytes without "/", which names its stored actors.');
+  if (obstacles.size > 0)
+    throw new NotDurableError([`Cannot make "${machine.id}" durable:`, ...obstacles].join('\n- '));
+
+  const types = { retries: 'object', migrate: 'function', inspect: 'function or object' };
+  checkOptions('openActors', options, { ...types, retainMs: [60_000], version: [1] });
+  const { retries = {}, retainMs = DAY_MS, version = 1 } = options;
+  checkOptions('retries', retries, Object.fromEntries(actorNames(machine).map((name) => [name, 'object'])));
+  for (const [name, policy] of Object.entries(retries))
+    checkOptions(`retries.${name}`, policy, { attempts: [1, Number.POSITIVE_INFINITY], delayMs: [0] });
+  return { ...options, machine, retainMs, version };
+}

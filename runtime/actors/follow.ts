@@ -1,0 +1,78 @@
+/** Follows one actor through the commits of this process, and through a watch of its record. */
+
+import { clearTimeout, setTimeout } from 'node:timers';
+import { NodeStoppedError } from '../index.ts';
+import { NoSuchActorError } from './actor-errors.ts';
+import type { Committer, Step } from './committer.ts';
+import { NEVER } from './store.ts';
+
+/** A watch costs as much as several steps, and is rarely needed while this process runs the actor's tasks. */
+const WATCH_DELAY_MS = 1000;
+
+/** Without a record, as after a deletion, the actor must be read. */
+type Report = Partial<Step> & { readonly error?: unknown };
+
+const isLater = ({ record }: Report, other: Report) => (record?.atMs ?? 0) > (other.record?.atMs ?? NEVER);
+
+/** Yields the current step and later ones, until the actor finishes or `signal` is aborted. */
+export async function* follow(committer: Committer, address: string, signal: AbortSignal | undefined) {
+  /** Only the latest report is kept. */
+  let unread: Report | undefined;
+  let onReport = () => {};
+  const wake = () => onReport();
+  const unsubscribe = subscribe(committer, address, (report) => {
+    // The two sources can overtake each other.
+    if (unread === undefined || isLater(report, unread)) unread = report;
+    else unread = { error: unread.error ?? report.error };
+    wake();
+  });
+  signal?.addEventListener('abort', wake);
+  try {
+    let last = await latest(committer, address, {});
+    yield last;
+    while (!last.record.isFinished && !signal?.aborted) {
+      await new Promise<void>((resolve) => {
+        onReport = resolve;
+        if (unread !== undefined) resolve();
+      });
+      const report = unread ?? last;
+      unread = undefined;
+      const next = await latest(committer, address, report, last);
+      if (next.record.stamp !== last.record.stamp) yield next;
+      last = next;
+    }
+  } finally {
+    signal?.removeEventListener('abort', wake);
+    unsubscribe();
+  }
+}
+
+/** A member that lags can report a record that is older than the `last` one. In doubt, this reads. */
+async function latest(committer: Committer, address: string, report: Report, last?: Step): Promise<Step> {
+  if (report.error !== undefined) throw report.error;
+  if (last !== undefined && report.record?.stamp === last.record.stamp) return last;
+  if (last !== undefined && isLater(report, last)) return report as Step;
+  const { record } = await committer.load(address);
+  if (record === undefined) throw new NoSuchActorError(address);
+  return { record };
+}
+
+/** Returns the function that unsubscribes. */
+function subscribe({ store, steps, workers }: Committer, key: string, listener: (report: Report) => void) {
+  let watching: AbortController | undefined;
+  const watch = async () => {
+    watching = new AbortController();
+    for await (const { value } of store.state.actors.watch({ key, signal: watching.signal }))
+      listener(value === undefined ? {} : { record: value });
+    if (!watching.signal.aborted)
+      throw new NodeStoppedError(`Cannot watch ${key}: the node or client was closed. Open another one.`);
+  };
+  const delayMs = [...workers].some((worker) => worker.isRunning(key)) ? WATCH_DELAY_MS : 0;
+  const timer = setTimeout(() => watch().catch((error) => listener({ error })), delayMs);
+  steps.on(key, listener);
+  return () => {
+    steps.off(key, listener);
+    clearTimeout(timer);
+    watching?.abort();
+  };
+}

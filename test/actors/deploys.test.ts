@@ -1,0 +1,243 @@
+/** The sixth month: changed charts, events that throw, retention and a full store. */
+
+import { describe, expect, it } from 'vitest';
+import { type AnyStateNodeConfig, assign, createMachine, fromPromise, raise, sendTo } from 'xstate';
+import { type ActorsOptions, actorStore, openActors } from '../../runtime/actors/index.ts';
+import { openMachine, openMap } from '../../runtime/index.ts';
+import { all, DAY_MS, isDone, newShop, problemsOf, startCluster, startWorker } from './opened-actors.ts';
+
+type States = Record<string, AnyStateNodeConfig>;
+
+/** Starts the actor `a` in the first of the states. `deploy` opens the same actors with another chart. */
+async function deployed(states: States, implementations = {}) {
+  const cluster = await startCluster();
+  const deploy = (next: States, options?: ActorsOptions, provided = implementations) => {
+    const config = {
+      id: 'm',
+      context: {},
+      initial: Object.keys(next)[0],
+      states: { ...next, end: { type: 'final' } },
+    };
+    return openActors(cluster, createMachine(config as never, provided), options);
+  };
+  const first = deploy(states);
+  await first.start('a');
+  return { cluster, first, deploy };
+}
+
+const named = (name: string, message = '') => ({ name, message: expect.stringContaining(message) });
+const touch = { type: 'touch' };
+
+describe('a deploy', () => {
+  it('that removes a state needs migrate, after which older processes leave the actor alone', async () => {
+    const { first, deploy } = await deployed({ old: {} });
+    await expect(deploy({ fresh: {} }).send('a', touch)).rejects.toMatchObject(
+      named('ChartChangedError', 'migrate'),
+    );
+    expect(await all(deploy({ fresh: {} }).list())).toMatchObject([{ id: 'a', value: 'old' }]);
+
+    const second = deploy(
+      { fresh: {} },
+      { version: 2, migrate: (_, from) => ({ value: 'fresh', context: from }) },
+    );
+
+    const expected = { value: 'fresh', context: { version: 1, machineId: 'm' } };
+    expect(await second.send('a', touch)).toMatchObject(expected);
+    await expect(first.send('a', touch)).rejects.toMatchObject(named('ChartChangedError', 'version 2'));
+  });
+
+  it('that renames a state keeps its promise and its timer', async () => {
+    const state = {
+      invoke: { src: 'job', onDone: { actions: assign({ result: 7 }) } },
+      after: { [2 * DAY_MS]: 'end' },
+    };
+    const { cluster, deploy } = await deployed(
+      { old: state },
+      { actors: { job: fromPromise(async () => {}) } },
+    );
+    await cluster.advance(DAY_MS);
+
+    const second = deploy(
+      { fresh: state },
+      { version: 2, migrate: (stored) => ({ ...stored, value: 'fresh' }) },
+    );
+    startWorker(second);
+    await second.waitFor('a', ({ context }) => context.result === 7);
+    await cluster.advance(DAY_MS);
+
+    await second.waitFor('a', isDone);
+  });
+
+  it('that adds an invoke to an active state is refused for that actor, which can still be stopped', async () => {
+    const { first, deploy } = await deployed({ waiting: {} });
+    const second = deploy({ waiting: { invoke: { src: fromPromise(async () => {}) } } });
+
+    await expect(second.send('a', touch)).rejects.toMatchObject(
+      named('ChartChangedError', 'has not started'),
+    );
+    await second.stop('a');
+
+    expect((await first.getSnapshot('a'))?.status).toBe('stopped');
+  });
+
+  it.each([
+    ['a number', (days: number) => [{ waiting: { after: { [days * DAY_MS]: 'end' } } }, {}]],
+    [
+      'a name',
+      (days: number) => [{ waiting: { after: { due: 'end' } } }, { delays: { due: days * DAY_MS } }],
+    ],
+  ] as [string, (days: number) => [States, object]][])(
+    'that edits a delay, given as %s, keeps its start',
+    async (_, chart) => {
+      const { cluster, deploy } = await deployed(...chart(2));
+      const withDays = (days: number) => deploy(chart(days)[0], {}, chart(days)[1]);
+      await cluster.advance(3 * DAY_MS);
+
+      expect((await withDays(9).send('a', touch)).value).toBe('waiting');
+      const shorter = withDays(3);
+      startWorker(shorter);
+      await shorter.resume('a');
+
+      await shorter.waitFor('a', isDone);
+    },
+  );
+});
+
+describe('an event on which the chart throws', () => {
+  const count = assign({ count: ({ context }) => (context.count ?? 0) + 1 });
+  const statesWith = (poison: unknown) =>
+    ({
+      waiting: {
+        entry: ['good', 'poison', 'good'].map((type, delay) => raise({ type }, { delay })),
+        on: { good: { actions: count }, poison: { actions: poison } },
+      },
+    }) as States;
+
+  async function stuck() {
+    const opened = await deployed(statesWith(assign(() => JSON.parse('{'))));
+    const { worker } = startWorker(opened.first);
+    expect(await problemsOf(opened.first)).toEqual([
+      { id: 'a', kind: 'event', message: expect.stringMatching(/^Syntax/) },
+    ]);
+    await worker.close();
+    return opened;
+  }
+
+  it('blocks later events, and is delivered after the fix', async () => {
+    const { first, deploy } = await stuck();
+    await expect(first.send('a', touch)).rejects.toMatchObject(named('ActorStuckError', 'SyntaxError'));
+    expect((await first.getSnapshot('a'))?.context.count).toBe(1);
+
+    const fixed = deploy(statesWith(count));
+    startWorker(fixed);
+    await fixed.resume('a');
+
+    await fixed.waitFor('a', ({ context }) => context.count === 3);
+    expect(await all(fixed.problems())).toEqual([]);
+  });
+
+  it('is the only one that skip discards', async () => {
+    const { first } = await stuck();
+
+    await first.skip('a');
+    await first.skip('a');
+
+    startWorker(first);
+    await first.waitFor('a', ({ context }) => context.count === 2);
+  });
+
+  it('does not make its promise run again', async () => {
+    let runs = 0;
+    const src = fromPromise(async () => ++runs);
+    const statesWithResult = (actions: unknown) =>
+      ({ busy: { invoke: { src, onDone: { target: 'end', actions } } } }) as States;
+    const { first, deploy } = await deployed(statesWithResult(assign(() => JSON.parse('{'))));
+    const { worker } = startWorker(first);
+    await problemsOf(first);
+    await worker.close();
+
+    const fixed = deploy(statesWithResult([]));
+    startWorker(fixed);
+    await fixed.resume('a');
+
+    await fixed.waitFor('a', isDone);
+    expect(runs).toBe(1);
+  });
+
+  it('is kept from senders after it has killed the workers', async () => {
+    const { cluster, first } = await deployed({ waiting: { after: { 0: 'end' } } });
+    const claim = { chart: 'm', lane: 'wake', limit: 1, leaseMs: 0, maxCrashes: 1 } as const;
+
+    for (const owner of ['dead', 'next'])
+      await openMachine(cluster, actorStore).commands.claim({ ...claim, owner });
+
+    await expect(first.send('a', touch)).rejects.toMatchObject(named('ActorStuckError', 'died'));
+  });
+});
+
+describe('the store', () => {
+  it('deletes a finished actor after retainMs with all that belongs to it, and frees its id', async () => {
+    const { cluster, first } = await deployed({ waiting: { after: { [9 * DAY_MS]: 'end' } } });
+    const entry = Array(150).fill(sendTo(({ system }) => system.get('m/a'), touch));
+    const writers = openActors(cluster, createMachine({ id: 'writer', entry }));
+    await writers.start('w');
+    await first.stop('a');
+    expect((await first.start('a')).status).toBe('stopped');
+
+    await cluster.advance(DAY_MS);
+    startWorker(first);
+
+    await expect.poll(() => first.getSnapshot('a')).toBeUndefined();
+    expect((await first.metrics()).stored).toEqual({ actors: 1, tasks: 0, messages: 0, problems: 0 });
+    expect(await openMachine(cluster, actorStore).state.queue.entries()).toEqual(new Map());
+    expect((await first.start('a')).status).toBe('active');
+  });
+
+  it('refuses new actors when it is full, while the others finish and make room', async () => {
+    const cluster = await startCluster({ quotaBytes: 100_000 });
+    const { order } = newShop();
+    const orders = openActors(
+      cluster,
+      order.provide({ actors: { charge: fromPromise(async () => 'paid' as unknown) as never } }),
+    );
+    const ids: string[] = [];
+    const fill = async () => {
+      for (;;) ids.push(await orders.start(`${ids.length}`, { cents: 1 }).then(() => `${ids.length}`));
+    };
+    await expect(fill()).rejects.toMatchObject({ name: 'StoreFullError' });
+
+    startWorker(orders, { concurrency: 10 });
+    for (const id of ids) await orders.send(id, { type: 'approve' });
+    await Promise.all(ids.map((id) => orders.waitFor(id, isDone)));
+    await cluster.advance(DAY_MS);
+    startWorker(orders);
+
+    await expect.poll(async () => (await orders.metrics()).stored.actors).toBe(0);
+    await orders.start('again', { cents: 1 });
+  });
+
+  it('admits steps into its reserve that would not fit as one command', async () => {
+    const cluster = await startCluster({ quotaBytes: 100_000 });
+    const actors = openActors(
+      cluster,
+      createMachine({ id: 'm', on: { touch: { actions: assign({ text: 'x'.repeat(2000) }) } } }),
+    );
+    const ids = [...'abcd'];
+    await Promise.all(ids.map((id) => actors.start(id)));
+    const fill = async () => {
+      for (let key = 0; ; key++) await openMap(cluster, 'other').set(`${key}`, 'x'.repeat(5000));
+    };
+    await expect(fill()).rejects.toMatchObject({ name: 'StoreFullError' });
+
+    await Promise.all(ids.map((id) => actors.send(id, touch)));
+  });
+
+  it('reports how long work is overdue', async () => {
+    const { cluster, first } = await deployed({ waiting: { after: { [DAY_MS]: 'end' } } });
+    expect(await first.metrics()).toMatchObject({ overdueMs: 0, steps: 1, conflicts: 0 });
+
+    await cluster.advance(3 * DAY_MS);
+
+    expect(Math.round((await first.metrics()).overdueMs / DAY_MS)).toBe(2);
+  });
+});

@@ -1,0 +1,8 @@
+/** To replay a failure, pass its title to vitest: `-t 'seed 17$'`. CHART_SEEDS sets the number of seeds. */
+
+import { it } from 'vitest';
+import { compareWithXState } from './compare-with-xstate.ts';
+
+const seeds = Array.from({ length: Number(process.env.CHART_SEEDS ?? 60) }, (_, index) => index + 1);
+
+it.each(seeds)("a durable actor has the states and effects of XState's own: seed %i", compareWithXState);

@@ -35,17 +35,20 @@ it('an error in an example is found', () => {
   expect(errorsIn('mistake.ts')).toEqual([expect.stringContaining("'unknown' does not exist")]);
 });
 
-it('the example of a test passes without a network', () => {
+it.each([
+  ['orders', 2],
+  ['order', 1],
+])('the example %s.test.ts passes without a network', (name, count) => {
   const { status, stdout } = spawnSync(
     process.execPath,
-    ['--test-reporter=tap', 'docs/library/orders.test.js'],
+    ['--test-reporter=tap', `docs/library/${name}.test.js`],
     {
       cwd: folder,
       encoding: 'utf8',
     },
   );
 
-  expect(stdout).toContain('# pass 2');
+  expect(stdout).toContain(`# pass ${count}`);
   expect(status).toBe(0);
 });
 
@@ -68,4 +71,20 @@ it('the example of a service is ready, has metrics, and ends when it gets SIGTER
   expect(metrics).toContain('raftchart_role{role="leader"');
   expect(metrics).toContain('etcd_disk_wal_fsync_duration_seconds_bucket');
   expect(exitCode).toBe(0);
+});
+
+it('the example of a durable actor charges once, survives SIGKILL, and ends when it gets SIGTERM', async () => {
+  const code = readFileSync(join(folder, 'docs/library/shop.js'), 'utf8');
+  const peers = `peers = { n1: '127.0.0.1:${await freePortRun(1)}' };`;
+  writeFileSync(join(folder, 'docs/library/one-shop.js'), code.replace(/peers = .*/, peers));
+
+  let printed = '';
+  for (const signal of ['SIGKILL', 'SIGTERM'] as const) {
+    const shop = new TestProcess([process.execPath, 'one-shop.js'], { cwd: join(folder, 'docs/library') });
+    await shop.until(() => shop.stdout.includes('isCharged: true'));
+    expect((await shop.end(signal)).code).toBe(signal === 'SIGTERM' ? 0 : null);
+    printed += shop.stdout;
+  }
+
+  expect(printed.match(/^charge 500 key \w{32}$/gm)).toHaveLength(1);
 });

@@ -1,7 +1,15 @@
 /** `verify` in a project that was not made for the kit: it checks the machines in place, and runs nothing. */
 
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
@@ -145,4 +153,19 @@ export default system({
 
   expect(text.match(/^(UNSAFE|SAFE|OPEN)\b/gm)).toEqual(['UNSAFE']);
   expect(code).toBe(1);
+});
+
+it("finds the bug in the manual's durable actor as the page shows, and none after the page's fix", () => {
+  const page = readFileSync(join(repository, 'docs/library/actors.md'), 'utf8');
+  const blockAfter = (line: string) => page.split(`${line}\n`)[1]?.split('```')[0] ?? '';
+  const files = { 'package.json': '{ "type": "module" }', 'system.ts': blockAfter('// system.ts') };
+  const order = blockAfter('// order.ts');
+  const [, fix = ''] = /The fix is `(.*)`/.exec(page) ?? [];
+  const fixed = order.replace("after: { [7 * DAY]: 'cancelled' }", fix);
+
+  const before = verify(project('order', { ...files, 'order.ts': order }));
+  const after = verify(project('fixed', { ...files, 'order.ts': fixed }));
+
+  expect(before.text).toContain(blockAfter('$ npx raftchart verify'));
+  expect([before.code, after.code], after.text).toEqual([1, 0]);
 });

@@ -27,6 +27,8 @@ export const TABLE_WORKER = join(built, 'tools/check/torture/tables/table-host.j
 export const CONNECT_MEMBER = join(built, 'tools/check/torture/connect/member.js');
 /** A client, in `npm run torture -- --connect`. */
 export const CONNECT_CLIENT = join(built, 'tools/check/torture/connect/client.js');
+/** A member or client that runs durable actors, in `npm run torture -- --actors`. */
+export const SAGA_WORKER = join(built, 'tools/check/torture/actors/saga-worker.js');
 /** A state machine for tests of `openNodeInThread`. */
 export const JOURNAL_MACHINE = join(built, 'test/thread/journal-machine.js');
 /** A program whose job blocks its thread, for tests of `openNodeInThread`. */

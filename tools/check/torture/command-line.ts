@@ -48,6 +48,7 @@ export function tortureCommand(): Command {
       '--connect',
       'instead, kill, pause and cut off programs that use raftchart/client, and members too; deploy other commands',
     )
+    .option('--actors', 'instead, kill, pause and cut off members and workers while they run durable actors')
     .option('--json', 'print one JSON object instead of text')
     .option('--keep', 'keep the directory even if no violation is found')
     .addOption(
@@ -55,7 +56,7 @@ export function tortureCommand(): Command {
     );
 }
 
-type Switch = 'traces' | 'tls' | 'auth' | 'json' | 'keep' | 'tables' | 'life' | 'connect';
+type Switch = 'traces' | 'tls' | 'auth' | 'json' | 'keep' | 'tables' | 'life' | 'connect' | 'actors';
 
 interface Flags extends Partial<Record<Switch, boolean>> {
   readonly minutes: string;
@@ -100,6 +101,7 @@ export function readCommandLine(given: readonly string[], randomSeed: number, co
     json: flags.json ?? false,
     keep: flags.keep ?? false,
     connect: flags.connect ?? false,
+    actors: flags.actors ?? false,
     tables: tables || life,
     /** `--tables --from` implies it, because only this run can change versions. */
     life: life || (tables && from !== null),

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CommanderError } from 'commander';
 import { reportFailure } from '../../lib/script-command.ts';
+import { describeActors, tortureActors } from './actors/torture-actors.ts';
 import { readCommandLine, repeatLine, type Settings, tortureCommand } from './command-line.ts';
 import { describeClients, tortureClients } from './connect/torture-clients.ts';
 import type { RunOptions, RunResult } from './driver.ts';
@@ -92,6 +93,7 @@ async function main(given: readonly string[]): Promise<void> {
       (options: Options) => tortureTables({ ...options, checksMemory: true }),
       describeTables,
     );
+  if (settings.actors) return runAndReport(settings, tortureActors, describeActors);
   if (settings.connect) return runAndReport(settings, tortureClients, describeClients);
   return runAndReport(settings, tortureServers, describeServers);
 }

@@ -16,6 +16,7 @@ const defaultCounts = {
   tables: 10_000,
   locks: 5,
   machines: 5,
+  actors: 100_000,
   compare: 5,
 } as const;
 
@@ -50,6 +51,10 @@ export function benchCommand(): Command {
     .option('--locks', 'locks of raftchart/client, etcd3 and redlock side by side, in N rounds (5)')
     .option('--redlock <folder>', 'for --locks: a folder in which ioredis and redlock are installed')
     .option('--machines', 'typed commands of 64 callers on one key, in N rounds (5)')
+    .option(
+      '--actors',
+      'workflows of durable actors and of Restate side by side; then N sleeping actors (100000)',
+    )
     .option('--against <commit>', 'for --machines: also measure this commit, in turns')
     .option('--megabytes <count>', 'the size of the large table for --tables', '3000')
     .option('--clients <counts>', 'numbers of clients for puts and reads without --rows', '1,64,256,1000')

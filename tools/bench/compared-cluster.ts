@@ -117,7 +117,7 @@ export class ComparedCluster {
     // The metric has a resolution of 10 ms, and requesting it costs CPU time, so it is only the fallback.
     const times = this.#servers.map(
       async (server) =>
-        scheduledMicroseconds(server.process) ??
+        scheduledMicroseconds(server.process.child.pid) ??
         1e6 * (await this.#metricOf(server, 'process_cpu_seconds_total')),
     );
     return Promise.all(times);
@@ -152,7 +152,7 @@ export class ComparedCluster {
 }
 
 /** The time for which the threads of a process have run. Undefined on systems other than Linux. */
-function scheduledMicroseconds({ child: { pid } }: Subprocess): number | undefined {
+export function scheduledMicroseconds(pid: number | undefined): number | undefined {
   if (!existsSync(`/proc/${pid}/schedstat`)) return undefined;
   let nanoseconds = 0;
   for (const thread of readdirSync(`/proc/${pid}/task`))

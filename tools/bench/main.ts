@@ -2,6 +2,7 @@
 
 import { cpus, totalmem } from 'node:os';
 import { reportFailure } from '../lib/script-command.ts';
+import { reportActors } from './actors-bench.ts';
 import { benchBlocked } from './blocked-bench.ts';
 import { benchCatchUp } from './catch-up-bench.ts';
 import { benchCluster } from './cluster-bench.ts';
@@ -119,6 +120,7 @@ const reports: Readonly<
   tables: reportTables,
   locks: reportLocks,
   machines: reportMachines,
+  actors: reportActors,
 };
 
 async function reportAll(isQuick: boolean): Promise<Report> {

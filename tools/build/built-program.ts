@@ -29,6 +29,8 @@ export const CONNECT_MEMBER = join(built, 'tools/check/torture/connect/member.js
 export const CONNECT_CLIENT = join(built, 'tools/check/torture/connect/client.js');
 /** A member or client that runs durable actors, in `npm run torture -- --actors`. */
 export const SAGA_WORKER = join(built, 'tools/check/torture/actors/saga-worker.js');
+/** A member or the application, in `npm run bench -- --actors`. */
+export const ACTORS_PROCESS = join(built, 'tools/bench/actors-process.js');
 /** A state machine for tests of `openNodeInThread`. */
 export const JOURNAL_MACHINE = join(built, 'test/thread/journal-machine.js');
 /** A program whose job blocks its thread, for tests of `openNodeInThread`. */

@@ -8,11 +8,11 @@ import { addressIn, addressOf, idIn, isWakeKey, taskIdIn, wakeKey } from './addr
 import { type ActorsOptions, chartOf, type StoredPosition } from './chart.ts';
 import { checkOptions, invalid } from './check-options.ts';
 import { Committer } from './committer.ts';
-import { type ActorState, Draft, type Message } from './draft.ts';
+import { type ActorState, Draft } from './draft.ts';
 import { follow } from './follow.ts';
 import { type ActorRecord, actorStore, type View } from './store.ts';
 import { decode, encode } from './values.ts';
-import { type ActorWorker, Worker, type WorkerOptions } from './worker.ts';
+import { type ActorWorker, encodeRejection, Worker, type WorkerOptions } from './worker.ts';
 
 /** The state and context are as they are stored, before `migrate`. */
 export type ListedActor = StoredPosition & { readonly id: string; readonly isFinished: boolean };
@@ -74,6 +74,8 @@ export class Actors<Machine extends AnyStateMachine, Snapshot = SnapshotFrom<Mac
    */
   async send(id: string, event: EventFromLogic<Machine>, options: SendOptions = {}): Promise<Snapshot> {
     checkOptions('send', options, { key: 'string' });
+    // A missing header or field would otherwise make all later events look like retries.
+    if (options.key === '') throw invalid('Cannot use an empty key in send. Pass a unique one, or none.');
     // Such an event could pose as a timer or as the result of a promise.
     if (typeof event?.type !== 'string' || /^xstate\.(?!route$)/.test(event.type))
       throw invalid('Cannot send the event. Give it a string as its type, without the prefix "xstate.".');
@@ -146,8 +148,7 @@ export class Actors<Machine extends AnyStateMachine, Snapshot = SnapshotFrom<Mac
     const discard = (draft: Draft, { problem, nowMs }: View) =>
       problem !== undefined && draft.pending(nowMs, { isDiscarded: true })?.();
     for await (const { key, text } of this.#pages('problems', `${this.#addressOf(id)}\0`)) {
-      const outcome = { status: 'error', error: new Error(`The task was skipped. ${text}`) } as const;
-      const message = encode('event', { task: taskIdIn(key), outcome } satisfies Message);
+      const message = encodeRejection(taskIdIn(key), new Error(`The task was skipped. ${text}`));
       if (isWakeKey(key)) await this.#committer.change(addressIn(key), discard);
       else await this.#committer.store.commands.finish({ key, message });
     }

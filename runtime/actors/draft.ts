@@ -166,7 +166,7 @@ export class Draft {
 
   #restored(): ActorTree {
     if (this.#tree !== undefined) return this.#tree;
-    const { machine, version, migrate } = this.#chart;
+    const { machine, version, migrate = (position) => position } = this.#chart;
     const { version: stored, actor, timers } = this.#state;
     if (stored > version)
       throw new ChartChangedError(
@@ -174,8 +174,11 @@ export class Draft {
       );
     const convert: Convert = (before, machineId) => {
       const position = { value: before.value ?? {}, context: before.context };
-      const { value, context } = migrate?.(position, { version: stored, machineId }) ?? position;
-      return { ...before, value, context };
+      const { value, context } = Object(migrate(position, { version: stored, machineId }));
+      if (value !== undefined && context !== undefined) return { ...before, value, context };
+      throw new ChartChangedError(
+        `Cannot restore ${this.#address}: migrate has returned no value or no context for "${machineId}". Return { value, context }, and not a promise.`,
+      );
     };
     const from = { actor, timers, convert: stored < version ? convert : undefined };
     this.#tree = new ActorTree(this.#address, machine, from);

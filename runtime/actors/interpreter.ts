@@ -180,11 +180,8 @@ export class ActorTree {
     // XState's default id comes from a counter, which another process would repeat.
     if (parent !== undefined && actor.id === actor.sessionId) actor.id = randomUUID();
     const self = new Reference(this.#address, parent && [...parent.self.path, actor.id]);
-    const member = {
-      self,
-      source: parent ? [...parent.source, actor.src as string] : [],
-      logic: actor.logic,
-    };
+    const source = parent ? [...parent.source, actor.src as string] : [];
+    const member = { self, source, logic: actor.logic };
     this.#members.set(actor, member);
     actor.sessionId = [this.#address, ...self.path].join('/');
     actor.logic = isMachine(member.logic) ? this.#machineLogic(member.logic, member) : promiseLogic;
@@ -260,8 +257,10 @@ export class ActorTree {
       const fitted = status === 'active' ? fitChildren(machine, _nodes, stored.children ?? {}) : {};
       const children = mapValues(fitted, (child) => ({ snapshot: child, ...child })) ?? {};
       const historyValue = mapValues(stored.history, (ids) => ids.map((id) => ({ id })));
-      const persisted = { status, output, error, value, context, historyValue, children };
+      const persisted = { status, output, error, value, context: {}, historyValue, children };
       const snapshot: AnyMachineSnapshot = machine.restoreSnapshot(persisted as never, scope);
+      // XState would replace any data in the context that looks like one of its own persisted references.
+      snapshot.context = context;
       if (order) snapshot._nodes.sort((one, other) => order.indexOf(one.id) - order.indexOf(other.id));
       return snapshot;
     } catch (cause) {

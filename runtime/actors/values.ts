@@ -83,10 +83,8 @@ function pack(value: unknown, path: Path, locate: Locate | undefined): unknown {
   // Data from outside must not be able to pose as a reference, or to set a prototype.
   if (!isArray && (Object.hasOwn(value, '$') || Object.hasOwn(value, '__proto__'))) {
     const entries = Object.entries(value).filter(([, child]) => child !== undefined);
-    return {
-      $: 'object',
-      entries: entries.map(([key, child]) => [key, pack(child, [...path, key], locate)]),
-    };
+    const packed = entries.map(([key, child]) => [key, pack(child, [...path, key], locate)]);
+    return { $: 'object', entries: packed };
   }
   const packed = (isArray ? [] : {}) as Record<string, unknown>;
   for (const key of isArray ? value.keys() : Object.keys(value)) {
@@ -109,7 +107,7 @@ function packInstance(value: object, path: Path, locate: Locate | undefined): un
 
 function refuse(path: Path, found: string): never {
   throw new NotDurableError(
-    `Cannot store ${path.join('.').slice(0, 200)}: it is ${found}. Use JSON values, dates, errors and references to actors.`,
+    `Cannot store ${path.join('.').slice(0, 200)}: it is ${found}. Use JSON values, dates, errors and references to actors, and keep functions and clients in setup({ actions, actors }).`,
   );
 }
 

@@ -238,7 +238,7 @@ export class Worker implements ActorWorker, LocalWorker {
       const policy = retries?.[work.promise.source.at(-1) as string] ?? { attempts: 1 };
       run.backoffMs = policy.delayMs ?? FIRST_BACKOFF_MS;
       if (run.failures + 1 < (policy.attempts ?? Number.POSITIVE_INFINITY)) throw error;
-      outcome = { status: 'error', error };
+      return encodeRejection(task, error);
     }
     return encode('event', { task, outcome } satisfies Message);
   }
@@ -263,8 +263,7 @@ export class Worker implements ActorWorker, LocalWorker {
     if (isAborted && !this.#closing.signal.aborted) return;
     if (!isAborted) this.#report(error, key);
     const delayMs = Math.min(backoffMs * 2 ** Math.min(failures, 32), MAX_BACKOFF_MS);
-    const text = types.isNativeError(error) ? String(error) : inspect(error);
-    const failure = isAborted ? undefined : { delayMs, problem: text.slice(0, MAX_PROBLEM_LENGTH) };
+    const failure = isAborted ? undefined : { delayMs, problem: describe(error) };
     const release = { key, owner: this.#lease.owner, failure };
     await this.#committer.store.commands.release(release).catch((cause) => this.#report(cause, key));
   }
@@ -280,3 +279,15 @@ export class Worker implements ActorWorker, LocalWorker {
     queueMicrotask(() => this.#options.onError(error, key && idIn(addressIn(key))));
   }
 }
+
+/** An error that cannot be stored must still reach the chart, or its promise would run again without end. */
+export function encodeRejection(task: string, error: unknown): string {
+  try {
+    return encode('event', { task, outcome: { status: 'error', error } } satisfies Message);
+  } catch {
+    return encodeRejection(task, new Error(describe(error)));
+  }
+}
+
+const describe = (error: unknown): string =>
+  (types.isNativeError(error) ? String(error) : inspect(error)).slice(0, MAX_PROBLEM_LENGTH);

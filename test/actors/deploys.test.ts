@@ -2,7 +2,12 @@
 
 import { describe, expect, it } from 'vitest';
 import { type AnyStateNodeConfig, assign, createMachine, fromPromise, raise, sendTo } from 'xstate';
-import { type ActorsOptions, actorStore, openActors } from '../../runtime/actors/index.ts';
+import {
+  type ActorsOptions,
+  actorStore,
+  openActors,
+  type StoredPosition,
+} from '../../runtime/actors/index.ts';
 import { openMachine, openMap } from '../../runtime/index.ts';
 import { all, DAY_MS, isDone, newShop, problemsOf, startCluster, startWorker } from './opened-actors.ts';
 
@@ -44,6 +49,22 @@ describe('a deploy', () => {
     const expected = { value: 'fresh', context: { version: 1, machineId: 'm' } };
     expect(await second.send('a', touch)).toMatchObject(expected);
     await expect(first.send('a', touch)).rejects.toMatchObject(named('ChartChangedError', 'version 2'));
+  });
+
+  it.each<[string, (stored: StoredPosition) => unknown]>([
+    ['nothing', () => {}],
+    ['no context', ({ value }) => ({ value })],
+    ['no value', ({ context }) => ({ context })],
+    ['a promise', async (stored) => stored],
+  ])('whose migrate returns %s leaves the actor as it was', async (_, migrate) => {
+    const { first, deploy } = await deployed({ waiting: { entry: assign({ cents: 5 }) } });
+    const second = deploy({ waiting: {} }, { version: 2, migrate: migrate as never });
+
+    await expect(second.send('a', touch)).rejects.toMatchObject(
+      named('ChartChangedError', 'Return { value, context }'),
+    );
+
+    expect((await first.getSnapshot('a'))?.context).toEqual({ cents: 5 });
   });
 
   it('that renames a state keeps its promise and its timer', async () => {

@@ -90,6 +90,7 @@ describe('a value', () => {
     const cluster = await startCluster();
     const data = [
       { $: 'actor', address: 'keeper/a', path: [] },
+      { xstate$$type: 1, id: 'child' },
       new Date(5),
       '\ud800\0',
       JSON.parse('{"__proto__":{"$":1}}'),
@@ -122,6 +123,7 @@ it('wrong ids, events and options are refused', async () => {
     () => orders.send('a', 'approve' as never),
     () => orders.send('a', { type: 'xstate.done.actor.0.order.charging' } as never),
     () => orders.send('a', { type: 'approve' }, { key: 7 } as never),
+    () => orders.send('a', { type: 'approve' }, { key: '' }),
     async () => orders.work({ concurrency: 0 }),
     async () => openActors(cluster, order, { retries: { chrage: {} } }),
     async () => openActors(cluster, order, { retainMS: 1 } as never),

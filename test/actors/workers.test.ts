@@ -93,6 +93,21 @@ describe('a promise', () => {
     expect((await orders.getSnapshot('a'))?.value).toBe('charging');
   });
 
+  it.each([
+    ['Error: exit 1', Object.assign(new Error('exit 1'), { stdout: 'x'.repeat(200_000) })],
+    ['Set(1) { 404 }', new Set([404])],
+  ])('whose error cannot be stored reaches onError with a description: %s', async (message, error) => {
+    const { orders, chargeAt } = await charging(['a']);
+    startWorker(orders);
+
+    (await chargeAt(0)).reject(error);
+
+    expect(await orders.waitFor('a', isDone)).toMatchObject({
+      value: 'failed',
+      context: { result: { message } },
+    });
+  });
+
   it('does not run again if its result comes during an outage', async () => {
     const { orders, cluster, charges, chargeAt } = await charging(['a']);
     const { errors } = startWorker(orders);

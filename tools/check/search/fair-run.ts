@@ -66,7 +66,8 @@ class FairRun {
   #noticeCrashes(): void {
     const run = this.#run;
     for (const server of run.servers.keys())
-      for (const peer of this.#serverAt(server).live.followers.keys())
+      // A new session removes the follower from the map, and adds it again.
+      for (const peer of [...this.#serverAt(server).live.followers.keys()])
         if ((run.crashed & (1 << indexOfServer(peer))) !== 0)
           run.take({ kind: 'event', server, event: { type: 'PeerUnreachable', peer } });
   }

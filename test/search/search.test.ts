@@ -4,9 +4,15 @@ import { describe, expect, it } from 'vitest';
 import type { LogIndex } from '../../generated/vocabulary.ts';
 import { generatedCore, type ServerCore } from '../../runtime/raft/server-core.ts';
 import { isLeader } from '../../spec/cluster-view.ts';
-import { type Finding, repeat } from '../../tools/check/search/finding.ts';
+import { Run } from '../../tools/check/search/cluster-run.ts';
+import { nameOfServer } from '../../tools/check/search/cluster-settings.ts';
+import { type Finding, findingIn, LIVENESS, repeat } from '../../tools/check/search/finding.ts';
+import { deliver } from '../../tools/check/search/phases.ts';
+import { recordRun } from '../../tools/check/search/record-run.ts';
+import { drawRound } from '../../tools/check/search/rounds.ts';
 import { RunEffects } from '../../tools/check/search/run-effects.ts';
 import { search } from '../../tools/check/search/search.ts';
+import { SeededRandom } from '../../tools/lib/seeded-random.ts';
 import { withFault } from '../explore/faulty-core.ts';
 
 const searchWith = (core: ServerCore, phases = 5_000) =>
@@ -56,6 +62,26 @@ describe('in random runs of small clusters', () => {
     const { finding } = searchWith(core, 1_000);
 
     expect(finding?.violation).toMatchObject({ id: 'standstill' });
+  });
+
+  it('the trace of a stall ends, although a leader reconnects to a follower that has crashed', () => {
+    const context = { core: generatedCore, effects: new RunEffects() };
+    const { settings } = drawRound(new SeededRandom(1));
+    const run = Run.start({ ...settings, size: 3, voters: 3, clockRates: [1, 1, 1] }, context);
+    run.take({ kind: 'event', server: 0, event: { type: 'ElectionRequested' } });
+    while (run.messages.length > 0) deliver(run, 0);
+    run.take({ kind: 'crash', server: 1, keptCount: 0, keepsSnapshot: false });
+    let reconnections = 0;
+    const core = withFault((_server, { type }) => {
+      if (type === 'PeerUnreachable' && ++reconnections > 1) throw new Error('It reconnects again.');
+    });
+
+    recordRun(
+      findingIn(run, 'liveness', { id: LIVENESS, name: '', server: nameOfServer(0), seen: '' }),
+      core,
+    );
+
+    expect(reconnections).toBe(1);
   });
 
   it('a broken internal invariant is reported even if safety holds (thesis §9.6)', () => {

@@ -90,6 +90,10 @@ it.each(['0/4', '5/4', '1', '1/0', '1/4/2', '-1/4'])('--shard %s is refused', (s
   expect(() => readCommandLine([`--shard=${shard}`])).toThrow('It takes I/N with I from 1 to N');
 });
 
+it('a shard without a seed is refused', () => {
+  expect(() => readCommandLine(['--runs', '3', '--shard', '4/5'])).toThrow('Shard 4/5 has nothing to run');
+});
+
 it('the pods of the Job run the shards from 1 to N', async () => {
   const { spec } = parse(readFileSync(join(repository, 'tools/check/long-search.yaml'), 'utf8'));
   const [{ command, env }] = spec.template.spec.containers;

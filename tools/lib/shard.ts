@@ -24,3 +24,9 @@ export const shardOption = (items: string) =>
 export function* shareOf(total: number, { number, count }: Shard): Generator<number, void> {
   for (let index = number - 1; index < total; index += count) yield index;
 }
+
+/** A shard without work would pass, although it has checked nothing. `flag` is the one that sets `total`. */
+export function checkShare(total: number, { number, count }: Shard, flag: string): void {
+  if (count > 1 && number > total)
+    throw new Error(`Shard ${number}/${count} has nothing to run. Raise ${flag}, or use fewer shards.`);
+}

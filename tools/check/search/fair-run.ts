@@ -65,8 +65,8 @@ class FairRun {
   /** A leader learns that its connection to a crashed server was lost. */
   #noticeCrashes(): void {
     const run = this.#run;
+    // A new session removes the follower from the map, and adds it again.
     for (const server of run.servers.keys())
-      // A new session removes the follower from the map, and adds it again.
       for (const peer of [...this.#serverAt(server).live.followers.keys()])
         if ((run.crashed & (1 << indexOfServer(peer))) !== 0)
           run.take({ kind: 'event', server, event: { type: 'PeerUnreachable', peer } });

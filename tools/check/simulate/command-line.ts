@@ -3,7 +3,7 @@
 import { availableParallelism } from 'node:os';
 import { type Command, Option } from 'commander';
 import { listOf, oneOf, scriptCommand, wholeNumber } from '../../lib/script-command.ts';
-import { ONLY_SHARD, type Shard, shardOption } from '../../lib/shard.ts';
+import { checkShare, ONLY_SHARD, type Shard, shardOption } from '../../lib/shard.ts';
 import {
   allInjectableBugs,
   injectableDeployBugs,
@@ -93,10 +93,12 @@ export function readCommandLine(given: readonly string[], command = simulateComm
   const limits = limitsOf(flags);
   const { hosts, deploys } = limits;
   if (injectedBug !== null) checkBug(injectedBug, limits);
+  const { runs = flags.trace === undefined ? 100 : 1, shard = ONLY_SHARD } = flags;
+  checkShare(runs, shard, '--runs');
   return {
     seed: flags.seed ?? 1,
-    runs: flags.runs ?? (flags.trace === undefined ? 100 : 1),
-    shard: flags.shard ?? ONLY_SHARD,
+    runs,
+    shard,
     ticks: flags.ticks ?? (deploys ? 3000 : hosts === undefined ? 10_000 : 30_000),
     limits,
     injectedBug,

@@ -123,6 +123,7 @@ async function judgeRest(options: VerifyOptions, safety: Safety, edited: EditedB
   const steps = runSteps(hasRaft ? [simulation, ...others] : others, stepRunner(root), () => undefined);
   const onProgress = (fraction: number) => printProgress(`running the tests: ${percent(fraction)}`);
   const found = hasRaft ? await findDifferences(root, { onProgress }) : [];
+  printProgress(`waiting for: ${others.map(({ name }) => name).join(', ')}`);
   const checked = [...(await steps)];
   const { violation, brokenRules } = judgeSimulation(hasRaft ? checked.shift() : undefined);
   if (violation !== null) {

@@ -1,8 +1,9 @@
 /** `npm run verify` checks an edit of `spec/` for violations. */
 
 import { fileURLToPath } from 'node:url';
+import { Option } from 'commander';
 import { reportFailure, scriptCommand, wholeNumber } from '../../lib/script-command.ts';
-import { ONLY_SHARD, type Shard, shardOption } from '../../lib/shard.ts';
+import { checkShare, ONLY_SHARD, type Shard, shardOption } from '../../lib/shard.ts';
 import { StatusLine } from '../../lib/terminal/status-line.ts';
 import { runStaticChecks } from './static-checks.ts';
 import { verify } from './verify.ts';
@@ -16,10 +17,10 @@ const command = scriptCommand('verify')
       'Exit code 0: no violation was found, and all tests pass. 1: any other verdict. ' +
       '2: verify itself failed.',
   )
-  .option(
-    '--deep [searches]',
-    'then search on for a violation that users would see: until Ctrl-C, or this many times',
-    wholeNumber(1),
+  .addOption(
+    new Option('--deep [searches]', 'then search on for a worse violation: until Ctrl-C, or this many times')
+      .argParser(wholeNumber(1))
+      .conflicts(['check', 'selfCheck', 'induction']),
   )
   .option('--phases <N>', 'the length of each deep search', wholeNumber(1), DEEP_PHASES)
   .addOption(shardOption('the deep searches'))
@@ -48,6 +49,7 @@ async function main(words: readonly string[]): Promise<void> {
   const { deep, phases, shard = ONLY_SHARD } = flags;
   if (deep === undefined && (shard !== ONLY_SHARD || phases !== DEEP_PHASES))
     throw new Error('--shard and --phases apply to the deep search. Add --deep.');
+  if (typeof deep === 'number') checkShare(deep, shard, '--deep');
   if (flags.check === true) return runStaticChecks(root, json);
   if (flags.induction === true) return (await import('./report-induction.ts')).reportInduction(json);
   if (flags.selfCheck === true) {
@@ -75,7 +77,7 @@ async function main(words: readonly string[]): Promise<void> {
   if (verdict !== 'unchanged' && verdict !== 'no difference') process.exitCode ||= 1;
   console.log(
     json
-      ? JSON.stringify({ verdict, searches, seconds, text: lines.join('\n') })
+      ? JSON.stringify({ verdict, shard: flags.shard, searches, seconds, text: lines.join('\n') })
       : `\n${seconds.toFixed(0)} s`,
   );
 }

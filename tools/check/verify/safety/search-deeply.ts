@@ -47,6 +47,8 @@ export async function searchDeeply(
   const children: ChildProcess[] = [];
   const done = new Map<number, number>();
   const indexes = shareOf(options.searches, options.shard);
+  const count = (index: number, phases: number) =>
+    onProgress([...done.set(index, phases).values()].reduce((sum, one) => sum + one));
   const stop = () => {
     indexes.return();
     for (const child of children) child.kill();
@@ -56,11 +58,11 @@ export async function searchDeeply(
       const task = { seed: index + 1, phases: options.phases, isDeep: true };
       const result = await runWorker(prepared, task, {
         onStart: (child) => children.push(child),
-        onProgress: (phases) =>
-          onProgress([...done.set(index, phases).values()].reduce((sum, one) => sum + one)),
+        onProgress: (phases) => count(index, phases),
       });
       if (result === null) return;
       const { phases, branches, counterexample: found } = result;
+      count(index, phases);
       const outcome = { violation: found?.violation.id ?? null, severity: found?.severity ?? null };
       searches.push({ seed: task.seed, phases, transitions: branches.length, ...outcome });
       if (found !== null) onFinding(found);

@@ -6,12 +6,12 @@ import {
   directory,
   FAILED,
   type Handlers,
-  harms,
   initial,
   leaderWith,
   NUMBER,
   source,
   target,
+  violations,
 } from '../../tools/check/search/models/migration-actors.ts';
 import { type System, system } from '../../tools/kit/checker/index.ts';
 
@@ -75,7 +75,7 @@ function actorsWith(fault?: Fault) {
 type Now = { readonly [Name in keyof Contexts]: { readonly context: Contexts[Name] } };
 
 const never = Object.fromEntries(
-  Object.entries(harms).map(([name, holds]) => [
+  Object.entries(violations).map(([name, holds]) => [
     name,
     (now: Now) =>
       holds({ source: now.source.context, target: now.target.context, directory: now.directory.context }),

@@ -82,7 +82,7 @@ function couldWin(live: Live, servers: readonly SearchedServer[]): boolean {
   return votingServers(live.configuration).includes(live.id) && isElectionQuorum(live.configuration, isVote);
 }
 
-/** A rival leads an earlier term, or could win an election. Most harm needs one. */
+/** A rival leads an earlier term, or could win an election. Most safety violations need one. */
 function describeRival(live: Live, leader: Live): number {
   const last = live.log.at(-1);
   const conflicts = last !== undefined && !holds(leader, last);

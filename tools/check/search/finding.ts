@@ -7,7 +7,7 @@ import type { ClusterSettings } from './cluster-settings.ts';
 import { livenessViolationOf } from './fair-run.ts';
 import { designInvariants, LemmaChecker } from './lemma-checker.ts';
 import type { ModelFinding } from './models.ts';
-import { stallAtRest } from './quiesced-run.ts';
+import { quiescenceViolationOf } from './quiesced-run.ts';
 
 /**
  * `safety` and `liveness`: users would see the violation. `lemma`: the proof no longer holds, but another one
@@ -59,16 +59,16 @@ export function checkLiveness(run: Run): Finding | null {
   });
 }
 
-const REST = { id: 'rest', name: 'a quiesced cluster has no work left' };
+const QUIESCENCE = { id: 'quiescence', name: 'a quiesced cluster has no work left' };
 
 /** True if nothing worse can follow. Safety does not depend on quiescence. */
 export const isFinal = ({ severity, violation }: Pick<Finding, 'severity' | 'violation'>) =>
-  severity === 'safety' || violation.id === REST.id;
+  severity === 'safety' || violation.id === QUIESCENCE.id;
 
 /** Checks liveness for a cluster that quiesces now. */
-export function checkRest(run: Run): Finding | null {
-  const stall = stallAtRest(run);
-  return stall && findingIn(run, 'liveness', { ...REST, ...stall });
+export function checkQuiescence(run: Run): Finding | null {
+  const stall = quiescenceViolationOf(run);
+  return stall && findingIn(run, 'liveness', { ...QUIESCENCE, ...stall });
 }
 
 /** Replays the actions, up to the first safety violation, or until `isOver` returns true. */
@@ -98,7 +98,11 @@ function violationIn(finding: Finding, context: RunContext): Finding | null {
     const run = repeatActions(finding, context);
     return (
       findingOf(run) ??
-      (severity === 'safety' ? null : violation.id === REST.id ? checkRest(run) : checkLiveness(run))
+      (severity === 'safety'
+        ? null
+        : violation.id === QUIESCENCE.id
+          ? checkQuiescence(run)
+          : checkLiveness(run))
     );
   }
   const observer = new LemmaChecker(designInvariants.filter(({ id }) => id === violation.id));

@@ -215,8 +215,8 @@ function repeatRaced(run: Run, random: SeededRandom, mix: EventMix): void {
 }
 
 /**
- * Takes the actions, with one more event for a leader somewhere among them. Whether a faulty step does harm
- * often depends on what has happened long before it.
+ * Takes the actions, with one more event for a leader somewhere among them. Whether a faulty step violates
+ * safety often depends on what has happened long before it.
  */
 export function replayVaried(
   run: Run,

@@ -16,7 +16,10 @@ import type { SearchedServer } from './searched-server.ts';
 type Live = SearchedServer['live'];
 
 /** Tries each server as the leader, with each set of connected followers. Null if no work is left over. */
-export function stallAtRest({ servers, messages }: Run): { server: Live['id']; seen: string } | null {
+export function quiescenceViolationOf({
+  servers,
+  messages,
+}: Run): { server: Live['id']; seen: string } | null {
   const mayWake = ({ live, disk, isApplying, openRequests }: SearchedServer) =>
     disk.hasWork ||
     disk.snapshot !== null ||
@@ -33,7 +36,7 @@ export function stallAtRest({ servers, messages }: Run): { server: Live['id']; s
       if (undone !== null)
         return {
           server: leader.id,
-          seen: `It quiesces with ${ids.join(', ') || 'no follower'}, and ${undone}.`,
+          seen: `${leader.id} quiesces with ${ids.join(', ') || 'no follower'}, and ${undone}.`,
         };
     }
   }

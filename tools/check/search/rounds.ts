@@ -70,8 +70,8 @@ export function drawRound(random: SeededRandom, editedTypes: readonly string[] =
   };
 }
 
-/** Harm mostly needs work that is cut short, a server that falls behind, or a late message. */
-export function drawHarmfulMix(random: SeededRandom, editedTypes: readonly string[]): EventMix {
+/** A violation mostly needs work that is cut short, a server that falls behind, or a late message. */
+export function drawDeepMix(random: SeededRandom, editedTypes: readonly string[]): EventMix {
   const { eventMix } = drawRound(random, editedTypes);
   return {
     ...eventMix,

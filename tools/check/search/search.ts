@@ -9,7 +9,7 @@ import { listActions } from './actions.ts';
 import { Run, type RunContext } from './cluster-run.ts';
 import {
   checkLiveness,
-  checkRest,
+  checkQuiescence,
   type Finding,
   findingIn,
   findingOf,
@@ -17,15 +17,15 @@ import {
   repeat,
   repeatActions,
 } from './finding.ts';
-import { HarmPool, type Lead } from './harm-pool.ts';
 import { messageTypeOf } from './invented-messages.ts';
+import { type Lead, LeadPool } from './lead-pool.ts';
 import { designInvariants, LemmaChecker } from './lemma-checker.ts';
 import { FURTHER_RUNS } from './models/random-runs.ts';
 import { type ModelFinding, searchModels, searchQuorums } from './models.ts';
 import { type Comparison, PhaseComparison } from './phase-comparison.ts';
 import { replayVaried, restartAll, takePhase } from './phases.ts';
 import { type Prefix, PrefixPool } from './prefix-pool.ts';
-import { drawHarmfulMix, drawLimits, drawRound, messageTypes, type Round } from './rounds.ts';
+import { drawDeepMix, drawLimits, drawRound, messageTypes, type Round } from './rounds.ts';
 import { RunEffects } from './run-effects.ts';
 import { RunPool } from './run-pool.ts';
 import { allCharts, type ChartName, chartOf, searchedBranches } from './searched-branches.ts';
@@ -86,11 +86,11 @@ const WANTED_DIVERGENCES = 300;
 const RARE_COUNT = 100;
 /** After a broken lemma, a round has fewer checked runs. */
 const CHECKED_AFTER_LEMMA = 5;
-/** In the search for harm, a round also continues leads for this many phases. */
-const HARM_PHASES = 2000;
+/** Once there are leads, a round also continues them for this many phases. */
+const LEAD_PHASES = 2000;
 /** A replay takes about as long as this many phases. */
 const REPLAY_PHASES = 3;
-/** A deep search that has broken no lemma in this many phases looks for harm nevertheless. */
+/** A deep search that has broken no lemma in this many phases follows leads nevertheless. */
 const PHASES_FOR_LEMMAS = 10_000;
 const PHASES_AFTER_FINDING = 20_000;
 
@@ -114,8 +114,8 @@ class Search {
   readonly #divergences: PrefixPool;
   /** Runs up to an affected transition. A divergence may be only a few steps away from them. */
   readonly #approaches: PrefixPool;
-  /** Null until the search looks for harm. */
-  #leads: HarmPool | null = null;
+  /** Null until a lemma breaks, or a deep search gives up waiting for that. */
+  #leads: LeadPool | null = null;
   /** How often each coarse state class was new in an exploration. */
   readonly #classCounts = new Map<number, number>();
   readonly #findings: { [Severity in 'safety' | 'lemma' | 'liveness']?: Finding } = {};
@@ -176,8 +176,8 @@ class Search {
     for (let count = this.#findings.lemma ? CHECKED_AFTER_LEMMA : CHECKED_RUNS; count > 0; count -= 1)
       this.#check(this.#drawPrefix());
     this.#explore(this.#drawPrefix(this.#random.chance(0.5) && this.#findings.lemma === undefined));
-    if (this.#options.isDeep && this.#phases > PHASES_FOR_LEMMAS) this.#leads ??= new HarmPool(this.#random);
-    if (this.#leads !== null) this.#seekHarm(this.#leads);
+    if (this.#options.isDeep && this.#phases > PHASES_FOR_LEMMAS) this.#leads ??= new LeadPool(this.#random);
+    if (this.#leads !== null) this.#followLeads(this.#leads);
   }
 
   #mayContinue(): boolean {
@@ -266,16 +266,17 @@ class Search {
   }
 
   /** Continues the most dangerous runs, in many short branches. */
-  #seekHarm(leads: HarmPool): void {
+  #followLeads(leads: LeadPool): void {
     const random = this.#random;
-    for (const end = this.#phases + HARM_PHASES; this.#phases < end && this.#mayContinue(); ) {
+    for (const end = this.#phases + LEAD_PHASES; this.#phases < end && this.#mayContinue(); ) {
       const lead = leads.draw();
       if (lead === null) return;
-      const eventMix = random.chance(0.5) ? lead.eventMix : drawHarmfulMix(random, this.#editedTypes);
+      const eventMix = random.chance(0.5) ? lead.eventMix : drawDeepMix(random, this.#editedTypes);
       const start = random.chance(0.25) ? this.#varied({ ...lead, eventMix }, leads) : { ...lead, eventMix };
       const run = this.#branchOff(start, leads);
       const round = { settings: run.settings, eventMix };
-      const finding = findingOf(run) ?? checkRest(run) ?? (random.chance(0.02) ? checkLiveness(run) : null);
+      const finding =
+        findingOf(run) ?? checkQuiescence(run) ?? (random.chance(0.02) ? checkLiveness(run) : null);
       if (finding !== null) this.#record(finding, round);
       // Most lemmas need the history of a run, which only a replay has.
       else if (random.chance(0.005)) this.#check({ ...round, actions: listActions(run.lastAction) });
@@ -284,7 +285,7 @@ class Search {
   }
 
   /** The faulty step may not happen in the varied run, so only its state counts. */
-  #varied({ run, eventMix }: Lead, leads: HarmPool): Lead {
+  #varied({ run, eventMix }: Lead, leads: LeadPool): Lead {
     const random = this.#random;
     const limits = random.chance(0.3) ? drawLimits(random, run.servers.length) : {};
     const start = Run.start({ ...run.settings, ...limits }, this.#context);
@@ -296,7 +297,7 @@ class Search {
   }
 
   /** Takes a few phases, and offers the state after each as a lead. Returns the last state. */
-  #branchOff({ run, eventMix, cause, age }: Lead, leads: HarmPool): Run {
+  #branchOff({ run, eventMix, cause, age }: Lead, leads: LeadPool): Run {
     const random = this.#random;
     const phases = random.between(1, 3);
     for (let phase = 1; phase <= phases && this.#mayContinue(); phase += 1) {
@@ -312,7 +313,7 @@ class Search {
     return run;
   }
 
-  /** What follows an invented message shows no harm. */
+  /** What follows an invented message is no safety violation. */
   #follow(run: Run, { eventMix }: Round, cause: Lead['cause']): void {
     if (!run.hasInventions)
       this.#leads?.add({ run, eventMix: { ...eventMix, inventions: 0 }, cause, age: 0 });
@@ -379,9 +380,9 @@ class Search {
     const kept = isFirstReal ? this.#shortened(finding) : finding;
     if (known === undefined || isFirstReal) this.#findings[severity] = kept;
     if (severity !== 'lemma') return;
-    this.#leads ??= new HarmPool(this.#random);
+    this.#leads ??= new LeadPool(this.#random);
     if (isReal) return this.#follow(repeatActions(kept, this.#context), round, 'broken lemma');
-    // The harm needs a real message in the place of the invented one.
+    // A safety violation needs a real message in the place of the invented one.
     const invention = kept.actions.findLast((action) => action.kind === 'invention');
     if (invention !== undefined) this.#editedTypes.push(messageTypeOf(invention));
   }

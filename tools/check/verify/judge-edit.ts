@@ -52,16 +52,16 @@ export async function judgeEdit(options: VerifyOptions): Promise<VerifyResult> {
   const { counterexample } = safety;
   if (counterexample === null) print(describeSafety(safety, edited).join('\n'));
   const verdict = await (counterexample
-    ? object(options, counterexample, edited)
+    ? printCounterexample(options, counterexample, edited)
     : judgeRest(options, safety, edited));
   if (deep !== null && verdict !== 'unsafe')
     return judgeDeeply({ ...options, deep }, { prepared, edited, first: counterexample, verdict });
-  if (counterexample?.severity === 'lemma') print('Search on for the harm:   npm run verify -- --deep');
+  if (counterexample?.severity === 'lemma') print('Search for a violation:   npm run verify -- --deep');
   return deep === null ? { verdict } : { verdict, searches: [] };
 }
 
 /** Prints the counterexample, and returns its verdict. */
-async function object(
+async function printCounterexample(
   { root, print }: VerifyOptions,
   finding: ReportedFinding,
   edited: EditedBranches,
@@ -97,7 +97,7 @@ async function judgeDeeply(
     onFinding: (finding) => {
       if (rankOf(finding) <= rankOf(worst)) return;
       worst = finding;
-      judged = judged.then(() => object(options, finding, edited));
+      judged = judged.then(() => printCounterexample(options, finding, edited));
     },
   });
   if (worst === first) print(`The deep search found nothing worse in ${searched}. The verdict above stands.`);

@@ -140,7 +140,7 @@ function runChart(leader: Leader, event: AnyEventObject | null, took: StepEffect
 }
 
 /** What users would see. */
-export const harms: Readonly<Record<string, (now: Omit<Contexts, 'leader'>) => boolean>> = {
+export const violations: Readonly<Record<string, (now: Omit<Contexts, 'leader'>) => boolean>> = {
   'two shards own the range': (now) => now.source.owns && now.target.owns,
   'the owner lacks an acknowledged write': (now) =>
     [now.source, now.target].some(({ owns, row }) => owns && row !== now.source.writes + now.target.writes),

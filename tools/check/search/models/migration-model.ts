@@ -9,12 +9,12 @@ import { numberOfMigrationBranch } from '../searched-branches.ts';
 import {
   directory,
   FAILED,
-  harms,
   initial,
   leaderWith,
   type Reaction,
   source,
   target,
+  violations,
 } from './migration-actors.ts';
 import { drawKinds, type Journal, type RandomModel } from './random-runs.ts';
 
@@ -97,8 +97,8 @@ class MigrationRun {
     const response = event.type === 'Record' ? { type: 'OutcomeRecorded' } : message;
     if (response !== undefined) this.#messages.push({ from: to, to: event.from, id: event.id, ...response });
     journal.lines?.push(describe(event, changes));
-    for (const [harm, holds] of Object.entries(harms))
-      if (holds(this.#now)) journal.report(safety, to as NodeId, `Now ${harm}.`);
+    for (const [name, holds] of Object.entries(violations))
+      if (holds(this.#now)) journal.report(safety, to as NodeId, `Now ${name}.`);
   }
 
   /** The rival stops, and the leader tries again whenever an attempt fails. */

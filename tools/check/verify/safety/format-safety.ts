@@ -34,7 +34,7 @@ const otherMeanings: Readonly<Record<string, string>> = {
   lock: 'A lock has one exclusive holder, or only shared ones.',
   lockResult: 'Every lock request gets exactly one result, and that result is correct.',
   lockStandstill: 'Once all faults have ended, every waiting process eventually acquires the lock.',
-  rest: 'A cluster quiesces only when its timers have no work left.',
+  quiescence: 'A cluster quiesces only when its timers have no work left.',
   halt: 'A server must not throw, and must not halt on a violated invariant.',
   standstill: 'Once all faults have ended, a leader must commit new entries, and all servers must converge.',
 };
@@ -68,7 +68,7 @@ export async function describeCounterexample(
       finding,
       [...edited.functions].map((name) => `${name} (${locate(name)})`),
     ),
-    `${isStuck && violation.id !== 'rest' ? 'After' : `Violated on ${violation.server} after`} ${eventCount} steps: ${violation.seen}`,
+    `${isStuck ? 'After' : `Violated on ${violation.server} after`} ${eventCount} steps: ${violation.seen}`,
     '',
     ...run,
     '',

@@ -19,7 +19,7 @@ export interface Lead {
 
 /** The runs that end in one situation, at one level. */
 interface Group {
-  /** How often runs were continued from it. In harmless states, also how often they have reached it. */
+  /** How often runs were continued from it. In ordinary states, also how often they have reached it. */
   visits: number;
   readonly leads: Lead[];
 }
@@ -39,7 +39,7 @@ const MIN_SHARE = 0.15;
 /** Short runs are faster to continue, and further from the limits on terms and logs. */
 const costOf = ({ run, age }: Lead, level: number) => (50 + run.sent.length) * (level === 0 ? 1 : 1.5 ** age);
 
-export class HarmPool {
+export class LeadPool {
   readonly #random: SeededRandom;
   readonly #groups = new Map<string, Group>();
   /** By level: first those of `levelAfter`, and then those of `dangerOf`. */
@@ -70,12 +70,12 @@ export class HarmPool {
     }
   }
 
-  /** Harmless states get their share, because the harm may need a rare state before the faulty step. */
+  /** Ordinary states get their share, because a violation may need a rare state before the faulty step. */
   draw(): Lead | null {
     if (this.#groups.size === 0) return null;
     const random = this.#random;
     const levels = [...this.#levels.keys()].filter((level) => this.#levels[level] !== undefined);
-    // A level that has not led to harm after many tries may be a dead end.
+    // A level that has not led to a violation after many tries may be a dead end.
     const shareOf = (level: number) => Math.max(MIN_SHARE, 0.6 / (1 + (this.#draws[level] ?? 0) / PATIENCE));
     const level = levels.findLast((one) => random.chance(shareOf(one))) ?? (levels[0] as number);
     this.#draws[level] = (this.#draws[level] ?? 0) + 1;

@@ -4,9 +4,9 @@ import { afterAll, expect, it } from 'vitest';
 import { generatedCore } from '../../runtime/raft/server-core.ts';
 import { Run } from '../../tools/check/search/cluster-run.ts';
 import { dangerOf } from '../../tools/check/search/danger.ts';
-import { checkRest, severityOf } from '../../tools/check/search/finding.ts';
+import { checkQuiescence, severityOf } from '../../tools/check/search/finding.ts';
 import { takePhase } from '../../tools/check/search/phases.ts';
-import { drawHarmfulMix, drawRound } from '../../tools/check/search/rounds.ts';
+import { drawDeepMix, drawRound } from '../../tools/check/search/rounds.ts';
 import { RunEffects } from '../../tools/check/search/run-effects.ts';
 import { search } from '../../tools/check/search/search.ts';
 import { plantedBug } from '../../tools/check/verify/self-check/planted-edits.ts';
@@ -39,18 +39,22 @@ it.each([
       'restartConfigurations(state, index, snapshot.configuration);',
     ],
   },
-] as const)('if $name, a lemma breaks first, and the deep search shows the harm', async ({ edit }) => {
-  const [file, from, to] = edit;
-  const searchEdit = await plant(file, from, to);
-  const options = { seed: 3, mayContinue: (phases: number) => phases < PHASES };
+] as const)(
+  'if $name, a lemma breaks first, and the deep search finds a safety violation',
+  async ({ edit }) => {
+    const [file, from, to] = edit;
+    const searchEdit = await plant(file, from, to);
+    // Not every seed reaches the second edit's violation within one search.
+    const options = { seed: 3, mayContinue: (phases: number) => phases < PHASES };
 
-  const findings = [
-    searchEdit({ ...options, phasesAfterFinding: 0 }),
-    searchEdit({ ...options, isDeep: true }),
-  ];
+    const findings = [
+      searchEdit({ ...options, phasesAfterFinding: 0 }),
+      searchEdit({ ...options, isDeep: true }),
+    ];
 
-  expect(findings.map(({ finding }) => finding && severityOf(finding))).toEqual(['lemma', 'safety']);
-});
+    expect(findings.map(({ finding }) => finding && severityOf(finding))).toEqual(['lemma', 'safety']);
+  },
+);
 
 it.each([
   [' && hasFinishedItsWork(state);', ';', /n\d never applies entry/],
@@ -67,7 +71,7 @@ it.each([
 
   expect(finding).toMatchObject({
     severity: 'liveness',
-    violation: { id: 'rest', seen: expect.stringMatching(expected) },
+    violation: { id: 'quiescence', seen: expect.stringMatching(expected) },
   });
 });
 
@@ -82,15 +86,15 @@ it('the deep search finds nothing in the unedited protocol', () => {
   expect(finding).toBeNull();
 });
 
-/** Otherwise the search would spend most of its time on harmless states. */
+/** Otherwise the search would spend most of its time on ordinary states. */
 it('no state of the unedited protocol looks dangerous, or stalls when it quiesces', () => {
   const random = new SeededRandom(1);
   for (let runs = 0; runs < 300; runs += 1) {
     const run = Run.start(drawRound(random).settings, { core: generatedCore, effects: new RunEffects() });
-    const mix = drawHarmfulMix(random, []);
+    const mix = drawDeepMix(random, []);
     for (let phases = 0; phases < 20; phases += 1) {
       takePhase(run, random, mix);
-      expect([dangerOf(run), checkRest(run)]).toEqual([0, null]);
+      expect([dangerOf(run), checkQuiescence(run)]).toEqual([0, null]);
     }
   }
 });

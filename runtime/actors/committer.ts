@@ -158,7 +158,7 @@ export class Committer {
     this.counts[committed === null ? 'conflicts' : 'steps'] += 1;
     if (committed === null) return null;
     const isFinished = change.retainMs === undefined ? undefined : true;
-    const record = { stamp: change.stamp, state: change.state, atMs: committed.atMs, isFinished } as const;
+    const record = { etag: change.etag, state: change.state, atMs: committed.atMs, isFinished } as const;
     if (!isFinished) this.#remember(address, record);
     this.steps.emit(address, { record, draft } satisfies Step);
     for (const id of change.removed) for (const each of this.workers) each.cancel(taskKey(address, id));

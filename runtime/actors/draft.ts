@@ -116,9 +116,9 @@ export class Draft {
     const starting = state.timers.filter(({ sinceMs, isSpent }) => sinceMs === undefined && !isSpent);
     return {
       address: this.#address,
-      expected: this.#view.record?.stamp,
+      expected: this.#view.record?.etag,
       isGuess: this.#view.isGuess === true,
-      stamp: randomUUID(),
+      etag: randomUUID(),
       state: encode('state', state, this.#tree?.locate),
       dueMs: Math.min(NEVER, ...state.timers.map(dueMsOf)),
       delayMs: Math.min(NEVER, ...starting.map(({ delayMs }) => delayMs)),

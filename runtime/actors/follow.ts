@@ -38,7 +38,7 @@ export async function* follow(committer: Committer, address: string, signal: Abo
       const report = unread ?? last;
       unread = undefined;
       const next = await latest(committer, address, report, last);
-      if (next.record.stamp !== last.record.stamp) yield next;
+      if (next.record.etag !== last.record.etag) yield next;
       last = next;
     }
   } finally {
@@ -50,7 +50,7 @@ export async function* follow(committer: Committer, address: string, signal: Abo
 /** A member that lags can report a record that is older than the `last` one. In doubt, this reads. */
 async function latest(committer: Committer, address: string, report: Report, last?: Step): Promise<Step> {
   if (report.error !== undefined) throw report.error;
-  if (last !== undefined && report.record?.stamp === last.record.stamp) return last;
+  if (last !== undefined && report.record?.etag === last.record.etag) return last;
   if (last !== undefined && isLater(report, last)) return report as Step;
   const { record } = await committer.load(address);
   if (record === undefined) throw new NoSuchActorError(address);

@@ -8,7 +8,7 @@ import { addressIn, chartIn, isWakeKey, taskKey, wakeKey } from './addresses.ts'
 
 export type ActorRecord = {
   /** Random, so that it does not recur when an id is used again, or after a restore. */
-  readonly stamp: string;
+  readonly etag: string;
   /** The time of the commit. */
   readonly atMs: number;
   /** When its first timer is due. */
@@ -38,11 +38,11 @@ type Task = {
 /** One step of one actor. It takes effect as a whole, or not at all. */
 export type Change = {
   readonly address: string;
-  /** The stamp that the record must have. Undefined if it must not exist. */
+  /** The etag that the record must have. Undefined if it must not exist. */
   readonly expected: string | undefined;
   /** The caller has not read the actor, so the change must not overtake a message or a due timer. */
   readonly isGuess: boolean;
-  readonly stamp: string;
+  readonly etag: string;
   readonly state: string;
   /** The first deadline of the timers that were running, and the shortest delay of those that start now. */
   readonly dueMs: number;
@@ -212,15 +212,15 @@ function addTasks(state: State, { address, added, claim }: Change, nowMs: number
 
 /** Returns null after a conflict. */
 function commit(state: State, change: Change, nowMs: number): Committed | null {
-  const { address, stamp, retainMs } = change;
+  const { address, etag, retainMs } = change;
   const before = state.actors.get(address);
-  if (before?.stamp !== change.expected) return null;
+  if (before?.etag !== change.expected) return null;
   const hasMail = change.isGuess && state.wakes.get(wakeKey(address))?.mailbox !== undefined;
   if (hasMail || (change.isGuess && (before?.dueMs ?? NEVER) <= nowMs)) return null;
   const timerDueMs = Math.min(change.dueMs, nowMs + change.delayMs);
   const dueMs = timerDueMs < NEVER ? timerDueMs : undefined;
   const isFinished = retainMs === undefined ? undefined : true;
-  state.actors.set(address, { stamp, atMs: nowMs, dueMs, isFinished, state: change.state });
+  state.actors.set(address, { etag, atMs: nowMs, dueMs, isFinished, state: change.state });
   if (retainMs !== undefined) state.queue.set(queueKey(address, nowMs + retainMs, 'expiry'), 0);
   for (const id of change.removed) removeTask(state, taskKey(address, id));
   addTasks(state, change, nowMs);

@@ -81,7 +81,7 @@ async function settled(cluster: TestCluster, world: World): Promise<void> {
     const { record } = await queries.load('m0/a');
     const { tasks, messages } = await queries.count();
     const isIdle = (record?.dueMs ?? Number.POSITIVE_INFINITY) > Date.now() && messages === 0;
-    if (isIdle && tasks === world.jobs.size && (await queries.load('m0/a')).record?.stamp === record?.stamp)
+    if (isIdle && tasks === world.jobs.size && (await queries.load('m0/a')).record?.etag === record?.etag)
       return;
   }
 }

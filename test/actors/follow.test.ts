@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import type { Committer } from '../../runtime/actors/committer.ts';
 import { follow } from '../../runtime/actors/follow.ts';
 
-const recordAt = (atMs: number) => ({ record: { stamp: `${atMs}`, atMs, state: '' } });
+const recordAt = (atMs: number) => ({ record: { etag: `${atMs}`, atMs, state: '' } });
 
 it.each([
   ['an older report that comes after a newer one', [3, 2]],

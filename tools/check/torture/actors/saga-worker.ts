@@ -80,11 +80,11 @@ const ledger = setup({ types: { context: { count: 0 } } }).createMachine({
 function plantFault(): void {
   const handler = handlersOf([actorStore], 1).get(`${actorStore.name}.commit`);
   const commit = handler?.run as (...given: unknown[]) => unknown;
-  const run = (state: { actors: StateMap<{ stamp: string }> }, changes: Change[], context: unknown) => {
-    const stampOf = ({ address, expected }: Change) => expected && state.actors.get(address)?.stamp;
+  const run = (state: { actors: StateMap<{ etag: string }> }, changes: Change[], context: unknown) => {
+    const etagOf = ({ address, expected }: Change) => expected && state.actors.get(address)?.etag;
     return commit(
       state,
-      changes.map((change) => ({ ...change, expected: stampOf(change) })),
+      changes.map((change) => ({ ...change, expected: etagOf(change) })),
       context,
     );
   };

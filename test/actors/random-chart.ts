@@ -46,7 +46,7 @@ export function randomChart(random: SeededRandom, effects: Effects, level = 0): 
     }),
     output: ({ context }: Scope) => context.sum,
   };
-  const actors = { job: effects.job, ...(child && { child }) };
+  const actors = child ? { job: effects.job, child } : { job: effects.job };
   return createMachine(config as never, { actors, actions: { note: effects.note as never } });
 }
 
@@ -130,7 +130,8 @@ class Generator {
     state.invoke = {
       src,
       // Some have the id that XState generates.
-      ...(src === 'child' && { id: `${id}_child`, systemId: this.#level === 0 ? id : undefined }),
+      id: src === 'child' ? `${id}_child` : undefined,
+      systemId: src === 'child' && this.#level === 0 ? id : undefined,
       input: ({ context }: Scope) => `${context.name}/${context.count}`,
       onDone: this.#transition(`${id} result`),
       onError: random.chance(0.9) ? this.#transition(`${id} error`) : undefined,

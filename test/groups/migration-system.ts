@@ -61,7 +61,7 @@ const faults: Readonly<Record<Fault, typeof source>> = {
   },
 };
 
-const sourceWith = (fault?: Fault) => ({ ...source, ...(fault && faults[fault]) });
+const sourceWith = (fault?: Fault) => (fault === undefined ? source : { ...source, ...faults[fault] });
 
 function actorsWith(fault?: Fault) {
   return {

@@ -94,7 +94,8 @@ export class LeadPool {
     if (known !== undefined) return known;
     const group: Group = { visits: 0, leads: [] };
     this.#groups.set(`${level} ${situation}`, group);
-    this.#levels[level] = [...(this.#levels[level] ?? []), group];
+    this.#levels[level] ??= [];
+    this.#levels[level].push(group);
     return group;
   }
 }

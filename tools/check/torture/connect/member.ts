@@ -34,7 +34,7 @@ const { admin: _, ...withoutAdmin } = options.clients;
 const ledger = ledgerOf(program, (command) => report<MemberReport>({ kind: 'stalled', command }));
 const node = await openNode({
   ...options,
-  ...(isReleased && { clients: withoutAdmin }),
+  clients: isReleased ? withoutAdmin : options.clients,
   clusterToken: 'clients',
   machines: [ledger],
   onFailure: (error) => {

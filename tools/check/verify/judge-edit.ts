@@ -34,6 +34,12 @@ const NO_BASELINE =
   'git has no earlier version of spec/, so the edit is unknown: it does not guide the search, and parts of it ' +
   'that no run exercises go unnoticed. Commit the unedited spec first.';
 
+const ONLY_MIGRATION =
+  'The simulation, the scenarios and test/paper have no tables, so they are skipped. ' +
+  '`npm run test:system` runs real migrations.';
+
+const affectsRaft = ({ charts }: EditedBranches) => charts.some((chart) => chart !== 'migration');
+
 export interface VerifyResult {
   readonly verdict: Verdict;
   /** Only with `--deep`. */
@@ -51,6 +57,7 @@ export async function judgeEdit(options: VerifyOptions): Promise<VerifyResult> {
   );
   const { counterexample } = safety;
   if (counterexample === null) print(describeSafety(safety, edited).join('\n'));
+  if (counterexample === null && !affectsRaft(edited)) print(ONLY_MIGRATION);
   const verdict = await (counterexample
     ? printCounterexample(options, counterexample, edited)
     : judgeRest(options, safety, edited));
@@ -110,8 +117,7 @@ async function judgeRest(options: VerifyOptions, safety: Safety, edited: EditedB
   const affected = searchedBranches.filter(({ number }) => edited.affected.has(number));
   const editsMigration = affected.map(chartOf).includes('migration');
   const ownTests = testsOfFunctions(root, { ...edited, editsMigration });
-  // The simulated clusters, the scenarios and the tests of the paper have no tables.
-  const hasRaft = edited.charts.some((chart) => chart !== 'migration');
+  const hasRaft = affectsRaft(edited);
   // `findDifferences` runs those in test/paper.
   const moreTests = ownTests.filter((path) => !path.startsWith('test/paper/'));
   const tests = moreTests.length === 0 ? null : testStep(moreTests);

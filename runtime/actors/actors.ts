@@ -15,7 +15,10 @@ import { decode, encode } from './values.ts';
 import { type ActorWorker, encodeRejection, Worker, type WorkerOptions } from './worker.ts';
 
 /** The state and context are as they are stored, before `migrate`. */
-export type ListedActor = StoredPosition & { readonly id: string; readonly isFinished: boolean };
+export type ListedActor = StoredPosition & {
+  readonly id: string;
+  readonly status: 'active' | 'done' | 'error' | 'stopped';
+};
 
 export interface ActorProblem {
   readonly id: string;
@@ -116,7 +119,7 @@ export class Actors<Machine extends AnyStateMachine, Snapshot = SnapshotFrom<Mac
     for await (const { key, text } of this.#pages('actors', `${this.#committer.name}/`)) {
       const { value, context, status } = decode<ActorState>(text).actor;
       if (options.state === undefined || matchesState(options.state, value))
-        yield { id: idIn(key), value, context, isFinished: status !== 'active' };
+        yield { id: idIn(key), value, context, status };
     }
   }
 
@@ -136,7 +139,7 @@ export class Actors<Machine extends AnyStateMachine, Snapshot = SnapshotFrom<Mac
       yield { id: idIn(addressIn(key)), kind: isWakeKey(key) ? 'event' : 'task', message: text };
   }
 
-  /** Has a worker retry the actor's problems now, and apply edited delays to its timers. */
+  /** Has a worker retry the actor's problems now, and apply new and edited delays. */
   async resume(id: string): Promise<void> {
     const { resume } = this.#committer.store.commands;
     await resume(wakeKey(this.#addressOf(id)));

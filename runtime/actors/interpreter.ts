@@ -27,6 +27,8 @@ export interface StoredActor {
   /** For a child: its name in the parent's `actors`. */
   src?: string | undefined;
   systemId?: string | undefined;
+  /** A state has invoked this child. Otherwise it was spawned. */
+  isInvoked?: true;
   /** For a running promise: the id of its task. */
   task?: string | undefined;
 }
@@ -59,8 +61,6 @@ const AFTER = 'xstate.after.';
 const SETTLE = 'raftchart.settle';
 /** XState's `ProcessingStatus` of an actor that was started and not stopped. */
 const RUNNING = 1;
-/** XState names an `invoke` without an id after its position and its state. */
-const GENERATED_ID = /^\d+\./;
 const USES_SNAPSHOTS = 'uses onSnapshot or syncSnapshot. Let the child send an event instead.';
 
 /** An actor with its descendants, for one step. After a method has thrown, it must be discarded. */
@@ -149,6 +149,7 @@ export class ActorTree {
     const isParallel = snapshot._nodes.some(({ type }: AnyStateNode) => type === 'parallel');
     const order = isParallel ? idsOf(snapshot._nodes) : undefined;
     const children = mapValues(snapshot.children, (child: AnyActor) => this.#save(child, addTask));
+    for (const { id } of invokesOf(snapshot._nodes)) if (children?.[id]) children[id].isInvoked = true;
     return Object.assign(stored, { history: mapValues(snapshot.historyValue, idsOf), order, children });
   }
 
@@ -253,8 +254,10 @@ export class ActorTree {
       this.#convert?.(before, machine.id) ?? before;
     try {
       // This also completes a value that lacks the initial states of new regions and new substates.
-      const { value, _nodes } = machine.resolveState({ value: stored.value, context });
-      const fitted = status === 'active' ? fitChildren(machine, _nodes, stored.children ?? {}) : {};
+      const { value, _nodes, status: resolved } = machine.resolveState({ value: stored.value, context });
+      if (status === 'active' && resolved === 'done')
+        throw new Error('only a transition can finish an actor');
+      const fitted = status === 'active' ? this.#fitChildren(machine, _nodes, stored.children ?? {}) : {};
       const children = mapValues(fitted, (child) => ({ snapshot: child, ...child })) ?? {};
       const historyValue = mapValues(stored.history, (ids) => ids.map((id) => ({ id })));
       const persisted = { status, output, error, value, context: {}, historyValue, children };
@@ -264,6 +267,7 @@ export class ActorTree {
       if (order) snapshot._nodes.sort((one, other) => order.indexOf(one.id) - order.indexOf(other.id));
       return snapshot;
     } catch (cause) {
+      if (cause instanceof ChartChangedError) throw cause;
       throw new ChartChangedError(
         `Cannot restore ${this.#address} in the state ${JSON.stringify(stored.value)}: ${(cause as Error).message}. Undo that change of the chart, or raise the option version and convert the state in migrate.`,
       );
@@ -289,6 +293,37 @@ export class ActorTree {
       const [replaced] = at < 0 ? [] : obsolete.splice(at, 1);
       this.timers.push({ ...replaced, id, event, from, delayMs: wholeMs(ms) });
     }
+    for (const { id } of obsolete) this.#checkMayDrop(`the timer "${id}"`);
+  }
+
+  /** XState names an `invoke` after its state and position, so after an edit an id may mean another child. */
+  #fitChildren(machine: AnyStateMachine, nodes: AnyStateNode[], stored: Record<string, StoredActor>) {
+    const invokes = invokesOf(nodes);
+    const isOrphan = ([name, child]: [string, StoredActor]) =>
+      child.isInvoked && !invokes.some(({ id, src }) => id === name && src === child.src);
+    const orphans = Object.entries(stored).filter(isOrphan);
+    const children = Object.fromEntries(Object.entries(stored).filter((entry) => !isOrphan(entry)));
+    for (const { id, src } of invokes.filter((invoke) => !Object.hasOwn(children, invoke.id))) {
+      const at = orphans.findIndex(([, child]) => child.src === src);
+      const [moved] = at < 0 ? [] : orphans.splice(at, 1);
+      if (moved === undefined) throw new Error(`that now invokes "${src}", which the actor has not started`);
+      children[id] = moved[1];
+    }
+    for (const [, { src }] of orphans) this.#checkMayDrop(`an invoke of "${src}"`);
+    for (const { src, value } of Object.values(children)) {
+      const logic = childLogic(machine, src as string);
+      if (logic === undefined || isMachine(logic) !== (value !== undefined))
+        throw new Error(`its child "${src}" was removed, or is of another kind`);
+    }
+    return children;
+  }
+
+  /** Only a higher version tells a chart that has removed it from an older one, during a rolling deploy. */
+  #checkMayDrop(what: string): void {
+    if (this.#convert === undefined)
+      throw new ChartChangedError(
+        `Cannot restore ${this.#address}: it has ${what}, which this process's chart lacks. Deploy the newer chart here or, to drop it, raise the option version.`,
+      );
   }
 
   #find(path: readonly string[]): AnyActor | undefined {
@@ -318,25 +353,7 @@ const promiseLogic: AnyActorLogic = {
   getPersistedSnapshot: (snapshot) => snapshot,
 };
 
-/** Follows a renamed state with its invoked children, and drops those that no active state invokes. */
-function fitChildren(machine: AnyStateMachine, nodes: AnyStateNode[], stored: Record<string, StoredActor>) {
-  const invokes = nodes.flatMap(({ invoke }) => invoke);
-  const isOrphan = (id: string) => GENERATED_ID.test(id) && !invokes.some((invoke) => invoke.id === id);
-  const orphans = Object.entries(stored).filter(([id]) => isOrphan(id));
-  const children = Object.fromEntries(Object.entries(stored).filter(([id]) => !isOrphan(id)));
-  for (const { id, src } of invokes.filter((invoke) => !Object.hasOwn(stored, invoke.id))) {
-    const at = orphans.findIndex(([, child]) => child.src === src);
-    const [renamed] = at < 0 ? [] : orphans.splice(at, 1);
-    if (renamed === undefined) throw new Error(`that now invokes "${src}", which the actor has not started`);
-    children[id] = renamed[1];
-  }
-  for (const { src, value } of Object.values(children)) {
-    const logic = childLogic(machine, src as string);
-    if (logic === undefined || isMachine(logic) !== (value !== undefined))
-      throw new Error(`its child "${src}" was removed, or is of another kind`);
-  }
-  return children;
-}
+const invokesOf = (nodes: AnyStateNode[]) => nodes.flatMap(({ invoke }) => invoke);
 
 const wholeMs = (ms: number) => Math.min(Math.max(Math.ceil(ms) || 0, 0), Number.MAX_SAFE_INTEGER);
 
@@ -429,7 +446,7 @@ export function obstaclesIn(machine: AnyStateMachine, seen = new Set<unknown>())
     return reasons.map((reason) => `The state "${node.id}" ${reason}`);
   };
   const states = statesOf(machine.root);
-  const invoked = states.flatMap(({ invoke }) => invoke.map(({ src }) => src as string));
+  const invoked = invokesOf(states).map(({ src }) => src as string);
   const children = [...Object.keys(machine.implementations.actors), ...invoked];
   return [...states.flatMap(inState), ...children.flatMap(inChild)];
 }

@@ -278,9 +278,10 @@ function finish(state: State, task: { key: string; message?: string | undefined 
   if (removeTask(state, key) && message !== undefined) post(state, addressIn(key), message, nowMs);
 }
 
-/** Makes the task due now, unless a worker has it. */
+/** Makes the task due now, unless a worker has it. An actor without a timer wakes too: it may need one now. */
 function resume(state: State, key: string, { nowMs }: CallContext): void {
-  const task = tasksFor(state, key).get(key);
+  const record = isWakeKey(key) ? state.actors.get(addressIn(key)) : undefined;
+  const task = tasksFor(state, key).get(key) ?? (record && !record.isFinished ? { dueMs: nowMs } : undefined);
   if (task !== undefined && task.owner === undefined)
     putTask(state, key, { ...task, crashes: task.crashes && 0, dueMs: nowMs }, nowMs);
 }

@@ -1,4 +1,4 @@
-/** Encodes states, events and tasks as versioned JSON, with dates, errors and references to actors. */
+/** Encodes states, events and tasks as versioned JSON, with the common values that JSON lacks. */
 
 import { types } from 'node:util';
 import { ChartChangedError, NotDurableError } from './actor-errors.ts';
@@ -72,25 +72,28 @@ const isError = (value: object): value is Error =>
 /** The keys that lead to a value, for error messages. */
 type Path = (string | number)[];
 
+/** Below these keys, a property that is undefined differs from a missing one. Our own fields save the room. */
+const USER_DATA: Path = ['context', 'event', 'input', 'output', 'error', 'params'];
+
 /** Returns JSON, in which the property `$` marks other values. */
 function pack(value: unknown, path: Path, locate: Locate | undefined): unknown {
   if (isScalar(value)) return value;
-  if (typeof value !== 'object' || value === null)
-    return refuse(path, typeof value === 'number' || value === undefined ? `${value}` : `a ${typeof value}`);
+  if (value === undefined || typeof value === 'number') return { $: 'literal', text: String(value) };
+  if (typeof value !== 'object' || value === null) return refuse(path, `a ${typeof value}`);
   if (!isPlain(value)) return packInstance(value, path, locate);
   if (path.length > MAX_DEPTH) return refuse(path, `circular, or nested more than ${MAX_DEPTH} levels deep`);
   const isArray = Array.isArray(value);
   // Data from outside must not be able to pose as a reference, or to set a prototype.
   if (!isArray && (Object.hasOwn(value, '$') || Object.hasOwn(value, '__proto__'))) {
-    const entries = Object.entries(value).filter(([, child]) => child !== undefined);
-    const packed = entries.map(([key, child]) => [key, pack(child, [...path, key], locate)]);
-    return { $: 'object', entries: packed };
+    const entries = Object.entries(value).map(([key, child]) => [key, pack(child, [...path, key], locate)]);
+    return { $: 'object', entries };
   }
   const packed = (isArray ? [] : {}) as Record<string, unknown>;
   for (const key of isArray ? value.keys() : Object.keys(value)) {
     const child = (value as typeof packed)[key];
+    if (child === undefined && !path.some((above) => USER_DATA.includes(above))) continue;
     path.push(key);
-    if (isArray || child !== undefined) packed[key] = pack(child, path, locate);
+    packed[key] = pack(child, path, locate);
     path.pop();
   }
   return packed;
@@ -113,6 +116,7 @@ function refuse(path: Path, found: string): never {
 
 type Packed =
   | { $: 'actor'; address: string; path: string[] }
+  | { $: 'literal'; text: 'undefined' | 'NaN' | 'Infinity' | '-Infinity' }
   | { $: 'date'; unixMs: number }
   | { $: 'error'; name: string; message: string; entries: [string, unknown][] }
   | { $: 'object'; entries: [string, unknown][] };
@@ -124,6 +128,8 @@ function unpack(value: Packed | null): unknown {
   switch (value.$) {
     case 'actor':
       return new Reference(value.address, value.path);
+    case 'literal':
+      return value.text === 'undefined' ? undefined : Number(value.text);
     case 'date':
       return new Date(value.unixMs);
     case 'error':

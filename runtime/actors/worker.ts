@@ -11,7 +11,7 @@ import { checkOptions } from './check-options.ts';
 import type { Committer, LocalWorker } from './committer.ts';
 import type { Message, Work } from './draft.ts';
 import { functionFor, type Outcome } from './interpreter.ts';
-import { type ClaimedTask, type Lease, PAGE_ITEMS, POLL_MS } from './store.ts';
+import { type ClaimedTask, type Lease, NEVER, PAGE_ITEMS, POLL_MS } from './store.ts';
 import { decode, encode } from './values.ts';
 
 export interface WorkerOptions {
@@ -21,7 +21,7 @@ export interface WorkerOptions {
   readonly leaseMs?: number;
   /** A task whose lease has expired this often waits for `resume` or `skip`. Default: 5. */
   readonly maxCrashes?: number;
-  /** Called for each failure that will be retried, with the actor's id if it has one. Default: a warning. */
+  /** Called for each failure that the chart does not get, with the actor's id, if any. Default: a warning. */
   readonly onError?: (error: unknown, id?: string) => void;
 }
 
@@ -37,7 +37,7 @@ export interface ActorWorker {
 
 interface Run extends ClaimedTask {
   readonly controller: AbortController;
-  /** The pause after its first failure. */
+  /** The pause after its first failure. With NEVER, it waits for `resume` or `skip`. */
   backoffMs: number;
 }
 
@@ -240,6 +240,8 @@ export class Worker implements ActorWorker, LocalWorker {
       if (run.failures + 1 < (policy.attempts ?? Number.POSITIVE_INFINITY)) throw error;
       return encodeRejection(task, error);
     }
+    // The effect has happened. If its result cannot be stored, another run would only repeat it.
+    run.backoffMs = NEVER;
     return encode('event', { task, outcome } satisfies Message);
   }
 
@@ -262,7 +264,8 @@ export class Worker implements ActorWorker, LocalWorker {
     // Unless the worker is closing, the task was cancelled, or another worker has it.
     if (isAborted && !this.#closing.signal.aborted) return;
     if (!isAborted) this.#report(error, key);
-    const delayMs = Math.min(backoffMs * 2 ** Math.min(failures, 32), MAX_BACKOFF_MS);
+    const maxMs = backoffMs === NEVER ? NEVER : MAX_BACKOFF_MS;
+    const delayMs = Math.min(backoffMs * 2 ** Math.min(failures, 32), maxMs);
     const failure = isAborted ? undefined : { delayMs, problem: describe(error) };
     const release = { key, owner: this.#lease.owner, failure };
     await this.#committer.store.commands.release(release).catch((cause) => this.#report(cause, key));

@@ -101,6 +101,79 @@ describe('a deploy', () => {
     expect((await first.getSnapshot('a'))?.status).toBe('stopped');
   });
 
+  const jobs = ['x', 'y', 'z'];
+  const jobLists = jobs.flatMap((first) => [[first], ...jobs.map((second) => [first, second])]);
+  it.each(jobLists.flatMap((after) => [1, 2].map((version) => ({ after, version }))))(
+    'from the invokes x and y to $after, at version $version, never confuses or loses a result',
+    async ({ after, version }) => {
+      const keepAs = (src: string) => assign(({ event }) => ({ [src]: event.output }));
+      const statesWith = (list: string[]) =>
+        ({ busy: { invoke: list.map((src) => ({ src, onDone: { actions: keepAs(src) } })) } }) as States;
+      const actors = Object.fromEntries(jobs.map((job) => [job, fromPromise(async () => job)]));
+      const { deploy } = await deployed(statesWith(['x', 'y']), { actors });
+
+      const second = deploy(statesWith(after), { version });
+
+      const fitting = version === 1 ? ['xy', 'yx'] : ['xy', 'yx', 'x', 'y'];
+      if (!fitting.includes(after.join('')))
+        return await expect(second.send('a', touch)).rejects.toMatchObject(named('ChartChangedError'));
+      startWorker(second);
+      const { context } = await second.waitFor('a', ({ context }) => after.every((job) => job in context));
+      expect(context).toEqual(Object.fromEntries(after.map((job) => [job, job])));
+    },
+  );
+
+  it.each([
+    ['a timer', { after: { [DAY_MS]: 'end' } }],
+    ['an invoke', { invoke: { src: 'job', onDone: 'end' } }],
+    ['an invoke with an id', { invoke: { id: 'own', src: 'job', onDone: 'end' } }],
+  ])('that adds %s does not lose it to a process with the older chart', async (_, waiting) => {
+    const actors = { job: fromPromise(async () => {}) };
+    const { cluster, first: newer, deploy } = await deployed({ waiting }, { actors });
+    const older = deploy({ waiting: {} });
+    await expect(older.send('a', touch)).rejects.toMatchObject(named('ChartChangedError', 'lacks'));
+    await cluster.advance(DAY_MS);
+    const { worker } = startWorker(older);
+    await problemsOf(older);
+    await worker.close();
+
+    await cluster.advance(DAY_MS);
+    startWorker(newer);
+
+    await newer.waitFor('a', isDone);
+  });
+
+  it('that removes a timer drops it at a higher version', async () => {
+    const { cluster, deploy } = await deployed({ waiting: { after: { [DAY_MS]: 'end' } } });
+    const second = deploy({ waiting: {} }, { version: 2 });
+
+    await second.send('a', touch);
+
+    await cluster.advance(2 * DAY_MS);
+    expect((await second.metrics()).overdueMs).toBe(0);
+  });
+
+  it('that gives an actor its first timer starts it at resume', async () => {
+    const { deploy } = await deployed({ waiting: {} });
+    const second = deploy({ waiting: { after: { 0: 'end' } } });
+    startWorker(second);
+
+    await second.resume('a');
+
+    await second.waitFor('a', isDone);
+  });
+
+  it('cannot leave an active actor in a final state', async () => {
+    const { deploy } = await deployed({ waiting: {} });
+
+    const second = deploy(
+      { waiting: {} },
+      { version: 2, migrate: (stored) => ({ ...stored, value: 'end' }) },
+    );
+
+    await expect(second.send('a', touch)).rejects.toMatchObject(named('ChartChangedError', 'a transition'));
+  });
+
   it.each([
     ['a number', (days: number) => [{ waiting: { after: { [days * DAY_MS]: 'end' } } }, {}]],
     [

@@ -180,7 +180,7 @@ describe('readers', () => {
 
     expect((await all(orders.list())).map(({ id }) => id)).toEqual(ids);
     expect(await all(orders.list({ state: 'charging' }))).toEqual([
-      { id: 'a/ä', value: 'charging', context: { cents: 1 }, isFinished: false },
+      { id: 'a/ä', value: 'charging', context: { cents: 1 }, status: 'active' },
     ]);
   });
 

@@ -1,5 +1,6 @@
 /** What cannot be durable, wrong arguments, and the limits. */
 
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   assign,
@@ -13,6 +14,7 @@ import {
   spawnChild,
 } from 'xstate';
 import { openActors } from '../../runtime/actors/index.ts';
+import { decode, encode } from '../../runtime/actors/values.ts';
 import { newShop, startCluster } from './opened-actors.ts';
 
 const notDurable = (message: string) => ({
@@ -92,6 +94,7 @@ describe('a value', () => {
       { $: 'actor', address: 'keeper/a', path: [] },
       { xstate$$type: 1, id: 'child' },
       new Date(5),
+      { error: undefined, credits: Number.POSITIVE_INFINITY, sent: [undefined] },
       '\ud800\0',
       JSON.parse('{"__proto__":{"$":1}}'),
     ];
@@ -102,10 +105,20 @@ describe('a value', () => {
     expect((await openActors(cluster, keeper).getSnapshot('a'))?.context.data).toStrictEqual(data);
   });
 
+  it('of any shape keeps its undefined properties and its numbers', () => {
+    const key = fc.constantFrom('a', '$', 'text', 'context');
+    const values = [fc.constantFrom(undefined, null, 'literal', 1.5, Number.NaN, Number.NEGATIVE_INFINITY)];
+    fc.assert(
+      fc.property(fc.object({ key, values, withDate: true }), (context) => {
+        expect(decode(encode('state', { context }))).toStrictEqual({ context });
+      }),
+    );
+  });
+
   const circular: unknown[] = [];
   circular.push(circular);
-  it.each([Number.NaN, 1n, () => {}, [undefined], new Date(Number.NaN), Buffer.of(1), circular])(
-    'that JSON would change is refused: %#',
+  it.each([1n, () => {}, Symbol('a'), new Map(), Buffer.of(1), circular])(
+    'that cannot be read back is refused: %#',
     async (data) => {
       const actors = openActors(await startCluster(), keeper);
 

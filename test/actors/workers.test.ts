@@ -82,15 +82,22 @@ describe('a promise', () => {
     expect((await orders.waitFor('a', isDone)).value).toBe('expired');
   });
 
-  it('whose result cannot be stored is a problem, and does not reach onError', async () => {
-    const { orders, chargeAt } = await charging(['a']);
-    startWorker(orders);
+  it('whose result cannot be stored is a problem, and runs again only after resume', async () => {
+    const { orders, cluster, chargeAt } = await charging(['a']);
+    const { worker } = startWorker(orders);
 
     (await chargeAt(0)).resolve({ receipt: new Map() });
 
     const message = expect.stringContaining('outcome.output.receipt: it is an instance of Map');
     expect(await problemsOf(orders)).toEqual([{ id: 'a', kind: 'task', message }]);
-    expect((await orders.getSnapshot('a'))?.value).toBe('charging');
+    await worker.close();
+    await cluster.advance(DAY_MS);
+    expect((await orders.metrics()).overdueMs).toBe(0);
+
+    startWorker(orders);
+    await orders.resume('a');
+    (await chargeAt(1)).resolve('receipt');
+    expect((await orders.waitFor('a', isDone)).value).toBe('paid');
   });
 
   it.each([

@@ -92,8 +92,6 @@ describe('the search soon finds', () => {
   /** Each needs an unusual input, or a lemma that asks the server before the rare situation occurs. */
   it.each([
     ['I57', 'rules/replication.ts', 'command.byteLength === 0 ?', 'command.byteLength <= 1 ?'],
-    ['answer', 'rules/clients.ts', 'next.token += share;', 'next.token += 1;'],
-    ['I54', 'rules/leases.ts', 'yieldsToOperator !== true', 'yieldsToOperator === false'],
     ['halt', 'rules/install-snapshot.ts', 'mark.bytes === bytes', 'mark.bytes <= bytes'],
     ['I48', 'rules/reconfiguration.ts', 'supporters = []', 'supporters = membersOf(configuration)'],
     ['I58', 'rules/rest.ts', 'futureVoters.includes(id) ||', ''],
@@ -106,6 +104,21 @@ describe('the search soon finds', () => {
     const { finding } = search({ seed: 1, phasesAfterFinding: 0, mayContinue: (phases) => phases < PHASES });
 
     expect(finding?.violation.id).toBe(id);
+  });
+
+  /** Each violates several properties, and the seed decides which of them a search meets first. */
+  it.each([
+    ['answer', 'rules/clients.ts', 'next.token += share;', 'next.token += 1;'],
+    ['I54', 'rules/leases.ts', 'yieldsToOperator !== true', 'yieldsToOperator === false'],
+  ])('%s among others, after an edit of %s', async (id, file, from, to) => {
+    const bug = { id, name: id, why: '', path: `spec/${file}`, from, to };
+    const search = await planter.plant(plantedBug(bug));
+    const options = { phasesAfterFinding: 0, mayContinue: (phases: number) => phases < PHASES };
+
+    const found = Array.from({ length: 5 }, (_, seed) => search({ ...options, seed }).finding?.violation.id);
+
+    expect(found).toContain(id);
+    expect(found).not.toContain(undefined);
   });
 
   it('a majority that is too small only for six or more voters', async () => {

@@ -39,13 +39,23 @@ it.each([
       'restartConfigurations(state, index, snapshot.configuration);',
     ],
   },
+  {
+    name: 'an entry of an earlier term commits once all voters have it',
+    edit: [
+      'commitment.ts',
+      'index > state.commitIndex && termAt(state, index) === state.currentTerm;',
+      `index > state.commitIndex && (termAt(state, index) === state.currentTerm ||
+        [...state.configuration.voters, ...state.configuration.oldVoters].every((id) =>
+          (id === state.id ? state.durableIndex : (state.followers.get(id)?.matchIndex ?? 0)) >= index));`,
+    ],
+  },
 ] as const)(
   'if $name, a lemma breaks first, and the deep search finds a safety violation',
   async ({ edit }) => {
     const [file, from, to] = edit;
     const searchEdit = await plant(file, from, to);
-    // Not every seed reaches the second edit's violation within one search.
-    const options = { seed: 3, mayContinue: (phases: number) => phases < PHASES };
+    // The first search of `verify --deep`. About one seed in four misses each of the last two violations.
+    const options = { seed: 1, mayContinue: (phases: number) => phases < PHASES };
 
     const findings = [
       searchEdit({ ...options, phasesAfterFinding: 0 }),

@@ -54,10 +54,11 @@ const changeIndexOf = ({ configurations }: Live) => configurations.at(-1)?.index
 const bitsOf = (facts: readonly boolean[]) => facts.reduce((bits, fact) => 2 * bits + Number(fact), 0);
 
 /**
- * Describes how the servers stand to the newest leader: once for all its rivals, and once for each follower.
+ * Describes the newest leader, and how each rival and each follower stands to it.
  * There are far fewer such situations than state classes, so a search can return to the rare ones often.
+ * Each has a weight: the number of its facts that hold, none of which does in a calm cluster.
  */
-export function situationsOf(run: Run): readonly string[] {
+export function situationsOf(run: Run, withFollowers: boolean): ReadonlyMap<string, number> {
   const { servers } = run;
   const newest = (one: SearchedServer, other: SearchedServer) =>
     Number(leads(other.live)) - Number(leads(one.live)) || other.live.currentTerm - one.live.currentTerm;
@@ -65,50 +66,58 @@ export function situationsOf(run: Run): readonly string[] {
   const rivals = servers.filter(({ live }) => live !== leader && (leads(live) || couldWin(live, servers)));
   const ofLeader = bitsOf([
     leads(leader),
+    leader.configuration.voters.includes(leader.id),
     leader.configuration.oldVoters.length > 0,
     changeIndexOf(leader) > leader.commitIndex,
     termIn(leader, leader.commitIndex) === leader.currentTerm,
     servers.some((server) => isSureToLead(server, run.clockOf(server))),
   ]);
-  return [
-    `${ofLeader}: ${[...new Set(rivals.map(({ live }) => describeRival(live, leader)))].sort()}`,
-    ...servers.flatMap((one) => (leader.followers.has(one.live.id) ? describeFollower(one, leader) : [])),
-  ];
+  const situations = new Map([[`leader ${ofLeader}`, 0]]);
+  const add = (name: string, facts: readonly boolean[]) =>
+    situations.set(`${name} ${bitsOf(facts)}`, facts.filter(Boolean).length);
+  for (const { live } of rivals) add(`leader ${ofLeader}, rival`, describeRival(live, leader));
+  for (const { live } of withFollowers ? servers : [])
+    if (leader.followers.has(live.id)) add('follower', describeFollower(live, leader, run));
+  return situations;
 }
 
-function couldWin(live: Live, servers: readonly SearchedServer[]): boolean {
+/** True if the logs allow the server to win an election. */
+export function couldWin(live: Live, servers: readonly SearchedServer[]): boolean {
   const isVote = (id: string) =>
     servers.some((voter) => voter.live.id === id && isUpToDate(endOf(live), endOf(voter.live)));
   return votingServers(live.configuration).includes(live.id) && isElectionQuorum(live.configuration, isVote);
 }
 
 /** A rival leads an earlier term, or could win an election. Most safety violations need one. */
-function describeRival(live: Live, leader: Live): number {
+function describeRival(live: Live, leader: Live): readonly boolean[] {
   const last = live.log.at(-1);
   const conflicts = last !== undefined && !holds(leader, last);
-  return bitsOf([
+  return [
     leads(live),
-    live.currentTerm > leader.currentTerm,
     conflicts,
     conflicts && termIn(leader, last.index) < last.term,
     live.configuration.oldVoters.length > 0,
     !sameIds(live.configuration.voters, leader.configuration.voters),
-    leader.configuration.voters.includes(live.id),
-  ]);
+    !leader.configuration.voters.includes(live.id),
+  ];
 }
 
 /** What the leader knows of a follower's log, what that log really has, and what a snapshot would replace. */
-function describeFollower({ live }: SearchedServer, leader: Live): string {
-  const { matchIndex = 0, role = '' } = leader.followers.get(live.id) ?? {};
-  const snapshotIndex = leader.snapshot?.lastIncludedIndex ?? 0;
-  const agrees = termIn(live, lastIndexOf(live)) === termIn(leader, lastIndexOf(live));
-  return `follower ${bitsOf([
+function describeFollower(live: Live, leader: Live, { sent }: Run): readonly boolean[] {
+  const { matchIndex = 0 } = leader.followers.get(live.id) ?? {};
+  const last = live.log.at(-1);
+  // A snapshot that was sent long ago may still arrive.
+  const request = sent.findLast(({ to, message }) => to === live.id && 'snapshot' in message)?.message;
+  const sentSnapshot = request?.type === 'InstallSnapshotRequest' ? request.snapshot : null;
+  const snapshotIndex = (sentSnapshot ?? leader.snapshot)?.lastIncludedIndex ?? 0;
+  const lacksSnapshot = (live.snapshot?.lastIncludedIndex ?? 0) < snapshotIndex;
+  return [
     matchIndex < leader.logStart.index,
-    matchIndex < lastIndexOf(live),
-    role.startsWith('snapshot'),
-    lastIndexOf(live) > snapshotIndex && agrees,
+    last !== undefined && last.term !== termIn(leader, Math.max(last.index, leader.logStart.index)),
     live.commitIndex < snapshotIndex,
-    changeIndexOf(live) > snapshotIndex && agrees,
+    lacksSnapshot && request?.term === live.currentTerm,
+    lacksSnapshot && lastIndexOf(live) > snapshotIndex,
+    lacksSnapshot && changeIndexOf(live) > snapshotIndex,
     live.incomingSnapshot !== null,
-  ])}`;
+  ];
 }

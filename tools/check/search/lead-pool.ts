@@ -21,6 +21,8 @@ export interface Lead {
 interface Group {
   /** How often runs were continued from it. In ordinary states, also how often they have reached it. */
   visits: number;
+  /** Each unit doubles its share of the visits. */
+  readonly weight: number;
   readonly leads: Lead[];
 }
 
@@ -30,7 +32,7 @@ const LEADS_PER_GROUP = 6;
 /** After this many phases, the cluster has usually recovered from a faulty step. */
 const MAX_AGE = 6;
 /** The most promising of this many random runs is continued. */
-const CONTESTANTS = 8;
+const CONTESTANTS = 16;
 
 /** After this many draws, the share of a level is halved. It stays above MIN_SHARE. */
 const PATIENCE = 500;
@@ -39,7 +41,28 @@ const MIN_SHARE = 0.15;
 /** Short runs are faster to continue, and further from the limits on terms and logs. */
 const costOf = ({ run, age }: Lead, level: number) => (50 + run.sent.length) * (level === 0 ? 1 : 1.5 ** age);
 
+/** Small clusters reach each situation sooner and more cheaply, and would displace all others in one pool. */
 export class LeadPool {
+  readonly #random: SeededRandom;
+  readonly #bySize: LeadsOfSize[] = [];
+
+  constructor(random: SeededRandom) {
+    this.#random = random;
+  }
+
+  add(lead: Lead): void {
+    const { size } = lead.run.settings;
+    this.#bySize[size] ??= new LeadsOfSize(this.#random);
+    this.#bySize[size].add(lead);
+  }
+
+  /** Null if no run has this many servers. */
+  draw(size: number): Lead | null {
+    return this.#bySize[size]?.draw() ?? null;
+  }
+}
+
+class LeadsOfSize {
   readonly #random: SeededRandom;
   readonly #groups = new Map<string, Group>();
   /** By level: first those of `levelAfter`, and then those of `dangerOf`. */
@@ -57,8 +80,8 @@ export class LeadPool {
     const afterCause = lead.age > MAX_AGE ? 0 : levelAfter[lead.cause];
     const level = danger > 0 ? levelAfter['broken lemma'] + danger : afterCause;
     // Followers matter on the way to the faulty step. After it, the rivals do.
-    for (const situation of situationsOf(lead.run).slice(0, level > 1 ? 1 : undefined)) {
-      const group = this.#groupOf(level, situation);
+    for (const [situation, weight] of situationsOf(lead.run, level <= levelAfter.divergence)) {
+      const group = this.#groupOf(level, situation, weight);
       if (level === 0) group.visits += 1;
       const index =
         group.leads.length < LEADS_PER_GROUP ? group.leads.length : this.#random.below(LEADS_PER_GROUP);
@@ -71,8 +94,7 @@ export class LeadPool {
   }
 
   /** Ordinary states get their share, because a violation may need a rare state before the faulty step. */
-  draw(): Lead | null {
-    if (this.#groups.size === 0) return null;
+  draw(): Lead {
     const random = this.#random;
     const levels = [...this.#levels.keys()].filter((level) => this.#levels[level] !== undefined);
     // A level that has not led to a violation after many tries may be a dead end.
@@ -82,17 +104,17 @@ export class LeadPool {
     const contestants = Array.from({ length: CONTESTANTS }, () => {
       const group = random.pick(this.#levels[level] as Group[]);
       const lead = random.pick(group.leads);
-      return { group, lead, cost: (1 + group.visits) * costOf(lead, level) ** 2 };
+      return { group, lead, cost: ((1 + group.visits) * costOf(lead, level) ** 2) / 2 ** group.weight };
     });
     const { group, lead } = contestants.reduce((best, one) => (one.cost < best.cost ? one : best));
     group.visits += 1;
     return lead;
   }
 
-  #groupOf(level: number, situation: string): Group {
+  #groupOf(level: number, situation: string, weight: number): Group {
     const known = this.#groups.get(`${level} ${situation}`);
     if (known !== undefined) return known;
-    const group: Group = { visits: 0, leads: [] };
+    const group: Group = { visits: 0, weight, leads: [] };
     this.#groups.set(`${level} ${situation}`, group);
     this.#levels[level] ??= [];
     this.#levels[level].push(group);

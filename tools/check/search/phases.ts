@@ -4,10 +4,13 @@
  * changes, which would take dozens of single steps.
  */
 
+import type { NodeId } from '../../../generated/vocabulary.ts';
+import { votingServers } from '../../../spec/majorities.ts';
 import type { SeededRandom } from '../../lib/seeded-random.ts';
 import { type Action, type Slowness, slowDisk, slowMachine, slowSnapshot } from './actions.ts';
 import type { Run } from './cluster-run.ts';
 import { indexOfServer, serverTimers, TIMEOUT_MS } from './cluster-settings.ts';
+import { couldWin } from './danger.ts';
 import { drawAction } from './drawn-events.ts';
 import { drawInvention, type Sending } from './invented-messages.ts';
 import { leads } from './safety-checker.ts';
@@ -23,6 +26,8 @@ export interface EventMix {
   readonly leaderEvents?: number;
   /** The probability that a phase replaces the leader. */
   readonly takeovers?: number;
+  /** The probability of a phase that only elects another leader. */
+  readonly upsets?: number;
   /** The probability of another invented message after a phase. */
   readonly inventions?: number;
   /** The probability that the delivery of messages stops at a milestone. */
@@ -62,6 +67,8 @@ type Milestone = 'election' | 'commit' | 'change';
 /** A bit mask of all servers. */
 const everyone = ({ servers }: Run) => (1 << servers.length) - 1;
 
+const isLeader = ({ live }: SearchedServer) => leads(live);
+
 const leadersOf = ({ servers }: Run) =>
   servers.reduce((bits, { live }, index) => (leads(live) ? bits | (1 << index) : bits), 0);
 
@@ -76,7 +83,7 @@ export function takePhase(run: Run, random: SeededRandom, mix: EventMix): void {
     run.take({ kind: 'time', ms: random.pick([0.1, 0.3, 0.6]) * TIMEOUT_MS });
   if (happens(0.3)) repair(run, random);
   if (run.safety.violation === null) drawPeriod(run, random, mix)(run, random, mix);
-  while (happens(leaderEvents)) actOn(({ live }) => leads(live), run, random, random.pick(kinds));
+  while (happens(leaderEvents)) actOn(isLeader, run, random, random.pick(kinds));
   while (happens(0.3)) deliverOld(run, random);
   if (repeats > 0 && happens(repeats)) repeatRaced(run, random, mix);
   while (happens(inventions)) run.take({ ...drawInvention(run, random), slowness: drawSlowness(random) });
@@ -86,9 +93,10 @@ export function takePhase(run: Run, random: SeededRandom, mix: EventMix): void {
     actOn(({ disk }) => disk.orders.length > 0 || disk.snapshot !== null, run, random, fault);
 }
 
-function drawPeriod(run: Run, random: SeededRandom, { lags = 0, takeovers = 0 }: EventMix) {
+function drawPeriod(run: Run, random: SeededRandom, { lags = 0, takeovers = 0, upsets = 0 }: EventMix) {
   const hasLeader = run.servers.some(({ live }) => leads(live) && live.currentTerm === run.safety.ledTerm);
   if (hasLeader && lags > 0 && random.chance(lags)) return passLag;
+  if (upsets > 0 && random.chance(upsets)) return passUpset;
   if (random.chance(hasLeader ? takeovers : 0.7)) return passTakeover;
   return hasLeader && random.chance(0.1) ? passFaultFreePeriod : passBusyPeriod;
 }
@@ -166,13 +174,13 @@ function passTakeover(run: Run, random: SeededRandom, mix: EventMix): void {
   forgetLeaders(run, connected);
   // Meanwhile the leader may renew its lease with some servers.
   if (run.settings.limits.leaseLimits && random.chance(0.5)) {
-    actOn(({ live }) => leads(live), run, random, 'heartbeat');
+    actOn(isLeader, run, random, 'heartbeat');
     deliverAmong(run, drawConnected(run, random) | leaders, { random, mix });
   }
   const mayLead = ({ live }: SearchedServer) =>
     !leads(live) &&
     live.role !== 'follower.hearing' &&
-    live.configuration.voters.includes(live.id) &&
+    votingServers(live.configuration).includes(live.id) &&
     (connected & (1 << indexOfServer(live.id))) !== 0;
   const { ledTerm } = run.safety;
   const endsWith = random.chance(0.3) ? 'election' : drawMilestone(random, mix);
@@ -185,19 +193,62 @@ function passTakeover(run: Run, random: SeededRandom, mix: EventMix): void {
 }
 
 /**
+ * A server that can win an election does so, and no other log changes. Runs like the paper's Figure 8 need
+ * several such terms in a row, which takeovers would almost never produce.
+ */
+function passUpset(run: Run, random: SeededRandom, mix: EventMix): void {
+  const { ledTerm } = run.safety;
+  const rivals = run.servers.filter(
+    ({ live }) => !(leads(live) && live.currentTerm === ledTerm) && couldWin(live, run.servers),
+  );
+  if (rivals.length === 0) return passBusyPeriod(run, random, mix);
+  const { id } = random.pick(rivals).live;
+  // A deposed leader may not know that yet.
+  actOn(({ live }) => live.id === id && leads(live), run, random, 'crash');
+  run.take({ kind: 'loss' });
+  const connected = random.chance(0.5) ? everyone(run) : everyone(run) & ~leadersOf(run);
+  forgetLeaders(run, connected);
+  for (let attempt = 0; attempt < MAX_ELECTIONS && run.safety.ledTerm === ledTerm; attempt += 1) {
+    actOn(({ live }) => live.id === id, run, random, 'election');
+    deliverAmong(run, connected, { random, mix, endsWith: 'election' });
+  }
+}
+
+/**
  * The leader works on while it hears nothing from one server. Otherwise it would rarely be wrong about a
  * follower's log, or send a snapshot.
  */
 function passLag(run: Run, random: SeededRandom, mix: EventMix): void {
-  const silent = 1 << random.below(run.servers.length);
-  const connected = random.chance(0.6) ? everyone(run) : everyone(run) & ~silent;
-  const isLeader = ({ live }: SearchedServer) => leads(live);
+  const others = run.servers.filter((server) => !isLeader(server));
+  const { id } = random.pick(others.length > 0 ? others : run.servers).live;
+  const silent = 1 << indexOfServer(id);
+  const connected = random.chance(0.4) ? everyone(run) : everyone(run) & ~silent;
   for (let count = random.between(1, 3); count > 0; count -= 1) {
-    actOn(isLeader, run, random, random.pick(['proposal', 'change', random.pick(mix.kinds)]));
-    if (random.chance(0.3)) continue;
-    deliverAmong(run, connected, { random, mix, silent, endsWith: drawMilestone(random, mix) });
-    if (random.chance(0.5)) actOn(isLeader, run, random, 'snapshot');
+    changeLeadersLog(run, random, mix);
+    if (random.chance(0.7))
+      deliverAmong(run, connected, { random, mix, silent, endsWith: drawMilestone(random, mix) });
   }
+  if (random.chance(0.7)) catchUp(id, run, random, mix);
+}
+
+function changeLeadersLog(run: Run, random: SeededRandom, { kinds }: EventMix): void {
+  const kind = random.pick(random.chance(0.85) ? ['proposal', 'change', 'snapshot'] : kinds);
+  actOn(isLeader, run, random, kind);
+}
+
+/** The server reconnects. In the middle of its catch-up, the leader moves on, and the server may restart. */
+function catchUp(peer: NodeId, run: Run, random: SeededRandom, mix: EventMix): void {
+  const silent = 1 << indexOfServer(peer);
+  const connected = leadersOf(run) | silent;
+  run.take({ kind: 'loss' });
+  for (const [server, { live }] of run.servers.entries())
+    if (leads(live)) run.take({ kind: 'event', server, event: { type: 'PeerUnreachable', peer } });
+  actOn(isLeader, run, random, 'heartbeat');
+  deliverAmong(run, connected, { random, mix, most: random.between(1, 5) });
+  deliverAmong(run, connected, { random, mix, silent });
+  changeLeadersLog(run, random, mix);
+  if (random.chance(0.5)) actOn(({ live }) => live.id === peer, run, random, 'crash');
+  deliverAmong(run, connected, { random, mix });
 }
 
 /** An earlier message of the raced type arrives, often just after a restart, and its exchange goes on. */
@@ -209,14 +260,17 @@ function repeatRaced(run: Run, random: SeededRandom, mix: EventMix): void {
   run.take({ kind: 'loss' });
   if (random.chance(0.6))
     actOn(({ live }) => live.id === to, run, random, random.pick(['crash', random.pick(mix.kinds)]));
-  if (run.safety.violation === null) deliverAgain(run, random, sending);
+  // What a connection has buffered arrives together, such as the chunks of a snapshot.
+  const onLink = sent.filter((one) => one.to === to && one.message.from === message.from);
+  for (const late of onLink.slice(onLink.indexOf(sending)).slice(0, random.pick([1, 4])))
+    if (run.safety.violation === null) deliverAgain(run, random, late);
   const pair = (1 << indexOfServer(to)) | (1 << indexOfServer(message.from));
   deliverAmong(run, random.chance(0.5) ? pair : drawConnected(run, random), { random, mix });
 }
 
 /**
- * Takes the actions, with one more event for a leader somewhere among them. Whether a faulty step violates
- * safety often depends on what has happened long before it.
+ * Takes the actions, with one more event for a leader somewhere among them, or with a membership change in
+ * place of a recent request. Whether a faulty step violates safety often depends on what has happened before.
  */
 export function replayVaried(
   run: Run,
@@ -224,18 +278,25 @@ export function replayVaried(
   random: SeededRandom,
   mix: EventMix,
 ): void {
-  const position = random.below(actions.length);
+  // One entry for another keeps the indexes and messages as they were, so the faulty step mostly recurs.
+  const requests = actions.filter(isLoggedRequest).slice(-4);
+  const replaced = requests.length > 0 && random.chance(0.6) ? random.pick(requests) : null;
+  const position = replaced === null ? random.below(actions.length) : -1;
   const kind = random.pick(['proposal', 'change', random.pick(mix.kinds)]);
   for (const [index, action] of actions.entries()) {
-    if (index === position) actOn(({ live }) => leads(live), run, random, kind);
-    if (run.safety.violation === null) run.take(action);
+    if (index === position) actOn(isLeader, run, random, kind);
+    const other = action === replaced ? drawAction('change', { run, server: replaced.server, random }) : null;
+    if (run.safety.violation === null) run.take(other ?? action);
   }
 }
+
+const isLoggedRequest = (action: Action): action is Extract<Action, { kind: 'event' }> =>
+  action.kind === 'event' && ['ClientProposal', 'ReconfigurationRequested'].includes(action.event.type);
 
 function keepLeaderBusy(run: Run, random: SeededRandom, { kinds }: EventMix): void {
   for (let count = random.below(3); count > 0; count -= 1)
     actOn(
-      ({ live }) => leads(live),
+      isLeader,
       run,
       random,
       random.pick(['proposal', kinds.includes('change') ? 'change' : 'proposal', random.pick(kinds)]),

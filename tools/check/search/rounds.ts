@@ -70,11 +70,12 @@ export function drawRound(random: SeededRandom, editedTypes: readonly string[] =
   };
 }
 
-/** A violation mostly needs work that is cut short, a server that falls behind, or a late message. */
+/** A violation mostly needs a short term, work that is cut short, a lagging server, or a late message. */
 export function drawDeepMix(random: SeededRandom, editedTypes: readonly string[]): EventMix {
   const { eventMix } = drawRound(random, editedTypes);
   return {
     ...eventMix,
+    upsets: random.pick([0, 0.3, 0.6]),
     interruptions: random.pick([0.25, 0.7]),
     lags: random.pick([0, 0.1, 0.4]),
     repeats: random.pick([0, 0.5]),

@@ -87,7 +87,9 @@ const RARE_COUNT = 100;
 /** After a broken lemma, a round has fewer checked runs. */
 const CHECKED_AFTER_LEMMA = 5;
 /** Once there are leads, a round also continues them for this many phases. */
-const LEAD_PHASES = 2000;
+const LEAD_PHASES = 4000;
+/** Two servers are too few for most violations, and five are rarely needed. */
+const LEAD_SIZES = [2, 3, 3, 3, 4, 4, 4, 5];
 /** A replay takes about as long as this many phases. */
 const REPLAY_PHASES = 3;
 /** A deep search that has broken no lemma in this many phases follows leads nevertheless. */
@@ -269,8 +271,7 @@ class Search {
   #followLeads(leads: LeadPool): void {
     const random = this.#random;
     for (const end = this.#phases + LEAD_PHASES; this.#phases < end && this.#mayContinue(); ) {
-      const lead = leads.draw();
-      if (lead === null) return;
+      const lead = (random.chance(0.05) ? null : leads.draw(random.pick(LEAD_SIZES))) ?? this.#newLead();
       const eventMix = random.chance(0.5) ? lead.eventMix : drawDeepMix(random, this.#editedTypes);
       const start = random.chance(0.25) ? this.#varied({ ...lead, eventMix }, leads) : { ...lead, eventMix };
       const run = this.#branchOff(start, leads);
@@ -282,6 +283,12 @@ class Search {
       else if (random.chance(0.005)) this.#check({ ...round, actions: listActions(run.lastAction) });
       this.#countBranches();
     }
+  }
+
+  /** A new cluster, because the first leads may all have settings in which the edit is safe. */
+  #newLead(): Lead {
+    const { settings, eventMix } = drawRound(this.#random, this.#editedTypes);
+    return { run: Run.start(settings, this.#context), eventMix, cause: 'nothing', age: 0 };
   }
 
   /** The faulty step may not happen in the varied run, so only its state counts. */

@@ -8,7 +8,7 @@ import { namelessForm } from '../../tools/check/explore/engine/canonical-form.ts
 import type { ExploreOptions } from '../../tools/check/explore/engine/explore.ts';
 import { Successors } from '../../tools/check/explore/engine/successors.ts';
 import { Symmetry } from '../../tools/check/explore/engine/symmetry.ts';
-import { explore, knowledgeOf } from '../../tools/check/explore/explore-cluster.ts';
+import { explore, modelOf } from '../../tools/check/explore/explore-cluster.ts';
 import { presets } from '../../tools/check/explore/presets.ts';
 import { oneTerm, two } from './tiny-bounds.ts';
 
@@ -19,10 +19,10 @@ const plainly = { symmetry: false, forgetDead: false };
  * tables.
  */
 function allStates(bounds: Bounds): { readonly named: number; readonly nameless: number } {
-  const knowledge = knowledgeOf(bounds, generatedCore, []);
-  const { cluster } = knowledge;
+  const model = modelOf(bounds, generatedCore, []);
+  const { cluster } = model;
   const symmetry = new Symmetry(cluster);
-  const successors = new Successors(knowledge);
+  const successors = new Successors(model);
   const named = new Set<string>();
   const nameless = new Set<string>();
   const open: Int32Array[] = [];
@@ -33,7 +33,7 @@ function allStates(bounds: Bounds): { readonly named: number; readonly nameless:
     nameless.add(symmetry.representative(state, length).slice(0, length).join());
     open.push(state.slice(0, length));
   };
-  const initial = initialState(knowledge).state;
+  const initial = initialState(model).state;
   reach(initial, initial.length);
   const visitor = {
     onState: (state: Int32Array, length: number, isBeyond: boolean) => {
@@ -110,18 +110,18 @@ describe('a reduction changes how many states there are, not what is found', () 
         generatedCore.step(server, counts ? { ...event, term: server.currentTerm } : event, effects);
       },
     };
-    const knowledge = knowledgeOf({ ...oneTerm, term: 2 }, core, []);
+    const model = modelOf({ ...oneTerm, term: 2 }, core, []);
     const searchUpTo = (maxStates: number) =>
-      new Search(knowledge, {
+      new Search(model, {
         maxStates,
         symmetry: true,
         onProgress: () => undefined,
       }).run();
 
     searchUpTo(40);
-    const isFirstBelieved = knowledge.deadMessages.learn();
+    const isFirstBelieved = model.deadMessages.learn();
     searchUpTo(5000);
-    const isStillBelieved = knowledge.deadMessages.learn();
+    const isStillBelieved = model.deadMessages.learn();
 
     expect([isFirstBelieved, isStillBelieved]).toEqual([true, false]);
   });

@@ -4,7 +4,8 @@
  */
 
 import type { ServerCore } from '../../../runtime/raft/server-core.ts';
-import type { Pace } from './engine/behaviour.ts';
+import { type Bounds, budgetOf } from './bounds.ts';
+import { unlimited } from './engine/spending.ts';
 import type { TakenStep } from './history-variables.ts';
 import { hasWriteUnderWay, isApplying, type LocalEvent, type LocalState } from './local-state.ts';
 import { localStep } from './local-step.ts';
@@ -13,13 +14,36 @@ import { localStep } from './local-step.ts';
  * Flags for the components that are slow. A quick disk completes its writes, and a quick state machine
  * applies its entries, within the action that started them.
  */
+export type Pace = number;
+
 export const quick: Pace = 0;
 export const slowDisk: Pace = 1;
-export const slowMachine: Pace = 2;
+const slowMachine: Pace = 2;
 
-interface PacedEvent {
-  readonly localEvent: LocalEvent;
+/** A component with an unlimited bound is always slow, and its delays are not counted. */
+export function usualPaceOf({ slowWrites, slowApplies }: Bounds): Pace {
+  return (slowWrites === unlimited ? slowDisk : quick) | (slowApplies === unlimited ? slowMachine : quick);
+}
+
+/** A variant of an action in which some components are slow. */
+export interface SlowerPace {
   readonly pace: Pace;
+  /** The indexes of the budgets that it counts against. */
+  readonly spends: readonly number[];
+}
+
+const slowerPaces: readonly SlowerPace[] = [
+  { pace: slowDisk, spends: [budgetOf('slowWrites')] },
+  { pace: slowMachine, spends: [budgetOf('slowApplies')] },
+  { pace: slowDisk | slowMachine, spends: [budgetOf('slowWrites'), budgetOf('slowApplies')] },
+];
+
+/** The variants of an action in which the disk, the state machine or both do not complete their work. */
+export function slowerPacesOf(steps: readonly TakenStep[]): readonly SlowerPace[] {
+  const completions = steps.slice(1).map(({ localEvent }) => localEvent.type);
+  const disk = completions.includes('WriteEnded') ? slowDisk : quick;
+  const machine = completions.includes('EntriesApplied') ? slowMachine : quick;
+  return slowerPaces.filter(({ pace }) => (pace & (disk | machine)) === pace);
 }
 
 /**
@@ -30,7 +54,8 @@ interface PacedEvent {
 export function stepsOf(
   core: ServerCore,
   before: LocalState,
-  { localEvent, pace }: PacedEvent,
+  localEvent: LocalEvent,
+  pace: Pace,
 ): readonly TakenStep[] {
   const stepTo = (from: LocalState, event: LocalEvent) => ({
     ...localStep(core, from, event),

@@ -23,6 +23,9 @@ export const allowances = [
 
 export type Allowance = (typeof allowances)[number];
 
+/** The index by which `Spending` knows the allowance. */
+export const budgetOf = (name: Allowance): number => allowances.indexOf(name);
+
 export const mostCounted = 15;
 
 export const mostServers = 5;

@@ -1,40 +1,63 @@
-/** The servers of an exploration. */
+/** The servers of an exploration, and the interned local states, messages and histories seen so far. */
 
 import type { LogEntry, LogIndex, NodeId, Term } from '../../../generated/vocabulary.ts';
 import { simpleConfiguration } from '../../../spec/rules/membership.ts';
 import type { Sending } from '../search/invented-messages.ts';
 import { SearchedDisk } from '../search/searched-disk.ts';
 import { snapshotBytes } from '../search/snapshot-writes.ts';
-import { allowances, type Bounds, limitsOf } from './bounds.ts';
+import { type Bounds, limitsOf } from './bounds.ts';
+import { namelessForm } from './engine/canonical-form.ts';
+import { InternedValues, type Permutation, permutationsOf } from './engine/interned-values.ts';
 import { maxStateLength } from './engine/packed-state.ts';
 import { Spending, unlimited } from './engine/spending.ts';
-import { StateSpace } from './engine/state-space.ts';
 import { type History, noHistory } from './history-variables.ts';
 import type { LocalState } from './local-state.ts';
 import { unstarted } from './local-step.ts';
 
-const faults = {
-  drop: allowances.indexOf('drops'),
-  duplicate: allowances.indexOf('duplicates'),
-  crash: allowances.indexOf('restarts'),
-};
-
-export class Cluster extends StateSpace<LocalState, Sending, History> {
+export class Cluster {
   readonly bounds: Bounds;
+  /** All servers are interchangeable. */
   readonly servers: readonly NodeId[];
+  readonly spending: Spending;
+  /** The maximum number of equal messages in flight, a small integer. Further ones are lost. */
+  readonly maxCopies: number;
+  readonly permutations: readonly Permutation[];
+  readonly locals: InternedValues<LocalState>;
+  readonly messages: InternedValues<Sending>;
+  readonly histories: InternedValues<History>;
+  readonly #namelessForms = new InternedValues<string>([]);
+  readonly #shapes: number[] = [];
+  readonly #receivers: number[] = [];
 
   constructor(bounds: Bounds) {
-    const servers = Array.from({ length: bounds.servers }, (_, index) => `n${index + 1}` as NodeId);
-    super({
-      actors: servers,
-      spending: new Spending(limitsOf(bounds)),
-      faults,
-      maxCopies: bounds.duplicates === unlimited ? 1 : maxStateLength,
-      noHistory,
-      ownerOf: ({ server }) => server.id,
-    });
     this.bounds = bounds;
-    this.servers = servers;
+    this.servers = Array.from({ length: bounds.servers }, (_, index) => `n${index + 1}` as NodeId);
+    this.spending = new Spending(limitsOf(bounds));
+    this.maxCopies = bounds.duplicates === unlimited ? 1 : maxStateLength;
+    this.permutations = permutationsOf(this.servers);
+    this.locals = new InternedValues(this.permutations);
+    this.messages = new InternedValues(this.permutations);
+    this.histories = new InternedValues(this.permutations);
+    this.histories.numberOf(noHistory);
+  }
+
+  /**
+   * The shape of a local state: a number that is equal for states that differ only in server names. States
+   * that differ in other ways may have the same shape too.
+   */
+  shapeOf(local: number): number {
+    while (this.#shapes.length <= local) {
+      const next = this.locals.valueOf(this.#shapes.length);
+      this.#shapes.push(this.#namelessForms.numberOf(namelessForm(next, next.server.id, this.servers)));
+    }
+    return this.#shapes[local] as number;
+  }
+
+  /** The index of the receiver in `servers`. */
+  receiverOf(message: number): number {
+    while (this.#receivers.length <= message)
+      this.#receivers.push(this.servers.indexOf(this.messages.valueOf(this.#receivers.length).to));
+    return this.#receivers[message] as number;
   }
 
   /** The servers before their first start. */

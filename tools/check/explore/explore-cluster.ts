@@ -1,20 +1,15 @@
 /** Explores every state that a cluster of the generated core can reach within bounds. */
 
 import { generatedCore, type ServerCore } from '../../../runtime/raft/server-core.ts';
-import { type Invariant, invariants, type Violation } from '../../../spec/invariants.ts';
-import type { Sending } from '../search/invented-messages.ts';
+import { type Invariant, invariants } from '../../../spec/invariants.ts';
 import { type Bounds, checkBounds } from './bounds.ts';
 import { Cluster } from './cluster.ts';
 import { DeadMessages } from './engine/dead-messages.ts';
-import { type ExploreOptions, explore as exploreSystem } from './engine/explore.ts';
+import { type ExploreOptions, explore as exploreModel } from './engine/explore.ts';
 import { Judgement } from './engine/judgement.ts';
 import { Actions } from './engine/memoized-steps.ts';
 import type { SearchModel } from './engine/successors.ts';
 import { collisionProbability } from './engine/visited-states.ts';
-import type { TakenStep } from './history-variables.ts';
-import type { LocalEvent, LocalState } from './local-state.ts';
-import { ServerBehaviour } from './server-behaviour.ts';
-import { ServerJudge } from './server-judge.ts';
 import { counterexampleOf, linesOfTrace } from './violating-run.ts';
 
 export interface ClusterExploreOptions extends ExploreOptions {
@@ -33,8 +28,9 @@ export type Exploration = ReturnType<typeof explore>;
 export function explore(bounds: Bounds, options: ClusterExploreOptions = {}) {
   checkBounds(bounds);
   const { core = generatedCore } = options;
-  const { cluster, actions, judgement, ...others } = knowledgeOf(bounds, core, options.invariants);
-  const result = exploreSystem({ actions, judgement, ...others }, options);
+  const model = modelOf(bounds, core, options.invariants);
+  const { cluster, actions, judgement } = model;
+  const result = exploreModel(model, options);
   const counterexample = counterexampleOf(cluster, result.counterexample);
   return {
     ...result,
@@ -54,18 +50,9 @@ export function explore(bounds: Bounds, options: ClusterExploreOptions = {}) {
   };
 }
 
-/** Adapts a Raft cluster to the generic explorer in tools/check/explore/engine. */
-export function knowledgeOf(bounds: Bounds, core: ServerCore, checked: readonly Invariant[] = invariants) {
+export function modelOf(bounds: Bounds, core: ServerCore, checked = invariants): SearchModel {
   const cluster = new Cluster(bounds);
-  const behaviour = new ServerBehaviour(cluster, core);
-  const actions = new Actions<LocalState, Sending, LocalEvent, TakenStep>(cluster, behaviour);
-  const judgement = new Judgement(cluster, new ServerJudge(cluster, checked));
-  const deadMessages = new DeadMessages(cluster, actions);
-  const knowledge: SearchModel<TakenStep, Violation> = {
-    space: cluster,
-    actions,
-    judgement,
-    deadMessages,
-  };
-  return { ...knowledge, cluster, actions, judgement };
+  const actions = new Actions(cluster, core);
+  const judgement = new Judgement(cluster, checked);
+  return { cluster, actions, judgement, deadMessages: new DeadMessages(cluster, actions) };
 }

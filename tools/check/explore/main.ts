@@ -14,7 +14,7 @@ function main(given: readonly string[]): void {
   const settings = readCommandLine(given, command);
   if (settings.random !== null) return searchAtRandom(settings, settings.random);
   const began = performance.now();
-  const found = explore(settings.bounds, { ...settings, onProgress: progressTo(process.stderr) });
+  const found = explore(settings.bounds, { ...settings, onProgress: printProgress });
   const { user, system } = process.cpuUsage();
   const effort = { seconds: (performance.now() - began) / 1000, processorSeconds: (user + system) / 1e6 };
   if (settings.json) console.log(JSON.stringify(reportOf(settings, found, effort)));
@@ -35,10 +35,8 @@ function writeTrace(path: string, lines: readonly string[]): void {
   writeFileSync(path, lines.map((line) => `${line}\n`).join(''));
 }
 
-function progressTo(stream: NodeJS.WriteStream): (progress: Progress) => void {
-  return ({ distinct, transitions, depth, waiting }) => {
-    stream.write(`${distinct} states, ${waiting} waiting, ${transitions} transitions, depth ${depth}\n`);
-  };
+function printProgress({ distinct, transitions, depth, waiting }: Progress): void {
+  console.error(`${distinct} states, ${waiting} waiting, ${transitions} transitions, depth ${depth}`);
 }
 
 function showTrace(settings: Settings, { counterexample, traceLines }: Exploration): void {

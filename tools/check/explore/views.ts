@@ -13,9 +13,6 @@ import {
   type StepView,
   termIn,
 } from '../../../spec/cluster-view.ts';
-import type { Cluster } from './cluster.ts';
-import { canonicalForm } from './engine/canonical-form.ts';
-import { localsAt } from './engine/packed-state.ts';
 import type { TakenStep } from './history-variables.ts';
 import type { LocalState } from './local-state.ts';
 
@@ -57,15 +54,7 @@ const eventNames: Readonly<Record<string, string | null>> = {
   SnapshotWritten: 'SnapshotSaved',
 };
 
-export function stepView(
-  server: NodeId,
-  {
-    localEvent,
-    sent,
-    applied,
-    touchedTimers,
-  }: Pick<TakenStep, 'localEvent' | 'sent' | 'applied' | 'touchedTimers'>,
-): StepView {
+export function stepView(server: NodeId, { localEvent, sent, applied, touchedTimers }: TakenStep): StepView {
   const event = eventNames[localEvent.type];
   return {
     server,
@@ -112,7 +101,7 @@ export function votesIn(
  * The fields of other servers that an invariant may read when it checks a step. Invariant results are cached
  * by the values of these fields.
  */
-function comparedPart({ running, server, disk }: LocalState): ServerView {
+export function comparedPart({ running, server, disk }: LocalState): ServerView {
   const { id, currentTerm, logStart, log, configuration, configurations } = server;
   const followers = new Map(
     [...server.followers].map(([other, { matchIndex }]) => [other, guarded({ matchIndex })]),
@@ -132,51 +121,4 @@ function guarded(part: object): object {
       );
     },
   });
-}
-
-/** The views of all servers other than the one that has stepped. */
-export class OtherViews {
-  /** True if the views were read since this was last set to false. */
-  wereRead = false;
-  readonly #cluster: Cluster;
-  readonly #parts: ServerView[] = [];
-  readonly #classes: number[] = [];
-  readonly #classNumbers = new Map<string, number>();
-
-  constructor(cluster: Cluster) {
-    this.#cluster = cluster;
-  }
-
-  /**
-   * The equivalence class of a local state: states share a class if another server's invariants cannot
-   * distinguish them.
-   */
-  classOf(local: number): number {
-    const known = this.#classes[local];
-    if (known !== undefined) return known;
-    for (let number = this.#classes.length; number <= local; number += 1) this.#add(number);
-    return this.#classes[local] as number;
-  }
-
-  /** The views of all servers except one. */
-  without(server: number, state: Int32Array): readonly ServerView[] {
-    this.wereRead = true;
-    const { servers } = this.#cluster;
-    const others = servers.map((_, other) => other).filter((other) => other !== server);
-    return others.map((other) => this.#partOf(state[localsAt + other] as number));
-  }
-
-  #partOf(local: number): ServerView {
-    this.classOf(local);
-    return this.#parts[local] as ServerView;
-  }
-
-  #add(local: number): void {
-    const part = comparedPart(this.#cluster.locals.valueOf(local));
-    const form = canonicalForm(part);
-    const number = this.#classNumbers.get(form) ?? this.#classNumbers.size;
-    this.#classNumbers.set(form, number);
-    this.#classes.push(number);
-    this.#parts.push(part);
-  }
 }

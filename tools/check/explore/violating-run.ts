@@ -9,7 +9,7 @@ import { formatConfiguration, formatEvent, formatMessage } from '../../trace/for
 import type { Sending } from '../search/invented-messages.ts';
 import type { Bounds } from './bounds.ts';
 import { Cluster } from './cluster.ts';
-import type { Counterexample as FoundRun } from './engine/retrace.ts';
+import type { Counterexample as FoundRun } from './engine/breadth-first.ts';
 import type { Move } from './engine/successors.ts';
 import type { TakenStep } from './history-variables.ts';
 import type { LocalEvent, LocalState, LocalStep } from './local-state.ts';
@@ -36,10 +36,7 @@ export interface Counterexample {
   readonly trace: readonly TraceStep[];
 }
 
-export function counterexampleOf(
-  cluster: Cluster,
-  found: FoundRun<TakenStep, Violation> | null,
-): Counterexample | null {
+export function counterexampleOf(cluster: Cluster, found: FoundRun | null): Counterexample | null {
   if (found === null) return null;
   const { violation, moves, stepCount } = found;
   const all = Number.POSITIVE_INFINITY;
@@ -52,17 +49,13 @@ export function counterexampleOf(
 /**
  * Describes one action. Only its first `stepCount` steps are kept, so that the trace ends at the violation.
  */
-function traceStep(
-  cluster: Cluster,
-  { kind, message, action }: Move<TakenStep>,
-  stepCount: number,
-): TraceStep {
+function traceStep(cluster: Cluster, { kind, message, action }: Move, stepCount: number): TraceStep {
   if (action === null) {
     const lost = cluster.messages.valueOf(message);
     const text = `${lost.to}: ${formatMessage(lost.message)} is lost`;
     return { kind, server: lost.to, text, steps: [], lost };
   }
-  const server = cluster.servers[action.actor] as NodeId;
+  const server = cluster.servers[action.server] as NodeId;
   const steps = action.steps.slice(0, stepCount);
   const ending = kind === 'repetition' ? ' (and may arrive again)' : '';
   const text = `${server}: ${steps.map(stepText).join(nextLine)}${ending}`;

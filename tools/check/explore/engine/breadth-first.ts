@@ -1,9 +1,10 @@
 /** Finds every state within the bounds, breadth first. */
 
 import { Fingerprint } from '../../../../runtime/raft/fingerprint.ts';
+import type { Violation } from '../../../../spec/invariants.ts';
 import { violates } from './judgement.ts';
 import { historyAt, localsAt, maxStateLength } from './packed-state.ts';
-import { type Counterexample, retrace } from './retrace.ts';
+import type { Move } from './successors.ts';
 import { type SearchModel, Successors, type Visitor } from './successors.ts';
 import { Symmetry } from './symmetry.ts';
 import { noParent, StateQueue, VisitedStates } from './visited-states.ts';
@@ -26,12 +27,20 @@ export interface SearchLimits {
   readonly onProgress: (progress: Progress) => void;
 }
 
-export interface SearchResult<Step, Violation> extends Progress {
+/** A run that leads to a violation. */
+export interface Counterexample {
+  readonly violation: Violation;
+  readonly moves: readonly Move[];
+  /** How many steps of the last move were taken, up to and including the violating one. */
+  readonly stepCount: number;
+}
+
+export interface SearchResult extends Progress {
   readonly closed: boolean;
   /** A shortest run to a violation, if there is one. */
-  readonly counterexample: Counterexample<Step, Violation> | null;
+  readonly counterexample: Counterexample | null;
   /**
-   * True if a violation was found, but its run could not be reconstructed. This means that an actor depends
+   * True if a violation was found, but its run could not be reconstructed. This means that a server depends
    * on the names of others, so symmetry reduction was unsound.
    */
   readonly isSymmetryUnsound: boolean;
@@ -39,10 +48,10 @@ export interface SearchResult<Step, Violation> extends Progress {
   readonly absorbed: number;
 }
 
-export class Search<Step, Violation> implements Visitor<Violation> {
-  readonly #knowledge: SearchModel<Step, Violation>;
+export class Search implements Visitor {
+  readonly #model: SearchModel;
   readonly #limits: SearchLimits;
-  readonly #successors: Successors<Step, Violation>;
+  readonly #successors: Successors;
   readonly #symmetry: Symmetry;
   readonly #visited = new VisitedStates();
   readonly #queue = new StateQueue();
@@ -54,15 +63,15 @@ export class Search<Step, Violation> implements Visitor<Violation> {
   #followed = 0;
   #violation: Violation | null = null;
 
-  constructor(knowledge: SearchModel<Step, Violation>, limits: SearchLimits) {
-    this.#knowledge = knowledge;
+  constructor(model: SearchModel, limits: SearchLimits) {
+    this.#model = model;
     this.#limits = limits;
-    this.#successors = new Successors(knowledge);
-    this.#symmetry = new Symmetry(knowledge.space);
+    this.#successors = new Successors(model);
+    this.#symmetry = new Symmetry(model.cluster);
   }
 
-  run(): SearchResult<Step, Violation> {
-    const { state: initial, violation } = initialState(this.#knowledge);
+  run(): SearchResult {
+    const { state: initial, violation } = initialState(this.#model);
     this.#violation = violation;
     if (this.#violation !== null)
       return this.#result({ violation: this.#violation, moves: [], stepCount: 0 });
@@ -70,7 +79,7 @@ export class Search<Step, Violation> implements Visitor<Violation> {
     while (this.#queue.size > 0 && this.#violation === null && this.#visited.size < this.#limits.maxStates) {
       this.#followNext();
     }
-    return this.#result(this.#violation === null ? null : this.#explain(initial));
+    return this.#result(this.#violation === null ? null : this.#retrace(initial));
   }
 
   onState(state: Int32Array, length: number, isBeyond: boolean): void {
@@ -102,14 +111,27 @@ export class Search<Step, Violation> implements Visitor<Violation> {
     return this.#limits.symmetry ? this.#symmetry.representative(state, length) : state;
   }
 
-  /** Reconstructs the run to the last explored state. Only the fingerprints along it were stored. */
-  #explain(initial: Int32Array): Counterexample<Step, Violation> | null {
-    const path = this.#visited.pathTo(this.#queue.lastNumber).slice(1);
-    const matchers = path.map((number) => (state: Int32Array, length: number) => {
-      this.#fingerprint.take(this.#kept(state, length), 0, length);
-      return this.#visited.isState(this.#fingerprint, number);
-    });
-    return retrace(this.#knowledge, initial, matchers);
+  /**
+   * Reconstructs the run to the last explored state, of which only fingerprints were stored, and then takes
+   * the first step that violates an invariant. Returns null if there is no such run.
+   */
+  #retrace(initial: Int32Array): Counterexample | null {
+    // A second instance, so that these steps do not count in `absorbed`.
+    const steps = new Successors(this.#model);
+    const moves: Move[] = [];
+    let current = initial;
+    for (const number of this.#visited.pathTo(this.#queue.lastNumber).slice(1)) {
+      const next = steps.listOf(current).successors.find(({ state }) => {
+        this.#fingerprint.take(this.#kept(state, state.length), 0, state.length);
+        return this.#visited.isState(this.#fingerprint, number);
+      });
+      if (next === undefined) return null;
+      moves.push(next.move);
+      current = next.state;
+    }
+    const [last] = steps.listOf(current).violations;
+    if (last === undefined) return null;
+    return { violation: last.violation, moves: [...moves, last.move], stepCount: last.stepCount };
   }
 
   #progress(): Progress {
@@ -120,7 +142,7 @@ export class Search<Step, Violation> implements Visitor<Violation> {
     return { distinct: visited.size, transitions, depth, waiting: queue.size };
   }
 
-  #result(counterexample: Counterexample<Step, Violation> | null): SearchResult<Step, Violation> {
+  #result(counterexample: Counterexample | null): SearchResult {
     const closed = this.#violation === null && this.#queue.size === 0;
     const isSymmetryUnsound = this.#violation !== null && counterexample === null;
     const { absorbed } = this.#successors;
@@ -128,11 +150,8 @@ export class Search<Step, Violation> implements Visitor<Violation> {
   }
 }
 
-/** The state after all actors have started, and the violation if a start causes one. */
-export function initialState<Step, Violation>({
-  actions,
-  judgement,
-}: SearchModel<Step, Violation>): InitialState<Violation> {
+/** The state after all servers have started, and the violation if a start causes one. */
+export function initialState({ actions, judgement }: SearchModel) {
   const starts = actions.starts();
   const sent = starts.flatMap((start) => [...start.sent]).sort((one, other) => one - other);
   const state = Int32Array.from([0, 0, ...starts.map(({ before }) => before), ...sent]);
@@ -140,12 +159,7 @@ export function initialState<Step, Violation>({
     const history = judgement.historyAfter(start, state);
     if (history === violates) return { state, violation: judgement.violation };
     state[historyAt] = history;
-    state[localsAt + start.actor] = start.after;
+    state[localsAt + start.server] = start.after;
   }
   return { state, violation: null };
-}
-
-interface InitialState<Violation> {
-  readonly state: Int32Array;
-  readonly violation: Violation | null;
 }

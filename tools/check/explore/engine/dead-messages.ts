@@ -4,52 +4,53 @@
  * known, so this is an assumption that must be confirmed when the search ends.
  */
 
-import type { Action, AnyActions } from './memoized-steps.ts';
-import type { StateSpace } from './state-space.ts';
+import { budgetOf } from '../bounds.ts';
+import type { Cluster } from '../cluster.ts';
+import type { Action, Actions } from './memoized-steps.ts';
 
 /**
  * Indexed by message id: a bit set of the local states in which the message is dead. Only messages to the
- * first actor have an entry.
+ * first server have an entry.
  */
 type DeadBits = (Uint8Array | undefined)[];
+
+const restarts = budgetOf('restarts');
 
 const mayCrash = 0;
 const crashesNoMore = 1;
 
 export class DeadMessages {
-  readonly #space: StateSpace;
-  readonly #actions: AnyActions<unknown>;
-  readonly #crash: number;
-  /** For each actor, a permutation that maps it to the first one, whose dead messages are computed. */
+  readonly #cluster: Cluster;
+  readonly #actions: Actions;
+  /** For each server, a permutation that maps it to the first one, whose dead messages are computed. */
   readonly #toFirst: readonly number[];
   /** Indexed by phase: while a crash is still possible, and afterwards, when more messages are dead. */
   #dead: readonly DeadBits[] = [[], []];
   /** The entries of `#dead` that the search has relied on since they were computed. */
   #relied: readonly DeadBits[] = [[], []];
 
-  constructor(space: StateSpace, actions: AnyActions<unknown>) {
-    this.#space = space;
+  constructor(cluster: Cluster, actions: Actions) {
+    this.#cluster = cluster;
     this.#actions = actions;
-    this.#crash = space.faults.crash;
-    this.#toFirst = space.actors.map((_, actor) =>
-      space.permutations.findIndex(({ indexes }) => indexes[actor] === 0),
+    this.#toFirst = cluster.servers.map((_, server) =>
+      cluster.permutations.findIndex(({ indexes }) => indexes[server] === 0),
     );
   }
 
-  /** Returns the phase, which says whether an actor may still crash. */
+  /** Returns the phase, which says whether a server may still crash. */
   phaseOf(spent: number): number {
-    return this.#space.spending.canSpend(spent, this.#crash) ? mayCrash : crashesNoMore;
+    return this.#cluster.spending.canSpend(spent, restarts) ? mayCrash : crashesNoMore;
   }
 
   /** True if the message is assumed to be dead in this local state of its receiver. */
   isDead(message: number, local: number, phase: number): boolean {
     const dead = this.#dead[phase] as DeadBits;
     if (dead.length === 0) return false;
-    const permutation = this.#toFirst[this.#space.receiverOf(message)] as number;
-    const first = this.#space.messages.renamed(message, permutation);
+    const permutation = this.#toFirst[this.#cluster.receiverOf(message)] as number;
+    const first = this.#cluster.messages.renamed(message, permutation);
     const bits = dead[first];
     if (bits === undefined) return false;
-    const bit = this.#space.locals.renamed(local, permutation);
+    const bit = this.#cluster.locals.renamed(local, permutation);
     if (bit >>> 3 >= bits.length || !hasBit(bits, bit)) return false;
     setBit((this.#relied[phase] as DeadBits)[first] as Uint8Array, bit);
     return true;
@@ -61,7 +62,7 @@ export class DeadMessages {
    */
   learn(): boolean {
     const relied = this.#relied;
-    const { messages, permutations } = this.#space;
+    const { messages, permutations } = this.#cluster;
     for (let message = messages.size - 1; message >= 0; message -= 1) {
       for (const permutation of permutations.keys()) messages.renamed(message, permutation);
     }
@@ -74,12 +75,12 @@ export class DeadMessages {
   }
 
   #deadIn(actions: readonly Action[]): DeadBits {
-    const { messages, locals } = this.#space;
-    const sources = sourcesPerLocal(this.#space, actions);
+    const { messages, locals } = this.#cluster;
+    const sources = sourcesPerLocal(this.#cluster, actions);
     const known = [...sources.keys()];
     const dead: DeadBits = [];
     for (let message = 0; message < messages.size; message += 1) {
-      if (this.#space.receiverOf(message) !== 0) continue;
+      if (this.#cluster.receiverOf(message) !== 0) continue;
       const alive = new Set(known.filter((local) => this.#actions.wouldChange(local, message)));
       for (const local of alive) for (const source of sources.get(local) ?? []) alive.add(source);
       const bits = new Uint8Array((locals.size >>> 3) + 1);
@@ -106,9 +107,9 @@ function isWithin(one: DeadBits, other: DeadBits): boolean {
   });
 }
 
-/** The predecessors of each local state of the first actor. Steps of the others count too, after renaming. */
+/** The predecessors of each local state of the first server. Steps of others count too, after renaming. */
 function sourcesPerLocal(
-  { permutations, locals }: StateSpace,
+  { permutations, locals }: Cluster,
   actions: readonly Action[],
 ): ReadonlyMap<number, readonly number[]> {
   const sources = new Map<number, number[]>();
@@ -117,9 +118,9 @@ function sourcesPerLocal(
     sources.set(local, known);
     return known;
   };
-  for (const { actor, before, after } of actions) {
+  for (const { server, before, after } of actions) {
     for (const [permutation, { indexes }] of permutations.entries()) {
-      if (indexes[actor] !== 0) continue;
+      if (indexes[server] !== 0) continue;
       const from = locals.renamed(before, permutation);
       sourcesOf(from);
       if (after !== before) sourcesOf(locals.renamed(after, permutation)).push(from);

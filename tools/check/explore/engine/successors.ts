@@ -1,25 +1,27 @@
-/** Finds all successors of a state of the system. */
+/** Finds all successors of a state of the cluster. */
 
-import type { SlowerPace } from './behaviour.ts';
+import type { Violation } from '../../../../spec/invariants.ts';
+import type { SlowerPace } from '../action-steps.ts';
+import { budgetOf } from '../bounds.ts';
+import type { Cluster } from '../cluster.ts';
 import type { DeadMessages } from './dead-messages.ts';
 import { type Judgement, violates } from './judgement.ts';
-import type { Action, AnyActions } from './memoized-steps.ts';
+import type { Action, Actions } from './memoized-steps.ts';
 import { historyAt, localsAt, maxStateLength, spentAt } from './packed-state.ts';
 import type { Spending } from './spending.ts';
-import type { StateSpace } from './state-space.ts';
 
 /**
- * A transition of the system: a message is delivered ('arrival'), lost, or delivered and kept in flight
- * ('repetition'), or one actor handles a local event.
+ * A transition of the cluster: a message is delivered ('arrival'), lost, or delivered and kept in flight
+ * ('repetition'), or one server handles a local event.
  */
-export interface Move<Step = unknown> {
+export interface Move {
   readonly kind: 'arrival' | 'loss' | 'repetition' | 'localEvent';
   /** The id of the message that is delivered or lost, or −1 if the move involves no message. */
   readonly message: number;
-  readonly action: Action<Step> | null;
+  readonly action: Action | null;
 }
 
-export interface Visitor<Violation> {
+export interface Visitor {
   /**
    * Called for each successor. The next call overwrites `state`. `isBeyond` means that it is out of bounds.
    */
@@ -28,52 +30,66 @@ export interface Visitor<Violation> {
 }
 
 /** The model and its caches, shared by all searches of one exploration. */
-export interface SearchModel<Step, Violation> {
-  readonly space: StateSpace;
-  readonly actions: AnyActions<Step>;
-  readonly judgement: Judgement<Step, unknown, Violation>;
+export interface SearchModel {
+  readonly cluster: Cluster;
+  readonly actions: Actions;
+  readonly judgement: Judgement;
   readonly deadMessages: DeadMessages;
 }
 
 const nothing = -1;
 
-export class Successors<Step, Violation> {
+/** Explicit message loss. Even if this budget is 0, the search covers runs that never deliver a message. */
+const drops = budgetOf('drops');
+/** Deliveries that leave a copy of the message in flight. */
+const duplicates = budgetOf('duplicates');
+
+export class Successors {
   /** The number of messages and events without any effect, which lead to no other state. */
   absorbed = 0;
   /** The move that caused the state or violation that the visitor is being called with. */
-  move: Move<Step> = { kind: 'localEvent', message: nothing, action: null };
-  readonly #space: StateSpace;
-  readonly #actions: AnyActions<Step>;
-  readonly #judgement: Judgement<Step, unknown, Violation>;
+  move: Move = { kind: 'localEvent', message: nothing, action: null };
+  readonly #cluster: Cluster;
+  readonly #actions: Actions;
+  readonly #judgement: Judgement;
   readonly #deadMessages: DeadMessages;
   readonly #spending: Spending;
-  readonly #drop: number;
-  readonly #duplicate: number;
   readonly #next = new Int32Array(maxStateLength);
   #state: Int32Array = new Int32Array(0);
   #length = 0;
-  #visitor: Visitor<Violation> | null = null;
+  #visitor: Visitor | null = null;
 
-  constructor({ space, actions, judgement, deadMessages }: SearchModel<Step, Violation>) {
-    this.#space = space;
+  constructor({ cluster, actions, judgement, deadMessages }: SearchModel) {
+    this.#cluster = cluster;
     this.#actions = actions;
     this.#judgement = judgement;
     this.#deadMessages = deadMessages;
-    this.#spending = space.spending;
-    this.#drop = space.faults.drop;
-    this.#duplicate = space.faults.duplicate;
+    this.#spending = cluster.spending;
   }
 
   /** Visits the successors in an order that depends only on the state. */
-  visit(state: Int32Array, length: number, visitor: Visitor<Violation>): void {
+  visit(state: Int32Array, length: number, visitor: Visitor): void {
     this.#state = state;
     this.#length = length;
     this.#visitor = visitor;
-    const messagesAt = localsAt + this.#space.actors.length;
+    const messagesAt = localsAt + this.#cluster.servers.length;
     for (let at = localsAt; at < messagesAt; at += 1) this.#visitLocalEvents(state[at] as number);
     for (let at = messagesAt; at < length; at += 1) {
       if (at === messagesAt || state[at] !== state[at - 1]) this.#visitMessage(state[at] as number);
     }
+  }
+
+  /** Like `visit`, but returns copies. That is too slow for the search itself. */
+  listOf(state: Int32Array) {
+    const successors: { state: Int32Array; move: Move; isBeyond: boolean }[] = [];
+    const violations: { violation: Violation; move: Move; stepCount: number }[] = [];
+    this.visit(state, state.length, {
+      onState: (next, length, isBeyond) =>
+        successors.push({ state: next.slice(0, length), move: this.move, isBeyond }),
+      onViolation: (violation) =>
+        violations.push({ violation, move: this.move, stepCount: this.#judgement.violatingStep + 1 }),
+    });
+    return { successors, violations };
   }
 
   #visitLocalEvents(local: number): void {
@@ -98,7 +114,7 @@ export class Successors<Step, Violation> {
   #visitMessage(message: number): void {
     const actions = this.#actions;
     const spent = this.#state[spentAt] as number;
-    const local = this.#state[localsAt + this.#space.receiverOf(message)] as number;
+    const local = this.#state[localsAt + this.#cluster.receiverOf(message)] as number;
     const usual = actions.ofMessage(local, message, actions.usualPace);
     if (usual.changes) this.#arrive(message, usual, spent);
     else this.absorbed += 1;
@@ -106,7 +122,7 @@ export class Successors<Step, Violation> {
       const total = this.#spentOn(slower, spent);
       if (total >= 0) this.#arrive(message, actions.ofMessage(local, message, slower.pace), total);
     }
-    if (this.#allows(this.#drop)) this.#lose(message, this.#spending.spend(spent, this.#drop));
+    if (this.#allows(drops)) this.#lose(message, this.#spending.spend(spent, drops));
   }
 
   /** Charges the budgets of a slower pace. Returns −1 if one is exhausted. */
@@ -119,11 +135,11 @@ export class Successors<Step, Violation> {
     return total;
   }
 
-  #arrive(message: number, action: Action<Step>, spent: number): void {
+  #arrive(message: number, action: Action, spent: number): void {
     const isDead = this.#deadMessages.isDead(message, action.after, this.#deadMessages.phaseOf(spent));
-    if (isDead || !this.#spending.isUnlimited(this.#duplicate)) this.#act('arrival', message, action, spent);
-    if (!isDead && this.#allows(this.#duplicate)) {
-      this.#act('repetition', message, action, this.#spending.spend(spent, this.#duplicate));
+    if (isDead || !this.#spending.isUnlimited(duplicates)) this.#act('arrival', message, action, spent);
+    if (!isDead && this.#allows(duplicates)) {
+      this.#act('repetition', message, action, this.#spending.spend(spent, duplicates));
     }
   }
 
@@ -134,19 +150,14 @@ export class Successors<Step, Violation> {
   #lose(message: number, spent: number): void {
     this.move = { kind: 'loss', message, action: null };
     const next = this.#next;
-    const state = this.#state;
-    const length = this.#length;
-    let to = 0;
-    let isLost = false;
-    for (let at = 0; at < length; at += 1) {
-      if (!isLost && at >= localsAt + this.#space.actors.length && state[at] === message) isLost = true;
-      else next[to++] = state[at] as number;
-    }
+    const at = this.#state.indexOf(message, localsAt + this.#cluster.servers.length);
+    next.set(this.#state.subarray(0, this.#length));
+    next.copyWithin(at, at + 1, this.#length);
     next[spentAt] = spent;
-    this.#visitor?.onState(next, to, false);
+    this.#visitor?.onState(next, this.#length - 1, false);
   }
 
-  #act(kind: Move['kind'], message: number, action: Action<Step>, spent: number): void {
+  #act(kind: Move['kind'], message: number, action: Action, spent: number): void {
     this.move = { kind, message, action };
     const history = this.#judgement.historyAfter(action, this.#state);
     if (history === violates) {
@@ -159,11 +170,11 @@ export class Successors<Step, Violation> {
     }
     const next = this.#next;
     const state = this.#state;
-    const messagesAt = localsAt + this.#space.actors.length;
+    const messagesAt = localsAt + this.#cluster.servers.length;
     next[spentAt] = spent;
     next[historyAt] = history;
     for (let at = localsAt; at < messagesAt; at += 1) next[at] = state[at] as number;
-    next[localsAt + action.actor] = action.after;
+    next[localsAt + action.server] = action.after;
     const end = this.#mergeMessages(action, kind === 'arrival' ? message : nothing);
     this.#visitor?.onState(next, end, action.isBeyond);
   }
@@ -172,17 +183,17 @@ export class Successors<Step, Violation> {
    * Merges the sorted messages in flight with the sorted sent ones, dropping the delivered message and dead
    * ones. Returns the length of the new state.
    */
-  #mergeMessages({ actor, sent }: Action<Step>, arrived: number): number {
+  #mergeMessages({ server, sent }: Action, arrived: number): number {
     const next = this.#next;
     const state = this.#state;
     const length = this.#length;
     // Private fields are slow to access in this hot loop.
-    const space = this.#space;
+    const cluster = this.#cluster;
     const deadMessages = this.#deadMessages;
-    const from = localsAt + space.actors.length;
+    const from = localsAt + cluster.servers.length;
     const phase = deadMessages.phaseOf(next[spentAt] as number);
     const isNewPhase = phase !== deadMessages.phaseOf(state[spentAt] as number);
-    const { maxCopies } = space;
+    const { maxCopies } = cluster;
     let to = from;
     let held = from;
     let fresh = 0;
@@ -191,10 +202,10 @@ export class Successors<Step, Violation> {
       const takesHeld =
         fresh === sent.length || (held < length && (state[held] as number) <= (sent[fresh] as number));
       const message = (takesHeld ? state[held++] : sent[fresh++]) as number;
-      const receiver = space.receiverOf(message);
+      const receiver = cluster.receiverOf(message);
       if (takesHeld && message === gone) gone = nothing;
       else if (to - from >= maxCopies && next[to - maxCopies] === message) continue;
-      else if (takesHeld && receiver !== actor && !isNewPhase) next[to++] = message;
+      else if (takesHeld && receiver !== server && !isNewPhase) next[to++] = message;
       else if (!deadMessages.isDead(message, next[localsAt + receiver] as number, phase))
         next[to++] = message;
     }

@@ -1,29 +1,29 @@
 /**
- * Symmetry reduction: picks one representative of the states that differ only in actor names. Actors are
+ * Symmetry reduction: picks one representative of the states that differ only in server names. Servers are
  * sorted by shape, which does not depend on names. Ties are broken by taking the smallest state.
  */
 
+import type { Cluster } from '../cluster.ts';
 import { historyAt, localsAt, maxStateLength, sortNumbers, spentAt } from './packed-state.ts';
-import type { StateSpace } from './state-space.ts';
 
 export class Symmetry {
-  readonly #space: StateSpace;
+  readonly #cluster: Cluster;
   readonly #shapes: Int32Array;
   #best = new Int32Array(maxStateLength);
   #other = new Int32Array(maxStateLength);
 
-  constructor(space: StateSpace) {
-    this.#space = space;
-    this.#shapes = new Int32Array(space.actors.length);
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+    this.#shapes = new Int32Array(cluster.servers.length);
   }
 
   /** Returns the representative of the state. The next call overwrites the returned array. */
   representative(state: Int32Array, length: number): Int32Array {
-    const space = this.#space;
+    const cluster = this.#cluster;
     const shapes = this.#shapes;
-    const { permutations, actors } = space;
-    for (let actor = 0; actor < actors.length; actor += 1) {
-      shapes[actor] = space.shapeOf(state[localsAt + actor] as number);
+    const { permutations, servers } = cluster;
+    for (let server = 0; server < servers.length; server += 1) {
+      shapes[server] = cluster.shapeOf(state[localsAt + server] as number);
     }
     let found = false;
     for (let number = 0; number < permutations.length; number += 1) {
@@ -41,7 +41,7 @@ export class Symmetry {
 
   /** True if the permutation sorts the shapes. */
   #sorts(number: number): boolean {
-    const { indexes } = this.#space.permutations[number] as { indexes: Int32Array };
+    const { indexes } = this.#cluster.permutations[number] as { indexes: Int32Array };
     const shapes = this.#shapes;
     for (let one = 0; one < shapes.length; one += 1) {
       for (let other = one + 1; other < shapes.length; other += 1) {
@@ -54,15 +54,15 @@ export class Symmetry {
   }
 
   #rename(state: Int32Array, length: number, number: number): void {
-    const { permutations, locals, messages, histories, actors } = this.#space;
+    const { permutations, locals, messages, histories, servers } = this.#cluster;
     const { indexes } = permutations[number] as { indexes: Int32Array };
     const other = this.#other;
-    const messagesAt = localsAt + actors.length;
+    const messagesAt = localsAt + servers.length;
     other[spentAt] = state[spentAt] as number;
     other[historyAt] = histories.renamed(state[historyAt] as number, number);
-    for (let actor = 0; actor < actors.length; actor += 1) {
-      other[localsAt + (indexes[actor] as number)] = locals.renamed(
-        state[localsAt + actor] as number,
+    for (let server = 0; server < servers.length; server += 1) {
+      other[localsAt + (indexes[server] as number)] = locals.renamed(
+        state[localsAt + server] as number,
         number,
       );
     }

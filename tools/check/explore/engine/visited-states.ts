@@ -89,7 +89,6 @@ export class StateQueue {
   lastNumber = -1;
   /** Each state is stored as its length and its integers. */
   readonly #chunks: Int32Array[] = [new Int32Array(chunkLength)];
-  #firstChunk = 0;
   #readAt = 0;
   #writeAt = 0;
   #count = 0;
@@ -114,22 +113,16 @@ export class StateQueue {
 
   /** Removes a state, copies it into `state`, and returns its length. The queue must not be empty. */
   shift(state: Int32Array): number {
-    let chunk = this.#chunks[this.#firstChunk] as Int32Array;
-    if (chunk[this.#readAt] === endOfChunk) {
-      this.#dropChunk();
-      chunk = this.#chunks[this.#firstChunk] as Int32Array;
+    if (this.#chunks[0]?.[this.#readAt] === endOfChunk) {
+      this.#chunks.shift();
+      this.#readAt = 0;
     }
+    const chunk = this.#chunks[0] as Int32Array;
     const length = chunk[this.#readAt] as number;
     for (let at = 0; at < length; at += 1) state[at] = chunk[this.#readAt + 1 + at] as number;
     this.#readAt += length + 1;
     this.#count -= 1;
     this.lastNumber += 1;
     return length;
-  }
-
-  #dropChunk(): void {
-    this.#chunks[this.#firstChunk] = new Int32Array(0);
-    this.#firstChunk += 1;
-    this.#readAt = 0;
   }
 }

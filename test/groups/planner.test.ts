@@ -10,7 +10,6 @@ import { plan, type Step } from '../../runtime/tables/planner/plan.ts';
 import { MAX_MIGRATIONS_PER_HOST } from '../../runtime/tables/planner/plan-migrations.ts';
 import { problemsOf } from '../../runtime/tables/planner/problems.ts';
 import { activeShards, isBusy, type TableRecord } from '../../runtime/tables/table-record.ts';
-import { sample } from '../../tools/check/simulate/hosts/hosts-plan.ts';
 import { SeededRandom } from '../../tools/lib/seeded-random.ts';
 import { LOST_AFTER_MS, PlannedCluster } from './planned-cluster.ts';
 
@@ -37,7 +36,7 @@ describe('from any state, while steps fail and migrations are slow, the planner'
     const cluster = new PlannedCluster(founders);
     for (const host of hosts.slice(founders.length)) cluster.join(host);
     for (const name of ['orders', 'carts'].slice(0, random.between(1, 2))) {
-      const members = () => sample(random, random.pick([hosts, founders]), random.pick([1, 2, 3, 3, 3, 5]));
+      const members = () => random.sample(random.pick([hosts, founders]), random.pick([1, 2, 3, 3, 3, 5]));
       const shards = Array.from({ length: random.between(1, 10) }, members);
       cluster.create(name, shards, { copies: random.pick([1, 2, 3, 3, 3, 5]) });
     }

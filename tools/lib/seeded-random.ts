@@ -59,6 +59,12 @@ export class SeededRandom {
   pick<Item>(items: readonly Item[]): Item {
     return items[this.below(items.length)] as Item;
   }
+
+  /** `count` of the items, in random order; all of them by default, or if there are fewer. */
+  sample<Item>(items: readonly Item[], count = items.length): Item[] {
+    const left = [...items];
+    return items.slice(0, count).flatMap(() => left.splice(this.below(left.length), 1));
+  }
 }
 
 function hash(text: string): number {

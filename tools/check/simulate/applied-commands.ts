@@ -3,8 +3,8 @@
 import { bytesOf } from '../../../runtime/store/byte-string.ts';
 import { decodeCommand } from '../../../runtime/store/request-encoding.ts';
 import { decodeResult } from '../../../runtime/store/result-encoding.ts';
+import type { TookEffect } from './exactly-once.ts';
 import { type Applied, ExactlyOnce } from './exactly-once.ts';
-import type { TookEffect } from './simulated-machine.ts';
 import { StoreLeaseCheck } from './store-leases/lease-check.ts';
 import type { World } from './world.ts';
 

@@ -5,6 +5,7 @@ import type {
   Configuration,
   LogEntry,
   NodeId,
+  PeerMessage,
   ServerEvent,
   ServerMessage,
   ServerState,
@@ -74,7 +75,8 @@ export class ClusterWatch {
     this.#pending.set(server.id, emptyStep(server.id));
   }
 
-  onSend(server: WatchedServer, to: NodeId, message: ServerMessage): void {
+  onSend(server: WatchedServer, to: NodeId, message: PeerMessage): void {
+    if (message.type === 'ForwardRequest' || message.type === 'ForwardResponse') return;
     this.#stepOf(server).sent.push({ to, message });
   }
 
@@ -87,6 +89,7 @@ export class ClusterWatch {
     this.#stepOf(server).touchedTimers = true;
   }
 
+  /** `branch` is the number in `allBranches`. */
   onBranch(branch: number): void {
     this.branchCounts[branch] = (this.branchCounts[branch] as number) + 1;
   }
@@ -196,36 +199,25 @@ function emptyStep(server: NodeId): Step {
   return { server, event: null, sent: [], applied: [], touchedTimers: false };
 }
 
-interface Seen {
-  knowsLeader: boolean;
-  currentTerm: Term;
-}
-
 /**
  * Checks leader stickiness: a leader, or a server in contact with one, ignores the term of a vote request
  * unless the election was forced. @thesis §4.2.3
  */
 class Stickiness {
-  readonly #seen = new Map<NodeId, Seen>();
+  /** The term of each server that led or heard a leader after its last step; null for the others. */
+  readonly #terms = new Map<NodeId, Term | null>();
 
   forget(server: NodeId): void {
-    this.#seen.delete(server);
+    this.#terms.delete(server);
   }
 
   /** Called after every step. Returns a description of the violation, or null. */
   check({ id, role, state }: WatchedServer, event: ServerEvent | Timeout | null): string | null {
-    const seen = this.#seen.get(id) ?? this.#unseen(id);
-    const { knowsLeader, currentTerm } = seen;
-    seen.knowsLeader = role === 'follower.hearing' || role.startsWith('leader');
-    seen.currentTerm = state.currentTerm;
-    if (!knowsLeader || event?.type !== 'RequestVoteRequest' || event.mayDisruptLeader) return null;
+    const currentTerm = this.#terms.get(id) ?? null;
+    const knowsLeader = role === 'follower.hearing' || role.startsWith('leader');
+    this.#terms.set(id, knowsLeader ? state.currentTerm : null);
+    if (currentTerm === null || event?.type !== 'RequestVoteRequest' || event.mayDisruptLeader) return null;
     if (currentTerm === state.currentTerm) return null;
     return `It hears the leader of term ${currentTerm}, but adopted term ${state.currentTerm} of ${event.from}.`;
-  }
-
-  #unseen(id: NodeId): Seen {
-    const seen = { knowsLeader: false, currentTerm: 0 as Term };
-    this.#seen.set(id, seen);
-    return seen;
   }
 }

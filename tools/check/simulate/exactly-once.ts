@@ -7,9 +7,14 @@ import {
   type SessionCommand,
   type SessionResponse,
 } from '../../../runtime/raft/sessions/envelope.ts';
-import type { TookEffect } from './simulated-machine.ts';
 
 type Call = Extract<SessionCommand, { kind: 'call' }>;
+
+/** A request that the store received, and its response. */
+export interface TookEffect {
+  readonly request: Uint8Array;
+  readonly answer: Uint8Array;
+}
 
 export interface Applied {
   readonly command: Uint8Array;

@@ -64,7 +64,7 @@ export class LockClients {
 
   async #run(server: SimulatedServer, random: SeededRandom): Promise<void> {
     while (!this.#isStopped) {
-      await this.#pause(null, random.between(1, this.#world.plan.electionTimeoutMs));
+      await this.#world.timeline.sleep(random.between(1, this.#world.plan.electionTimeoutMs));
       const { node, life, running } = server;
       if (!this.#isStopped && node !== null && life !== null && running)
         await this.#useLock({ server, node, life, random });
@@ -102,7 +102,7 @@ export class LockClients {
       actions -= 1
     ) {
       if (!this.#world.healed && random.chance(BLOCK_CHANCE)) server.pause(CHECK_INTERVAL_MS + 2 * ttlMs);
-      await this.#pause(life, random.between(1, ttlMs / 3));
+      await this.#world.timeline.sleep(random.between(1, ttlMs / 3), life);
       this.#check.act(server);
     }
     this.#check.end(server);
@@ -110,11 +110,6 @@ export class LockClients {
 
   #checkError(server: SimulatedServer, cause: unknown): void {
     if (!(cause instanceof RaftError)) this.#world.fail('client error', server.id, String(cause));
-  }
-
-  /** A sleep that does not end while the process is paused. */
-  #pause(life: Life | null, ticks: number): Promise<void> {
-    return new Promise((resolve) => this.#world.timeline.after(ticks, life, resolve));
   }
 }
 

@@ -8,7 +8,7 @@ import type { Operator } from './operator.ts';
 import type { BrokenMinority, FailureMode } from './plan.ts';
 import { type DiskCopy, emptyDisk } from './simulated-disk.ts';
 import type { SimulatedNetwork } from './simulated-network.ts';
-import type { SimulatedServer } from './simulated-server.ts';
+import type { Occasion, SimulatedServer } from './simulated-server.ts';
 import type { World } from './world.ts';
 
 /** The components into which faults are injected. */
@@ -19,9 +19,6 @@ interface NemesisDependencies {
   readonly membership: Membership;
   readonly operator: Operator;
 }
-
-/** The events that a fault can wait for. */
-type Occasion = 'winner' | 'saver' | 'changer';
 
 export class Nemesis {
   readonly #world: World;
@@ -123,18 +120,14 @@ export class Nemesis {
    * leader. Null if there is none.
    */
   get secondPart(): 'returning' | 'cutOff' | null {
-    const failureMode = this.#failureMode;
-    const broken = this.#broken;
-    const cutOffCount = this.#cutOffCount;
-    const world = this.#world;
-    if (failureMode === 'returning' && broken.size > 0) return failureMode;
+    if (this.#failureMode === 'returning' && this.#broken.size > 0) return 'returning';
     // Forced elections, transfers and priorities may replace the leader at any time, and so may an event type
     // that the simulator does not know.
-    const { schedule, priorities } = world.plan;
+    const { schedule, priorities } = this.#world.plan;
     const requests: readonly Fault['kind'][] = ['trigger', 'transfer', 'otherEvent'];
     const isRequested = schedule.some(({ kind }) => requests.includes(kind));
     const mayBeDisturbed = isRequested || priorities.length > 0;
-    return cutOffCount > 0 && !mayBeDisturbed ? 'cutOff' : null;
+    return this.#cutOffCount > 0 && !mayBeDisturbed ? 'cutOff' : null;
   }
 
   /**

@@ -1,44 +1,18 @@
 /** Summarizes the results of many seeds, as text and as JSON. */
 
 import { allBranches } from '../../lib/chart/all-branches.ts';
-import type { Shard } from '../../lib/shard.ts';
 import type { SeedResult } from './batch.ts';
 import { replayLine, type Settings } from './command-line.ts';
 import { drawPlan } from './plan.ts';
 import type { SmallRun } from './shrink.ts';
-import type { Failure } from './world.ts';
 
-interface ReportedFailure extends Failure {
-  readonly seed: number;
-  readonly replay: string;
-}
-
-export interface Report {
-  readonly seeds: number;
-  /** Of all shards together. */
-  readonly firstSeed: number;
-  readonly shard: Shard;
-  readonly ticks: number;
-  readonly coreSteps: number;
-  readonly commands: number;
-  readonly operations: number;
-  readonly seconds: number;
-  readonly coreStepsPerSecond: number;
-  /** Per CPU second, so that other load on the machine does not affect it. */
-  readonly coreStepsPerProcessorSecond: number;
-  /** The combined digest of all seeds. It is the same on every machine. */
-  readonly digest: number;
-  /** The numbers of the transitions that no seed took. */
-  readonly untakenBranches: readonly number[];
-  readonly failures: readonly ReportedFailure[];
-  readonly shrunk: (SmallRun & { readonly replay: string }) | null;
-}
+export type Report = ReturnType<typeof reportOf>;
 
 export function reportOf(
   settings: Settings,
   results: readonly SeedResult[],
   measured: { readonly seconds: number; readonly small: SmallRun | null },
-): Report {
+) {
   const { seconds, small } = measured;
   const sum = (figure: (result: SeedResult) => number) =>
     results.reduce((total, result) => total + figure(result), 0);
@@ -47,10 +21,9 @@ export function reportOf(
     const replay = replayLine(seed, settings.ticks, settings.limits, settings.injectedBug);
     return failure === null ? [] : [{ seed, ...failure, replay }];
   });
-  const smallReplay =
-    small === null ? null : replayLine(small.seed, small.ticks, small.limits, settings.injectedBug);
   return {
     seeds: results.length,
+    /** Of all shards together. */
     firstSeed: settings.seed,
     shard: settings.shard,
     ticks: sum(({ ticks }) => ticks),
@@ -59,13 +32,19 @@ export function reportOf(
     operations: sum(({ operations }) => operations),
     seconds,
     coreStepsPerSecond: Math.round(coreSteps / seconds),
+    /** Per CPU second, so that other load on the machine does not affect it. */
     coreStepsPerProcessorSecond: Math.round(coreSteps / sum(({ processorSeconds }) => processorSeconds)),
+    /** The combined digest of all seeds. It is the same on every machine. */
     digest: results.reduce((digest, result) => Math.imul(digest ^ result.digest, 0x0100_0193), 0),
+    /** The numbers of the transitions that no seed took. */
     untakenBranches: allBranches
       .filter(({ number }) => results.every(({ branchCounts }) => branchCounts[number] === 0))
       .map(({ number }) => number),
     failures,
-    shrunk: small === null || smallReplay === null ? null : { ...small, replay: smallReplay },
+    shrunk: small && {
+      ...small,
+      replay: replayLine(small.seed, small.ticks, small.limits, settings.injectedBug),
+    },
   };
 }
 
@@ -106,7 +85,14 @@ function branchText(index: number): string {
   return `${index} ${branch.state || 'server'} on ${branch.on}${guard}`;
 }
 
-function failureLines({ seed, id, atTick, server, seen, replay }: ReportedFailure): readonly string[] {
+function failureLines({
+  seed,
+  id,
+  atTick,
+  server,
+  seen,
+  replay,
+}: Report['failures'][number]): readonly string[] {
   return [
     `seed ${seed}, tick ${atTick}${server === null ? '' : `, ${server}`}: ${id}. ${seen}`,
     `  ${replay}`,

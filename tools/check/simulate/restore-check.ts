@@ -64,7 +64,7 @@ export class RestoreCheck {
     const sink = (chunk: Uint8Array, offset: number) => {
       bytes = Buffer.concat([bytes.subarray(0, offset), chunk]);
       // Commands are applied between any two chunks.
-      return new Promise<void>((resolve) => world.timeline.after(2, life, resolve));
+      return world.timeline.sleep(2, life);
     };
     await streamBackup(member, sink, { allowMissing: true, createdMs: NOW_MS });
     const read = async (target: Buffer, at: number, length: number, offset: number) => ({

@@ -27,12 +27,13 @@ interface Attempt {
   readonly reject: (cause: Error) => void;
 }
 
-/** Sends each attempt to the server that the client chooses. */
-class RoamingNode implements ProposingNode {
+/** A client. It acts as the node of its own session, to send each attempt to a server of its choice. */
+class SessionClient implements ProposingNode {
   readonly #world: World;
   readonly #random: SeededRandom;
   readonly #choose: () => SimulatedServer | undefined;
   readonly #open = new Set<Attempt>();
+  #session: ClientSession | null = null;
 
   constructor(world: World, random: SeededRandom, choose: () => SimulatedServer | undefined) {
     this.#world = world;
@@ -40,6 +41,25 @@ class RoamingNode implements ProposingNode {
     this.#choose = choose;
   }
 
+  /** Returns the response of the store. Rejects with the error of the session. */
+  async call(request: Uint8Array): Promise<Uint8Array> {
+    if (this.#session !== null && this.#random.chance(closing)) await this.#close(this.#session);
+    this.#session ??= await openSession(this).catch(throwNoSession);
+    try {
+      return await this.#session.propose(request);
+    } catch (cause) {
+      if (cause instanceof SessionExpiredError) this.#session = null;
+      throw cause;
+    }
+  }
+
+  /** If no server receives the request, the session stays open until it expires. */
+  async #close(session: ClientSession): Promise<void> {
+    this.#session = null;
+    await session.close().catch(() => undefined);
+  }
+
+  /** Called by the session. */
   async propose(command: Uint8Array): Promise<Uint8Array> {
     for (let refusals = 0; ; refusals += 1) {
       try {
@@ -101,39 +121,6 @@ class RoamingNode implements ProposingNode {
   }
 }
 
-class SessionClient {
-  readonly #node: RoamingNode;
-  readonly #random: SeededRandom;
-  #session: ClientSession | null = null;
-
-  constructor(node: RoamingNode, random: SeededRandom) {
-    this.#node = node;
-    this.#random = random;
-  }
-
-  /** Returns the response of the store. Rejects with the error of the session. */
-  async propose(request: Uint8Array): Promise<Uint8Array> {
-    if (this.#session !== null && this.#random.chance(closing)) await this.#close(this.#session);
-    this.#session ??= await openSession(this.#node).catch(throwNoSession);
-    try {
-      return await this.#session.propose(request);
-    } catch (cause) {
-      if (cause instanceof SessionExpiredError) this.#session = null;
-      throw cause;
-    }
-  }
-
-  lose(server: string): void {
-    this.#node.lose(server);
-  }
-
-  /** If no server receives the request, the session stays open until it expires. */
-  async #close(session: ClientSession): Promise<void> {
-    this.#session = null;
-    await session.close().catch(() => undefined);
-  }
-}
-
 /** Reports that the request was not sent, because its session could not be opened. */
 function throwNoSession(cause: unknown): never {
   if (!(cause instanceof RaftError)) throw cause;
@@ -153,8 +140,8 @@ export class SessionClients {
   constructor(world: World, { share }: SessionPlan, choose: Choose) {
     for (let client = 0; client < world.plan.clients; client += 1) {
       const random = world.random.fork(`session/${client}`);
-      const node = new RoamingNode(world, random, () => choose(client));
-      if (random.chance(share)) this.#clients.set(client, new SessionClient(node, random));
+      if (random.chance(share))
+        this.#clients.set(client, new SessionClient(world, random, () => choose(client)));
     }
   }
 
@@ -168,7 +155,7 @@ export class SessionClients {
    */
   async propose(client: number, server: ProposingNode, request: Uint8Array): Promise<Uint8Array> {
     const own = this.#clients.get(client);
-    if (own !== undefined) return own.propose(request);
+    if (own !== undefined) return own.call(request);
     const answer = await server.propose(encodeCommand({ kind: 'plain', payload: request }));
     return decodeSessionResponse(answer).payload;
   }

@@ -47,10 +47,10 @@ export class Shrinker {
     do {
       before = this.#best;
       await this.#shorten();
-      await this.#removeServers();
+      await this.#reduce('servers');
       await this.#removeFaults();
       await this.#removeFaultClasses();
-      await this.#removeClients();
+      await this.#reduce('clients');
     } while (this.#best !== before && this.#ticksLeft > 0);
     return { ...this.#best, runs: this.#runs };
   }
@@ -118,17 +118,10 @@ export class Shrinker {
     }
   }
 
-  async #removeServers(): Promise<void> {
+  async #reduce(what: 'servers' | 'clients'): Promise<void> {
     const { seed, ticks, limits } = this.#best;
-    const { servers } = drawPlan(seed, ticks, limits);
-    for (let count = 1; count < servers; count += 1)
-      if (await this.#stillFails(this.#best.ticks, { ...this.#best.limits, servers: count })) return;
-  }
-
-  async #removeClients(): Promise<void> {
-    const { seed, ticks, limits } = this.#best;
-    const { clients } = drawPlan(seed, ticks, limits);
-    for (let count = 1; count < clients; count += 1)
-      if (await this.#stillFails(this.#best.ticks, { ...this.#best.limits, clients: count })) return;
+    const plan = drawPlan(seed, ticks, limits);
+    for (let count = 1; count < plan[what]; count += 1)
+      if (await this.#stillFails(ticks, { ...limits, [what]: count })) return;
   }
 }

@@ -32,8 +32,8 @@ export class SimulatedClients {
   readonly #world: World;
   #targets: () => readonly SimulatedServer[];
   readonly #applied: AppliedCommands;
-  readonly #open = new Set<Operation>();
-  readonly #minRevisions = new Map<Operation, number>();
+  /** The pending calls, each with the revision that was known when it began. */
+  readonly #open = new Map<Operation, number>();
   readonly #randoms: readonly SeededRandom[];
   /** Null if clients have no sessions. */
   readonly #sessions: SessionClients | null;
@@ -77,7 +77,7 @@ export class SimulatedClients {
 
   /** The number of store leases that have not ended. */
   get leaseCount(): number {
-    return this.#leases?.openCount ?? 0;
+    return this.#applied.leases?.openCount ?? 0;
   }
 
   /** The number of pending calls, plus the applications that wait for the lock or hold it. */
@@ -108,7 +108,7 @@ export class SimulatedClients {
   lose(server: SimulatedServer): void {
     this.#sessions?.lose(server.id);
     this.#locks?.lose(server);
-    for (const operation of [...this.#open])
+    for (const operation of [...this.#open.keys()])
       if (operation.server === server.id && !this.#isRetried(operation)) this.#end(operation, 'unknown');
   }
 
@@ -144,8 +144,7 @@ export class SimulatedClients {
       { client, server: server.id, kind, key, value },
       this.#world.timeline.tick,
     );
-    this.#open.add(operation);
-    this.#minRevisions.set(operation, this.#knownRevision);
+    this.#open.set(operation, this.#knownRevision);
     const bytes = encodeRequest(requestOf(operation, this.#knownRevision));
     this.#begin(operation, server.node, bytes)
       .then(
@@ -211,7 +210,6 @@ export class SimulatedClients {
 
   #end(operation: Operation, outcome: 'ok' | 'refused' | 'unknown'): void {
     this.#open.delete(operation);
-    this.#minRevisions.delete(operation);
     this.history.answer(operation, outcome, this.#world.timeline.tick);
     this.#world.note('answer', { ...operation });
     this.#think(operation.client);
@@ -223,7 +221,7 @@ export class SimulatedClients {
    * revision.
    */
   #check(operation: Operation, answer: Exclude<KvResult, { kind: 'refused' }>): void {
-    const floor = this.#minRevisions.get(operation) ?? 0;
+    const floor = this.#open.get(operation) ?? 0;
     const { server, kind, key } = operation;
     const changes = answer.kind === 'put' || (answer.kind === 'deleteRange' && answer.deleted > 0);
     operation.revision = answer.revision;

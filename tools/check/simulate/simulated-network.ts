@@ -5,7 +5,7 @@ import type { SeededRandom } from '../../lib/seeded-random.ts';
 import { EncodedMessages, type MessageInTransit } from './encoded-messages.ts';
 import type { Life } from './life.ts';
 import { Cuts } from './partition.ts';
-import type { Task, TaskOwner } from './simulated-time.ts';
+import type { TaskOwner } from './simulated-time.ts';
 import type { World } from './world.ts';
 
 /** The network's view of a server. */
@@ -21,9 +21,7 @@ export interface Port extends TaskOwner {
   introduceDisk(peer: NodeId): boolean;
 }
 
-interface PacketFields {
-  readonly network: SimulatedNetwork;
-  readonly owner: TaskOwner;
+interface Packet {
   readonly from: Port;
   readonly target: Port;
   /** The id of the receiver when the packet was sent. The machine may have another id by now. */
@@ -31,34 +29,6 @@ interface PacketFields {
   /** The packet is dropped if this incarnation has ended; null if it may outlive its sender. */
   readonly sender: Life | null;
   readonly inTransit: MessageInTransit;
-}
-
-/**
- * A packet in transit. It implements `Task` itself to save an allocation, because packets are the most
- * numerous objects of a simulation.
- */
-class Packet implements Task, PacketFields {
-  readonly network: SimulatedNetwork;
-  readonly owner: TaskOwner;
-  readonly from: Port;
-  readonly target: Port;
-  readonly to: NodeId;
-  readonly sender: Life | null;
-  readonly inTransit: MessageInTransit;
-
-  constructor(fields: PacketFields) {
-    this.network = fields.network;
-    this.owner = fields.owner;
-    this.from = fields.from;
-    this.target = fields.target;
-    this.to = fields.to;
-    this.sender = fields.sender;
-    this.inTransit = fields.inTransit;
-  }
-
-  run(): void {
-    this.network.arrive(this);
-  }
 }
 
 export class SimulatedNetwork {
@@ -137,12 +107,11 @@ export class SimulatedNetwork {
       const inTransit = this.#encoded.encode(message);
       const owner = isStale ? target : (target.listening ?? target);
       const sender = isForwarded ? life : null;
-      const fields = { network: this, owner, from, target, to, sender, inTransit };
-      this.#world.timeline.put(atTick, new Packet(fields));
+      this.#world.timeline.at(atTick, owner, () => this.#arrive({ from, target, to, sender, inTransit }));
     }
   }
 
-  arrive({ from, target, to, sender, inTransit }: PacketFields): void {
+  #arrive({ from, target, to, sender, inTransit }: Packet): void {
     // The machine may have been replaced under a new id while the packet was in flight.
     const isCurrent = target.id === to && (sender === null || from.listening === sender);
     if (target.listening !== null && isCurrent && this.cuts.isOpen(from.number, target.number))

@@ -1,7 +1,6 @@
 /** One machine: a disk, a clock, and a new RaftNode after each crash. */
 
 import type { DiskDescription, DiskLoss } from '../../../generated/disk-vocabulary.ts';
-import type { Server } from '../../../generated/server/role.ts';
 import {
   bootServerState,
   type NodeId,
@@ -40,6 +39,12 @@ import { simulatedExpiry } from './store-leases/simulated-expiry.ts';
 import { WatchedMachine } from './watched-machine.ts';
 import type { World } from './world.ts';
 
+/**
+ * The events that a fault can wait for: a server wins an election, begins to write a snapshot, or as leader
+ * begins a change of voters.
+ */
+export type Occasion = 'winner' | 'saver' | 'changer';
+
 /** The collaborators that all servers of a cluster share. */
 export interface ServerDependencies {
   readonly world: World;
@@ -54,13 +59,10 @@ export interface ServerDependencies {
   readonly names: readonly NodeId[];
   /** The members of the first configuration. */
   readonly voters: readonly NodeId[];
-  readonly onElected: (server: SimulatedServer) => void;
-  /** Called after the step in which the server begins to write a snapshot. */
-  readonly onSnapshot: (server: SimulatedServer) => void;
+  /** Called after the step in which the occasion arises. */
+  readonly onOccasion: (occasion: Occasion, server: SimulatedServer) => void;
   /** Returns the server with this id. */
   readonly serverOf: (id: NodeId) => SimulatedServer | undefined;
-  /** Called after the step in which a leader begins a change of voters. */
-  readonly onChange: (server: SimulatedServer) => void;
   /** Called when the process of a server has ended, by a crash or by itself. */
   readonly onDeath: (server: SimulatedServer) => void;
 }
@@ -109,7 +111,7 @@ export class SimulatedServer extends PausableProcess implements Port {
     this.#random = world.random.fork(`server/${this.id}`);
     this.disk = new SimulatedDisk(world, this.id);
     this.clockFault = ClockFault.drawn(this.#random.fork('drift'), world.plan);
-    this.state = this.#stateOnDisk();
+    this.state = this.#stateOf(this.disk);
   }
 
   /** True if the process runs and the node has started. */
@@ -123,16 +125,13 @@ export class SimulatedServer extends PausableProcess implements Port {
 
   start(): void {
     if (this.life !== null) return;
-    const { world, network } = this.#dependencies;
+    const { world, network, watch } = this.#dependencies;
     this.#lives += 1;
     const life = new Life(this.#lives, this, () => this.crash());
     this.disk.identity = this.disk.identity.started();
     this.life = life;
     this.role = 'booting';
-    this.#transport = new SimulatedTransport(network, this, life, {
-      listen: () => network.refresh(),
-      onSend: (to, message) => this.#noticeSend(to, message),
-    });
+    this.#transport = new SimulatedTransport(network, this, life, watch.onSend.bind(watch, this));
     this.node = this.#makeNode(life, this.#transport);
     this.expiry = this.#makeExpiry(life, this.node);
     this.#dependencies.programs?.watch(this.node, life);
@@ -175,7 +174,7 @@ export class SimulatedServer extends PausableProcess implements Port {
     this.disk.empty();
     this.#replacedDisks += 1;
     this.#voters = [];
-    this.state = this.#stateOnDisk();
+    this.state = this.#stateOf(this.disk);
     watch.add(this);
     network.add(this);
   }
@@ -188,7 +187,7 @@ export class SimulatedServer extends PausableProcess implements Port {
     if (copy === null) this.disk.empty();
     else this.disk.restore(copy);
     this.disk.isReplaced = true;
-    this.state = this.#stateOnDisk();
+    this.state = this.#stateOf(this.disk);
     watch.add(this);
   }
 
@@ -226,17 +225,13 @@ export class SimulatedServer extends PausableProcess implements Port {
     return `n${this.number + 1}-${this.#replacedDisks + 2}` as NodeId;
   }
 
-  deliver(message: Parameters<Port['deliver']>[0]): void {
+  deliver(message: PeerMessage): void {
     this.#transport?.events?.onMessage(message);
   }
 
   reach(peer: NodeId, reachable: boolean): void {
     if (!reachable) this.disk.identity.memory.noticeLost(peer, this.#status);
     this.#transport?.events?.onReachable(peer, reachable);
-  }
-
-  #stateOnDisk(): ServerState {
-    return this.#stateOf(this.disk);
   }
 
   #stateOf({ currentTerm, votedFor, snapshot, log }: DiskImage): ServerState {
@@ -299,35 +294,18 @@ export class SimulatedServer extends PausableProcess implements Port {
     });
   }
 
-  #noticeSend(to: NodeId, message: PeerMessage): void {
-    if (message.type === 'ForwardRequest' || message.type === 'ForwardResponse') return;
-    this.#dependencies.watch.onSend(this, to, message);
-  }
-
   #observer(life: Life): CoreObserver {
-    const { watch } = this.#dependencies;
     return {
+      watch: this.#dependencies.watch,
+      server: this,
       isAlive: () => life.isAlive,
-      onBoot: (server: Server) => {
-        this.state = server;
-        this.role = server.role;
-        watch.onStep(this, null);
-      },
-      onStep: (event: Parameters<typeof watch.onStep>[1]) => {
-        const { role } = this;
-        this.role = (this.state as Server).role;
-        watch.onStep(this, event);
-        this.#announce(role);
-      },
-      onApply: watch.onApply.bind(watch, this),
-      onTimer: watch.onTimer.bind(watch, this),
+      onStep: (roleBefore) => this.#announce(roleBefore),
       onSnapshot: () => {
         this.#occasions.isSaving = true;
       },
       onConfiguration: (configuration) => {
         this.#occasions.isChanging = isJoint(configuration);
       },
-      onBranch: watch.onBranch.bind(watch),
     };
   }
 
@@ -337,12 +315,12 @@ export class SimulatedServer extends PausableProcess implements Port {
    */
   #announce(roleBefore: string): void {
     const { isSaving, isChanging } = this.#occasions;
-    const { onElected, onSnapshot, onChange } = this.#dependencies;
+    const { onOccasion } = this.#dependencies;
     const leads = this.role.startsWith('leader');
     this.#occasions = { isSaving: false, isChanging: false };
-    if (leads && this.role !== roleBefore) onElected(this);
-    if (isSaving) onSnapshot(this);
-    if (isChanging && leads) onChange(this);
+    if (leads && this.role !== roleBefore) onOccasion('winner', this);
+    if (isSaving) onOccasion('saver', this);
+    if (isChanging && leads) onOccasion('changer', this);
   }
 
   /** Called when the node has stopped itself. That fails the run, unless a disk fault caused it. */
@@ -368,7 +346,7 @@ export class SimulatedServer extends PausableProcess implements Port {
     this.role = 'down';
     this.dropBacklog();
     this.disk.loseUnsynced();
-    this.state = this.#stateOnDisk();
+    this.state = this.#stateOf(this.disk);
     const { network, watch, onDeath } = this.#dependencies;
     network.refresh();
     watch.onStep(this, null);

@@ -47,11 +47,7 @@ export class Timeline {
 
   /** Schedules a task. Tasks of the same tick run in the order of these calls. */
   at(tick: number, owner: TaskOwner | null, run: () => void): void {
-    this.put(tick, { owner, run });
-  }
-
-  /** Like `at`, for an existing task. */
-  put(tick: number, task: Task): void {
+    const task = { owner, run };
     if (tick <= this.tick) {
       this.#due.push(task);
       return;
@@ -63,6 +59,11 @@ export class Timeline {
 
   after(ticks: number, owner: TaskOwner | null, run: () => void): void {
     this.at(this.tick + ticks, owner, run);
+  }
+
+  /** With an owner, it does not resolve while that process is paused, and never after its crash. */
+  sleep(ticks: number, owner: TaskOwner | null = null): Promise<void> {
+    return new Promise((resolve) => this.after(ticks, owner, resolve));
   }
 
   /** Runs the task after all tasks that are due now. */

@@ -5,13 +5,8 @@ import type { Transport, TransportEvents } from '../../../runtime/raft/transport
 import type { Life } from './life.ts';
 import type { Port, SimulatedNetwork } from './simulated-network.ts';
 
-/** Informs the rest of the simulation. */
-interface TransportObserver {
-  /** Called when the server starts or stops listening. */
-  listen(): void;
-  /** Called when the server sends a message, even if the network loses it. */
-  onSend(to: NodeId, message: PeerMessage): void;
-}
+/** Called when the server sends a message, even if the network loses it. */
+type OnSend = (to: NodeId, message: PeerMessage) => void;
 
 export class SimulatedTransport implements Transport {
   /** Null before the start, and after the stop. */
@@ -19,22 +14,20 @@ export class SimulatedTransport implements Transport {
   readonly #network: SimulatedNetwork;
   readonly #port: Port;
   readonly #life: Life;
-  readonly #listen: () => void;
-  readonly #onSend: (to: NodeId, message: PeerMessage) => void;
+  readonly #onSend: OnSend;
   #taken: { readonly to: NodeId; readonly message: PeerMessage }[] = [];
 
-  constructor(network: SimulatedNetwork, port: Port, life: Life, events: TransportObserver) {
+  constructor(network: SimulatedNetwork, port: Port, life: Life, onSend: OnSend) {
     this.#network = network;
     this.#port = port;
     this.#life = life;
-    this.#listen = events.listen;
-    this.#onSend = events.onSend;
+    this.#onSend = onSend;
   }
 
   start(events: TransportEvents): Promise<void> {
     if (!this.#life.survives()) return new Promise(() => undefined);
     this.events = events;
-    this.#listen();
+    this.#network.refresh();
     return Promise.resolve();
   }
 
@@ -66,7 +59,7 @@ export class SimulatedTransport implements Transport {
 
   stop(): Promise<void> {
     this.events = null;
-    if (this.#life.isAlive) this.#listen();
+    if (this.#life.isAlive) this.#network.refresh();
     return Promise.resolve();
   }
 }

@@ -183,17 +183,6 @@ function assemble(world: World, backup: Backup | null) {
   const watch = new ClusterWatch(world);
   const applied = new AppliedCommands(world);
   const programs = plan.deploys === undefined ? null : new Programs(world, network);
-  const occasions = {
-    onDeath: (server: SimulatedServer) => {
-      clients.lose(server);
-      operator.lose(server);
-      nemesis.onDeath(server);
-    },
-    onElected: (server: SimulatedServer) => nemesis.onOccasion('winner', server),
-    onSnapshot: (server: SimulatedServer) => nemesis.onOccasion('saver', server),
-    onChange: (server: SimulatedServer) => nemesis.onOccasion('changer', server),
-  };
-  const serverOf = (id: NodeId) => servers.find((server) => server.id === id);
   const dependencies: ServerDependencies = {
     world,
     network,
@@ -203,8 +192,13 @@ function assemble(world: World, backup: Backup | null) {
     backup,
     names,
     voters,
-    serverOf,
-    ...occasions,
+    serverOf: (id) => servers.find((server) => server.id === id),
+    onOccasion: (occasion, server) => nemesis.onOccasion(occasion, server),
+    onDeath: (server) => {
+      clients.lose(server);
+      operator.lose(server);
+      nemesis.onDeath(server);
+    },
   };
   const servers: readonly SimulatedServer[] = names.map(
     (_, number) => new SimulatedServer(number, dependencies),

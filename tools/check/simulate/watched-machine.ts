@@ -1,14 +1,15 @@
 /**
- * The state machine of one incarnation of a server. It reports its commands and snapshots to
- * `AppliedCommands`.
+ * The state machine of one incarnation of a server: the real key-value store, wrapped in a SessionMachine for
+ * some seeds. It reports its commands and snapshots to `AppliedCommands`.
  */
 
+import { SessionMachine } from '../../../runtime/raft/sessions/session-machine.ts';
 import type { SnapshotSink, SnapshotSource, StateMachine } from '../../../runtime/raft/state-machine.ts';
-import type { KeyValueMachine } from '../../../runtime/store/key-value-machine.ts';
+import { KeyValueMachine } from '../../../runtime/store/key-value-machine.ts';
 import type { SeededRandom } from '../../lib/seeded-random.ts';
 import type { AppliedCommands } from './applied-commands.ts';
+import type { TookEffect } from './exactly-once.ts';
 import type { Life } from './life.ts';
-import { SimulatedMachine } from './simulated-machine.ts';
 import type { World } from './world.ts';
 
 /** Each snapshot begins with the number of commands that it covers. */
@@ -28,9 +29,15 @@ export interface MachineDependencies {
   };
 }
 
+/** A state machine that supports snapshots. */
+type Compactable = StateMachine & Required<Pick<StateMachine, 'snapshot' | 'restore'>>;
+
 export class WatchedMachine implements StateMachine {
-  /** Created lazily, because most incarnations crash before they use it. */
-  #machine: SimulatedMachine | null = null;
+  /** These two are created lazily, because most incarnations crash before they use them. */
+  #store: KeyValueMachine | null = null;
+  #machine: Compactable | null = null;
+  /** The last request to the store and its response; null if the last command did not reach it. */
+  #effect: TookEffect | null = null;
   readonly #dependencies: MachineDependencies;
   readonly #life: Life;
   #position = 0;
@@ -43,14 +50,15 @@ export class WatchedMachine implements StateMachine {
   }
 
   get store(): KeyValueMachine {
-    return this.#opened().store;
+    this.#store ??= new KeyValueMachine();
+    return this.#store;
   }
 
   apply(command: Uint8Array): Uint8Array {
     const { applied, server } = this.#dependencies;
-    const machine = this.#opened();
-    const answer = machine.apply(command);
-    const { effect } = machine;
+    this.#effect = null;
+    const answer = this.#opened().apply(command);
+    const effect = this.#effect;
     if (this.#life.survives()) applied.record(server.id, this.#position, { command, answer, effect });
     this.#position += 1;
     this.#blockServer();
@@ -70,7 +78,7 @@ export class WatchedMachine implements StateMachine {
   }
 
   query(request: Uint8Array): Uint8Array {
-    return this.#opened().query(request);
+    return this.store.query(request);
   }
 
   snapshot(): SnapshotSource {
@@ -127,8 +135,20 @@ export class WatchedMachine implements StateMachine {
     if (this.#life.isAlive) applied.recordSnapshot(server.id, position, sum);
   }
 
-  #opened(): SimulatedMachine {
-    this.#machine ??= new SimulatedMachine(this.#dependencies.world.plan);
+  #opened(): Compactable {
+    if (this.#machine !== null) return this.#machine;
+    const { store } = this;
+    const recorded: Compactable = {
+      apply: (request) => {
+        this.#effect = { request, answer: store.apply(request) };
+        return this.#effect.answer;
+      },
+      query: (request) => store.query(request),
+      snapshot: () => store.snapshot(),
+      restore: () => store.restore(),
+    };
+    const { maxSessions } = this.#dependencies.world.plan.sessions ?? {};
+    this.#machine = maxSessions ? (new SessionMachine(recorded, { maxSessions }) as Compactable) : recorded;
     return this.#machine;
   }
 }

@@ -1,7 +1,6 @@
 /** Chooses the targets of a fault when it begins, because the leader is not known earlier. */
 
 import { SeededRandom } from '../../lib/seeded-random.ts';
-import { shuffled } from '../workload/registers.ts';
 import type { Cut } from './network.ts';
 import type { ScheduledFault } from './schedule.ts';
 
@@ -12,7 +11,7 @@ export function targetsOf(
   leader: string | null,
 ): readonly string[] {
   const random = new SeededRandom(fault.draw, 'victims');
-  const inRandomOrder = shuffled(names, random);
+  const inRandomOrder = random.sample(names);
   const minority = Math.floor((names.length - 1) / 2);
   if (fault.targets === 'all') return names;
   if (fault.targets === 'minority') return inRandomOrder.slice(0, minority);
@@ -31,10 +30,7 @@ export function cutsOf(fault: ScheduledFault, names: readonly string[], target: 
   const random = new SeededRandom(fault.draw, 'cuts');
   if (fault.kind === 'one-way') return oneWay(target, names, random.chance(0.5));
   if (fault.kind === 'isolate-leader') return separate([target], names);
-  const rest = shuffled(
-    names.filter((name) => name !== target),
-    random,
-  );
+  const rest = random.sample(names.filter((name) => name !== target));
   if (fault.kind === 'bridge') return separate(rest.slice(0, Math.floor(rest.length / 2)), rest);
   return separate([target, ...rest.slice(0, random.below(Math.floor(names.length / 2)))], names);
 }

@@ -3,7 +3,7 @@
 import type { CasRegisterInput, RegisterOutput } from '../../judge/models/register.ts';
 import { type Operation, UNKNOWN } from '../../judge/operation.ts';
 import type { SeededRandom } from '../../lib/seeded-random.ts';
-import { compareKeys, type Register, shuffled } from './registers.ts';
+import { compareKeys, type Register } from './registers.ts';
 import {
   type Entry,
   type KeyRange,
@@ -78,7 +78,7 @@ export class RegisterHistory {
     const call = this.now();
     const label = bytes === null ? null : labelFor(call, bytes);
     // A table routes a change by one of its keys, so vary which one comes first.
-    const keys = [...shuffled(register.keys, random), ...surplus];
+    const keys = [...random.sample(register.keys), ...surplus];
     const outcome = this.#counted(await store.change({ keys, label, ...(compares && { expected }) }));
     const input: CasRegisterInput = compares
       ? { op: 'cas', key, from: expected, to: label }

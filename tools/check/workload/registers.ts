@@ -74,11 +74,6 @@ export function drawRange(random: SeededRandom, registers: readonly Register[]) 
   return { from, to };
 }
 
-export function shuffled(items: readonly string[], random: SeededRandom): string[] {
-  const left = [...items];
-  return items.flatMap(() => left.splice(random.below(left.length), 1));
-}
-
 /** Compares keys by their UTF-8 bytes, which is the order of a scan. */
 export const compareKeys = (one: string, other: string): number =>
   Buffer.compare(Buffer.from(one), Buffer.from(other));

@@ -129,7 +129,7 @@ export class DeployClients {
   /** Sends one attempt to any server. If the client gives up early, its next attempt is a duplicate. */
   async #relay(command: Uint8Array): Promise<Uint8Array> {
     const { plan, timeline, healed } = this.#world;
-    await new Promise<void>((resolve) => timeline.after(1, null, resolve));
+    await timeline.sleep(1);
     const { node, life, running } = this.#random.pick(this.#dependencies.clients.targets) ?? {};
     if (!node || !life || !running) throw new NoLeaderError('The member is down.');
     const ticks = healed ? plan.requestTimeoutMs : this.#random.between(1, plan.requestTimeoutMs);

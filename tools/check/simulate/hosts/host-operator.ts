@@ -35,7 +35,7 @@ export class Operator {
     const { world } = this.#dependencies;
     for (const step of world.plan.life?.steps ?? []) {
       this.step = step;
-      await this.#sleep(this.#random.below(MAX_PAUSE_TICKS));
+      await world.timeline.sleep(this.#random.below(MAX_PAUSE_TICKS));
       world.note('fault', { ...step }, `the operator's step ${JSON.stringify(step)}`);
       await this.#take(step);
     }
@@ -104,7 +104,7 @@ export class Operator {
     description: string,
     make: (program: HostProgram, table: Table<string>) => Promise<unknown>,
   ): Promise<void> {
-    for (; ; await this.#sleep(RETRY_TICKS)) {
+    for (; ; await this.#dependencies.world.timeline.sleep(RETRY_TICKS)) {
       const program = this.#anyProgram();
       const table = program?.table;
       if (program === undefined || table == null) continue;
@@ -118,10 +118,6 @@ export class Operator {
   }
 
   async #until(condition: () => boolean): Promise<void> {
-    while (!condition()) await this.#sleep(RETRY_TICKS);
-  }
-
-  #sleep(ticks: number): Promise<void> {
-    return new Promise((resolve) => this.#dependencies.world.timeline.after(ticks, null, resolve));
+    while (!condition()) await this.#dependencies.world.timeline.sleep(RETRY_TICKS);
   }
 }

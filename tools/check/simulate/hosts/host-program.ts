@@ -99,7 +99,7 @@ export class HostProgram {
 
   /** Never resolves after a crash, and does not resolve while the process is paused. */
   sleep(ticks: number): Promise<void> {
-    return new Promise((resolve) => this.#world.timeline.after(ticks, this.life, resolve));
+    return this.#world.timeline.sleep(ticks, this.life);
   }
 
   /** Called when the process has ended. */

@@ -218,15 +218,9 @@ function drawGroups(
 ): readonly PlannedGroup[] {
   return Array.from({ length: random.between(maxCount / 2, maxCount) }, (_, at) => {
     const use = random.pick(['locks', 'locks', 'jobs', 'rivals', 'map', 'idle'] as const);
-    const members = random.chance(0.5) ? hosts : sample(random, hosts, 3);
+    const members = random.chance(0.5) ? hosts : random.sample(hosts, 3);
     return { name: `${use}-${at + 1}`, members, use };
   });
-}
-
-/** A random sample of `count` items, in random order; all of them if there are fewer. */
-export function sample<Item>(random: SeededRandom, items: readonly Item[], count: number): readonly Item[] {
-  const left = [...items];
-  return items.slice(0, count).flatMap(() => left.splice(random.below(left.length), 1));
 }
 
 /**

@@ -1,6 +1,5 @@
 /** The replica of one group on one host: its disk, and its server while the group is open there. */
 
-import type { Server } from '../../../../generated/server/role.ts';
 import {
   bootServerState,
   type NodeId,
@@ -12,7 +11,7 @@ import type { Storage } from '../../../../runtime/raft/storage/storage.ts';
 import type { ClusterTrace } from '../../../../runtime/raft/trace/cluster-trace.ts';
 import type { ClusterWatch, WatchedServer } from '../cluster-watch.ts';
 import type { Life } from '../life.ts';
-import { type CoreObserver, observedCore } from '../observed-core.ts';
+import { observedCore } from '../observed-core.ts';
 import type { ClockFault } from '../simulated-clock.ts';
 import type { World } from '../world.ts';
 import { AcknowledgedDisk } from './acknowledged-disk.ts';
@@ -78,8 +77,13 @@ export class Replica implements WatchedServer {
 
   /** The Raft core for the next incarnation. */
   core(): ServerCore {
-    const { trace } = this.#dependencies;
-    return observedCore(this.#observer(), trace?.coreOf() ?? generatedCore);
+    const { trace, watch, onStep } = this.#dependencies;
+    let incarnation: object | null = null;
+    const isAlive = () => {
+      incarnation ??= this.#incarnation;
+      return incarnation !== null && incarnation === this.#incarnation;
+    };
+    return observedCore({ watch, server: this, isAlive, onStep }, trace?.coreOf() ?? generatedCore);
   }
 
   /** Called when the group is closed, or its host has crashed. */
@@ -91,32 +95,6 @@ export class Replica implements WatchedServer {
     this.role = 'down';
     this.state = this.#stateOnDisk();
     watch.onStep(this, null);
-  }
-
-  #observer(): CoreObserver {
-    const { watch, onStep } = this.#dependencies;
-    let incarnation: object | null = null;
-    return {
-      isAlive: () => {
-        incarnation ??= this.#incarnation;
-        return incarnation !== null && incarnation === this.#incarnation;
-      },
-      onBoot: (server: Server) => {
-        this.state = server;
-        this.role = server.role;
-        watch.onStep(this, null);
-      },
-      onStep: (event) => {
-        this.role = (this.state as Server).role;
-        watch.onStep(this, event);
-        onStep();
-      },
-      onApply: watch.onApply.bind(watch, this),
-      onTimer: watch.onTimer.bind(watch, this),
-      onBranch: watch.onBranch.bind(watch),
-      onSnapshot: () => undefined,
-      onConfiguration: () => undefined,
-    };
   }
 
   #stateOnDisk(): ServerState {

@@ -28,7 +28,7 @@ import {
 } from '../../workload/table-store.ts';
 import { checkLinearizability } from '../history.ts';
 import type { CallOutcome, Fit, HostProgram } from './host-program.ts';
-import { sample, type TablePlan } from './hosts-plan.ts';
+import type { TablePlan } from './hosts-plan.ts';
 import type { ShardOwners } from './shard-owners.ts';
 import type { Workload } from './workload.ts';
 
@@ -120,7 +120,7 @@ export class TableClients {
 
   #reshard({ program, table, random }: Caller): Promise<unknown> {
     const key = drawKey(random, this.#registers);
-    const hosts = sample(random, this.#workload.presentHosts, 3).map(({ id }) => id);
+    const hosts = random.sample(this.#workload.presentHosts, 3).map(({ id }) => id);
     const kind = random.pick(['split', 'split', 'merge', 'merge', 'move'] as const);
     if (kind !== 'move') return program.call(`${kind} ${key}`, () => table[kind](key));
     // The abort may come in any step of the migration, or after its end.

@@ -71,7 +71,6 @@ export class WatchedGroups {
   }
 
   onSend(sender: { readonly host: number; readonly label: number }, to: NodeId, message: PeerMessage) {
-    if (message.type === 'ForwardRequest' || message.type === 'ForwardResponse') return;
     const group = this.#byLabel.get(sender.label);
     group?.watch.onSend(group.replicas[sender.host] as Replica, to, message);
   }

@@ -8,11 +8,6 @@ import type { SimulatedHost } from './simulated-host.ts';
 
 type Act = (program: HostProgram, random: SeededRandom) => Promise<unknown>;
 
-interface Pace {
-  readonly maxThinkTicks: number;
-  readonly endTick: number;
-}
-
 /** After this time a client stops waiting for a call, and makes the next one. */
 const CALL_TIMEOUT_TICKS = 1500;
 
@@ -40,7 +35,7 @@ export class Workload {
   /** Registers a client that acts on a random host each time. `name` selects its stream of random numbers. */
   repeat(name: string, maxThinkTicks: number, act: Act): void {
     const random = this.world.random.fork(name);
-    this.#clients.push((endTick) => this.#repeat(random, { maxThinkTicks, endTick }, act));
+    this.#clients.push((endTick) => this.#repeat(random, maxThinkTicks, endTick, act));
   }
 
   /** Runs all clients for this many ticks. */
@@ -48,14 +43,13 @@ export class Workload {
     for (const client of this.#clients) void client(this.world.timeline.tick + ticks);
   }
 
-  async #repeat(random: SeededRandom, { maxThinkTicks, endTick }: Pace, act: Act): Promise<void> {
+  async #repeat(random: SeededRandom, maxThinkTicks: number, endTick: number, act: Act): Promise<void> {
     const { timeline } = this.world;
-    const sleep = (ticks: number) => new Promise<void>((resolve) => timeline.after(ticks, null, resolve));
     for (;;) {
-      await sleep(random.between(1, maxThinkTicks));
+      await timeline.sleep(random.between(1, maxThinkTicks));
       if (timeline.tick >= endTick) return;
       const { program } = random.pick(this.presentHosts);
-      if (program !== null) await Promise.race([act(program, random), sleep(CALL_TIMEOUT_TICKS)]);
+      if (program !== null) await Promise.race([act(program, random), timeline.sleep(CALL_TIMEOUT_TICKS)]);
     }
   }
 }

@@ -1,5 +1,6 @@
 /** Clients that hold store leases: they attach keys, renew, and stop renewing at some time. */
 
+import { put } from '../../../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../../../runtime/store/byte-string.ts';
 import { encodeRequest } from '../../../../runtime/store/request-encoding.ts';
 import type { KvCommand } from '../../../../runtime/store/requests.ts';
@@ -24,7 +25,6 @@ export class LeaseClients {
   readonly #plan: StoreLeasePlan;
   readonly #check: StoreLeaseCheck;
   readonly #servers: () => readonly SimulatedServer[];
-  readonly #randoms: readonly SeededRandom[];
   /** The clients that wait for `resume` before their next lease, each represented by its random stream. */
   readonly #stopped = new Set<SeededRandom>();
   #leaseCount = 0;
@@ -39,15 +39,8 @@ export class LeaseClients {
     this.#plan = plan;
     this.#check = check;
     this.#servers = servers;
-    this.#randoms = Array.from({ length: plan.holders }, (_, holder) =>
-      world.random.fork(`holder/${holder}`),
-    );
-    for (const random of this.#randoms) void this.#run(random);
-  }
-
-  /** The number of leases that have not ended. */
-  get openCount(): number {
-    return this.#check.openCount;
+    for (let holder = 0; holder < plan.holders; holder += 1)
+      void this.#run(world.random.fork(`holder/${holder}`));
   }
 
   /** Stops granting and renewing, so that all leases expire or are revoked. */
@@ -64,7 +57,7 @@ export class LeaseClients {
 
   async #run(random: SeededRandom): Promise<void> {
     while (!this.#isStopped) {
-      await this.#pause(random.between(1, this.#ticks(1)));
+      await this.#world.timeline.sleep(random.between(1, this.#ticks(1)));
       if (!this.#isStopped) await this.#hold(random);
     }
     this.#stopped.add(random);
@@ -80,7 +73,7 @@ export class LeaseClients {
     if (!(await this.#propose(holder, { kind: 'grantLease', id: leaseId, ttl }))) return;
     await this.#propose(holder, putOf(leaseId));
     while (!this.#isStopped && random.chance(0.9)) {
-      await this.#pause(random.between(1, holder.ttlTicks));
+      await this.#world.timeline.sleep(random.between(1, holder.ttlTicks));
       const ttl = await this.#renew(holder);
       if (ttl === 0) return this.#check.miss(leaseId);
     }
@@ -133,17 +126,11 @@ export class LeaseClients {
     });
   }
 
-  #pause(ticks: number): Promise<void> {
-    return new Promise((resolve) => this.#world.timeline.after(Math.ceil(ticks), null, resolve));
-  }
-
   #ticks(seconds: number): number {
     return Math.ceil((seconds * 1000) / this.#plan.msPerTick);
   }
 }
 
 function putOf(leaseId: bigint): KvCommand {
-  const key = `lease/${leaseId}` as ByteString;
-  const plain = { prevKv: false, ignoreValue: false, ignoreLease: false };
-  return { kind: 'put', key, value: valueBytes(`of ${leaseId}`), lease: leaseId, ...plain };
+  return { ...put(`lease/${leaseId}` as ByteString, valueBytes(`of ${leaseId}`)), lease: leaseId };
 }

@@ -75,7 +75,6 @@ export class ShardChanges {
     if (op === 'merge') return host.call(op, this.#random.pick(shards) || key);
     if (op === 'split') return host.call(op, key);
     const hosts = this.#cluster.hosts.map(({ name }) => name);
-    while (hosts.length > REPLICAS) hosts.splice(this.#random.below(hosts.length), 1);
-    return host.call(op, key, hosts);
+    return host.call(op, key, this.#random.sample(hosts, REPLICAS));
   }
 }

@@ -14,21 +14,29 @@ interface Chunk {
   readonly dueMs: number;
 }
 
+/** The faults of one direction of a link. All its connections share this object. */
+export interface LinkFaults {
+  /**
+   * Holds back all bytes, and the close of the connection. Held bytes are lost if the receiving socket is
+   * closed in the meantime.
+   */
+  isHeld: boolean;
+  delayMs: number;
+}
+
 export class BytePump {
   readonly #from: Socket;
   readonly #to: Socket;
   readonly #queue: Chunk[] = [];
   #queuedBytes = 0;
-  #isHeld: boolean;
-  #delayMs: number;
-  #timer: NodeJS.Timeout | null = null;
+  #faults: Readonly<LinkFaults>;
+  #timer: NodeJS.Timeout | undefined;
   #hasEnded = false;
 
-  constructor(from: Socket, to: Socket, link: { readonly isHeld: boolean; readonly delayMs: number }) {
+  constructor(from: Socket, to: Socket, faults: Readonly<LinkFaults>) {
     this.#from = from;
     this.#to = to;
-    this.#isHeld = link.isHeld;
-    this.#delayMs = link.delayMs;
+    this.#faults = faults;
     from.on('data', (bytes) => this.#enqueue(bytes));
     from.on('end', () => this.#end());
     // 'close' follows every error and ends the other socket, so the error itself needs no action.
@@ -36,46 +44,33 @@ export class BytePump {
     from.on('close', () => this.#end());
   }
 
-  /**
-   * Starts or stops holding back all bytes, and the close of the connection. Held bytes are lost if the
-   * receiving socket is closed in the meantime.
-   */
-  hold(isHeld: boolean): void {
-    this.#isHeld = isHeld;
-    this.#deliver();
-  }
-
-  delay(delayMs: number): void {
-    this.#delayMs = delayMs;
-  }
-
   stop(): void {
-    if (this.#timer !== null) clearTimeout(this.#timer);
+    clearTimeout(this.#timer);
     this.#queue.length = 0;
-    this.#isHeld = true;
+    this.#faults = { isHeld: true, delayMs: 0 };
   }
 
   #enqueue(bytes: Buffer): void {
-    this.#queue.push({ bytes, dueMs: performance.now() + this.#delayMs });
+    this.#queue.push({ bytes, dueMs: performance.now() + this.#faults.delayMs });
     this.#queuedBytes += bytes.length;
     if (this.#queuedBytes > MAX_QUEUED_BYTES) this.#from.pause();
-    this.#deliver();
+    this.deliver();
   }
 
   #end(): void {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
-    this.#queue.push({ bytes: null, dueMs: performance.now() + this.#delayMs });
-    this.#deliver();
+    this.#queue.push({ bytes: null, dueMs: performance.now() + this.#faults.delayMs });
+    this.deliver();
   }
 
-  #deliver(): void {
-    if (this.#timer !== null) clearTimeout(this.#timer);
-    this.#timer = null;
-    for (let next = this.#queue[0]; next !== undefined && !this.#isHeld; next = this.#queue[0]) {
+  /** Forwards the bytes that are due. Call it when the link is no longer held. */
+  deliver(): void {
+    clearTimeout(this.#timer);
+    for (let next = this.#queue[0]; next !== undefined && !this.#faults.isHeld; next = this.#queue[0]) {
       const waitMs = next.dueMs - performance.now();
       if (waitMs > 0) {
-        this.#timer = setTimeout(() => this.#deliver(), waitMs);
+        this.#timer = setTimeout(() => this.deliver(), waitMs);
         return;
       }
       this.#queue.shift();

@@ -10,8 +10,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { DISK_DIRECTORY, DISK_FAULTS, type DiskFaults, readDiskFaults } from './disk-faults.ts';
 import { measureMemory } from './process-memory.ts';
-import { UnreliableDisk } from './unreliable-disk.ts';
-import { UnsyncedWrites } from './unsynced-writes.ts';
+import { SECTOR_BYTES, UnsyncedWrites } from './unsynced-writes.ts';
 
 const directory = process.env[DISK_DIRECTORY] ?? '';
 const diskFaultsPath = process.env[DISK_FAULTS] ?? '';
@@ -26,6 +25,7 @@ const neverNotified = new Int32Array(new SharedArrayBuffer(4));
  */
 const files = new Set<number>();
 
+/** Called on every operation, so that a change takes effect immediately. */
 const faults = (): DiskFaults => readDiskFaults(diskFaultsPath, real.readFileSync);
 const unsynced = new UnsyncedWrites(
   {
@@ -40,16 +40,41 @@ const unsynced = new UnsyncedWrites(
     losesBlock: () => !faults().lies && Math.random() < 0.2,
   },
 );
-const disk = new UnreliableDisk(faults, unsynced);
+
+/** How often a sync on a stalled disk reads the faults again. */
+const POLL_MS = 5;
+
+/** The bytes that were written since the faults last changed. */
+let written = { generation: -1, bytes: 0 };
+
+/** An error with the properties of Node's own file errors. */
+function systemError(code: 'ENOSPC' | 'EIO', text: string, syscall: string): Error {
+  return Object.assign(new Error(`${code}: ${text}, ${syscall}`), { code, syscall });
+}
+
+/**
+ * Returns how many bytes of a write fit on the disk, and throws ENOSPC if there is no room. A write is cut at
+ * the end of a sector, because file systems allocate whole blocks. If `isDelayed`, the write is kept in
+ * memory until the next sync, and the caller must not pass it to the file.
+ */
+function admit(...[file, bytes, offset, length, position]: WriteArguments) {
+  const { generation, roomBytes, losesUnsynced } = faults();
+  if (generation !== written.generation) written = { generation, bytes: 0 };
+  const left = roomBytes === null ? length : roomBytes - written.bytes;
+  const room = left >= length ? length : left - ((position + left) % SECTOR_BYTES);
+  if (room <= 0 && length > 0) throw systemError('ENOSPC', 'no space left on device', 'write');
+  written.bytes += room;
+  if (losesUnsynced) unsynced.add(file, bytes.subarray(offset, offset + room), position);
+  return { length: room, isDelayed: losesUnsynced };
+}
 
 type WriteArguments = [file: number, bytes: Buffer, offset: number, length: number, position: number];
 
 function writeSync(...given: WriteArguments): number {
   const [file, bytes, offset, length, position] = given;
   if (!files.has(file)) return real.writeSync(...given);
-  const admitted = disk.admit(length, position);
+  const admitted = admit(file, bytes, offset, length, position);
   if (!admitted.isDelayed) return real.writeSync(file, bytes, offset, admitted.length, position);
-  disk.delay(file, bytes.subarray(offset, offset + admitted.length), position);
   return admitted.length;
 }
 
@@ -60,9 +85,8 @@ function write(...given: WriteCall): void {
   const [file, bytes, offset, length, position, done] = given;
   if (!files.has(file)) return void (real.write as (...call: WriteCall) => void)(...given);
   try {
-    const admitted = disk.admit(length, position);
+    const admitted = admit(file, bytes, offset, length, position);
     if (!admitted.isDelayed) return real.write(file, bytes, offset, admitted.length, position, done);
-    disk.delay(file, bytes.subarray(offset, offset + admitted.length), position);
     setImmediate(done, null, admitted.length, bytes);
   } catch (cause) {
     setImmediate(done, cause as Error, 0, bytes);
@@ -82,19 +106,37 @@ Object.defineProperty(write, promisify.custom, {
     }),
 });
 
+/** Yields the milliseconds that a sync must sleep, until it may proceed. */
+function* pausesOfSync(): Generator<number> {
+  for (const beganMs = performance.now(); ; ) {
+    const { isStalled, syncDelayMs } = faults();
+    const leftMs = isStalled ? POLL_MS : beganMs + syncDelayMs - performance.now();
+    if (leftMs <= 0) return;
+    yield leftMs;
+  }
+}
+
+/** Called when the pauses are over. Returns true if the caller must sync the real file. May throw EIO. */
+function saveUnsynced(file: number): boolean {
+  const { failsSyncs, lies } = faults();
+  if (lies) return false;
+  if (failsSyncs) {
+    unsynced.drop(file);
+    throw systemError('EIO', 'i/o error', 'fdatasync');
+  }
+  unsynced.save(file);
+  return true;
+}
+
 function syncSlowly(file: number, sync: (file: number) => void): void {
   if (!files.has(file)) return sync(file);
-  const began = performance.now();
-  for (let left = disk.pauseMs(0); left > 0; left = disk.pauseMs(performance.now() - began))
-    Atomics.wait(neverNotified, 0, 0, left);
-  if (disk.sync(file)) sync(file);
+  for (const ms of pausesOfSync()) Atomics.wait(neverNotified, 0, 0, ms);
+  if (saveUnsynced(file)) sync(file);
 }
 
 async function untilSynced(file: number, sync: () => Promise<void>): Promise<void> {
-  const began = performance.now();
-  for (let left = disk.pauseMs(0); left > 0; left = disk.pauseMs(performance.now() - began))
-    await pause(left);
-  if (disk.sync(file)) await sync();
+  for (const ms of pausesOfSync()) await pause(ms);
+  if (saveUnsynced(file)) await sync();
 }
 
 function fdatasync(file: number, done: (cause: Error | null) => void): void {
@@ -112,14 +154,14 @@ const isLock = (path: fs.PathLike) => /lock-\d+$/.test(String(path));
 
 function openSync(...given: Parameters<typeof fs.openSync>): number {
   if (isLock(given[0])) return real.openSync(...given);
-  disk.saveAll();
+  unsynced.saveAll();
   const file = real.openSync(...given);
   if (String(given[0]).startsWith(directory)) files.add(file);
   return file;
 }
 
 function closeSync(file: number): void {
-  if (files.delete(file)) disk.saveAll();
+  if (files.delete(file)) unsynced.saveAll();
   real.closeSync(file);
 }
 
@@ -129,7 +171,7 @@ function closeSync(file: number): void {
  */
 function afterSaving<Call extends (...given: never[]) => unknown>(call: Call): Call {
   return ((...given: Parameters<Call>) => {
-    disk.saveAll();
+    unsynced.saveAll();
     return call(...given);
   }) as Call;
 }

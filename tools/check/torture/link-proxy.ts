@@ -14,15 +14,14 @@ interface Connection {
   readonly dialer: Socket;
   /** The connection to the server that listens. */
   readonly listener: Socket;
-  readonly pumps: Readonly<Record<Direction, BytePump>>;
+  readonly pumps: readonly BytePump[];
 }
 
 export class LinkProxy {
   readonly #listenerPort: number;
   readonly #server: Server;
   readonly #connections = new Set<Connection>();
-  readonly #isHeld = { outbound: false, inbound: false };
-  #delayMs = 0;
+  readonly #faults = { outbound: { isHeld: false, delayMs: 0 }, inbound: { isHeld: false, delayMs: 0 } };
 
   /** `listenerPort` is the port of the server that listens, on this machine. */
   constructor(listenerPort: number) {
@@ -42,17 +41,12 @@ export class LinkProxy {
 
   /** Holds all bytes in this direction until `restore`. Connections stay open. */
   cut(direction: Direction): void {
-    this.#isHeld[direction] = true;
-    for (const { pumps } of this.#connections) pumps[direction].hold(true);
+    this.#faults[direction].isHeld = true;
   }
 
   /** Delays every byte that is sent from now on, in both directions. */
   delay(delayMs: number): void {
-    this.#delayMs = delayMs;
-    for (const { pumps } of this.#connections) {
-      pumps.outbound.delay(delayMs);
-      pumps.inbound.delay(delayMs);
-    }
+    for (const faults of Object.values(this.#faults)) faults.delayMs = delayMs;
   }
 
   /** Sends a TCP reset to both ends of every connection. New connections are accepted. */
@@ -66,10 +60,8 @@ export class LinkProxy {
 
   restore(): void {
     this.delay(0);
-    for (const direction of ['outbound', 'inbound'] as const) {
-      this.#isHeld[direction] = false;
-      for (const { pumps } of this.#connections) pumps[direction].hold(false);
-    }
+    for (const faults of Object.values(this.#faults)) faults.isHeld = false;
+    for (const { pumps } of this.#connections) for (const pump of pumps) pump.deliver();
   }
 
   async close(): Promise<void> {
@@ -86,11 +78,8 @@ export class LinkProxy {
   #accept(dialer: Socket): void {
     const listener = connect({ port: this.#listenerPort, host: '127.0.0.1', noDelay: true });
     dialer.setNoDelay(true);
-    const link = (direction: Direction) => ({ isHeld: this.#isHeld[direction], delayMs: this.#delayMs });
-    const pumps = {
-      outbound: new BytePump(dialer, listener, link('outbound')),
-      inbound: new BytePump(listener, dialer, link('inbound')),
-    };
+    const { outbound, inbound } = this.#faults;
+    const pumps = [new BytePump(dialer, listener, outbound), new BytePump(listener, dialer, inbound)];
     const connection = { dialer, listener, pumps };
     this.#connections.add(connection);
     for (const socket of [dialer, listener]) {
@@ -101,8 +90,7 @@ export class LinkProxy {
   }
 
   #forget(connection: Connection): void {
-    connection.pumps.outbound.stop();
-    connection.pumps.inbound.stop();
+    for (const pump of connection.pumps) pump.stop();
     this.#connections.delete(connection);
   }
 }

@@ -65,10 +65,7 @@ export class UnsyncedWrites {
 
   /** Writes everything to the real file, as a successful sync does. */
   save(file: number): void {
-    const { lostBlocks, writes } = this.#files.get(file) ?? {
-      lostBlocks: new Map<number, Buffer>(),
-      writes: [],
-    };
+    const { lostBlocks = [], writes = [] } = this.#files.get(file) ?? {};
     for (const [position, bytes] of lostBlocks) this.#real.write(file, bytes, position);
     for (const { bytes, position } of writes) this.#real.write(file, bytes, position);
     this.#files.delete(file);

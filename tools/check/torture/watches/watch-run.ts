@@ -1,11 +1,14 @@
-/** Watchers, and the writes that they need, during a run of `npm run torture`. */
+/**
+ * Clients that watch the whole store, and the writes that they need. The watchers read slowly at times, and
+ * fail over to other servers.
+ */
 
+import { setTimeout as pause } from 'node:timers/promises';
 import { SeededRandom } from '../../../lib/seeded-random.ts';
 import { ClientLoops } from '../client-loops.ts';
 import { poll } from '../eventually.ts';
-import type { Gateway } from '../gateway.ts';
-import { WatchedHistory } from './watched-history.ts';
-import { Watchers } from './watchers.ts';
+import { fromBase64, type Gateway } from '../gateway.ts';
+import { type WatchedEvent, WatchedHistory } from './watched-history.ts';
 
 const PREFIX = 'together/';
 const KEYS = ['a', 'b', 'c'].map((name) => PREFIX + name);
@@ -15,35 +18,50 @@ const COMPACTION_CHANCE = 0.1;
 /** A compaction keeps this many recent revisions, so that only lagging watchers miss any. */
 const KEPT_REVISIONS = 3;
 
+const WATCHERS = ['Watcher 1', 'Watcher 2', 'Watcher 3', 'Watcher 4'];
+/**
+ * The longest pause of a slow reader. It must be shorter than the gateway's timeout, which ends an idle
+ * stream.
+ */
+const MAX_READ_DELAY_MS = 500;
+const MAX_RECONNECT_DELAY_MS = 4000;
+const USUAL_RECONNECT_DELAY_MS = 20;
+
+interface Watcher {
+  readonly name: string;
+  readonly random: SeededRandom;
+  /** The first revision that it has not received. */
+  next: number;
+}
+
 export interface WatchRunOptions {
   readonly seed: number;
   readonly endpoints: readonly string[];
   readonly gateway: Gateway;
   /** How long a server may take to respond, and a watcher to catch up, while there is no fault. */
   readonly progressMs: number;
-  /** As in WatchersOptions. */
+  /** An injected bug: the fraction of watch responses, from 0 to 1, that are lost. */
   readonly lostShare: number;
 }
 
 export class WatchRun {
   readonly #options: WatchRunOptions;
   readonly #history = new WatchedHistory();
-  readonly #watchers: Watchers;
+  /** How often a watcher has connected to a server, and how often one fell behind a compaction. */
+  readonly #counts = { calls: 0, compactions: 0 };
+  readonly #watchers: Watcher[] = [];
+  readonly #readers = new ClientLoops();
   readonly #writer = new ClientLoops();
   readonly #random: SeededRandom;
   #writes = 0;
 
   constructor(options: WatchRunOptions) {
-    const random = new SeededRandom(options.seed, 'watches');
     this.#options = options;
-    this.#watchers = new Watchers({ ...options, random, history: this.#history });
-    this.#random = random.fork('writer');
+    this.#random = new SeededRandom(options.seed, 'watches');
   }
 
-  /** `compactions` counts how often a watcher fell behind a compaction. */
   get counts() {
-    const { callCount: calls, compactedCount: compactions } = this.#watchers;
-    return { revisions: this.#history.comparedCount, calls, compactions };
+    return { revisions: this.#history.comparedCount, ...this.#counts };
   }
 
   /**
@@ -51,7 +69,15 @@ export class WatchRun {
    * revision.
    */
   async start(): Promise<void> {
-    this.#watchers.start((await this.#revision()) + 1);
+    const next = (await this.#revision()) + 1;
+    for (const name of WATCHERS) this.#watchers.push({ name, random: this.#random.fork(name), next });
+    this.#readers.start(WATCHERS.length, async (number, signal) => {
+      const watcher = this.#watchers[number] as Watcher;
+      // The server may be down or unresponsive. The watcher then resumes on another one.
+      await this.#watch(watcher, signal).catch(() => undefined);
+      const maxDelayMs = watcher.random.chance(0.1) ? MAX_RECONNECT_DELAY_MS : USUAL_RECONNECT_DELAY_MS;
+      return watcher.random.below(maxDelayMs);
+    });
     this.#writer.start(1, () => this.#write());
   }
 
@@ -62,15 +88,50 @@ export class WatchRun {
     this.#writer.start(1, () => this.#write());
   }
 
-  /** Call it when all faults have ended and no other client writes. Returns a message for each violation. */
+  /**
+   * Waits until all watchers have received everything, and ends them. Call it when all faults have ended and
+   * no other client writes. Returns a message for each violation.
+   */
   async finish(): Promise<readonly string[]> {
     await this.#writer.stop();
-    const late = await this.#watchers.finish(await this.#revision(), this.#options.progressMs);
-    return [...this.#history.violations, ...late];
+    const { progressMs } = this.#options;
+    const revision = await this.#revision();
+    const late = () => this.#watchers.filter(({ next }) => next <= revision);
+    await poll(progressMs, () => late().length === 0);
+    const messages = late().map(
+      ({ name, next }) => `${name} did not receive revisions ${next} to ${revision} within ${progressMs} ms.`,
+    );
+    await this.#readers.stop();
+    return [...this.#history.violations, ...messages];
   }
 
   stop(): Promise<unknown> {
-    return Promise.all([this.#writer.stop(), this.#watchers.stop()]);
+    return Promise.all([this.#writer.stop(), this.#readers.stop()]);
+  }
+
+  /** Resolves when the watcher leaves this server. */
+  async #watch(watcher: Watcher, signal: AbortSignal): Promise<void> {
+    const { endpoints, gateway, lostShare } = this.#options;
+    const { random, name } = watcher;
+    const create_request = { key: ALL_KEYS, range_end: ALL_KEYS, start_revision: `${watcher.next}` };
+    const responses = gateway.stream<WatchResponse>(
+      random.pick(endpoints),
+      'watch',
+      { create_request },
+      { signal },
+    );
+    this.#counts.calls += 1;
+    for await (const { compact_revision = 0, events = [] } of responses) {
+      if (Number(compact_revision) > 0) {
+        this.#counts.compactions += 1;
+        watcher.next = this.#history.skip(name, watcher.next, Number(compact_revision));
+        return;
+      }
+      if (!random.chance(lostShare))
+        watcher.next = this.#history.take(name, watcher.next, events.map(eventOf));
+      if (random.chance(0.01)) return;
+      if (random.chance(0.02)) await pause(random.below(MAX_READ_DELAY_MS));
+    }
   }
 
   /** The current revision of the store, or 0 if no server responds in time. */
@@ -112,4 +173,29 @@ export class WatchRun {
     if (removed.length > 0) this.#history.acknowledge(removed.map((key) => ({ revision, key, value: null })));
     return revision;
   }
+}
+
+/** A zero byte, in base64: as key and range end it stands for all keys. */
+const ALL_KEYS = 'AA==';
+/**
+ * Only this many base64 characters of a value are decoded. The history keeps a prefix of each value, and in
+ * V8 a substring keeps the whole string in memory.
+ */
+const DECODED_LENGTH = 64;
+
+/** The fields that are used here. The gateway leaves out empty fields. */
+interface WatchResponse {
+  /** The first revision that can be watched, if the watcher was canceled because of a compaction. */
+  readonly compact_revision?: string;
+  readonly events?: readonly GatewayEvent[];
+}
+
+interface GatewayEvent {
+  readonly type?: 'DELETE';
+  readonly kv: { readonly key: string; readonly value?: string; readonly mod_revision: string };
+}
+
+function eventOf({ type, kv }: GatewayEvent): WatchedEvent {
+  const value = type === 'DELETE' ? null : fromBase64((kv.value ?? '').slice(0, DECODED_LENGTH));
+  return { revision: Number(kv.mod_revision), key: fromBase64(kv.key), value };
 }

@@ -3,7 +3,8 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ONLY_SHARD, type Shard } from '../../lib/shard.ts';
+import { ONLY_SHARD } from '../../lib/shard.ts';
+import type { Settings } from './command-line.ts';
 import { examine, type Finding, type FuzzReport, inputOf } from './fuzz-target.ts';
 import type { FuzzJob } from './job.ts';
 import { targetNamed } from './load-targets.ts';
@@ -12,14 +13,6 @@ import { type Outcome, runJobs } from './workers.ts';
 
 /** The folder for inputs that fail. */
 const FOLDER = '.cache/fuzz';
-
-export interface FuzzSettings {
-  readonly seed: number;
-  readonly runs: number;
-  readonly workers: number;
-  /** Default: all inputs. */
-  readonly shard?: Shard;
-}
 
 /** The result of one target. */
 export interface TargetLine extends FuzzReport {
@@ -32,10 +25,10 @@ export interface TargetLine extends FuzzReport {
 
 export async function fuzzAll(
   targets: readonly FuzzTarget[],
-  settings: FuzzSettings,
+  settings: Settings,
   onProgress: (text: string) => void,
 ): Promise<readonly TargetLine[]> {
-  const { seed, runs, workers, shard = ONLY_SHARD } = settings;
+  const { seed, runs, workers, shard } = settings;
   // A share of the inputs might not catch a canary. Its job ends as soon as it is caught.
   const jobs = targets.map(
     ({ name, canary }): FuzzJob => ({
@@ -47,11 +40,7 @@ export async function fuzzAll(
     }),
   );
   const expected = Math.ceil((jobs.length * runs) / shard.count);
-  let done = 0;
-  const outcomes = await runJobs(jobs, workers, (count) => {
-    done += count;
-    onProgress(`${done} of about ${expected} inputs`);
-  });
+  const outcomes = await runJobs(jobs, workers, (done) => onProgress(`${done} of about ${expected} inputs`));
   const lines: TargetLine[] = [];
   for (const [index, target] of targets.entries())
     lines.push(

@@ -1,6 +1,9 @@
 /** Runs jobs in worker threads. A job that hangs or runs out of memory is terminated and reported. */
 
+import { once } from 'node:events';
+import { setTimeout as pause } from 'node:timers/promises';
 import { parentPort, Worker, workerData } from 'node:worker_threads';
+import { codeOf, messageOf } from '../../../runtime/raft/value-kinds.ts';
 import { carryOut, type Job, type JobResult } from './job.ts';
 
 /** A job is terminated if one of its steps takes longer. */
@@ -25,64 +28,57 @@ interface Given {
   readonly steps: Int32Array;
 }
 
-/** Runs all jobs, a few at a time. `onSteps` gets the number of steps since its last call. */
+/** Runs all jobs, a few at a time. `onSteps` gets the number of steps of all jobs so far. */
 export async function runJobs<Each extends Job>(
   jobs: readonly Each[],
   workers: number,
-  onSteps: (count: number) => void = () => undefined,
+  onSteps: (count: number) => void,
 ): Promise<readonly Outcome<Each>[]> {
   const outcomes: Outcome<Each>[] = [];
   let next = 0;
+  let total = 0;
+  const addSteps = (count: number) => {
+    total += count;
+    onSteps(total);
+  };
   const lane = async () => {
     for (let index = next++; index < jobs.length; index = next++)
-      outcomes[index] = await supervise(jobs[index] as Each, onSteps);
+      outcomes[index] = await supervise(jobs[index] as Each, addSteps);
   };
   await Promise.all(Array.from({ length: workers }, lane));
   return outcomes;
 }
 
-function supervise<Each extends Job>(job: Each, onSteps: (count: number) => void): Promise<Outcome<Each>> {
+/** Checks the progress of a worker twice per second, and terminates it if it makes none. */
+async function supervise<Each extends Job>(job: Each, addSteps: (count: number) => void) {
   const steps = new Int32Array(new SharedArrayBuffer(4));
   const given: Given = { job, steps };
   const worker = new Worker(process.argv[1] as string, {
     workerData: given,
     resourceLimits: { maxOldGenerationSizeMb: HEAP_MIB },
   });
-  return new Promise((resolve, reject) => {
-    const watch = watching(steps, onSteps, () =>
-      end({ kind: 'hang', reason: `No progress in ${TIMEOUT_MS} ms.` }),
-    );
-    const end = (lost: Omit<Lost, 'step'>) => {
-      clearInterval(watch);
-      void worker.terminate();
-      resolve({ result: null, lost: { ...lost, step: Atomics.load(steps, 0) - 1 } });
-    };
-    worker.once('message', (result: JobResult<Each>) => {
-      clearInterval(watch);
-      resolve({ result, lost: null });
-    });
-    worker.once('error', (cause: Error & { readonly code?: string }) => {
-      if (cause.code === 'ERR_WORKER_OUT_OF_MEMORY') return end({ kind: 'memory', reason: cause.message });
-      clearInterval(watch);
-      reject(cause);
-    });
-  });
-}
-
-/** Checks the progress of a worker twice per second, and terminates it if it makes none. */
-function watching(
-  steps: Int32Array,
-  onSteps: (count: number) => void,
-  onHang: () => void,
-): ReturnType<typeof setInterval> {
-  let [seen, since] = [0, performance.now()];
-  return setInterval(() => {
+  const lost = (kind: Lost['kind'], reason: string): Outcome<Each> => {
+    void worker.terminate();
+    return { result: null, lost: { kind, reason, step: Atomics.load(steps, 0) - 1 } };
+  };
+  const ended = once(worker, 'message').then(
+    ([result]): Outcome<Each> => ({ result, lost: null }),
+    (cause: unknown) => {
+      if (codeOf(cause) !== 'ERR_WORKER_OUT_OF_MEMORY') throw cause;
+      return lost('memory', messageOf(cause));
+    },
+  );
+  let [seen, sinceMs] = [0, performance.now()];
+  for (;;) {
+    const outcome = await Promise.race([ended, pause(POLL_MS, null, { ref: false })]);
+    if (outcome !== null) return outcome;
     const count = Atomics.load(steps, 0);
     if (count !== seen) {
-      onSteps(count - seen);
-      [seen, since] = [count, performance.now()];
-    } else if (count > 0 && performance.now() - since > TIMEOUT_MS) onHang();
-  }, POLL_MS);
+      addSteps(count - seen);
+      [seen, sinceMs] = [count, performance.now()];
+    } else if (count > 0 && performance.now() - sinceMs > TIMEOUT_MS)
+      return lost('hang', `No progress in ${TIMEOUT_MS} ms.`);
+  }
 }
 
 /** The entry point of a worker thread: runs its job, and posts the result. */

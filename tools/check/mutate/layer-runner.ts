@@ -17,13 +17,14 @@ const MAX_MEGABYTES = 600;
 export class LayerRunner {
   readonly #root: string;
   readonly #folder: string;
-  readonly #types: TypeCheck;
+  readonly #project: Project;
 
   /** `folder` holds this runner's temporary files. It must be inside `root`, and must not be shared. */
   constructor(root: string, folder: string) {
     this.#root = root;
     this.#folder = folder;
-    this.#types = new TypeCheck(root);
+    this.#project = typedProject(root);
+    this.#project.compilerOptions.set({ noUnusedLocals: false, noUnusedParameters: false });
     mkdirSync(folder, { recursive: true });
   }
 
@@ -52,10 +53,17 @@ export class LayerRunner {
     rmSync(this.#folder, { recursive: true, force: true });
   }
 
+  /** Null if each changed file of the specification still compiles. Unused names are allowed. */
   #firstTypeError(texts: Overlay): string | null {
     for (const [path, text] of Object.entries(texts)) {
-      const typeError = this.#types.firstError(path, text);
-      if (typeError !== null) return typeError;
+      const file = this.#project.getSourceFileOrThrow(join(this.#root, path));
+      const original = file.getFullText();
+      file.replaceWithText(text);
+      const program = this.#project.getProgram().compilerObject;
+      const tree = file.compilerNode;
+      const [first] = [...program.getSyntacticDiagnostics(tree), ...program.getSemanticDiagnostics(tree)];
+      file.replaceWithText(original);
+      if (first !== undefined) return ts.flattenDiagnosticMessageText(first.messageText, ' ');
     }
     return null;
   }
@@ -98,28 +106,4 @@ function entryFor(root: string): string {
       .map((name) => `'${folder}/${name}': () => import('./${folder}/${name}'),`),
   );
   return `import { runAndReport } from '${TEST_RUNNER}';\nvoid runAndReport({ ${files.join(' ')} });\n`;
-}
-
-/** Checks whether a changed file of the specification still compiles. Unused names are allowed. */
-class TypeCheck {
-  readonly #root: string;
-  readonly #project: Project;
-
-  constructor(root: string) {
-    this.#root = root;
-    this.#project = typedProject(root);
-    this.#project.compilerOptions.set({ noUnusedLocals: false, noUnusedParameters: false });
-  }
-
-  /** The first type error that the file would have with these contents. Null if there is none. */
-  firstError(path: string, text: string): string | null {
-    const file = this.#project.getSourceFileOrThrow(join(this.#root, path));
-    const original = file.getFullText();
-    file.replaceWithText(text);
-    const program = this.#project.getProgram().compilerObject;
-    const tree = file.compilerNode;
-    const [first] = [...program.getSyntacticDiagnostics(tree), ...program.getSemanticDiagnostics(tree)];
-    file.replaceWithText(original);
-    return first === undefined ? null : ts.flattenDiagnosticMessageText(first.messageText, ' ');
-  }
 }

@@ -41,12 +41,10 @@ export async function survey(subject: Subject, { from, to, step = 1, onDamage }:
   for (let damage = from; damage < to && violations.length < MOST_VIOLATIONS; damage += step) {
     onDamage?.();
     try {
-      count(endings, { kind: kindOf(subject, damage), outcome: await outcomeOf(subject, damage), damage });
+      const outcome = await outcomeOf(subject, damage);
+      add(endings, { kind: kindOf(subject, damage), outcome, count: 1, example: damage });
     } catch (cause) {
-      violations.push({
-        damage,
-        reason: cause instanceof Error ? `${cause.name}: ${cause.message}` : String(cause),
-      });
+      violations.push({ damage, reason: String(cause) });
     }
   }
   return { endings: [...endings.values()], violations };
@@ -90,14 +88,11 @@ function withoutNumbers(text: string): string {
   return text.replace(/\d+/g, '…');
 }
 
-function count(
-  endings: Map<string, Ending>,
-  found: { readonly kind: DamageKind; readonly outcome: string; readonly damage: number },
-): void {
-  const { kind, outcome, damage } = found;
-  const known = endings.get(`${kind} ${outcome}`);
-  if (known !== undefined) known.count += 1;
-  else endings.set(`${kind} ${outcome}`, { kind, outcome, count: 1, example: damage });
+function add(endings: Map<string, Ending>, ending: Ending): void {
+  const key = `${ending.kind} ${ending.outcome}`;
+  const known = endings.get(key);
+  if (known === undefined) endings.set(key, { ...ending });
+  else known.count += ending.count;
 }
 
 /**
@@ -105,11 +100,7 @@ function count(
  * example.
  */
 export function joined(one: Survey, other: Survey): Survey {
-  const endings = new Map(one.endings.map((ending) => [`${ending.kind} ${ending.outcome}`, { ...ending }]));
-  for (const ending of other.endings) {
-    const known = endings.get(`${ending.kind} ${ending.outcome}`);
-    if (known === undefined) endings.set(`${ending.kind} ${ending.outcome}`, { ...ending });
-    else known.count += ending.count;
-  }
+  const endings = new Map<string, Ending>();
+  for (const ending of [...one.endings, ...other.endings]) add(endings, ending);
   return { endings: [...endings.values()], violations: [...one.violations, ...other.violations] };
 }

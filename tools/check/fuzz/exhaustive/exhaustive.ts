@@ -25,11 +25,7 @@ export async function exhaust(
     const [from, to] = [part * JOB_SIZE, Math.min(count, (part + 1) * JOB_SIZE)];
     return { kind: 'survey', subject: name, bytes, from, to };
   });
-  let done = 0;
-  const outcomes = await runJobs(jobs, workers, (steps) => {
-    done += steps;
-    onProgress(`${done} of ${count} corruptions`);
-  });
+  const outcomes = await runJobs(jobs, workers, (done) => onProgress(`${done} of ${count} corruptions`));
   const lost = outcomes.flatMap(({ lost: each }, part) =>
     each === null ? [] : [{ damage: part * JOB_SIZE + each.step, reason: each.reason }],
   );

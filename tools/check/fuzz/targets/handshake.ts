@@ -17,6 +17,15 @@ const [from, to] = ['n1' as NodeId, 'größe' as NodeId];
 /** The frame without its length prefix. */
 const content = (frame: Uint8Array) => frame.slice(4);
 
+type Decoded<Message> = Message | 'notRaftchart' | OtherVersion;
+
+function check<Message>(input: Uint8Array, decoded: Decoded<Message>, encode: (one: Message) => Uint8Array) {
+  if (decoded === 'notRaftchart' || decoded instanceof OtherVersion) return 'refused';
+  mustHold(input.length <= MAX_HANDSHAKE_BYTES, 'It is longer than a handshake may be.');
+  mustEqualBytes(content(encode(decoded)), input, 'The input does not round-trip.');
+  return 'accepted';
+}
+
 export const targets: readonly FuzzTarget[] = [
   {
     name: 'handshake-hello',
@@ -26,13 +35,7 @@ export const targets: readonly FuzzTarget[] = [
         encodeHello({ clusterId, from, to, asMember: true, address: 'host:1', initialVotersId: 'abc' }),
       ),
     ],
-    check: (input) => {
-      const hello = decodeHello(input, 0, input.length);
-      if (hello === 'notRaftchart' || hello instanceof OtherVersion) return 'refused';
-      mustHold(input.length <= MAX_HANDSHAKE_BYTES, 'It is longer than a handshake may be.');
-      mustEqualBytes(content(encodeHello(hello)), input, 'The input does not round-trip.');
-      return 'accepted';
-    },
+    check: (input) => check(input, decodeHello(input, 0, input.length), encodeHello),
   },
   {
     name: 'handshake-reply',
@@ -41,12 +44,6 @@ export const targets: readonly FuzzTarget[] = [
       content(encodeReply({ refusal: null, clusterId, from })),
       content(encodeReply({ refusal: 'wrongCluster', clusterId, from: to })),
     ],
-    check: (input) => {
-      const reply = decodeReply(input, 0, input.length);
-      if (reply === 'notRaftchart' || reply instanceof OtherVersion) return 'refused';
-      mustHold(input.length <= MAX_HANDSHAKE_BYTES, 'It is longer than a handshake may be.');
-      mustEqualBytes(content(encodeReply(reply)), input, 'The input does not round-trip.');
-      return 'accepted';
-    },
+    check: (input) => check(input, decodeReply(input, 0, input.length), encodeReply),
   },
 ];

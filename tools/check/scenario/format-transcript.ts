@@ -2,9 +2,8 @@
 
 import { entryIn, type LogView } from '../../../spec/cluster-view.ts';
 import type { Answer } from '../../../spec/effects.ts';
-import type { MemberChange, ServerEvent } from '../../../spec/events.ts';
 import type { ServerState } from '../../../spec/state.ts';
-import type { LogEntry, LogPosition, NodeId } from '../../../spec/vocabulary.ts';
+import type { LogEntry, LogPosition } from '../../../spec/vocabulary.ts';
 import {
   formatConfiguration,
   formatEntry,
@@ -20,17 +19,12 @@ export function formatLog({ logStart, log }: LogView): string {
   return positions.join(',') || 'empty';
 }
 
-/**
- * Request tokens start at 1 for proposals, 101 for membership changes, 201 for transfers and 301 for reads.
- */
-export const firstChange = 101;
-export const firstTransfer = 201;
-export const firstRead = 301;
+/** Each kind of request has its own range of tokens, which the transcript shows as numbers from 1. */
+export const firstTokens = { proposal: 1, change: 101, transfer: 201, read: 301 };
 
 function formatRequest({ token, count }: Answer): string {
-  if (token >= firstRead) return `read ${token - firstRead + 1}`;
-  if (token >= firstTransfer) return `transfer ${token - firstTransfer + 1}`;
-  if (token >= firstChange) return `change ${token - firstChange + 1}`;
+  for (const kind of ['read', 'transfer', 'change'] as const)
+    if (token >= firstTokens[kind]) return `${kind} ${token - firstTokens[kind] + 1}`;
   return count === 1 ? `proposal ${token}` : `proposals ${token} to ${token + count - 1}`;
 }
 
@@ -115,38 +109,4 @@ export function formatChanges(id: string, before: Before, server: Live): readonl
 
 export function captureBefore({ role, currentTerm, votedFor, commitIndex, log }: Live): Before {
   return { role, currentTerm, votedFor, commitIndex, log: log.slice() };
-}
-
-/** Creates client and operator requests, numbered as the transcript shows them. */
-export class Requests {
-  #proposals = 0;
-  #changes = 0;
-  #transfers = 0;
-  #reads = 0;
-
-  proposal(commands: readonly string[]): ServerEvent {
-    const token = this.#proposals + 1;
-    this.#proposals += commands.length;
-    const encoder = new TextEncoder();
-    return { type: 'ClientProposal', token, commands: commands.map((command) => encoder.encode(command)) };
-  }
-
-  reconfiguration(changes: readonly MemberChange[]): ServerEvent {
-    this.#changes += 1;
-    return { type: 'ReconfigurationRequested', token: firstChange + this.#changes - 1, changes };
-  }
-
-  /** If `target` is null, the leader chooses the most suitable server. */
-  transfer(target: string | null): ServerEvent {
-    this.#transfers += 1;
-    const token = firstTransfer + this.#transfers - 1;
-    return { type: 'TransferRequested', token, target: target as NodeId | null };
-  }
-
-  /** `atMs` is the arrival time on the server's clock, which lease reads need; null if it is unknown. */
-  read(atMs: number | null): ServerEvent {
-    this.#reads += 1;
-    const token = firstRead + this.#reads - 1;
-    return { type: 'ClientRead', token, count: 1, ...(atMs === null ? {} : { atMs }) };
-  }
 }

@@ -8,7 +8,7 @@ import { InvariantChecker } from '../../../spec/invariant-checker.ts';
 import { invariants } from '../../../spec/invariants.ts';
 import type { NodeId } from '../../../spec/vocabulary.ts';
 import { formatMessage, formatSnapshot } from '../../trace/format-message.ts';
-import { captureBefore, formatChanges, formatEffects, formatLog, Requests } from './format-transcript.ts';
+import { captureBefore, firstTokens, formatChanges, formatEffects, formatLog } from './format-transcript.ts';
 import type { Limits } from './scenario-disk.ts';
 import { type InFlight, ScenarioNetwork } from './scenario-network.ts';
 import { defaultObserver, type ScenarioObserver } from './scenario-observer.ts';
@@ -35,7 +35,7 @@ export class ScenarioCluster {
     new InvariantChecker(internalInvariants),
     new InvariantChecker(safetyProperties),
   ]);
-  readonly #requests = new Requests();
+  readonly #nextTokens = { ...firstTokens };
   readonly #limits: Limits;
   readonly #observer: ScenarioObserver;
 
@@ -113,26 +113,33 @@ export class ScenarioCluster {
     this.#runStep(one, nameOfEvent(event), () => one.step(event));
   }
 
-  propose(id: string, commands: readonly string[]): void {
-    this.#request(id, () => this.#requests.proposal(commands));
+  propose(id: string, texts: readonly string[]): void {
+    const commands = texts.map((text) => new TextEncoder().encode(text));
+    this.step(id, { type: 'ClientProposal', token: this.#token(id, 'proposal', texts.length), commands });
   }
 
   reconfigure(id: string, changes: readonly MemberChange[]): void {
-    this.#request(id, () => this.#requests.reconfiguration(changes));
+    this.step(id, { type: 'ReconfigurationRequested', token: this.#token(id, 'change'), changes });
   }
 
+  /** If `target` is null, the leader chooses the most suitable server. */
   transfer(id: string, target: string | null): void {
-    this.#request(id, () => this.#requests.transfer(target));
+    const token = this.#token(id, 'transfer');
+    this.step(id, { type: 'TransferRequested', token, target: target as NodeId | null });
   }
 
+  /** `atMs` is the arrival time on the server's clock, which lease reads need; null if it is unknown. */
   read(id: string, atMs: number | null): void {
-    this.#request(id, () => this.#requests.read(atMs));
+    const token = this.#token(id, 'read');
+    this.step(id, { type: 'ClientRead', token, count: 1, ...(atMs !== null && { atMs }) });
   }
 
   /** Checks the server first, so that an impossible command does not use up a request number. */
-  #request(id: string, request: () => ServerEvent): void {
+  #token(id: string, kind: keyof typeof firstTokens, count = 1): number {
     this.#awake(id);
-    this.step(id, request());
+    const token = this.#nextTokens[kind];
+    this.#nextTokens[kind] += count;
+    return token;
   }
 
   /** The server takes no steps until it is resumed. Its messages, timers and writes wait. */

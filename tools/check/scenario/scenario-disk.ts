@@ -100,12 +100,4 @@ export class ScenarioDisk implements DiskView {
       command: new TextEncoder().encode(`${index + 1}@${each}`),
     }));
   }
-
-  /** The disk after these writes. */
-  after(writes: readonly Write[]): ScenarioDisk {
-    const later = Object.assign(new ScenarioDisk(), this);
-    later.log = this.log.slice();
-    for (const one of writes) later.write(one);
-    return later;
-  }
 }

@@ -113,15 +113,14 @@ export class ScenarioServer implements StepEffects {
   /** Completes all writes: sends the messages that waited for them, and notifies the server. */
   completeWrites(): void {
     this.#begin();
-    const later = this.disk.after(this.waiting.filter((one) => one.kind !== 'held'));
-    const index = lastIndexOf(later) as LogIndex;
-    const { currentTerm } = later;
     for (const one of this.waiting) {
       if (one.kind === 'held') this.effects.push({ ...one, kind: 'left' });
       else this.disk.write(one);
     }
     this.waiting = [];
-    this.#take({ type: 'EntriesSaved', index, term: termIn(later, index), currentTerm });
+    const index = lastIndexOf(this.disk) as LogIndex;
+    const { currentTerm } = this.disk;
+    this.#take({ type: 'EntriesSaved', index, term: termIn(this.disk, index), currentTerm });
   }
 
   /** Makes the current snapshot durable, and notifies the server. */

@@ -3,21 +3,13 @@
 import { availableParallelism } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { MessageInitShape } from '@bufbuild/protobuf';
+import { Lease } from '../../runtime/server/api/protocol/lease_pb.ts';
 import {
-  LeaseGrantRequestSchema,
-  LeaseRevokeRequestSchema,
-} from '../../runtime/server/api/protocol/lease_pb.ts';
-import {
-  CompactionRequestSchema,
-  DeleteRangeRequestSchema,
-  HashKVRequestSchema,
+  KV,
+  Maintenance,
   RangeRequest_SortOrder as Order,
-  PutRequestSchema,
-  RangeRequestSchema,
-  SnapshotRequestSchema,
   RangeRequest_SortTarget as Target,
-  TxnRequestSchema,
-  WatchRequestSchema,
+  Watch,
 } from '../../runtime/server/api/protocol/rpc_pb.ts';
 import { withCluster } from './cluster-process.ts';
 import { GrpcCaller, KEYS_PER_TRANSACTION, putKeys } from './grpc-caller.ts';
@@ -41,8 +33,8 @@ const fill = (caller: GrpcCaller, keys: number, lease = 0n) =>
 type Request = (caller: GrpcCaller) => Promise<unknown>;
 
 function requests(keys: number): Readonly<Record<string, Request>> {
-  const range = (more: MessageInitShape<typeof RangeRequestSchema>) => (caller: GrpcCaller) =>
-    caller.call('KV/Range', RangeRequestSchema, { ...all, ...more });
+  const range = (more: MessageInitShape<typeof KV.method.range.input>) => (caller: GrpcCaller) =>
+    caller.call(KV.method.range, { ...all, ...more });
   const json = { key: all.key.toString('base64'), range_end: all.rangeEnd.toString('base64') };
   const keysPerRange = Math.ceil(keys / RANGES_PER_TRANSACTION);
   const ranges = Array.from({ length: RANGES_PER_TRANSACTION }, (_, at) => ({
@@ -62,37 +54,35 @@ function requests(keys: number): Readonly<Record<string, Request>> {
     'watch of all earlier changes': (caller) => {
       const createRequest = { ...all, startRevision: 1n };
       const requestUnion = { case: 'createRequest', value: createRequest } as const;
-      return caller.call('Watch/Watch', WatchRequestSchema, { requestUnion }, keys * VALUE_BYTES);
+      return caller.call(Watch.method.watch, { requestUnion }, keys * VALUE_BYTES);
     },
-    snapshot: (caller) => caller.call('Maintenance/Snapshot', SnapshotRequestSchema, {}),
+    snapshot: (caller) => caller.call(Maintenance.method.snapshot, {}),
     'transaction that reads all keys': (caller) =>
-      caller.call('KV/Txn', TxnRequestSchema, {
+      caller.call(KV.method.txn, {
         success: [write, ...ranges.map((value) => ({ request: { case: 'requestRange', value } }) as const)],
       }),
     'transaction that deletes all keys': (caller) =>
-      caller.call('KV/Txn', TxnRequestSchema, {
+      caller.call(KV.method.txn, {
         success: [
           write,
           ...ranges.map((value) => ({ request: { case: 'requestDeleteRange', value } }) as const),
         ],
       }),
     'puts in transactions of 100': async (caller) => {
-      await caller.call('Lease/LeaseGrant', LeaseGrantRequestSchema, { ID: LEASE, TTL: 600n });
+      await caller.call(Lease.method.leaseGrant, { ID: LEASE, TTL: 600n });
       await fill(caller, keys, LEASE);
     },
-    'revoking a lease with all keys': (caller) =>
-      caller.call('Lease/LeaseRevoke', LeaseRevokeRequestSchema, { ID: LEASE }),
+    'revoking a lease with all keys': (caller) => caller.call(Lease.method.leaseRevoke, { ID: LEASE }),
     'the same puts without a lease': (caller) => fill(caller, keys),
-    'deletion of all keys': (caller) =>
-      caller.call('KV/DeleteRange', DeleteRangeRequestSchema, { ...all, prevKv: true }),
-    checksum: (caller) => caller.call('Maintenance/HashKV', HashKVRequestSchema, {}),
+    'deletion of all keys': (caller) => caller.call(KV.method.deleteRange, { ...all, prevKv: true }),
+    checksum: (caller) => caller.call(Maintenance.method.hashKV, {}),
     compaction: (caller) =>
-      caller.call('KV/Compact', CompactionRequestSchema, {
+      caller.call(KV.method.compact, {
         revision: BigInt(3 * Math.ceil(keys / KEYS_PER_TRANSACTION)),
         physical: true,
       }),
     'put of 1.5 MB over gRPC': (caller) =>
-      caller.call('KV/Put', PutRequestSchema, { key: Buffer.from('large'), value: largestValue }),
+      caller.call(KV.method.put, { key: Buffer.from('large'), value: largestValue }),
     'put of 1.5 MB in JSON': (caller) =>
       caller.post('kv/put', { key: 'bGFyZ2U=', value: largestValue.toString('base64') }),
   };

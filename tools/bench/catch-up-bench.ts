@@ -65,15 +65,10 @@ async function catchUp(
   const [start, goal] = missing;
   const beganMs = performance.now();
   let isBehind = true;
-  let [puts, elapsedMs] = [0, 0];
+  const rates: number[] = [];
+  const interval = { ...withoutWarmup, durationMs: POLL_INTERVAL_MS };
   const loading = (async () => {
-    while (isBehind) {
-      puts +=
-        ((await load.run({ ...withoutWarmup, durationMs: POLL_INTERVAL_MS })).putsPerSecond *
-          POLL_INTERVAL_MS) /
-        1000;
-      elapsedMs += POLL_INTERVAL_MS;
-    }
+    while (isBehind) rates.push((await load.run(interval)).putsPerSecond);
   })();
   await cluster.startServer(position);
   const server = cluster.processes[position] as ClusterProcess;
@@ -88,5 +83,6 @@ async function catchUp(
   // If the follower was sent a snapshot, its log begins after that snapshot and lacks the first missing
   // entry.
   const bySnapshot = status.firstLogIndex > start + 1;
-  return { seconds, putsPerSecond: Math.round((puts * 1000) / Math.max(1, elapsedMs)), bySnapshot };
+  const putsPerSecond = Math.round(rates.reduce((sum, rate) => sum + rate, 0) / rates.length);
+  return { seconds, putsPerSecond, bySnapshot };
 }

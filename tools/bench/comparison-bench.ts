@@ -6,7 +6,7 @@ import { type ComparedCluster, withClusters } from './compared-cluster.ts';
 import type { ComparedProgram } from './compared-program.ts';
 import { GrpcLoad } from './grpc-load.ts';
 import { median } from './load.ts';
-import { progress } from './progress.ts';
+import { inTurns, progress } from './progress.ts';
 import { withServers } from './with-servers.ts';
 import { type Measurement, measurementOf, type Timing, type Workload, workloadNamed } from './workloads.ts';
 
@@ -70,23 +70,12 @@ export async function compareClusters<Cluster>(
   const rows: ComparisonRow[] = [];
   for (const workload of workloads) {
     const { name, title } = workload;
-    const results = [...clusters].map(([program, cluster]) => ({
-      program,
-      cluster,
-      rounds: [] as Measurement[],
-    }));
-    for (let round = 1; round <= options.rounds; round += 1) {
-      progress(`${name}, round ${round} of ${options.rounds}`);
-      // The order alternates, because the machine may get slower during a round.
-      for (const { cluster, rounds } of round % 2 === 1 ? results : results.toReversed())
-        rounds.push(await workload.measure(cluster, timingOf(options)));
-    }
-    const first = results[0]?.rounds ?? [];
-    rows.push({
-      name,
-      title,
-      programs: results.map(({ program, rounds }) => programFigures(program, rounds, first)),
-    });
+    const measure = (cluster: Cluster) => workload.measure(cluster, timingOf(options));
+    const results = await inTurns(name, options.rounds, [...clusters.values()], measure);
+    const programs = [...clusters.keys()].map((program, at) =>
+      programFigures(program, results[at] ?? [], results[0] ?? []),
+    );
+    rows.push({ name, title, programs });
   }
   return rows;
 }

@@ -5,13 +5,14 @@ import { text } from 'node:stream/consumers';
 import {
   create,
   type DescMessage,
+  type DescMethod,
   type DescMethodUnary,
   fromBinary,
   type MessageInitShape,
   type MessageShape,
   toBinary,
 } from '@bufbuild/protobuf';
-import { TxnRequestSchema } from '../../runtime/server/api/protocol/rpc_pb.ts';
+import { KV } from '../../runtime/server/api/protocol/rpc_pb.ts';
 
 const { NGHTTP2_CANCEL: CANCEL } = constants;
 const WINDOW_BYTES = 4 << 20;
@@ -49,20 +50,20 @@ export class GrpcCaller {
    * Receives the response as fast as possible, and returns only its size. With `expectedBytes`, the call
    * stays open until it has received that many bytes, and is then cancelled.
    */
-  async call<Schema extends DescMessage>(
-    path: string,
-    schema: Schema,
-    fields: MessageInitShape<Schema>,
+  async call<Input extends DescMessage>(
+    { parent, name, input }: DescMethod & { readonly input: Input },
+    fields: MessageInitShape<Input>,
     expectedBytes?: number,
   ): Promise<number> {
+    const path = `${parent.name}/${name}`;
     const stream = this.#begin(path);
     let receivedBytes = 0;
     stream.on('data', ({ length }: Buffer) => {
       receivedBytes += length;
       if (expectedBytes !== undefined && receivedBytes >= expectedBytes) stream.close(CANCEL);
     });
-    if (expectedBytes === undefined) stream.end(grpcMessage(schema, fields));
-    else stream.write(grpcMessage(schema, fields));
+    if (expectedBytes === undefined) stream.end(grpcMessage(input, fields));
+    else stream.write(grpcMessage(input, fields));
     await untilClosed(stream, path);
     return receivedBytes;
   }
@@ -153,6 +154,6 @@ export async function putKeys(
     const success = Array.from({ length: Math.min(KEYS_PER_TRANSACTION, count - first) }, (_, at) => ({
       request: { case: 'requestPut', value: { key: nameOf(first + at), value, lease } } as const,
     }));
-    await caller.call('KV/Txn', TxnRequestSchema, { success });
+    await caller.call(KV.method.txn, { success });
   }
 }

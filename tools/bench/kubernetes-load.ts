@@ -5,7 +5,6 @@ import { BinaryReader } from '@bufbuild/protobuf/wire';
 import {
   Compare_CompareTarget,
   KV,
-  RangeRequestSchema,
   WatchRequestSchema,
   WatchResponseSchema,
 } from '../../runtime/server/api/protocol/rpc_pb.ts';
@@ -79,7 +78,7 @@ export async function pages(caller: GrpcCaller, objects: Collection) {
   return withCallback(async () => {
     const first = next;
     next = (first + PAGE_KEYS) % objects.size;
-    const bytes = await caller.call('KV/Range', RangeRequestSchema, {
+    const bytes = await caller.call(KV.method.range, {
       key: objects.keyOf(first),
       rangeEnd: objects.range.rangeEnd,
       limit: BigInt(PAGE_KEYS),

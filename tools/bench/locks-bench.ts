@@ -5,7 +5,7 @@ import type { BenchSettings } from './command-line.ts';
 import type { Report } from './comparison-reports.ts';
 import { median } from './load.ts';
 import { type LockSystem, RaftchartLocks, rivalsOf } from './lock-systems.ts';
-import { progress } from './progress.ts';
+import { inTurns, progress } from './progress.ts';
 import { withServers } from './with-servers.ts';
 
 /** Each caller has a name of its own, so no lock is contended. */
@@ -44,18 +44,14 @@ export async function reportLocks(rounds: number, { isQuick, redlock }: BenchSet
   return { figures, lines };
 }
 
-/** The systems take turns, so that a slow period affects all of them. Ratios compare within one round. */
+/** Ratios compare within one round. */
 async function measureThroughput(systems: readonly LockSystem[], rounds: number, durationMs: number) {
   progress('warm-up');
   for (const system of systems) await cyclesPerSecond(system, 64, 2 * durationMs);
   const rows = [];
   for (const names of NAME_COUNTS) {
-    const rates = systems.map((): number[] => []);
-    for (let round = 1; round <= rounds; round += 1) {
-      progress(`${names} names, round ${round} of ${rounds}`);
-      for (const [at, system] of systems.entries())
-        rates[at]?.push(await cyclesPerSecond(system, names, durationMs));
-    }
+    const measure = (system: LockSystem) => cyclesPerSecond(system, names, durationMs);
+    const rates = await inTurns(`${names} names`, rounds, systems, measure);
     const [own = []] = rates;
     for (const [at, each] of rates.entries()) {
       const ratio = median(each.map((rate, round) => (own[round] as number) / rate));
@@ -79,12 +75,8 @@ async function cyclesPerSecond(system: LockSystem, names: number, durationMs: nu
 }
 
 async function measureHandovers(system: RaftchartLocks, rounds: number, durationMs: number) {
-  const samples = WAITER_COUNTS.map((): { ms: number; cpuMs: number }[] => []);
-  for (let round = 1; round <= rounds; round += 1)
-    for (const [at, waiters] of WAITER_COUNTS.entries()) {
-      progress(`handovers with ${waiters} waiters, round ${round} of ${rounds}`);
-      samples[at]?.push(await measureHandover(system, waiters, durationMs));
-    }
+  const measure = (waiters: number) => measureHandover(system, waiters, durationMs);
+  const samples = await inTurns('handovers', rounds, WAITER_COUNTS, measure);
   return samples.map((each, at) => ({
     waiters: WAITER_COUNTS[at] as number,
     ms: median(each.map(({ ms }) => ms)),

@@ -8,7 +8,7 @@ import type { Report } from './comparison-reports.ts';
 import { type LoadOptions, median } from './load.ts';
 import type { MachinesCalls } from './machines-member.ts';
 import { scramble } from './measured-machine.ts';
-import { progress } from './progress.ts';
+import { inTurns } from './progress.ts';
 import { temporaryFolder, withMembers } from './with-servers.ts';
 
 const MEMBER = 'tools/bench/machines-member.ts';
@@ -23,13 +23,10 @@ export async function reportMachines(rounds: number, { isQuick, against }: Bench
   const load = { clients: 64, warmupMs: isQuick ? 500 : 2000, durationMs: isQuick ? 500 : 3000 };
   const figures = [];
   for (const [workload, iterations] of Object.entries({ counter: 0, '50 µs command': iterationsFor(50) })) {
-    const rates = { own: [] as number[], other: [] as number[] };
-    // The builds take turns, so that a slow period affects both. Ratios compare within one round.
-    for (let round = 1; round <= rounds; round += 1) {
-      progress(`${workload}, round ${round} of ${rounds}`);
-      rates.own.push(await commandsPerSecond(own, load, iterations));
-      if (other) rates.other.push(await commandsPerSecond(other, load, iterations));
-    }
+    const measure = (path: string) => commandsPerSecond(path, load, iterations);
+    const [ofOwn = [], ofOther = []] = await inTurns(workload, rounds, other ? [own, other] : [own], measure);
+    const rates = { own: ofOwn, other: ofOther };
+    // Ratios compare within one round.
     const ratios = rates.other.map((rate, round) => (rates.own[round] as number) / rate);
     figures.push({ workload, iterations, rates, ratio: other ? median(ratios) : null });
   }

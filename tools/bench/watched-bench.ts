@@ -2,7 +2,7 @@
 
 import { type BenchCluster, withCluster } from './cluster-process.ts';
 import { median } from './load.ts';
-import { progress } from './progress.ts';
+import { inTurns } from './progress.ts';
 
 const load = { clients: 64, warmupMs: 500, durationMs: 4000 };
 
@@ -19,39 +19,26 @@ async function watch(endpoints: readonly string[]): Promise<() => void> {
   return () => ending.abort();
 }
 
-async function measureRound(cluster: BenchCluster) {
+async function measureRound(cluster: BenchCluster, isWatched: boolean) {
+  const unwatch = await watch(isWatched ? cluster.endpoints : []);
   const { putsPerSecond, leaderMicroseconds, followerMicroseconds } = await cluster.measure(load);
+  unwatch();
   const followers = cluster.processes.length - 1;
   return { putsPerSecond, microsecondsPerPut: leaderMicroseconds + followers * followerMicroseconds };
 }
 
-/** Returns medians, and `watched` as a percentage of `alone`. */
-function compared(alone: readonly number[], watched: readonly number[]) {
-  const medians = { alone: median(alone), watched: median(watched) };
-  return {
-    alone: Math.round(medians.alone),
-    watched: Math.round(medians.watched),
-    percent: Math.round((100 * medians.watched) / medians.alone),
-  };
-}
-
 export async function benchWatched(rounds: number) {
-  const figures = { alone: [] as Round[], watched: [] as Round[] };
-  await withCluster({ isWatchable: true }, async (cluster) => {
-    await measureRound(cluster);
-    for (let count = 1; count <= rounds; count += 1) {
-      progress(`round ${count} of ${rounds}, alone and watched`);
-      figures.alone.push(await measureRound(cluster));
-      const unwatch = await watch(cluster.endpoints);
-      figures.watched.push(await measureRound(cluster));
-      unwatch();
-    }
+  const results = await withCluster({ isWatchable: true }, async (cluster) => {
+    const measure = (isWatched: boolean) => measureRound(cluster, isWatched);
+    await measure(false);
+    return await inTurns('alone and watched', rounds, [false, true], measure);
   });
-  const compare = (name: keyof Round) =>
-    compared(
-      figures.alone.map((figure) => figure[name]),
-      figures.watched.map((figure) => figure[name]),
-    );
+  /** Returns medians, and `watched` as a percentage of `alone`. */
+  const compare = (name: keyof Round) => {
+    const [alone = 0, watched = 0] = results.map((each) => median(each.map((round) => round[name])));
+    const percent = Math.round((100 * watched) / alone);
+    return { alone: Math.round(alone), watched: Math.round(watched), percent };
+  };
   return {
     rounds,
     putsPerSecond: compare('putsPerSecond'),

@@ -1,7 +1,8 @@
 /** Finds the locations and comments of a chart in its source code, because XState's machine has neither. */
 
 import { posix } from 'node:path';
-import { calleeOf, machineCalls, unwrapped } from './machine-calls.ts';
+import { getOrInsert } from '../lib/cache.ts';
+import { calleeOf, importOf, machineCalls, unwrapped } from './machine-calls.ts';
 import {
   type CallExpression,
   type ChartSource,
@@ -178,9 +179,7 @@ export class ChartSyntax {
 
   /** Searches the file of the machine first, and then the files of the same folder that it imports. */
   #calls(name: string): readonly CallExpression[] {
-    const known = this.#callsByName.get(name) ?? this.#findCalls(name);
-    this.#callsByName.set(name, known);
-    return known;
+    return getOrInsert(this.#callsByName, name, () => this.#findCalls(name));
   }
 
   #findCalls(name: string): readonly CallExpression[] {
@@ -301,17 +300,12 @@ export class ChartSyntax {
   }
 
   #importedConstant(file: SourceFile, name: string): VariableDeclaration | undefined {
-    for (const declaration of file.getImportDeclarations()) {
-      const imported = declaration
-        .getNamedImports()
-        .find((each) => (each.getAliasNode()?.getText() ?? each.getName()) === name);
-      if (imported === undefined) continue;
-      const path = posix.join(file.getDirectoryPath(), declaration.getModuleSpecifierValue());
-      const paths = [path, `${path}.ts`, path.replace(/\.js$/, '.ts'), `${path}/index.ts`];
-      const from = this.#source.chartFiles.find((each) => paths.includes(each.getFilePath()));
-      return from?.getVariableDeclaration(imported.getName());
-    }
-    return undefined;
+    const imported = importOf(file, name);
+    if (imported === undefined) return undefined;
+    const path = posix.join(file.getDirectoryPath(), imported.declaration.getModuleSpecifierValue());
+    const paths = [path, `${path}.ts`, path.replace(/\.js$/, '.ts'), `${path}/index.ts`];
+    const from = this.#source.chartFiles.find((each) => paths.includes(each.getFilePath()));
+    return from?.getVariableDeclaration(imported.name);
   }
 
   /** Resolves constants, casts and createStateConfig(). */

@@ -228,6 +228,14 @@ export function triggerText(trigger: Trigger): string {
   return trigger.kind === 'after' ? `after ${trigger.timer}` : 'always';
 }
 
+/** The key of a trigger in the chart: 'AppendEntriesRequest', 'electionTimeout', 'always'. */
+export function triggerKey(trigger: Trigger): string {
+  return trigger.kind === 'after' ? trigger.timer : triggerText(trigger);
+}
+
+/** The last segment of a state's path: 'hearing' for 'follower.hearing'. */
+export const stateKey = ({ path }: ChartState) => path.slice(path.lastIndexOf('.') + 1);
+
 /** The name of a state in messages: its path, or the id of the machine for the root. */
 export function titleOf(chart: Pick<Chart, 'name'>, state: ChartState): string {
   return state.path === '' ? chart.name : state.path;

@@ -6,7 +6,14 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { guardText } from '../lib/chart/guard.ts';
-import type { AnyChart, Branch, BranchList, ChartState } from './chart.ts';
+import {
+  type AnyChart,
+  type Branch,
+  type BranchList,
+  type ChartState,
+  stateKey,
+  triggerKey,
+} from './chart.ts';
 import type { GeneratedFile } from './printer.ts';
 import type { Doc } from './spec-source.ts';
 
@@ -35,22 +42,22 @@ function stateIn(chart: AnyChart, state: ChartState): { readonly [key: string]: 
   const listsOf = (kind: BranchList['trigger']['kind']) =>
     state.lists.filter(({ trigger }) => trigger.kind === kind);
   const keyed = (lists: readonly BranchList[]) =>
-    Object.fromEntries(lists.map((list) => [keyOf(list), transitionsIn(chart, list)]));
+    Object.fromEntries(lists.map((list) => [triggerKey(list.trigger), transitionsIn(chart, list)]));
   const [always] = listsOf('always');
   const events = listsOf('on');
-  const done = events.find((list) => keyOf(list).startsWith('xstate.done.state.'));
+  const done = events.find((list) => triggerKey(list.trigger).startsWith('xstate.done.state.'));
   return {
     description: textOf(state.doc, state.citation),
     type: state.kind === 'final' || state.kind === 'parallel' ? state.kind : undefined,
-    initial: state.initial && keyIn(state.initial),
+    initial: state.initial && stateKey(state.initial),
     entry: state.entry,
     exit: state.exit,
     always: always && transitionsIn(chart, always),
     after: keyed(listsOf('after')),
-    on: keyed(events.filter((list) => !keyOf(list).startsWith('xstate.'))),
+    on: keyed(events.filter((list) => !triggerKey(list.trigger).startsWith('xstate.'))),
     onDone: done && transitionsIn(chart, done),
     invoke: invocationsIn(chart, events),
-    states: Object.fromEntries(state.children.map((child) => [keyIn(child), stateIn(chart, child)])),
+    states: Object.fromEntries(state.children.map((child) => [stateKey(child), stateIn(chart, child)])),
   };
 }
 
@@ -59,7 +66,7 @@ function stateIn(chart: AnyChart, state: ChartState): { readonly [key: string]: 
  */
 function invocationsIn(chart: AnyChart, events: readonly BranchList[]): Value {
   const results = events.flatMap((list) => {
-    const [, kind = '', id = ''] = /^xstate\.(done|error)\.actor\.(.*)$/.exec(keyOf(list)) ?? [];
+    const [, kind = '', id = ''] = /^xstate\.(done|error)\.actor\.(.*)$/.exec(triggerKey(list.trigger)) ?? [];
     return id === '' ? [] : [{ id, key: kind === 'done' ? 'onDone' : 'onError', list }];
   });
   const invoked = [...new Set(results.map(({ id }) => id))].map((id) => {
@@ -71,14 +78,6 @@ function invocationsIn(chart: AnyChart, events: readonly BranchList[]): Value {
     };
   });
   return invoked.length === 0 ? undefined : invoked;
-}
-
-/** The last segment of a state's path: 'hearing' for 'follower.hearing'. */
-const keyIn = ({ path }: ChartState) => path.slice(path.lastIndexOf('.') + 1);
-
-function keyOf({ trigger }: BranchList): string {
-  if (trigger.kind === 'always') return 'always';
-  return trigger.kind === 'on' ? trigger.event : trigger.timer;
 }
 
 function transitionsIn(chart: AnyChart, { branches, doc, citation }: BranchList): Value {

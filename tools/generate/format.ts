@@ -1,11 +1,12 @@
 /** Formats generated TypeScript and Markdown with Biome, in one run and in a temporary folder. */
 
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import type { GeneratedFile } from './printer.ts';
+import { writeFiles } from './write-files.ts';
 
 /**
  * The repository's formatter settings. They are duplicated here, so that the output depends only on the
@@ -30,12 +31,8 @@ class FormatterFailed extends Error {
 export function format(files: readonly GeneratedFile[]): readonly GeneratedFile[] {
   const folder = mkdtempSync(join(tmpdir(), 'raftchart-format-'));
   try {
-    writeFileSync(join(folder, 'biome.json'), JSON.stringify(configuration));
     const written = files.filter((file) => /\.(ts|md)$/.test(file.path));
-    for (const file of written) {
-      mkdirSync(dirname(join(folder, file.path)), { recursive: true });
-      writeFileSync(join(folder, file.path), file.text);
-    }
+    writeFiles(folder, [...written, { path: 'biome.json', text: JSON.stringify(configuration) }]);
     runBiome(folder);
     const read = (file: GeneratedFile) => ({ ...file, text: readFileSync(join(folder, file.path), 'utf8') });
     return files.map((file) => (written.includes(file) ? read(file) : file));

@@ -1,6 +1,7 @@
 /** Imports a machine file, so that XState resolves targets and ids. XState's errors get a source location. */
 
-import type { AnyStateMachine, AnyStateNode } from 'xstate';
+import type { AnyStateMachine } from 'xstate';
+import { nodesOf } from '../lib/chart/state-nodes.ts';
 import type { ChartSyntax } from './chart-syntax.ts';
 import { locationInStack, pathOf, refuseState } from './diagnostics/load-errors.ts';
 import type { Refusals } from './refusal.ts';
@@ -38,11 +39,7 @@ function isMachine(value: unknown): value is AnyStateMachine {
  * loading.
  */
 function resolved(machine: AnyStateMachine): AnyStateMachine {
-  const resolve = (node: AnyStateNode): void => {
-    if (node.type === 'compound') void node.initial;
-    for (const child of Object.values(node.states)) resolve(child);
-  };
-  resolve(machine.root);
+  for (const node of nodesOf(machine.root)) if (node.type === 'compound') void node.initial;
   return machine;
 }
 

@@ -4,6 +4,7 @@ import {
   type CallExpression,
   callsIn,
   type FunctionDeclaration,
+  type ImportDeclaration,
   Node,
   type SourceFile,
 } from './spec-source.ts';
@@ -26,6 +27,25 @@ export function definitionOf(node: Node): Node | undefined {
   const [declared] = (symbol?.getAliasedSymbol() ?? symbol)?.getDeclarations() ?? [];
   const value = Node.isVariableDeclaration(declared) ? declared.getInitializer() : declared;
   return Node.isIdentifier(value) ? definitionOf(value) : value;
+}
+
+export interface Imported {
+  readonly declaration: ImportDeclaration;
+  /** The name under which the imported module exports the value; '*' for a namespace import. */
+  readonly name: string;
+}
+
+/** The import that gives a file this name. */
+export function importOf(file: SourceFile, name: string): Imported | undefined {
+  for (const declaration of file.getImportDeclarations()) {
+    if (declaration.getNamespaceImport()?.getText() === name) return { declaration, name: '*' };
+    if (declaration.getDefaultImport()?.getText() === name) return { declaration, name: 'default' };
+    const found = declaration
+      .getNamedImports()
+      .find((each) => (each.getAliasNode()?.getText() ?? each.getName()) === name);
+    if (found !== undefined) return { declaration, name: found.getName() };
+  }
+  return undefined;
 }
 
 /** True for a function without parameters that creates a machine. A file may export it instead. */

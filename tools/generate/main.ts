@@ -1,6 +1,5 @@
 /** `npm run generate`: brings generated/ up to date with spec/. */
 
-import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { reportFailure } from '../lib/script-command.ts';
@@ -8,7 +7,7 @@ import { type GenerateSettings, generateCommand, readCommandLine } from './comma
 import type { Emitter } from './generate.ts';
 import { RunCache } from './run-cache.ts';
 import { run } from './update-generated.ts';
-import { watchSpec } from './watch.ts';
+import { generateOnChange } from './watch.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const command = generateCommand();
@@ -27,8 +26,7 @@ function settingsOrNull(): GenerateSettings | null {
 
 const settings = settingsOrNull();
 if (settings?.isWatch) {
-  console.log('Watching spec/. Press Ctrl+C to stop.');
-  await watchSpec(join(root, 'spec'), generateInAnotherProcess).ended;
+  await generateOnChange(root, [...process.execArgv, fileURLToPath(import.meta.url)]);
 } else if (settings !== null) {
   const { isCheck, isStately } = settings;
   const emitters = isStately ? [emitStandardFiles, emitStately] : [emitStandardFiles];
@@ -47,12 +45,4 @@ async function emitStately(...[, charts]: Parameters<Emitter>): ReturnType<Emitt
   const { writeStately } = await import('./emit-stately.ts');
   writeStately(join(root, 'dist/stately'), charts);
   return [];
-}
-
-/** Each run needs a new process, because Node.js caches imported modules. */
-function generateInAnotherProcess(): Promise<void> {
-  const child = spawn(process.execPath, [...process.execArgv, fileURLToPath(import.meta.url)], {
-    stdio: 'inherit',
-  });
-  return new Promise((resolve) => child.on('exit', () => resolve()));
 }

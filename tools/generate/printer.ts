@@ -1,6 +1,7 @@
 /** Prints a file. Using a symbol also imports it, so emitters need no list of imports. */
 
 import { posix } from 'node:path';
+import { wrapWords } from './wrap-words.ts';
 
 /** A symbol of another file. */
 export interface Importable {
@@ -132,17 +133,7 @@ function bySpecifier(one: string, other: string): number {
 
 /** Wraps a paragraph into lines that fit the line width when prefixed with ` * `. */
 export function fold(paragraph: string, width = 105): readonly string[] {
-  const lines: string[] = [];
-  let line = '';
-  for (const word of paragraph.replaceAll('*/', '* /').split(/\s+/)) {
-    if (line !== '' && line.length + 1 + word.length > width) {
-      lines.push(line);
-      line = word;
-    } else {
-      line = line === '' ? word : `${line} ${word}`;
-    }
-  }
-  return [...lines, line];
+  return wrapWords(paragraph.replaceAll('*/', '* /').split(/\s+/), width);
 }
 
 /**

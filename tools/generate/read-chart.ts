@@ -123,13 +123,8 @@ function eventTypeOf(declaration: FunctionDeclaration): Type | undefined {
  * setup(), and for conventional names such as `ServerEffects`.
  */
 function findTypes(source: SpecSource, syntax: ChartSyntax, name: string, rules: readonly Rule[]) {
-  const find = (names: readonly (string | undefined)[]) => {
-    for (const each of names) {
-      const found = each === undefined ? undefined : source.typeNamed(each);
-      if (found !== undefined) return found;
-    }
-    return undefined;
-  };
+  const find = (names: readonly (string | undefined)[]) =>
+    names.map((each = '') => source.typeNamed(each)).find((found) => found !== undefined);
   const parameter = (position: number) =>
     rules.map(({ declaration }) => declaration.getParameters()[position]?.getTypeNode()?.getText());
   return {

@@ -1,6 +1,7 @@
 /** Reads the states of a chart from XState's state nodes, and refuses unsupported features. */
 
 import type { AnyStateMachine, AnyStateNode, AnyTransitionDefinition } from 'xstate';
+import { keysOfState } from '../lib/chart/state-nodes.ts';
 import {
   type Branch,
   type BranchList,
@@ -55,7 +56,7 @@ export class StateReader {
   }
 
   #readState(node: AnyStateNode, parent: ChartState | undefined): ChartState {
-    const path = pathOf(node);
+    const path = keysOfState(node);
     this.#refuseKeys(node, path);
     this.#refuseSecondId(node, path);
     const doc = this.syntax.doc(path);
@@ -110,7 +111,7 @@ export class StateReader {
 
   /** Reads `after`, `on` and `always` in the order of the source. */
   #readLists(node: AnyStateNode, source: ChartState): readonly BranchList[] {
-    const path = pathOf(node);
+    const path = keysOfState(node);
     return Object.keys(node.config).flatMap((key) => {
       if (key === 'always' && node.always !== undefined) {
         return [this.#readList({ source, trigger: { kind: 'always' } }, node.always, [...path, key])];
@@ -126,14 +127,11 @@ export class StateReader {
         });
       }
       if (key === 'onDone' && this.#supports(key, node)) {
-        return [this.#readResult({ source, event: `xstate.done.state.${node.id}` }, node, [...path, key])];
+        return [this.#readEvent(node, `xstate.done.state.${node.id}`, [key])];
       }
-      if (key === 'invoke' && this.#supports(key, node)) return this.#readInvocations(node, source);
+      if (key === 'invoke' && this.#supports(key, node)) return this.#readInvocations(node);
       if (key !== 'on') return [];
-      return Object.keys(node.config.on ?? {}).map((event) => {
-        const declared = node.transitions.get(event) ?? [];
-        return this.#readList({ source, trigger: { kind: 'on', event } }, declared, [...path, key, event]);
-      });
+      return Object.keys(node.config.on ?? {}).map((event) => this.#readEvent(node, event, [key, event]));
     });
   }
 
@@ -153,12 +151,10 @@ export class StateReader {
     return this.dialect.refuseStateKey(key, value, node.parent === undefined) === undefined;
   }
 
-  /** The branches for the completion of a state or an invoked actor, which XState reports as an event. */
-  #readResult(
-    { source, event }: { readonly source: ChartState; readonly event: string },
-    node: AnyStateNode,
-    path: Path,
-  ): BranchList {
+  /** The branches for an event. XState also reports the completion of a state or an invoked actor as one. */
+  #readEvent(node: AnyStateNode, event: string, keys: Path): BranchList {
+    const source = this.#byNode.get(node) as ChartState;
+    const path = [...keysOfState(node), ...keys];
     return this.#readList(
       { source, trigger: { kind: 'on', event } },
       node.transitions.get(event) ?? [],
@@ -166,28 +162,15 @@ export class StateReader {
     );
   }
 
-  #readInvocations(node: AnyStateNode, source: ChartState): readonly BranchList[] {
-    const path = [...pathOf(node), 'invoke'];
-    return node.invoke.flatMap(({ id, onDone, onError }, position) => [
-      ...(onDone === undefined
-        ? []
-        : [
-            this.#readResult({ source, event: `xstate.done.actor.${id}` }, node, [
-              ...path,
-              position,
-              'onDone',
-            ]),
-          ]),
-      ...(onError === undefined
-        ? []
-        : [
-            this.#readResult({ source, event: `xstate.error.actor.${id}` }, node, [
-              ...path,
-              position,
-              'onError',
-            ]),
-          ]),
-    ]);
+  #readInvocations(node: AnyStateNode): readonly BranchList[] {
+    return node.invoke.flatMap((invoked, position) => {
+      const read = (key: 'onDone' | 'onError', event: string) =>
+        invoked[key] === undefined ? [] : [this.#readEvent(node, event, ['invoke', position, key])];
+      return [
+        ...read('onDone', `xstate.done.actor.${invoked.id}`),
+        ...read('onError', `xstate.error.actor.${invoked.id}`),
+      ];
+    });
   }
 
   #readList({ source, trigger }: Origin, transitions: Transitions, path: Path): BranchList {
@@ -333,10 +316,6 @@ export class StateReader {
       return [];
     });
   }
-}
-
-export function pathOf(node: AnyStateNode): Path {
-  return node.path.flatMap((key) => ['states', key]);
 }
 
 const targetsOf = ({ target = [] }: AnyTransitionDefinition) =>

@@ -16,7 +16,7 @@ import {
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import type { GeneratedFile } from './printer.ts';
-import { differences } from './write-files.ts';
+import { differences, isSame } from './write-files.ts';
 
 /** The result of a run whose files type-check. */
 export interface CachedRun {
@@ -66,8 +66,7 @@ export class RunCache {
       const [key, json = ''] = readFileSync(this.#path, 'utf8').split('\n');
       if (this.#inputs === null || key !== keyOf(this.#inputs, json)) return null;
       const run: CachedRun = JSON.parse(json);
-      const { missing, changed, stale } = differences(join(this.#root, 'generated'), run.files);
-      return missing.length + changed.length + stale.length === 0 ? run : null;
+      return isSame(differences(join(this.#root, 'generated'), run.files)) ? run : null;
     });
   }
 

@@ -6,49 +6,21 @@
 import { relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import {
-  type ArrowFunction,
   type CallExpression,
   type ClassDeclaration,
-  type EnumDeclaration,
   type FunctionDeclaration,
-  type FunctionExpression,
-  type Identifier,
-  type ImportDeclaration,
   type InterfaceDeclaration,
-  type MethodDeclaration,
   Node,
-  type ObjectLiteralExpression,
-  type ParameterDeclaration,
   Project,
   type SourceFile,
-  type SpreadAssignment,
   type Type,
   type TypeAliasDeclaration,
-  type TypeLiteralNode,
   ts,
   type VariableDeclaration,
 } from 'ts-morph';
 import type { Importable } from './printer.ts';
 
-export type {
-  ArrowFunction,
-  CallExpression,
-  EnumDeclaration,
-  FunctionDeclaration,
-  FunctionExpression,
-  Identifier,
-  ImportDeclaration,
-  InterfaceDeclaration,
-  MethodDeclaration,
-  ObjectLiteralExpression,
-  ParameterDeclaration,
-  SourceFile,
-  SpreadAssignment,
-  Type,
-  TypeAliasDeclaration,
-  TypeLiteralNode,
-  VariableDeclaration,
-};
+export type * from 'ts-morph';
 export { Node, ts };
 
 /** A doc comment: its text, and its tags in order. */
@@ -60,8 +32,8 @@ export interface Doc {
 /** A source location in the form that editors understand: 'spec/rules/log.ts:12'. */
 export type SourceLocation = string;
 
-/** The strict options of the repository, because generated code is type-checked with them. */
-const compilerOptions: ts.CompilerOptions = {
+/** The options with which the generator and the kit read any source. */
+export const baseOptions: ts.CompilerOptions = {
   target: ts.ScriptTarget.ES2023,
   lib: ['lib.es2023.d.ts'],
   module: ts.ModuleKind.ESNext,
@@ -69,6 +41,12 @@ const compilerOptions: ts.CompilerOptions = {
   allowImportingTsExtensions: true,
   noEmit: true,
   strict: true,
+  types: [],
+};
+
+/** The strict options of the repository, because generated code is type-checked with them. */
+const compilerOptions: ts.CompilerOptions = {
+  ...baseOptions,
   noUncheckedIndexedAccess: true,
   exactOptionalPropertyTypes: true,
   noImplicitReturns: true,
@@ -79,7 +57,6 @@ const compilerOptions: ts.CompilerOptions = {
   verbatimModuleSyntax: true,
   isolatedModules: true,
   skipLibCheck: true,
-  types: [],
 };
 
 /** The source files that contain charts. */
@@ -239,22 +216,6 @@ function byFirstName(rules: readonly FunctionDeclaration[]): ReadonlyMap<string,
   return first;
 }
 
-/** A syntax error, with its position. */
-export interface ParseError {
-  readonly at: number;
-  readonly text: string;
-}
-
-/** The syntax errors in source code, in order. */
-export function syntaxErrors(text: string): readonly ParseError[] {
-  const parsed = ts.createSourceFile('text.ts', text, ts.ScriptTarget.ES2023);
-  const { parseDiagnostics } = parsed as unknown as { readonly parseDiagnostics: readonly ts.Diagnostic[] };
-  return parseDiagnostics.map(({ start = 0, messageText }) => ({
-    at: start,
-    text: ts.flattenDiagnosticMessageText(messageText, ' '),
-  }));
-}
-
 /**
  * The exported types by name. If a name occurs twice, the first file wins, and an interface wins over an
  * alias.
@@ -342,6 +303,6 @@ export function callsIn(node: Node): readonly CallExpression[] {
   return node.getDescendantsOfKind(ts.SyntaxKind.CallExpression);
 }
 
-function byPath(left: SourceFile, right: SourceFile): number {
+export function byPath(left: SourceFile, right: SourceFile): number {
   return left.getFilePath() < right.getFilePath() ? -1 : 1;
 }

@@ -15,6 +15,7 @@ import { dirname, join } from 'node:path';
 import { repository } from '../build/repository.ts';
 import { nativeCompiler } from './native-compiler.ts';
 import type { GeneratedFile } from './printer.ts';
+import { writeFiles } from './write-files.ts';
 
 export interface TypeProblem {
   /** 'spec/rules/log.ts' */
@@ -35,25 +36,18 @@ const strict = join(repository, 'tools/build/strict.tsconfig.json');
  * The errors in spec/, with its machines. `root` is the folder that contains spec/. The compiler stores its
  * result in .cache/, so the next run checks only the files that an edit affects.
  */
-export function specProblems(root: string): Promise<readonly TypeProblem[]> {
-  const real = realpathSync(root);
-  const compilerOptions = { incremental: true, tsBuildInfoFile: join(real, '.cache/spec.tsbuildinfo') };
-  return check(real, { rootDir: real, compilerOptions, include: ['spec/**/*.ts'] });
-}
+export const specProblems = (root: string) => checkSpec(root, 'spec', []);
 
 /**
  * The errors in spec/, excluding the machines, whose XState types take most of the compiler's time. Like
  * `specProblems`, it is incremental.
  */
-export function ruleProblems(root: string): Promise<readonly TypeProblem[]> {
+export const ruleProblems = (root: string) => checkSpec(root, 'rules', ['spec/machines']);
+
+function checkSpec(root: string, cache: string, exclude: readonly string[]): Promise<readonly TypeProblem[]> {
   const real = realpathSync(root);
-  const compilerOptions = { incremental: true, tsBuildInfoFile: join(real, '.cache/rules.tsbuildinfo') };
-  return check(real, {
-    rootDir: real,
-    compilerOptions,
-    include: ['spec/**/*.ts'],
-    exclude: ['spec/machines'],
-  });
+  const compilerOptions = { incremental: true, tsBuildInfoFile: join(real, `.cache/${cache}.tsbuildinfo`) };
+  return check(real, { rootDir: real, compilerOptions, include: ['spec/**/*.ts'], exclude });
 }
 
 /** The errors that `files` would have in generated/. The folder itself is not changed. */
@@ -122,10 +116,8 @@ async function withCopy<Result>(
   const folder = realpathSync(mkdtempSync(join(parent, 'generated-')));
   try {
     symlinkSync(join(real, 'spec'), join(folder, 'spec'), 'junction');
-    for (const { path, text } of files.filter((file) => file.path.endsWith('.ts'))) {
-      mkdirSync(dirname(join(folder, 'generated', path)), { recursive: true });
-      writeFileSync(join(folder, 'generated', path), text);
-    }
+    const code = files.filter(({ path }) => path.endsWith('.ts'));
+    writeFiles(join(folder, 'generated'), code);
     return await run(folder);
   } finally {
     rmSync(created ?? folder, { recursive: true, force: true });

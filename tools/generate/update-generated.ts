@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Emitter } from './generate.ts';
 import type { GeneratedFile } from './printer.ts';
 import type { CachedRun, RunCache } from './run-cache.ts';
-import { type Difference, differences, writeFiles } from './write-files.ts';
+import { differenceLines, differences, isSame, writeFiles } from './write-files.ts';
 
 export interface Run {
   /** The folder that contains spec/ and generated/. */
@@ -32,12 +32,7 @@ export async function run(options: Run): Promise<0 | 1> {
     // `--check` fails on warnings, with a message that is not in the cache.
     const isUsable = cached !== null && !(isCheck && cached.unfinished !== '');
     const { files, unfinished } = isUsable ? cached : await generateAndSave(options);
-    const { missing, changed, stale } = isCheck ? differences(folder, files) : writeFiles(folder, files);
-    const lines = [
-      ...missing.map((path) => `${isCheck ? 'missing' : 'new'} generated/${path}`),
-      ...changed.map((path) => `changed generated/${path}`),
-      ...stale.map((path) => `${isCheck ? 'stale' : 'removed'} generated/${path}`),
-    ];
+    const lines = differenceLines(isCheck ? differences(folder, files) : writeFiles(folder, files), isCheck);
     for (const line of lines) print(line);
     const seconds = ((performance.now() - began) / 1000).toFixed(1);
     if (!isCheck)
@@ -73,8 +68,4 @@ async function generateAndSave({ root, isCheck, emitters, cache }: Run): Promise
   const problems = isTypeCheckSkipped ? await generatedProblems(root, files).catch(() => null) : [];
   if (problems?.length === 0) cache.save(result);
   return result;
-}
-
-function isSame({ missing, changed, stale }: Difference): boolean {
-  return missing.length + changed.length + stale.length === 0;
 }

@@ -1,5 +1,6 @@
 /** Runs a function after each change of the specification, never twice at the same time. */
 
+import { spawn } from 'node:child_process';
 import { type FSWatcher, readdirSync, watch } from 'node:fs';
 import { join } from 'node:path';
 
@@ -52,4 +53,15 @@ export function watchSpec(folder: string, run: () => Promise<void>): Watch {
       for (const watcher of watchers) watcher.close();
     },
   };
+}
+
+/**
+ * `--watch`: runs Node.js with `words`, now and after each change in the spec/ of `root`. Each run needs a
+ * new process, because Node.js never reloads an imported module.
+ */
+export function generateOnChange(root: string, words: readonly string[]): Promise<void> {
+  console.log('Watching spec/. Press Ctrl+C to stop.');
+  const generate = () =>
+    new Promise<void>((resolve) => spawn(process.execPath, words, { stdio: 'inherit' }).on('exit', resolve));
+  return watchSpec(join(root, 'spec'), generate).ended;
 }

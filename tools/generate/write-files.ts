@@ -11,6 +11,21 @@ export interface Difference {
   readonly stale: readonly string[];
 }
 
+/** One line per file that differs. `isCheck` is true if the folder was only compared. */
+export function differenceLines(
+  { missing, changed, stale }: Difference,
+  isCheck: boolean,
+): readonly string[] {
+  return [
+    ...missing.map((path) => `${isCheck ? 'missing' : 'new'} generated/${path}`),
+    ...changed.map((path) => `changed generated/${path}`),
+    ...stale.map((path) => `${isCheck ? 'stale' : 'removed'} generated/${path}`),
+  ];
+}
+
+export const isSame = ({ missing, changed, stale }: Difference) =>
+  missing.length + changed.length + stale.length === 0;
+
 const ownsAll = (_path: string) => true;
 
 /** By default the generator owns the whole folder, so every file that it no longer generates is stale. */

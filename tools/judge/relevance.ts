@@ -29,11 +29,8 @@ export class Relevance<Input, Output> {
 
   /** True if no operation of the partition depends on this operation, whose outcome is known. */
   isUnseen(operation: number): boolean {
-    const known = this.#unseen[operation];
-    if (known !== undefined) return known;
-    const isUnseen = !this.#hasDependent(operation);
-    this.#unseen[operation] = isUnseen;
-    return isUnseen;
+    this.#unseen[operation] ??= !this.#hasDependent(operation);
+    return this.#unseen[operation];
   }
 
   /**

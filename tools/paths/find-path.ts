@@ -3,7 +3,7 @@
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { closestName } from '../../runtime/raft/closest-name.ts';
 import type { ChildOf } from '../../spec/machines/child-chart.ts';
-import { nodesOf } from '../lib/chart/branch-table.ts';
+import { nodesOf } from '../lib/chart/state-nodes.ts';
 import type { Edge } from './lockstep.ts';
 import { type Path, ShortestPaths } from './shortest-paths.ts';
 import { explore, type FoundEdge, type Graph } from './state-graph.ts';
@@ -19,44 +19,20 @@ export function findPath<State, Image>(
   graphs: readonly Graph<State, Image>[],
   isReached: (edge: Edge<Image>) => boolean,
 ): FoundPath<State, Image> | null {
-  let searches = graphs.map((graph) => new Search(graph));
-  while (searches.length > 0) {
-    const nearest = searches.reduce((one, other) => (other.depth < one.depth ? other : one));
-    const edge = nearest.take();
-    if (edge === null) searches = searches.filter((search) => search !== nearest);
-    else if (isReached(edge)) return { graph: nearest.graph, path: nearest.shortest.pathTo(edge) };
-  }
-  return null;
-}
-
-class Search<State, Image> {
-  readonly graph: Graph<State, Image>;
-  readonly shortest = new ShortestPaths<Image>();
-  readonly #edges: Iterator<FoundEdge<Image>>;
-  #next: FoundEdge<Image> | null;
-
-  constructor(graph: Graph<State, Image>) {
-    this.graph = graph;
-    this.#edges = explore(graph.model, graph.bounds);
-    this.#next = this.#read();
-  }
-
-  /** The depth of the next edge, or 0 if there is none, so that a finished search is picked and removed. */
-  get depth(): number {
-    return this.#next?.depth ?? 0;
-  }
-
-  take(): FoundEdge<Image> | null {
-    const edge = this.#next;
-    if (edge === null) return null;
-    this.shortest.record(edge);
-    this.#next = this.#read();
-    return edge;
-  }
-
-  #read(): FoundEdge<Image> | null {
-    const { done, value } = this.#edges.next();
-    return done === true ? null : value;
+  let searches = graphs.map((graph) => {
+    const edges = explore(graph.model, graph.bounds);
+    return { graph, edges, next: edges.next(), shortest: new ShortestPaths<Image>() };
+  });
+  for (;;) {
+    searches = searches.filter(({ next }) => !next.done);
+    if (searches.length === 0) return null;
+    const nearest = searches.reduce((one, other) =>
+      other.next.value.depth < one.next.value.depth ? other : one,
+    );
+    const edge: FoundEdge<Image> = nearest.next.value;
+    nearest.shortest.record(edge);
+    if (isReached(edge)) return { graph: nearest.graph, path: nearest.shortest.pathTo(edge) };
+    nearest.next = nearest.edges.next();
   }
 }
 

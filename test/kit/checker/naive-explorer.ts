@@ -3,8 +3,12 @@
  * message is kept, every loss is a step, and time passes in ticks of a millisecond.
  */
 
-import { type ActorState, unstarted } from '../../../tools/kit/checker/actor-state.ts';
-import type { Message, SystemEvent } from '../../../tools/kit/checker/system-event.ts';
+import {
+  type ActorState,
+  type Message,
+  type SystemEvent,
+  unstarted,
+} from '../../../tools/kit/checker/actor-state.ts';
 import { type RandomSystem, rejected, resolved } from './random-system.ts';
 
 export type Locals = Readonly<Record<string, ActorState>>;

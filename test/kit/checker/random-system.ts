@@ -1,10 +1,9 @@
 /** Generates small systems whose actors follow random tables. They run without XState, which is faster. */
 
 import type { AnyMachineSnapshot, AnyStateMachine } from 'xstate';
-import type { ActorState, Timer } from '../../../tools/kit/checker/actor-state.ts';
+import type { ActorState, SystemEvent, Timer } from '../../../tools/kit/checker/actor-state.ts';
 import type { Network, System } from '../../../tools/kit/checker/system.ts';
 import type { Behaviour, SystemStep } from '../../../tools/kit/checker/system-behaviour.ts';
-import type { SystemEvent } from '../../../tools/kit/checker/system-event.ts';
 import type { SeededRandom } from '../../../tools/lib/seeded-random.ts';
 
 export const resolved = 'xstate.done.actor.call';

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { visibleText } from '../../../runtime/raft/trace/visible-text.ts';
 import type { ClientSettings } from '../../../runtime/server/command-line/client/client-settings.ts';
 import { ClusterClient, tryEndpoints } from '../../../runtime/server/command-line/client/cluster-client.ts';
-import { padded } from '../../lib/terminal/text-width.ts';
+import { columns } from '../admin/admin-tables.ts';
 import { durationText } from '../top/table.ts';
 
 export interface UpgradeSettings extends ClientSettings {
@@ -49,15 +49,11 @@ export async function upgrade({ order, ...settings }: UpgradeSettings): Promise<
 
 export function linesOf(report: Report): readonly string[] {
   const { version, members } = report;
-  const rows = [['MEMBER', 'RAFTCHART', 'SUPPORTS'], ...members.map(rowOf)];
-  const widths = [0, 1, 2].map((column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
-  const table = rows.map((row) =>
-    row.map((text, column) => padded(text, widths[column] as number)).join('  '),
-  );
+  const table = columns(['MEMBER', 'RAFTCHART', 'SUPPORTS'], members.map(rowOf));
   return [
     `Version ${version} is in use.`,
     '',
-    ...table.map((line) => visibleText(line.trimEnd())),
+    ...table.map((line) => line.trimEnd()),
     '',
     ...nextLines(report).map(visibleText),
   ];

@@ -4,7 +4,7 @@
  */
 
 import type { Guard } from '../../lib/chart/guard.ts';
-import { type Branch, type Chart, type ChartState, lineage } from '../chart.ts';
+import { type Branch, type Chart, type ChartState, lineage, stateKey, triggerKey } from '../chart.ts';
 
 const EVERY_STATE = 'everyState';
 
@@ -23,7 +23,7 @@ function boxOf(state: ChartState): Box {
   const isEverywhere = state.parent === undefined;
   return {
     id: idOf(state),
-    title: isEverywhere ? 'in every state' : keyOf(state),
+    title: isEverywhere ? 'in every state' : stateKey(state),
     citation: state.citation,
     isInitial: state.parent?.initial === state,
     isFinal: state.kind === 'final',
@@ -35,9 +35,6 @@ function boxOf(state: ChartState): Box {
 
 const idOf = ({ path }: ChartState) => (path === '' ? EVERY_STATE : path);
 
-/** The last segment of a state's path: 'hearing' for 'follower.hearing'. */
-const keyOf = ({ path }: ChartState) => path.split('.').at(-1) ?? '';
-
 const marks = { after: 'timer', on: 'event', always: 'always' } as const;
 
 /** All branches of a state: first those of timers, then of events, then `always`. */
@@ -46,11 +43,6 @@ function branchesOf({ lists }: ChartState) {
   return (['after', 'on', 'always'] as const).flatMap((kind) =>
     branches.filter(({ trigger }) => trigger.kind === kind).map((branch) => ({ branch, mark: marks[kind] })),
   );
-}
-
-function triggerOf({ trigger }: Branch): string {
-  if (trigger.kind === 'always') return 'always';
-  return trigger.kind === 'on' ? trigger.event : trigger.timer;
 }
 
 /** True if the branch is drawn as an arrow: it leaves the role, or goes from one child of it to another. */
@@ -68,7 +60,7 @@ function linesOf(state: ChartState): readonly BoxLine[] {
   };
   add('entry', 'entry', namedOf(state.entry));
   for (const { branch, mark } of branchesOf(state)) {
-    if (!isArrow(branch)) add(mark, triggerOf(branch), effectsOf(branch));
+    if (!isArrow(branch)) add(mark, triggerKey(branch.trigger), effectsOf(branch));
   }
   add('exit', 'exit', namedOf(state.exit));
   return [...lines.values()].filter((line) => line.effects.length > 0);
@@ -84,7 +76,7 @@ function effectsOf({
   actions,
   looksAgain,
 }: Branch): readonly Effect[] {
-  const where = target === undefined ? '' : target === source ? '↻' : `→ ${keyOf(target)}`;
+  const where = target === undefined ? '' : target === source ? '↻' : `→ ${stateKey(target)}`;
   const named = [...actions, ...(looksAgain ? ['again'] : [])].join(', ');
   const condition = trigger.kind === 'always' ? guardText(guard) : '';
   const text = [condition, named, where].filter((part) => part !== '').join(' ');
@@ -99,7 +91,7 @@ function arrowsOf(state: ChartState): readonly Arrow[] {
   return branchesOf(state)
     .filter(({ branch }) => isArrow(branch))
     .map(({ branch, mark }) => {
-      const trigger = mark === 'always' ? '' : triggerOf(branch);
+      const trigger = mark === 'always' ? '' : triggerKey(branch.trigger);
       const text = [trigger, guardText(branch.guard)].filter((part) => part !== '').join(' ');
       return {
         from: idOf(state),

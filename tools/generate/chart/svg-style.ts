@@ -3,20 +3,9 @@
  * SVG viewers do not support CSS variables.
  */
 
-interface Palette {
-  readonly page: string;
-  readonly frame: string;
-  readonly role: string;
-  readonly child: string;
-  readonly text: string;
-  readonly quiet: string;
-  readonly event: string;
-  readonly timer: string;
-  readonly always: string;
-  readonly final: string;
-}
+type Palette = Readonly<typeof light>;
 
-const light: Palette = {
+const light = {
   page: '#ffffff',
   frame: '#c3ccd6',
   role: '#f5f8fc',

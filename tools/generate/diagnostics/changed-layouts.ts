@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { LAYOUTS_FILE } from '../codec/emit-codec.ts';
 import type { GeneratedFile } from '../printer.ts';
 import type { Refusal } from '../refusal.ts';
-import type { Sources } from './spec-sources.ts';
+import { positionAt, type Sources } from './spec-sources.ts';
 
 const RELEASED_FILE = 'spec/released-layouts.txt';
 
@@ -138,7 +138,7 @@ function locationOf(sources: Sources, type: string, field: string): string {
     const start = text.search(new RegExp(`export interface ${type}\\b`));
     if (start === -1) continue;
     const inside = field === '' ? -1 : text.slice(start).search(new RegExp(`\\breadonly ${field}\\b`));
-    return `${path}:${text.slice(0, start + Math.max(inside, 0)).split('\n').length}`;
+    return positionAt(path, text, start + Math.max(inside, 0)).location;
   }
   return 'spec/messages.ts:1';
 }

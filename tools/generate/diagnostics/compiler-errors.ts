@@ -1,17 +1,19 @@
 /** Reports the errors of the TypeScript compiler in its own words, with file, line and column. */
 
 import type { Refusals } from '../refusal.ts';
-import { syntaxErrors } from '../spec-source.ts';
+import { ts } from '../spec-source.ts';
 import type { TypeProblem } from '../type-check.ts';
 import { refuseGlobal } from './impure-code.ts';
 import { positionAt } from './spec-sources.ts';
 
 /** Reports only the first syntax error of the file, because the later ones usually follow from it. */
 export function refuseSyntaxError(path: string, text: string, refusals: Refusals): void {
-  const [first] = syntaxErrors(text);
+  const parsed = ts.createSourceFile('text.ts', text, ts.ScriptTarget.ES2023);
+  const [first] = (parsed as unknown as { readonly parseDiagnostics: ts.Diagnostic[] }).parseDiagnostics;
   if (first === undefined) return;
-  const { location, column } = positionAt(path, text, first.at);
-  refusals.add(location, `Syntax error: ${first.text}`, '', { column, rank: 'cause' });
+  const { location, column } = positionAt(path, text, first.start ?? 0);
+  const message = ts.flattenDiagnosticMessageText(first.messageText, ' ');
+  refusals.add(location, `Syntax error: ${message}`, '', { column, rank: 'cause' });
 }
 
 /** The compiler's codes for a name, member or module that is missing, declared twice, or only a type. */

@@ -3,6 +3,7 @@
 import { realpathSync } from 'node:fs';
 import { relative } from 'node:path';
 import { closestName } from '../../../runtime/raft/closest-name.ts';
+import { keysOfState } from '../../lib/chart/state-nodes.ts';
 import type { ChartSyntax } from '../chart-syntax.ts';
 import { type Refusal, sameAt } from '../refusal.ts';
 import type { ChartSource, Node, SourceFile } from '../spec-source.ts';
@@ -129,10 +130,7 @@ interface Line {
 
 /** Converts a state id to its path of keys in the chart: ['states', 'leader'] for 'server.leader'. */
 export function pathOf(id: string): readonly string[] {
-  return id
-    .split('.')
-    .slice(1)
-    .flatMap((key) => ['states', key]);
+  return keysOfState({ path: id.split('.').slice(1) });
 }
 
 /** The lines with the transitions of a state, excluding those of its substates. */

@@ -1,6 +1,6 @@
 /** Prints generated functions, with the parameters that they share, and their calls of rules. */
 
-import { type Branch, type Chart, listOf, type Rule } from '../chart.ts';
+import { type Branch, type Chart, listOf } from '../chart.ts';
 import type { Printer } from '../printer.ts';
 import { namesOf } from './names.ts';
 
@@ -80,43 +80,24 @@ function parentOf({ parent }: Chart, printer: Printer): Parameters {
 
 type EventArgument = 'event' | 'undefined';
 
-interface RuleCall {
-  readonly chart: Chart;
-  readonly printer: Printer;
-  readonly name: string;
-  readonly event: EventArgument;
-}
-
 /** `event` is 'undefined' for entry and exit actions, timers and eventless transitions, which have none. */
 export function callAction(chart: Chart, printer: Printer, name: string, event: EventArgument): string {
-  return callRule({ chart, printer, name, event }, false);
+  return callRule(chart, printer, name, [event, 'effects']);
 }
 
 /** Guards get no effects, because they only decide. */
 export function callGuard(chart: Chart, printer: Printer, name: string, event: EventArgument): string {
-  return callRule({ chart, printer, name, event }, true);
+  return callRule(chart, printer, name, [event]);
 }
 
-function callRule({ chart, printer, name, event }: RuleCall, isGuard: boolean): string {
-  const rule = ruleNamed(chart, name);
-  const parent = chart.parent === undefined ? [] : [chart.parent.name];
-  const args = [chart.name, event, ...(isGuard ? [] : ['effects']), ...parent].slice(0, rule.arity);
-  return `${printer.value(rule.symbol)}(${args.join(', ')})`;
-}
-
-function ruleNamed(chart: Chart, name: string): Rule {
+function callRule(chart: Chart, printer: Printer, name: string, between: readonly string[]): string {
   const rule = chart.rules.get(name);
-  if (rule === undefined) throw new RuleMissing(name);
-  return rule;
-}
-
-/** The checks refuse unknown rules, so this error is a bug in the generator. */
-class RuleMissing extends Error {
-  override readonly name = 'RuleMissing';
-
-  constructor(rule: string) {
-    super(
-      `Cannot print a call of '${rule}': no file under spec/rules exports it. Please report this generator bug.`,
+  // The checks refuse unknown rules, so this error is a bug in the generator.
+  if (rule === undefined)
+    throw new RangeError(
+      `Cannot print a call of '${name}': no file under spec/rules exports it. Please report this generator bug.`,
     );
-  }
+  const parent = chart.parent === undefined ? [] : [chart.parent.name];
+  const args = [chart.name, ...between, ...parent].slice(0, rule.arity);
+  return `${printer.value(rule.symbol)}(${args.join(', ')})`;
 }

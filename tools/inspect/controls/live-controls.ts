@@ -1,9 +1,8 @@
 /** Controls a live cluster: kills and pauses its processes, cuts its links, sends it requests. */
 
 import type { ProcessFaults } from '../../../runtime/server/command-line/start/local-cluster.ts';
+import { isCut, partitionNote } from '../protocol/cut-links.ts';
 import type { ClusterNote, Partition } from '../protocol/inspection.ts';
-import { partitionNote } from '../protocol/partition-note.ts';
-import { isCut } from '../timeline/is-cut.ts';
 import { type LiveCommand, parseLiveCommand } from './live-command.ts';
 import { type ControlledServer, put, read, requestFault, UnreachableServerError } from './server-requests.ts';
 

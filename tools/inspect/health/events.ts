@@ -1,5 +1,6 @@
 /** Derives events, such as leader changes, from consecutive samples. */
 
+import { memoized } from '../../lib/cache.ts';
 import { DOWN_MS, type HealthSample, type MemberSample } from './sample.ts';
 import { duration } from './time-words.ts';
 import { counted } from './words.ts';
@@ -13,15 +14,8 @@ export interface HealthEvent {
 
 const NO_OUTAGE = 'the others kept serving';
 
-/** A cache: the view renders every second, even without a new sample. */
-const known = new WeakMap<readonly HealthSample[], readonly HealthEvent[]>();
-
-/** Newest first. */
-export function eventsIn(samples: readonly HealthSample[]): readonly HealthEvent[] {
-  const events = known.get(samples) ?? findEvents(samples);
-  known.set(samples, events);
-  return events;
-}
+/** Newest first. Cached, because the view renders every second, even without a new sample. */
+export const eventsIn = memoized(findEvents);
 
 function findEvents(samples: readonly HealthSample[]): readonly HealthEvent[] {
   let led = samples[0];

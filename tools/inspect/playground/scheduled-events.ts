@@ -7,6 +7,7 @@ import { delays } from '../../../generated/delays.ts';
 import { type NodeId, timerLengthMs } from '../../../generated/vocabulary.ts';
 import type { ScenarioCluster } from '../../check/scenario/scenario-cluster.ts';
 import type { InFlight } from '../../check/scenario/scenario-network.ts';
+import { getOrInsert } from '../../lib/cache.ts';
 import { timerKey, timerKeyOf } from '../../lib/chart/child-and-timer-names.ts';
 import { SeededRandom } from '../../lib/seeded-random.ts';
 import type { TraceLine } from '../protocol/inspection.ts';
@@ -60,8 +61,7 @@ export class Schedule {
     if (line.kind === 'life') this.#forget(server);
     if (line.kind !== 'step') return;
     const event = line.event as { readonly type: string; readonly timer?: string; readonly id?: string };
-    const timers = this.#timers.get(server) ?? new Map<string, number>();
-    this.#timers.set(server, timers);
+    const timers = getOrInsert(this.#timers, server, () => new Map());
     if (event.type === 'EntriesSaved') this.#writes.delete(server);
     timers.delete(timerKeyOf(event) ?? '');
     for (const [effect, ...given] of line.orders as readonly (readonly string[])[]) {
@@ -163,9 +163,7 @@ export class Schedule {
   }
 
   #stream(name: string): SeededRandom {
-    const known = this.#streams.get(name) ?? this.#random.fork(name);
-    this.#streams.set(name, known);
-    return known;
+    return getOrInsert(this.#streams, name, () => this.#random.fork(name));
   }
 }
 

@@ -158,20 +158,14 @@ function displayState(config: Config, path: string, rows: readonly Branch[]): Co
       given,
       rows.filter((row) => row.state === path && row.on === trigger),
     );
+  const childOf = (name: string, state: unknown) =>
+    displayState(state as Config, path === '' ? name : `${path}.${name}`, rows);
   return {
     ...rest,
-    ...(always === undefined ? {} : { always: listOf('always', always) }),
-    ...(on === undefined ? {} : { on: mapped(on, listOf) }),
-    ...(after === undefined
-      ? {}
-      : { after: mapped(after, (delay, given) => listOf(`after ${delay}`, given)) }),
-    ...(states === undefined
-      ? {}
-      : {
-          states: mapped(states, (name, state) =>
-            displayState(state as Config, path === '' ? name : `${path}.${name}`, rows),
-          ),
-        }),
+    always: always && listOf('always', always),
+    on: on && mapped(on, listOf),
+    after: after && mapped(after, (delay, given) => listOf(`after ${delay}`, given)),
+    states: states && mapped(states, childOf),
   };
 }
 

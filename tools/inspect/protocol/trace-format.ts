@@ -5,6 +5,7 @@ import {
   type IncidentLine,
   TRACE_VERSION,
 } from '../../../runtime/raft/trace/trace-lines.ts';
+import { getOrInsert } from '../../lib/cache.ts';
 import { countEntries, formatMessage } from '../../trace/format-message.ts';
 import {
   fieldsOf,
@@ -15,8 +16,8 @@ import {
   WHAT_WRITES_TRACES,
 } from '../../trace/line-kinds.ts';
 import type { ConvertLine } from '../../trace/old-formats.ts';
+import { partitionNote } from './cut-links.ts';
 import type { ClusterNote, Inspection, TracedMoment, TraceLine } from './inspection.ts';
-import { partitionNote } from './partition-note.ts';
 import { ServerTrace } from './server-trace.ts';
 
 export interface TraceFormat {
@@ -103,9 +104,7 @@ class ClusterLines implements TraceFormat {
     const line = checked(given, isTraceLine);
     if (isServerLine(line)) {
       const server = line.server ?? 'server';
-      const trace = this.#traces.get(server) ?? new ServerTrace(server);
-      this.#traces.set(server, trace);
-      return trace.take(line);
+      return getOrInsert(this.#traces, server, () => new ServerTrace(server)).take(line);
     }
     if (line.kind === 'cluster') return [];
     const note = noteOf(line);

@@ -1,7 +1,7 @@
 /** The periods in which servers were cut off from others. */
 
+import { isCut } from '../protocol/cut-links.ts';
 import type { Partition } from '../protocol/inspection.ts';
-import { isCut } from '../timeline/is-cut.ts';
 import type { CutOff } from './what-happened.ts';
 
 type OpenCutOff = { -readonly [Name in keyof CutOff]: CutOff[Name] };

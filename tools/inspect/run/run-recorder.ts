@@ -1,5 +1,6 @@
 /** Derives the history of a run from the moments of a timeline, one at a time. */
 
+import { getOrInsert } from '../../lib/cache.ts';
 import type { Moment } from '../timeline/moment.ts';
 import type { Timeline } from '../timeline/timeline.ts';
 import { ClientRequests } from './client-requests.ts';
@@ -52,9 +53,7 @@ export class RunRecorder {
   }
 
   #recordOf(server: string): ServerRecord {
-    const record = this.servers.get(server) ?? new ServerRecord(server);
-    this.servers.set(server, record);
-    return record;
+    return getOrInsert(this.servers, server, () => new ServerRecord(server));
   }
 
   #wordsOf(moment: Moment): Words {

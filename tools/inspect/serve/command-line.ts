@@ -24,6 +24,8 @@ export interface InspectSettings {
   readonly allowFaults: boolean;
 }
 
+type Switches = Pick<InspectSettings, 'stately' | 'statelyValues' | 'watch' | 'allowFaults'>;
+
 const DEFAULT_PORT = 2390;
 
 const SECOND_INSPECTOR = 'Start a second inspector, with another --port.';
@@ -62,24 +64,8 @@ export function inspectCommand(): Command {
 /** Throws an Error that says which flag is wrong. */
 export function readCommandLine(args: readonly string[], command = inspectCommand()): InspectSettings {
   command.parse(args, { from: 'user' });
-  const {
-    hosts,
-    port,
-    stately = false,
-    statelyValues = false,
-    watch = false,
-    allowFaults = false,
-    ...flags
-  } = command.opts<
-    ClientFlags & {
-      readonly hosts?: string;
-      readonly port: string;
-      readonly stately?: boolean;
-      readonly statelyValues?: boolean;
-      readonly watch?: boolean;
-      readonly allowFaults?: boolean;
-    }
-  >();
+  const flags = command.opts<ClientFlags & Partial<Switches> & { hosts?: string; port: string }>();
+  const { hosts, port, stately = false, statelyValues = false, watch = false, allowFaults = false } = flags;
   const traces = command.args;
   const { endpoints, scheme, user, tls } = clientSettings(flags);
   const isDefault = flags.endpoints === undefined;

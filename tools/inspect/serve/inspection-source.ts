@@ -14,22 +14,18 @@ export interface SourceDependencies {
 
 export class InspectionSource {
   readonly #dependencies: SourceDependencies;
-  readonly #buffer: MessageBuffer;
+  readonly buffer: MessageBuffer;
   #isRenewing = false;
 
   constructor(dependencies: SourceDependencies) {
     this.#dependencies = dependencies;
-    this.#buffer = new MessageBuffer(dependencies.bounds);
-  }
-
-  get buffer(): MessageBuffer {
-    return this.#buffer;
+    this.buffer = new MessageBuffer(dependencies.bounds);
   }
 
   publish(message: Inspection): void {
     const text = this.#keep(message);
     for (const page of this.#dependencies.pages) page.send(this, text);
-    if (this.#buffer.isFull) this.#dropOlder(message);
+    if (this.buffer.isFull) this.#dropOlder(message);
   }
 
   /**
@@ -39,7 +35,7 @@ export class InspectionSource {
    */
   begin(messages: readonly Inspection[], isSeamless: boolean): void {
     this.#isRenewing = false;
-    this.#buffer.clear();
+    this.buffer.clear();
     const texts = messages.map((message) => this.#keep(message));
     for (const page of this.#dependencies.pages) {
       if (page.hasMissed(this)) page.begin(this, texts);
@@ -57,13 +53,13 @@ export class InspectionSource {
     if (this.#dependencies.renew !== undefined) return this.#renew();
     page.begin(
       this,
-      this.#buffer.essentials().map(({ text }) => text),
+      this.buffer.essentials().map(({ text }) => text),
     );
   }
 
   #keep(message: Inspection): string {
     const text = JSON.stringify(message);
-    this.#buffer.add(bufferedMessage(message, text, this.#dependencies.nextSequence()));
+    this.buffer.add(bufferedMessage(message, text, this.#dependencies.nextSequence()));
     return text;
   }
 
@@ -73,8 +69,8 @@ export class InspectionSource {
    */
   #dropOlder(latest: Inspection): void {
     if (this.#dependencies.renew !== undefined && !this.#isRenewing) return this.#renew();
-    if (this.#isRenewing && this.#buffer.all.length < 2 * this.#dependencies.bounds.messages) return;
-    const count = this.#buffer.dropOlderHalf();
+    if (this.#isRenewing && this.buffer.all.length < 2 * this.#dependencies.bounds.messages) return;
+    const count = this.buffer.dropOlderHalf();
     const timeMs = latest.type === '@raftchart.note' ? latest.timeMs : Number(latest.createdAt);
     this.#keep({ type: '@raftchart.note', timeMs, note: { kind: 'dropped', server: null, count } });
   }

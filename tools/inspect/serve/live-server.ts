@@ -21,6 +21,8 @@ export interface LiveServerOptions {
 const RETRY_MS = 250;
 
 export class LiveServer {
+  readonly endpoint: string;
+  readonly client: ClusterClient | undefined;
   readonly #options: LiveServerOptions;
   readonly #source: InspectionSource;
   readonly #ending = new AbortController();
@@ -38,6 +40,8 @@ export class LiveServer {
 
   constructor(options: LiveServerOptions) {
     this.#options = options;
+    this.endpoint = options.server.endpoint;
+    this.client = options.server.client;
     this.#name = options.server.name ?? options.server.endpoint;
     this.#source = options.hub.open(() => this.#renew());
     void this.#follow();
@@ -47,16 +51,8 @@ export class LiveServer {
     return this.#name;
   }
 
-  get endpoint(): string {
-    return this.#options.server.endpoint;
-  }
-
   get ids(): ReadonlyMap<string, string> {
     return this.#ids;
-  }
-
-  get client(): ClusterClient | undefined {
-    return this.#options.server.client;
   }
 
   /** Also removes the stored messages of the server. */

@@ -1,5 +1,6 @@
 /** Whether a server was running, paused or down at each moment. */
 
+import type { ClusterNote } from '../protocol/inspection.ts';
 import { ValueHistory } from './value-history.ts';
 
 export type AvailabilityState = 'up' | 'down' | 'paused';
@@ -19,24 +20,16 @@ export class Availability {
     return this.#states.at(number) ?? 'up';
   }
 
-  pause(number: number, timeMs: number): void {
-    this.#change('paused', number, timeMs);
-  }
-
-  stop(number: number, timeMs: number): void {
-    this.#change('down', number, timeMs);
-  }
-
-  resume(number: number): void {
-    this.#states.add(number, 'up');
-  }
-
-  /**
-   * Handles the note that the server has started. Normally its next step marks it as up, so this only has an
-   * effect if that step arrived before the note.
-   */
-  start(number: number): void {
-    if (this.#lastStep > this.#states.lastChangeAt(number)) this.#states.add(number, 'up');
+  /** Records a note about the server. */
+  note(kind: ClusterNote['note']['kind'], number: number, timeMs: number): void {
+    if (kind === 'down' || kind === 'pause') {
+      this.#states.add(number, kind === 'down' ? 'down' : 'paused');
+      this.#changedMs = timeMs;
+    }
+    // After a start, the server's next step normally marks it as up. So the note only has an effect if that
+    // step arrived before it.
+    const hasStarted = kind === 'up' && this.#lastStep > this.#states.lastChangeAt(number);
+    if (hasStarted || kind === 'resume') this.#states.add(number, 'up');
   }
 
   /**
@@ -55,10 +48,5 @@ export class Availability {
 
   forgetBefore(number: number): void {
     this.#states.forgetBefore(number);
-  }
-
-  #change(state: AvailabilityState, number: number, timeMs: number): void {
-    this.#states.add(number, state);
-    this.#changedMs = timeMs;
   }
 }

@@ -26,7 +26,7 @@ export interface BriefStep {
   readonly after: StepLine['after'];
 }
 
-interface BriefEvent {
+export interface BriefEvent {
   readonly type: string;
   readonly timer?: string;
   readonly id?: string;

@@ -1,5 +1,6 @@
 /** Tracks each message from the moment at which it is sent to the moment at which it arrives or is lost. */
 
+import { getOrInsert } from '../../lib/cache.ts';
 import { MessageMatcher } from '../../trace/message-matcher.ts';
 import type { BriefMessage, EntryRange, SentMessage } from './brief-message.ts';
 import { firstFrom } from './sorted.ts';
@@ -106,10 +107,7 @@ export class Flights {
   }
 
   #matcherOf(from: string, to: string): MessageMatcher<Flight> {
-    const link = `${from} ${to}`;
-    const matcher = this.#matchers.get(link) ?? new MessageMatcher();
-    this.#matchers.set(link, matcher);
-    return matcher;
+    return getOrInsert(this.#matchers, `${from} ${to}`, () => new MessageMatcher());
   }
 }
 

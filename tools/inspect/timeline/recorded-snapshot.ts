@@ -3,6 +3,7 @@
  */
 
 import type { StepLine } from '../../../runtime/raft/trace/trace-lines.ts';
+import { memoized } from '../../lib/cache.ts';
 import type { KnownView } from '../protocol/inspection.ts';
 import type { BriefStep } from './brief-step.ts';
 import type { Snapshot } from './moment.ts';
@@ -57,21 +58,8 @@ export class RecordedSnapshot implements Snapshot {
   }
 }
 
-const stopped = new WeakMap<Snapshot, Snapshot>();
-
 /** The state of an actor whose process is down: only the term, the vote and the log persist. */
-export function stoppedSnapshot(last: Snapshot): Snapshot {
-  const known = stopped.get(last);
-  if (known !== undefined) return known;
-  const { context, view } = last;
+export const stoppedSnapshot = memoized(({ context, view }: Snapshot): Snapshot => {
   const disk = view === null ? null : { ...view, role: 'down', leaderId: null, followers: {} };
-  const snapshot: Snapshot = {
-    value: '',
-    context: disk ?? context,
-    status: 'stopped',
-    view: disk,
-    lines: [],
-  };
-  stopped.set(last, snapshot);
-  return snapshot;
-}
+  return { value: '', context: disk ?? context, status: 'stopped', view: disk, lines: [] };
+});

@@ -27,8 +27,10 @@ export class TimerHistory {
 
   /** Applies a trace line that is not a step. `number` is the moment that the line belongs to. */
   take(line: TraceLine, timeMs: number, number: number): void {
-    if (line.kind === 'life') for (const timer of this.#running.keys()) this.#set(timer, NEVER, number);
-    if (line.kind === 'gap') this.#take(line.timers, timeMs, number);
+    if (line.kind !== 'life' && line.kind !== 'gap') return;
+    for (const timer of this.#running.keys()) this.#set(timer, NEVER, number);
+    // A gap line lists all running timers, and replaces what was known.
+    if (line.kind === 'gap') for (const timer of line.timers) this.#set(timer, timeMs, number);
   }
 
   /** Applies the changes of a step. */
@@ -51,12 +53,6 @@ export class TimerHistory {
 
   forgetBefore(number: number): void {
     for (const starts of this.#starts.values()) starts.forgetBefore(number);
-  }
-
-  /** A gap line lists all running timers, and replaces what was known. */
-  #take(timers: readonly string[], sinceMs: number, number: number): void {
-    for (const timer of this.#running.keys()) this.#set(timer, NEVER, number);
-    for (const timer of timers) this.#set(timer, sinceMs, number);
   }
 
   #set(timer: string, sinceMs: number, number: number): void {

@@ -5,6 +5,7 @@
  */
 
 import type { TracedMessage } from '../../trace/message-key.ts';
+import { isCut } from '../protocol/cut-links.ts';
 import type {
   ActorInspection,
   ClusterNote,
@@ -16,11 +17,10 @@ import type {
 } from '../protocol/inspection.ts';
 import { viewAfter } from '../protocol/server-trace.ts';
 import { type Actor, ActorRecord } from './actor-record.ts';
-import type { Availability, AvailabilityState } from './availability.ts';
+import type { AvailabilityState } from './availability.ts';
 import { type BriefMessage, sentMessage } from './brief-message.ts';
 import { type BriefStep, briefStep } from './brief-step.ts';
 import { Flights } from './flights.ts';
-import { isCut } from './is-cut.ts';
 import type { Moment, Snapshot } from './moment.ts';
 import { type RecordedLine, RecordedSnapshot, stoppedSnapshot } from './recorded-snapshot.ts';
 import { Retention } from './retention.ts';
@@ -248,24 +248,12 @@ export class Timeline {
     const actor = 'server' in note && !('isUnnamed' in note) ? note.server : null;
     const number = this.last + 1;
     this.#append({ number, timeMs, actor, ...noStep, note });
-    if (actor !== null)
-      this.#changeAvailability(note.kind, this.#recordOf(actor).availability, { number, timeMs });
+    if (actor !== null) this.#recordOf(actor).availability.note(note.kind, number, timeMs);
     if (note.kind === 'partition') this.#partitions.add(number, note);
     if (note.kind === 'partition' || note.kind === 'down')
       this.flights.loseAll((from, to) => this.#isBroken(from, to), number);
     if (note.kind === 'violation') this.violations.push(number);
     if (note.kind === 'lost') this.flights.lost(note.from, note.to, typeIn(note.text), number);
-  }
-
-  #changeAvailability(
-    kind: ClusterNote['note']['kind'],
-    availability: Availability,
-    { number, timeMs }: Pick<Moment, 'number' | 'timeMs'>,
-  ): void {
-    if (kind === 'down') availability.stop(number, timeMs);
-    if (kind === 'pause') availability.pause(number, timeMs);
-    if (kind === 'resume') availability.resume(number);
-    if (kind === 'up') availability.start(number);
   }
 
   /** True if messages on this link do not arrive now. */

@@ -15,9 +15,7 @@ const EQUAL_MS = 50;
 export type ClocksAhead = ReadonlyMap<string, number | null>;
 
 export function clocksAhead(servers: readonly string[], fastest: FastestMs): ClocksAhead {
-  const ahead = new Map<string, number>();
-  const first = largestGroup(servers, fastest)[0];
-  if (first !== undefined) follow(first, 0, { servers, fastest, ahead });
+  const ahead = largestGroup(servers, fastest);
   const reference = mostCommon([...ahead.values()]);
   return new Map(
     servers.map((server) => {
@@ -27,31 +25,27 @@ export function clocksAhead(servers: readonly string[], fastest: FastestMs): Clo
   );
 }
 
-interface Search {
-  readonly servers: readonly string[];
-  readonly fastest: FastestMs;
-  readonly ahead: Map<string, number>;
-}
-
-function follow(server: string, aheadMs: number, search: Search): void {
-  search.ahead.set(server, aheadMs);
-  for (const other of search.servers) {
-    const difference = differenceMs(server, other, search.fastest);
-    if (difference !== null && !search.ahead.has(other)) follow(other, aheadMs + difference, search);
-  }
+/** The offsets of the servers that messages connect with `first`, relative to its clock. */
+function offsetsFrom(first: string, servers: readonly string[], fastest: FastestMs): Map<string, number> {
+  const ahead = new Map<string, number>();
+  const follow = (server: string, aheadMs: number) => {
+    ahead.set(server, aheadMs);
+    for (const other of servers) {
+      const difference = differenceMs(server, other, fastest);
+      if (difference !== null && !ahead.has(other)) follow(other, aheadMs + difference);
+    }
+  };
+  follow(first, 0);
+  return ahead;
 }
 
 /** True if messages connect all servers, directly or indirectly. */
 export const isLinked = (servers: readonly string[], fastest: FastestMs) =>
-  largestGroup(servers, fastest).length === servers.length;
+  largestGroup(servers, fastest).size === servers.length;
 
-function largestGroup(servers: readonly string[], fastest: FastestMs): readonly string[] {
-  const groups = servers.map((server) => {
-    const ahead = new Map<string, number>();
-    follow(server, 0, { servers, fastest, ahead });
-    return [...ahead.keys()];
-  });
-  return groups.reduce((one, other) => (other.length > one.length ? other : one), []);
+function largestGroup(servers: readonly string[], fastest: FastestMs): ReadonlyMap<string, number> {
+  const groups = servers.map((server) => offsetsFrom(server, servers, fastest));
+  return groups.reduce((one, other) => (other.size > one.size ? other : one), new Map());
 }
 
 /**

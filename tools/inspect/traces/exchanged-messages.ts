@@ -1,6 +1,7 @@
 /** Matches messages across trace files: the send in one file with the arrival in another. */
 
 import type { StepLine } from '../../../runtime/raft/trace/trace-lines.ts';
+import { getOrInsert } from '../../lib/cache.ts';
 import { type FastestMs, isLinked, linkOf } from './clock-differences.ts';
 import { StepLines } from './step-lines.ts';
 import { TextChunks } from './text-chunks.ts';
@@ -21,46 +22,35 @@ const MAX_CHUNKS = 256;
 export function fastestMessages(files: readonly ServerFile[]): FastestMs {
   const servers = [...new Set(files.map(({ server }) => server))];
   const exchanges = new Exchanges();
-  const scans = files.map(({ server, bytes }) => new Scan(server, new TextChunks(bytes, CHUNK_BYTES)));
+  let scans = files.map(({ server, bytes }) =>
+    scanChunks(server, new TextChunks(bytes, CHUNK_BYTES), exchanges),
+  );
   let fastest: FastestMs = new Map();
   // Checks after 1, 2, 4, … chunks, because matching the messages costs as much as reading a chunk.
   for (let read = 0, next = 1; read < MAX_CHUNKS && !isLinked(servers, fastest); next *= 2) {
-    for (; read < next; read += 1) for (const scan of scans) scan.readChunk(exchanges);
+    for (; read < next; read += 1) scans = scans.filter((scan) => !scan.next().done);
     fastest = exchanges.fastest();
-    if (scans.every(({ isOver }) => isOver)) break;
+    if (scans.length === 0) break;
   }
   return fastest;
 }
 
-class Scan {
-  isOver = false;
-  readonly #server: string;
-  readonly #chunks: TextChunks;
-  readonly #lines = new StepLines();
-
-  constructor(server: string, chunks: TextChunks) {
-    this.#server = server;
-    this.#chunks = chunks;
-  }
-
-  readChunk(exchanges: Exchanges): void {
-    try {
-      const text = this.#chunks.next(1);
-      this.isOver = text === null;
-      for (const line of text?.split('\n') ?? [])
-        if (line.startsWith('{"kind":"step"')) this.#take(line, exchanges);
-    } catch {
-      // `TraceReader` reports the error later, with its line number.
-      this.isOver = true;
-    }
-  }
-
-  #take(text: string, exchanges: Exchanges): void {
-    const server = this.#server;
-    const line = this.#lines.parse(text) as StepLine;
-    const { from, arrived, sent } = this.#lines.recorded(line, text, server).brief;
+/** Records the messages of one more chunk each time it is resumed. */
+function* scanChunks(server: string, chunks: TextChunks, exchanges: Exchanges): Generator<void> {
+  const lines = new StepLines();
+  const take = (text: string) => {
+    const line = lines.parse(text) as StepLine;
+    const { from, arrived, sent } = lines.recorded(line, text, server).brief;
     if (from !== null && arrived !== null) exchanges.arrive(linkOf(from, server), arrived.key, line.time);
     for (const { to, message } of sent) exchanges.send(linkOf(server, to), message.key, line.time);
+  };
+  try {
+    for (let chunk = chunks.next(1); chunk !== null; chunk = chunks.next(1)) {
+      for (const line of chunk.split('\n')) if (line.startsWith('{"kind":"step"')) take(line);
+      yield;
+    }
+  } catch {
+    // `TraceReader` reports the error later, with its line number.
   }
 }
 
@@ -96,9 +86,6 @@ class Exchanges {
   }
 
   #of(link: string, key: string): Exchange {
-    const name = `${link} ${key}`;
-    const known = this.#all.get(name) ?? { link, sentMs: [], arrivedMs: [] };
-    this.#all.set(name, known);
-    return known;
+    return getOrInsert(this.#all, `${link} ${key}`, () => ({ link, sentMs: [], arrivedMs: [] }));
   }
 }

@@ -4,6 +4,7 @@
  */
 
 import type { StepLine } from '../../../runtime/raft/trace/trace-lines.ts';
+import { getOrInsert } from '../../lib/cache.ts';
 import { briefStep } from '../timeline/brief-step.ts';
 import type { RecordedStep } from '../timeline/recorded-snapshot.ts';
 
@@ -31,10 +32,6 @@ export class StepLines {
 
   /** The compact form of a step, which equal steps share. `text` is the line before parsing. */
   recorded(line: StepLine, text: string, server: string): RecordedStep {
-    const known = this.#recorded.get(line.orders);
-    if (known !== undefined) return known;
-    const step = { brief: briefStep(line, server), text };
-    this.#recorded.set(line.orders, step);
-    return step;
+    return getOrInsert(this.#recorded, line.orders, () => ({ brief: briefStep(line, server), text }));
   }
 }

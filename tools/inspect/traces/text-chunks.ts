@@ -22,10 +22,6 @@ export class TextChunks {
     this.#chunkBytes = chunkBytes;
   }
 
-  get bytes(): number {
-    return this.#bytes.length;
-  }
-
   get bytesRead(): number {
     return this.#position;
   }

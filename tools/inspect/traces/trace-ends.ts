@@ -32,29 +32,24 @@ function timeIn(line: string): number | null {
   }
 }
 
-export interface OpenedTrace {
-  readonly reader: TraceReader;
-  readonly bytes: Uint8Array;
-}
-
 /**
  * The traces that end early although a peer heard from their server later, which means that the file was
  * copied before the others. `endsMs` has the end time of each trace.
  */
 export function tracesCopiedEarlier(
-  opened: readonly OpenedTrace[],
+  opened: readonly TraceReader[],
   endsMs: readonly number[],
 ): readonly TraceReader[] {
   const lastMs = Math.max(...endsMs);
   const isHeardAfter = (server: string, endMs: number) =>
     opened.some(
-      ({ reader, bytes }) =>
-        lastTimeMs(bytes, `"from":${JSON.stringify(server)}`) - reader.clockAheadMs > endMs + LATE_MS,
+      ({ bytes, clockAheadMs }) =>
+        lastTimeMs(bytes, `"from":${JSON.stringify(server)}`) - clockAheadMs > endMs + LATE_MS,
     );
-  return opened.flatMap(({ reader }, position) => {
+  return opened.filter((reader, position) => {
     const endMs = endsMs[position] as number;
     const isEarly = reader.firstServer !== null && lastMs - endMs >= SILENCE_MS;
-    return isEarly && isHeardAfter(reader.firstServer, endMs) ? [reader] : [];
+    return isEarly && isHeardAfter(reader.firstServer, endMs);
   });
 }
 

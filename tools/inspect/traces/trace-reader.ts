@@ -13,6 +13,8 @@ export type TraceItem = TracedMoment | Inspection | RecordedStep;
 
 export class TraceReader {
   readonly name: string;
+  /** The whole file. */
+  readonly bytes: Uint8Array;
   /** The offset of the server's clock. All times of this class except `clockMs` are corrected by it. */
   clockAheadMs = 0;
   readonly #chunks: TextChunks;
@@ -35,7 +37,7 @@ export class TraceReader {
   /** Rejects with an Error that says why the file cannot be read. */
   static async open(name: string, bytes: Uint8Array): Promise<TraceReader> {
     try {
-      const reader = new TraceReader(name, new TextChunks(bytes));
+      const reader = new TraceReader(name, bytes);
       reader.#format = await formatOf(reader.#next);
       return reader;
     } catch (cause) {
@@ -43,10 +45,11 @@ export class TraceReader {
     }
   }
 
-  private constructor(name: string, chunks: TextChunks) {
+  private constructor(name: string, bytes: Uint8Array) {
     this.name = name;
-    this.#chunks = chunks;
-    this.#lines = chunks.lines(new LineParser((text) => this.#steps.parse(text)));
+    this.bytes = bytes;
+    this.#chunks = new TextChunks(bytes);
+    this.#lines = this.#chunks.lines(new LineParser((text) => this.#steps.parse(text)));
     this.#next = this.#read();
     if (this.#next === null)
       throw new Error('it has no lines. Record the run again, or open the other files');
@@ -93,10 +96,6 @@ export class TraceReader {
   /** True if the last line says that the server was stopped. */
   get hasEnd(): boolean {
     return this.#last?.kind === 'end';
-  }
-
-  get bytes(): number {
-    return this.#chunks.bytes;
   }
 
   get bytesRead(): number {

@@ -1,5 +1,7 @@
 /** Records the values that a rule reads, with a proxy around the state that the rule gets. */
 
+import { getOrInsert } from '../../lib/cache.ts';
+
 /** `path` is written as in the rule: 'state.followers.get(n2).matchIndex'. */
 export interface Read {
   readonly path: string;
@@ -32,13 +34,9 @@ export class RecordedReads {
   }
 
   #proxyOf(path: string, value: object): unknown {
-    const known = this.#recorded.get(value);
-    if (known !== undefined) return known;
     const get = (target: object, name: string | symbol) =>
       target instanceof Map ? this.#readMap(path, target, name) : this.#readField(path, target, name);
-    const proxy = new Proxy(value, { get });
-    this.#recorded.set(value, proxy);
-    return proxy;
+    return getOrInsert(this.#recorded, value, () => new Proxy(value, { get }));
   }
 
   #readField(path: string, target: object, name: string | symbol): unknown {

@@ -58,11 +58,6 @@ export class EdnReader {
     this.#at = at;
   }
 
-  /** The text after the last value that was read. */
-  get rest(): string {
-    return this.#text.slice(this.#at);
-  }
-
   /** The position of the next value, or of the end of the text. */
   peek(): number {
     this.#skipBlanks();
@@ -119,11 +114,7 @@ export class EdnReader {
   #discard(): void {
     const start = this.#at;
     this.#at += 2;
-    this.#enter(start);
-    this.#skipBlanks();
-    if (this.#at >= this.#text.length) throw new EdnError(start, '#_ is not followed by a value');
-    this.#value();
-    this.#depth -= 1;
+    this.#following(start, '#_');
   }
 
   #enter(start: number): void {

@@ -1,5 +1,6 @@
 /** Converts the events of a Jepsen or Porcupine history to operations of a model. */
 
+import type { Outcome } from '../model.ts';
 import { type AppendStoreInput, type AppendStoreOutput, appendStore } from '../models/append-store.ts';
 import {
   type CasRegisterInput,
@@ -8,7 +9,7 @@ import {
   register,
   type Value,
 } from '../models/register.ts';
-import { type Operation, UNKNOWN, type Unknown } from '../operation.ts';
+import { type Operation, UNKNOWN } from '../operation.ts';
 import { type Edn, ednText, shortText } from './edn.ts';
 import { type History, type HistoryTexts, historyOf } from './history-file.ts';
 import { MalformedHistory } from './malformed-history.ts';
@@ -60,11 +61,6 @@ function kindOf(invocations: readonly RecordedEvent[]): 'register' | 'store' | '
   }
   if (stored === undefined) return 'register';
   return invocations.some(({ action }) => action === ':append') ? 'appended strings' : 'store';
-}
-
-interface Outcome<Input, Output> {
-  readonly input: Input;
-  readonly output: Output | Unknown;
 }
 
 /** Uses the position of an event as its time. Leaves out failed operations, because they had no effect. */

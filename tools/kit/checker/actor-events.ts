@@ -2,12 +2,20 @@
 
 import { ts } from 'ts-morph';
 import type { AnyStateMachine, EventObject } from 'xstate';
+import { getOrInsert } from '../../lib/cache.ts';
+import { nodesOf } from '../../lib/chart/state-nodes.ts';
 import { noteGuess, type TreeEvent } from './actor-runner.ts';
 import type { ActorState, ChildState, SnapshotData } from './actor-state.ts';
 import { resolve } from './actor-tree.ts';
-import { doubtsAboutEnvironment } from './environment-doubts.ts';
-import { type Field, type InputBounds, type Invented, type Unoffered, valuesLine } from './input-bounds.ts';
-import { eventTypesOf, logicOf, matches, nodesOf } from './machine-nodes.ts';
+import {
+  type Doubt,
+  type Field,
+  type InputBounds,
+  type Invented,
+  type Unoffered,
+  valuesLine,
+} from './input-bounds.ts';
+import { eventTypesOf, logicOf, matches } from './machine-nodes.ts';
 import { sourceOfKey, toData } from './plain-data.ts';
 import {
   type EventType,
@@ -21,7 +29,7 @@ import { type Invention, Sampler } from './source/sample-values.ts';
 import type { SystemAnalysis } from './source/system-analysis.ts';
 import { membersOf } from './source/type-members.ts';
 import { isMachine } from './stub-logic.ts';
-import type { System } from './system.ts';
+import { inputOf, type System } from './system.ts';
 import { adviceFor, SystemMistake } from './system-mistake.ts';
 
 export class ActorEvents {
@@ -63,7 +71,8 @@ export class ActorEvents {
           `\`values\` has no list for '${key}'.`,
           'List at least one value, as in [0, 500].',
         );
-    for (const { problem, fix, isRelevant } of doubtsAboutEnvironment(given, actor, analysis))
+    const lacks = [...doubtsAboutBrowser(analysis), ...doubtsAboutInput(given, actor, analysis)];
+    for (const { problem, fix, isRelevant } of lacks)
       (isRelevant ? this.#doubts : this.#gaps).set(problem, fix);
     this.ofRoot = this.#eventsOf(this.#root);
   }
@@ -122,9 +131,7 @@ export class ActorEvents {
   }
 
   #eventsOf(machine: AnyStateMachine): readonly EventObject[] {
-    const events = this.#ofMachines.get(machine) ?? frozen(this.#derive(machine));
-    this.#ofMachines.set(machine, events);
-    return events;
+    return getOrInsert(this.#ofMachines, machine, () => frozen(this.#derive(machine)));
   }
 
   #derive(machine: AnyStateMachine): readonly EventObject[] {
@@ -392,10 +399,8 @@ export class ActorEvents {
   }
 
   #cached<Value>(parent: AnyStateMachine, key: string, sample: () => readonly Value[]): readonly Value[] {
-    const known = this.#ofChildren.get(parent) ?? new Map<string, readonly unknown[]>();
-    const values = known.get(key) ?? frozen(sample());
-    this.#ofChildren.set(parent, known.set(key, values));
-    return values as readonly Value[];
+    const known = getOrInsert(this.#ofChildren, parent, () => new Map());
+    return getOrInsert(known, key, () => frozen(sample())) as readonly Value[];
   }
 
   /** `names` are the names under which `values` may list the fields, the preferred one first. */
@@ -479,3 +484,38 @@ const handles = ({ root }: AnyStateMachine, type: string) =>
 
 const frozen = <Value>(values: readonly Value[]) =>
   toData(values, (actor) => ({ $actor: String(Reflect.get(actor, 'id')), isStopped: true }));
+
+/**
+ * What an actor expects from its application, and does not get from the system. `isRelevant` is false
+ * if no branch and no property seems to depend on what is missing.
+ */
+type Lack = Doubt & { readonly isRelevant: boolean };
+
+function doubtsAboutBrowser({ browserReads }: SystemAnalysis): readonly Lack[] {
+  return [...browserReads]
+    .filter(([name]) => !(name in globalThis))
+    .map(([name, node]) => ({
+      isRelevant: true,
+      problem: `${quote(node)} asks for a browser, so only its outcome in Node.js was checked.`,
+      fix:
+        'Pass the value in an event or in `input`. Or fix it for this check, in system.ts: ' +
+        `Object.assign(globalThis, { ${name}: { … } }), or { ${name}: undefined } for no browser.`,
+    }));
+}
+
+/** A machine often starts without its input, and then compares with `undefined` wherever it uses it. */
+function doubtsAboutInput(given: System, actor: string, analysis: SystemAnalysis): readonly Lack[] {
+  const input = inputOf(given, actor);
+  const type = analysis.source.typeOf(actor, given.actors[actor] as AnyStateMachine, 'input');
+  const missing = (typeof input === 'object' && type !== null ? type.getProperties() : [])
+    .filter(({ name, flags }) => !(flags & ts.SymbolFlags.Optional || name in input))
+    .map(({ name }) => name);
+  if (missing.length === 0) return [];
+  return [
+    {
+      isRelevant: missing.some((name) => analysis.useOf([name]).isRelevant),
+      problem: `The input of '${actor}' lacks fields that its type requires.`,
+      fix: `Add input: { ${sourceOfKey(actor)}: { ${missing.map((name) => `${name}: …`).join(', ')} } }`,
+    },
+  ];
+}

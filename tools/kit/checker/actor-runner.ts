@@ -1,10 +1,10 @@
 /** Runs an actor of a system with its children, one event at a time, without any side effect. */
 
 import type { AnyStateMachine, EventObject } from 'xstate';
+import { nodesOf } from '../../lib/chart/state-nodes.ts';
 import type { ActorState, ActorStep } from './actor-state.ts';
 import { ActorTree, provideIt, sendAsMessage } from './actor-tree.ts';
 import { callSite } from './caller.ts';
-import { nodesOf } from './machine-nodes.ts';
 import { returnNewValues } from './plain-data.ts';
 import { sandboxed } from './sandbox.ts';
 import { changeOfStub } from './stub-logic.ts';

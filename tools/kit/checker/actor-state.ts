@@ -1,4 +1,7 @@
-/** The state of one actor and its children as plain data, so that states can be compared and renamed. */
+/**
+ * The state of one actor and its children, and the events that change it. Both are plain data, so that they
+ * can be compared and renamed.
+ */
 
 import type { AnyTransitionDefinition, EventObject, StateValue } from 'xstate';
 import type { LogicKind } from './stub-logic.ts';
@@ -111,3 +114,22 @@ export interface ActorStep {
   /** The types of the events for the actor's parent, which is not part of the system. */
   readonly toParent?: readonly string[];
 }
+
+/** A message in flight. */
+export interface Message {
+  readonly to: string;
+  /** The event that the receiver handles. */
+  readonly event: EventObject & { readonly from: string };
+}
+
+/** What can happen to one actor of a system. */
+export type SystemEvent =
+  | { readonly kind: 'start' }
+  /** The actor loses everything but its `disk` fields, and restarts: at once, or in a later 'start'. */
+  | { readonly kind: 'crash' }
+  /** The actor crashes and stays down. */
+  | { readonly kind: 'stop' }
+  | { readonly kind: 'timer'; readonly id: string }
+  | { readonly kind: 'message'; readonly event: EventObject }
+  /** An external event, such as a user action or the outcome of a promise. */
+  | { readonly kind: 'outside'; readonly event: EventObject };

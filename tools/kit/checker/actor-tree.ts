@@ -15,12 +15,14 @@ import {
   type ExecutableActionObject,
   type InspectionEvent,
 } from 'xstate';
+import { memoized } from '../../lib/cache.ts';
+import { nodesOf } from '../../lib/chart/state-nodes.ts';
 import { limitMicrosteps } from '../../lib/chart/xstate-scope.ts';
 import type { ActorState, ActorStep, ChildState, Delivery, SnapshotData, UnrunCode } from './actor-state.ts';
 import { trapActors } from './actor-traps.ts';
 import { recordReadsOf } from './condition-reads.ts';
 import { matchesOf } from './known-states.ts';
-import { logicOf, nodesOf, srcOf } from './machine-nodes.ts';
+import { logicOf, srcOf } from './machine-nodes.ts';
 import { type ActorPlaceholder, fromData, toData } from './plain-data.ts';
 import { listens, reportImpurity } from './sandbox.ts';
 import { isMachine, kindOf, type LogicKind, stubLogic, withoutInput } from './stub-logic.ts';
@@ -334,17 +336,13 @@ function dataOf(
   };
 }
 
-const orderMatters = new WeakMap<AnyStateMachine, boolean>();
-
 /** XState takes the eventless transitions of parallel regions in the order in which they were entered. */
-function dependsOnOrder(machine: AnyStateMachine): boolean {
+const dependsOnOrder = memoized((machine: AnyStateMachine): boolean => {
   const hasSeveral = (region: AnyStateMachine['root']) =>
     region.type === 'parallel' &&
     Object.values(region.states).filter((child) => nodesOf(child).some(({ always }) => always)).length > 1;
-  const matters = orderMatters.get(machine) ?? nodesOf(machine.root).some(hasSeveral);
-  orderMatters.set(machine, matters);
-  return matters;
-}
+  return nodesOf(machine.root).some(hasSeveral);
+});
 
 /** The snapshot of a machine, without its children. */
 export function resolve(machine: AnyStateMachine, data: SnapshotData): AnyMachineSnapshot {

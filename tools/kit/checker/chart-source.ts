@@ -5,6 +5,8 @@
 
 import { ts } from 'ts-morph';
 import type { AnyStateMachine, AnyTransitionDefinition } from 'xstate';
+import { getOrInsert } from '../../lib/cache.ts';
+import { keysOfState } from '../../lib/chart/state-nodes.ts';
 import { eventTypesOf } from './machine-nodes.ts';
 import { isStringValue, typesIn } from './source/event-use.ts';
 import { calleeOf, descendantsOf, isMember, receiverOf, Syntax } from './source/follow-names.ts';
@@ -105,7 +107,7 @@ export class SystemSource {
       this.#codeOf(actor)
         .filter((node) => isMember(node) && syntax.nameOf(node) === 'actors')
         .map((actors) => syntax.partOf(actors, src));
-    const written = id === undefined ? named() : [inline(statesAt(machine.getStateNodeById(id).path))];
+    const written = id === undefined ? named() : [inline(keysOfState(machine.getStateNodeById(id)))];
     return written.filter((node) => node !== undefined);
   }
 
@@ -162,11 +164,8 @@ export class SystemSource {
   /** The code of the actor's machine, nearest first. That of the whole system, if its actors are computed. */
   #codeOf(actor: string): readonly ts.Node[] {
     const named = this.calls.flatMap((call) => this.syntax.partOf(this.#actorsIn(call), actor) ?? []);
-    const code =
-      this.#code.get(actor) ??
-      (named.length > 0 ? named : this.calls).flatMap((start) => [...this.syntax.reachableFrom(start)]);
-    this.#code.set(actor, code);
-    return code;
+    const starts = named.length > 0 ? named : this.calls;
+    return getOrInsert(this.#code, actor, () => starts.flatMap((one) => [...this.syntax.reachableFrom(one)]));
   }
 
   /** The call of `createMachine` whose id, states and events fit the machine best. */
@@ -216,5 +215,3 @@ function returnsFilledLiteral(code: ts.Node | undefined): boolean {
       : /^(''|""|``|null)$/.test(node.getText());
   return code !== undefined && ts.isArrowFunction(code) && !descendantsOf(code.body).some(mayBeEmpty);
 }
-
-const statesAt = (path: readonly string[]) => path.flatMap((name) => ['states', name]);

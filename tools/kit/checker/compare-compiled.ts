@@ -2,12 +2,11 @@
 
 import type { AnyStateMachine } from 'xstate';
 import { type AnyCompiledChart, compareStart, compareStep } from '../compiler/compare-with-chart.ts';
-import { inputAfterCrash, inputOf } from './actor-input.ts';
 import { resolve } from './actor-tree.ts';
 import { exploredSteps } from './explore-system.ts';
 import { isPlain } from './plain-data.ts';
 import { sandboxed } from './sandbox.ts';
-import type { System } from './system.ts';
+import { inputAfterCrash, inputOf, type System } from './system.ts';
 import type { SystemStep } from './system-behaviour.ts';
 
 /** The state limit of the search. It is enough to reach every local state of a small system. */

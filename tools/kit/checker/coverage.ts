@@ -1,8 +1,9 @@
 /** Finds the parts of the charts, and the properties, that a search never exercised. */
 
 import type { AnyStateMachine, AnyStateNode, AnyTransitionDefinition } from 'xstate';
+import { nodesOf } from '../../lib/chart/state-nodes.ts';
 import type { InputBounds } from './input-bounds.ts';
-import { nodesOf, pathsIn } from './machine-nodes.ts';
+import { pathsIn } from './machine-nodes.ts';
 import type { SearchResult } from './search/search-system.ts';
 
 export interface UntakenTransition {

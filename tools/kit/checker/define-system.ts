@@ -1,10 +1,9 @@
 /** `system()`, which validates a definition. TypeScript catches most of these errors earlier. */
 
-import { inputOf } from './actor-input.ts';
 import { ActorRunner } from './actor-runner.ts';
 import { callerOf } from './caller.ts';
 import { eventTypesOf } from './machine-nodes.ts';
-import { type Actors, fileKey, type Network, type System } from './system.ts';
+import { type Actors, fileKey, inputOf, type Network, type System } from './system.ts';
 import { adviceFor, SystemMistake } from './system-mistake.ts';
 
 const properties: readonly (keyof System)[] = [

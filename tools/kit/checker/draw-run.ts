@@ -3,10 +3,9 @@
 import { timerOf } from '../../lib/chart/chart-oracle.ts';
 import { padded, widthOf } from '../../lib/terminal/text-width.ts';
 import { Lanes } from '../../trace/drawing/lanes.ts';
-import type { ActorState, Timer } from './actor-state.ts';
+import type { ActorState, SystemEvent, Timer } from './actor-state.ts';
 import { exactForm } from './exact-form.ts';
 import type { RunStep } from './run-step.ts';
-import type { SystemEvent } from './system-event.ts';
 import { nameOfChild, triggerOf } from './transition-name.ts';
 import { textOfValue } from './value-text.ts';
 

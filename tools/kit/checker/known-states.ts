@@ -1,7 +1,9 @@
 /** Makes `matches()` throw for a state that the chart does not have. XState would just return false. */
 
 import { type AnyMachineSnapshot, type AnyStateMachine, matchesState, type StateValue } from 'xstate';
-import { nodesOf, pathsIn } from './machine-nodes.ts';
+import { memoized } from '../../lib/cache.ts';
+import { nodesOf } from '../../lib/chart/state-nodes.ts';
+import { pathsIn } from './machine-nodes.ts';
 import { adviceFor } from './system-mistake.ts';
 
 type Matches = AnyMachineSnapshot['matches'];
@@ -18,21 +20,15 @@ export class UnknownState extends Error {
   }
 }
 
-const methods = new WeakMap<AnyStateMachine, Matches>();
-
 /** The `matches` method for the snapshots of a machine. */
-export function matchesOf(machine: AnyStateMachine): Matches {
-  const known = methods.get(machine);
-  if (known !== undefined) return known;
+export const matchesOf = memoized((machine: AnyStateMachine): Matches => {
   const states = new Set(nodesOf(machine.root).map(({ path }) => path.join('.')));
-  function matches(this: AnyMachineSnapshot, asked: StateValue): boolean {
+  return function matches(this: AnyMachineSnapshot, asked: StateValue): boolean {
     const unknown = pathsIn(asked).find((path) => !states.has(path));
     if (unknown === undefined) return matchesState(asked, this.value);
     throw new UnknownState(
       unknown,
       [...states].filter((path) => path !== ''),
     );
-  }
-  methods.set(machine, matches);
-  return matches;
-}
+  };
+});

@@ -1,12 +1,7 @@
-/** Lists the state nodes of a machine, the event types that they handle, and the logic of its children. */
+/** Lists the active states of a machine, the event types that it handles, and the logic of its children. */
 
-import type { AnyActorLogic, AnyStateMachine, AnyStateNode, StateValue } from 'xstate';
-
-/** The state and all its descendants. */
-export const nodesOf = (node: AnyStateNode): readonly AnyStateNode[] => [
-  node,
-  ...Object.values(node.states).flatMap(nodesOf),
-];
+import type { AnyActorLogic, AnyStateMachine, StateValue } from 'xstate';
+import { nodesOf } from '../../lib/chart/state-nodes.ts';
 
 /** The dotted paths of the states in a value, without the backslashes that escape dots in their names. */
 export function pathsIn(value: StateValue | undefined): readonly string[] {

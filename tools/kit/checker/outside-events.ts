@@ -5,12 +5,11 @@
 
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { ActorEvents } from './actor-events.ts';
-import { inputOf } from './actor-input.ts';
 import { ActorRunner } from './actor-runner.ts';
 import type { ActorState } from './actor-state.ts';
 import type { InputBounds } from './input-bounds.ts';
 import { SystemAnalysis } from './source/system-analysis.ts';
-import { fileOf, type System } from './system.ts';
+import { fileOf, inputOf, type System } from './system.ts';
 import { adviceFor, SystemMistake } from './system-mistake.ts';
 
 /** The external events of each actor's root machine, by the name of the actor. */

@@ -1,6 +1,7 @@
 /** Finds a shortest path to each transition of an actor, using only events that the system can produce. */
 
 import type { AnyStateMachine, AnyTransitionDefinition, EmittedFrom, EventFromLogic } from 'xstate';
+import { getOrInsert } from '../../lib/cache.ts';
 import type { ActorState, Emitted } from './actor-state.ts';
 import { exactForm } from './exact-form.ts';
 import { exploredSteps } from './explore-system.ts';
@@ -59,15 +60,12 @@ interface PathNode {
 class PathFinder {
   readonly #start: SystemStep;
   /** The steps that the actor takes in each of its states, by the form of the state. */
-  readonly #steps = new Map<string, readonly SystemStep[]>();
+  readonly #steps = new Map<string, SystemStep[]>();
   readonly #found = new Map<AnyTransitionDefinition, Path>();
 
   constructor(steps: readonly SystemStep[]) {
     this.#start = steps.find(({ event }) => event.kind === 'start') as SystemStep;
-    for (const step of steps) {
-      const form = exactForm(step.before);
-      this.#steps.set(form, [...(this.#steps.get(form) ?? []), step]);
-    }
+    for (const step of steps) getOrInsert(this.#steps, exactForm(step.before), () => []).push(step);
   }
 
   /** Searches breadth first. Time advances only to the next timer deadline. */

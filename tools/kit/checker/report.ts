@@ -1,6 +1,7 @@
 /** Formats the results that the project commands print. */
 
 import type { AnyTransitionDefinition } from 'xstate';
+import type { Message } from './actor-state.ts';
 import { SystemSource } from './chart-source.ts';
 import type { Coverage } from './coverage.ts';
 import { drawRun, textOfActor, textOfEvent } from './draw-run.ts';
@@ -10,7 +11,6 @@ import type { Doubt } from './input-bounds.ts';
 import type { RunStep } from './run-step.ts';
 import type { SystemSimulation } from './simulate-system.ts';
 import { fileOf, type System } from './system.ts';
-import type { Message } from './system-event.ts';
 import { nameOfTransition } from './transition-name.ts';
 import { type Ending, type SystemViolation, sentenceOf } from './violation.ts';
 

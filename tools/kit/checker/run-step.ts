@@ -1,10 +1,9 @@
 /** A step of a run, for reports and traces. */
 
 import type { AnyTransitionDefinition } from 'xstate';
-import type { ActorState, Emitted } from './actor-state.ts';
+import type { ActorState, Emitted, SystemEvent } from './actor-state.ts';
 import { exactForm } from './exact-form.ts';
 import type { SystemStep } from './system-behaviour.ts';
-import type { SystemEvent } from './system-event.ts';
 
 export interface RunStep {
   readonly actor: string;

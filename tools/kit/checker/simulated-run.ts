@@ -1,8 +1,8 @@
 /** One random run. All randomness comes from its seed. */
 
 import type { AnyStateMachine } from 'xstate';
+import { nodesOf } from '../../lib/chart/state-nodes.ts';
 import type { SeededRandom } from '../../lib/seeded-random.ts';
-import { nodesOf } from './machine-nodes.ts';
 import { type RunStep, runStepOf } from './run-step.ts';
 import type { Control, ControlGraph } from './search/control-graph.ts';
 import type { Step } from './search/numbered-steps.ts';

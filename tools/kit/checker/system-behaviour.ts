@@ -1,16 +1,13 @@
 /** What each actor of a system can do, and how it responds. */
 
 import type { AnyMachineSnapshot, AnyStateMachine } from 'xstate';
-import { inputAfterCrash, inputOf } from './actor-input.ts';
 import { ActorRunner } from './actor-runner.ts';
-import type { ActorState, ActorStep, Emitted } from './actor-state.ts';
+import type { ActorState, ActorStep, Emitted, Message, SystemEvent } from './actor-state.ts';
 import { snapshotOf } from './actor-tree.ts';
-import { Aliases } from './aliases.ts';
 import { exactForm } from './exact-form.ts';
 import { analysisOf, externalEventsIn } from './outside-events.ts';
 import { sourceOfKey, sourceOfValue } from './plain-data.ts';
-import type { System } from './system.ts';
-import type { Message, SystemEvent } from './system-event.ts';
+import { inputAfterCrash, inputOf, type System } from './system.ts';
 import { adviceFor, SystemMistake } from './system-mistake.ts';
 import { textOfValue } from './value-text.ts';
 
@@ -154,3 +151,36 @@ const silentStepTo = (after: ActorState): ActorStep => ({
 });
 
 const formOf = ({ after, emitted }: ActorStep) => exactForm([after, emitted]);
+
+/** Records which objects of a state are identical, for the charts that compare objects with `===`. */
+class Aliases {
+  /** The objects that a step has created. Only other parts of the same state can refer to them. */
+  readonly #created = new WeakSet<object>();
+  /** The numbers of all others, such as the constants of a module, with which any step may compare. */
+  readonly #lasting = new Map<object, number>();
+
+  /** `again` is the result of repeating the step: an object that is not in both was created by it. */
+  of(state: ActorState, again: ActorState): readonly number[] {
+    const [objects, others] = [objectsIn(dataOf(state)), objectsIn(dataOf(again))];
+    return objects.map((object, index) => {
+      if (object !== others[index]) this.#created.add(object);
+      if (this.#created.has(object)) return objects.indexOf(object);
+      if (!this.#lasting.has(object)) this.#lasting.set(object, -1 - this.#lasting.size);
+      return this.#lasting.get(object) as number;
+    });
+  }
+}
+
+const dataOf = ({ context, children, timers }: ActorState) =>
+  [context, ...children.map((child) => child.context), ...timers.map(({ event }) => event)].flatMap((data) =>
+    Object.values(data ?? {}),
+  );
+
+function objectsIn(values: readonly unknown[]): readonly object[] {
+  return values
+    .filter((value) => typeof value === 'object' && value !== null)
+    .flatMap((value) => {
+      const parts = value instanceof Map || value instanceof Set ? [...value] : Object.values(value);
+      return [value, ...objectsIn(parts)];
+    });
+}

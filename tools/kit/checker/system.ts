@@ -84,3 +84,17 @@ export const fileOf = (given: System): string | null => Reflect.get(given, fileK
 /** True if a `never` condition takes the snapshots from before the step. */
 export const comparesSteps = ({ never = {} }: System): boolean =>
   Object.values(never).some(({ length }) => length > 1);
+
+/** The input with which an actor starts. */
+export const inputOf = ({ input }: System, name: string): object => partFor(input, name) ?? {};
+
+/** The input for a restart: the original input, plus the context fields that are listed in `disk`. */
+export function inputAfterCrash(given: System, name: string, context: Context): object {
+  const fields = partFor<readonly string[]>(given.disk, name) ?? [];
+  return { ...inputOf(given, name), ...Object.fromEntries(fields.map((field) => [field, context[field]])) };
+}
+
+type Context = Readonly<Record<string, unknown>>;
+
+const partFor = <Part = object>(parts: object | undefined, name: string) =>
+  (parts as Readonly<Record<string, Part>> | undefined)?.[name];

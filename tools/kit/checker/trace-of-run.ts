@@ -1,13 +1,12 @@
 /** Serializes a run for the inspector, as `@statelyai/inspect` messages with one JSON object per line. */
 
 import type { AnyStateMachine } from 'xstate';
-import { type ActorState, unstarted } from './actor-state.ts';
+import { type ActorState, type Message, type SystemEvent, unstarted } from './actor-state.ts';
 import { exactForm } from './exact-form.ts';
 import type { SystemExploration } from './explore-system.ts';
 import type { RunStep } from './run-step.ts';
 import type { System } from './system.ts';
 import { SystemBehaviour } from './system-behaviour.ts';
-import type { Message, SystemEvent } from './system-event.ts';
 import { idOfTransition } from './transition-name.ts';
 import { toJson } from './value-text.ts';
 import { sentenceOf } from './violation.ts';

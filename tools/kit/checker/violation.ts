@@ -1,8 +1,7 @@
 /** A violated property of a system. */
 
-import type { ActorState } from './actor-state.ts';
+import type { ActorState, Message } from './actor-state.ts';
 import type { RunStep } from './run-step.ts';
-import type { Message } from './system-event.ts';
 import { textOfValue } from './value-text.ts';
 
 export interface SystemViolation {

@@ -1,12 +1,12 @@
 /** `raftchart generate`: compiles the charts of a project. */
 
-import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command } from 'commander';
 import { CommandRefusedError } from '../../../runtime/server/command-line/command-errors.ts';
 import { textOf } from '../../generate/refusal.ts';
-import { watchSpec } from '../../generate/watch.ts';
+import { generateOnChange } from '../../generate/watch.ts';
+import { differenceLines } from '../../generate/write-files.ts';
 import { type GenerateOptions, type GenerateResult, generateProject } from '../compiler/generate-project.ts';
 import { withoutActors } from './load-system.ts';
 
@@ -28,8 +28,7 @@ export function generateCommand(end: (exitCode: number) => void): Command {
     .action(async ({ check = false, stately = false, watch = false }: GenerateFlags) => {
       const folder = process.cwd();
       if (!watch) return end(report(await compileCharts(folder, { check, stately }), check));
-      console.log('Watching spec/. Press Ctrl+C to stop.');
-      await watchSpec(join(folder, 'spec'), generateInAnotherProcess).ended;
+      await generateOnChange(folder, [process.argv[1] as string, 'generate']);
     });
 }
 
@@ -42,25 +41,14 @@ export async function compileCharts(folder: string, options: GenerateOptions): P
 }
 
 /** Prints what was done, and returns the exit code. */
-function report({ files, refusals, missing, changed, stale }: GenerateResult, check: boolean): 0 | 1 {
+function report({ files, refusals, ...difference }: GenerateResult, check: boolean): 0 | 1 {
   if (refusals.length > 0) {
     console.log(textOf(refusals));
     return 1;
   }
-  const lines = [
-    ...missing.map((path) => `${check ? 'missing' : 'new'} generated/${path}`),
-    ...changed.map((path) => `changed generated/${path}`),
-    ...stale.map((path) => `${check ? 'stale' : 'removed'} generated/${path}`),
-  ];
+  const lines = differenceLines(difference, check);
   for (const line of lines) console.log(line);
   if (!check) console.log(`Generated ${files.length} files, ${lines.length || 'none'} of them different.`);
   else if (lines.length > 0) console.log('generated/ does not match spec/. Run `npm run generate`.');
   return check && lines.length > 0 ? 1 : 0;
-}
-
-/** Each run needs a new process, because Node.js never reloads an imported module. */
-function generateInAnotherProcess(): Promise<void> {
-  const program = process.argv[1] as string;
-  const child = spawn(process.execPath, [program, 'generate'], { stdio: 'inherit' });
-  return new Promise((resolve) => child.on('exit', () => resolve()));
 }

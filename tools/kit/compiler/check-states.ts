@@ -1,11 +1,14 @@
-/** Checks the parts of states that the compiler would otherwise drop without a word. */
+/** Checks the parts of states that the compiler would otherwise drop or misread without a word. */
 
-import { defaultOf, pathOf } from '../../generate/read-states.ts';
+import { literalIn } from '../../generate/chart-syntax.ts';
+import { fixForUndeclared, undeclaredName } from '../../generate/diagnostics/suggestions.ts';
+import { defaultOf } from '../../generate/read-states.ts';
 import type { Refusals } from '../../generate/refusal.ts';
-import { nodesIn, type ProjectChart } from './project-chart.ts';
+import { keysOfState, nodesOf } from '../../lib/chart/state-nodes.ts';
+import { isNumeric, type ProjectChart } from './project-chart.ts';
 import { unreadable } from './read-code.ts';
 
-type Read = Pick<ProjectChart, 'machine' | 'syntax'>;
+type Read = Pick<ProjectChart, 'chart' | 'machine' | 'syntax' | 'nodes'>;
 
 /** The values of the machine are copied from its code, so the compiler must find that code. */
 export function checkReadable({ machine, syntax }: Read, refusals: Refusals): void {
@@ -19,8 +22,8 @@ export function checkReadable({ machine, syntax }: Read, refusals: Refusals): vo
   const { context } = machine.config;
   // A chart without code for its context starts with an empty one.
   if (typeof context === 'function' || Object.keys(context ?? {}).length > 0) check(context, ['context']);
-  for (const node of nodesIn(machine.root)) {
-    const path = pathOf(node);
+  for (const node of nodesOf(machine.root)) {
+    const path = keysOfState(node);
     check(node.config.output, [...path, 'output']);
     for (const [position, { input }] of node.invoke.entries())
       check(input, [...path, 'invoke', position, 'input']);
@@ -35,10 +38,44 @@ export function checkReadable({ machine, syntax }: Read, refusals: Refusals): vo
 
 /** XState resolves the default target of a history state only when it is needed, and throws then. */
 export function checkHistories({ machine, syntax }: Read, refusals: Refusals): void {
-  for (const node of nodesIn(machine.root).filter(({ type }) => type === 'history')) {
+  for (const node of nodesOf(machine.root).filter(({ type }) => type === 'history')) {
     const target = defaultOf(node);
     if (target !== node && (target !== undefined || node.config.target === undefined)) continue;
     const problem = `The history state '${node.key}' has no valid default target.`;
-    refusals.add(syntax.location(pathOf(node)), problem, 'Set its `target` to one of its siblings.');
+    refusals.add(syntax.location(keysOfState(node)), problem, 'Set its `target` to one of its siblings.');
+  }
+}
+
+/** Checks that each named delay is declared. XState would fire an undeclared one immediately. */
+export function checkDelays({ chart, machine }: Read, refusals: Refusals): void {
+  const declared = Object.keys(machine.implementations.delays);
+  for (const { trigger, location } of chart.states.flatMap(({ lists }) => lists)) {
+    if (trigger.kind !== 'after' || isNumeric(trigger.timer) || declared.includes(trigger.timer)) continue;
+    const { timer } = trigger;
+    const problem = `The delay '${timer}' is not declared.`;
+    const fix = fixForUndeclared(timer, declared, 'Declare it in setup({ delays }), or write a number');
+    refusals.add(location, problem, fix, undeclaredName(timer));
+  }
+}
+
+/** Checks invoked actors. The application implements them, so only their names matter. */
+export function checkInvocations({ machine, syntax, nodes }: Read, refusals: Refusals): void {
+  for (const node of nodes.values()) {
+    const path = [...keysOfState(node), 'invoke'];
+    for (const [position, { onSnapshot }] of node.invoke.entries()) {
+      if (onSnapshot !== undefined)
+        refusals.add(
+          syntax.location([...path, position, 'onSnapshot']),
+          '`onSnapshot` is not supported.',
+          'Report the change with an event of its own.',
+        );
+      const written = syntax.find([...path, position, 'src'])?.value;
+      const name = written && literalIn(written);
+      if (name === undefined || name in machine.implementations.actors) continue;
+      const known = syntax.keysInSetup('actors');
+      const problem = `The actor '${name}' is not declared.`;
+      const fix = fixForUndeclared(name, known, 'Declare it in setup({ actors })');
+      refusals.add(syntax.location([...path, position]), problem, fix, undeclaredName(name));
+    }
   }
 }

@@ -11,7 +11,8 @@ import {
   transition,
 } from 'xstate';
 import { roleOfValue } from '../../../spec/machines/role-path.ts';
-import { nodesIn, timerIn } from './project-chart.ts';
+import { nodesOf } from '../../lib/chart/state-nodes.ts';
+import { timerIn } from './project-chart.ts';
 import type { Chart } from './templates/actor.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: The types of a chart are those of any project.
@@ -109,7 +110,7 @@ function lastIn({ historyValue, machine }: AnyMachineSnapshot): Readonly<Record<
 
 /** The name of a timer in compiled charts, given the event that XState sends when it fires. */
 function timerNamed(machine: AnyStateMachine, event: string): string | undefined {
-  for (const node of nodesIn(machine.root))
+  for (const node of nodesOf(machine.root))
     for (const timer of Object.keys(node.config.after ?? {}))
       if (event === `xstate.after.${timer}.${node.id}`) return timerIn(node, timer);
   return undefined;

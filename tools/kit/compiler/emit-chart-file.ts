@@ -12,7 +12,7 @@ import { layOut } from './layout.ts';
 import { OuterNames } from './outer-names.ts';
 import { identifier, isReserved, type ProjectChart } from './project-chart.ts';
 import type { ProjectSource } from './project-source.ts';
-import { StateFunctions } from './state-functions.ts';
+import { StateFunctions, type StateOptions } from './state-functions.ts';
 import { typeInSetup } from './types-in-setup.ts';
 import { CodeWriter } from './write-code.ts';
 import { DeclarationWriter } from './write-declarations.ts';
@@ -20,7 +20,7 @@ import { HandlerWriter } from './write-handlers.ts';
 import { writeParallel } from './write-parallel.ts';
 import { StateWriter } from './write-states.ts';
 import { writeStep } from './write-step.ts';
-import { TableWriter } from './write-tables.ts';
+import { writeDelays, writeIgnored, writeIsDone, writeLastOf, writeTags } from './write-tables.ts';
 
 const actorFile = 'generated/actor.ts';
 /** Parameters and functions of the generated code, which would hide names of the project. */
@@ -43,11 +43,8 @@ class ChartFile {
   readonly #printer: Printer;
   readonly #outer: OuterNames;
   readonly #copier: Copier;
-  readonly #writer: CodeWriter;
-  readonly #states: StateWriter;
-  readonly #handlers: HandlerWriter;
+  readonly #options: StateOptions;
   readonly #declarations: DeclarationWriter;
-  readonly #tables: TableWriter;
   readonly #names: Set<string>;
   readonly #functions: StateFunctions;
   /** True if the chart cannot be compiled to one function per event, and needs a table instead. */
@@ -92,13 +89,10 @@ class ChartFile {
       if (scope.isInline && !model.isTable) this.needsTable = true;
       return activeIn(model, call, this.#outer.refuse);
     };
-    this.#writer = new CodeWriter({ ...shared, stateIn, freeName: this.#freeName });
-    const options = { model, writer: this.#writer, types: this.#types, freeName: this.#freeName };
-    this.#functions = new StateFunctions(options);
-    this.#states = new StateWriter(options, this.#functions);
-    this.#handlers = new HandlerWriter({ ...options, states: this.#states });
+    const writer = new CodeWriter({ ...shared, stateIn, freeName: this.#freeName });
+    this.#options = { model, writer, types: this.#types, freeName: this.#freeName };
+    this.#functions = new StateFunctions(this.#options);
     this.#declarations = new DeclarationWriter(model, this.#types, (type) => this.#text(type));
-    this.#tables = new TableWriter(model, this.#types);
   }
 
   #namesOfTypes(): TypeNames {
@@ -142,8 +136,8 @@ class ChartFile {
     const { chart } = this.#model;
     const types = this.#declarations.exported();
     const declaration = this.#model.isTable ? this.#table() : this.#handlersAndSteps();
-    const functions = [...this.#outer.copies, ...this.#writer.functions, ...this.#functions.texts];
-    const code = [...functions, ...declaration, ...this.#tables.tags()].join('\n\n');
+    const functions = [...this.#outer.copies, ...this.#options.writer.functions, ...this.#functions.texts];
+    const code = [...functions, ...declaration, ...writeTags(this.#model)].join('\n\n');
     const printer = this.#printer;
     const aliases = this.#declarations.aliases(code);
     for (const name of ['Chart', 'Effects'])
@@ -154,31 +148,25 @@ class ChartFile {
 
   #table(): readonly string[] {
     this.#printer.value({ name: 'parallelChart', file: 'generated/parallel.ts' });
-    const options = {
-      model: this.#model,
-      writer: this.#writer,
-      functions: this.#functions,
-      types: this.#types,
-    };
-    return [writeParallel(options, this.#tables.delays())];
+    return [writeParallel({ ...this.#options, functions: this.#functions }, writeDelays(this.#model))];
   }
 
   #handlersAndSteps(): readonly string[] {
+    const states = new StateWriter(this.#options, this.#functions);
+    const writer = new HandlerWriter({ ...this.#options, states });
     const step = writeStep({
-      model: this.#model,
-      types: this.#types,
-      writer: this.#writer,
-      states: this.#states,
-      handlers: this.#handlers,
+      ...this.#options,
+      states,
+      handlers: writer,
       needTable: () => {
         this.needsTable = true;
       },
     });
-    const handlers = [...this.#handlers.functions].sort((one, other) => one.order - other.order);
+    const handlers = [...writer.functions].sort((one, other) => one.order - other.order);
     return [
       ...handlers.map(({ text }) => text),
-      ...(this.#handlers.ignores ? [this.#tables.ignored()] : []),
-      ...(this.#model.remembered.length > 0 ? [this.#tables.lastOf()] : []),
+      ...(writer.ignores ? [writeIgnored(this.#model, this.#types)] : []),
+      ...(this.#model.remembered.length > 0 ? [writeLastOf(this.#model, this.#types)] : []),
       ...step.functions,
       this.#constant(step.methods),
     ];
@@ -189,8 +177,8 @@ class ChartFile {
     const types = [this.#types.state, this.#types.received, `${type}Emitted`, this.#types.input];
     return [
       ...layOut(`export const ${variable}: Chart<${types.join(', ')}> = {`, 0),
-      ...layOut(`delays: ${this.#tables.delays()},`, 1),
-      ...this.#tables.isDone(),
+      ...layOut(`delays: ${writeDelays(this.#model)},`, 1),
+      ...writeIsDone(this.#model),
       ...methods,
       '};',
     ].join('\n');

@@ -2,6 +2,7 @@
  * Resolves the free variables of copied code: the generated file imports their declarations, or copies them.
  */
 
+import { type Imported, importOf } from '../../generate/machine-calls.ts';
 import type { Importable, Printer } from '../../generate/printer.ts';
 import type { Refusals } from '../../generate/refusal.ts';
 import {
@@ -34,25 +35,15 @@ export interface OuterOptions {
 export class OuterNames {
   /** The copied declarations, in dependency order. */
   readonly copies: string[] = [];
-  readonly #source: ProjectSource;
-  readonly #printer: Printer;
-  readonly #refusals: Refusals;
-  readonly #freeName: (name: string) => string;
-  readonly #reserve: (name: string) => void;
-  readonly #event: string;
+  readonly #options: OuterOptions;
   #hasAssertion = false;
   readonly #known = new Map<Declaration, string>();
   readonly #importable = new Map<SourceFile, boolean>();
   /** The globals that copied code uses. */
   readonly #globals = new Set<string>();
 
-  constructor({ source, printer, refusals, freeName, reserve, event }: OuterOptions) {
-    this.#reserve = reserve;
-    this.#event = event;
-    this.#source = source;
-    this.#printer = printer;
-    this.#refusals = refusals;
-    this.#freeName = freeName;
+  constructor(options: OuterOptions) {
+    this.#options = options;
   }
 
   /**
@@ -68,32 +59,26 @@ export class OuterNames {
     if (imported === undefined) return this.#useGlobal(identifier);
     const from = imported.declaration.getModuleSpecifierSourceFile();
     if (from === undefined) return this.#usePackage(identifier, imported);
-    if (this.#canImport(from)) {
-      const isNamespace = imported.name === '*';
-      const symbol = {
-        name: isNamespace ? name : imported.name,
-        file: this.#source.pathOf(from),
-        preferred: name,
-      };
-      return this.#import({ ...symbol, ...(isNamespace ? { isNamespace } : {}) }, identifier);
-    }
+    if (this.#canImport(from))
+      return this.#import(
+        { ...symbolFor(name, imported.name), file: this.#options.source.pathOf(from) },
+        identifier,
+      );
     const found = exportOf(from, imported.name);
     if (found !== undefined) return this.#useDeclaration(found, identifier);
     const problem = `'${name}' comes from a file that uses XState or a package, and cannot be copied.`;
-    this.#refusals.add(
-      this.#source.location(identifier),
-      problem,
-      'Import the names that are needed from the file that declares them.',
-    );
+    const fix = 'Import the names that are needed from the file that declares them.';
+    this.refuse(identifier, { problem, fix });
     return name;
   };
 
   readonly refuse: Refuse = (node, { problem, fix, grouping }) =>
-    this.#refusals.add(this.#source.location(node), problem, fix, grouping);
+    this.#options.refusals.add(this.#options.source.location(node), problem, fix, grouping);
 
   #import(symbol: Importable, identifier: Identifier): string {
-    const name = isInType(identifier) ? this.#printer.type(symbol) : this.#printer.value(symbol);
-    this.#reserve(name);
+    const { printer, reserve } = this.#options;
+    const name = isInType(identifier) ? printer.type(symbol) : printer.value(symbol);
+    reserve(name);
     return name;
   }
 
@@ -101,7 +86,7 @@ export class OuterNames {
     const name = identifier.getText();
     if (isInType(identifier) || isReserved(name) || this.#globals.has(name)) return name;
     // If a generated declaration shadows the global, access the global through `globalThis`.
-    if (this.#freeName(name) !== name) return `globalThis.${name}`;
+    if (this.#options.freeName(name) !== name) return `globalThis.${name}`;
     this.#globals.add(name);
     return name;
   }
@@ -123,16 +108,16 @@ export class OuterNames {
 
   #useDeclaration(declaration: Declaration, identifier: Identifier): string {
     const file = declaration.getSourceFile();
-    const symbol = { name: declaration.getName() ?? 'unnamed', file: this.#source.pathOf(file) };
+    const symbol = { name: declaration.getName() ?? 'unnamed', file: this.#options.source.pathOf(file) };
     const isType = isInType(identifier);
     if (declaration.isExported() && (isType || this.#canImport(file)))
       return this.#import(symbol, identifier);
     const known = this.#known.get(declaration);
     if (known !== undefined) return known;
     const isEnum = declaration.isExported() && Node.isEnumDeclaration(declaration);
-    const name = this.#freeName(isEnum ? `${symbol.name}Members` : symbol.name);
+    const name = this.#options.freeName(isEnum ? `${symbol.name}Members` : symbol.name);
     this.#known.set(declaration, name);
-    if (isEnum) this.copies.push(enumeration(declaration, name, this.#printer.type(symbol)));
+    if (isEnum) this.copies.push(enumeration(declaration, name, this.#options.printer.type(symbol)));
     else this.#copy(declaration, name);
     return name;
   }
@@ -146,7 +131,7 @@ export class OuterNames {
       : declaration;
     if (Node.isVariableStatement(statement) && statement.getDeclarationKind() !== 'const') {
       const problem = `'${declaration.getName()}' can change outside the context, so the same events could have different results.`;
-      this.#refusals.add(this.#source.location(declaration), problem, 'Move it to the context.');
+      this.refuse(declaration, { problem, fix: 'Move it to the context.' });
     }
     const rename = (part: Node) => (part === declaration.getNameNode() ? name : undefined);
     const copied = new Copier(this.use, this.refuse).copy(declaration, rename);
@@ -176,18 +161,15 @@ export class OuterNames {
     const name = identifier.getText();
     const from = declaration.getModuleSpecifierValue();
     if (from === 'xstate' && imported === 'assertEvent') {
-      if (!this.#hasAssertion) this.copies.push(assertionFor(name, this.#event));
+      if (!this.#hasAssertion) this.copies.push(assertionFor(name, this.#options.event));
       this.#hasAssertion = true;
       return name;
     }
-    if (isInType(identifier) || from !== 'xstate') {
-      const isNamespace = imported === '*';
-      const symbol = { name: isNamespace ? name : imported, file: from, isPackage: true, preferred: name };
-      return this.#import({ ...symbol, ...(isNamespace ? { isNamespace } : {}) }, identifier);
-    }
+    if (isInType(identifier) || from !== 'xstate')
+      return this.#import({ ...symbolFor(name, imported), file: from, isPackage: true }, identifier);
     const problem = `'${name}' is from XState, on which compiled charts do not depend.`;
     const fix = 'Write it in spec/, or emit an event, and let the application handle it.';
-    this.#refusals.add(this.#source.location(identifier), problem, fix, { topic: `${from} ${name}` });
+    this.refuse(identifier, { problem, fix, grouping: { topic: `${from} ${name}` } });
     return name;
   }
 }
@@ -203,6 +185,10 @@ function enumeration(declaration: EnumDeclaration, name: string, type: string): 
   });
   return layOut(`const ${name} = { ${members.join(', ')} } as unknown as typeof ${type};`, 0).join('\n');
 }
+
+/** Imports an export, or with '*' all of them, under the name that the copied code uses. */
+const symbolFor = (preferred: string, name: string) =>
+  name === '*' ? { name: preferred, isNamespace: true } : { name, preferred };
 
 /** True for an identifier in a type position, including `typeof name`. */
 const isInType = (identifier: Identifier) => {
@@ -246,24 +232,6 @@ function exportOf(file: SourceFile, name: string): Declaration | undefined {
     Node.isInterfaceDeclaration(found) ||
     Node.isTypeAliasDeclaration(found);
   return isKnown ? found : undefined;
-}
-
-interface Imported {
-  readonly declaration: ImportDeclaration;
-  /** The name under which the imported module exports the value; '*' for a namespace import. */
-  readonly name: string;
-}
-
-function importOf(file: SourceFile, name: string): Imported | undefined {
-  for (const declaration of file.getImportDeclarations()) {
-    if (declaration.getNamespaceImport()?.getText() === name) return { declaration, name: '*' };
-    if (declaration.getDefaultImport()?.getText() === name) return { declaration, name: 'default' };
-    const found = declaration
-      .getNamedImports()
-      .find((each) => (each.getAliasNode()?.getText() ?? each.getName()) === name);
-    if (found !== undefined) return { declaration, name: found.getName() };
-  }
-  return undefined;
 }
 
 function isTypeOnly(declaration: ImportDeclaration): boolean {

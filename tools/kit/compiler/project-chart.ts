@@ -3,6 +3,8 @@
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import type { AnyChart, ChartState } from '../../generate/chart.ts';
 import type { ChartSyntax } from '../../generate/chart-syntax.ts';
+import { pascal } from '../../generate/emit/names.ts';
+import { nodesOf } from '../../lib/chart/state-nodes.ts';
 import type { ChartCode } from './read-code.ts';
 
 export interface ProjectChart {
@@ -42,16 +44,11 @@ export const isActive = (variable: string, leaf: ChartState) => `${variable}.val
  * can run at the same time.
  */
 export function timerIn(node: AnyStateNode, timer: string): string {
-  const conflicting = nodesIn(node.machine.root).filter(
+  const conflicting = nodesOf(node.machine.root).filter(
     (other) => timer in (other.config.after ?? {}) && canBeActiveTogether(node, other),
   );
   return conflicting.length === 0 ? timerName(timer) : `${timerName(timer)} in ${node.path.join('.')}`;
 }
-
-export const nodesIn = (node: AnyStateNode): readonly AnyStateNode[] => [
-  node,
-  ...Object.values(node.states).flatMap(nodesIn),
-];
 
 /** True for two states that can be active at the same time. */
 function canBeActiveTogether(one: AnyStateNode, other: AnyStateNode): boolean {
@@ -70,10 +67,6 @@ export function camel(text: string): string {
   const words = text.split(/[^\p{L}\p{N}]+/u).filter((word) => word !== '');
   const [first = '', ...others] = words.map((word) => (/^[A-Z0-9]+$/.test(word) ? word.toLowerCase() : word));
   return first.charAt(0).toLowerCase() + first.slice(1) + others.map(pascal).join('');
-}
-
-export function pascal(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
 /** Turns any name from a chart into an identifier: 'isValidDate' for 'isValidDate?'. */
@@ -115,3 +108,11 @@ export const isNumeric = (timer: string) => !Number.isNaN(Number(timer));
 
 /** 'after5000' for a delay that is a number. */
 export const timerName = (timer: string) => (/^\d/.test(timer) ? `after${timer}` : timer);
+
+/** The timers of all states, in the order of the chart, each with its name in compiled code. */
+export function namedTimers({ chart, nodes }: ProjectChart) {
+  return chart.states.flatMap((state) => {
+    const node = nodes.get(state);
+    return node === undefined ? [] : state.timers.map((timer) => ({ timer, name: timerIn(node, timer) }));
+  });
+}

@@ -5,19 +5,9 @@ import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Node, Project, type SourceFile, ts } from 'ts-morph';
 import { isFactory } from '../../generate/machine-calls.ts';
-import type { ChartSource, SourceLocation } from '../../generate/spec-source.ts';
+import { baseOptions, byPath, type ChartSource, type SourceLocation } from '../../generate/spec-source.ts';
+import { getOrInsert } from '../../lib/cache.ts';
 import { tsconfigOf } from './tsconfig.ts';
-
-const compilerOptions: ts.CompilerOptions = {
-  target: ts.ScriptTarget.ES2023,
-  lib: ['lib.es2023.d.ts'],
-  module: ts.ModuleKind.ESNext,
-  moduleResolution: ts.ModuleResolutionKind.Bundler,
-  allowImportingTsExtensions: true,
-  noEmit: true,
-  strict: true,
-  types: [],
-};
 
 export class ProjectSource implements ChartSource {
   readonly root: string;
@@ -31,18 +21,16 @@ export class ProjectSource implements ChartSource {
   constructor(root: string) {
     this.root = root;
     this.isProtocol = existsSync(join(root, 'system.ts'));
-    const options = { ...tsconfigOf(root)?.options, ...compilerOptions };
+    const options = { ...tsconfigOf(root)?.options, ...baseOptions };
     this.#project = new Project({
-      compilerOptions,
+      compilerOptions: baseOptions,
       skipAddingFilesFromTsConfig: true,
       resolutionHost: () => ({
         resolveModuleNames: (names, from) => names.map((name) => resolve(from, name, options)),
       }),
     });
     this.#project.addSourceFilesAtPaths(`${root}/spec/**/*.ts`);
-    this.chartFiles = [...this.#project.getSourceFiles()].sort((left, right) =>
-      left.getFilePath() < right.getFilePath() ? -1 : 1,
-    );
+    this.chartFiles = [...this.#project.getSourceFiles()].sort(byPath);
   }
 
   /** The `*.machine.ts` files. Each exports one machine. */
@@ -59,9 +47,7 @@ export class ProjectSource implements ChartSource {
   }
 
   load(file: SourceFile): Promise<Readonly<Record<string, unknown>>> {
-    const loaded = this.#loaded.get(file) ?? load(file);
-    this.#loaded.set(file, loaded);
-    return loaded;
+    return getOrInsert(this.#loaded, file, load);
   }
 }
 

@@ -6,11 +6,11 @@ import { fixForUndeclared, undeclaredName } from '../../generate/diagnostics/sug
 import { calleeOf, definitionOf } from '../../generate/machine-calls.ts';
 import { type Dialect, isUnsupported, type Unsupported } from '../../generate/read-rules.ts';
 import { type CallExpression, Node } from '../../generate/spec-source.ts';
+import { ruleCharts } from '../../generate/subset.ts';
 import type { Guard } from '../../lib/chart/guard.ts';
 import { isFunction, isPlainObject, propertyIn, resultOf } from './chart-functions.ts';
 import { runsCode } from './constants.ts';
 import { onOneLine } from './copy-code.ts';
-import { refuseStateKey, refuseTransitionKey } from './supported.ts';
 
 /** One use of a guard or an action in the chart. */
 export interface UsedCode {
@@ -246,4 +246,18 @@ function callText({ name, params }: UsedCode): string {
 function titleOf(node: Node): string {
   const body = Node.isArrowFunction(node) ? node.getBody() : node;
   return onOneLine((Node.isParenthesizedExpression(body) ? body.getExpression() : body).getText());
+}
+
+/** The keys of states and transitions that ordinary charts may use, and what to write instead of others. */
+const stateKeys = new Set(['after', 'history', 'on', 'onDone', 'output', 'tags', 'target', 'invoke']);
+
+function refuseStateKey(key: string, value: unknown, isRoot: boolean): Unsupported | undefined {
+  if (key === 'type' && (value === 'history' || value === 'parallel')) return undefined;
+  if (key === 'target' && Array.isArray(value) && value.length > 1)
+    return { problem: 'A history state with several targets is not supported.', fix: 'Write one target.' };
+  return stateKeys.has(key) ? undefined : ruleCharts.refuseStateKey(key, value, isRoot);
+}
+
+function refuseTransitionKey(key: string, value: unknown): Unsupported | undefined {
+  return key === 'target' ? undefined : ruleCharts.refuseTransitionKey(key, value);
 }

@@ -6,17 +6,17 @@ import { ChartSyntax } from '../../generate/chart-syntax.ts';
 import { checkStateNames } from '../../generate/check/check-names.ts';
 import { checkSettling } from '../../generate/check/settling.ts';
 import { refuseUnknownEvents } from '../../generate/check/states.ts';
+import { pascal } from '../../generate/emit/names.ts';
 import { initialPlan } from '../../generate/exits-and-entries.ts';
 import { loadMachine } from '../../generate/load-machine.ts';
 import { StateReader } from '../../generate/read-states.ts';
 import type { Refusals } from '../../generate/refusal.ts';
 import type { SourceFile } from '../../generate/spec-source.ts';
+import { nodesOf } from '../../lib/chart/state-nodes.ts';
 import { LOCALS } from './body.ts';
-import { checkDelays } from './check-delays.ts';
-import { checkInvocations } from './check-invocations.ts';
-import { checkHistories, checkReadable } from './check-states.ts';
+import { checkDelays, checkHistories, checkInvocations, checkReadable } from './check-states.ts';
 import { refuseFactory, refuseOtherVersion } from './check-version.ts';
-import { camel, identifier, isReserved, nodesIn, type ProjectChart, pascal } from './project-chart.ts';
+import { camel, identifier, isReserved, type ProjectChart } from './project-chart.ts';
 import type { ProjectSource } from './project-source.ts';
 import { ChartCode } from './read-code.ts';
 import { type DeclaredEvents, declaredEvents } from './types-in-setup.ts';
@@ -87,7 +87,7 @@ function needsTable(chart: AnyChart, machine: AnyStateMachine): boolean {
   return (
     chart.states.some(({ kind }) => kind === 'parallel') ||
     hasSharedTimers(chart) ||
-    nodesIn(machine.root).some((node) => isUnusualHistory(node, chart)) ||
+    nodesOf(machine.root).some((node) => isUnusualHistory(node, chart)) ||
     endsAtStart
   );
 }

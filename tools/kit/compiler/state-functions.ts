@@ -1,10 +1,13 @@
 /** Writes the functions that enter and leave states. */
 
 import { type ChartState, leavesOf, lineage } from '../../generate/chart.ts';
+import { pascal } from '../../generate/emit/names.ts';
 import type { Plan } from '../../generate/exits-and-entries.ts';
-import { addCall, Body, type Callee, localsIn } from './body.ts';
+import { getOrInsert } from '../../lib/cache.ts';
+import { keysOfState } from '../../lib/chart/state-nodes.ts';
+import { addCall, Body, type Callee, list, localsIn } from './body.ts';
 import type { Scope, TypeNames } from './code-scope.ts';
-import { camel, isActive, type ProjectChart, pascal, quoted, timerIn } from './project-chart.ts';
+import { camel, isActive, type ProjectChart, quoted, timerIn } from './project-chart.ts';
 import type { CodeWriter } from './write-code.ts';
 
 interface Written {
@@ -67,45 +70,38 @@ export class StateFunctions {
   }
 
   #entryOf(state: ChartState): Written {
-    return this.#once(state, 'enter', (scope) => {
-      const body = new Body();
+    return this.#once(state, 'enter', (body, scope) => {
       for (const action of state.entry) this.#writer.action(action, body, scope);
       for (const timer of state.timers) this.#startTimer(state, timer, body, scope);
       this.#invoke(state, body, scope);
       this.#reportEnd(state, body, scope);
-      return body;
     });
   }
 
   /** The application runs the invoked actor, and its result arrives as an event. */
   #invoke(state: ChartState, body: Body, scope: Scope): void {
-    const { nodes, syntax } = this.#model;
-    const node = nodes.get(state);
-    for (const [position, { id, src }] of node?.invoke.entries() ?? []) {
-      const path = [...(node?.path.flatMap((key) => ['states', key]) ?? []), 'invoke', position, 'input'];
-      const written = syntax.find(path)?.value;
-      const input = written === undefined ? undefined : this.#writer.value(written, scope, { kind: 'Input' });
+    for (const [position, { id, src }] of this.#model.nodes.get(state)?.invoke.entries() ?? []) {
+      const { text, uses } = this.#valueAt(state, ['invoke', position, 'input'], scope, 'Input');
       const source = String(src).startsWith('xstate.invoke.') ? id : String(src);
-      body.add(`effects.invoke(${quoted(id)}, ${quoted(source)}, ${input?.text ?? 'undefined'});`, [
-        'effects',
-        ...(input?.uses ?? []),
-      ]);
+      body.add(`effects.invoke(${quoted(id)}, ${quoted(source)}, ${text});`, ['effects', ...uses]);
     }
   }
 
   /** Entering a final state raises the done event of its parent. */
   #reportEnd(state: ChartState, body: Body, scope: Scope): void {
-    const { nodes, results, syntax } = this.#model;
+    const { nodes, results } = this.#model;
     const parent = state.parent && nodes.get(state.parent);
     const type = `xstate.done.state.${parent?.id}`;
     if (this.#model.isTable || state.kind !== 'final' || !results.includes(type)) return;
-    const path = nodes.get(state)?.path.flatMap((key) => ['states', key]) ?? [];
-    const written = syntax.find([...path, 'output'])?.value;
-    const output = written === undefined ? undefined : this.#writer.value(written, scope, { kind: 'Output' });
-    body.add(`raised.push({ type: ${quoted(type)}, output: ${output?.text ?? 'undefined'} });`, [
-      'raised',
-      ...(output?.uses ?? []),
-    ]);
+    const { text, uses } = this.#valueAt(state, ['output'], scope, 'Output');
+    body.add(`raised.push({ type: ${quoted(type)}, output: ${text} });`, ['raised', ...uses]);
+  }
+
+  /** The expression for an optional value in the configuration of a state. */
+  #valueAt(state: ChartState, keys: readonly (string | number)[], scope: Scope, kind: string) {
+    const { nodes, syntax } = this.#model;
+    const found = syntax.find([...keysOfState(nodes.get(state) ?? { path: [] }), ...keys]);
+    return found ? this.#writer.value(found.value, scope, { kind }) : { text: 'undefined', uses: [] };
   }
 
   #startTimer(state: ChartState, timer: string, body: Body, scope: Scope): void {
@@ -131,15 +127,13 @@ export class StateFunctions {
   }
 
   #exitOf(state: ChartState): Written {
-    return this.#once(state, 'exit', (scope) => {
-      const body = new Body();
+    return this.#once(state, 'exit', (body, scope) => {
       for (const action of state.exit) this.#writer.action(action, body, scope);
       for (const timer of state.timers)
         body.add(`effects.cancelTimer(${this.#timer(state, timer)});`, ['effects']);
       // For a table, parallel.ts stops the invoked actors itself.
       for (const { id } of (!this.#model.isTable && this.#model.nodes.get(state)?.invoke) || [])
         body.add(`effects.stop(${quoted(id)});`, ['effects']);
-      return body;
     });
   }
 
@@ -175,11 +169,8 @@ export class StateFunctions {
     const locals = localsIn(body).filter((local) => local !== 'context');
     const hasContext = body.uses.has('context') || changesContext;
     const result = changesContext ? this.#types.context : 'void';
-    const parameters = [
-      `${variable}: ${this.#types.state}`,
-      this.#writer.parameters(locals, { eventType: this.#types.event }),
-    ];
-    const head = `function ${name}(${parameters.filter((each) => each !== '').join(', ')}): ${result} {`;
+    const parameters = this.#writer.parameters(locals, { eventType: this.#types.event });
+    const head = `function ${name}(${list(`${variable}: ${this.#types.state}`, parameters)}): ${result} {`;
     const start = hasContext ? [`  ${body.changesContext ? 'let' : 'const'} { context } = ${variable};`] : [];
     const end = changesContext ? ['  return context;'] : [];
     this.texts.push([head, ...start, ...body.lines(1), ...end, '}'].join('\n'));
@@ -190,25 +181,19 @@ export class StateFunctions {
   }
 
   /** Writes an entry or exit once. It becomes a function if it has more than one statement. */
-  #once(state: ChartState, verb: 'enter' | 'exit', write: (scope: Scope) => Body): Written {
-    const key = `${verb} ${state.path}`;
-    const known = this.#written.get(key);
-    if (known !== undefined) return known;
-    const preferred = verb + pascal(this.#nameOf(state));
-    const scope = { owner: preferred, eventType: this.#types.event };
-    const body = write(scope);
-    const written = {
-      body,
-      callee: body.statements.length > 1 ? this.#function(preferred, body, scope) : undefined,
-    };
-    this.#written.set(key, written);
-    return written;
+  #once(state: ChartState, verb: 'enter' | 'exit', write: (body: Body, scope: Scope) => void): Written {
+    return getOrInsert(this.#written, `${verb} ${state.path}`, () => {
+      const scope = { owner: verb + pascal(this.#nameOf(state)), eventType: this.#types.event };
+      const body = new Body();
+      write(body, scope);
+      return { body, callee: body.statements.length > 1 ? this.#function(body, scope) : undefined };
+    });
   }
 
-  #function(preferred: string, body: Body, scope: Scope): Callee {
+  #function(body: Body, scope: Scope): Callee {
     const { changesContext } = body;
     const locals = localsIn(body);
-    const name = this.#freeName(preferred);
+    const name = this.#freeName(scope.owner);
     if (changesContext) body.returnContext();
     const result = changesContext ? this.#types.context : 'void';
     const head = `function ${name}(${this.#writer.parameters(locals, scope)}): ${result} {`;

@@ -8,7 +8,7 @@ import {
   stringLiterals,
   type TypeLiteralNode,
 } from '../../generate/spec-source.ts';
-import { nodesIn } from './project-chart.ts';
+import { nodesOf } from '../../lib/chart/state-nodes.ts';
 
 /** The order of the type arguments of setup(). */
 const ARGUMENTS = [
@@ -61,7 +61,7 @@ function castIn(property: Node): Node | undefined {
 
 /** The type of the event by which XState reports a result. */
 export function resultType(syntax: ChartSyntax, event: string, machine: AnyStateMachine): string | Node {
-  const invoked = nodesIn(machine.root).flatMap(({ invoke }) => invoke);
+  const invoked = nodesOf(machine.root).flatMap(({ invoke }) => invoke);
   const { src } = invoked.find(({ id }) => event === `xstate.done.actor.${id}`) ?? {};
   const made = typeof src === 'string' ? syntax.findInSetup(['actors', src])?.value : undefined;
   if (!event.startsWith('xstate.done.actor.')) return 'unknown';

@@ -14,7 +14,7 @@ import {
 } from '../../generate/chart.ts';
 import { initialPlan, planOf, rememberedTargets } from '../../generate/exits-and-entries.ts';
 import { defaultOf } from '../../generate/read-states.ts';
-import { nodesIn } from './project-chart.ts';
+import { nodesOf } from '../../lib/chart/state-nodes.ts';
 
 const isInside = (state: ChartState, outer: ChartState | undefined) =>
   lineage(state).some((each) => each === outer);
@@ -24,7 +24,7 @@ export function isUnusualHistory(node: AnyStateNode, chart: AnyChart): boolean {
   if (node.type !== 'history' || node.parent === undefined || parent === undefined) return false;
   const isInitial = node.parent.initial.target[0] === node;
   const fallback = defaultOf(node);
-  const leadsOut = !nodesIn(node.parent).some((each) => each === fallback && each !== node.parent);
+  const leadsOut = !nodesOf(node.parent).some((each) => each === fallback && each !== node.parent);
   if (!isInitial && !leadsOut && fallback?.type !== 'history') return false;
 
   /** In place of an initial history state, handler functions enter the first child, and so reach `leaf`. */

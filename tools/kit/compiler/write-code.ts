@@ -1,9 +1,11 @@
 /** Writes the guards and actions of a chart as plain expressions and statements. */
 
 import { keyOf } from '../../generate/chart-syntax.ts';
+import { pascal } from '../../generate/emit/names.ts';
 import { calleeOf, unwrapped } from '../../generate/machine-calls.ts';
 import type { Unsupported } from '../../generate/read-rules.ts';
 import { docOf, Node } from '../../generate/spec-source.ts';
+import { getOrInsert } from '../../lib/cache.ts';
 import type { Guard } from '../../lib/chart/guard.ts';
 import { effectFor } from './actor-effects.ts';
 import { Body, LOCALS, type Local, list, localsIn } from './body.ts';
@@ -25,7 +27,7 @@ import type { Copied, Copier } from './copy-code.ts';
 import { enqueuedBlock } from './enqueued-actions.ts';
 import { docComment, layOut, splitAt } from './layout.ts';
 import type { OuterNames } from './outer-names.ts';
-import { pascal, quoted } from './project-chart.ts';
+import { quoted } from './project-chart.ts';
 import { builtInOf, type ChartCode, type UsedCode, unreadable } from './read-code.ts';
 
 /** Describes the function or constant that a value may need. `kind` ends its name. */
@@ -84,11 +86,14 @@ export class CodeWriter {
     if (used === undefined) return { text: 'true', uses: new Set() };
     if (calleeOf(used.node) === 'stateIn') return this.#options.stateIn(used.node, scope);
     if (used.name === undefined) return this.condition(used.node, scope);
-    const { locals, hasParams, name: called } = this.#named.guard(used);
-    const params = hasParams ? [this.#paramsOf(used, scope)] : [];
+    return this.#callOf(this.#named.guard(used), used, scope);
+  }
+
+  /** The call of the function that was written for a named rule. */
+  #callOf({ name, locals, hasParams }: NamedRule, used: UsedCode, scope: Scope): Copied {
+    const params = hasParams ? this.#paramsOf(used, scope) : { text: '', uses: [] };
     const args = locals.map((local) => this.#argumentFor(local, scope));
-    const text = `${called}(${list(...args, ...params.map((each) => each.text))})`;
-    return { text, uses: new Set([...locals, ...params.flatMap((each) => [...each.uses])]) };
+    return { text: `${name}(${list(...args, params.text)})`, uses: new Set([...locals, ...params.uses]) };
   }
 
   /** The expression for an inline guard. */
@@ -136,12 +141,9 @@ export class CodeWriter {
       this.withArguments(used, scope, () => this.write(used.node, body, scope));
       return;
     }
-    const { locals, hasParams, name: called, changesContext } = this.#named.action(used);
-    const params = hasParams ? [this.#paramsOf(used, scope)] : [];
-    const args = locals.map((local) => this.#argumentFor(local, scope));
-    const call = `${called}(${list(...args, ...params.map((each) => each.text))});`;
-    const uses = [...locals, ...params.flatMap((each) => [...each.uses])];
-    body.add(changesContext ? `context = ${call}` : call, uses);
+    const rule = this.#named.action(used);
+    const { text, uses } = this.#callOf(rule, used, scope);
+    body.add(rule.changesContext ? `context = ${text};` : `${text};`, uses);
   }
 
   /** Writes an action that a factory creates. The factory's arguments replace its parameters. */
@@ -396,6 +398,7 @@ class NamedRules {
   readonly #options: WriterOptions;
   readonly #writer: CodeWriter;
   readonly #reader: FunctionReader;
+  /** The function of a rule is written at its first use. */
   readonly #named = new Map<string, NamedRule>();
 
   constructor(options: WriterOptions, writer: CodeWriter, reader: FunctionReader) {
@@ -405,21 +408,13 @@ class NamedRules {
   }
 
   guard(used: UsedCode): NamedRule {
-    return this.#once('guard', used, (rule) => this.#writeGuard(rule));
+    return getOrInsert(this.#named, `guard ${used.name}`, () => this.#writeGuard(used));
   }
 
   action(used: UsedCode): NamedRule {
-    return this.#once('action', used, (rule) =>
-      this.#writer.withArguments(rule, undefined, () => this.#writeAction(rule)),
+    return getOrInsert(this.#named, `action ${used.name}`, () =>
+      this.#writer.withArguments(used, undefined, () => this.#writeAction(used)),
     );
-  }
-
-  /** Writes the function of a named rule at its first use. */
-  #once(kind: string, used: UsedCode, write: (used: UsedCode) => NamedRule): NamedRule {
-    const key = `${kind} ${used.name}`;
-    const known = this.#named.get(key) ?? write(used);
-    this.#named.set(key, known);
-    return known;
   }
 
   #writeGuard({ name: preferred = '', node }: UsedCode): NamedRule {

@@ -1,10 +1,10 @@
 /** Writes the types of a compiled chart. */
 
-import { type ChartState, leavesOf } from '../../generate/chart.ts';
+import { type ChartState, leavesOf, stateKey } from '../../generate/chart.ts';
 import type { Node } from '../../generate/spec-source.ts';
 import type { TypeNames } from './code-scope.ts';
 import { layOutType } from './layout.ts';
-import { type ProjectChart, propertyName, quoted, timerIn } from './project-chart.ts';
+import { namedTimers, type ProjectChart, propertyName, quoted } from './project-chart.ts';
 import { contextIn, eventNamesIn, resultType, typeInSetup } from './types-in-setup.ts';
 
 export class DeclarationWriter {
@@ -33,7 +33,7 @@ export class DeclarationWriter {
       ? '{ type: string; [field: string]: any }'
       : 'never';
     const undeclared = this.#model.isLoose ? 'Record<string, any>' : contextIn(syntax);
-    const timers = timerNamesOf(this.#model).map(quoted);
+    const timers = [...new Set(namedTimers(this.#model).map(({ name }) => quoted(name)))];
     return [
       ...layOutType(`export type ${type}Event =`, events, 0),
       ...layOutType(`export type ${type}Emitted =`, textOf('emitted') ?? emitted, 0),
@@ -137,15 +137,6 @@ export class DeclarationWriter {
   }
 }
 
-/** The names of all timers, in the order of the chart. */
-function timerNamesOf({ chart, nodes }: ProjectChart): readonly string[] {
-  const names = chart.states.flatMap((state) => {
-    const node = nodes.get(state);
-    return node === undefined ? [] : state.timers.map((timer) => timerIn(node, timer));
-  });
-  return [...new Set(names)];
-}
-
 /**
  * The type of XState's state value. If it is too long for one line, each parallel region gets its own line.
  */
@@ -154,21 +145,19 @@ function valueLines(head: string, state: ChartState, depth: number): readonly st
   const isLong = lines.some((line) => line.length > 110);
   if (state.kind !== 'parallel' || !isLong) return lines;
   const regions = state.children.flatMap((child) =>
-    valueLines(`readonly ${propertyName(keyOf(child))}:`, child, depth + 1),
+    valueLines(`readonly ${propertyName(stateKey(child))}:`, child, depth + 1),
   );
   const indent = '  '.repeat(depth);
   return [`${indent}${head} {`, ...regions, `${indent}};`];
 }
 
-const keyOf = ({ path }: ChartState) => path.slice(path.lastIndexOf('.') + 1);
-
 /** The type of a state's value, such as `{ readonly font: 'bold' | 'plain' }`. */
 function valueTypeOf(state: ChartState): string {
-  const field = (child: ChartState) => `readonly ${propertyName(keyOf(child))}: ${valueTypeOf(child)}`;
+  const field = (child: ChartState) => `readonly ${propertyName(stateKey(child))}: ${valueTypeOf(child)}`;
   if (state.children.length === 0) return 'object';
   if (state.kind === 'parallel') return `{ ${state.children.map(field).join('; ')} }`;
   const members = state.children.map((child) =>
-    child.children.length === 0 ? quoted(keyOf(child)) : `{ ${field(child)} }`,
+    child.children.length === 0 ? quoted(stateKey(child)) : `{ ${field(child)} }`,
   );
   return members.join(' | ');
 }

@@ -11,12 +11,14 @@ import {
   type Trigger,
   triggerText,
 } from '../../generate/chart.ts';
+import { pascal } from '../../generate/emit/names.ts';
 import { coverAllCases } from '../../generate/guard-cases.ts';
-import { Body, type Local, localsIn } from './body.ts';
+import { getOrInsert } from '../../lib/cache.ts';
+import { Body, type Local, list, localsIn } from './body.ts';
 import type { Scope, TypeNames } from './code-scope.ts';
 import { docComment, layOut } from './layout.ts';
-import { camel, isActive, type ProjectChart, pascal, quoted, timerName } from './project-chart.ts';
-import type { CodeWriter } from './write-code.ts';
+import { camel, isActive, type ProjectChart, quoted, timerName } from './project-chart.ts';
+import type { StateOptions } from './state-functions.ts';
 import type { StateWriter } from './write-states.ts';
 
 interface Handler {
@@ -26,12 +28,8 @@ interface Handler {
   readonly locals: readonly Local[];
 }
 
-export interface HandlerOptions {
-  readonly model: ProjectChart;
-  readonly writer: CodeWriter;
+export interface HandlerOptions extends StateOptions {
   readonly states: StateWriter;
-  readonly types: TypeNames;
-  readonly freeName: (name: string) => string;
 }
 
 export class HandlerWriter {
@@ -111,18 +109,12 @@ export class HandlerWriter {
 
   #handler(chain: readonly BranchList[]): Handler {
     const key = chain.map(({ branches: [first] }) => first?.number).join();
-    const known = this.#handlers.get(key);
-    if (known !== undefined) return known;
-    const { freeName } = this.#options;
-    const [list, ...next] = chain as [BranchList, ...BranchList[]];
-    const name = freeName(nameOf(list, this.#options.model));
-    const scope: Scope = {
-      owner: name,
-      eventType: eventTypeOf(list.trigger, this.#options.model, this.#options.types),
-    };
-    const handler = this.#write(list, next, scope);
-    this.#handlers.set(key, handler);
-    return handler;
+    return getOrInsert(this.#handlers, key, () => {
+      const { model, types, freeName } = this.#options;
+      const [first, ...next] = chain as [BranchList, ...BranchList[]];
+      const owner = freeName(nameOf(first, model));
+      return this.#write(first, next, { owner, eventType: eventTypeOf(first.trigger, model, types) });
+    });
   }
 
   #write({ branches, doc }: BranchList, next: readonly BranchList[], scope: Scope): Handler {
@@ -162,9 +154,7 @@ export class HandlerWriter {
     const needsContext = body.uses.has('context');
     const first = needsAll ? variable : needsContext ? '{ context }' : '';
     const others = this.#options.writer.parameters(locals, scope);
-    const parameters = [first === '' ? '' : `${first}: ${types.state}`, others]
-      .filter((each) => each !== '')
-      .join(', ');
+    const parameters = list(first === '' ? '' : `${first}: ${types.state}`, others);
     const keyword = body.changesContext ? 'let' : 'const';
     const start = needsAll && needsContext ? [`  ${keyword} { context } = ${variable};`] : [];
     const head = layOut(`function ${scope.owner}(${parameters}): ${types.state} {`, 0);

@@ -3,24 +3,19 @@
 import type { AnyStateNode } from 'xstate';
 import { type Branch, type BranchList, type ChartState, listOf } from '../../generate/chart.ts';
 import { defaultOf } from '../../generate/read-states.ts';
-import { Body } from './body.ts';
+import { keysOfState, nodesOf } from '../../lib/chart/state-nodes.ts';
+import { Body, LOCALS } from './body.ts';
 import { bracketed } from './chart-functions.ts';
-import type { Scope, TypeNames } from './code-scope.ts';
+import type { Scope } from './code-scope.ts';
 import { indentBy } from './layout.ts';
-import { nodesIn, type ProjectChart, propertyName, quoted, timerIn } from './project-chart.ts';
-import type { StateFunctions } from './state-functions.ts';
-import type { CodeWriter } from './write-code.ts';
+import { propertyName, quoted, timerIn } from './project-chart.ts';
+import type { StateFunctions, StateOptions } from './state-functions.ts';
 import { eventTypeOf, nameOf } from './write-handlers.ts';
 
-export interface ParallelOptions {
-  readonly model: ProjectChart;
-  readonly writer: CodeWriter;
+export interface ParallelOptions extends StateOptions {
   readonly functions: StateFunctions;
-  readonly types: TypeNames;
 }
 
-/** The fields that generated functions destructure from their argument, in this order. */
-const FIELDS = ['context', 'event', 'effects', 'raised', 'isActive'];
 const WIDTH = 100;
 
 /** The statement that declares the chart. `delays` is the code of its delays. */
@@ -29,7 +24,7 @@ export function writeParallel(options: ParallelOptions, delays: string): string 
   const { context, event, received, input, state } = options.types;
   const bundle = `{ context: ${context}; event: ${event}; emitted: ${type}Emitted; received: ${received} }`;
   const writer = new ParallelWriter(options);
-  const states = nodesIn(machine.root).map((node) => writer.state(node));
+  const states = nodesOf(machine.root).map((node) => writer.state(node));
   const parts = [
     [`delays: ${delays}`],
     writer.context(),
@@ -152,7 +147,7 @@ class ParallelWriter {
 
   /** The output of a final state. */
   #result(node: AnyStateNode, scope: Scope): readonly (readonly string[])[] {
-    const path = node.path.flatMap((key) => ['states', key]);
+    const path = keysOfState(node);
     const written =
       node.type === 'final' ? this.#options.model.syntax.find([...path, 'output'])?.value : undefined;
     if (written === undefined) return [];
@@ -174,7 +169,7 @@ function functionParts(name: string, body: Body): readonly (readonly string[])[]
   if (body.statements.length === 0) return [];
   if (body.changesContext) body.returnContext();
   const [only, ...others] = body.statements;
-  const uses = FIELDS.filter((each) => body.uses.has(each) || (each === 'context' && body.changesContext));
+  const uses = LOCALS.filter((each) => body.uses.has(each) || (each === 'context' && body.changesContext));
   const parameter = uses.length === 0 ? '' : `{ ${uses.join(', ')} }`;
   // Use an expression body only for a `return` or an effect. Any other call might return a value, which the
   // interpreter would take as the new context.

@@ -2,18 +2,11 @@
 
 import { type Trigger, timersOf, triggerText } from '../../generate/chart.ts';
 import { Body, LOCALS, type Local } from './body.ts';
-import type { TypeNames } from './code-scope.ts';
 import { indentBy, layOut } from './layout.ts';
-import { type ProjectChart, quoted, timerName } from './project-chart.ts';
-import type { CodeWriter } from './write-code.ts';
-import type { HandlerWriter } from './write-handlers.ts';
-import type { StateWriter } from './write-states.ts';
+import { quoted, timerName } from './project-chart.ts';
+import type { HandlerOptions, HandlerWriter } from './write-handlers.ts';
 
-export interface StepOptions {
-  readonly model: ProjectChart;
-  readonly types: TypeNames;
-  readonly writer: CodeWriter;
-  readonly states: StateWriter;
+export interface StepOptions extends HandlerOptions {
   readonly handlers: HandlerWriter;
   /**
    * Called if the chart cannot be compiled to handler functions, and needs a table for parallel.ts instead.
@@ -32,16 +25,6 @@ export function writeStep(options: StepOptions): StepCode {
   return new StepWriter(options).write();
 }
 
-/** The statements that choose a transition. */
-interface Choices {
-  readonly react: readonly string[];
-  readonly always: readonly string[];
-  /** The variables that the statements in `react` use. */
-  readonly uses: ReadonlySet<string>;
-  /** The variables that the statements in `always` use. */
-  readonly alwaysUses: ReadonlySet<string>;
-}
-
 class StepWriter {
   readonly #options: StepOptions;
 
@@ -50,7 +33,11 @@ class StepWriter {
   }
 
   write(): StepCode {
-    const { react, always, uses, alwaysUses } = this.#choices();
+    // The statements that choose a transition, and the variables that they use.
+    const uses = new Set<string>();
+    const react = this.#reaction(uses);
+    const alwaysUses = new Set<string>();
+    const always = this.#eventless(alwaysUses);
     const start = new Body();
     const value = this.#start(start);
     const raises = [uses, alwaysUses, start.uses].some((each) => each.has('raised'));
@@ -70,13 +57,6 @@ class StepWriter {
       ],
       methods: this.#settlingMethods(start, value, { reacting, raises }),
     };
-  }
-
-  #choices(): Choices {
-    const uses = new Set<string>();
-    const alwaysUses = new Set<string>();
-    const react = this.#reaction(uses);
-    return { react, always: this.#eventless(alwaysUses), uses, alwaysUses };
   }
 
   get #hasAlways(): boolean {

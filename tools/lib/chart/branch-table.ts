@@ -11,6 +11,7 @@ import type { Branch } from '../../../generated/branch.ts';
 import { timerOf } from './chart-oracle.ts';
 import { addressOf } from './child-and-timer-names.ts';
 import { type Guard, guardText, readGuard } from './guard.ts';
+import { nodesOf } from './state-nodes.ts';
 
 /** An XState transition, with its number in the generated table. */
 export interface ChartBranch extends Pick<Branch, 'number' | 'state' | 'on'> {
@@ -137,12 +138,6 @@ function readLists(
 }
 
 const keyOf = (state: string, on: string) => `${state} × ${on}`;
-
-/** The state and all its descendants. */
-export const nodesOf = (node: AnyStateNode): readonly AnyStateNode[] => [
-  node,
-  ...Object.values(node.states).flatMap(nodesOf),
-];
 
 /** The name of an event type in the generated table. The empty type stands for an eventless transition. */
 export function triggerOf(type: string): string {

@@ -4,6 +4,7 @@ import type { AppendEntriesRequest, AppendEntriesResponse } from '../../../spec/
 import { lastLogIndex, termAt } from '../../../spec/rules/log.ts';
 import type { ServerState } from '../../../spec/state.ts';
 import type { LogEntry, LogIndex, NodeId, Term } from '../../../spec/vocabulary.ts';
+import { rejectionAt, successAt } from './basic-events.ts';
 import type { Draft } from './event-draft.ts';
 import { entryAt } from './images.ts';
 import { nonMember, termsAround } from './vote-events.ts';
@@ -109,17 +110,14 @@ function commitsFor(state: ServerState, verified: number): readonly number[] {
  */
 function responsesToLeader(state: ServerState, from: NodeId): readonly Draft<AppendEntriesResponse>[] {
   const last = lastLogIndex(state);
+  const { readRound } = state;
   const { matchIndex, nextIndex } = state.followers.get(from) ?? { matchIndex: 0, nextIndex: 1 };
-  const successes = Array.from({ length: last + 2 }, (_, index) => appendResponse(state, from, index, true));
+  const successes = Array.from({ length: last + 2 }, (_, index) => successAt(state, from, index));
   const indexes = new Set([matchIndex, matchIndex + 1, nextIndex - 1, nextIndex]);
   const rejections = [...indexes].flatMap((prevIndex) => [
-    { ...appendResponse(state, from, prevIndex, false), conflictIndex: 1 as LogIndex },
-    { ...appendResponse(state, from, prevIndex, false), conflictIndex: Math.max(1, prevIndex) as LogIndex },
-    {
-      ...appendResponse(state, from, prevIndex, false),
-      conflictIndex: 1 as LogIndex,
-      conflictTerm: 1 as Term,
-    },
+    rejectionAt(state, from, prevIndex, 1),
+    rejectionAt(state, from, prevIndex, Math.max(1, prevIndex)),
+    { ...rejectionAt(state, from, prevIndex, 1), conflictTerm: 1 as Term },
   ]);
   const olderTerm = [...rejections, ...successes.slice(-2, -1)].map((message) => ({
     ...message,
@@ -127,40 +125,27 @@ function responsesToLeader(state: ServerState, from: NodeId): readonly Draft<App
   }));
   const late = [...successes.slice(0, 1), ...rejections.slice(0, 1)].map((message) => ({
     ...message,
-    readRound: Math.max(0, state.readRound - 1),
+    readRound: Math.max(0, readRound - 1),
   }));
   // A success and a rejection from another replication session.
   const otherSession = [...successes.slice(-2, -1), ...rejections.slice(0, 1)].map((message) => ({
     ...message,
     session: message.session + 1,
   }));
+  const inLatestRound = (message: Draft<AppendEntriesResponse>) => ({ ...message, readRound });
   return [
-    ...successes,
-    ...rejections,
-    ...olderTerm,
+    ...[...successes, ...rejections, ...olderTerm].map(inLatestRound),
     ...late,
-    ...otherSession,
+    ...otherSession.map(inLatestRound),
     ...strayResponses(state, from),
   ];
 }
 
 /** A successful response in an older, the current and a newer term. */
 function strayResponses(state: ServerState, from: NodeId): readonly Draft<AppendEntriesResponse>[] {
-  return termsAround(state).map((term) => ({ ...appendResponse(state, from, 0, true), term }));
-}
-
-function appendResponse(state: ServerState, from: NodeId, prevIndex: number, success: boolean) {
-  return {
-    type: 'AppendEntriesResponse' as const,
-    from,
-    term: state.currentTerm,
-    success,
-    prevLogIndex: prevIndex as LogIndex,
-    matchIndex: (success ? prevIndex : 0) as LogIndex,
-    conflictTerm: 0 as Term,
-    conflictIndex: 0 as LogIndex,
+  return termsAround(state).map((term) => ({
+    ...successAt(state, from, 0),
+    term,
     readRound: state.readRound,
-    session: state.followers.get(from)?.session ?? 1,
-    readiness: 'ready' as const,
-  };
+  }));
 }

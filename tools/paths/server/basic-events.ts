@@ -92,23 +92,14 @@ function responses(state: ServerState, from: NodeId): readonly Draft[] {
   const progress = state.followers.get(from);
   const matchIndex = progress?.matchIndex ?? 0;
   const nextIndex = progress?.nextIndex ?? 1;
-  const rejection = {
-    ...appendResponse(state, from, 0),
-    success: false,
-    prevLogIndex: (nextIndex - 1) as LogIndex,
-  };
   return [
     appendResponse(state, from, lastLogIndex(state)),
     appendResponse(state, from, matchIndex),
-    { ...rejection, conflictIndex: 1 as LogIndex },
+    rejectionAt(state, from, nextIndex - 1, 1),
   ];
 }
 
-export function appendResponse(
-  state: ServerState,
-  from: NodeId,
-  matchIndex: number,
-): Draft<AppendEntriesResponse> {
+export function appendResponse(state: ServerState, from: NodeId, matchIndex: number) {
   return {
     type: 'AppendEntriesResponse',
     from,
@@ -121,5 +112,22 @@ export function appendResponse(
     readRound: 0,
     session: state.followers.get(from)?.session ?? 1,
     readiness: 'ready',
-  };
+  } satisfies Draft<AppendEntriesResponse>;
+}
+
+/** A successful response to a heartbeat whose prevLogIndex is `index`. */
+export function successAt(state: ServerState, from: NodeId, index: number) {
+  return { ...appendResponse(state, from, index), prevLogIndex: index as LogIndex };
+}
+
+export function rejectionAt(state: ServerState, from: NodeId, prevLogIndex: number, conflictIndex: number) {
+  const position = { prevLogIndex: prevLogIndex as LogIndex, conflictIndex: conflictIndex as LogIndex };
+  return { ...appendResponse(state, from, 0), success: false, ...position };
+}
+
+export function chunkResponse(state: ServerState, from: NodeId, lastIncludedIndex: number, offset: number) {
+  const type = 'InstallSnapshotResponse' as const;
+  const session = state.followers.get(from)?.session ?? 1;
+  const position = { lastIncludedIndex: lastIncludedIndex as LogIndex, offset, installed: false };
+  return { type, from, term: state.currentTerm, ...position, readRound: 0, session };
 }

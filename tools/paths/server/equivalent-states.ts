@@ -1,9 +1,9 @@
 /** States that differ only in the names of other servers are equivalent, so one of them is enough. */
 
-import { membersOf } from '../../../spec/rules/membership.ts';
 import type { ServerState } from '../../../spec/state.ts';
 import type { NodeId } from '../../../spec/vocabulary.ts';
 import { show } from '../first-difference.ts';
+import { othersIn } from './basic-events.ts';
 import { nonMember } from './vote-events.ts';
 
 /**
@@ -11,7 +11,7 @@ import { nonMember } from './vote-events.ts';
  * only in the names of peers.
  */
 export function keyOfServer(role: string, state: ServerState, isReduced: boolean): string {
-  const seen = [...peersOf(state), nonMember].map((peer) => viewOf(state, peer));
+  const seen = [...othersIn(state), nonMember].map((peer) => viewOf(state, peer));
   if (isReduced) seen.sort();
   const { currentTerm, commitIndex, lastApplied, applyingIndex, durableIndex, diskCheckIndex, readRound } =
     state;
@@ -119,16 +119,12 @@ function keyOfSnapshots(state: ServerState): string {
  * single-server cluster, a non-member.
  */
 export function relevantPeers(state: ServerState, isReduced: boolean): readonly NodeId[] {
-  const peers = peersOf(state);
+  const peers = othersIn(state);
   if (peers.length === 0) return [nonMember];
   if (!isReduced) return peers;
   const byView = new Map<string, NodeId>();
   for (const peer of peers) if (!byView.has(viewOf(state, peer))) byView.set(viewOf(state, peer), peer);
   return [...byView.values()];
-}
-
-function peersOf(state: ServerState): readonly NodeId[] {
-  return membersOf(state.configuration).filter((member) => member !== state.id);
 }
 
 /** A key for everything that the server knows about a peer. */

@@ -7,7 +7,7 @@ import { lastLogIndex } from '../../../spec/rules/log.ts';
 import { simpleConfiguration } from '../../../spec/rules/membership.ts';
 import type { ServerState } from '../../../spec/state.ts';
 import type { LogIndex, NodeId, Term } from '../../../spec/vocabulary.ts';
-import { allSaved, appendResponse } from './basic-events.ts';
+import { allSaved, chunkResponse, rejectionAt, successAt } from './basic-events.ts';
 import type { Draft } from './event-draft.ts';
 import { entryAt, voters } from './images.ts';
 
@@ -73,17 +73,11 @@ export function learnerEvents(role: string, state: ServerState): readonly Draft[
   if (!role.startsWith('leader')) return followerEvents(role, state);
   const { readRound, durableIndex } = state;
   const index = lastLogIndex(state);
-  const base = appendResponse(state, other, 0);
-  const rejection = {
-    ...appendResponse(state, third, 0),
-    success: false,
-    prevLogIndex: (index - 1) as LogIndex,
-  };
   return [
     ...(durableIndex < index ? [allSaved(state)] : []),
     { type: 'EntriesApplied', index: state.applyingIndex },
-    { ...base, success: true, prevLogIndex: index, matchIndex: index, readRound },
-    { ...rejection, matchIndex: 0 as LogIndex, conflictIndex: 1 as LogIndex },
+    { ...successAt(state, other, index), readRound },
+    rejectionAt(state, third, index - 1, 1),
     { type: 'ClientRead', token: 200, count: 1 },
     {
       type: 'ReconfigurationRequested',
@@ -104,37 +98,20 @@ function responses(state: ServerState): readonly Draft[] {
   const progress = state.followers.get(other);
   if (progress === undefined) return [];
   const { nextIndex, matchIndex } = progress;
-  const base = appendResponse(state, other, 0);
-  const successes = Array.from({ length: lastLogIndex(state) + 2 }, (_, index) => index as LogIndex);
-  const indexes = [matchIndex, nextIndex - 1, nextIndex] as LogIndex[];
   return [
-    ...successes.map((index) => ({ ...base, success: true, prevLogIndex: index, matchIndex: index })),
-    ...indexes.flatMap((prevLogIndex) =>
-      [0, 1, nextIndex - 1].map((conflictIndex) => ({
-        ...base,
-        success: false,
-        prevLogIndex,
-        matchIndex: 0 as LogIndex,
-        conflictIndex: conflictIndex as LogIndex,
-      })),
+    ...Array.from({ length: lastLogIndex(state) + 2 }, (_, index) => successAt(state, other, index)),
+    ...[matchIndex, nextIndex - 1, nextIndex].flatMap((prevLogIndex) =>
+      [0, 1, nextIndex - 1].map((conflictIndex) => rejectionAt(state, other, prevLogIndex, conflictIndex)),
     ),
   ];
 }
 
 function chunkResponses(state: ServerState): readonly Draft[] {
-  const session = state.followers.get(other)?.session ?? 0;
-  const base = {
-    type: 'InstallSnapshotResponse',
-    from: other,
-    term: state.currentTerm,
-    readRound: 0,
-    session,
-  } as const;
-  const index = state.snapshot?.lastIncludedIndex ?? (2 as LogIndex);
+  const index = state.snapshot?.lastIncludedIndex ?? 2;
   return [
-    ...[0, 2, 3].map((offset) => ({ ...base, lastIncludedIndex: index, offset, installed: false })),
-    { ...base, lastIncludedIndex: 1 as LogIndex, offset: 2, installed: false },
-    { ...base, lastIncludedIndex: index, offset: 3, installed: true },
-    { ...base, lastIncludedIndex: (lastLogIndex(state) + 9) as LogIndex, offset: 3, installed: true },
+    ...[0, 2, 3].map((offset) => chunkResponse(state, other, index, offset)),
+    chunkResponse(state, other, 1, 2),
+    { ...chunkResponse(state, other, index, 3), installed: true },
+    { ...chunkResponse(state, other, lastLogIndex(state) + 9, 3), installed: true },
   ];
 }

@@ -3,25 +3,17 @@
 import type { BootImage } from '../../../spec/boot.ts';
 import { simpleConfiguration } from '../../../spec/rules/membership.ts';
 import type { LogEntry, LogIndex, NodeId, Term } from '../../../spec/vocabulary.ts';
+import { getOrInsert } from '../../lib/cache.ts';
 
 const made = new Map<string, LogEntry>();
 
 /** Returns a shared object for each term and index. */
 export function entryAt(term: number, index: number): LogEntry {
-  const key = `${term}/${index}`;
-  const known = made.get(key);
-  if (known !== undefined) return known;
-  const command = index % 2 === 0 ? new Uint8Array([term, index]) : new Uint8Array(0);
-  const kind = command.byteLength === 0 ? 'noop' : 'command';
-  const entry: LogEntry = {
-    term: term as Term,
-    index: index as LogIndex,
-    kind,
-    command,
-    configuration: null,
-  };
-  made.set(key, entry);
-  return entry;
+  return getOrInsert(made, `${term}/${index}`, () => {
+    const command = index % 2 === 0 ? new Uint8Array([term, index]) : new Uint8Array(0);
+    const kind = command.byteLength === 0 ? 'noop' : 'command';
+    return { term: term as Term, index: index as LogIndex, kind, command, configuration: null };
+  });
 }
 
 /** n1, which is the server under test, and its peers. */

@@ -4,8 +4,8 @@ import type { BootImage } from '../../../spec/boot.ts';
 import { lastLogIndex } from '../../../spec/rules/log.ts';
 import { configurationWith } from '../../../spec/rules/membership.ts';
 import type { ServerState } from '../../../spec/state.ts';
-import type { LogIndex, NodeId, Term } from '../../../spec/vocabulary.ts';
-import { basicEvents } from './basic-events.ts';
+import type { NodeId } from '../../../spec/vocabulary.ts';
+import { basicEvents, chunkResponse, successAt } from './basic-events.ts';
 import type { Draft } from './event-draft.ts';
 import { bootImages } from './images.ts';
 import { termsAround, voteEvents } from './vote-events.ts';
@@ -51,19 +51,9 @@ function reads(state: ServerState): readonly Draft[] {
 
 /** Responses in an older, the current and a newer term, both to read round 0 and to the latest round. */
 function responses(state: ServerState): readonly Draft[] {
-  const session = state.followers.get(n2)?.session ?? 1;
-  const index = lastLogIndex(state);
+  const drafts = [successAt(state, n2, lastLogIndex(state)), chunkResponse(state, n2, 1, 0)];
   const terms = termsAround(state).filter((term) => term > 0);
   return [0, state.readRound].flatMap((readRound) =>
-    terms.flatMap((term): readonly Draft[] => {
-      const base = { from: n2, term, readRound, session };
-      const position = { prevLogIndex: index, matchIndex: index, conflictIndex: 0 as LogIndex };
-      const accepted = { success: true, conflictTerm: 0 as Term, readiness: 'ready' } as const;
-      const chunk = { lastIncludedIndex: 1 as LogIndex, offset: 0, installed: false };
-      return [
-        { type: 'AppendEntriesResponse', ...base, ...position, ...accepted },
-        { type: 'InstallSnapshotResponse', ...base, ...chunk },
-      ];
-    }),
+    terms.flatMap((term) => drafts.map((draft) => ({ ...draft, term, readRound }))),
   );
 }

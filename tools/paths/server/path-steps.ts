@@ -11,22 +11,18 @@ import { formatConfiguration, formatEvent } from '../../trace/format-message.ts'
 import { eventForCode } from '../lockstep.ts';
 import type { Path } from '../shortest-paths.ts';
 import { isBooted } from '../traced-chart.ts';
-import { keysTaken } from '../transitions.ts';
 
 export interface PathStep {
   /** The event as text, such as 'n2: RequestVoteResponse term 1, granted'. */
   readonly event: string;
   /** The state after the step, such as 'leader.supported.heartbeat, term 1, vote n1, log [1], commit 0'. */
   readonly state: string;
-  /** The keys of the transitions that the step took, in order. */
-  readonly keys: readonly string[];
 }
 
 export function stepsOf({ steps }: Pick<Path<BootImage>, 'steps'>): readonly PathStep[] {
   return steps.map(({ event, state }) => ({
     event: isBooted(event) ? startText(event.image) : eventText(eventForCode(event)),
     state: stateText(state.role, state.at?.context),
-    keys: keysTaken(state.trace),
   }));
 }
 

@@ -43,13 +43,7 @@ export function serverModel(clusterSize: number): Model<ServerState, BootImage> 
   const drafts = finishApplyingFirst((role, state) =>
     serverEvents(role, state, relevantPeers(state, isReduced)),
   );
-  return {
-    machine: serverMachine,
-    table: serverTable,
-    images: bootImages(clusterSize),
-    eventsIn: (role, state) => completed(drafts(role, state), state),
-    keyOf: (role, state) => keyOfServer(role, state, isReduced),
-  };
+  return modelWith(bootImages(clusterSize), drafts, isReduced);
 }
 
 export function serverEvents(role: string, state: ServerState, peers: readonly NodeId[]): readonly Draft[] {
@@ -57,9 +51,13 @@ export function serverEvents(role: string, state: ServerState, peers: readonly N
 }
 
 /** A model for one topic, with its own boot images and events. */
-export function modelWith(images: readonly BootImage[], drafts: Drafts): Model<ServerState, BootImage> {
+export function modelWith(
+  images: readonly BootImage[],
+  drafts: Drafts,
+  isReduced = false,
+): Model<ServerState, BootImage> {
   const eventsIn = (role: string, state: ServerState) => completed(drafts(role, state), state);
-  const keyOf = (role: string, state: ServerState) => keyOfServer(role, state, false);
+  const keyOf = (role: string, state: ServerState) => keyOfServer(role, state, isReduced);
   return { machine: serverMachine, table: serverTable, images, eventsIn, keyOf };
 }
 

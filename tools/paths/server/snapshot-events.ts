@@ -8,7 +8,7 @@ import { lastLogIndex, lastLogTerm } from '../../../spec/rules/log.ts';
 import { simpleConfiguration } from '../../../spec/rules/membership.ts';
 import type { ServerState } from '../../../spec/state.ts';
 import type { LogIndex, NodeId, SnapshotMetadata, Term } from '../../../spec/vocabulary.ts';
-import { basicEvents } from './basic-events.ts';
+import { basicEvents, chunkResponse } from './basic-events.ts';
 import type { Draft } from './event-draft.ts';
 import { entryAt, imageWith, roomyLimits, voters } from './images.ts';
 import { nonMember, termsAround } from './vote-events.ts';
@@ -16,8 +16,8 @@ import { nonMember, termsAround } from './vote-events.ts';
 const [n1, n2, n3] = voters(3) as [NodeId, NodeId, NodeId];
 const configuration = simpleConfiguration([n1, n2, n3]);
 
-function metadataAt(index: number, term: number, bytes = 3): SnapshotMetadata {
-  return { lastIncludedIndex: index as LogIndex, lastIncludedTerm: term as Term, configuration, bytes };
+function metadataAt(index: number, term: number): SnapshotMetadata {
+  return { lastIncludedIndex: index as LogIndex, lastIncludedTerm: term as Term, configuration, bytes: 3 };
 }
 
 function image(currentTerm: number, snapshot: SnapshotMetadata | null, terms: readonly number[]): BootImage {
@@ -123,11 +123,4 @@ function chunkResponses(state: ServerState): readonly Draft<InstallSnapshotRespo
     { ...chunkRequest, session: chunkRequest.session + 1 },
     chunkResponse(state, nonMember, index, 2),
   ];
-}
-
-function chunkResponse(state: ServerState, from: NodeId, lastIncludedIndex: number, offset: number) {
-  const type = 'InstallSnapshotResponse' as const;
-  const session = state.followers.get(from)?.session ?? 1;
-  const position = { lastIncludedIndex: lastIncludedIndex as LogIndex, offset, installed: false };
-  return { type, from, term: state.currentTerm, ...position, readRound: 0, session };
 }

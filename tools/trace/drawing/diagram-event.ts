@@ -4,11 +4,10 @@
 export interface TracedState {
   /** The path of the active state in the chart, or 'down'. */
   readonly role?: string;
-  readonly term?: number;
-  readonly vote?: string | null;
-  /** The last index of the log. */
-  readonly last?: number;
-  readonly commit?: number;
+  readonly currentTerm?: number;
+  readonly votedFor?: string | null;
+  readonly lastLogIndex?: number;
+  readonly commitIndex?: number;
 }
 
 export interface SentMessage {

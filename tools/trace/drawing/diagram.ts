@@ -163,14 +163,14 @@ export class Diagram {
 
 /** The changes that a step made, such as `leader, term 2, log 3`. */
 function changesOf(before: TracedState, { state, kind }: NumberedEvent): string {
-  const { role, term, vote, last, commit } = state;
+  const { role, currentTerm: term, votedFor: vote, lastLogIndex: last, commitIndex: commit } = state;
   const short = (path: string | undefined) => path?.split('.')[0];
   const changes: string[] = [];
   if (role !== undefined && short(role) !== short(before.role)) changes.push(short(role) as string);
-  if (term !== undefined && term !== before.term) changes.push(`term ${term}`);
-  if (vote !== undefined && vote !== null && vote !== before.vote) changes.push(`votes for ${vote}`);
-  if (last !== undefined && last !== before.last) changes.push(`log ${last}`);
-  if (commit !== undefined && commit !== before.commit) changes.push(`commit ${commit}`);
+  if (term !== undefined && term !== before.currentTerm) changes.push(`term ${term}`);
+  if (vote !== undefined && vote !== null && vote !== before.votedFor) changes.push(`votes for ${vote}`);
+  if (last !== undefined && last !== before.lastLogIndex) changes.push(`log ${last}`);
+  if (commit !== undefined && commit !== before.commitIndex) changes.push(`commit ${commit}`);
   return kind === 'loss' ? '' : changes.join(', ');
 }
 

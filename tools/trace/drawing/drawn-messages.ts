@@ -89,14 +89,10 @@ export class MessageSenders {
     const step = this.#matcher.match('arrival', matchKey);
     if (step === undefined) return this.#arrived.has(matchKey) ? 'again' : null;
     this.#arrived.add(matchKey);
-    if (this.#arrived.size > MAX_ARRIVED) this.#forgetOldest();
-    return step;
-  }
-
-  #forgetOldest(): void {
-    for (const oldest of this.#arrived) {
-      this.#arrived.delete(oldest);
-      return;
+    if (this.#arrived.size > MAX_ARRIVED) {
+      const [oldest] = this.#arrived;
+      this.#arrived.delete(oldest as string);
     }
+    return step;
   }
 }

@@ -14,11 +14,11 @@ import {
 import { describeEvent } from './traced-event.ts';
 
 const view = z.object({
-  role: z.string().optional(),
-  currentTerm: z.number().optional(),
-  votedFor: z.string().nullable().optional(),
-  lastLogIndex: z.number().optional(),
-  commitIndex: z.number().optional(),
+  role: z.string().exactOptional(),
+  currentTerm: z.number().exactOptional(),
+  votedFor: z.string().nullable().exactOptional(),
+  lastLogIndex: z.number().exactOptional(),
+  commitIndex: z.number().exactOptional(),
 });
 
 type LineOf<Kind extends DecodedLine['kind']> = Extract<DecodedLine, { readonly kind: Kind }>;
@@ -127,16 +127,9 @@ function headerBefore(line: DecodedLine): LineOf<'cluster'> | null {
   return { kind: 'cluster', format: 'raftchart-trace', version: TRACE_VERSION, writer, clock: 'simulated' };
 }
 
-function gapEvent(server: string, { time, dropped, state, lastLogIndex: last }: LineOf<'gap'>): DiagramEvent {
-  const { role, currentTerm: term, votedFor: vote, commitIndex: commit } = state;
+function gapEvent(server: string, { time, dropped, state, lastLogIndex }: LineOf<'gap'>): DiagramEvent {
   const text = `${dropped} steps are missing`;
-  return eventWithoutMessages({
-    time,
-    server,
-    kind: 'aside',
-    text,
-    state: { role, term, vote, commit, last },
-  });
+  return eventWithoutMessages({ time, server, kind: 'aside', text, state: { ...state, lastLogIndex } });
 }
 
 /** Returns null if the line has no human-readable text. */
@@ -181,15 +174,8 @@ function sentBy([effect, to, message, byteCount]: DecodedStep['orders'][number])
 
 function stateIn(after: DecodedStep['after']): TracedState {
   const { success, data, error } = view.safeParse(after);
-  if (!success) throw new MalformedTrace(`after.${fieldError(error, after)}.`);
-  const { role, currentTerm: term, votedFor: vote, lastLogIndex: last, commitIndex: commit } = data;
-  return {
-    ...(role === undefined ? {} : { role }),
-    ...(term === undefined ? {} : { term }),
-    ...(vote === undefined ? {} : { vote }),
-    ...(last === undefined ? {} : { last }),
-    ...(commit === undefined ? {} : { commit }),
-  };
+  if (success) return data;
+  throw new MalformedTrace(`after.${fieldError(error, after)}.`);
 }
 
 function bytesIn(data: unknown): number {

@@ -1,5 +1,6 @@
 /** Buckets groups by the hosts of their replicas, because groups on the same hosts fail together. */
 
+import { getOrInsert } from '../../../lib/cache.ts';
 import type { GroupRow } from '../sample.ts';
 import { type Group, spareOf } from './groups.ts';
 import { labelOf } from './keys.ts';
@@ -14,9 +15,7 @@ export function rowsOf(groups: readonly Group[], failing: ReadonlySet<Group>): r
   const alike = new Map<string, Group[]>();
   for (const group of groups) {
     const key = JSON.stringify([group.hosts, group.missing, failing.has(group)]);
-    const known = alike.get(key);
-    if (known === undefined) alike.set(key, [group]);
-    else known.push(group);
+    getOrInsert(alike, key, () => []).push(group);
   }
   const areNamed = [...alike.values()].every(({ length }) => length <= MAX_NAMED);
   const rows = [...alike]

@@ -1,7 +1,7 @@
 /** Describes events that are not steps of a server. */
 
+import { isCut } from '../../protocol/cut-links.ts';
 import type { ClusterNote, Partition } from '../../protocol/inspection.ts';
-import { isCut } from '../../timeline/is-cut.ts';
 import type { Weight } from '../what-happened.ts';
 import { listOf, type Words } from './step.ts';
 

@@ -1,8 +1,9 @@
 /** Describes a step of a Raft server by the most important thing that happened in it. */
 
+import type { StepResponse } from '../../timeline/step-facts.ts';
 import { roleOf } from '../server-status.ts';
+import type { ClientRequest } from '../what-happened.ts';
 import { roleWords, startWords, voteWords } from './elections.ts';
-import { requestWords } from './requests.ts';
 import { routineWords } from './routine.ts';
 import { type Step, subjectOf, textsOf, type Words } from './step.ts';
 
@@ -30,4 +31,47 @@ function logWords({ id, moment, after, before, log, newlyCommitted, isBack }: St
     return [`${id} learns that ${subjectOf(log.committed)} committed`, 'routine'];
   }
   return isFollowing && before?.leaderId !== from ? [`${id} follows ${from}`, 'step'] : null;
+}
+
+const reasons: Readonly<Record<string, string>> = {
+  diskFull: 'its disk is full',
+  changeUnderWay: 'another membership change is in progress',
+  termNotCommitted: 'it has committed nothing in its term yet',
+  impossibleChange: 'the current membership does not allow it',
+  learnerLags: 'the learner must catch up first',
+  transferring: 'it is transferring leadership',
+  unfitTarget: 'the target cannot lead',
+  targetLags: 'the target did not take over in time',
+  backlogFull: 'too many entries are uncommitted',
+};
+
+/** Describes the requests of clients and operators. */
+function requestWords({ id, arrived, completed, moment }: Step): Words | null {
+  const [response] = moment.facts?.responses ?? [];
+  if (response !== undefined && completed.length > 0) return responseWords(id, completed, response);
+  const [first] = arrived;
+  if (first === undefined) return null;
+  if (first.kind === 'other') return [`${id} is asked to ${textsOf(arrived)}`, 'step'];
+  return [`${id} gets ${namesOf(arrived)} from a client`, 'step'];
+}
+
+function responseWords(id: string, completed: readonly ClientRequest[], response: StepResponse): Words {
+  const names = namesOf(completed);
+  const verb = completed.length === 1 ? 'is' : 'are';
+  if (response.outcome === 'unknown') return [`${id} cannot tell whether ${names} ${verb} done`, 'step'];
+  if (response.outcome !== 'refused') return [`${id} responds to the client: ${names} ${verb} done`, 'step'];
+  // On a live cluster, a rejected read is routine: the server then forwards it to the leader.
+  const isRead = completed[0]?.kind === 'read';
+  return [`${id} refuses ${names}: ${reasonOf(response)}`, isRead ? 'routine' : 'step'];
+}
+
+function reasonOf({ reason = '', leaderId = null }: StepResponse): string {
+  if (reason === 'notLeader') return leaderId === null ? 'it knows no leader' : `${leaderId} leads`;
+  return reasons[reason] ?? reason;
+}
+
+/** 'x=1 and y=2', 'a read', '12 reads'. */
+function namesOf(requests: readonly ClientRequest[]): string {
+  if (requests[0]?.kind !== 'read') return textsOf(requests);
+  return requests.length === 1 ? 'a read' : `${requests.length} reads`;
 }

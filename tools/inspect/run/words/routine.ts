@@ -1,14 +1,8 @@
 /** Describes routine steps: heartbeats, timers, disk writes and applied entries. */
 
+import type { BriefEvent } from '../../timeline/brief-step.ts';
 import { roleOf } from '../server-status.ts';
 import type { Step, Words } from './step.ts';
-
-interface BriefEvent {
-  readonly type: string;
-  readonly timer?: string;
-  readonly id?: string;
-  readonly peer?: string;
-}
 
 export function routineWords(step: Step): Words {
   const { id, moment } = step;

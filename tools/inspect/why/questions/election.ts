@@ -64,19 +64,11 @@ function withoutCandidate(cluster: AskedCluster): Answer {
       moment: null,
     }),
   );
-  if (running.length < needed)
-    return {
-      text: `Only ${running.length} of ${voters.length} servers are up; a leader needs ${needed} votes.`,
-      more: '',
-      servers,
-      rule: GUARD,
-    };
-  return {
-    text: 'No server has asked for votes yet. The first one whose election timer expires does.',
-    more: '',
-    servers,
-    rule: null,
-  };
+  const lacksMajority = running.length < needed;
+  const text = lacksMajority
+    ? `Only ${running.length} of ${voters.length} servers are up; a leader needs ${needed} votes.`
+    : 'No server has asked for votes yet. The first one whose election timer expires does.';
+  return { text, more: '', servers, rule: lacksMajority ? GUARD : null };
 }
 
 interface Vote {
@@ -87,28 +79,17 @@ interface Vote {
 
 function voteOf(cluster: AskedCluster, candidate: Server, { voter, support, isPreVote }: Vote): ServerAnswer {
   const counts = support.supporters.has(voter);
+  const answer = (text: string, moment: number | null = null) => ({ server: voter, counts, text, moment });
   if (voter === candidate.id)
-    return {
-      server: voter,
-      counts,
-      text: counts ? 'votes for itself' : 'is still writing its vote to its disk',
-      moment: null,
-    };
+    return answer(counts ? 'votes for itself' : 'is still writing its vote to its disk');
   const request = requestTo(cluster, candidate, voter);
   const ended = request !== null && isOver(cluster, request);
   const answered = ended && !request.isLost ? request.endedIn : null;
-  if (counts)
-    return {
-      server: voter,
-      counts,
-      text: isPreVote ? 'would vote for it' : 'votes for it',
-      moment: answered,
-    };
-  if (answered !== null)
-    return { server: voter, counts, ...answerIn(cluster, answered, voter), moment: answered };
+  if (counts) return answer(isPreVote ? 'would vote for it' : 'votes for it', answered);
+  if (answered !== null) return answer(responseText(cluster, answered, voter), answered);
   const obstacle = cluster.obstacle(candidate.id, voter);
   const waiting = ended ? 'did not get the request' : 'has not received the request yet';
-  return { server: voter, counts, text: obstacle ?? waiting, moment: null };
+  return answer(obstacle ?? waiting);
 }
 
 const isOver = ({ asked: { moment } }: AskedCluster, { endedIn }: Flight) =>
@@ -130,12 +111,8 @@ const MOMENTS_BACK = 2_000;
 /**
  * How the voter responded at this moment, worded as on the timeline: "refuses its vote: n4's log is older".
  */
-function answerIn(
-  { asked: { run, timeline } }: AskedCluster,
-  moment: number,
-  voter: string,
-): Pick<ServerAnswer, 'text'> {
+function responseText({ asked: { run, timeline } }: AskedCluster, moment: number, voter: string): string {
   const isGranted = timeline.moment(moment)?.facts?.vote?.isGranted === true;
-  if (isGranted) return { text: 'votes for it, but the response has not arrived' };
-  return { text: (run.eventAt(moment)?.text ?? 'has not voted').replace(`${voter} `, '') };
+  if (isGranted) return 'votes for it, but the response has not arrived';
+  return (run.eventAt(moment)?.text ?? 'has not voted').replace(`${voter} `, '');
 }

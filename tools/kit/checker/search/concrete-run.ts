@@ -1,8 +1,7 @@
 /** Turns what a search found into a concrete run, and checks it without any reduction or approximation. */
 
-import type { Timer } from '../actor-state.ts';
+import type { Message, Timer } from '../actor-state.ts';
 import { type RunStep, runStepOf } from '../run-step.ts';
-import type { Message } from '../system-event.ts';
 import type { Control, Move, Transition } from './control-graph.ts';
 import { countOf, type InFlight, isMany, messageIn } from './links.ts';
 import type { Step } from './numbered-steps.ts';

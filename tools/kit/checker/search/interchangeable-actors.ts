@@ -8,9 +8,8 @@ import {
   type Permutation,
   permutationsOf,
 } from '../../../check/explore/engine/interned-values.ts';
-import { inputOf } from '../actor-input.ts';
 import { exactForm, renamed } from '../exact-form.ts';
-import type { System } from '../system.ts';
+import { inputOf, type System } from '../system.ts';
 
 /** Every step is evaluated under every permutation, so more of them would cost more than they save. */
 const maxPermutations = 120;

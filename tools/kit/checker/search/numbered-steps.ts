@@ -3,11 +3,10 @@
 import type { AnyTransitionDefinition } from 'xstate';
 import type { InternedValues } from '../../../check/explore/engine/interned-values.ts';
 import { PairMap } from '../../../check/explore/engine/pair-map.ts';
-import { type ActorState, unstarted } from '../actor-state.ts';
+import { type ActorState, type Message, type SystemEvent, unstarted } from '../actor-state.ts';
 import { exactForm } from '../exact-form.ts';
 import { isSilent } from '../run-step.ts';
 import type { Behaviour, SystemStep } from '../system-behaviour.ts';
-import type { Message, SystemEvent } from '../system-event.ts';
 import { SystemMistake } from '../system-mistake.ts';
 import type { Symmetry } from './interchangeable-actors.ts';
 
@@ -19,7 +18,6 @@ export interface Input {
 
 /** A step of one actor, in terms of the numbers of states and inputs. */
 export interface Step {
-  readonly number: number;
   /** The index of the actor. */
   readonly actor: number;
   readonly input: number;
@@ -147,7 +145,6 @@ export class Steps {
     const result = this.#behaviour.step(this.locals.valueOf(local), this.eventOf(input));
     const after = this.locals.numberOf(result.after);
     const step = {
-      number: this.list.length,
       actor: this.actorOf(input),
       input,
       before: local,
@@ -157,7 +154,7 @@ export class Steps {
       isIgnored: after === local && isSilent(result),
       result,
     };
-    this.#numbers.set(local, input, step.number);
+    this.#numbers.set(local, input, this.list.length);
     this.list.push(step);
     return step;
   }

@@ -3,8 +3,9 @@
  * actors and messages, so a cycle among representatives says nothing about it.
  */
 
+import { getOrInsert } from '../../../lib/cache.ts';
+import type { SystemEvent } from '../actor-state.ts';
 import { isOutcome } from '../outside-events.ts';
-import type { SystemEvent } from '../system-event.ts';
 import type { Control, ControlGraph, Move } from './control-graph.ts';
 import type { Edge, Label, Task } from './fair-cycles.ts';
 import type { Step } from './numbered-steps.ts';
@@ -29,11 +30,8 @@ export function unfold(graph: ControlGraph, maxNodes: number): UnfoldedGraph | n
   const tasks = cached((local: number) => steps.enabledIn(local).flatMap((input) => tasksOf(graph, input)));
   const labels = cached((step: Step) => labelOf(graph, step));
   const faults = cached((step: Step) => ({ ...labels(step), isFault: true }));
-  const nodeOf = (control: Control) => {
-    const node = nodes.get(control) ?? { control, edges: [], tasks: control.locals.flatMap(tasks) };
-    nodes.set(control, node);
-    return node;
-  };
+  const nodeOf = (control: Control) =>
+    getOrInsert(nodes, control, () => ({ control, edges: [], tasks: control.locals.flatMap(tasks) }));
   const { controls } = graph;
   for (const permutation of symmetry.permutations.keys()) {
     const renamed = cached((control: Control) => nodeOf(graph.renamed(control, permutation)));
@@ -80,9 +78,5 @@ const isRejection = (event: SystemEvent) =>
 
 function cached<Key, Value>(compute: (key: Key) => Value): (key: Key) => Value {
   const values = new Map<Key, Value>();
-  return (key) => {
-    const value = values.get(key) ?? compute(key);
-    values.set(key, value);
-    return value;
-  };
+  return (key) => getOrInsert(values, key, compute);
 }

@@ -4,6 +4,7 @@
  */
 
 import { ts } from 'ts-morph';
+import { getOrInsert } from '../../../lib/cache.ts';
 import {
   calleeOf,
   descendantsOf,
@@ -89,8 +90,8 @@ export class DataFlow {
 
   add(location: Location, terms: readonly Term[]): void {
     for (const term of terms) {
-      append(this.#sources, location, term);
-      append(this.#targets, term.location, { ...term, location });
+      getOrInsert(this.#sources, location, () => []).push(term);
+      getOrInsert(this.#targets, term.location, () => []).push({ ...term, location });
     }
   }
 
@@ -388,10 +389,4 @@ function closure(
     }
   }
   return found.filter(isReal);
-}
-
-function append<Key, Item>(map: Map<Key, Item[]>, key: Key, item: Item): void {
-  const items = map.get(key) ?? [];
-  items.push(item);
-  map.set(key, items);
 }

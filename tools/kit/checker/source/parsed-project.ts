@@ -3,6 +3,7 @@
 import { dirname, relative } from 'node:path';
 import { Project, type SourceFile, ts } from 'ts-morph';
 import { repository } from '../../../build/repository.ts';
+import { baseOptions } from '../../../generate/spec-source.ts';
 import { tsconfigOf } from '../../compiler/tsconfig.ts';
 
 /** Tests and the example project import the kit by its path. */
@@ -10,17 +11,11 @@ const isOfKit = (path: string) =>
   /^(dist\/)?tools\/(?!kit\/templates\/lock\/)/.test(relative(repository, path).replaceAll('\\', '/'));
 
 const compilerOptions: ts.CompilerOptions = {
-  target: ts.ScriptTarget.ES2023,
-  lib: ['lib.es2023.d.ts'],
+  ...baseOptions,
   module: ts.ModuleKind.Preserve,
-  moduleResolution: ts.ModuleResolutionKind.Bundler,
-  allowImportingTsExtensions: true,
   allowJs: true,
   jsx: ts.JsxEmit.Preserve,
   resolveJsonModule: true,
-  noEmit: true,
-  strict: true,
-  types: [],
 };
 
 /** By the path of their tsconfig.json. Like the module loader, a project reads each file only once. */

@@ -1,6 +1,7 @@
 /** What the source code of a system says about its events and values. */
 
 import { ts } from 'ts-morph';
+import { getOrInsert } from '../../../lib/cache.ts';
 import { SystemSource } from '../chart-source.ts';
 import { DataFlow, type Decision } from './data-flow.ts';
 import { type Senders, sendersIn } from './event-use.ts';
@@ -182,9 +183,7 @@ export class SystemAnalysis {
   }
 
   useOf(path: readonly string[]): FieldUse {
-    const use = this.#uses.get(path.join('.')) ?? useOf(this.#flow, this.code, path);
-    this.#uses.set(path.join('.'), use);
-    return use;
+    return getOrInsert(this.#uses, path.join('.'), () => useOf(this.#flow, this.code, path));
   }
 
   /** An invented value may be compared with a field whose values only its type lists. */

@@ -1,13 +1,12 @@
 /** `raftchart new DIR`: creates a project, and installs its packages. */
 
-import { existsSync, readdirSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { Command, Option } from 'commander';
 import { CommandRefusedError } from '../../../../runtime/server/command-line/command-errors.ts';
 import { repository } from '../../../build/repository.ts';
 import { StatusLine } from '../../../lib/terminal/status-line.ts';
-import { installPackages, packPackages } from './npm.ts';
-import { writeProject } from './template.ts';
+import { installPackages, type PackageSources, packPackages } from './npm.ts';
 
 /** `raftchart` is the folder in which the raftchart package is installed. */
 export function newCommand({ raftchart }: { readonly raftchart: string }): Command {
@@ -22,7 +21,7 @@ export function newCommand({ raftchart }: { readonly raftchart: string }): Comma
       const status = new StatusLine();
       status.show('packing raftchart and raftchart-kit');
       const packages = await packPackages(folder, [raftchart, repository]);
-      writeProject({ template: join(repository, 'templates', from), folder, name, packages });
+      writeProject(join(repository, 'templates', from), folder, name, packages);
       status.show('installing the packages');
       await installPackages(folder, given);
       status.clear();
@@ -73,3 +72,14 @@ README.md describes the files. To see a counterexample, replace
   npm start          runs a cluster of three with this protocol
   npm run verify     after editing spec/: searches for a counterexample, and reports changed behaviour`,
 };
+
+/** Copies the folder `template` to a new project. `name` is the name of its package. */
+function writeProject(template: string, folder: string, name: string, packages: PackageSources): void {
+  cpSync(template, folder, { recursive: true });
+  // npm omits .gitignore from packages, so the template stores it under another name.
+  renameSync(join(folder, 'gitignore'), join(folder, '.gitignore'));
+  const path = join(folder, 'package.json');
+  const manifest = JSON.parse(readFileSync(path, 'utf8'));
+  const devDependencies = { ...packages, ...manifest.devDependencies };
+  writeFileSync(path, `${JSON.stringify({ ...manifest, name, devDependencies }, null, 2)}\n`);
+}

@@ -9,8 +9,6 @@ import {
 
 /** Longer than a server takes to report an unknown outcome. */
 const REQUEST_TIMEOUT_MS = 10_000;
-/** Cutting a link is local to the server, so the response is quick. */
-const CUT_TIMEOUT_MS = 1000;
 
 /** The server is down or paused. */
 export class UnreachableServerError extends Error {
@@ -29,8 +27,7 @@ export interface ControlledServer {
 }
 
 export async function requestFault(server: ControlledServer, fault: FaultRequest): Promise<void> {
-  const body = withIds(fault, server.ids);
-  await post(server, '/faults', body, fault.order === 'cut' ? CUT_TIMEOUT_MS : REQUEST_TIMEOUT_MS);
+  await post(server, '/faults', withIds(fault, server.ids));
 }
 
 function withIds(fault: FaultRequest, ids: ReadonlyMap<string, string> = new Map()): FaultRequest {
@@ -54,12 +51,11 @@ async function post(
   { endpoint, client = new ClusterClient() }: ControlledServer,
   path: string,
   body: unknown,
-  timeoutMs = REQUEST_TIMEOUT_MS,
 ): Promise<unknown> {
   try {
-    return await client.json(endpoint, path, { body, signal: AbortSignal.timeout(timeoutMs) });
+    return await client.json(endpoint, path, { body, signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
   } catch (thrown) {
     if (thrown instanceof ServerRefusalError) throw thrown;
-    throw new UnreachableServerError(`the server does not respond: ${reasonOf(thrown, timeoutMs)}.`);
+    throw new UnreachableServerError(`the server does not respond: ${reasonOf(thrown, REQUEST_TIMEOUT_MS)}.`);
   }
 }

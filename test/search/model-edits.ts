@@ -56,6 +56,12 @@ const lockRules = inFile('rules/locks.ts', [
 ]);
 
 const lockChart = inFile('machines/lock-request.machine.ts', [
+  [
+    'a holder leaves the queue as soon as its job is told to end',
+    'lock',
+    "LockTimeEnded: { target: 'lost' },",
+    "LockTimeEnded: { target: 'lost' }, RequestWithdrawn: { target: 'lost', actions: 'leaveQueue' },",
+  ],
   ['the deadline is ignored', 'I61', "LockTimeEnded: { target: 'lost' },", ''],
   [
     'the lock is released when the leader is lost',

@@ -113,8 +113,9 @@ export class LockProcess implements StepEffects {
     return lockEndMs(this.#request) - this.clockMs;
   }
 
+  /** A job that is told to end needs time for that, so it may rely on the lock until the deadline. */
   get holdsLock(): boolean {
-    return this.#jobRuns && !(this.isPaused && this.leftMs <= 0);
+    return this.leftMs > 0 ? this.#job?.keptLock === null : this.#jobRuns && !this.isPaused;
   }
 
   get #jobRuns(): boolean {

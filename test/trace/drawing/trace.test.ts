@@ -141,6 +141,15 @@ describe('a trace of the explorer', () => {
     );
   });
 
+  it('shows a confirmation of the disk if a violation follows it', async () => {
+    const lines = counterexampleLines();
+    const saved = lines.findIndex((line) => line.includes('"EntriesSaved"'));
+
+    const rows = await drawn(traceFiles([...lines.slice(0, saved + 1), ...lines.slice(-1)]));
+
+    expect(rows.slice(-2).join('\n')).toMatch(/EntriesSaved up to 0@0, term 1\n.*VIOLATION/);
+  });
+
   it('can have a step that loses a message', async () => {
     const vote = { type: 'RequestVoteRequest', from: 'n1', term: 1, lastLogIndex: 0, lastLogTerm: 0 };
     const after = {

@@ -17,7 +17,7 @@ export interface DiagramOptions {
 
 /**
  * Confirmations by the disk and the state machine. They are drawn only if they change the state of the
- * server.
+ * server, or if a violation follows, which they may have caused.
  */
 const confirmations = /^(EntriesSaved|EntriesApplied|SnapshotSaved|WriteEnded|SnapshotWritten)\b/;
 /** The heading is repeated after this many rows. */
@@ -34,6 +34,8 @@ export class Diagram {
   readonly #states = new Map<string, TracedState>();
   /** The number of the last step of each server. */
   readonly #lastSteps = new Map<string, number>();
+  /** The last event, if it was a confirmation that was not drawn. */
+  #skipped: { readonly event: NumberedEvent; readonly lane: number | null } | null = null;
   #rows = 0;
 
   constructor(survey: MessageSurvey, options: DiagramOptions) {
@@ -85,11 +87,24 @@ export class Diagram {
 
   #ownRows(event: NumberedEvent, changes: string, lane: number | null): readonly string[] {
     const { kind, from, server, text } = event;
-    if (kind === 'aside') return [this.#row(event, this.#lanes.row(null, null), label(server, text, ''))];
+    if (kind === 'aside') return this.#asideRows(event);
+    this.#skipped = confirmations.test(text) && changes === '' ? { event, lane } : null;
     if (from !== null && server !== null) return this.#arrivalRows(event, from, lane as number, changes);
-    if (confirmations.test(text) && changes === '') return [];
+    return this.#skipped === null ? [this.#eventRow(event, changes, lane)] : [];
+  }
+
+  #asideRows(event: NumberedEvent): readonly string[] {
+    const row = this.#row(event, this.#lanes.row(null, null), label(event.server, event.text, ''));
+    const cause = this.#skipped;
+    if (cause === null || !event.text.startsWith('VIOLATION')) return [row];
+    this.#skipped = null;
+    return [this.#eventRow(cause.event, '', cause.lane), row];
+  }
+
+  #eventRow(event: NumberedEvent, changes: string, lane: number | null): string {
+    const { kind, text } = event;
     const rowText = label(null, text.replace(/^(?:Follower)?Timeout /, ''), kind === 'crash' ? '' : changes);
-    return [this.#row(event, this.#lanes.row(lane, markOf(kind, changes)), rowText)];
+    return this.#row(event, this.#lanes.row(lane, markOf(kind, changes)), rowText);
   }
 
   #arrivalRows(event: NumberedEvent, from: string, lane: number, changes: string): readonly string[] {

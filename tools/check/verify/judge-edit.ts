@@ -107,7 +107,8 @@ async function judgeDeeply(
       judged = judged.then(() => printCounterexample(options, finding, edited));
     },
   });
-  if (worst === first) print(`The deep search found nothing worse in ${searched}. The verdict above stands.`);
+  const outcome = searches.length === 0 ? 'was interrupted after' : 'found nothing worse in';
+  if (worst === first) print(`The deep search ${outcome} ${searched}. The verdict above stands.`);
   return { verdict: await judged, searches };
 }
 

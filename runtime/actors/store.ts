@@ -278,7 +278,7 @@ function finish(state: State, task: { key: string; message?: string | undefined 
   if (removeTask(state, key) && message !== undefined) post(state, addressIn(key), message, nowMs);
 }
 
-/** Makes the task due now, unless a worker has it. An actor without a timer wakes too: it may need one now. */
+/** Makes the task due now, unless a worker has it. An actor without a timer wakes too: it may need one. */
 function resume(state: State, key: string, { nowMs }: CallContext): void {
   const record = isWakeKey(key) ? state.actors.get(addressIn(key)) : undefined;
   const task = tasksFor(state, key).get(key) ?? (record && !record.isFinished ? { dueMs: nowMs } : undefined);

@@ -72,7 +72,7 @@ const isError = (value: object): value is Error =>
 /** The keys that lead to a value, for error messages. */
 type Path = (string | number)[];
 
-/** Below these keys, a property that is undefined differs from a missing one. Our own fields save the room. */
+/** Below these keys, a property that is undefined differs from a missing one. Our own fields save room. */
 const USER_DATA: Path = ['context', 'event', 'input', 'output', 'error', 'params'];
 
 /** Returns JSON, in which the property `$` marks other values. */

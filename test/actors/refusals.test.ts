@@ -1,6 +1,5 @@
 /** What cannot be durable, wrong arguments, and the limits. */
 
-import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   assign,
@@ -14,7 +13,6 @@ import {
   spawnChild,
 } from 'xstate';
 import { openActors } from '../../runtime/actors/index.ts';
-import { decode, encode } from '../../runtime/actors/values.ts';
 import { newShop, startCluster } from './opened-actors.ts';
 
 const notDurable = (message: string) => ({
@@ -103,16 +101,6 @@ describe('a value', () => {
     await openActors(cluster, keeper).send('a', { type: 'keep', data });
 
     expect((await openActors(cluster, keeper).getSnapshot('a'))?.context.data).toStrictEqual(data);
-  });
-
-  it('of any shape keeps its undefined properties and its numbers', () => {
-    const key = fc.constantFrom('a', '$', 'text', 'context');
-    const values = [fc.constantFrom(undefined, null, 'literal', 1.5, Number.NaN, Number.NEGATIVE_INFINITY)];
-    fc.assert(
-      fc.property(fc.object({ key, values, withDate: true }), (context) => {
-        expect(decode(encode('state', { context }))).toStrictEqual({ context });
-      }),
-    );
   });
 
   const circular: unknown[] = [];

@@ -45,8 +45,10 @@ describe('a resource that checks fencing tokens', () => {
 });
 
 it('a job that two holders have done is a violation, and so is a holder that was replaced', () => {
-  expect(heldJobViolations('n1 3 10\nn2 7 11\n')).toEqual([]);
-  expect(heldJobViolations('n1 3 10\nn2 7 11\nn1 3 11\n')).toEqual([
+  expect(heldJobViolations('n1 3 10 1\nn2 7 11 2\n')).toEqual([]);
+  // n1 was paused after it had asked.
+  expect(heldJobViolations('n2 7 11 2\nn1 3 10 1\n')).toEqual([]);
+  expect(heldJobViolations('n1 3 10 1\nn2 7 11 2\nn1 3 11 3\n')).toEqual([
     'Job 11 was done by n2, and again by n1.',
     'n1 held the leadership with token 3, after the holder of token 7.',
   ]);

@@ -79,14 +79,15 @@ export class FencedResource {
 
 /**
  * Checks the jobs that were guarded only by `isHeld()`, at a resource without fencing. `log` has one line per
- * job, in execution order: worker, fencing token, job.
+ * job: worker, fencing token, job, and the machine's monotonic time just before `isHeld()`.
  */
 export function heldJobViolations(log: string): string[] {
   const violations: string[] = [];
   const doneBy = new Map<string, string>();
   let latest = 0;
-  for (const line of log.split('\n').filter((text) => text !== '')) {
-    const [worker = '', token, job = ''] = line.split(' ');
+  const jobs = log.split('\n').flatMap((line) => (line === '' ? [] : [line.split(' ')]));
+  jobs.sort((one, other) => Number(one[3]) - Number(other[3]));
+  for (const [worker = '', token, job = ''] of jobs) {
     const other = doneBy.get(job);
     if (other !== undefined) violations.push(`Job ${job} was done by ${other}, and again by ${worker}.`);
     if (Number(token) < latest)

@@ -48,10 +48,10 @@ const work =
     for (let done = await lastDone; !signal.aborted; ) {
       const job = Math.max(done + 1, Math.ceil(Date.now() / jobMs));
       await pause(job * jobMs - Date.now());
-      if (isHeld()) appendFileSync(logPaths[holding], `${id} ${token} ${job}\n`);
-      // Report only after the write to the file, because the report may trigger the next fault, and a process
-      // paused between `isHeld()` and the write would do the job late. The report itself is not guarded by
-      // `isHeld()`, because the resource that receives it rejects stale fencing tokens.
+      // A fault can pause the process between `isHeld()` and the write, so the line says when it has asked.
+      const askedNs = process.hrtime.bigint();
+      if (isHeld()) appendFileSync(logPaths[holding], `${id} ${token} ${job} ${askedNs}\n`);
+      // The report is not guarded by `isHeld()`, because its resource rejects stale fencing tokens.
       report<WorkerReport>({ kind: 'job', holding, token, job });
       done = job;
     }

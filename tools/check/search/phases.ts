@@ -327,11 +327,7 @@ function deliverOld(run: Run, random: SeededRandom): void {
 }
 
 function deliverAgain(run: Run, random: SeededRandom, sending: Sending): void {
-  run.take({
-    ...arrivalOf(run.sent, run.sent.indexOf(sending)),
-    isOld: true,
-    slowness: drawSlowness(random),
-  });
+  run.take(arrivalOf(run, run.sent.indexOf(sending), true, drawSlowness(random)));
 }
 
 const drawMilestone = (random: SeededRandom, { interruptions = 0.25 }: EventMix): Milestone | null =>
@@ -378,10 +374,12 @@ function progressTowards({ servers }: Run, index: number, milestone: Milestone |
 }
 
 export function deliver(run: Run, index: number, slowness: Slowness = 0): void {
-  run.take({ ...arrivalOf(run.messages, index), slowness });
+  run.take(arrivalOf(run, index, false, slowness));
 }
 
-function arrivalOf(messages: readonly Sending[], index: number): Extract<Action, { kind: 'arrival' }> {
+/** One literal, because V8 gives each `{ ...fields, more }` a hidden class of its own, which is slow. */
+function arrivalOf(run: Run, index: number, isOld: boolean, slowness: Slowness): Action {
+  const messages = isOld ? run.sent : run.messages;
   const {
     to,
     message: { from, type },
@@ -391,7 +389,7 @@ function arrivalOf(messages: readonly Sending[], index: number): Extract<Action,
     const other = messages[earlier] as Sending;
     if (other.to === to && other.message.from === from && other.message.type === type) nth += 1;
   }
-  return { kind: 'arrival', server: indexOfServer(to), from, type, nth };
+  return { kind: 'arrival', server: indexOfServer(to), from, type, nth, isOld, slowness };
 }
 
 /**

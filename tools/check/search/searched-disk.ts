@@ -15,7 +15,7 @@ import {
 } from '../../../generated/vocabulary.ts';
 import { type DiskView, survivingLog, termIn } from '../../../spec/cluster-view.ts';
 import type { QueuedEffect } from '../../../spec/lemmas/step.ts';
-import { type SnapshotWrite, withSnapshot } from './snapshot-writes.ts';
+import type { SnapshotWrite } from './snapshot-writes.ts';
 
 const emptyDisk: DiskView = {
   currentTerm: 0 as Term,
@@ -105,7 +105,7 @@ export class SearchedDisk {
 
   /** Makes the completely written snapshot durable. */
   writeSnapshot(): void {
-    if (this.snapshot !== null) this.contents = withSnapshot(this.contents, this.snapshot);
+    if (this.snapshot !== null) this.#change({ snapshot: this.snapshot.mark });
     this.snapshot = null;
   }
 
@@ -122,7 +122,7 @@ export class SearchedDisk {
     this.underWay = 0;
     this.logAtCrash = this.contents.log;
     const log = survivingLog(this.contents);
-    if (log !== this.contents) this.contents = { ...this.contents, ...log };
+    if (log !== this.contents) this.#change(log);
     const ballot = bootBallot(this.contents);
     this.orders = ballot.currentTerm > this.contents.currentTerm ? [{ kind: 'ballot', ballot }] : [];
     return refusal;
@@ -130,11 +130,11 @@ export class SearchedDisk {
 
   #persist(order: Exclude<QueuedEffect, { readonly kind: 'message' }>): string | null {
     const disk = this.contents;
-    if (order.kind === 'ballot') this.contents = { ...disk, ...order.ballot };
+    if (order.kind === 'ballot') this.#change(order.ballot);
     if (order.kind === 'entry') {
       const { entry } = order;
       const kept = disk.log.slice(0, Math.max(0, entry.index - disk.logStart.index - 1));
-      this.contents = { ...disk, log: [...kept, entry] };
+      this.#change({ log: [...kept, entry] });
     }
     if (order.kind !== 'logStart') return null;
     const { index, term, keepsRest } = order.start;
@@ -142,8 +142,14 @@ export class SearchedDisk {
     if (keepsRest && termIn(disk, index) !== term)
       return `It orders its disk to keep the entries after ${index}@${term}, an entry that the disk does not have.`;
     const log = keepsRest ? disk.log.slice(index - disk.logStart.index) : [];
-    this.contents = { ...disk, logStart: { index, term }, log };
+    this.#change({ logStart: { index, term }, log });
     return null;
+  }
+
+  /** With a spread, V8 would give the contents many hidden classes, which slows down the lemmas. */
+  #change(changed: Partial<DiskView>): void {
+    const { currentTerm, votedFor, snapshot, logStart, log } = this.contents;
+    this.contents = Object.assign({ currentTerm, votedFor, snapshot, logStart, log }, changed);
   }
 }
 

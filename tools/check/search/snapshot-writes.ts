@@ -59,11 +59,6 @@ export function filledPiece(
   return { ...request, data: Uint8Array.from(contentOf(mark, offset, byteCount)) };
 }
 
-/** The disk when the snapshot is durable. */
-export function withSnapshot(disk: DiskView, { mark }: SnapshotWrite): DiskView {
-  return { ...disk, snapshot: mark };
-}
-
 function contentOf(mark: SnapshotMetadata, from: number, count: number): readonly number[] {
   const first = 16 * mark.lastIncludedIndex + (mark.bytes - snapshotBytes) + from;
   return Array.from({ length: count }, (_, at) => (first + at) % 256);

@@ -51,6 +51,8 @@ async function bundle(
     plugins: [...plugins],
     bundle: true,
     packages: 'external',
+    // Only `simulate --inject-bug` imports this. Bundled, it would load ts-morph at every start.
+    external: ['*/edited-simulator.ts'],
     platform: 'node',
     format: 'esm',
     target: 'node20',

@@ -46,11 +46,16 @@ export interface Safety {
 /** Where traces are written, relative to the root. */
 export const TRACE_FOLDER = '.cache/verify';
 
-/** The search makes much short-lived garbage, and its processes already occupy the cores. */
+/**
+ * The search makes much short-lived garbage. Its processes already occupy the cores, so the time of the
+ * garbage collector and of the optimizing compiler is taken from the search.
+ */
 export const SEARCH_V8_OPTIONS = [
   '--min-semi-space-size=32',
   '--max-semi-space-size=64',
   '--single-threaded-gc',
+  '--max-inlined-bytecode-size-cumulative=200',
+  '--no-lazy-feedback-allocation',
 ] as const;
 
 type Result = Extract<WorkerReport, { kind: 'result' }>;

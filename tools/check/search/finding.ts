@@ -8,6 +8,8 @@ import { livenessViolationOf } from './fair-run.ts';
 import { designInvariants, LemmaChecker } from './lemma-checker.ts';
 import type { ModelFinding } from './models.ts';
 import { quiescenceViolationOf } from './quiesced-run.ts';
+import { RunEffects } from './run-effects.ts';
+import { leads } from './safety-checker.ts';
 
 /**
  * `safety` and `liveness`: users would see the violation. `lemma`: the proof no longer holds, but another one
@@ -57,6 +59,21 @@ export function checkLiveness(run: Run): Finding | null {
     server,
     seen,
   });
+}
+
+/**
+ * Checks liveness after the crash of a leader whose membership change is not committed. Servers then disagree
+ * on who may vote and lead. A leader that survives would end the change, and hide that none can succeed it.
+ */
+export function checkSuccession(run: Run): Finding | null {
+  const server = run.servers.findIndex(
+    ({ live }) => leads(live) && live.configurations.some(({ index }) => index > live.commitIndex),
+  );
+  if (server < 0 || run.hasInventions) return null;
+  const crashed = run.copy({ core: run.context.core, effects: new RunEffects() });
+  crashed.take({ kind: 'loss' });
+  crashed.take({ kind: 'crash', server, keptCount: 0, keepsSnapshot: false });
+  return findingOf(crashed) ?? checkLiveness(crashed);
 }
 
 const QUIESCENCE = { id: 'quiescence', name: 'a quiesced cluster has no work left' };

@@ -10,6 +10,7 @@ import { Run, type RunContext } from './cluster-run.ts';
 import {
   checkLiveness,
   checkQuiescence,
+  checkSuccession,
   type Finding,
   findingIn,
   findingOf,
@@ -223,14 +224,16 @@ class Search {
     );
     const run = repeatActions(prefix, { ...this.#context, observer }, () => observer.brokenLemma !== null);
     let phases = prefix.actions.length === 0 ? RUN_PHASES : CONTINUED_PHASES;
-    for (; phases > 0 && findingOf(run, observer) === null && this.#mayContinue(); phases -= 1) {
+    let finding = findingOf(run, observer);
+    for (; phases > 0 && finding === null && this.#mayContinue(); phases -= 1) {
       this.#phases += 1;
       takePhase(run, random, prefix.eventMix);
+      finding = findingOf(run, observer) ?? checkSuccession(run);
     }
     const affected = this.#countBranches();
     const { brokenInvariant } = observer;
     if (brokenInvariant !== null) this.#record(findingIn(run, 'invariant', brokenInvariant), prefix);
-    const finding = findingOf(run, observer) ?? (isReal ? checkLiveness(run) : null);
+    if (isReal) finding ??= checkLiveness(run);
     if (finding !== null) return this.#record(finding, prefix);
     if (this.#isCompared(affected)) this.#compare(repeatActions(prefix, this.#context), run, prefix);
     // Frequent crashes would keep runs from getting far, but at the end they cost nothing.
@@ -254,8 +257,7 @@ class Search {
       const isRare =
         run.safety.violation === null && pool.add(run, this.#context.effects.branches) && this.#isRare(run);
       const affected = this.#countBranches();
-      const finding =
-        findingOf(run) ?? (isRare && !run.hasInventions && random.chance(0.5) ? checkLiveness(run) : null);
+      const finding = findingOf(run) ?? (isRare ? this.#checkRare(run) : null);
       if (finding !== null) this.#record(finding, prefix);
       this.#countBranches();
       if (finding !== null) continue;
@@ -265,6 +267,11 @@ class Search {
       if (isNewDivergence || (isRare && random.chance(0.05)))
         this.#check({ ...prefix, actions: listActions(run.lastAction) });
     }
+  }
+
+  #checkRare(run: Run): Finding | null {
+    if (run.hasInventions) return null;
+    return (this.#random.chance(0.5) ? checkLiveness(run) : null) ?? checkSuccession(run);
   }
 
   /** Continues the most dangerous runs, in many short branches. */

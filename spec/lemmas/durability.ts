@@ -211,7 +211,7 @@ function acknowledgementsWait({ produced, claims }: RecordedStep): string | null
     const index = acknowledgedIn(message);
     return claims.claimedIndex(message) >= index
       ? null
-      : `With a full disk, its ${message.type} would leave before index ${index} is durable.`;
+      : `Its ${message.type} acknowledges index ${index}, but would not wait for it if the disk became full.`;
   });
 }
 

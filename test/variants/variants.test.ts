@@ -4,6 +4,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { SpecCopy } from '../../tools/check/bugs/spec-copy.ts';
 import { readVariants } from '../../tools/check/bugs/variants.ts';
 import { severityOf } from '../../tools/check/search/finding.ts';
+import { SEARCH_PHASES } from '../../tools/check/verify/safety/search-safety.ts';
 import { isExpected, plantedEdits } from '../../tools/check/verify/self-check/planted-edits.ts';
 import { EditPlanter } from '../../tools/check/verify/self-check/search-edit.ts';
 import { ruleProblems } from '../../tools/generate/type-check.ts';
@@ -56,8 +57,6 @@ it('the rules of every variant compile', async () => {
   }
 });
 
-/** The most that a search takes. */
-const PHASES = 100_000;
 /** A safe variant is searched for this long. */
 const SAFE_PHASES = 3_000;
 
@@ -68,7 +67,7 @@ describe('the generator accepts the variant, and the verdict of the pages is rig
   const planted = plantedEdits.filter(({ id }) => names.has(id));
 
   it.each(planted)('$id $name', async (edit) => {
-    const phases = edit.verdict === 'safe, but different' ? SAFE_PHASES : PHASES;
+    const phases = edit.verdict === 'safe, but different' ? SAFE_PHASES : SEARCH_PHASES;
     const search = await planter.plant(edit);
 
     const { finding } = search({

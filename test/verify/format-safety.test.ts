@@ -6,7 +6,7 @@ import { join, relative } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import { generatedCore, type ServerCore } from '../../runtime/raft/server-core.ts';
 import type { Violation } from '../../spec/invariants.ts';
-import type { Action } from '../../tools/check/search/actions.ts';
+import { type Action, slowDisk } from '../../tools/check/search/actions.ts';
 import { type Finding, repeatActions } from '../../tools/check/search/finding.ts';
 import { recordRun } from '../../tools/check/search/record-run.ts';
 import { RunEffects } from '../../tools/check/search/run-effects.ts';
@@ -37,10 +37,11 @@ async function describe(
   change: (violation: Violation) => Violation = (violation) => violation,
   firstEffect: FirstEffect | null = firstEffectOf(found, generatedCore, forgetsItsVote),
   severity: Finding['severity'] = 'safety',
+  described = found,
 ) {
   const folder = mkdtempSync(join(tmpdir(), 'raftchart-finding-'));
-  const { violation } = found;
-  const { lines: run, branches } = recordRun(found, forgetsItsVote);
+  const { violation } = described;
+  const { lines: run, branches } = recordRun(described, forgetsItsVote);
   const trace = relative(root, join(folder, 'run.ndjson'));
   writeFileSync(join(root, trace), run.join('\n'));
   const fatal = (branches.at(-1) ?? []).flatMap((number) => allBranches[number] ?? []);
@@ -48,7 +49,7 @@ async function describe(
     severity,
     violation: change(violation),
     eventCount: branches.length,
-    cluster: describeCluster(found.settings),
+    cluster: describeCluster(described.settings),
     trace,
     fatal,
     affected: fatal.map((branch) => ({ branch, steps: [7, 3] })),
@@ -70,7 +71,7 @@ it('a violation is explained with the property, the run, and the locations of th
   expect(lines.some((line) => line.includes('RequestVoteRequest'))).toBe(true);
   expect(lines.slice(1).filter((line) => line.includes('VIOLATION'))).toHaveLength(1);
   expect(lines.some((line) => /^ {2}countVote \(spec\/rules\/elections\.ts:\d+\)/.test(line))).toBe(true);
-  expect(lines[lines.indexOf('Edited functions, and the steps that called them directly:') + 1]).toMatch(
+  expect(lines[lines.findIndex((line) => line.startsWith('Edited functions')) + 1]).toMatch(
     /^ {2}countVote .*: steps 3, 7$/,
   );
   expect(lines.at(-1)).toBe(`Open it in the inspector: npm run inspect -- ${trace}`);
@@ -116,6 +117,47 @@ it('a violation is explained with the first step in which the edit matters', asy
   expect(lines.slice(index)).toContainEqual(
     expect.stringMatching(new RegExp(`^ {2}votedFor: ${vote}; without the edit: n\\d$`)),
   );
+});
+
+/** n1 campaigns in a cluster of three, and its slow disk then completes the write. No message arrives. */
+const campaign = (): Finding => ({
+  ...found,
+  settings: { ...found.settings, size: 3, voters: 3, clockRates: [1, 1, 1] },
+  actions: [
+    { kind: 'event', server: 0, event: { type: 'ElectionRequested' }, slowness: slowDisk },
+    { kind: 'work', server: 0 },
+    { kind: 'event', server: 0, event: { type: 'HeartbeatRequested' } },
+  ],
+});
+
+it('a step that only completes a write is drawn, and so is a lost message that the violation names', async () => {
+  const seen = `It has sent RequestVote${', and more'.repeat(20)}.`;
+  const run = { ...campaign(), violation: { ...found.violation, seen } };
+
+  const { lines } = await describe(undefined, null, 'safety', run);
+
+  expect(lines).toContainEqual(expect.stringMatching(/^ +2 .*EntriesSaved/));
+  expect(lines.filter((line) => line.includes('never arrives'))).toHaveLength(1);
+  expect(lines.find((line) => line.includes('VIOLATION I1'))).toContain(seen);
+});
+
+it.each<[string, ServerCore['step']]>([
+  ['disk.queue', (server, _event, effects) => effects.saveTermAndVote(server.currentTerm, null)],
+  ['electionTimeout', (_server, _event, effects) => effects.cancelTimer('electionTimeout')],
+  [
+    'PreVoteResponse to n1',
+    ({ id, currentTerm: term }, _event, effects) =>
+      effects.sendAhead(id, { type: 'PreVoteResponse', from: id, term, voteGranted: true }),
+  ],
+])('the first effect of an edit that leaves the state alone is shown: %s', (name, added) => {
+  const step: ServerCore['step'] = (...given) => {
+    generatedCore.step(...given);
+    added(...given);
+  };
+
+  const effect = firstEffectOf(campaign(), generatedCore, { start: generatedCore.start, step });
+
+  expect(effect).toMatchObject({ step: 1, server: 'n1', changes: [{ name }] });
 });
 
 it('of two long values, the parts with the first difference are shown', async () => {

@@ -61,7 +61,7 @@ export class PhaseComparison implements Comparison {
   }
 }
 
-/** Responses to clients leave no trace in the state of a run, so they are collected. */
+/** A run does not keep the outcomes of requests, so the responses are collected. */
 type ComparedContext = RunContext & { readonly answers: Answer[] };
 
 function contextOf(core: ServerCore): ComparedContext {
@@ -100,6 +100,7 @@ function isSameServer(old: SearchedServer | undefined, now: SearchedServer | und
   return (
     isAsBefore(old.live, now.live) &&
     isAsBefore(old.timers, now.timers) &&
+    isAsBefore(old.openRequests, now.openRequests) &&
     isAsBefore(old.disk.contents, now.disk.contents) &&
     isAsBefore(old.disk.orders, now.disk.orders) &&
     isAsBefore(old.disk.snapshot, now.disk.snapshot)

@@ -42,6 +42,8 @@ class Recording {
   #isNoticed = false;
   /** True after the violation. Its action may go on. */
   #isOver = false;
+  /** The transitions of the current action, up to the violation. */
+  #taken: readonly number[] = [];
   #toldMs = 0;
   readonly #file = new ClusterTrace({
     writeLine: (line) => {
@@ -63,15 +65,16 @@ class Recording {
     const { settings, actions, violation } = this.#finding;
     const run = Run.start(settings, { effects: this.#effects, core: this.#tracedCore(), observer: this });
     this.#run = run;
-    const branches: number[][] = [];
+    const branches: (readonly number[])[] = [];
     const steps = actions.map((action) => {
       this.#step = branches.length + 1;
       this.#isNoticed = false;
+      this.#taken = [];
       this.#effects.branches.length = 0;
       const note = noteBefore(action);
       if (note !== null) this.#file.add({ kind: 'note', what: 'step', text: note });
       run.take(action);
-      if (this.#isNoticed) branches.push(this.#effects.branches.slice());
+      if (this.#isNoticed) branches.push(this.#taken);
       return branches.length;
     });
     this.#step = branches.length + 1;
@@ -84,6 +87,7 @@ class Recording {
 
   stepped(run: Run, step: ObservedStep): void {
     this.#isNoticed = true;
+    if (!this.#isOver) this.#taken = this.#effects.branches.slice();
     for (const text of this.#notes.afterStep(run, step)) this.#file.add({ kind: 'note', what: 'step', text });
     this.#checker.stepped(run, step);
     const found = [this.#checker.brokenLemma, run.safety.violation];

@@ -29,21 +29,24 @@ export class RunNotes {
   }
 }
 
-/** What a reader must know before the first step: the members and, with leases, the clocks. */
+/** What a reader must know before the first step: the members, priorities and, with leases, the clocks. */
 export function describeCluster(settings: ClusterSettings): readonly string[] {
   const { size, firstVoter = 0, clockRates, limits } = settings;
   const first = firstConfiguration(settings, firstVoter);
   const names = Array.from({ length: size }, (_, index) => nameOfServer(index));
   const others = names.filter((id) => !first.voters.includes(id) && !first.learners.includes(id));
   const rest = others.length > 0 ? `; not members: ${others.join(' ')}` : '';
-  const members = `At the start: ${membersIn(first)}${rest}.`;
-  if (!limits.leaseLimits) return [members];
+  const members = [
+    `At the start: ${membersIn(first)}${rest}.`,
+    ...(limits.priorities ?? []).map(({ id }) => `${id} has a higher priority, so leaders transfer to it.`),
+  ];
+  if (!limits.leaseLimits) return members;
   const rates = names.map((id, index) => `${id} ${clockRates[index]}`);
   const timeout = `The minimum election timeout is ${limits.leaseLimits.minimumElectionTimeoutMs} ms`;
   return [
-    members,
+    ...members,
     `Leases are on. ${timeout}.`,
-    `\`atMs\` is on the clock of the server, which shows the real time multiplied by: ${rates.join(', ')}.`,
+    `A server's clock (\`atMs\` in its events) shows the real time multiplied by: ${rates.join(', ')}.`,
   ];
 }
 

@@ -42,6 +42,8 @@ const affectsRaft = ({ charts }: EditedBranches) => charts.some((chart) => chart
 
 export interface VerifyResult {
   readonly verdict: Verdict;
+  /** The finding of the search on which the verdict rests. */
+  readonly finding?: ReportedFinding | null;
   /** Only with `--deep`. */
   readonly searches?: readonly DeepSearch[];
 }
@@ -64,7 +66,7 @@ export async function judgeEdit(options: VerifyOptions): Promise<VerifyResult> {
   if (deep !== null && verdict !== 'unsafe')
     return judgeDeeply({ ...options, deep }, { prepared, edited, first: counterexample, verdict });
   if (counterexample?.severity === 'lemma') print('Search for a violation:   npm run verify -- --deep');
-  return deep === null ? { verdict } : { verdict, searches: [] };
+  return { verdict, finding: counterexample, ...(deep && { searches: [] }) };
 }
 
 /** Prints the counterexample, and returns its verdict. */
@@ -109,7 +111,7 @@ async function judgeDeeply(
   });
   const outcome = searches.length === 0 ? 'was interrupted after' : 'found nothing worse in';
   if (worst === first) print(`The deep search ${outcome} ${searched}. The verdict above stands.`);
-  return { verdict: await judged, searches };
+  return { verdict: await judged, finding: worst, searches };
 }
 
 /** Runs the simulation, the protocol tests and the static checks concurrently. */

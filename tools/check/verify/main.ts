@@ -65,7 +65,7 @@ async function main(words: readonly string[]): Promise<void> {
     if (json) lines.push(line);
     else console.log(line);
   };
-  const { verdict, searches } = await verify({
+  const { verdict, finding, searches } = await verify({
     root,
     accepts: flags.accept === true,
     deep: deep === undefined ? null : { searches: deep === true ? Infinity : deep, phases, shard },
@@ -75,9 +75,18 @@ async function main(words: readonly string[]): Promise<void> {
   status.clear();
   const seconds = (performance.now() - began) / 1000;
   if (verdict !== 'unchanged' && verdict !== 'no difference') process.exitCode ||= 1;
+  const { violation, trace } = finding ?? {};
   console.log(
     json
-      ? JSON.stringify({ verdict, shard: flags.shard, searches, seconds, text: lines.join('\n') })
+      ? JSON.stringify({
+          verdict,
+          violation,
+          trace,
+          shard: flags.shard,
+          searches,
+          seconds,
+          text: lines.join('\n'),
+        })
       : `\n${seconds.toFixed(0)} s`,
   );
 }

@@ -13,6 +13,8 @@ export interface DiagramOptions {
   readonly only: ReadonlySet<string> | null;
   /** The time that is shown as 0. Null: the trace has no clock. */
   readonly beginMs: number | null;
+  /** Draws a confirmation also if it begins a step, so that no step is left without a row. */
+  readonly showsAllSteps?: boolean;
 }
 
 /**
@@ -88,7 +90,8 @@ export class Diagram {
   #ownRows(event: NumberedEvent, changes: string, lane: number | null): readonly string[] {
     const { kind, from, server, text } = event;
     if (kind === 'aside') return this.#asideRows(event);
-    this.#skipped = confirmations.test(text) && changes === '' ? { event, lane } : null;
+    const isNeeded = this.#options.showsAllSteps && event.number !== this.#lastSteps.get(server ?? '');
+    this.#skipped = confirmations.test(text) && changes === '' && !isNeeded ? { event, lane } : null;
     if (from !== null && server !== null) return this.#arrivalRows(event, from, lane as number, changes);
     return this.#skipped === null ? [this.#eventRow(event, changes, lane)] : [];
   }

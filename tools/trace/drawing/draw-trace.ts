@@ -3,13 +3,12 @@
 import { visibleText } from '../../../runtime/raft/trace/visible-text.ts';
 import { CommandRefusedError } from '../../../runtime/server/command-line/command-errors.ts';
 import { TracedGroup } from '../traced-group.ts';
-import { Diagram } from './diagram.ts';
+import { Diagram, type DiagramOptions } from './diagram.ts';
 import { MessageSurvey } from './drawn-messages.ts';
 import { type NumberedEvent, readTraces } from './read-traces.ts';
 import { isAfter, isBefore, type TraceRange } from './trace-range.ts';
 
-export interface DrawOptions extends TraceRange {
-  readonly width: number;
+export interface DrawOptions extends TraceRange, Pick<DiagramOptions, 'width' | 'showsAllSteps'> {
   /** Null: all servers. */
   readonly only: readonly string[] | null;
 }
@@ -21,7 +20,7 @@ export interface DrawOptions extends TraceRange {
  */
 export async function drawTrace(
   paths: readonly string[],
-  { width, only: names, ...range }: DrawOptions,
+  { width, showsAllSteps = false, only: names, ...range }: DrawOptions,
   write: (line: string) => Promise<void> | undefined,
 ): Promise<void> {
   const only = names?.map(visibleText) ?? null;
@@ -34,7 +33,7 @@ export async function drawTrace(
     survey.add(event);
   }
   refuseUnknownServers(only, survey);
-  const diagram = new Diagram(survey, { width, beginMs, only: only === null ? null : new Set(only) });
+  const diagram = new Diagram(survey, { width, showsAllSteps, beginMs, only: only && new Set(only) });
   if (group.name !== null) await write(`group "${visibleText(group.name)}"`);
   await write(diagram.legend);
   await write('');

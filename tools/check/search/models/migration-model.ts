@@ -58,8 +58,9 @@ class MigrationRun {
     const leader = leaderWith((branch) => journal.branches.push(numberOfMigrationBranch(branch)));
     this.#handlers = { source, target, directory, leader, rival: leader };
     journal.lines?.push(
-      'The source owns a range with one row, whose value counts the writes; -1 means that a shard lacks the row.',
-      '"leader" and "rival" both act as the leader of the source, and run the chart.',
+      'The source owns a range with one row. A client has written 0 to it, and each Write adds 1; -1 is no row.',
+      '"leader" and "rival" are two servers that may both act as the leader of the source, and run the chart.',
+      "A token numbers an attempt, and fences off earlier ones. A shard's epoch rises when its ranges change.",
     );
   }
 

@@ -21,7 +21,6 @@ import type { Safety } from './search-safety.ts';
 import type { ReportedFinding, TakenBranch } from './search-worker.ts';
 import { changedLines, protocolFunctions } from './spec-edit.ts';
 
-const DIAGRAM_COLUMNS = 130;
 const MAX_TRANSITIONS = 5;
 const MAX_CHANGED_LINES = 16;
 const MAX_CHANGES = 8;
@@ -60,7 +59,7 @@ export async function describeCounterexample(
       : [
           ...cluster,
           '',
-          ...(await diagramOf(join(root, trace), eventCount)),
+          ...(await diagramOf(join(root, trace), finding)),
           '1@2 is the entry at index 1 of term 2.',
         ];
   return [
@@ -125,22 +124,24 @@ function headline({ severity, violation }: ReportedFinding, functions: readonly 
 }
 
 /**
- * Draws the run as a diagram. Omits messages that are never delivered, because they do not affect the run.
+ * Draws the run as a diagram. Messages that are never delivered do not affect the run, and are omitted,
+ * except for the last one of a type that the violation names.
  */
-async function diagramOf(path: string, eventCount: number): Promise<readonly string[]> {
+async function diagramOf(path: string, finding: ReportedFinding): Promise<readonly string[]> {
   const lines: string[] = [];
   const numbers = new Set<string>();
   // The trace of a liveness violation continues beyond the counterexample.
-  const options = { from: null, to: { step: eventCount }, only: null, width: DIAGRAM_COLUMNS };
-  await drawTrace([path], options, (line) => {
-    if (line.includes('(never arrives)')) return undefined;
+  const range = { from: null, to: { step: finding.eventCount } };
+  await drawTrace([path], { ...range, only: null, width: Infinity, showsAllSteps: true }, (line) => {
     // A step has several rows if the server also writes or applies. It is numbered once.
     const [number = ''] = /^ +\d+/.exec(line) ?? [];
     lines.push(numbers.has(number) ? line.slice(number.length).padStart(line.length) : line);
     numbers.add(number);
     return undefined;
   });
-  return lines;
+  const types = finding.violation.seen.match(/\b([A-Z][a-z]+){2,}/g) ?? [];
+  const named = lines.slice(0, -1).findLastIndex((line) => types.some((type) => line.includes(type)));
+  return lines.filter((line, index) => index === named || !line.includes('(never arrives)'));
 }
 
 function describeLines(lines: readonly string[]): readonly string[] {
@@ -150,6 +151,9 @@ function describeLines(lines: readonly string[]): readonly string[] {
     ? []
     : ['The edit:', ...shown, ...(rest > 0 ? [`  … ${rest} more lines`] : []), ''];
 }
+
+const CONFIGURATION_LEGEND =
+  'A configuration reads {old voters to voters + learners}; ^ marks a future voter.';
 
 /** Describes the root cause, which may lead to a violation only many steps later. */
 function describeFirstEffect(effect: FirstEffect | null): readonly string[] {
@@ -163,6 +167,7 @@ function describeFirstEffect(effect: FirstEffect | null): readonly string[] {
     `The edit first takes effect in step ${step}. State of ${server} after that step:`,
     ...lines.slice(0, MAX_CHANGES),
     ...(rest > 0 ? [`  … ${rest} more differences`] : []),
+    ...(lines.some((line) => /\{[^{}:]* (to|\+) /.test(line)) ? [CONFIGURATION_LEGEND] : []),
     '',
   ];
 }
@@ -193,7 +198,7 @@ function describeEdit(
     transitions.length > 0 ? [] : searchedBranches.filter(({ number }) => edited.affected.has(number));
   return [
     ...(functions.length > 0
-      ? ['Edited functions, and the steps that called them directly:', ...functions]
+      ? ['Edited functions, with the steps in which the chart called them, if any:', ...functions]
       : []),
     ...(transitions.length > 0 ? ['Transitions in this run that the edit affects:', ...transitions] : []),
     ...(functions.length === 0 && others.length > 0

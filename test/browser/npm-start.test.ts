@@ -43,6 +43,20 @@ it('two clicks put a value and kill the leader, and the chart of another server 
   expect(cluster.stdout).toMatch(new RegExp(`${leader} \\(pid \\d+\\) ended by SIGKILL`));
   await chartOfLeader.filter({ hasNotText: `Chart of ${leader}` }).waitFor();
   expect(await page.locator('[data-taken="candidate leader"]').count()).toBe(1);
-  expect(await page.textContent('body')).not.toContain('missing');
+  expect(await page.textContent('body')).not.toMatch(/missing|clients\/addre/);
   expect(errors).toEqual([]);
+});
+
+it('without a leader, a put goes to a server that runs', async () => {
+  const { page } = await openStartedCluster();
+  await eventually(() => page.locator('[data-server]').count()).toBe(3);
+
+  for (const id of ['n1', 'n2']) {
+    await page.click(`[data-server=${id}]`);
+    await page.locator('.actions').getByRole('button', { name: 'Kill' }).click();
+    await page.locator(`[data-server=${id}][data-role=down]`).waitFor();
+  }
+
+  await eventually(() => page.locator('[data-role=leader]').count()).toBe(0);
+  expect(await page.getByRole('button', { name: 'Put' }).getAttribute('title')).toContain('Send it to n3');
 });

@@ -122,6 +122,7 @@ describe('a server of a cluster', () => {
     expect(note).toMatchObject({
       note: { server: gone.url, text: `${gone.url} is not sending its trace: connection refused.` },
     });
+    expect(note).toMatchObject({ note: { wasDown: true } });
   });
 });
 

@@ -91,6 +91,8 @@ export interface ClusterNote {
         readonly text: string;
         /** The server has never reported its name, so `server` is the address at which it was expected. */
         readonly isUnnamed?: true;
+        /** It was already down when the inspector connected, so the time is not that of the fault. */
+        readonly wasDown?: true;
       }
     /** A paused server takes no steps until it resumes. */
     | { readonly kind: 'pause' | 'resume'; readonly server: string; readonly text: string }

@@ -71,7 +71,7 @@ function sessionText(bytes: Uint8Array, textOf: (payload: Uint8Array) => string)
 function storeText(bytes: Uint8Array): string {
   const text = printable(bytes);
   const [, kind, length, rest = ''] = /(lock|map)\/(\d+)\/(.*)/.exec(text) ?? [];
-  if (kind === undefined) return plainText(bytes);
+  if (kind === undefined) return plainText(bytes).replace(/^clients\/addresses\/([^/]+).*/, 'port of $1');
   const name = new TextDecoder().decode(new TextEncoder().encode(rest).subarray(0, Number(length)));
   if (kind === 'map') return plainText(bytes).replace(`map/${length}/${name}/`, `${name}: `);
   if (text.includes('"ttlMs"')) return `request for lock ${name}`;

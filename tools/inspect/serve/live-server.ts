@@ -134,11 +134,13 @@ export class LiveServer {
 
   #noticeDown(reason: string): void {
     if (this.#isUp === false || this.#ending.signal.aborted) return;
+    const wasDown = this.#isUp === null;
     this.#isUp = false;
     this.#note({
       kind: 'down',
       server: this.#name,
       ...(this.#name === this.endpoint ? { isUnnamed: true } : {}),
+      ...(wasDown ? { wasDown } : {}),
       text: `${this.#name} is not sending its trace: ${reason}.`,
     });
   }

@@ -96,12 +96,14 @@ function CommandForm() {
 
 /**
  * The put goes to the current leader. It goes to the selected server instead if that server considers itself
- * leader, or if there is no leader.
+ * leader. Without a leader, it goes to a server that runs, preferably the selected one.
  */
 function PutForm({ chosen }: { readonly chosen: string }) {
   const { servers, leader } = cluster.value;
   const isLeading = servers.some(({ id, role }) => id === chosen && role === 'leader');
-  const server = isLeading ? chosen : (leader?.id ?? chosen);
+  const running = servers.filter(({ role, isKnown }) => isKnown && role !== 'down').map(({ id }) => id);
+  const fallback = running.includes(chosen) ? chosen : (running[0] ?? chosen);
+  const server = isLeading ? chosen : (leader?.id ?? fallback);
   const put = (event: Event) => {
     event.preventDefault();
     const text = putText.value;

@@ -14,7 +14,9 @@ import { timeText } from './time-text.ts';
 /** '1.762 s' since the beginning of the run. */
 export function timeTextOf(moment: number, precisionMs = 1): string {
   const timeMs = timeline.value.moment(moment)?.timeMs;
-  return timeMs === undefined ? '0 s' : timeText(scale.value, timeMs - scale.value.timeAt(0), precisionMs);
+  if (timeMs === undefined) return '0 s';
+  // The first state of a live server may be older than that of the server which responded first.
+  return timeText(scale.value, Math.max(0, timeMs - scale.value.timeAt(0)), precisionMs);
 }
 
 /** 's5 votes for s4' */

@@ -31,6 +31,7 @@ export function noteWords(note: Note, servers: readonly string[]): Words {
 function textOf(note: Note): string {
   switch (note.kind) {
     case 'down':
+      if (note.wasDown) return `${note.server} was already unreachable`;
       if (note.text.includes('no more steps')) return `${note.server} has no more steps`;
       return `${note.server} is ${note.text.includes('stopped') ? 'stopped' : 'killed'}`;
     case 'up':

@@ -7,7 +7,6 @@ const needsFault =
 const isNoVoter = 'The new leader has the votes of a majority. Only an internal invariant is violated.';
 
 export const hiddenBugs: ReadonlyMap<string, string> = new Map([
-  ['B07a', needsFault],
   ['B11b', isNoVoter],
   ['B15a', disturbs],
   ['B17a', disturbs],

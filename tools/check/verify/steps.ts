@@ -110,17 +110,18 @@ const coverage: Step = {
  */
 const protocolTypes: Step = { ...types, command: ['tsc', '-b', 'spec/machines', 'generated'] };
 
-/** Also the library that runs the protocol, which may have to handle what an edit adds. */
-const libraryTypes: Step = { ...types, command: [...types.command, 'spec/machines', 'runtime/node'] };
-
+/**
+ * Lints only spec/ and generated/. An edit of the spec changes no other files, and linting the whole
+ * repository would take longer than the search.
+ */
 const protocolStyle: Step = { ...lint, command: ['biome', 'check', 'spec', 'generated'] };
 
 /**
- * The checks whose failure gives the verdict `untidy`. The rest of the repository is left to `npm run check`,
- * which takes longer than the search. Projects created from the Raft template have their own style.
+ * The checks whose failure gives the verdict `untidy`. Style and unused code are not checked in projects
+ * created from the Raft template, which have their own conventions.
  */
 export function qualityChecks(root: string, checksPaths: boolean): readonly Step[] {
-  const steps = existsSync(join(root, '.biome.json')) ? [libraryTypes, protocolStyle] : [protocolTypes];
+  const steps = existsSync(join(root, '.biome.json')) ? [types, protocolStyle, unusedCode] : [protocolTypes];
   return checksPaths ? [coverage, ...steps] : steps;
 }
 

@@ -71,9 +71,8 @@ it('a violation is explained with the property, the run, and the locations of th
   expect(lines.some((line) => line.includes('RequestVoteRequest'))).toBe(true);
   expect(lines.slice(1).filter((line) => line.includes('VIOLATION'))).toHaveLength(1);
   expect(lines.some((line) => /^ {2}countVote \(spec\/rules\/elections\.ts:\d+\)/.test(line))).toBe(true);
-  expect(lines[lines.findIndex((line) => line.startsWith('Edited functions')) + 1]).toMatch(
-    /^ {2}countVote .*: steps 3, 7$/,
-  );
+  const heading = 'Edited functions, with the steps in which the chart called them, if any:';
+  expect(lines[lines.indexOf(heading) + 1]).toMatch(/^ {2}countVote .*: steps 3, 7$/);
   expect(lines.at(-1)).toBe(`Open it in the inspector: npm run inspect -- ${trace}`);
 });
 

@@ -1,4 +1,4 @@
-/** The tests of actors pass with the oldest and the newest XState that the package accepts. */
+/** Actors work with both ends of the accepted range of XState. package.json pins both versions. */
 
 import { spawnSync } from 'node:child_process';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
@@ -8,17 +8,18 @@ import { repository } from '../../tools/build/repository.ts';
 import { newDirectory } from '../new-directory.ts';
 import { linkPackage } from '../packaging/packed-package.ts';
 
-const range: string = JSON.parse(readFileSync(join(repository, 'package.json'), 'utf8')).peerDependencies
-  .xstate;
 const files = ['deploys', 'events', 'random-charts', 'refusals', 'stored-format', 'workers'];
 
-it.for([range.replace('^', ''), range])('xstate@%s', (version, { skip }) => {
+it('all other tests use the oldest XState that the package accepts', () => {
+  const manifest = JSON.parse(readFileSync(join(repository, 'package.json'), 'utf8'));
+
+  expect(manifest.peerDependencies.xstate).toBe(`^${manifest.devDependencies.xstate}`);
+});
+
+it('the tests of actors pass with the newest XState', () => {
   const cwd = newDirectory();
   writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }');
-  const install = spawnSync('npm', ['install', '--no-audit', '--ignore-scripts', `xstate@${version}`], {
-    cwd,
-  });
-  skip(install.status !== 0, 'npm cannot install xstate');
+  linkPackage(cwd, 'xstate', 'xstate-newest');
   linkPackage(cwd, 'vitest');
   // Copies, because Node would resolve the imports of a link in the repository.
   for (const folder of ['spec', 'generated', 'runtime', 'tools/lib', 'test/actors'])

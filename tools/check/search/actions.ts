@@ -49,6 +49,8 @@ export type ServerAction =
    * are written independently of the log, so one may become durable before older writes.
    */
   | (OfServer & { readonly kind: 'crash'; readonly keptCount: number; readonly keepsSnapshot: boolean })
+  /** The server fails for good. Only the liveness check follows. */
+  | (OfServer & { readonly kind: 'outage' })
   | (OfServer & { readonly kind: 'fullDisk' | 'freeDisk' })
   /** From now on, these components of the server are slow. */
   | (OfServer & { readonly kind: 'slow'; readonly parts: Slowness })

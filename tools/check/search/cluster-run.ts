@@ -86,6 +86,8 @@ export class Run {
   lastAction: TakenActions | null = null;
   /** A bit mask of the servers that have crashed. Connections to them were lost. */
   crashed = 0;
+  /** A bit mask of the servers that stay down. */
+  #down = 0;
   #nowMs = 1000;
   #token = 0;
 
@@ -116,6 +118,7 @@ export class Run {
     copy.#isLeaseOverruled = this.#isLeaseOverruled;
     copy.lastAction = this.lastAction;
     copy.crashed = this.crashed;
+    copy.#down = this.#down;
     copy.#nowMs = this.#nowMs;
     copy.#token = this.#token;
     return copy;
@@ -131,6 +134,10 @@ export class Run {
     if (this.#perform(action)) return true;
     this.lastAction = before;
     return false;
+  }
+
+  isUp(id: NodeId): boolean {
+    return (this.#down & (1 << indexOfServer(id))) === 0;
   }
 
   /** The real time, without clock drift. */
@@ -169,6 +176,7 @@ export class Run {
 
   #perform(action: Action): boolean {
     if (!('server' in action)) return this.#performGlobal(action);
+    if ((this.#down & (1 << action.server)) !== 0) return false;
     const server = this.#own(action.server);
     switch (action.kind) {
       case 'arrival':
@@ -188,6 +196,10 @@ export class Run {
       case 'crash':
         this.#crash(action);
         break;
+      case 'outage':
+        this.#down |= 1 << action.server;
+        this.crashed |= 1 << action.server;
+        return true;
       case 'fullDisk':
         if (server.disk.isFull) return false;
         server.disk.isFull = true;

@@ -38,7 +38,8 @@ export function explainLivenessViolation(
   const members = run.servers.filter(({ live }) => live.configuration.voters.length > 0);
   const ids = new Set<string>(members.map(({ live }) => live.id));
   const last = [...elections.last.values()].filter(({ candidate }) => ids.has(candidate));
-  return [...last.map(textOfElection), ...members.map(textOfServer)];
+  const states = members.map((one) => (run.isUp(one.live.id) ? textOfServer(one) : `${one.live.id}: down`));
+  return [...last.map(textOfElection), ...states];
 }
 
 class ElectionObserver {

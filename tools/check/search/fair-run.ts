@@ -1,6 +1,7 @@
 /**
- * The liveness check. Continues a run without faults: all servers run, all messages arrive, and timers fire
- * in a fair order. A leader must then be elected, commit a new entry and bring all members up to date.
+ * The liveness check. Continues a run without further faults: all messages among the running servers arrive,
+ * and timers fire in a fair order. If these servers are a quorum, one of them must be elected, commit a new
+ * entry and bring the others up to date.
  */
 
 import { delays } from '../../../generated/delays.ts';
@@ -11,6 +12,7 @@ import { indexOfServer, nameOfServer, serverTimers } from './cluster-settings.ts
 import { deliver } from './phases.ts';
 import { leads } from './safety-checker.ts';
 import type { SearchedServer } from './searched-server.ts';
+import { canWorkAlone } from './working-quorum.ts';
 
 /** Each server starts this many elections, unless an earlier one succeeds. */
 const ELECTIONS_PER_SERVER = 4;
@@ -32,7 +34,9 @@ const otherTimers = [...serverTimers.keys()].filter(
  * recorded in `run.safety`.
  */
 export function livenessViolationOf(run: Run): string | null {
-  return new FairRun(run).continue();
+  const seen = new FairRun(run).continue();
+  // Asked afterwards, because a pending membership change may yet make the cluster need a server that is down.
+  return seen !== null && canWorkAlone(run, (id) => run.isUp(id)) ? seen : null;
 }
 
 class FairRun {
@@ -55,8 +59,10 @@ class FairRun {
       if (this.#isEndless) return 'The servers exchange messages for ever.';
       this.#elect(attempt);
     }
+    const down = run.servers.map(({ live }) => live.id).filter((id) => !run.isUp(id));
+    const running = down.length === 0 ? 'all servers' : `all servers but ${down.join(' and ')}`;
     return run.safety.violation === null
-      ? 'No leader can commit an entry, although all servers run, are connected and start elections.'
+      ? `No leader can commit an entry, although ${running} run, are connected and start elections.`
       : null;
   }
 
@@ -81,8 +87,10 @@ class FairRun {
         if (one.isApplying || one.disk.hasWork || one.disk.snapshot?.isWhole === true)
           run.take({ kind: 'work', server });
       }
-      if (run.messages.length === 0) return;
-      deliver(run, 0);
+      const [next] = run.messages;
+      if (next === undefined) return;
+      if (run.isUp(next.to)) deliver(run, 0);
+      else run.messages.shift();
     }
     this.#isEndless = run.safety.violation === null;
   }
@@ -90,9 +98,10 @@ class FairRun {
   /** The leader of the newest term. */
   #leader(): number | null {
     let newest: number | null = null;
-    for (const [index, { live }] of this.#run.servers.entries())
-      if (leads(live) && (newest === null || live.currentTerm > this.#serverAt(newest).live.currentTerm))
-        newest = index;
+    for (const [index, { live }] of this.#run.servers.entries()) {
+      if (!leads(live) || !this.#run.isUp(live.id)) continue;
+      if (newest === null || live.currentTerm > this.#serverAt(newest).live.currentTerm) newest = index;
+    }
     return newest;
   }
 
@@ -168,7 +177,7 @@ class FairRun {
   }
 
   #unfinishedUnder(leader: number): string | null {
-    const { servers } = this.#run;
+    const servers = this.#run.servers.filter(({ live }) => this.#run.isUp(live.id));
     const { id, configuration, commitIndex } = this.#serverAt(leader).live;
     const members = [...votingServers(configuration), ...configuration.learners];
     const others = servers.filter(({ live }) => members.includes(live.id));

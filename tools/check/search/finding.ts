@@ -3,13 +3,14 @@
 import type { Violation } from '../../../spec/invariants.ts';
 import { type Action, listActions } from './actions.ts';
 import { Run, type RunContext } from './cluster-run.ts';
-import type { ClusterSettings } from './cluster-settings.ts';
+import { type ClusterSettings, nameOfServer } from './cluster-settings.ts';
 import { livenessViolationOf } from './fair-run.ts';
 import { designInvariants, LemmaChecker } from './lemma-checker.ts';
 import type { ModelFinding } from './models.ts';
 import { quiescenceViolationOf } from './quiesced-run.ts';
 import { RunEffects } from './run-effects.ts';
 import { leads } from './safety-checker.ts';
+import { canWorkAlone } from './working-quorum.ts';
 
 /**
  * `safety` and `liveness`: users would see the violation. `lemma`: the proof no longer holds, but another one
@@ -61,19 +62,28 @@ export function checkLiveness(run: Run): Finding | null {
   });
 }
 
+/** Checks liveness after these servers have failed. Each stays down, unless the others need it for a quorum. */
+export function checkFailures(run: Run, servers: readonly number[]): Finding | null {
+  const failed = run.copy({ core: run.context.core, effects: new RunEffects() });
+  failed.take({ kind: 'loss' });
+  for (const server of servers)
+    failed.take(
+      canWorkAlone(failed, (id) => failed.isUp(id) && id !== nameOfServer(server))
+        ? { kind: 'outage', server }
+        : { kind: 'crash', server, keptCount: 0, keepsSnapshot: false },
+    );
+  return findingOf(failed) ?? checkLiveness(failed);
+}
+
 /**
- * Checks liveness after the crash of a leader whose membership change is not committed. Servers then disagree
+ * Checks liveness after the failure of a leader whose membership change is not committed. Servers then disagree
  * on who may vote and lead. A leader that survives would end the change, and hide that none can succeed it.
  */
 export function checkSuccession(run: Run): Finding | null {
   const server = run.servers.findIndex(
     ({ live }) => leads(live) && live.configurations.some(({ index }) => index > live.commitIndex),
   );
-  if (server < 0 || run.hasInventions) return null;
-  const crashed = run.copy({ core: run.context.core, effects: new RunEffects() });
-  crashed.take({ kind: 'loss' });
-  crashed.take({ kind: 'crash', server, keptCount: 0, keepsSnapshot: false });
-  return findingOf(crashed) ?? checkLiveness(crashed);
+  return server < 0 || run.hasInventions ? null : checkFailures(run, [server]);
 }
 
 const QUIESCENCE = { id: 'quiescence', name: 'a quiesced cluster has no work left' };

@@ -73,7 +73,7 @@ class Recording {
       this.#effects.branches.length = 0;
       const note = noteBefore(action);
       if (note !== null) this.#file.add({ kind: 'note', what: 'step', text: note });
-      run.take(action);
+      if (run.take(action) && action.kind === 'outage') this.#stayDown(action.server);
       if (this.#isNoticed) branches.push(this.#taken);
       return branches.length;
     });
@@ -97,6 +97,11 @@ class Recording {
   crashed(run: Run, server: SearchedServer): void {
     this.#file.add({ kind: 'crash', server: server.live.id, text: 'crashes' });
     this.#checker.crashed(run, server);
+  }
+
+  #stayDown(server: number): void {
+    this.#isNoticed = true;
+    this.#file.add({ kind: 'crash', server: nameOfServer(server), text: 'crashes, and stays down' });
   }
 
   /** Gives each server its own tracing core. */

@@ -8,6 +8,7 @@ import { SeededRandom } from '../../lib/seeded-random.ts';
 import { listActions } from './actions.ts';
 import { Run, type RunContext } from './cluster-run.ts';
 import {
+  checkFailures,
   checkLiveness,
   checkQuiescence,
   checkSuccession,
@@ -29,6 +30,7 @@ import { type Prefix, PrefixPool } from './prefix-pool.ts';
 import { drawDeepMix, drawLimits, drawRound, messageTypes, type Round } from './rounds.ts';
 import { RunEffects } from './run-effects.ts';
 import { RunPool } from './run-pool.ts';
+import { leads } from './safety-checker.ts';
 import { allCharts, type ChartName, chartOf, searchedBranches } from './searched-branches.ts';
 import { shorten } from './shorten.ts';
 import { classOfState } from './state-classes.ts';
@@ -105,6 +107,7 @@ export function search(options: SearchOptions): SearchResult {
 class Search {
   readonly #options: SearchOptions;
   readonly #random: SeededRandom;
+  readonly #outages: SeededRandom;
   readonly #context: RunContext;
   readonly #affected: ReadonlySet<number>;
   /** The message types of the affected transitions, and of the invented messages that broke a lemma. */
@@ -130,6 +133,7 @@ class Search {
   constructor(options: SearchOptions) {
     this.#options = options;
     this.#random = new SeededRandom(options.seed, 'search');
+    this.#outages = new SeededRandom(options.seed, 'outages');
     this.#context = { core: options.core, effects: new RunEffects() };
     this.#divergences = new PrefixPool(this.#random);
     this.#approaches = new PrefixPool(this.#random);
@@ -233,7 +237,7 @@ class Search {
     const affected = this.#countBranches();
     const { brokenInvariant } = observer;
     if (brokenInvariant !== null) this.#record(findingIn(run, 'invariant', brokenInvariant), prefix);
-    if (isReal) finding ??= checkLiveness(run);
+    if (isReal) finding ??= this.#checkProgress(run);
     if (finding !== null) return this.#record(finding, prefix);
     if (this.#isCompared(affected)) this.#compare(repeatActions(prefix, this.#context), run, prefix);
     // Frequent crashes would keep runs from getting far, but at the end they cost nothing.
@@ -271,7 +275,17 @@ class Search {
 
   #checkRare(run: Run): Finding | null {
     if (run.hasInventions) return null;
-    return (this.#random.chance(0.5) ? checkLiveness(run) : null) ?? checkSuccession(run);
+    return (this.#random.chance(0.5) ? this.#checkProgress(run) : null) ?? checkSuccession(run);
+  }
+
+  /** Checks liveness with all servers or, as often, without a minority that mostly includes the leader. */
+  #checkProgress(run: Run): Finding | null {
+    const random = this.#outages;
+    const { length } = run.servers;
+    if (length < 3 || random.chance(0.5)) return checkLiveness(run);
+    const leader = run.servers.findIndex(({ live }) => leads(live));
+    const first = leader >= 0 && random.chance(0.6) ? leader : random.below(length);
+    return checkFailures(run, length < 5 ? [first] : [first, random.below(length)]);
   }
 
   /** Continues the most dangerous runs, in many short branches. */
@@ -284,7 +298,7 @@ class Search {
       const run = this.#branchOff(start, leads);
       const round = { settings: run.settings, eventMix };
       const finding =
-        findingOf(run) ?? checkQuiescence(run) ?? (random.chance(0.02) ? checkLiveness(run) : null);
+        findingOf(run) ?? checkQuiescence(run) ?? (random.chance(0.02) ? this.#checkProgress(run) : null);
       if (finding !== null) this.#record(finding, round);
       // Most lemmas need the history of a run, which only a replay has.
       else if (random.chance(0.005)) this.#check({ ...round, actions: listActions(run.lastAction) });

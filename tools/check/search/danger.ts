@@ -49,7 +49,7 @@ export function dangerOf({ servers, safety }: Run): number {
 
 type Live = SearchedServer['live'];
 
-const endOf = (live: Live) => ({ index: lastIndexOf(live), term: termIn(live, lastIndexOf(live)) });
+export const endOf = (live: Live) => ({ index: lastIndexOf(live), term: termIn(live, lastIndexOf(live)) });
 const changeIndexOf = ({ configurations }: Live) => configurations.at(-1)?.index ?? 0;
 const bitsOf = (facts: readonly boolean[]) => facts.reduce((bits, fact) => 2 * bits + Number(fact), 0);
 

@@ -57,7 +57,7 @@ class ElectionObserver {
     const branch = searchedBranches[this.#branches[this.#seenBranches] ?? -1];
     this.#seenBranches = this.#branches.length;
     if (!this.isWatching || event === null) return;
-    if (event.type === 'Timeout' && event.timer === 'electionTimeout') {
+    if (event.type === 'Timeout' && event.timer === 'electionTimeout' && !live.role.startsWith('follower')) {
       this.last.delete(live.id);
       this.last.set(live.id, { candidate: live.id, term: live.currentTerm, answers: [], isWon: false });
     }

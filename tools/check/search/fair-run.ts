@@ -35,7 +35,7 @@ const otherTimers = [...serverTimers.keys()].filter(
  */
 export function livenessViolationOf(run: Run): string | null {
   const seen = new FairRun(run).continue();
-  // Asked afterwards, because a pending membership change may yet make the cluster need a server that is down.
+  // Asked afterwards, because a pending membership change may come to need a server that is down.
   return seen !== null && canWorkAlone(run, (id) => run.isUp(id)) ? seen : null;
 }
 

@@ -32,7 +32,7 @@ export function severityOf(finding: Finding | ModelFinding): Severity {
   return finding.isLemma ? 'lemma' : finding.isLiveness ? 'liveness' : 'safety';
 }
 
-/** The id of a liveness violation, as traces have it: no progress although all faults have ended. */
+/** The id of a liveness violation, as traces have it: no progress although a quorum has no faults. */
 export const LIVENESS = 'standstill';
 
 export function findingIn({ settings, lastAction }: Run, severity: Severity, violation: Violation): Finding {
@@ -62,7 +62,7 @@ export function checkLiveness(run: Run): Finding | null {
   });
 }
 
-/** Checks liveness after these servers have failed. Each stays down, unless the others need it for a quorum. */
+/** Checks liveness after these servers crash. Each stays down, unless the others need it for a quorum. */
 export function checkFailures(run: Run, servers: readonly number[]): Finding | null {
   const failed = run.copy({ core: run.context.core, effects: new RunEffects() });
   failed.take({ kind: 'loss' });
@@ -76,7 +76,7 @@ export function checkFailures(run: Run, servers: readonly number[]): Finding | n
 }
 
 /**
- * Checks liveness after the failure of a leader whose membership change is not committed. Servers then disagree
+ * Checks liveness after the crash of a leader whose membership change is not committed. Servers then disagree
  * on who may vote and lead. A leader that survives would end the change, and hide that none can succeed it.
  */
 export function checkSuccession(run: Run): Finding | null {

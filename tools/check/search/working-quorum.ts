@@ -1,9 +1,10 @@
 /** The servers with which Raft promises progress while the others are down. */
 
-import { lastIndexOf, termIn } from '../../../spec/cluster-view.ts';
+import { isUpToDate } from '../../../spec/lemmas/entry-tree.ts';
 import { isCommitQuorum, isElectionQuorum, type ServerSet } from '../../../spec/lemmas/quorums.ts';
 import { votingServers } from '../../../spec/majorities.ts';
 import type { Run } from './cluster-run.ts';
+import { endOf } from './danger.ts';
 import type { SearchedServer } from './searched-server.ts';
 
 type Live = SearchedServer['live'];
@@ -20,7 +21,7 @@ export function canWorkAlone({ servers }: Run, isUp: ServerSet): boolean {
   const candidates = running.filter((live) =>
     configurationsInForce(live).some((one) => votingServers(one).includes(live.id)),
   );
-  const voting = running.filter((live) => candidates.some((candidate) => !hasNewerLog(live, candidate)));
+  const voting = running.filter((live) => candidates.some((one) => isUpToDate(endOf(one), endOf(live))));
   const counts: ServerSet = (id) => voting.some((live) => live.id === id);
   return (
     candidates.length > 0 &&
@@ -36,9 +37,4 @@ function configurationsInForce({ configurations, commitIndex }: Live) {
     .filter((_, position) => (configurations[position + 1]?.index ?? Infinity) > commitIndex)
     .map(({ configuration }) => configuration)
     .filter(({ voters }) => voters.length > 0);
-}
-
-function hasNewerLog(one: Live, other: Live): boolean {
-  const [last, otherLast] = [lastIndexOf(one), lastIndexOf(other)];
-  return (termIn(one, last) - termIn(other, otherLast) || last - otherLast) > 0;
 }

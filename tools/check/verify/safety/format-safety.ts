@@ -35,7 +35,8 @@ const otherMeanings: Readonly<Record<string, string>> = {
   lockStandstill: 'Once all faults have ended, every waiting process eventually acquires the lock.',
   quiescence: 'A cluster quiesces only when its timers have no work left.',
   halt: 'A server must not throw, and must not halt on a violated invariant.',
-  standstill: 'Once all faults have ended, a leader must commit new entries, and all servers must converge.',
+  standstill:
+    'Once a quorum runs without faults, a leader must commit new entries, and the others must follow.',
 };
 
 /** The violated property in a sentence. */
@@ -72,7 +73,11 @@ export async function describeCounterexample(
     ...run,
     '',
     ...(isStuck && trace !== null && story.length > 0
-      ? ['Then all faults end, but the cluster makes no progress:', ...story.map((line) => `  ${line}`), '']
+      ? [
+          'Then the running servers have no more faults, but make no progress:',
+          ...story.map((line) => `  ${line}`),
+          '',
+        ]
       : []),
     ...describeLines(changedLines(root)),
     ...describeFirstEffect(firstEffect),

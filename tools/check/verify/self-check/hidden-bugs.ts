@@ -3,7 +3,7 @@
 const disturbs =
   'It only causes needless elections. The search checks whether the cluster recovers, not when.';
 const needsFault =
-  'The cluster stalls only during a fault. The search checks liveness after all faults have ended.';
+  'The cluster stalls only while a link or a disk fails. The liveness check has no such faults.';
 const isNoVoter = 'The new leader has the votes of a majority. Only an internal invariant is violated.';
 
 export const hiddenBugs: ReadonlyMap<string, string> = new Map([

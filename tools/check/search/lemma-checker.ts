@@ -48,6 +48,8 @@ export class LemmaChecker {
   /** The first broken lemma. Nothing is checked after it. */
   brokenLemma: Violation | null = null;
   brokenInvariant: Violation | null = null;
+  /** True while the steps are known to keep the lemmas. The costly ones, on the history, are skipped. */
+  isRepeating = false;
   readonly #lemmas = new InvariantChecker(stateLemmas);
   readonly #invariants: InvariantChecker | null;
   readonly #history = new History();
@@ -115,6 +117,7 @@ export class LemmaChecker {
       nowMs: run.nowMs,
       claims: new Claims(run, server, this.#goals.get(live.id) as RecoveryGoal),
     });
+    if (this.isRepeating) return null;
     for (const { id, name, checkHistory } of historyLemmas) {
       let seen: string | null;
       try {

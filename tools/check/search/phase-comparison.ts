@@ -115,7 +115,14 @@ export function isAsBefore(old: unknown, now: unknown): boolean {
     const isSameKind = old instanceof Map ? now instanceof Map : now instanceof Set;
     return isSameKind && isAsBefore([...old], [...(now as Set<unknown>)]);
   }
-  if (Array.isArray(old) && Array.isArray(now) && old.length !== now.length) return false;
-  for (const field in old) if (!isAsBefore(Reflect.get(old, field), Reflect.get(now, field))) return false;
+  if (Array.isArray(old) && Array.isArray(now))
+    return old.length === now.length && old.every((item, index) => isAsBefore(item, now[index]));
+  return hasFieldsAsBefore(old as Fields, now as Fields);
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+function hasFieldsAsBefore(old: Fields, now: Fields): boolean {
+  for (const field in old) if (!isAsBefore(old[field], now[field])) return false;
   return true;
 }

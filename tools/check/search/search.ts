@@ -6,6 +6,7 @@
 import type { ServerCore } from '../../../runtime/raft/server-core.ts';
 import { SeededRandom } from '../../lib/seeded-random.ts';
 import { listActions } from './actions.ts';
+import { CheckedRuns } from './checked-runs.ts';
 import { Run, type RunContext } from './cluster-run.ts';
 import {
   checkFailures,
@@ -113,6 +114,7 @@ class Search {
   /** The message types of the affected transitions, and of the invented messages that broke a lemma. */
   readonly #editedTypes: string[];
   readonly #comparison: PhaseComparison | null;
+  readonly #checked = new CheckedRuns();
   readonly #taken = new Set<number>();
   /** The number of phases that have taken each affected transition. */
   readonly #affectedPhases = new Map<number, number>();
@@ -226,7 +228,7 @@ class Search {
     const observer = new LemmaChecker(
       isReal ? designInvariants.filter(({ id }) => !this.#brokenInvariants.has(id)) : [],
     );
-    const run = repeatActions(prefix, { ...this.#context, observer }, () => observer.brokenLemma !== null);
+    const run = this.#replay(prefix, observer);
     let phases = prefix.actions.length === 0 ? RUN_PHASES : CONTINUED_PHASES;
     let finding = findingOf(run, observer);
     for (; phases > 0 && finding === null && this.#mayContinue(); phases -= 1) {
@@ -239,11 +241,25 @@ class Search {
     if (brokenInvariant !== null) this.#record(findingIn(run, 'invariant', brokenInvariant), prefix);
     if (isReal) finding ??= this.#checkProgress(run);
     if (finding !== null) return this.#record(finding, prefix);
+    this.#checked.add(run);
     if (this.#isCompared(affected)) this.#compare(repeatActions(prefix, this.#context), run, prefix);
     // Frequent crashes would keep runs from getting far, but at the end they cost nothing.
     restartAll(run, random);
     const afterRestart = findingOf(run, observer);
     if (afterRestart !== null) this.#record(afterRestart, prefix);
+  }
+
+  #replay(prefix: Prefix, observer: LemmaChecker): Run {
+    const { core, effects } = this.#context;
+    const run = Run.start(prefix.settings, { core, effects, observer });
+    const checked = this.#checked.countIn(prefix);
+    for (const [index, action] of prefix.actions.entries()) {
+      if (run.safety.violation !== null || observer.brokenLemma !== null) break;
+      observer.isRepeating = index < checked;
+      run.take(action);
+    }
+    observer.isRepeating = false;
+    return run;
   }
 
   /**

@@ -12,8 +12,11 @@ import type { EditedBranches } from './edited-branches.ts';
 import { bundleSearch } from './search-program.ts';
 import type { ReportedFinding, SearchTask, WorkerReport } from './search-worker.ts';
 
-/** The phases of each of the two searches that give the first verdict. */
-export const SEARCH_PHASES = 30_000;
+/**
+ * The phases of each of the two searches that give the first verdict. A safe edit waits for all of them. Most
+ * known bugs need fewer than 5,000, and `--deep` is for the rare ones.
+ */
+export const SEARCH_PHASES = 20_000;
 export const SEARCH_SEEDS = [1, 2];
 
 /** A search for one edit, which any number of processes can run. */

@@ -253,9 +253,13 @@ describe('a project made from Raft', () => {
     edit(join(raft, 'spec/rules/elections.ts'), canVote, 'event.candidateId !== state.id');
 
     const { code, text } = runRaftchart(raft, ['verify']);
+    const json = runRaftchart(raft, ['verify', '--json']).text;
 
     expect(text).toContain('SAFETY VIOLATION. This property does not hold: ');
     expect(code).toBe(1);
+    const { verdict, violation, trace } = JSON.parse(/^\{.*/m.exec(json)?.[0] ?? json);
+    expect(verdict).toBe('unsafe');
+    expect(readFileSync(join(raft, trace), 'utf8')).toContain(violation.name);
   });
 });
 

@@ -87,6 +87,16 @@ describe('the steps after an edit', () => {
     expect(passed).toMatchObject({ isPassed: true, output: `${process.version}\n` });
   });
 
+  it('end when they are no longer needed', async () => {
+    const needless = new AbortController();
+    const command = [process.execPath, '-e', 'process.stdin.resume()'] as const;
+    const outcome = stepRunner(tmpdir(), needless.signal)({ name: 'endless', question: '', command });
+
+    needless.abort();
+
+    expect(await outcome).toMatchObject({ isPassed: false });
+  });
+
   it('of `npm run check` run no Raft code', () => {
     expect(checks.map(({ name }) => name)).toEqual(['generated', 'lint and format', 'unused code', 'types']);
   });

@@ -49,24 +49,53 @@ export interface VerifyResult {
 }
 
 export async function judgeEdit(options: VerifyOptions): Promise<VerifyResult> {
-  const { root, deep, print, printProgress } = options;
+  const { root, deep, print } = options;
   if (baseOfEdit(root) === null) print(`${NO_BASELINE}\n`);
   const edit = findSpecEdit(root);
   const edited = findEditedBranches(root, searchedBranches, edit);
   const prepared = await prepareSearch(root, edited, insertProbes(root, edit, edited.guardsOfNewEvents));
-  const safety = await searchSafety(prepared, (done) =>
-    printProgress(`searching for violations: ${percent(done)}`),
-  );
+  const searched = await searchAndSimulate(options, prepared, edited);
+  const { safety } = searched;
   const { counterexample } = safety;
   if (counterexample === null) print(describeSafety(safety, edited).join('\n'));
   if (counterexample === null && !affectsRaft(edited)) print(ONLY_MIGRATION);
   const verdict = await (counterexample
     ? printCounterexample(options, counterexample, edited)
-    : judgeRest(options, safety, edited));
+    : judgeRest(options, searched, edited));
   if (deep !== null && verdict !== 'unsafe')
     return judgeDeeply({ ...options, deep }, { prepared, edited, first: counterexample, verdict });
   if (counterexample?.severity === 'lemma') print('Search for a violation:   npm run verify -- --deep');
   return { verdict, finding: counterexample, ...(deep && { searches: [] }) };
+}
+
+interface Searched {
+  readonly safety: Safety;
+  /** It may still be running. Undefined after a counterexample, or if the edit does not affect Raft. */
+  readonly simulated?: Promise<Outcome> | undefined;
+}
+
+/**
+ * The simulation starts halfway through the search. Earlier, it would delay most counterexamples. Later, it
+ * would end alone, while the other cores are idle.
+ */
+async function searchAndSimulate(
+  { root, printProgress }: VerifyOptions,
+  prepared: PreparedSearch,
+  edited: EditedBranches,
+): Promise<Searched> {
+  const needless = new AbortController();
+  let simulated: Promise<Outcome> | undefined;
+  const simulate = () => {
+    if (affectsRaft(edited)) simulated ??= stepRunner(root, needless.signal)(simulation);
+    return simulated;
+  };
+  const safety = await searchSafety(prepared, (done) => {
+    printProgress(`searching for violations: ${percent(done)}`);
+    if (done >= 0.5) void simulate();
+  });
+  if (safety.counterexample === null) return { safety, simulated: simulate() };
+  needless.abort();
+  return { safety };
 }
 
 /** Prints the counterexample, and returns its verdict. */
@@ -114,13 +143,16 @@ async function judgeDeeply(
   return { verdict: await judged, finding: worst, searches };
 }
 
-/** Runs the simulation, the protocol tests and the static checks concurrently. */
-async function judgeRest(options: VerifyOptions, safety: Safety, edited: EditedBranches): Promise<Verdict> {
+/** Runs the protocol tests and the static checks concurrently, and awaits the simulation. */
+async function judgeRest(
+  options: VerifyOptions,
+  { safety, simulated }: Searched,
+  edited: EditedBranches,
+): Promise<Verdict> {
   const { root, print, printProgress } = options;
   const affected = searchedBranches.filter(({ number }) => edited.affected.has(number));
   const editsMigration = affected.map(chartOf).includes('migration');
   const ownTests = testsOfFunctions(root, { ...edited, editsMigration });
-  const hasRaft = affectsRaft(edited);
   // `findDifferences` runs those in test/paper.
   const moreTests = ownTests.filter((path) => !path.startsWith('test/paper/'));
   const tests = moreTests.length === 0 ? null : testStep(moreTests);
@@ -129,12 +161,12 @@ async function judgeRest(options: VerifyOptions, safety: Safety, edited: EditedB
   // only if a transition may have become unreachable.
   const checksPaths = edited.changesPaths && missed.length > 0;
   const others = [...(tests === null ? [] : [tests]), ...qualityChecks(root, checksPaths)];
-  const steps = runSteps(hasRaft ? [simulation, ...others] : others, stepRunner(root), () => undefined);
+  const steps = runSteps(others, stepRunner(root), () => undefined);
   const onProgress = (fraction: number) => printProgress(`running the tests: ${percent(fraction)}`);
-  const found = hasRaft ? await findDifferences(root, { onProgress }) : [];
+  const found = affectsRaft(edited) ? await findDifferences(root, { onProgress }) : [];
   printProgress(`waiting for: ${others.map(({ name }) => name).join(', ')}`);
-  const checked = [...(await steps)];
-  const { violation, brokenRules } = judgeSimulation(hasRaft ? checked.shift() : undefined);
+  const checked = await steps;
+  const { violation, brokenRules } = judgeSimulation(await simulated);
   if (violation !== null) {
     for (const line of ['', 'SAFETY VIOLATION', ...violation]) print(line);
     return 'unsafe';

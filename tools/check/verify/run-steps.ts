@@ -16,13 +16,15 @@ export interface Outcome {
 /** Runs one step to its end. Rejects if the program cannot be started. */
 export type RunStep = (step: Step) => Promise<Outcome>;
 
-export function stepRunner(root: string): RunStep {
+/** `signal` kills the program, and so fails its step. */
+export function stepRunner(root: string, signal?: AbortSignal): RunStep {
   return (step) =>
     new Promise((resolve, reject) => {
       const began = performance.now();
       const [program, ...words] = step.command;
       const env = withPrograms({ ...step.environment, ...process.env }, root);
       const child = spawn(program, words, { cwd: root, env });
+      signal?.addEventListener('abort', () => child.kill());
       const chunks: Buffer[] = [];
       child.stdout.on('data', (chunk: Buffer) => chunks.push(chunk));
       child.stderr.on('data', (chunk: Buffer) => chunks.push(chunk));

@@ -294,11 +294,12 @@ class Search {
     return (this.#random.chance(0.5) ? this.#checkProgress(run) : null) ?? checkSuccession(run);
   }
 
-  /** Checks liveness with all servers or, as often, without a minority that mostly includes the leader. */
+  /** Checks liveness with all servers, and often also without a minority that tends to include the leader. */
   #checkProgress(run: Run): Finding | null {
     const random = this.#outages;
     const { length } = run.servers;
-    if (length < 3 || random.chance(0.5)) return checkLiveness(run);
+    const finding = checkLiveness(run);
+    if (finding !== null || length < 3 || random.chance(0.5)) return finding;
     const leader = run.servers.findIndex(({ live }) => leads(live));
     const first = leader >= 0 && random.chance(0.6) ? leader : random.below(length);
     return checkFailures(run, length < 5 ? [first] : [first, random.below(length)]);

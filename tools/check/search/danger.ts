@@ -19,7 +19,7 @@ import { isElectionQuorum, sameIds } from '../../../spec/lemmas/quorums.ts';
 import { votingServers } from '../../../spec/majorities.ts';
 import type { Run } from './cluster-run.ts';
 import { leads } from './safety-checker.ts';
-import { isSureToLead, type SearchedServer } from './searched-server.ts';
+import { endOf, isSureToLead, type SearchedServer } from './searched-server.ts';
 
 /** The lemmas that a state alone can break. The later ones are further up in the proof. */
 const stateLemmas = ['I30', 'I13', 'I10', 'I21', 'I29', 'I3'].flatMap((id) =>
@@ -49,7 +49,6 @@ export function dangerOf({ servers, safety }: Run): number {
 
 type Live = SearchedServer['live'];
 
-export const endOf = (live: Live) => ({ index: lastIndexOf(live), term: termIn(live, lastIndexOf(live)) });
 const changeIndexOf = ({ configurations }: Live) => configurations.at(-1)?.index ?? 0;
 const bitsOf = (facts: readonly boolean[]) => facts.reduce((bits, fact) => 2 * bits + Number(fact), 0);
 

@@ -9,6 +9,7 @@ import {
   ledTerm,
   roundIsConfirmed,
 } from '../../../generated/vocabulary.ts';
+import { lastIndexOf, termIn } from '../../../spec/cluster-view.ts';
 import type { Slowness } from './actions.ts';
 import type { SearchedDisk } from './searched-disk.ts';
 
@@ -56,6 +57,9 @@ export class SearchedServer {
     return this.live.lastApplied < this.live.applyingIndex;
   }
 }
+
+/** The position of the last entry. */
+export const endOf = (live: Server) => ({ index: lastIndexOf(live), term: termIn(live, lastIndexOf(live)) });
 
 /**
  * The heartbeat rounds that a leader has started to renew its lease. They determine whether it is certain of

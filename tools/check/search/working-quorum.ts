@@ -1,11 +1,11 @@
 /** The servers with which Raft promises progress while the others are down. */
 
+import { decidingConfigurations } from '../../../spec/cluster-view.ts';
 import { isUpToDate } from '../../../spec/lemmas/entry-tree.ts';
 import { isCommitQuorum, isElectionQuorum, type ServerSet } from '../../../spec/lemmas/quorums.ts';
 import { votingServers } from '../../../spec/majorities.ts';
 import type { Run } from './cluster-run.ts';
-import { endOf } from './danger.ts';
-import type { SearchedServer } from './searched-server.ts';
+import { endOf, type SearchedServer } from './searched-server.ts';
 
 type Live = SearchedServer['live'];
 
@@ -32,9 +32,5 @@ export function canWorkAlone({ servers }: Run, isUp: ServerSet): boolean {
 }
 
 /** The last configuration that the server knows to be committed, and the later ones. */
-function configurationsInForce({ configurations, commitIndex }: Live) {
-  return configurations
-    .filter((_, position) => (configurations[position + 1]?.index ?? Infinity) > commitIndex)
-    .map(({ configuration }) => configuration)
-    .filter(({ voters }) => voters.length > 0);
-}
+const configurationsInForce = (live: Live) =>
+  decidingConfigurations(live, live.commitIndex).filter(({ voters }) => voters.length > 0);

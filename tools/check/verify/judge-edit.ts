@@ -64,7 +64,8 @@ export async function judgeEdit(options: VerifyOptions): Promise<VerifyResult> {
     : judgeRest(options, searched, edited));
   if (deep !== null && verdict !== 'unsafe')
     return judgeDeeply({ ...options, deep }, { prepared, edited, first: counterexample, verdict });
-  if (counterexample?.severity === 'lemma') print('Search for a violation:   npm run verify -- --deep');
+  if (verdict !== 'unsafe' && verdict !== 'stuck')
+    print('Search for a violation:   npm run verify -- --deep');
   return { verdict, finding: counterexample, ...(deep && { searches: [] }) };
 }
 

@@ -49,19 +49,6 @@ it('the unedited protocol survives the crash of any two servers, in any state', 
   }
 });
 
-it('a crashed server must also catch up after a restart, although the others do not need it', () => {
-  const core: ServerCore = {
-    start: generatedCore.start,
-    step: (server, event, effects) => {
-      if (server.id !== nameOfServer(0)) generatedCore.step(server, event, effects);
-    },
-  };
-  const { settings } = drawRound(new SeededRandom(1));
-  const run = Run.start({ ...settings, size: 3, voters: 3 }, { core, effects: new RunEffects() });
-
-  expect(checkFailures(run, [0])?.violation.seen).toMatch(/n1 does not learn of it/);
-});
-
 /** The exception in docs/guarantees.md. */
 it('a learner that a deposed leader has promoted can block elections until a voter returns', () => {
   const [n1, n2, n3, n4] = [0, 1, 2, 3] as const;

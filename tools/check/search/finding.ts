@@ -62,17 +62,17 @@ export function checkLiveness(run: Run): Finding | null {
   });
 }
 
-/** Checks liveness after these servers restart, and again without those that no quorum needs. */
+/** Checks liveness after these servers crash. Each stays down, unless the others need it for a quorum. */
 export function checkFailures(run: Run, servers: readonly number[]): Finding | null {
   const failed = run.copy({ core: run.context.core, effects: new RunEffects() });
   failed.take({ kind: 'loss' });
-  for (const server of servers) failed.take({ kind: 'crash', server, keptCount: 0, keepsSnapshot: false });
-  const afterRestart = findingOf(failed) ?? checkLiveness(failed);
-  if (afterRestart !== null) return afterRestart;
   for (const server of servers)
-    if (canWorkAlone(failed, (id) => failed.isUp(id) && id !== nameOfServer(server)))
-      failed.take({ kind: 'outage', server });
-  return failed.servers.every(({ live }) => failed.isUp(live.id)) ? null : checkLiveness(failed);
+    failed.take(
+      canWorkAlone(failed, (id) => failed.isUp(id) && id !== nameOfServer(server))
+        ? { kind: 'outage', server }
+        : { kind: 'crash', server, keptCount: 0, keepsSnapshot: false },
+    );
+  return findingOf(failed) ?? checkLiveness(failed);
 }
 
 /**

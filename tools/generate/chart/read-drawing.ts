@@ -3,7 +3,7 @@
  * become arrows.
  */
 
-import type { Guard } from '../../lib/chart/guard.ts';
+import { guardText as codeOf, type Guard } from '../../lib/chart/guard.ts';
 import { type Branch, type Chart, type ChartState, lineage, stateKey, triggerKey } from '../chart.ts';
 
 const EVERY_STATE = 'everyState';
@@ -110,10 +110,9 @@ function guardText(guard: Guard | undefined): string {
 }
 
 function conditionsOf(guard: Guard): readonly string[] {
-  if (guard.kind === 'atom') return [guard.name];
   if (guard.kind === 'and') return guard.parts.flatMap(conditionsOf);
-  const parts = guard.parts.map((part) => conditionsOf(part).join(' ∧ '));
-  return [guard.kind === 'not' ? `¬${parts.join('')}` : `(${parts.join(' ∨ ')})`];
+  const text = codeOf(guard).replaceAll('!', '¬').replaceAll('&&', '∧').replaceAll('||', '∨');
+  return [guard.kind === 'or' ? `(${text})` : text];
 }
 
 /** One arrow per pair of states; triggers that share their guards share a line. */

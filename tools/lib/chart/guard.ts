@@ -39,7 +39,7 @@ export function atomsOf(guard: Guard | undefined): readonly string[] {
 /** Formats a guard: 'termIsCurrent && !(logMatches || diskIsFull)'. `atom` formats each name. */
 export function guardText(guard: Guard, atom: (name: string) => string = (name) => name): string {
   if (guard.kind === 'atom') return atom(guard.name);
-  const texts = guard.parts.map((operand) => {
+  const texts = guard.parts.map(withoutSingleLists).map((operand) => {
     const text = guardText(operand, atom);
     const isList = (operand.kind === 'and' || operand.kind === 'or') && operand.parts.length > 1;
     return isList && operand.kind !== guard.kind ? `(${text})` : text;
@@ -47,6 +47,12 @@ export function guardText(guard: Guard, atom: (name: string) => string = (name) 
   if (guard.kind === 'not') return `!${texts.join('')}`;
   if (texts.length === 0) return guard.kind === 'and' ? 'true' : 'false';
   return texts.join(guard.kind === 'and' ? ' && ' : ' || ');
+}
+
+/** `and([x])` prints as `x`, so it is `x` that decides whether parentheses are needed. */
+function withoutSingleLists(guard: Guard): Guard {
+  const isSingle = (guard.kind === 'and' || guard.kind === 'or') && guard.parts.length === 1;
+  return isSingle ? withoutSingleLists(guard.parts[0] as Guard) : guard;
 }
 
 export function holds(guard: Guard, atoms: ReadonlyMap<string, boolean>): boolean {

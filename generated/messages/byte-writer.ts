@@ -9,6 +9,12 @@ import { utf8Length, writeUtf8 } from './utf8.ts';
 const LARGEST_KEPT_BYTES = 1 << 22;
 const TWO_TO_THE_28 = 0x1000_0000;
 
+const cannotEncode = (value: number, field: string) =>
+  new RangeError(
+    `Cannot encode ${value} in ${field}: the codec carries only integers from 0 to 2^53 - 1. ` +
+      'Round or scale the number where it is set, or use null for a missing value.',
+  );
+
 export class ByteWriter {
   private readonly initialBytes: number;
   private arena: Uint8Array;
@@ -73,9 +79,10 @@ export class ByteWriter {
 
   /**
    * A safe integer >= 0 as a varint of 1 to 8 bytes: 7 bits per byte, the lowest first. All bytes but the
-   * last have the high bit set.
+   * last have the high bit set. Throws a RangeError for any other number, which would be read as a different one.
    */
-  integer(value: number): void {
+  integer(value: number, field = 'a field'): void {
+    if (!Number.isSafeInteger(value) || value < 0) throw cannotEncode(value, field);
     this.reserve(8);
     let rest = value;
     while (rest >= TWO_TO_THE_28) {

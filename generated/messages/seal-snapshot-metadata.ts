@@ -58,9 +58,9 @@ export function readSnapshotMetadata(reader: ByteReader, checksum: Checksum): Sn
 function makeSeal(record: SnapshotMetadata, sealer: Sealer): void {
   const writer = sealer.begin(40);
   const start = writer.length - SEAL_BYTES;
-  writer.integer(record.lastIncludedIndex);
-  writer.integer(record.lastIncludedTerm);
+  writer.integer(record.lastIncludedIndex, 'SnapshotMetadata.lastIncludedIndex');
+  writer.integer(record.lastIncludedTerm, 'SnapshotMetadata.lastIncludedTerm');
   writeConfiguration(record.configuration, writer);
-  writer.integer(record.bytes);
+  writer.integer(record.bytes, 'SnapshotMetadata.bytes');
   sealer.finish(record, writer, start);
 }

@@ -28,6 +28,16 @@ describe('integers', () => {
     );
   });
 
+  test('no other number is written', () => {
+    const others = fc.oneof(fc.double(), fc.constantFrom(0.75, -1, 2 ** 53, Number.NaN, Infinity));
+    fc.assert(
+      fc.property(others, (value) => {
+        fc.pre(!Number.isSafeInteger(value) || value < 0);
+        expect(() => new ByteWriter().integer(value)).toThrow(`Cannot encode ${value} in`);
+      }),
+    );
+  });
+
   test.each([
     ['2^53', [0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x10]],
     ['nine bytes', [0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x01]],

@@ -288,3 +288,9 @@ describe('a sealed entry', () => {
     );
   });
 });
+
+test('a fraction in a message is an error that names its field', () => {
+  expect(() => encode({ ...heartbeat(), readRound: 0.75 })).toThrow(
+    'Cannot encode 0.75 in AppendEntriesRequest.readRound',
+  );
+});

@@ -73,25 +73,31 @@ export function printRecordWriting(printer: Printer, record: RecordShape, before
 export function writeFields(printer: Printer, record: RecordShape, owner: string): readonly string[] {
   const sent = record.fields.filter(({ constant }) => constant === undefined);
   return sent.flatMap((field) =>
-    writeValue(printer, field.shape, valueOfField(owner, field), choiceName(record, field.name)),
+    writeValue(printer, field.shape, valueOfField(owner, field), { record, field: field.name }),
   );
 }
 
-function writeValue(printer: Printer, shape: FieldShape, value: string, choices: string): readonly string[] {
+interface Owner {
+  readonly record: RecordShape;
+  readonly field: string;
+}
+
+function writeValue(printer: Printer, shape: FieldShape, value: string, owner: Owner): readonly string[] {
   switch (shape.kind) {
     case 'integer':
+      return [`writer.integer(${value}, '${owner.record.name}.${owner.field}');`];
     case 'boolean':
     case 'text':
       return [`writer.${shape.kind}(${value});`];
     case 'bytes':
       return [`writer.blob(${value});`];
     case 'choice':
-      return [`writer.u8(${choices}.indexOf(${value}));`];
+      return [`writer.u8(${choiceName(owner.record, owner.field)}.indexOf(${value}));`];
     case 'nullable':
       return [
         `writer.boolean(${value} !== null);`,
         `if (${value} !== null) {`,
-        ...writeValue(printer, shape.item, value, choices),
+        ...writeValue(printer, shape.item, value, owner),
         '}',
       ];
     case 'list': {
@@ -106,7 +112,7 @@ function writeValue(printer: Printer, shape: FieldShape, value: string, choices:
       return [
         `writer.integer(${value}.length);`,
         `for (const item of ${value}) {`,
-        ...writeValue(printer, item, 'item', choices),
+        ...writeValue(printer, item, 'item', owner),
         '}',
       ];
     }

@@ -1,4 +1,5 @@
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { delays } from '../../generated/delays.ts';
 import type { Lock, LockOptions } from '../../runtime/shared/locks/locks.ts';
 import { NodeCluster } from '../raft-node/node-cluster.ts';
 
@@ -344,6 +345,20 @@ describe('a waiting lock request, when servers fail,', () => {
     await cluster.pass(LONG_MS);
 
     expect(outcomes).toEqual({ n3: 'NoLeaderError' });
+  });
+
+  it('waits longer for a leader if the chart has a longer delay', async () => {
+    const declared = { ...delays.lockRequest };
+    onTestFinished(() => void Object.assign(delays.lockRequest, declared));
+    Object.assign(delays.lockRequest, { leaderTimeout: 10 });
+    await waitAt('n3');
+
+    cluster.isolate('n3');
+    await cluster.pass(LONG_MS);
+    const early = outcomes.n3;
+    await cluster.pass(9 * LONG_MS);
+
+    expect([early, outcomes.n3]).toEqual([undefined, 'NoLeaderError']);
   });
 
   it('keeps its position in the queue through any number of leader changes', async () => {

@@ -353,7 +353,7 @@ class LockRequest {
       dependencies.clock,
       delays.lockRequest,
       (delay, timer) =>
-        timer === 'leaderTimeout' ? dependencies.leaderTimeoutMs : (delay * ttlMs) / RENEWALS_PER_TTL,
+        delay * (timer === 'leaderTimeout' ? dependencies.leaderTimeoutMs : ttlMs / RENEWALS_PER_TTL),
       (timer) => this.#send({ type: 'Timeout', timer }),
     );
     const state = { ttlMs, clockDrift, token: 0, renewedMs: Number.NEGATIVE_INFINITY };

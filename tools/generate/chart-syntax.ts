@@ -2,7 +2,7 @@
 
 import { posix } from 'node:path';
 import { getOrInsert } from '../lib/cache.ts';
-import { calleeOf, importOf, machineCalls, unwrapped } from './machine-calls.ts';
+import { calleeOf, importOf, isDestructuring, machineCalls, unwrapped } from './machine-calls.ts';
 import {
   type CallExpression,
   type ChartSource,
@@ -102,18 +102,28 @@ export class ChartSyntax {
 
   /** The value at a path of keys in the options of setup(), or in options that override them. */
   findInSetup(path: readonly string[]): Found | undefined {
-    return this.#options.map((options) => this.#findIn(options, path)).find((found) => found !== undefined);
+    return this.options.map((options) => this.#findIn(options, path)).find((found) => found !== undefined);
   }
 
   /** True if the options that decide this path are not a literal, so that only their type shows it. */
   isUnreadableInSetup(path: readonly string[]): boolean {
-    for (const options of this.#options) {
-      if (this.#findIn(options, path) !== undefined) return false;
-      let type: Type | undefined = this.resolve(options).getType();
-      for (const key of path) type = type?.getProperty(key)?.getTypeAtLocation(options);
-      if (type !== undefined) return true;
-    }
-    return false;
+    return this.options.flatMap((options) => this.#sourcesOf(options, path))[0] === 'computed';
+  }
+
+  /** All parts of an object that may set the value at a path, highest precedence first. */
+  #sourcesOf(written: Node, path: readonly string[]): readonly ('literal' | 'computed')[] {
+    const [key, ...rest] = path;
+    if (key === undefined) return ['literal'];
+    const object = this.resolve(written);
+    if (!Node.isObjectLiteralExpression(object))
+      return mayHave(object.getType(), path, object) ? ['computed'] : [];
+    return object
+      .getProperties()
+      .toReversed()
+      .flatMap((property) => {
+        if (Node.isSpreadAssignment(property)) return this.#sourcesOf(property.getExpression(), path);
+        return keyOf(property) === key ? this.#sourcesOf(this.#valueOf(property).value, rest) : [];
+      });
   }
 
   #findIn(options: Node, path: readonly string[]): Found | undefined {
@@ -129,7 +139,7 @@ export class ChartSyntax {
 
   /** The names that setup() declares under a key, such as 'guards'. */
   keysInSetup(key: string): readonly string[] {
-    const found = this.#options.flatMap((options) => this.#property(this.resolve(options), key) ?? []);
+    const found = this.options.flatMap((options) => this.#property(this.resolve(options), key) ?? []);
     return [...new Set(found.flatMap(({ value }) => this.#keysOf(value)))];
   }
 
@@ -137,7 +147,7 @@ export class ChartSyntax {
    * The option objects, highest precedence first: `machine.provide(options)`, `createMachine(chart,
    * options)`, `setup(options)`.
    */
-  get #options(): readonly Node[] {
+  get options(): readonly Node[] {
     const all = this.#machineCalls.map((call) => call.getArguments()[call === this.#machineCall ? 1 : 0]);
     const extended = this.#setupCalls.filter((call) => calleeOf(call) === 'extend');
     return [...all, ...[...extended, this.#setup].map((call) => call?.getArguments()[0])].flatMap(
@@ -317,11 +327,20 @@ export class ChartSyntax {
       return isConfiguration && argument !== undefined ? this.resolve(argument) : node;
     }
     if (Node.isIdentifier(node)) {
-      const initializer = this.#declarationOf(node)?.getInitializer();
+      const declaration = this.#declarationOf(node);
+      const initializer = isDestructuring(declaration) ? undefined : declaration?.getInitializer();
       return initializer === undefined ? node : this.resolve(initializer);
     }
     return node;
   }
+}
+
+/** True if a value of this type may have something at a path of keys. */
+function mayHave(type: Type | undefined, [key, ...rest]: readonly string[], at: Node): boolean {
+  if (type === undefined || key === undefined || type.isAny()) return type !== undefined;
+  return (type.isUnion() ? type.getUnionTypes() : [type]).some((each) =>
+    mayHave(each.getProperty(key)?.getTypeAtLocation(at) ?? each.getStringIndexType(), rest, at),
+  );
 }
 
 type Property = Exclude<ReturnType<ObjectLiteralExpression['getProperties']>[number], SpreadAssignment>;

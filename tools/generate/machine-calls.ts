@@ -21,6 +21,10 @@ export function unwrapped(node: Node): Node {
   return isWrapper ? unwrapped(node.getExpression()) : node;
 }
 
+/** In `const { name } = object`, the initializer is not the value of the name. */
+export const isDestructuring = (node: Node | undefined) =>
+  Node.isVariableDeclaration(node) && !Node.isIdentifier(node.getNameNode());
+
 /** The definition that a name refers to, following imports. */
 export function definitionOf(node: Node): Node | undefined {
   const symbol = node.getSymbol();

@@ -2,7 +2,7 @@
  * Resolves the free variables of copied code: the generated file imports their declarations, or copies them.
  */
 
-import { type Imported, importOf } from '../../generate/machine-calls.ts';
+import { type Imported, importOf, isDestructuring } from '../../generate/machine-calls.ts';
 import type { Importable, Printer } from '../../generate/printer.ts';
 import type { Refusals } from '../../generate/refusal.ts';
 import {
@@ -94,7 +94,8 @@ export class OuterNames {
   /** The function or value in the specification that a name refers to; undefined for other names. */
   definitionOf(identifier: Identifier): Node | undefined {
     const declared = scopeOf(identifier) === undefined ? this.#declarationOf(identifier) : undefined;
-    return Node.isVariableDeclaration(declared) ? declared.getInitializer() : declared;
+    if (!Node.isVariableDeclaration(declared)) return declared;
+    return isDestructuring(declared) ? undefined : declared.getInitializer();
   }
 
   #declarationOf(identifier: Identifier): Declaration | undefined {
@@ -110,6 +111,12 @@ export class OuterNames {
     const file = declaration.getSourceFile();
     const symbol = { name: declaration.getName() ?? 'unnamed', file: this.#options.source.pathOf(file) };
     const isType = isInType(identifier);
+    if (isDestructuring(declaration)) {
+      const name = identifier.getText();
+      const problem = `'${name}' is declared by destructuring, which the compiler cannot copy.`;
+      this.refuse(declaration, { problem, fix: `Give it a declaration of its own: \`const ${name} = …\`.` });
+      return name;
+    }
     if (declaration.isExported() && (isType || this.#canImport(file)))
       return this.#import(symbol, identifier);
     const known = this.#known.get(declaration);

@@ -47,12 +47,14 @@ export class ChartCode implements Dialect {
     return false;
   }
 
-  guard(_raw: unknown, written: Node | undefined): Guard | Unsupported {
+  /** `raw` is the guard in the machine, if it has one. If the code shows another guard, it was misread. */
+  guard(raw: unknown, written: Node | undefined): Guard | Unsupported {
     if (written === undefined) return unreadable('This guard');
     const node = this.#syntax.resolve(written);
+    if (raw !== undefined && !isCodeOf(raw, node)) return unreadable('This guard');
     const called = calleeOf(node);
     if (Node.isCallExpression(node) && ['and', 'or', 'not'].includes(called))
-      return this.#combined(called, node);
+      return this.#combined(called, node, raw);
     if (called === 'stateIn') return this.#atom(node.getText(), { name: undefined, node, params: undefined });
     if (!isName(node)) return this.#atom(titleOf(node), { name: undefined, node, params: undefined });
     const used = this.#named(node, 'guards');
@@ -60,14 +62,17 @@ export class ChartCode implements Dialect {
     const definition = this.#syntax.resolve(used.node);
     // A named guard may be an alias or a combination of other guards.
     return isName(definition) || ['and', 'or', 'not', 'stateIn'].includes(calleeOf(definition))
-      ? this.guard(undefined, definition)
+      ? this.guard(this.#machine.implementations.guards[used.name ?? ''], definition)
       : this.#atom(callText(used), used);
   }
 
-  #combined(called: string, node: CallExpression): Guard | Unsupported {
+  #combined(called: string, node: CallExpression, raw: unknown): Guard | Unsupported {
     const [argument] = node.getArguments();
     const parts = argument === undefined ? [] : this.#elementsOf(argument);
-    const read = parts.map((part) => this.guard(undefined, part));
+    const { name, guards } = (raw ?? {}) as { readonly name?: string; readonly guards?: readonly unknown[] };
+    if (guards !== undefined && (name !== called || guards.length !== parts.length))
+      return unreadable('This guard');
+    const read = parts.map((part, position) => this.guard(guards?.[position], part));
     return read.find(isUnsupported) ?? { kind: called as 'and' | 'or' | 'not', parts: read as Guard[] };
   }
 
@@ -82,7 +87,8 @@ export class ChartCode implements Dialect {
 
   /** The code of a delay that setup() declares. */
   delay(name: string): Node | undefined {
-    return this.#syntax.findInSetup(['delays', name])?.value;
+    const path = ['delays', name];
+    return this.#syntax.isUnreadableInSetup(path) ? undefined : this.#syntax.findInSetup(path)?.value;
   }
 
   /** The machine shows which actions there really are. If the code shows others, it was misread. */
@@ -183,7 +189,7 @@ function identityOf({ node, params, args = new Map() }: UsedCode): string {
   );
 }
 
-/** False if `node` cannot be the code of this action of the machine. */
+/** False if `node` cannot be the code of this action or guard of the machine. */
 function isCodeOf(action: unknown, node: Node): boolean {
   if (typeof action === 'function') return !isName(node);
   const name = (action as { readonly type?: unknown } | undefined)?.type ?? action;

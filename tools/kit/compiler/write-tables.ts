@@ -65,7 +65,9 @@ export function writeDelays(model: ProjectChart): string {
   const lengths = namedTimers(model).flatMap(({ timer, name }) => {
     const length = isNumeric(timer) ? Number(timer) : chart.delays.get(timer);
     const written = syntax.findInSetup(['delays', timer])?.value;
-    const text = Node.isNumericLiteral(written) ? written.getText() : grouped(length);
+    // Keep the spelling of the source, unless other code has replaced that number.
+    const isWritten = Node.isNumericLiteral(written) && written.getLiteralValue() === length;
+    const text = isWritten ? written.getText() : grouped(length);
     return length === undefined ? [] : [`${propertyName(name)}: ${text}`];
   });
   return lengths.length === 0 ? '{}' : `{ ${[...new Set(lengths)].join(', ')} }`;

@@ -45,7 +45,7 @@ describe('the description of an event', () => {
     ['/** @minItems 2 */ list: number[]', "list: { kind: 'list', item: { kind: 'number' }, minItems: 2 }"],
   ])('has the field `%s`', (field, described) => {
     expect(emitted(`readonly ${field};`.replace('readonly /**', '/**'))).toContain(
-      `Greeting: {${described},}`,
+      `'Greeting': {${described},}`,
     );
   });
 
@@ -58,7 +58,7 @@ describe('the description of an event', () => {
     expect(text).toContain(
       "const Place: FieldType = { kind: 'record', name: 'Place', fields: {term: { kind: 'number', name: 'Term' },} };",
     );
-    expect(text).toContain("Greeting: {from: Place, to: { kind: 'nullable', item: Place },}");
+    expect(text).toContain("'Greeting': {from: Place, to: { kind: 'nullable', item: Place },}");
   });
 
   it.each([

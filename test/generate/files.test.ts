@@ -49,7 +49,9 @@ it('formats as Biome does for the repository, with two lines that name the sourc
       countFailure,
       failedTooOften,
       forgetFailures,
+      hasFailed,
     } from '../../spec/rules/codes.ts';
+    import { doorOnCodeTyped } from './door.ts';
     import { enterAlarmed, enterAlarmedLoud, enterUnlocked } from './enter-exit.ts';
     import * as first from './numbers.ts';
     import type { Door, StepEffects } from './role.ts';
@@ -71,12 +73,14 @@ it('formats as Biome does for the repository, with two lines that name the sourc
         return false;
       }
       // The third time in a row.
-      // Here failedTooOften && hasFailed && codeIsWrong holds.
-      effects.took(first.lockedOnCodeTyped + 2);
-      door.role = 'alarmed.loud';
-      enterAlarmed(door, effects);
-      enterAlarmedLoud(door, effects);
-      return false;
+      if (failedTooOften(door) && hasFailed(door) && codeIsWrong(door, event)) {
+        effects.took(first.lockedOnCodeTyped + 2);
+        door.role = 'alarmed.loud';
+        enterAlarmed(door, effects);
+        enterAlarmedLoud(door, effects);
+        return false;
+      }
+      return doorOnCodeTyped(door, event, effects);
     }
 
     /**
@@ -117,12 +121,7 @@ it('says which files differ, writes those, and removes what it no longer makes',
 
 it('gives out nothing that does not compile, and prints where it does not', async () => {
   const workshop = open(new Workshop());
-  workshop.write({
-    ...tinySpec("on: { Opened: ignore('no'), Closed: { actions: 'jam' } },", {
-      actions: ['jam: action(open)'],
-    }),
-    'spec/rules/jam.ts': 'export function jam(state: number): void { void state; }\n',
-  });
+  workshop.write(tinySpec("on: { Opened: ignore('no'), Closed: { actions: 'jam' } },", { actions: ['jam'] }));
 
   const failure = workshop.generate();
 
@@ -151,14 +150,10 @@ it('stops a chart that goes in circles, by an error that names machine and state
       "on: { Opened: ignore('no'), Closed: ignore('no') }, always: { guard: 'isShut', actions: 'spin' },",
       {
         guards: ['isShut'],
-        actions: ['spin: action(open)'],
+        actions: ['spin'],
       },
     ),
   );
-  workshop.write({
-    'spec/rules/spin.ts':
-      "import type { GateState } from '../state.ts';\nexport function spin(state: GateState): void { void state; }\n",
-  });
   await workshop.generate();
   const { code } = await loadGenerated(workshop, 'gate');
 

@@ -68,20 +68,21 @@ export function roundIsOdd(state: LabyrinthState): boolean { return state.rounds
 }
 
 function machine(): string {
+  const actions = rules().match(/(?<=function )\w+(?=.*: void)/g) ?? [];
   return `import { enqueueActions, raise, setup } from 'xstate';
 import * as notes from '../rules/notes.ts';
-const { roundIsOdd, ...rules } = notes;
-const lift = (rule) => enqueueActions(({ context, event, enqueue }) => {
+const liftGuard = (rule) => ({ context }) => rule(context);
+const liftAction = (rule) => enqueueActions(({ context, event, enqueue }) => {
   const copy = structuredClone(context);
   const notes = [];
   rule(copy, event, { note: (text) => notes.push(text) });
   enqueue.assign(copy);
   for (const text of notes) enqueue.emit({ type: 'note', given: [text] });
 });
-const actions = Object.fromEntries(Object.entries(rules).map(([name, rule]) => [name, lift(rule)]));
+const actions = { ${actions.map((name) => `${name}: liftAction(notes.${name})`).join(', ')} };
 export const labyrinthMachine = setup({
   types: { context: {} as LabyrinthState, events: {} as LabyrinthEvent },
-  guards: { roundIsOdd: ({ context }) => roundIsOdd(context) },
+  guards: { roundIsOdd: liftGuard(notes.roundIsOdd) },
   actions: { ...actions, reprocessEvent: raise(({ event }) => event) },
   delays: { ${labyrinthTimers.map((timer) => `${timer}: 1`).join(', ')} },
 }).createMachine({

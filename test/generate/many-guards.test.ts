@@ -50,18 +50,17 @@ export function greet(state: SorterState, event: Asked, effects: Effects): void 
     'spec/machines/sorter.machine.ts': `// @ts-nocheck: no types, so that the test says only what it is about.
 import { and, enqueueActions, setup } from 'xstate';
 import * as rules from '../rules/sorting.ts';
-const { moveOn, put, greet, ...others } = rules;
-const action = (rule) => enqueueActions(({ context, event, enqueue }) => {
+const { moveOn, put, greet } = rules;
+const liftGuard = (rule) => ({ context }) => rule(context);
+const liftAction = (rule) => enqueueActions(({ context, event, enqueue }) => {
   const copy = structuredClone(context);
   rule(copy, event, { note: (text) => enqueue.emit({ type: 'note', given: [text] }) });
   enqueue.assign(copy);
 });
 export const sorterMachine = setup({
   types: {} as { context: SorterState; events: SorterEvent },
-  guards: Object.fromEntries(
-    Object.entries(others).map(([name, rule]) => [name, ({ context }) => rule(context)]),
-  ),
-  actions: { moveOn: action(moveOn), put: action(put), greet: action(greet) },
+  guards: { ${['New', ...indexes].map((name) => `is${name}: liftGuard(rules.is${name})`).join(', ')} },
+  actions: { moveOn: liftAction(moveOn), put: liftAction(put), greet: liftAction(greet) },
 }).createMachine({
   id: 'sorter',
   context: { at: 0, seen: 0 },

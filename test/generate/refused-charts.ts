@@ -219,7 +219,7 @@ export const misnamedCharts: readonly RefusedChart[] = [
         Opened: { actions: 'invented' }, // here
         Closed: ignore('no'),
       },`,
-    actions: ['invented: action(open)'],
+    actions: ['invented: liftAction(open)'],
     problem: "The action 'invented' is not a rule: no file in spec/rules exports it.",
     fix: 'Export a function invented from a file in spec/rules, and list it in setup() under the same name.',
   },

@@ -17,6 +17,8 @@ export function shut(state: GateState, _event: Closed): void { state.open = fals
 export function mayGreet(state: GateState, _event: Opened, _effects: Effects): boolean { return state.open; }
 export function toggle(state: GateState): boolean { state.open = !state.open; return state.open; }
 export function swap(state: GateState, effects: Effects): void { state.open = true; effects.note(''); }
+export function jam(state: number): void { void state; }
+export function spin(state: GateState): void { void state; }
 `;
 
 /** The contents of setup(): names of rules, or complete properties. */
@@ -33,8 +35,8 @@ export interface TinySetup {
 export function tinySpec(chart: string, setup: TinySetup = {}): Readonly<Record<string, string>> {
   const lift = (names: readonly string[] = [], lifted: string) =>
     names.map((name) => (name.includes(':') ? name : `${name}: ${lifted.replace('_', name)}`)).join(', ');
-  const guards = lift(setup.guards, 'guard(_)');
-  const actions = lift(setup.actions, 'action(_)');
+  const guards = lift(setup.guards, 'liftGuard(_)');
+  const actions = lift(setup.actions, 'liftAction(_)');
   const delays = lift(setup.delays, '1');
   return {
     'spec/effects.ts': 'export interface Effects { note(text: string): void }\n',
@@ -44,10 +46,10 @@ export function tinySpec(chart: string, setup: TinySetup = {}): Readonly<Record<
     'spec/machines/gate.machine.ts': `// @ts-nocheck: no types, so that a test says only what it is about.
 import * as xstate from 'xstate'; import * as rules from '../rules/gate.ts';
 const { and, assign, not, or, raise, sendTo, setup, spawnChild, stateIn } = xstate;
-const guard = (rule) => ({ context, event }) => rule(context, event);
-const action = (rule) => assign(({ context, event }) => (rule(context, event, { note() {} }), context));
+const liftGuard = (rule) => ({ context, event }) => rule(context, event);
+const liftAction = (rule) => assign(({ context, event }) => (rule(context, event, { note() {} }), context));
 const ignore = (description: string) => ({ description });
-const { isOpen, isShut, isKnown, open, greet, shut, mayGreet, toggle, swap } = rules;
+const { isOpen, isShut, isKnown, open, greet, shut, mayGreet, toggle, swap, jam, spin } = rules;
 const gate = setup({ guards: { ${guards} }, actions: { ${actions} }, delays: { ${delays} },
   types: {} as { context: GateState; events: GateEvent } });
 export const gateMachine = gate.createMachine({

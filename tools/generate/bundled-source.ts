@@ -23,9 +23,11 @@ export class BundledSource extends SpecSource {
   }
 
   #build(): Promise<unknown> {
+    const files = this.machineFiles.concat(this.timersFile ?? []);
     return build({
       absWorkingDir: this.root,
-      entryPoints: this.machineFiles.map((file) => file.getFilePath()),
+      entryPoints: files.map((file) => this.pathOf(file)),
+      entryNames: '[name]',
       outdir: 'bundles',
       outExtension: { '.js': '.mjs' },
       tsconfigRaw: {},

@@ -5,10 +5,12 @@
 
 import type { Chart } from './chart.ts';
 import { ChartSyntax } from './chart-syntax.ts';
-import { checkRuleNames, checkStateNames } from './check/check-names.ts';
+import { BindingCheck, refuseLateBindings } from './check/bindings.ts';
+import { checkGeneratedNames, checkRuleNames, checkStateNames } from './check/check-names.ts';
 import { checkChild } from './check/children.ts';
 import { checkCompleteness } from './check/completeness.ts';
 import { checkGuards } from './check/guards.ts';
+import { checkRuntimeAssumptions, timingsOf } from './check/runtime-assumptions.ts';
 import { checkSettling } from './check/settling.ts';
 import { checkSignatures } from './check/signatures.ts';
 import { checkStates, refuseNestedFinalStates } from './check/states.ts';
@@ -108,7 +110,9 @@ async function readCharts(source: SpecSource): Promise<readonly Chart[]> {
     charts.push(read);
   }
   linkCharts(charts, refusals.all.length === 0, refusals);
-  for (const read of charts) check(source, read, whole.has(read), refusals);
+  for (const read of charts) await check(source, read, whole.has(read), refusals);
+  const syntaxes = charts.map(({ syntax }) => syntax);
+  refuseLateBindings(source, syntaxes, refusals);
   refusals.throwIfAny();
   return charts.map(({ chart }) => chart);
 }
@@ -123,14 +127,18 @@ function refuseSecondMachine(charts: readonly ReadChart[], read: ReadChart, refu
   return true;
 }
 
-function check(source: SpecSource, read: ReadChart, isWhole: boolean, refusals: Refusals): void {
+async function check(source: SpecSource, read: ReadChart, isWhole: boolean, refusals: Refusals) {
   const { chart } = read;
   checkUsage(source, read, refusals);
+  new BindingCheck(source, read.syntax, refusals).check();
+  checkGeneratedNames(chart, refusals);
   checkSignatures(chart, refusals);
   checkGuards(source, chart, refusals);
   checkStates(read, refusals);
   if (read.hasAllPaths) refuseNestedFinalStates(chart, refusals);
-  checkTimers(read, refusals);
+  const timings = await timingsOf(source, read);
+  checkTimers(read, timings, refusals);
+  checkRuntimeAssumptions(read, timings, refusals);
   if (isWhole) checkCompleteness(chart, refusals);
   if (isWhole) checkSettling(chart, refusals);
   checkChild(source, read, refusals);

@@ -19,8 +19,10 @@ export function takenBranches(branches: readonly Branch[], exclusions: Exclusion
   });
 }
 
+const noExclusions: Exclusions = { exclusive: [], atMostOne: [], implies: [] };
+
 /** True if a branch is taken in every possible case. */
-export function coverAllCases(branches: readonly Branch[], exclusions: Exclusions): boolean {
+export function coverAllCases(branches: readonly Branch[], exclusions = noExclusions): boolean {
   return findValues([...relationsOf(branches, exclusions), ...noneOf(branches)]) === undefined;
 }
 

@@ -45,6 +45,13 @@ function readEvent(source: SpecSource, member: TypeDeclaration, refusals: Refusa
     const problem = `The event ${member.getName()} has the type 'Timeout', which is reserved for the events of timers.`;
     refusals.add(source.location(member), problem, 'Choose another type.');
   }
+  // Tables and traces write 'always' and 'after NAME' in the place of an event type.
+  if (!/^(?!always$|xstate\.)[A-Za-z][\w.:/-]*$/.test(name)) {
+    const problem = `'${name}' cannot be the type of an event.`;
+    const fix =
+      "Begin with a letter, use only letters, digits and . : / - _, and avoid 'always' and 'xstate.'.";
+    refusals.add(source.location(member), problem, fix, { rank: 'cause' });
+  }
   return { name, symbol: source.importable(member), type: member.getType() };
 }
 

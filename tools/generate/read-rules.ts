@@ -124,14 +124,16 @@ function refuseObject(raw: unknown, what: 'a guard' | 'an action'): Unsupported 
 
 /**
  * raise(({ event }) => event) is a function of type 'xstate.raise', with the inner function as its `event`.
- * It raises the same event if the inner function returns its argument.
+ * It raises the same event if the inner function returns its argument without reading anything.
  */
 export function raisesSameEvent(implementation: unknown): boolean {
   if (!isRaise(implementation) || implementation.delay !== undefined) return false;
   if (typeof implementation.event !== 'function') return false;
-  const probe = { type: 'Probe' };
+  // Any access to a revoked proxy throws.
+  const { proxy: probe, revoke } = Proxy.revocable({}, {});
+  revoke();
   try {
-    return implementation.event({ context: {}, event: probe }) === probe;
+    return implementation.event({ event: probe }) === probe;
   } catch {
     return false;
   }

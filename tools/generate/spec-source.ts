@@ -107,7 +107,7 @@ export class SpecSource implements ChartSource {
     this.#types = same === undefined ? typesIn(this.files) : same.#types;
   }
 
-  /** Imports a machine file, which executes it. */
+  /** Imports a machine file or the file of timers, which executes it. */
   load(file: SourceFile): Promise<Readonly<Record<string, unknown>>> {
     return import(pathToFileURL(file.getFilePath()).href);
   }
@@ -115,6 +115,11 @@ export class SpecSource implements ChartSource {
   /** The machine files, by path: each exports one machine. */
   get machineFiles(): readonly SourceFile[] {
     return this.chartFiles.filter((file) => file.getBaseName().endsWith('.machine.ts'));
+  }
+
+  /** The file that converts the server's delays to milliseconds. */
+  get timersFile(): SourceFile | undefined {
+    return this.files.find((file) => this.pathOf(file) === 'spec/timers.ts');
   }
 
   /** The exported interface or type alias with this name. */

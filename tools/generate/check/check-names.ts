@@ -1,7 +1,10 @@
 /** Checks names in the source code, because later stages would silently drop or confuse them. */
 
+import { getOrInsert } from '../../lib/cache.ts';
+import { type Chart, titleOf, triggerText } from '../chart.ts';
 import type { ChartSyntax } from '../chart-syntax.ts';
 import { positionAt, type Sources } from '../diagnostics/spec-sources.ts';
+import { namesOf } from '../emit/names.ts';
 import type { Refusals } from '../refusal.ts';
 import { Node, type SpecSource } from '../spec-source.ts';
 
@@ -21,6 +24,27 @@ export function checkRuleNames(source: SpecSource, refusals: Refusals): void {
       problem,
       'Rename one of them: a chart refers to a rule by its name alone.',
     );
+  }
+}
+
+/** Names become parts of function names, in which 'operator.stepDown' and 'OperatorStepDown' are the same. */
+export function checkGeneratedNames(chart: Chart, refusals: Refusals): void {
+  const names = namesOf(chart);
+  const owners = new Map<string, string>();
+  const claim = (name: string, owner: string, location: string) => {
+    const first = getOrInsert(owners, name, () => owner);
+    if (first === owner) return;
+    const problem = `'${owner}' and '${first}' would have the same name in the generated code: ${name}.`;
+    refusals.add(location, problem, 'Rename one of them.', { topic: name });
+  };
+  for (const state of chart.states) {
+    claim(names.enter(state).name, titleOf(chart, state), state.location);
+    for (const { trigger, location } of state.lists) {
+      claim(names.dispatcher(trigger).name, triggerText(trigger), location);
+      // XState joins the names of a timer and of its state with a dot.
+      if (trigger.kind === 'after' && !/^(?:[A-Za-z]\w*|[\d.]+)$/.test(trigger.timer))
+        refusals.add(location, `'${trigger.timer}' cannot be the name of a timer.`, fixForName);
+    }
   }
 }
 
@@ -72,7 +96,7 @@ function problemOf(key: string): string | null {
   return `The state '${key}' has a dot in its name: XState reads the dot as the separator between a state and its child.`;
 }
 
-const eventDeclaration = /^export interface (\w+)[^{]*\{[^}]*?\breadonly type: '(?=(\w+)')/gm;
+const eventDeclaration = /^export interface (\w+)[^{]*\{[^}]*?\breadonly type: '(?=([^']+)')/gm;
 
 /**
  * Two events or messages must not have the same `type`. TypeScript accepts the declarations, and reports

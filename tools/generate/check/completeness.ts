@@ -20,7 +20,7 @@ import { caseText, coverAllCases, takenBranches, uncoveredCase } from '../guard-
 import type { Refusals } from '../refusal.ts';
 
 /** True if one of these branches is taken in every possible case. */
-export function completes(chart: AnyChart, branches: readonly Branch[]): boolean {
+function completes(chart: AnyChart, branches: readonly Branch[]): boolean {
   return branches.length > 0 && coverAllCases(branches, chart.exclusions);
 }
 

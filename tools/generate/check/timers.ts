@@ -1,5 +1,5 @@
 /**
- * Checks that no two timers with the same name run at once, and that none is restarted before it can fire.
+ * Checks that no two timers with the same name run at once, and that none is always stopped before it can fire.
  */
 
 import {
@@ -13,6 +13,7 @@ import {
 } from '../chart.ts';
 import type { ChartSyntax } from '../chart-syntax.ts';
 import { planOf } from '../exits-and-entries.ts';
+import { coverAllCases } from '../guard-cases.ts';
 import type { Refusals } from '../refusal.ts';
 import type { SourceLocation } from '../spec-source.ts';
 
@@ -21,21 +22,43 @@ interface Timed {
   readonly syntax: ChartSyntax;
 }
 
-export function checkTimers({ chart, syntax }: Timed, refusals: Refusals): void {
+/** The real lengths of the timers under one configuration. */
+export interface Timing {
+  /** Names the configuration in error messages. Empty if the lengths do not depend on one. */
+  readonly condition: string;
+  /** `random` is from 0 to 1. `delay` replaces the number in setup(). */
+  readonly lengthOf: (timer: string, random: number, delay?: number) => number;
+}
+
+export function checkTimers({ chart, syntax }: Timed, timings: readonly Timing[], refusals: Refusals): void {
   refuseSharedTimers(chart, refusals);
-  const { delays } = chart;
-  for (const [name, length] of delays)
+  for (const [name, length] of chart.delays)
     if (!isDuration(length)) refuseDuration(name, length, syntax.locationInSetup(name), refusals);
-  const isShorter = (one: string, other: string) => Number(delays.get(one)) < Number(delays.get(other));
   for (const list of chart.states.flatMap(({ lists }) => lists)) {
-    const { trigger } = list;
-    if (trigger.kind !== 'after') continue;
-    for (const state of chart.states.filter((each) => entersAgain(list, each))) {
-      const longer = state.timers.find((timer) => isShorter(trigger.timer, timer));
-      if (longer !== undefined)
-        refuseRestart(chart, list, { state, shorter: trigger.timer, longer }, refusals);
-    }
+    if (list.trigger.kind !== 'after') continue;
+    const shorter = list.trigger.timer;
+    for (const state of chart.states.filter((each) => entersAgain(list, each) || alwaysLeaves(list, each)))
+      for (const longer of state.timers) {
+        const race = { state, shorter, longer };
+        const timing = timings.find((each) => isAlwaysFirst(race, each));
+        if (timing !== undefined) refuseStarved(chart, list, { ...race, ...timing }, refusals);
+      }
   }
+}
+
+/** Two timers that run at the same time. `state` is the one that starts `longer`. */
+interface Race {
+  readonly state: ChartState;
+  readonly shorter: string;
+  readonly longer: string;
+}
+
+function isAlwaysFirst({ state, shorter, longer }: Race, { lengthOf }: Timing): boolean {
+  const latest = Math.max(lengthOf(shorter, 0), lengthOf(shorter, 1));
+  const earliest = Math.min(lengthOf(longer, 0), lengthOf(longer, 1));
+  // Equal timers of one state expire in the order of their declaration.
+  const isDeclaredFirst = state.timers.slice(0, state.timers.indexOf(longer)).includes(shorter);
+  return latest < earliest || (latest === earliest && isDeclaredFirst);
 }
 
 const isDuration = (length: unknown) => typeof length === 'number' && length > 0 && length < Infinity;
@@ -77,23 +100,31 @@ function entersAgain({ source, branches }: BranchList, state: ChartState): boole
   );
 }
 
-interface Restart {
-  readonly state: ChartState;
-  readonly shorter: string;
-  readonly longer: string;
+/** True if this timer starts no later than `state`, and leaves it whichever guards hold. */
+function alwaysLeaves({ source, branches }: BranchList, state: ChartState): boolean {
+  if (!lineage(state).includes(source) || !coverAllCases(branches)) return false;
+  return leavesOf(source).every((leaf) => branches.every((each) => planOf(each, leaf).left.includes(source)));
 }
 
-function refuseRestart(
+function refuseStarved(
   chart: AnyChart,
-  { source, location }: BranchList,
-  { state, shorter, longer }: Restart,
+  list: BranchList,
+  { state, shorter, longer, condition }: Race & Timing,
   refusals: Refusals,
 ): void {
   const title = titleOf(chart, state);
-  const problem = `The timer '${longer}' of '${title}' can never expire: '${shorter}' is shorter, and restarts it by entering '${title}' again.`;
+  const never = `The timer '${longer}' of '${title}' can never expire${condition}`;
+  if (!entersAgain(list, state)) {
+    const { location } = listOf(state, { kind: 'after', timer: longer }) ?? state;
+    const problem = `${never}: '${shorter}' expires first, and leaves '${title}'.`;
+    const fix = `Make '${longer}' the shorter one, or move it to a state that '${shorter}' does not leave.`;
+    refusals.add(location, problem, fix, { rank: 'secondary' });
+    return;
+  }
+  const problem = `${never}: '${shorter}' is shorter, and restarts it by entering '${title}' again.`;
   const fix =
-    state === source
+    state === list.source
       ? `Move '${shorter}' to a state inside '${title}' that enters only itself again.`
       : `Choose a target inside '${title}', so that '${title}' is not left.`;
-  refusals.add(location, problem, fix);
+  refusals.add(list.location, problem, fix);
 }

@@ -18,7 +18,7 @@ export function emitEventFields(source: SpecSource, charts: readonly Chart[]): G
     [...messages, ...charts.flatMap((chart) => chart.events)].map((event) => [event.name, event]),
   );
   const types = new FieldTypeTexts(source, refusals);
-  const fields = [...events.values()].map(({ name, type }) => `${name}: ${types.ofEvent(type)},`);
+  const fields = [...events.values()].map(({ name, type }) => `'${name}': ${types.ofEvent(type)},`);
   refusals.throwIfAny();
 
   const printer = new Printer('event-fields.ts', 'the events and messages in spec/');

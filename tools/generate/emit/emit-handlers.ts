@@ -5,7 +5,7 @@
 
 import type { Guard } from '../../lib/chart/guard.ts';
 import { type Branch, type BranchList, type Chart, lineage, nearestList } from '../chart.ts';
-import { completes } from '../check/completeness.ts';
+import { coverAllCases } from '../guard-cases.ts';
 import { type GeneratedFile, type Importable, Printer } from '../printer.ts';
 import { cite } from './emit-enter-exit.ts';
 import { FunctionFiles } from './function-files.ts';
@@ -50,7 +50,8 @@ function handlersOf(chart: Chart, list: BranchList): readonly Handler[] {
 function printHandler(chart: Chart, printer: Printer, { list, symbol, branches, next }: Handler): void {
   const names = namesOf(chart);
   const event = chart.events.find((each) => list.trigger.kind === 'on' && each.name === list.trigger.event);
-  const isComplete = next === undefined && completes(chart, list.branches);
+  // Declared relations between guards do not count here: an edit of a rule may have made them false.
+  const isComplete = next === undefined && coverAllCases(list.branches);
   const body = branches.flatMap((branch, position) =>
     printBranch(chart, printer, branch, isComplete && position === branches.length - 1),
   );

@@ -47,7 +47,7 @@ export function namesOf(chart: Chart) {
       ),
     /** The function that calls the handler of the active state. */
     dispatcher: (trigger: Trigger) =>
-      inFile('dispatch', `dispatch${trigger.kind === 'on' ? pascal(trigger.event) : suffix(trigger)}`),
+      inFile('dispatch', `dispatch${trigger.kind === 'on' ? eventName(trigger.event) : suffix(trigger)}`),
     enter: (state: ChartState) => inEnterExit(`enter${pascal(camel(state))}`),
     exit: (state: ChartState) => inEnterExit(`exit${pascal(camel(state))}`),
     exitInside: (state: ChartState) => inEnterExit(`exitInside${pascal(camel(state))}`),
@@ -68,6 +68,9 @@ export function pascal(name: string): string {
   return name.charAt(0).toUpperCase() + name.slice(1);
 }
 
+/** 'OperatorStepDown' for 'operator.stepDown'. */
+const eventName = (type: string) => type.split(/\W/).map(pascal).join('');
+
 /** 'pre-candidate' for 'preCandidate'. */
 export function kebab(name: string): string {
   return name.replace(/([a-z0-9])([A-Z])/g, '$1-$2').toLowerCase();
@@ -80,6 +83,6 @@ function camelPath(path: string): string {
 }
 
 function suffix(trigger: Trigger): string {
-  if (trigger.kind === 'on') return `On${pascal(trigger.event)}`;
+  if (trigger.kind === 'on') return `On${eventName(trigger.event)}`;
   return trigger.kind === 'after' ? `After${pascal(trigger.timer)}` : 'Always';
 }

@@ -5,10 +5,16 @@ import { emitCodec } from './codec/emit-codec.ts';
 import { emitEventFields } from './emit/emit-event-fields.ts';
 import { emitVocabularies } from './emit/emit-vocabulary.ts';
 import type { Emitter } from './generate.ts';
+import { emitSpecDigest } from './spec-digest.ts';
 
 export const emitters: readonly Emitter[] = [
   async (source) => emitCodec(source),
   async () => emitVocabularies(),
   async (source, charts) => [emitEventFields(source, charts)],
   (_source, charts) => emitCharts(charts),
+  // Hash the texts that were read, because a file may have been saved again since.
+  async (source) => {
+    const files = [...source.files, ...source.chartFiles];
+    return [emitSpecDigest(files.map((file) => [source.pathOf(file), file.getFullText()]))];
+  },
 ];

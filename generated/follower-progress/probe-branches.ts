@@ -35,7 +35,7 @@ export const probeBranches: readonly Omit<Branch, 'number'>[] = [
     actions: ['backOff'],
     looksAgain: false,
     why: 'The logs differ before this entry, so the leader tries an earlier one.',
-    citation: '§5.3',
+    citation: '§5.3, Figure 2',
   },
   {
     state: 'probe',

@@ -74,7 +74,7 @@ export function probeOnAppendEntriesResponse(
     followerProgress.role = 'replicate.free';
     return false;
   }
-  // The logs differ before this entry, so the leader tries an earlier one. (§5.3)
+  // The logs differ before this entry, so the leader tries an earlier one. (§5.3, Figure 2)
   if (rejectionIsFresh(followerProgress, event)) {
     effects.took('follower', followerProgress.id, first.probeOnAppendEntriesResponse + 1);
     exitInsideProbe(followerProgress, effects, server);

@@ -35,7 +35,7 @@ export const replicateBranches: readonly Omit<Branch, 'number'>[] = [
     actions: ['recordMatch'],
     looksAgain: false,
     why: 'The acknowledgement frees room in the window, and restarts the timer.',
-    citation: 'thesis §10.2.1',
+    citation: 'thesis §10.2.1, Figure 2',
   },
   {
     state: 'replicate',
@@ -90,7 +90,7 @@ export const replicateBranches: readonly Omit<Branch, 'number'>[] = [
     actions: ['sendEntries'],
     looksAgain: false,
     why: 'The leader has appended new entries.',
-    citation: '§5.3',
+    citation: '§5.3, Figure 2',
   },
   {
     state: 'replicate.late',

@@ -73,7 +73,7 @@ export function replicateOnAppendEntriesResponse(
   effects: StepEffects,
   server: DeepReadonly<ServerState>,
 ): boolean {
-  // The acknowledgement frees room in the window, and restarts the timer. (thesis §10.2.1)
+  // The acknowledgement frees room in the window, and restarts the timer. (thesis §10.2.1, Figure 2)
   if (entriesWereAccepted(followerProgress, event, server)) {
     effects.took('follower', followerProgress.id, first.replicateOnAppendEntriesResponse);
     exitReplicate(followerProgress, effects, server);
@@ -134,7 +134,7 @@ export function replicateFreeAlways(
 
 /**
  * The leader has appended new entries.
- * @paper §5.3
+ * @paper §5.3, Figure 2
  */
 export function replicateFreeOnEntriesAppended(
   followerProgress: FollowerProgress,

@@ -197,7 +197,7 @@ export function leaderSupportedOnTransferRequested(
 
 /**
  * The next heartbeat is due.
- * @paper §5.2
+ * @paper §5.2, Figure 2
  */
 export function leaderSupportedHeartbeatAfterHeartbeatInterval(
   server: Server,

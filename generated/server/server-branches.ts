@@ -13,7 +13,7 @@ export const serverBranches: readonly Omit<Branch, 'number'>[] = [
     actions: ['applyCommitted'],
     looksAgain: false,
     why: 'The server applies entries in log order, once they are committed and on its own disk.',
-    citation: '§5.3',
+    citation: '§5.3, Figure 2',
   },
   {
     state: '',
@@ -68,7 +68,7 @@ export const serverBranches: readonly Omit<Branch, 'number'>[] = [
     actions: ['adoptTerm'],
     looksAgain: true,
     why: 'The server adopts the newer term first, and then processes the request as a follower.',
-    citation: '§5.1',
+    citation: '§5.1, Figure 2',
   },
   {
     state: '',
@@ -79,7 +79,7 @@ export const serverBranches: readonly Omit<Branch, 'number'>[] = [
     actions: ['refuseVote'],
     looksAgain: false,
     why: "The candidate's term is out of date.",
-    citation: '§5.1',
+    citation: '§5.1, Figure 2',
   },
   {
     state: '',
@@ -90,7 +90,7 @@ export const serverBranches: readonly Omit<Branch, 'number'>[] = [
     actions: ['adoptTerm'],
     looksAgain: false,
     why: 'The response carries a newer term.',
-    citation: '§5.1',
+    citation: '§5.1, Figure 2',
   },
   {
     state: '',
@@ -112,7 +112,7 @@ export const serverBranches: readonly Omit<Branch, 'number'>[] = [
     actions: ['adoptTerm'],
     looksAgain: true,
     why: 'The server adopts the newer term first, and then processes the request as a follower.',
-    citation: '§5.1',
+    citation: '§5.1, Figure 2',
   },
   {
     state: '',
@@ -123,7 +123,7 @@ export const serverBranches: readonly Omit<Branch, 'number'>[] = [
     actions: ['refuseOldLeader'],
     looksAgain: false,
     why: 'The sender was leader in an older term; the response tells it the current one.',
-    citation: '§5.1',
+    citation: '§5.1, Figure 2',
   },
   {
     state: '',
@@ -134,7 +134,7 @@ export const serverBranches: readonly Omit<Branch, 'number'>[] = [
     actions: ['adoptTerm'],
     looksAgain: false,
     why: 'The response carries a newer term.',
-    citation: '§5.1',
+    citation: '§5.1, Figure 2',
   },
   {
     state: '',

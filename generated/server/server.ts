@@ -73,7 +73,8 @@ import type { ConnectedEffects, Server, Settling } from './role.ts';
 
 /** @paper Figure 2 */
 export function serverAlways(server: Server, effects: ConnectedEffects): Settling {
-  // The server applies entries in log order, once they are committed and on its own disk. (§5.3)
+  // The server applies entries in log order, once they are committed and on its own disk. (§5.3, Figure
+  // 2)
   if (committedIsUnapplied(server)) {
     effects.took(first.serverAlways);
     applyCommitted(server, undefined, effects);
@@ -125,7 +126,8 @@ export function serverOnRequestVoteRequest(
   event: RequestVoteRequest,
   effects: ConnectedEffects,
 ): boolean {
-  // The server adopts the newer term first, and then processes the request as a follower. (§5.1)
+  // The server adopts the newer term first, and then processes the request as a follower. (§5.1, Figure
+  // 2)
   if (termIsNewer(server, event)) {
     effects.took(first.serverOnRequestVoteRequest);
     exitInsideServer(server, effects);
@@ -134,7 +136,7 @@ export function serverOnRequestVoteRequest(
     enterFollower(server, effects);
     return true;
   }
-  // The candidate's term is out of date. (§5.1)
+  // The candidate's term is out of date. (§5.1, Figure 2)
   if (termIsOlder(server, event)) {
     effects.took(first.serverOnRequestVoteRequest + 1);
     refuseVote(server, event, effects);
@@ -149,7 +151,7 @@ export function serverOnRequestVoteResponse(
   event: RequestVoteResponse,
   effects: ConnectedEffects,
 ): boolean {
-  // The response carries a newer term. (§5.1)
+  // The response carries a newer term. (§5.1, Figure 2)
   if (termIsNewer(server, event)) {
     effects.took(first.serverOnRequestVoteResponse);
     exitInsideServer(server, effects);
@@ -169,7 +171,8 @@ export function serverOnAppendEntriesRequest(
   event: AppendEntriesRequest,
   effects: ConnectedEffects,
 ): boolean {
-  // The server adopts the newer term first, and then processes the request as a follower. (§5.1)
+  // The server adopts the newer term first, and then processes the request as a follower. (§5.1, Figure
+  // 2)
   if (termIsNewer(server, event)) {
     effects.took(first.serverOnAppendEntriesRequest);
     exitInsideServer(server, effects);
@@ -178,7 +181,7 @@ export function serverOnAppendEntriesRequest(
     enterFollower(server, effects);
     return true;
   }
-  // The sender was leader in an older term; the response tells it the current one. (§5.1)
+  // The sender was leader in an older term; the response tells it the current one. (§5.1, Figure 2)
   if (termIsOlder(server, event)) {
     effects.took(first.serverOnAppendEntriesRequest + 1);
     refuseOldLeader(server, event, effects);
@@ -193,7 +196,7 @@ export function serverOnAppendEntriesResponse(
   event: AppendEntriesResponse,
   effects: ConnectedEffects,
 ): boolean {
-  // The response carries a newer term. (§5.1)
+  // The response carries a newer term. (§5.1, Figure 2)
   if (termIsNewer(server, event)) {
     effects.took(first.serverOnAppendEntriesResponse);
     exitInsideServer(server, effects);

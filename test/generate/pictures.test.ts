@@ -82,6 +82,35 @@ describe.each(charts)('the picture of $machine.id', ({ machine, table }) => {
   });
 });
 
+describe('the picture of Figure 2', () => {
+  const picture = readFileSync(new URL('../../generated/figure-2.svg', import.meta.url), 'utf8');
+  const all = [...branches, ...followerBranches];
+  const guardsOf = (rows: readonly Branch[]) =>
+    new Set(rows.flatMap(({ guard }) => guard?.match(/\w+/g) ?? []));
+  const words = new Set(wordsIn(picture).flatMap(({ text }) => text.split(/\W+/)));
+
+  it('shows the guards of the transitions that cite it, and no others', () => {
+    const shown = [...guardsOf(all)].filter((name) => words.has(name));
+
+    expect(new Set(shown)).toEqual(guardsOf(all.filter(({ citation }) => citation.includes('Figure 2'))));
+  });
+
+  it('has the rules for servers', () => {
+    const ofAll = ['applyCommitted', 'adoptTerm', 'grantVote', 'appendEntries', 'rejectEntries'];
+    const ofCandidates = ['startElection', 'requestVotes', 'countVote'];
+    const ofLeaders = ['sendHeartbeats', 'appendProposal', 'recordMatch', 'backOff', 'advanceCommitIndex'];
+
+    expect([...ofAll, ...ofCandidates, ...ofLeaders].filter((name) => !words.has(name))).toEqual([]);
+  });
+
+  it('fits on one screen', () => {
+    const [, width, height] = /viewBox="0 0 (\d+) (\d+)"/.exec(picture) ?? [];
+
+    expect(Number(width)).toBeLessThanOrEqual(1440);
+    expect(Number(height)).toBeLessThanOrEqual(900);
+  });
+});
+
 interface Area {
   readonly left: number;
   readonly right: number;

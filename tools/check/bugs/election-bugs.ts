@@ -28,7 +28,7 @@ const followerPreVote = `      { guard: and(['termIsNewer', 'logIsUpToDate']), a
 const grant = `  effects.send(event.from, { type: 'PreVoteResponse', from: state.id, term: event.term, voteGranted: true });
 `;
 const phantomContact = `    AppendEntriesResponse: [
-      /** The response carries a newer term. @paper §5.1 */
+      /** The response carries a newer term. @paper §5.1, Figure 2 */
       { guard: 'termIsNewer', target: '.follower', actions: 'adoptTerm' },
 `;
 

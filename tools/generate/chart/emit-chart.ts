@@ -2,6 +2,7 @@
 
 import type { Chart } from '../chart.ts';
 import type { GeneratedFile } from '../printer.ts';
+import { readFigure2 } from './figure-2.ts';
 import {
   type Area,
   type LaidOutChart,
@@ -14,10 +15,14 @@ import { type BranchNumbers, type Mark, readDrawing } from './read-drawing.ts';
 import { STYLE } from './svg-style.ts';
 import { CHARACTER_WIDTH, MARK_WIDTH, PADDING, ROW_HEIGHT, TITLE_HEIGHT } from './text-metrics.ts';
 
-/** Returns one diagram per machine, named after the machine's id. */
+/** Returns one diagram per machine, named after the machine's id, and one of Figure 2. */
 export async function emitCharts(charts: readonly Chart[]): Promise<readonly GeneratedFile[]> {
-  const laidOut = await Promise.all(charts.map((chart) => layOut(readDrawing(chart))));
-  return laidOut.map((chart) => ({ path: `${chart.name}.svg`, text: drawSvg(chart) }));
+  const drawings = new Map(charts.map((chart) => [`${chart.name}.svg`, readDrawing(chart)]));
+  const server = charts.find(({ name }) => name === 'server');
+  if (server !== undefined) drawings.set('figure-2.svg', readFigure2(server));
+  return Promise.all(
+    [...drawings].map(async ([path, each]) => ({ path, text: drawSvg(await layOut(each)) })),
+  );
 }
 
 const CORNER = 7;

@@ -99,7 +99,7 @@ export async function layOut(drawing: Drawing, isCompact = false): Promise<LaidO
   }));
   const unplaced: ElkNode = {
     id: 'chart',
-    layoutOptions: { ...rootOptions, ...(isCompact ? compactOptions : {}) },
+    layoutOptions: { ...rootOptions, ...(isCompact ? compactOptions : {}), ...drawing.layoutOptions },
     children: [
       ...dots.filter((dot) => dot.within === null).map(dotNode),
       ...drawing.boxes.map((box) => node(box, { dots, arrows: drawing.arrows, inside })),
@@ -179,7 +179,8 @@ interface Surroundings {
 function node(box: Box, around: Surroundings): ElkNode {
   const { dots, arrows, inside } = around;
   const text = boxText(box);
-  if (box.children.length === 0) return { id: box.id, width: text.width, height: text.height };
+  const layoutOptions = box.isAtBottom ? { 'elk.layered.layering.layerConstraint': 'LAST' } : {};
+  if (box.children.length === 0) return { id: box.id, width: text.width, height: text.height, layoutOptions };
   const children = [
     ...dots.filter((dot) => dot.within === box.id).map(dotNode),
     ...box.children.map((child) => node(child, around)),

@@ -19,7 +19,7 @@ export function readDrawing({ name, root, states }: Chart): Drawing {
   };
 }
 
-function boxOf(state: ChartState): Box {
+export function boxOf(state: ChartState): Box {
   const isEverywhere = state.parent === undefined;
   return {
     id: idOf(state),
@@ -35,7 +35,7 @@ function boxOf(state: ChartState): Box {
 
 const idOf = ({ path }: ChartState) => (path === '' ? EVERY_STATE : path);
 
-const marks = { after: 'timer', on: 'event', always: 'always' } as const;
+export const marks = { after: 'timer', on: 'event', always: 'always' } as const;
 
 /** All branches of a state: first those of timers, then of events, then `always`. */
 function branchesOf({ lists }: ChartState) {
@@ -90,22 +90,20 @@ function namedOf(actions: readonly string[]): readonly Effect[] {
 function arrowsOf(state: ChartState): readonly Arrow[] {
   return branchesOf(state)
     .filter(({ branch }) => isArrow(branch))
-    .map(({ branch, mark }) => {
-      const trigger = mark === 'always' ? '' : triggerKey(branch.trigger);
-      const text = [trigger, guardText(branch.guard)].filter((part) => part !== '').join(' ');
-      return {
-        from: idOf(state),
-        to: idOf(branch.target as ChartState),
-        lines: [{ mark, text, branches: [branch.number] }],
-      };
-    });
+    .map(({ branch }) => arrowOf(branch));
+}
+
+export function arrowOf({ number, source, target, trigger, guard }: Branch): Arrow {
+  const mark = marks[trigger.kind];
+  const text = [mark === 'always' ? '' : triggerKey(trigger), guardText(guard)].join(' ').trim();
+  return { from: idOf(source), to: idOf(target as ChartState), lines: [{ mark, text, branches: [number] }] };
 }
 
 /**
  * Formats a guard as a list of conditions that must all hold: '[termIsCurrent, ¬voteIsGranted, (a ∨ b)]'.
  * Empty if there is no guard.
  */
-function guardText(guard: Guard | undefined): string {
+export function guardText(guard: Guard | undefined): string {
   return guard === undefined ? '' : `[${conditionsOf(guard).join(', ')}]`;
 }
 
@@ -116,7 +114,7 @@ function conditionsOf(guard: Guard): readonly string[] {
 }
 
 /** One arrow per pair of states; triggers that share their guards share a line. */
-function merge(arrows: readonly Arrow[]): readonly Arrow[] {
+export function merge(arrows: readonly Arrow[]): readonly Arrow[] {
   const merged = new Map<string, { from: string; to: string; lines: ArrowLine[] }>();
   for (const { from, to, lines } of arrows) {
     const key = `${from} ${to}`;
@@ -184,6 +182,8 @@ export interface Box {
   readonly lines: readonly BoxLine[];
   /** True if all children of the state are active at the same time. */
   readonly isParallel?: boolean;
+  /** Places a box that no arrow connects in the last row instead of the first. */
+  readonly isAtBottom?: boolean;
   readonly children: readonly Box[];
 }
 
@@ -197,4 +197,6 @@ export interface Drawing {
   readonly name: string;
   readonly boxes: readonly Box[];
   readonly arrows: readonly Arrow[];
+  /** Options of ELK that replace the usual ones. */
+  readonly layoutOptions?: Readonly<Record<string, string>>;
 }

@@ -88,7 +88,7 @@ describe('a planted violation is found:', () => {
     ['test/a.test.ts', 'await vi.waitFor(() => expect(calls).toBe(1));'],
     ['test/a.test.ts', 'await expect.poll(count, { timeout: 5000 }).toBe(1);'],
     ['spec/rules/a.ts', 'export function grantVote() {}'],
-    ['spec/rules/a.ts', '/** Because. */\nexport function grantVote() {}'],
+    ['spec/rules/a.ts', '// Because.\nexport function grantVote() {}'],
     ['README.md', 'Whoever leads decides.'],
     ['runtime/a.ts', "throw new Error('Nobody answers.');"],
     ['README.md', `See ${['', 'home', 'user', 'notes'].join('/')}.`],

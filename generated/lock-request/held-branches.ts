@@ -13,7 +13,7 @@ export const heldBranches: readonly Omit<Branch, 'number'>[] = [
     actions: ['leaveQueue', 'settleAsDone'],
     looksAgain: false,
     why: 'Other processes have waited for this.',
-    citation: 'thesis §6.4.1',
+    citation: '',
   },
   {
     state: 'held',
@@ -24,7 +24,7 @@ export const heldBranches: readonly Omit<Branch, 'number'>[] = [
     actions: ['recordRenewal'],
     looksAgain: false,
     why: 'The cluster keeps the request for longer.',
-    citation: 'thesis §6.4.1',
+    citation: '',
   },
   {
     state: 'held',
@@ -35,7 +35,7 @@ export const heldBranches: readonly Omit<Branch, 'number'>[] = [
     actions: [],
     looksAgain: false,
     why: 'Another process may have the lock.',
-    citation: 'thesis §6.4.1',
+    citation: '',
   },
   {
     state: 'held',
@@ -46,6 +46,6 @@ export const heldBranches: readonly Omit<Branch, 'number'>[] = [
     actions: [],
     looksAgain: false,
     why: 'Renewals are late, so another process may get the lock soon.',
-    citation: 'thesis §6.4.1',
+    citation: '',
   },
 ];

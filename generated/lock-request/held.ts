@@ -7,10 +7,7 @@ import { enterLost } from './enter-exit.ts';
 import * as first from './numbers.ts';
 import type { LockRequest, StepEffects } from './role.ts';
 
-/**
- * Other processes have waited for this.
- * @thesis §6.4.1
- */
+/** Other processes have waited for this. */
 export function heldOnJobEnded(lockRequest: LockRequest, event: JobEnded, effects: StepEffects): boolean {
   effects.took(first.heldOnJobEnded);
   leaveQueue(lockRequest, event, effects);
@@ -19,10 +16,7 @@ export function heldOnJobEnded(lockRequest: LockRequest, event: JobEnded, effect
   return false;
 }
 
-/**
- * The cluster keeps the request for longer.
- * @thesis §6.4.1
- */
+/** The cluster keeps the request for longer. */
 export function heldOnRequestRenewed(
   lockRequest: LockRequest,
   event: RequestRenewed,
@@ -33,10 +27,7 @@ export function heldOnRequestRenewed(
   return false;
 }
 
-/**
- * Another process may have the lock.
- * @thesis §6.4.1
- */
+/** Another process may have the lock. */
 export function heldOnRequestExpired(
   lockRequest: LockRequest,
   _event: RequestExpired,
@@ -48,10 +39,7 @@ export function heldOnRequestExpired(
   return false;
 }
 
-/**
- * Renewals are late, so another process may get the lock soon.
- * @thesis §6.4.1
- */
+/** Renewals are late, so another process may get the lock soon. */
 export function heldOnLockTimeEnded(
   lockRequest: LockRequest,
   _event: LockTimeEnded,

@@ -13,7 +13,7 @@ export const joiningBranches: readonly Omit<Branch, 'number'>[] = [
     actions: ['recordQueued'],
     looksAgain: false,
     why: 'The cluster has added the request.',
-    citation: 'thesis §6.3',
+    citation: '',
   },
   {
     state: 'joining',
@@ -24,7 +24,7 @@ export const joiningBranches: readonly Omit<Branch, 'number'>[] = [
     actions: ['settleAsRefused'],
     looksAgain: false,
     why: 'The request has failed, or the lock is taken and the application does not wait.',
-    citation: 'thesis §6.3',
+    citation: '',
   },
   {
     state: 'joining',
@@ -35,7 +35,7 @@ export const joiningBranches: readonly Omit<Branch, 'number'>[] = [
     actions: ['leaveQueue', 'settleAsRefused'],
     looksAgain: false,
     why: 'The request has failed, and must not keep others from the lock.',
-    citation: 'thesis §6.3',
+    citation: '',
   },
   {
     state: 'joining',
@@ -46,6 +46,6 @@ export const joiningBranches: readonly Omit<Branch, 'number'>[] = [
     actions: ['settleAsWithdrawn'],
     looksAgain: false,
     why: 'The request may still be added, and must then be removed.',
-    citation: 'thesis §6.3',
+    citation: '',
   },
 ];

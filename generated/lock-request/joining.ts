@@ -6,10 +6,7 @@ import { leaveQueue, recordQueued, settleAsRefused, settleAsWithdrawn } from '..
 import * as first from './numbers.ts';
 import type { LockRequest, StepEffects } from './role.ts';
 
-/**
- * The cluster has added the request.
- * @thesis §6.3
- */
+/** The cluster has added the request. */
 export function joiningOnRequestQueued(
   lockRequest: LockRequest,
   event: RequestQueued,
@@ -21,10 +18,7 @@ export function joiningOnRequestQueued(
   return false;
 }
 
-/**
- * The request has failed, or the lock is taken and the application does not wait.
- * @thesis §6.3
- */
+/** The request has failed, or the lock is taken and the application does not wait. */
 export function joiningOnRequestRefused(
   lockRequest: LockRequest,
   event: RequestRefused,
@@ -36,10 +30,7 @@ export function joiningOnRequestRefused(
   return false;
 }
 
-/**
- * The request has failed, and must not keep others from the lock.
- * @thesis §6.3
- */
+/** The request has failed, and must not keep others from the lock. */
 export function joiningOnQueueUnanswered(
   lockRequest: LockRequest,
   event: QueueUnanswered,
@@ -52,10 +43,7 @@ export function joiningOnQueueUnanswered(
   return false;
 }
 
-/**
- * The request may still be added, and must then be removed.
- * @thesis §6.3
- */
+/** The request may still be added, and must then be removed. */
 export function joiningOnRequestWithdrawn(
   lockRequest: LockRequest,
   event: RequestWithdrawn,

@@ -17,7 +17,6 @@ import type {
 import * as first from './numbers.ts';
 import type { LockRequest, StepEffects } from './role.ts';
 
-/** @thesis §6.4.1 */
 export function lockRequestOnRequestQueued(
   _lockRequest: LockRequest,
   _event: RequestQueued,
@@ -28,7 +27,6 @@ export function lockRequestOnRequestQueued(
   return false;
 }
 
-/** @thesis §6.4.1 */
 export function lockRequestOnRequestRefused(
   _lockRequest: LockRequest,
   _event: RequestRefused,
@@ -39,7 +37,6 @@ export function lockRequestOnRequestRefused(
   return false;
 }
 
-/** @thesis §6.4.1 */
 export function lockRequestOnQueueUnanswered(
   _lockRequest: LockRequest,
   _event: QueueUnanswered,
@@ -50,7 +47,6 @@ export function lockRequestOnQueueUnanswered(
   return false;
 }
 
-/** @thesis §6.4.1 */
 export function lockRequestOnTurnReached(
   _lockRequest: LockRequest,
   _event: TurnReached,
@@ -61,7 +57,6 @@ export function lockRequestOnTurnReached(
   return false;
 }
 
-/** @thesis §6.4.1 */
 export function lockRequestOnRequestRenewed(
   _lockRequest: LockRequest,
   _event: RequestRenewed,
@@ -72,7 +67,6 @@ export function lockRequestOnRequestRenewed(
   return false;
 }
 
-/** @thesis §6.4.1 */
 export function lockRequestOnRequestExpired(
   _lockRequest: LockRequest,
   _event: RequestExpired,
@@ -83,7 +77,6 @@ export function lockRequestOnRequestExpired(
   return false;
 }
 
-/** @thesis §6.4.1 */
 export function lockRequestOnLockTimeEnded(
   _lockRequest: LockRequest,
   _event: LockTimeEnded,
@@ -94,7 +87,6 @@ export function lockRequestOnLockTimeEnded(
   return false;
 }
 
-/** @thesis §6.4.1 */
 export function lockRequestOnLeaderLost(
   _lockRequest: LockRequest,
   _event: LeaderLost,
@@ -105,7 +97,6 @@ export function lockRequestOnLeaderLost(
   return false;
 }
 
-/** @thesis §6.4.1 */
 export function lockRequestOnLeaderFound(
   _lockRequest: LockRequest,
   _event: LeaderFound,
@@ -116,7 +107,6 @@ export function lockRequestOnLeaderFound(
   return false;
 }
 
-/** @thesis §6.4.1 */
 export function lockRequestOnRequestWithdrawn(
   _lockRequest: LockRequest,
   _event: RequestWithdrawn,
@@ -127,7 +117,6 @@ export function lockRequestOnRequestWithdrawn(
   return false;
 }
 
-/** @thesis §6.4.1 */
 export function lockRequestOnJobEnded(
   _lockRequest: LockRequest,
   _event: JobEnded,

@@ -13,6 +13,6 @@ export const lostBranches: readonly Omit<Branch, 'number'>[] = [
     actions: ['leaveQueue', 'settleAsLost'],
     looksAgain: false,
     why: 'The request may still be in the queue.',
-    citation: 'thesis §6.4.1',
+    citation: '',
   },
 ];

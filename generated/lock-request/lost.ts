@@ -6,10 +6,7 @@ import { leaveQueue, settleAsLost } from '../../spec/rules/locks.ts';
 import * as first from './numbers.ts';
 import type { LockRequest, StepEffects } from './role.ts';
 
-/**
- * The request may still be in the queue.
- * @thesis §6.4.1
- */
+/** The request may still be in the queue. */
 export function lostOnJobEnded(lockRequest: LockRequest, event: JobEnded, effects: StepEffects): boolean {
   effects.took(first.lostOnJobEnded);
   leaveQueue(lockRequest, event, effects);

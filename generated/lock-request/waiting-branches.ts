@@ -13,7 +13,7 @@ export const waitingBranches: readonly Omit<Branch, 'number'>[] = [
     actions: [],
     looksAgain: false,
     why: 'No older request conflicts with this one, so it has the lock.',
-    citation: 'thesis §6.4.1',
+    citation: '',
   },
   {
     state: 'waiting',
@@ -35,7 +35,7 @@ export const waitingBranches: readonly Omit<Branch, 'number'>[] = [
     actions: ['recordRenewal'],
     looksAgain: false,
     why: 'The cluster keeps the request for longer.',
-    citation: 'thesis §6.4.1',
+    citation: '',
   },
   {
     state: 'waiting',
@@ -46,7 +46,7 @@ export const waitingBranches: readonly Omit<Branch, 'number'>[] = [
     actions: [],
     looksAgain: false,
     why: 'The process was silent for too long. Its request goes to the end of the queue.',
-    citation: 'thesis §6.3',
+    citation: '',
   },
   {
     state: 'waiting',
@@ -57,7 +57,7 @@ export const waitingBranches: readonly Omit<Branch, 'number'>[] = [
     actions: ['leaveQueue', 'settleAsWithdrawn'],
     looksAgain: false,
     why: 'The application has given up.',
-    citation: 'thesis §6.3',
+    citation: '',
   },
   {
     state: 'waiting.connected',
@@ -68,7 +68,7 @@ export const waitingBranches: readonly Omit<Branch, 'number'>[] = [
     actions: [],
     looksAgain: false,
     why: 'An election may be in progress, or most servers may have failed.',
-    citation: 'thesis §6.2',
+    citation: '',
   },
   {
     state: 'waiting.leaderless',
@@ -79,7 +79,7 @@ export const waitingBranches: readonly Omit<Branch, 'number'>[] = [
     actions: ['leaveQueue', 'settleAsLeaderless'],
     looksAgain: false,
     why: 'No leader was elected in time, so most servers have failed or are cut off.',
-    citation: 'thesis §6.2',
+    citation: '',
   },
   {
     state: 'waiting.leaderless',
@@ -90,6 +90,6 @@ export const waitingBranches: readonly Omit<Branch, 'number'>[] = [
     actions: [],
     looksAgain: false,
     why: 'The request keeps its position in the queue, unless it has expired.',
-    citation: 'thesis §6.2',
+    citation: '',
   },
 ];

@@ -31,7 +31,7 @@ export function waitingOnTurnReached(
   event: TurnReached,
   effects: StepEffects,
 ): boolean {
-  // No older request conflicts with this one, so it has the lock. (thesis §6.4.1)
+  // No older request conflicts with this one, so it has the lock.
   if (requestIsCertain(lockRequest, event)) {
     effects.took(first.waitingOnTurnReached);
     exitInsideWaiting(lockRequest, effects);
@@ -44,10 +44,7 @@ export function waitingOnTurnReached(
   return false;
 }
 
-/**
- * The cluster keeps the request for longer.
- * @thesis §6.4.1
- */
+/** The cluster keeps the request for longer. */
 export function waitingOnRequestRenewed(
   lockRequest: LockRequest,
   event: RequestRenewed,
@@ -58,10 +55,7 @@ export function waitingOnRequestRenewed(
   return false;
 }
 
-/**
- * The process was silent for too long. Its request goes to the end of the queue.
- * @thesis §6.3
- */
+/** The process was silent for too long. Its request goes to the end of the queue. */
 export function waitingOnRequestExpired(
   lockRequest: LockRequest,
   _event: RequestExpired,
@@ -74,10 +68,7 @@ export function waitingOnRequestExpired(
   return false;
 }
 
-/**
- * The application has given up.
- * @thesis §6.3
- */
+/** The application has given up. */
 export function waitingOnRequestWithdrawn(
   lockRequest: LockRequest,
   event: RequestWithdrawn,
@@ -91,10 +82,7 @@ export function waitingOnRequestWithdrawn(
   return false;
 }
 
-/**
- * An election may be in progress, or most servers may have failed.
- * @thesis §6.2
- */
+/** An election may be in progress, or most servers may have failed. */
 export function waitingConnectedOnLeaderLost(
   lockRequest: LockRequest,
   _event: LeaderLost,
@@ -106,10 +94,7 @@ export function waitingConnectedOnLeaderLost(
   return false;
 }
 
-/**
- * No leader was elected in time, so most servers have failed or are cut off.
- * @thesis §6.2
- */
+/** No leader was elected in time, so most servers have failed or are cut off. */
 export function waitingLeaderlessAfterLeaderTimeout(lockRequest: LockRequest, effects: StepEffects): boolean {
   effects.took(first.waitingLeaderlessAfterLeaderTimeout);
   exitWaitingLeaderless(lockRequest, effects);
@@ -119,10 +104,7 @@ export function waitingLeaderlessAfterLeaderTimeout(lockRequest: LockRequest, ef
   return false;
 }
 
-/**
- * The request keeps its position in the queue, unless it has expired.
- * @thesis §6.2
- */
+/** The request keeps its position in the queue, unless it has expired. */
 export function waitingLeaderlessOnLeaderFound(
   lockRequest: LockRequest,
   _event: LeaderFound,

@@ -13,7 +13,7 @@ export const withdrawnBranches: readonly Omit<Branch, 'number'>[] = [
     actions: ['recordQueued', 'leaveQueue'],
     looksAgain: false,
     why: 'The request would keep others from the lock.',
-    citation: 'thesis §6.3',
+    citation: '',
   },
   {
     state: 'withdrawn',
@@ -24,7 +24,7 @@ export const withdrawnBranches: readonly Omit<Branch, 'number'>[] = [
     actions: [],
     looksAgain: false,
     why: 'There is nothing to remove.',
-    citation: 'thesis §6.3',
+    citation: '',
   },
   {
     state: 'withdrawn',
@@ -35,6 +35,6 @@ export const withdrawnBranches: readonly Omit<Branch, 'number'>[] = [
     actions: ['leaveQueue'],
     looksAgain: false,
     why: 'The request would keep others from the lock.',
-    citation: 'thesis §6.3',
+    citation: '',
   },
 ];

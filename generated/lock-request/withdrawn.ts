@@ -6,10 +6,7 @@ import { leaveQueue, recordQueued } from '../../spec/rules/locks.ts';
 import * as first from './numbers.ts';
 import type { LockRequest, StepEffects } from './role.ts';
 
-/**
- * The request would keep others from the lock.
- * @thesis §6.3
- */
+/** The request would keep others from the lock. */
 export function withdrawnOnRequestQueued(
   lockRequest: LockRequest,
   event: RequestQueued,
@@ -22,10 +19,7 @@ export function withdrawnOnRequestQueued(
   return false;
 }
 
-/**
- * There is nothing to remove.
- * @thesis §6.3
- */
+/** There is nothing to remove. */
 export function withdrawnOnRequestRefused(
   lockRequest: LockRequest,
   _event: RequestRefused,
@@ -36,10 +30,7 @@ export function withdrawnOnRequestRefused(
   return false;
 }
 
-/**
- * The request would keep others from the lock.
- * @thesis §6.3
- */
+/** The request would keep others from the lock. */
 export function withdrawnOnQueueUnanswered(
   lockRequest: LockRequest,
   event: QueueUnanswered,

@@ -79,7 +79,7 @@ export class ByteWriter {
 
   /**
    * A safe integer >= 0 as a varint of 1 to 8 bytes: 7 bits per byte, the lowest first. All bytes but the
-   * last have the high bit set. Throws a RangeError for any other number, which would be read as a different one.
+   * last have the high bit set. Throws a RangeError for any other number, which would arrive changed.
    */
   integer(value: number, field = 'a field'): void {
     if (!Number.isSafeInteger(value) || value < 0) throw cannotEncode(value, field);

@@ -15,7 +15,6 @@ import type {
 import * as first from './numbers.ts';
 import type { Migration, StepEffects } from './role.ts';
 
-/** @thesis §2.2 */
 export function migrationOnCancelRequested(
   _migration: Migration,
   _event: CancelRequested,
@@ -26,7 +25,6 @@ export function migrationOnCancelRequested(
   return false;
 }
 
-/** @thesis §2.2 */
 export function migrationOnAttemptStarted(
   _migration: Migration,
   _event: AttemptStarted,
@@ -37,7 +35,6 @@ export function migrationOnAttemptStarted(
   return false;
 }
 
-/** @thesis §2.2 */
 export function migrationOnTargetFenced(
   _migration: Migration,
   _event: TargetFenced,
@@ -48,7 +45,6 @@ export function migrationOnTargetFenced(
   return false;
 }
 
-/** @thesis §2.2 */
 export function migrationOnRowsCopied(
   _migration: Migration,
   _event: RowsCopied,
@@ -59,7 +55,6 @@ export function migrationOnRowsCopied(
   return false;
 }
 
-/** @thesis §2.2 */
 export function migrationOnSourceSealed(
   _migration: Migration,
   _event: SourceSealed,
@@ -70,7 +65,6 @@ export function migrationOnSourceSealed(
   return false;
 }
 
-/** @thesis §2.2 */
 export function migrationOnSourceCancelled(
   _migration: Migration,
   _event: SourceCancelled,
@@ -81,7 +75,6 @@ export function migrationOnSourceCancelled(
   return false;
 }
 
-/** @thesis §2.2 */
 export function migrationOnTargetActivated(
   _migration: Migration,
   _event: TargetActivated,
@@ -92,7 +85,6 @@ export function migrationOnTargetActivated(
   return false;
 }
 
-/** @thesis §2.2 */
 export function migrationOnRowsDeleted(
   _migration: Migration,
   _event: RowsDeleted,
@@ -103,7 +95,6 @@ export function migrationOnRowsDeleted(
   return false;
 }
 
-/** @thesis §2.2 */
 export function migrationOnOutcomeRecorded(
   _migration: Migration,
   _event: OutcomeRecorded,

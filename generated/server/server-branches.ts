@@ -310,7 +310,7 @@ export const serverBranches: readonly Omit<Branch, 'number'>[] = [
     actions: ['recordMachineLag'],
     looksAgain: false,
     why: 'The state machine has fallen behind, or has caught up.',
-    citation: 'thesis §3.10',
+    citation: '',
   },
   {
     state: '',
@@ -321,7 +321,7 @@ export const serverBranches: readonly Omit<Branch, 'number'>[] = [
     actions: ['markDiskFull'],
     looksAgain: false,
     why: 'The disk accepts no entries until it has space again.',
-    citation: 'thesis §10.2.1',
+    citation: '',
   },
   {
     state: '',
@@ -332,7 +332,7 @@ export const serverBranches: readonly Omit<Branch, 'number'>[] = [
     actions: ['markDiskFree'],
     looksAgain: false,
     why: 'The disk accepts entries again.',
-    citation: 'thesis §10.2.1',
+    citation: '',
   },
   {
     state: '',

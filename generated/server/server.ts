@@ -363,7 +363,7 @@ export function serverOnEntriesApplied(
 
 /**
  * The state machine has fallen behind, or has caught up.
- * @thesis §3.10
+ * @paper Figure 2
  */
 export function serverOnMachineLagChanged(
   server: Server,
@@ -377,7 +377,7 @@ export function serverOnMachineLagChanged(
 
 /**
  * The disk accepts no entries until it has space again.
- * @thesis §10.2.1
+ * @paper Figure 2
  */
 export function serverOnDiskFilled(server: Server, _event: DiskFilled, effects: ConnectedEffects): boolean {
   effects.took(first.serverOnDiskFilled);
@@ -387,7 +387,7 @@ export function serverOnDiskFilled(server: Server, _event: DiskFilled, effects: 
 
 /**
  * The disk accepts entries again.
- * @thesis §10.2.1
+ * @paper Figure 2
  */
 export function serverOnDiskFreed(server: Server, _event: DiskFreed, effects: ConnectedEffects): boolean {
   effects.took(first.serverOnDiskFreed);

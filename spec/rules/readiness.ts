@@ -9,12 +9,12 @@ import type { MachineLagChanged, TransferRequested } from '../events.ts';
 import type { AppendEntriesResponse, Readiness } from '../messages.ts';
 import type { ServerState, Transfer } from '../state.ts';
 
-/** @thesis §3.10 */
+/** The runtime measures the lag, because rules have no clock. */
 export function recordMachineLag(state: ServerState, { isBehind }: MachineLagChanged): void {
   state.machineIsBehind = isBehind;
 }
 
-/** @thesis §3.10 */
+/** False if the event reports that the state machine has caught up. */
 export function machineFellBehind(_state: ServerState, { isBehind }: MachineLagChanged): boolean {
   return isBehind;
 }

@@ -1,4 +1,4 @@
-/** An edit of a chart's source is refused with its line and a fix, or the compiled code agrees with XState. */
+/** An edit of a chart's source is refused with its line and a fix, or its code agrees with XState. */
 
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

@@ -81,14 +81,13 @@ const noDeadlines: FileRule = ({ path, text }) => {
   return deadline.test(text) ? ['waits with a deadline of its own: use expect.poll without a timeout'] : [];
 };
 
-const citation = /@(paper|thesis) (§\d|Figure \d)/;
-
-const citations: FileRule = ({ path, text }) => {
+/** A citation is not required, because many rules have no source in the paper or the thesis. */
+const documentedRules: FileRule = ({ path, text }) => {
   if (!path.startsWith('spec/rules/') || path.endsWith('well-formed-messages.ts')) return [];
   const documented = /(\/\*\*(?:(?!\*\/)[\s\S])*\*\/\n)?export function (\w+)/g;
   return [...text.matchAll(documented)]
-    .filter(([, comment]) => comment === undefined || !citation.test(comment))
-    .map(([, , name]) => `${name} has no doc comment that cites the paper or the thesis`);
+    .filter(([, comment]) => comment === undefined)
+    .map(([, , name]) => `${name} has no doc comment`);
 };
 
 const machinePath: FileRule = ({ text }) =>
@@ -131,7 +130,7 @@ const rules = [
   unfinished,
   wholeTests,
   noDeadlines,
-  citations,
+  documentedRules,
   machinePath,
   clearSubjects,
 ];

@@ -1,5 +1,5 @@
 /**
- * Checks that no two timers with the same name run at once, and that none is always stopped before it can fire.
+ * Checks that no two timers with the same name run at once, and that each timer can expire.
  */
 
 import {

@@ -16,7 +16,7 @@ export function unfinished(
   files: readonly GeneratedFile[],
 ): readonly Refusal[] {
   const rules = exportedRules(sources);
-  return [...unusedNames(problems), ...unusedRules(rules, sources, files), ...uncitedRules(rules)];
+  return [...unusedNames(problems), ...unusedRules(rules, sources, files)];
 }
 
 function unusedNames(problems: readonly TypeProblem[]): readonly Refusal[] {
@@ -31,17 +31,16 @@ function unusedNames(problems: readonly TypeProblem[]): readonly Refusal[] {
 interface ExportedRule {
   readonly name: string;
   readonly location: string;
-  readonly comment: string;
 }
 
 function exportedRules(sources: Sources): readonly ExportedRule[] {
-  const declaration = /(\/\*\*(?:(?!\*\/)[\s\S])*\*\/\n)?export function (\w+)/g;
+  const declaration = /export function (\w+)/g;
   return [...sources]
     .filter(([path]) => path.startsWith('spec/rules/'))
     .flatMap(([path, text]) =>
-      [...text.matchAll(declaration)].map(({ 1: comment = '', 2: name = '', index }) => {
-        const line = text.slice(0, index + comment.length).split('\n').length;
-        return { name, comment, location: `${path}:${line}` };
+      [...text.matchAll(declaration)].map(({ 1: name = '', index }) => {
+        const line = text.slice(0, index).split('\n').length;
+        return { name, location: `${path}:${line}` };
       }),
     );
 }
@@ -59,15 +58,4 @@ function unusedRules(
       problem: `The rule '${name}' is not used.`,
       fix: 'Declare it in setup() and name it in a chart, or delete it.',
     }));
-}
-
-/** Citations are required only if at least half of the rules have one. */
-function uncitedRules(rules: readonly ExportedRule[]): readonly Refusal[] {
-  const uncited = rules.filter(({ comment }) => !/@(?:paper|thesis) /.test(comment));
-  if (uncited.length > rules.length / 2) return [];
-  return uncited.map(({ name, location }) => ({
-    location,
-    problem: `The comment of '${name}' cites neither the paper nor the thesis.`,
-    fix: 'Add `@paper §…` or `@thesis §…` to the comment above it.',
-  }));
 }

@@ -57,7 +57,8 @@ const functions = (bodies: object, print: (body: string) => string) =>
 const raftStyle: Style = {
   imports: `import { liftPlainRules } from './lift-plain-rules.ts';
 const { liftAction, liftGuard } = liftPlainRules();
-const liftGuards = (rules) => Object.fromEntries(Object.keys(rules).map((key) => [key, liftGuard(rules[key])]));`,
+const liftGuards = (rules) =>
+  Object.fromEntries(Object.keys(rules).map((key) => [key, liftGuard(rules[key])]));`,
   guards: 'liftGuards',
   action: 'liftAction',
 };

@@ -68,7 +68,6 @@ const projects = [
       'test/kit/compiler/corner-cases.test.ts',
       'test/generate/{labyrinth,many-guards,new-message,refused-children,single-errors}.test.ts',
       'test/model/server/{cluster-sizes,path-to-target,random-walks}.test.ts',
-      'test/model/explore.test.ts',
     ],
     globalSetup: bundledThread,
     setupFiles: pacedClock,
@@ -90,7 +89,7 @@ const projects = [
  */
 const longFiles = [
   'variants/variants',
-  'model/server/graphs',
+  'model/paths',
   'kit/commands/new-projects',
   'packaging/packed-package',
   'model/server/cluster-sizes',

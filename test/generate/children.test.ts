@@ -10,7 +10,6 @@ import type { BranchTable } from '../../tools/lib/chart/branch-table.ts';
 import { timerKey } from '../../tools/lib/chart/child-and-timer-names.ts';
 import { branchesTaken, recordEffectCalls } from '../../tools/lib/chart/effect-call.ts';
 import type { Edge } from '../../tools/paths/lockstep.ts';
-import { explore } from '../../tools/paths/state-graph.ts';
 import { compareEdges } from '../model/compare-steps.ts';
 import type { SwitchboardEffects } from './machines/switchboard/spec/effects.ts';
 import type { SwitchboardEvent } from './machines/switchboard/spec/events.ts';
@@ -29,8 +28,9 @@ afterAll(() => workshop.remove());
 it('does on every edge of a bounded graph what the machines of XState do', () => {
   const { model, lockstep } = switchboard;
   const seen = new Seen();
+  const compareEdge = (edge: Edge<null>) => lockstep.compareEdge(seen.note(edge));
 
-  const difference = compareEdges(lockstep, seen.each(explore(model, bounds)));
+  const difference = compareEdges({ compareEdge }, { model, bounds });
 
   expect(difference).toBeNull();
   expect(seen.edges).toBeGreaterThan(10_000);
@@ -94,7 +94,7 @@ it.each(faults)('sees it when generated code $title', async ({ path, text, fault
   other.plant(path, text, fault);
 
   const { model, lockstep } = await loadSwitchboard(other);
-  const difference = compareEdges(lockstep, explore(model, bounds));
+  const difference = compareEdges(lockstep, { model, bounds });
   other.remove();
 
   expect(difference).not.toBeNull();
@@ -157,15 +157,13 @@ class Seen {
   readonly branchesOfLines = new Set<number>();
   readonly timers = new Set<string>();
 
-  *each(edges: Iterable<Edge<null>>): Generator<Edge<null>> {
-    for (const edge of edges) {
-      const { trace } = edge.after;
-      this.edges += 1;
-      for (const number of branchesTaken(trace)) this.branches.add(number);
-      for (const number of branchesTaken(trace, 'line')) this.branchesOfLines.add(number);
-      for (const { type, given } of trace) if (type === 'startTimer') this.timers.add(timerKey(given));
-      yield edge;
-    }
+  note(edge: Edge<null>): Edge<null> {
+    const { trace } = edge.after;
+    this.edges += 1;
+    for (const number of branchesTaken(trace)) this.branches.add(number);
+    for (const number of branchesTaken(trace, 'line')) this.branchesOfLines.add(number);
+    for (const { type, given } of trace) if (type === 'startTimer') this.timers.add(timerKey(given));
+    return edge;
   }
 }
 

@@ -1,8 +1,8 @@
-/** The reporter of `npm run test:model`, which ends with the transition coverage of every chart. */
+/** The reporter of `npm run test:model`. It lists the tests, and then the coverage of every chart. */
 
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Reporter } from 'vitest/node';
+import type { Reporter, TestModule, TestSpecification } from 'vitest/node';
 import { repository } from '../../tools/build/repository.ts';
 import QuietReporter from '../reporter.ts';
 
@@ -11,6 +11,16 @@ const NOT_MEASURED = 'not measured: its path test has failed or did not run.';
 
 // biome-ignore lint/style/noDefaultExport: vitest reads the default export.
 export default class CoverageReporter extends QuietReporter {
+  override onTestRunStart(files: readonly TestSpecification[]): void {
+    super.onTestRunStart(files);
+    this.log('@xstate/test explores the charts. That takes about half a minute.\n');
+  }
+
+  override onTestModuleEnd(file: TestModule): void {
+    for (const test of file.children.allTests('passed')) this.log(`✓ ${test.fullName}`);
+    super.onTestModuleEnd(file);
+  }
+
   override onTestRunEnd(...[files, errors, reason]: Parameters<Required<Reporter>['onTestRunEnd']>): void {
     super.onTestRunEnd(files, errors, reason);
     const tests = files.flatMap(({ children }) => [...children.allTests()]);

@@ -95,12 +95,12 @@ it('the fuzzer damages new messages', async () => {
 });
 
 it('the path tests take every transition on new events, and agree with generated code there', async () => {
-  const { newEventGraphs, Survey } = tools;
-  const survey = new Survey({ isChecking: true });
+  const { newEventGraphs, server, Survey } = tools;
+  const survey = new Survey({ ...server, graphs: newEventGraphs, fallbacks: [] });
 
-  const surveyed = newEventGraphs.map((graph) => survey.of(graph));
+  for (const model of survey.models()) model.getShortestPaths();
 
-  expect(surveyed.map(({ difference }) => difference)).toEqual([null]);
+  expect(survey.difference).toBeNull();
   const untaken = survey.transitions.missing.map(({ on }) => on).filter((on) => newTypes.includes(on));
   expect(untaken).toEqual([]);
   expect(survey.guards.missingEvents([]).filter((on) => newTypes.includes(on))).toEqual([]);

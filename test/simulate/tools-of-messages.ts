@@ -5,8 +5,9 @@ import { targets } from '../../tools/check/fuzz/targets/peer-messages.ts';
 import { drawPlan } from '../../tools/check/simulate/plan.ts';
 import { simulate } from '../../tools/check/simulate/simulation.ts';
 import { sampleMessages } from '../../tools/lib/chart/sample-messages.ts';
+import { server } from '../../tools/paths/machines.ts';
 import { newEventGraphs } from '../../tools/paths/server/graphs.ts';
-import { Survey } from '../../tools/paths/server/survey.ts';
+import { Survey } from '../../tools/paths/survey.ts';
 import { ClusterCheck } from '../../tools/trace/cluster-check.ts';
 import { describeEvent } from '../../tools/trace/drawing/traced-event.ts';
 import { TraceValidator } from '../../tools/trace/trace-validator.ts';
@@ -18,6 +19,7 @@ export const tools = {
   drawPlan,
   simulate,
   newEventGraphs,
+  server,
   Survey,
   ClusterCheck,
   describeEvent,

@@ -5,35 +5,35 @@ import { closestName } from '../../runtime/raft/closest-name.ts';
 import type { ChildOf } from '../../spec/machines/child-chart.ts';
 import { nodesOf } from '../lib/chart/state-nodes.ts';
 import type { Edge } from './lockstep.ts';
-import { type Path, ShortestPaths } from './shortest-paths.ts';
-import { explore, type FoundEdge, type Graph } from './state-graph.ts';
+import type { BoundedModel } from './state-graph.ts';
+import { type ChartModel, type TestPath, testModelOf } from './test-model.ts';
 import { keysTaken, type Transition } from './transitions.ts';
 
-export interface FoundPath<State, Image> {
-  readonly graph: Graph<State, Image>;
-  readonly path: Path<Image>;
-}
+/** Most targets are close to the start, so all graphs are first explored to a small depth. */
+const depths = [3, 6, Number.POSITIVE_INFINITY];
 
-/** Explores all graphs in parallel, in order of depth. Returns null if no edge satisfies `isReached`. */
+/** Returns null if no edge satisfies `isReached`. */
 export function findPath<State, Image>(
-  graphs: readonly Graph<State, Image>[],
+  graphs: readonly BoundedModel<State, Image>[],
   isReached: (edge: Edge<Image>) => boolean,
-): FoundPath<State, Image> | null {
-  let searches = graphs.map((graph) => {
-    const edges = explore(graph.model, graph.bounds);
-    return { graph, edges, next: edges.next(), shortest: new ShortestPaths<Image>() };
-  });
-  for (;;) {
-    searches = searches.filter(({ next }) => !next.done);
-    if (searches.length === 0) return null;
-    const nearest = searches.reduce((one, other) =>
-      other.next.value.depth < one.next.value.depth ? other : one,
-    );
-    const edge: FoundEdge<Image> = nearest.next.value;
-    nearest.shortest.record(edge);
-    if (isReached(edge)) return { graph: nearest.graph, path: nearest.shortest.pathTo(edge) };
-    nearest.next = nearest.edges.next();
+): TestPath<Image> | null {
+  for (const maxDepth of depths) {
+    let shortest: TestPath<Image> | null = null;
+    for (const graph of graphs) {
+      const limit: number = shortest === null ? maxDepth : shortest.state.depth - 1;
+      let isFound = false;
+      const model: ChartModel<Image> = testModelOf(graph, {
+        reachedBy: (edge) => {
+          isFound ||= isReached(edge);
+          return isFound ? ['target'] : [];
+        },
+        isFarEnough: (depth) => isFound || depth >= limit,
+      });
+      shortest = model.getShortestPaths()[0] ?? shortest;
+    }
+    if (shortest !== null) return shortest;
   }
+  return null;
 }
 
 /** A machine and its child machines, with all their transitions. */

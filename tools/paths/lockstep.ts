@@ -34,6 +34,8 @@ interface Run<State> {
   readonly trace: readonly EffectCall[];
 }
 
+export const notStarted: Run<object> = { live: null, trace: [] };
+
 export class Lockstep<State extends object, Event, Effects extends object, Image> {
   readonly #kind: StateKind<State, Image>;
   readonly #subject: Subject<State, Event, Effects>;
@@ -55,15 +57,16 @@ export class Lockstep<State extends object, Event, Effects extends object, Image
   /** `live` is the state of the generated code before the step. */
   compareStep(live: Run<State>['live'], edge: Edge<Image>) {
     try {
-      const run = this.#take(live, edge.event);
-      const found = difference(edge.after, run);
+      const run = this.take(live, edge.event);
+      const found = differenceFrom(edge.after, run);
       return { live: run.live, difference: found === null ? null : describe(edge, found) };
     } catch (error) {
       return { live, difference: describe(edge, `generated code throws ${String(error)}`) };
     }
   }
 
-  #take(live: Run<State>['live'], event: WalkEvent<Image>): Run<State> {
+  /** Gives the event to the generated code, which changes `live`. */
+  take(live: Run<State>['live'], event: WalkEvent<Image>): Run<State> {
     const trace: EffectCall[] = [];
     const effects = recordEffectCalls<Effects>((effect) => trace.push(effect));
     if (isBooted(event)) return { live: this.#subject.start(this.#kind.boot(event.image), effects), trace };
@@ -79,7 +82,8 @@ export function eventForCode<Event>(event: EventObject): Event {
   return (timer === undefined ? event : { type: 'Timeout', timer }) as Event;
 }
 
-function difference<State>(after: Traced, { live, trace }: Run<State>): string | null {
+/** Compares role, state and effects after a step. Returns the first difference, or null. */
+export function differenceFrom<State>(after: Traced, { live, trace }: Run<State>): string | null {
   if (live === null || after.at === null)
     return live === after.at ? null : 'only one of the two has been booted';
   if (live.role !== after.role) return `role: ${after.role} in the chart, ${live.role} in generated code`;

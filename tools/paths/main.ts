@@ -3,13 +3,12 @@
 import { writeFileSync } from 'node:fs';
 import { reportFailure } from '../lib/script-command.ts';
 import { pathsCommand, readCommandLine, type Settings } from './command-line.ts';
+import { machines, server } from './machines.ts';
 import { counted, coverageRows, isMissed, reportOf } from './report.ts';
-import { impossibleTransitions } from './server/impossible.ts';
 import { pathText, traceOf } from './server/path-steps.ts';
 import { pathToTarget } from './server/path-to-target.ts';
-import { serverTransitions } from './server/server-model.ts';
 import { serverPage } from './server/server-page.ts';
-import { Survey, type Surveyed } from './server/survey.ts';
+import { Survey, type TestedMachine } from './survey.ts';
 
 const command = pathsCommand();
 
@@ -39,16 +38,24 @@ function showPath(to: string, file: string): void {
 }
 
 function showCoverage({ page, inspector }: Settings): void {
-  const survey = new Survey({ isChecking: false });
-  const graphs: Surveyed[] = [];
-  for (const surveyed of survey.all()) {
-    graphs.push(surveyed);
-    console.error(`${counted(surveyed.edgeCount)} edges in the graph: ${surveyed.graph.name}`);
-  }
-  const rows = coverageRows(serverTransitions, survey.transitions, impossibleTransitions);
-  if (page !== null) writeFileSync(page, serverPage(rows, graphs, inspector));
-  console.log(reportOf(rows));
+  const { rows, paths } = reportOn(server);
+  if (page !== null) writeFileSync(page, serverPage(rows, paths, inspector));
+  for (const machine of machines) if (machine !== server) reportOn(machine);
+}
+
+function reportOn<State extends object, Image>(machine: TestedMachine<State, Image>) {
+  const survey = new Survey(machine);
+  const paths = Array.from(survey.models(), (model) => {
+    const derived = model.getShortestPaths();
+    const [name, edgeCount = 0] = [...survey.edgeCounts].at(-1) ?? [];
+    console.error(`${counted(edgeCount)} edges in the graph: ${name}`);
+    return derived;
+  }).flat();
+  const transitions = machine.charts.flatMap((chart) => chart.transitions);
+  const rows = coverageRows(transitions, survey.transitions, machine.impossibleTransitions ?? []);
+  console.log(`${reportOf(rows)}\n`);
   if (rows.some(isMissed)) process.exitCode = 1;
+  return { rows, paths };
 }
 
 try {

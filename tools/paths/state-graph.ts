@@ -1,10 +1,9 @@
-/** Enumerates the bounded state graph of a machine: every reachable state, with every event of its model. */
+/** A bounded state graph of a machine: its reachable states, each with every event of a model. */
 
 import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 import type { BranchTable } from '../lib/chart/branch-table.ts';
-import { ChartOracle, type Observer, timerOf } from '../lib/chart/chart-oracle.ts';
-import type { Edge } from './lockstep.ts';
-import { beforeBoot, type Traced, take, type WalkEvent } from './traced-chart.ts';
+import { timerOf } from '../lib/chart/chart-oracle.ts';
+import type { Traced, WalkEvent } from './traced-chart.ts';
 
 /** A machine, with the inputs and events to test it with. */
 export interface Model<State, Image> {
@@ -24,7 +23,7 @@ export interface Bounds<State> {
   isBeyond(state: State): boolean;
   /** The maximum number of states to expand per role. The states closest to boot are expanded first. */
   statesIn(role: string): number;
-  /** True for transient states, which count towards neither the depth nor `statesIn`. */
+  /** True for transient states, which do not count towards `statesIn`. */
   isPassing?(state: State): boolean;
 }
 
@@ -35,76 +34,7 @@ export interface Graph<State, Image> {
   readonly bounds: Bounds<State>;
 }
 
-/** An edge, with its position in the search. */
-export interface FoundEdge<Image> extends Edge<Image> {
-  /** True for the first edge to a state that is expanded. These edges form the shortest-path tree. */
-  readonly isFirst: boolean;
-  /** The number of steps from the start, not counting those into transient states. */
-  readonly depth: number;
-}
-
-/**
- * Yields every edge lazily and breadth first, so that a caller can stop early. `getAdjacencyMap` of
- * `xstate/graph` builds the same graph, but only as a whole, and its queue makes it quadratic beyond about
- * 20,000 edges.
- */
-export function* explore<State, Image>(
-  model: Model<State, Image>,
-  bounds: Bounds<State>,
-  observe?: Observer,
-): Generator<FoundEdge<Image>> {
-  const oracle = new ChartOracle(model.machine, model.table.numberOf, observe);
-  const { events, stopWhen, serializeState } = traversalOf(model, bounds);
-  const known = new Set<string>(['']);
-  const isNew = (before: Traced, after: Traced) => {
-    if (after.role === before.role && after.at?.context === before.at?.context) return false;
-    const { size } = known;
-    return known.add(serializeState(after)).size > size;
-  };
-  const open: Traced[] = [beforeBoot];
-  const depths = new Map<Traced, number>();
-  let index = 0;
-  for (const before of open) {
-    index += 1;
-    for (const event of events(before)) {
-      const after = take(oracle, before, event);
-      // Most states are beyond the bounds, and only their keys are kept.
-      const isFirst = isNew(before, after) && !stopWhen(after);
-      const isPassing = after.at !== null && bounds.isPassing?.(after.at.context as State) === true;
-      const depth = (depths.get(before) ?? 0) + (isPassing ? 0 : 1);
-      if (isFirst) {
-        depths.set(after, depth);
-        if (isPassing) open.splice(index, 0, after);
-        else open.push(after);
-      }
-      yield { before, event, after, isFirst, depth };
-    }
-  }
-}
-
-/** The traversal options for `xstate/graph`, which silently ignores misspelled ones. */
-export function traversalOf<State, Image>(model: Model<State, Image>, bounds: Bounds<State>) {
-  let eventNumber = 0;
-  const expanded = new Map<string, number>();
-  return {
-    input: undefined,
-    events: (traced: Traced): readonly WalkEvent<Image>[] => eventsFrom(model, traced),
-    stopWhen: ({ at, role }: Traced) => {
-      if (at === null) return false;
-      if (bounds.isBeyond(at.context as State)) return true;
-      if (bounds.isPassing?.(at.context as State) === true) return false;
-      const count = (expanded.get(role) ?? 0) + 1;
-      expanded.set(role, count);
-      return count > bounds.statesIn(role);
-    },
-    serializeState: ({ at, role }: Traced) => (at === null ? '' : model.keyOf(role, at.context as State)),
-    /** Every event must be a separate edge, so any unique string will do, and a counter is the cheapest. */
-    serializeEvent: () => {
-      eventNumber += 1;
-      return String(eventNumber);
-    },
-  };
-}
+export type BoundedModel<State, Image> = Omit<Graph<State, Image>, 'name'>;
 
 /** All events that may occur next. Before the start, these are the boot events. */
 export function eventsFrom<State, Image>(

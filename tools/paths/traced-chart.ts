@@ -1,9 +1,9 @@
 /**
- * Wraps a chart as actor logic that `@xstate/test` and `xstate/graph` can explore. ChartOracle runs it in
- * XState, which gives the expected behaviour of the generated code.
+ * Steps of a chart, as the snapshots that `@xstate/test` explores. ChartOracle runs the chart in XState,
+ * which gives the expected behaviour of the generated code.
  */
 
-import type { ActorLogic, AnyMachineSnapshot, EventObject } from 'xstate';
+import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { type ChartOracle, type ChartStep, roleOf } from '../lib/chart/chart-oracle.ts';
 import type { EffectCall } from '../lib/chart/effect-call.ts';
 
@@ -28,25 +28,16 @@ export interface Traced {
 
 export type WalkEvent<Image> = EventObject | Booted<Image>;
 
-export type TracedLogic<Image> = ActorLogic<Traced, WalkEvent<Image>, undefined>;
-
 export const beforeBoot: Traced = tracedOf(null, '', []);
 
 export function isBooted<Image>(event: WalkEvent<Image>): event is Booted<Image> {
   return event.type === 'Booted';
 }
 
+/** Returns a new object. */
 export function take<Image>(oracle: ChartOracle, before: Traced, event: WalkEvent<Image>): Traced {
   if (isBooted(event)) return traced(oracle.boot(event.image));
-  return before.at === null ? before : traced(oracle.step(before.at, event));
-}
-
-export function tracedLogic<Image>(oracle: ChartOracle): TracedLogic<Image> {
-  return {
-    transition: (before, event) => take(oracle, before, event),
-    getInitialSnapshot: () => beforeBoot,
-    getPersistedSnapshot: (snapshot) => snapshot,
-  };
+  return before.at === null ? { ...beforeBoot } : traced(oracle.step(before.at, event));
 }
 
 function traced({ snapshot, trace }: ChartStep): Traced {

@@ -1,12 +1,13 @@
 import { expect, test } from 'vitest';
+import { server } from '../../../tools/paths/machines.ts';
 import { otherClusters } from '../../../tools/paths/server/graphs.ts';
-import { Survey } from '../../../tools/paths/server/survey.ts';
-
-const survey = new Survey({ isChecking: true });
+import { Survey } from '../../../tools/paths/survey.ts';
 
 test.each(otherClusters)('generated code and chart agree on every edge: $name', (graph) => {
-  const { difference, edgeCount } = survey.of(graph);
+  const survey = new Survey({ ...server, graphs: [graph], fallbacks: [] });
 
-  expect(difference).toBeNull();
-  expect(edgeCount).toBeGreaterThan(20_000);
+  for (const model of survey.models()) model.getShortestPaths();
+
+  expect(survey.difference).toBeNull();
+  expect(survey.edgeCounts.get(graph.name)).toBeGreaterThan(20_000);
 });

@@ -21,6 +21,7 @@ test('a path to a state ends there, and its trace is valid and can be drawn', as
 
   expect(path?.state.role).toBe('leader.supported.transferring.heartbeat');
   expect(path?.steps.map(({ event }) => event.type)).toEqual([
+    'xstate.init',
     'Booted',
     'ElectionRequested',
     'EntriesSaved',
@@ -41,7 +42,7 @@ test.each([
   const path = pathToTarget(name);
 
   expect(keysTaken(path?.state.trace ?? [])).toContain(rejection?.key);
-  expect(path?.steps.length).toBe(name.includes('hearing') ? 3 : 2);
+  expect(path?.steps.length).toBe(name.includes('hearing') ? 4 : 3);
 });
 
 test('a transient state counts as reached when it is left', () => {

@@ -13,13 +13,15 @@ import {
   serverModel,
   serverTransitions,
 } from '../../../tools/paths/server/server-model.ts';
-import { explore } from '../../../tools/paths/state-graph.ts';
 import { transitionsOf } from '../../../tools/paths/transitions.ts';
 import { serverTable } from '../../../tools/trace/server-chart.ts';
-import { compareEdges, compareWalk } from '../compare-steps.ts';
+import { compareEdges, compareWalk, edgesOf } from '../compare-steps.ts';
 import { breakStart, breakStep, exchanged, withoutFirst } from './planted-faults.ts';
 
-const edgesOfThree = () => explore(serverModel(3), serverBounds(2, 2, 30));
+const graphOfThree = (...bounds: Parameters<typeof serverBounds>) => ({
+  model: serverModel(3),
+  bounds: serverBounds(...bounds),
+});
 
 /** Changes the state, but no effect. */
 function breakState(
@@ -115,7 +117,7 @@ const faults: readonly (readonly [string, ServerSubject, RegExp])[] = [
 
 describe('the comparison of generated code and chart', () => {
   test.each(faults)('reports %s with state, event and location', (_, subject, report) => {
-    const difference = compareEdges(serverLockstep(subject), edgesOfThree());
+    const difference = compareEdges(serverLockstep(subject), graphOfThree(2, 2, 30));
 
     expect(difference).toMatch(report);
     expect(difference).toMatch(/\n {2}event {5}\{.*\n {2}state {5}.*\n {2}chart {5}to /);
@@ -144,14 +146,16 @@ describe('the comparison of generated code and chart', () => {
 });
 
 function walkOfThree() {
-  const edges = [...explore(serverModel(3), serverBounds(1, 1, 1))];
+  const edges = edgesOf(graphOfThree(1, 1, 1));
   const next = (role: string, to: string) =>
     edges.find(
       ({ before, after, event }) =>
         before.role === role && after.role === to && /after|Boot/.test(event.type),
     );
   const boot = edges[0];
-  const first = edges.find(({ before, after }) => before === boot?.after && after.role === 'preCandidate');
+  const first = edges.find(
+    ({ before, after }) => before.at === boot?.after.at && after.role === 'preCandidate',
+  );
   const second = next('preCandidate', 'preCandidate');
   if (boot === undefined || first === undefined || second === undefined)
     throw new Error('The graph is too small.');
@@ -162,7 +166,7 @@ describe('the coverage report', () => {
   test('names a transition that was never taken', () => {
     const coverage = new BranchCoverage(serverTransitions);
 
-    for (const { after } of explore(serverModel(3), serverBounds(2, 2, 0.5))) coverage.record(after.trace);
+    for (const { after } of edgesOf(graphOfThree(2, 2, 0.5))) coverage.record(after.trace);
 
     expect(coverage.complaints([])).toContain(
       'never: leader × always [majorityHoldsNewEntry] (server chart: leader.always[0])',
@@ -172,7 +176,7 @@ describe('the coverage report', () => {
   test('names a transition that was taken although it is declared impossible', () => {
     const coverage = new BranchCoverage(serverTransitions);
 
-    for (const { after } of explore(serverModel(3), serverBounds(2, 2, 1))) coverage.record(after.trace);
+    for (const { after } of edgesOf(graphOfThree(2, 2, 1))) coverage.record(after.trace);
 
     const title = 'preCandidate × ElectionRequested (server chart: preCandidate.on.ElectionRequested[1])';
     const problems = coverage.complaints([{ title, reason: 'its own pre-vote is a majority' }]);
@@ -192,7 +196,7 @@ describe('the coverage report', () => {
     const table = new BranchTable(machine, []);
     const coverage = new BranchCoverage(transitionsOf(table));
 
-    for (const { after } of explore({ ...serverModel(3), table }, serverBounds(1, 1, 1)))
+    for (const { after } of edgesOf({ model: { ...serverModel(3), table }, bounds: serverBounds(1, 1, 1) }))
       coverage.record(after.trace);
 
     expect(coverage.complaints([]).join()).toContain('not in the generated table: a branch of the chart');
@@ -200,10 +204,10 @@ describe('the coverage report', () => {
 
   test('names a condition that was never decisive', () => {
     const guards = new GuardCoverage(serverTable);
-    const isEarly = ({ before }: { before: { role: string } }) => !before.role.startsWith('candidate');
+    const graph = graphOfThree(2, 2, 2);
+    const statesIn = (role: string) => (role.startsWith('candidate') ? 0 : 2);
 
-    for (const edge of explore(serverModel(3), serverBounds(2, 2, 2), guards.observe))
-      if (!isEarly(edge)) break;
+    edgesOf({ ...graph, bounds: { ...graph.bounds, statesIn } }, guards.observe);
 
     expect(guards.problems([])).toContain(
       'never: voteIsGranted fails and decides candidate × RequestVoteResponse ' +

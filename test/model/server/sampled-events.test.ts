@@ -9,7 +9,7 @@ import { mainGraphs } from '../../../tools/paths/server/graphs.ts';
 import { bootImages } from '../../../tools/paths/server/images.ts';
 import { type ServerGraph, typesFor, withSamples } from '../../../tools/paths/server/sampled-events.ts';
 import { serverTransitions } from '../../../tools/paths/server/server-model.ts';
-import { explore } from '../../../tools/paths/state-graph.ts';
+import { edgesOf } from '../compare-steps.ts';
 
 const from = 'n2' as NodeId;
 /** Term 1, with one entry. */
@@ -17,7 +17,8 @@ const state = bootServerState(bootImages(3)[1] as BootImage);
 
 function missingIn({ model, bounds }: ServerGraph): readonly string[] {
   const coverage = new BranchCoverage(serverTransitions);
-  for (const { after } of explore(model, { ...bounds, statesIn: () => 10 })) coverage.record(after.trace);
+  for (const { after } of edgesOf({ model, bounds: { ...bounds, statesIn: () => 10 } }))
+    coverage.record(after.trace);
   return coverage.missing.map(({ name }) => name);
 }
 

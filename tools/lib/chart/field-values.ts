@@ -22,6 +22,8 @@ export interface SampleContext {
   readonly from: NodeId | null;
   /** True if the values may contradict the state, such as a newer term or an index after the last entry. */
   readonly mayContradict: boolean;
+  /** The values of number fields, if they do not relate to the server's state. */
+  readonly numbers?: readonly number[];
 }
 
 /** A request token that no tool uses for its own requests. */
@@ -108,7 +110,8 @@ function typicalValues(name: string, type: FieldType, context: SampleContext): r
 }
 
 function numbersFor(name: string, kind: string | undefined, context: SampleContext): readonly number[] {
-  const { state, mayContradict } = context;
+  const { state, mayContradict, numbers } = context;
+  if (numbers !== undefined) return numbers;
   const { currentTerm, commitIndex } = state;
   const last = lastLogIndex(state);
   if (kind === 'LogIndex')

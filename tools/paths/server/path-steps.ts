@@ -9,7 +9,7 @@ import { recordEffectCalls } from '../../lib/chart/effect-call.ts';
 import { toBase64 } from '../../trace/base64.ts';
 import { formatConfiguration, formatEvent } from '../../trace/format-message.ts';
 import { eventForCode } from '../lockstep.ts';
-import type { Path } from '../shortest-paths.ts';
+import type { Path } from '../test-model.ts';
 import { isBooted } from '../traced-chart.ts';
 
 export interface PathStep {
@@ -19,15 +19,18 @@ export interface PathStep {
   readonly state: string;
 }
 
-export function stepsOf({ steps }: Pick<Path<BootImage>, 'steps'>): readonly PathStep[] {
-  return steps.map(({ event, state }) => ({
+/** Omits `xstate.init`, in which nothing happens. */
+const stepsFromBoot = ({ steps }: Path<BootImage>) => steps.slice(1);
+
+export function stepsOf(path: Path<BootImage>): readonly PathStep[] {
+  return stepsFromBoot(path).map(({ event, state }) => ({
     event: isBooted(event) ? startText(event.image) : eventText(eventForCode(event)),
     state: stateText(state.role, state.at?.context),
   }));
 }
 
 /** Two lines for each step: the event, and the state after it. */
-export function pathText(path: Pick<Path<BootImage>, 'steps'>): string {
+export function pathText(path: Path<BootImage>): string {
   const steps = stepsOf(path);
   const columns = String(steps.length - 1).length;
   const texts = steps.map(({ event, state }, step) => {
@@ -54,7 +57,7 @@ function stateText(role: string, state: ServerState): string {
 }
 
 /** Replays the path on the generated code with tracing enabled. Each step's number is used as its time. */
-export function traceOf({ steps }: Pick<Path<BootImage>, 'steps'>): readonly string[] {
+export function traceOf(path: Path<BootImage>): readonly string[] {
   const lines: string[] = [];
   let step = 0;
   const trace = new ClusterTrace({
@@ -68,7 +71,7 @@ export function traceOf({ steps }: Pick<Path<BootImage>, 'steps'>): readonly str
   const core = trace.coreOf();
   const effects = recordEffectCalls<StepEffects>(() => {});
   let server: ReturnType<typeof core.start> | null = null;
-  for (const { event } of steps) {
+  for (const { event } of stepsFromBoot(path)) {
     if (isBooted(event)) server = core.start(bootServerState(event.image), effects);
     else if (server !== null) core.step(server, eventForCode(event), effects);
     step += 1;
@@ -77,7 +80,7 @@ export function traceOf({ steps }: Pick<Path<BootImage>, 'steps'>): readonly str
 }
 
 /** A link that embeds the whole trace. `inspector` is the inspector's URL. */
-export function linkTo(path: Pick<Path<BootImage>, 'steps'>, inspector: string): string {
+export function linkTo(path: Path<BootImage>, inspector: string): string {
   const packed = deflateRawSync(traceOf(path).join('\n')).toString('base64url');
   return `${inspector}/#trace=${packed}`;
 }

@@ -3,8 +3,8 @@
 import type { BootImage } from '../../../spec/boot.ts';
 import { followerProgressMachine } from '../../../spec/machines/follower-progress.machine.ts';
 import { serverMachine } from '../../../spec/machines/server.machine.ts';
-import { derivePaths, type TestPath } from '../derive-paths.ts';
 import { findPath, targetNamed } from '../find-path.ts';
+import type { TestPath } from '../test-model.ts';
 import { mainGraphs } from './graphs.ts';
 import { serverTransitions } from './server-model.ts';
 
@@ -12,7 +12,5 @@ const charts = { machines: [serverMachine, followerProgressMachine], transitions
 
 /** Returns null if the graphs have no such path. For an unknown name, throws an Error with suggestions. */
 export function pathToTarget(name: string): TestPath<BootImage> | null {
-  const found = findPath(mainGraphs, targetNamed(name, charts));
-  if (found === null) return null;
-  return derivePaths(found.graph.model, [found.path])[0] ?? null;
+  return findPath(mainGraphs, targetNamed(name, charts));
 }

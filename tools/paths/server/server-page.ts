@@ -2,22 +2,22 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { BootImage } from '../../../spec/boot.ts';
 import { followerProgressMachine } from '../../../spec/machines/follower-progress.machine.ts';
 import { serverMachine } from '../../../spec/machines/server.machine.ts';
 import { repository } from '../../build/repository.ts';
-import { derivePaths, shortestPrefixes } from '../derive-paths.ts';
 import { coveragePage, type PageRow } from '../page/coverage-page.ts';
 import type { CoverageRow } from '../report.ts';
+import type { TestPath } from '../test-model.ts';
+import { shortestPrefixes } from '../transition-paths.ts';
 import { linkTo, stepsOf } from './path-steps.ts';
-import type { Surveyed } from './survey.ts';
 
 /** `inspector` is the address of the inspector that plays the paths. */
 export function serverPage(
   rows: readonly CoverageRow[],
-  graphs: readonly Surveyed[],
+  paths: readonly TestPath<BootImage>[],
   inspector: string,
 ): string {
-  const paths = graphs.flatMap(({ graph, paths: found }) => derivePaths(graph.model, found));
   const shortest = shortestPrefixes(paths);
   const pageRow = (row: CoverageRow): PageRow => {
     const path = shortest.get(row.transition.key);

@@ -8,7 +8,7 @@ import { lastLogIndex, lastLogTerm } from '../../../spec/rules/log.ts';
 import { simpleConfiguration } from '../../../spec/rules/membership.ts';
 import type { ServerState } from '../../../spec/state.ts';
 import type { LogIndex, NodeId, SnapshotMetadata, Term } from '../../../spec/vocabulary.ts';
-import { basicEvents, chunkResponse } from './basic-events.ts';
+import { append, basicEvents, chunkResponse } from './basic-events.ts';
 import type { Draft } from './event-draft.ts';
 import { entryAt, imageWith, roomyLimits, voters } from './images.ts';
 import { nonMember, termsAround } from './vote-events.ts';
@@ -42,12 +42,22 @@ export const snapshotImages: readonly BootImage[] = [
 export function snapshotEvents(role: string, state: ServerState): readonly Draft[] {
   return [
     ...basicEvents(role, state),
-    { type: 'CompactionRequested' },
-    { type: 'CompactionRequested', dropThrough: state.snapshot?.lastIncludedIndex ?? (1 as LogIndex) },
+    ...compactionRequests(state),
     ...writtenSnapshots(state),
     ...chunks(role, state),
     ...(role.startsWith('leader') ? chunkResponses(state) : chunkResponses(state).slice(0, 3)),
   ];
+}
+
+/** A follower that takes a snapshot, and is then asked to drop the entries that it has kept. */
+export function compactionEvents(_role: string, state: ServerState): readonly Draft[] {
+  const commitAll = append(state, n2, lastLogIndex(state), []);
+  return [commitAll, ...compactionRequests(state), ...writtenSnapshots(state)];
+}
+
+function compactionRequests({ snapshot }: ServerState): readonly Draft[] {
+  const dropThrough = snapshot?.lastIncludedIndex ?? (1 as LogIndex);
+  return [{ type: 'CompactionRequested' }, { type: 'CompactionRequested', dropThrough }];
 }
 
 /**

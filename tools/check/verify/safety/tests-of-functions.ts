@@ -8,8 +8,8 @@ import { testsOfUncoveredFiles } from './uncovered-files.ts';
 
 type Unsearched = Pick<EditedBranches, 'unsearched' | 'reached'> & { readonly editsMigration?: boolean };
 
-/** They compare the generated code with the chart, and try every interleaving within small bounds. */
-const migrationTests = ['test/model/migration-paths.test.ts', 'test/groups/migration-chart.test.ts'];
+/** It tries every interleaving within small bounds. */
+const migrationTests = ['test/groups/migration-chart.test.ts'];
 
 export function testsOfFunctions(root: string, edited: Unsearched): readonly string[] {
   // A project created from the Raft template has only some of the tests.

@@ -1,0 +1,102 @@
+/** The machines of spec/, with what the path tests need to run each. */
+
+import { chartEvents, eventFields } from '../../generated/event-fields.ts';
+import { branches as lockBranches } from '../../generated/lock-request/branches.ts';
+import * as lockCode from '../../generated/lock-request/step.ts';
+import { branches as migrationBranches } from '../../generated/migration/branches.ts';
+import * as migrationCode from '../../generated/migration/step.ts';
+import { type BootImage, bootServerState } from '../../spec/boot.ts';
+import type { LockRequestState } from '../../spec/locks.ts';
+import { lockRequestMachine } from '../../spec/machines/lock-request.machine.ts';
+import { migrationMachine } from '../../spec/machines/migration.machine.ts';
+import { followers } from '../../spec/machines/server-setup.ts';
+import type { MigrationState } from '../../spec/migration.ts';
+import type { ServerState } from '../../spec/state.ts';
+import { BranchTable } from '../lib/chart/branch-table.ts';
+import { objectsWith } from '../lib/chart/field-values.ts';
+import { followerTable, serverTable } from '../trace/server-chart.ts';
+import { show } from './first-difference.ts';
+import { Lockstep, type Subject } from './lockstep.ts';
+import { serversOf } from './server/event-draft.ts';
+import { mainGraphs, topicGraphs } from './server/graphs.ts';
+import { bootImages } from './server/images.ts';
+import { impossibleDecisions, impossibleTransitions } from './server/impossible.ts';
+import { typesFor, withSamples } from './server/sampled-events.ts';
+import { serverLockstep } from './server/server-model.ts';
+import type { TestedMachine } from './survey.ts';
+import { transitionsOf } from './transitions.ts';
+
+export const server: TestedMachine<ServerState, BootImage> = {
+  name: 'server',
+  charts: [
+    { name: 'server', table: serverTable, transitions: transitionsOf(serverTable) },
+    {
+      name: 'follower-progress',
+      table: followerTable,
+      transitions: transitionsOf(followerTable, 'follower'),
+      child: followers,
+    },
+  ],
+  lockstep: serverLockstep(),
+  graphs: mainGraphs,
+  fallbacks: topicGraphs.map((graph) => (events) => withSamples(graph, typesFor(events))),
+  impossibleTransitions,
+  impossibleDecisions,
+};
+
+export const lockRequest = plainMachine<LockRequestState>('lock-request', {
+  table: new BranchTable(lockRequestMachine, lockBranches),
+  code: lockCode,
+  types: chartEvents.lockRequest,
+  input: { ttlMs: 1000, clockDrift: 0.05, token: 0, renewedMs: Number.NEGATIVE_INFINITY },
+});
+
+const migration = plainMachine<MigrationState>('migration', {
+  table: new BranchTable(migrationMachine, migrationBranches),
+  code: migrationCode,
+  types: chartEvents.migration,
+  input: { number: 2 },
+});
+
+export const machines: readonly TestedMachine[] = [server, lockRequest, migration];
+
+interface PlainMachine<State> {
+  readonly table: BranchTable;
+  readonly code: Subject<State, unknown, object>;
+  /** The types of its events. */
+  readonly types: readonly string[];
+  readonly input: State;
+}
+
+/** A machine without children, which gets the same events in every state. */
+function plainMachine<State extends object>(
+  name: string,
+  { table, code, types, input }: PlainMachine<State>,
+): TestedMachine<State, State> {
+  const events = eventsOf(types, input);
+  const model = {
+    machine: table.machine,
+    table,
+    images: [input],
+    eventsIn: () => events,
+    keyOf: (role: string, state: State) => `${role} ${show(state)}`,
+  };
+  return {
+    name,
+    charts: [{ name, table, transitions: transitionsOf(table) }],
+    lockstep: new Lockstep({ boot: structuredClone, copy: structuredClone }, code),
+    graphs: [{ name, model, bounds: { isBeyond: () => false, statesIn: () => 30 } }],
+  };
+}
+
+/** Guards compare the numbers of an event with those of the state, so these are below, at and above them. */
+function eventsOf(types: readonly string[], input: object) {
+  const known = Object.values(input).filter((value) => Number.isInteger(value));
+  const numbers = [...new Set([1, ...known, 0, 1_000_000])];
+  // Server ids, terms and the like get the values that a new server would get.
+  const state = bootServerState(bootImages(3)[0] as BootImage);
+  const context = { state, servers: serversOf(state), from: null, mayContradict: true, numbers };
+  return types.flatMap((type) =>
+    objectsWith(eventFields[type] ?? {}, context).map((fields) => ({ type, ...fields })),
+  );
+}

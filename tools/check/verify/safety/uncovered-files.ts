@@ -17,6 +17,6 @@ export const testsOfUncoveredFiles: ReadonlyMap<string, readonly string[]> = new
   ['spec/machines/lift-child-rules.ts', childChart],
   [
     'spec/machines/lift-plain-rules.ts',
-    ['test/groups/migration-chart.test.ts', 'test/locks/lock-request-paths.test.ts'],
+    ['test/groups/migration-chart.test.ts', 'test/model/paths.test.ts'],
   ],
 ]);

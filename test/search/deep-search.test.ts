@@ -108,3 +108,20 @@ it('no state of the unedited protocol looks dangerous, or stalls when it quiesce
     }
   }
 });
+
+it('finds a read that misses an entry which only a follower has applied (thesis §6.4)', async () => {
+  const searchEdit = await planter.plant(
+    plantedBug({
+      id: 'read-skips-slow-disk',
+      name: 'a read does not wait for the disk of the leader',
+      why: 'The followers may have shown the entry to clients.',
+      path: 'spec/rules/reads.ts',
+      from: 'Math.max(state.commitIndex, noopIndex)',
+      to: 'Math.max(Math.min(state.commitIndex, state.durableIndex), noopIndex)',
+    }),
+  );
+
+  const { finding } = searchEdit({ seed: 1, isDeep: true, mayContinue: (phases) => phases < PHASES });
+
+  expect(finding?.violation.id).toBe('I15');
+});

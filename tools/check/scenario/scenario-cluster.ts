@@ -5,7 +5,7 @@ import { nameOfEvent, type StepView } from '../../../spec/cluster-view.ts';
 import type { MemberChange, ServerEvent } from '../../../spec/events.ts';
 import type { FollowerTimer } from '../../../spec/followers.ts';
 import { InvariantChecker } from '../../../spec/invariant-checker.ts';
-import { invariants } from '../../../spec/invariants.ts';
+import { invariants, type Violation } from '../../../spec/invariants.ts';
 import type { NodeId } from '../../../spec/vocabulary.ts';
 import { formatMessage, formatSnapshot } from '../../trace/format-message.ts';
 import { captureBefore, firstTokens, formatChanges, formatEffects, formatLog } from './format-transcript.ts';
@@ -35,6 +35,10 @@ export class ScenarioCluster {
     new InvariantChecker(internalInvariants),
     new InvariantChecker(safetyProperties),
   ]);
+  /** The last index that any server has applied, and so may have shown to a client. */
+  #shownIndex = 0;
+  /** By the token of each read, the index that it must see. @thesis §6.4 */
+  readonly #mustSee = new Map<number, number>();
   readonly #nextTokens = { ...firstTokens };
   readonly #limits: Limits;
   readonly #observer: ScenarioObserver;
@@ -131,6 +135,8 @@ export class ScenarioCluster {
   /** `atMs` is the arrival time on the server's clock, which lease reads need; null if it is unknown. */
   read(id: string, atMs: number | null): void {
     const token = this.#token(id, 'read');
+    // A script may give a time that no clock within the bounds of leases would show.
+    if (atMs === null) this.#mustSee.set(token, this.#shownIndex);
     this.step(id, { type: 'ClientRead', token, count: 1, ...(atMs !== null && { atMs }) });
   }
 
@@ -288,6 +294,8 @@ export class ScenarioCluster {
     const sent = one.effects.flatMap((effect) => (effect.kind === 'left' ? [effect] : []));
     const applied = one.effects.flatMap((effect) => (effect.kind === 'applied' ? effect.entries : []));
     this.#checkInvariants({ server: one.id, event, sent, applied, touchedTimers: one.touchedTimers });
+    this.#shownIndex = Math.max(this.#shownIndex, applied.at(-1)?.index ?? 0);
+    this.#checkReads(one);
     for (const { to, message } of sent) this.#dispatch({ from: one.id, to, message });
   }
 
@@ -311,13 +319,27 @@ export class ScenarioCluster {
       const violation = checker.check({ servers, step });
       if (violation === null) continue;
       this.#checkers.delete(checker);
-      const { id, name, server, seen } = violation;
-      this.#observer.onViolation(
+      this.#report(
         violation,
-        safetyProperties.some((property) => property.id === id),
+        safetyProperties.some(({ id }) => id === violation.id),
       );
-      this.trace.push(`${server} violates ${id} (${name}): ${seen}`);
     }
+  }
+
+  #checkReads({ id: server, effects }: ScenarioServer): void {
+    for (const effect of effects) {
+      if (effect.kind !== 'answered' || effect.answer.outcome !== 'readable') continue;
+      const { token, index } = effect.answer;
+      const mustSee = this.#mustSee.get(token) ?? 0;
+      const seen = `It serves a read as of entry ${index}, but clients could see entry ${mustSee} before it began.`;
+      if (index < mustSee) this.#report({ id: 'I15', name: 'reads are linearizable', server, seen }, true);
+    }
+  }
+
+  #report(violation: Violation, isSafetyViolation: boolean): void {
+    const { id, name, server, seen } = violation;
+    this.#observer.onViolation(violation, isSafetyViolation);
+    this.trace.push(`${server} violates ${id} (${name}): ${seen}`);
   }
 
   #dispatch(one: InFlight): void {

@@ -24,7 +24,7 @@ const otherNames: Readonly<Record<string, string>> = {
 
 interface OpenRead {
   readonly token: number;
-  /** The highest index whose effect any client had seen when the read began. @thesis §6.4 */
+  /** The highest index whose effect a client may have seen when the read began. @thesis §6.4 */
   readonly mustSee: number;
 }
 
@@ -44,7 +44,10 @@ export class SafetyChecker {
   #leaders: readonly (NodeId | undefined)[] = [];
   readonly #requests: ResponseChecker;
   #reads: readonly OpenRead[] = [];
-  /** The last index whose effect a client has seen. */
+  /**
+   * The last index whose effect a client may have seen. Whatever any server has applied counts: a follower
+   * shows it to watches, and to the reads that were waiting for an earlier index.
+   */
   #seenIndex = 0;
 
   constructor(requests = new ResponseChecker()) {
@@ -97,6 +100,7 @@ export class SafetyChecker {
   checkApplied(server: Server, entry: LogEntry, after: number): void {
     if (entry.index !== after + 1)
       this.report('I4', server.id, `It applies entry ${entry.index} after entry ${after}.`);
+    this.#seenIndex = Math.max(this.#seenIndex, entry.index);
     const known = this.committed[entry.index - 1];
     if (known === undefined || sameEntry(entry, known)) return;
     this.report('I4', server.id, `It applies ${positionOf(entry)}, but ${positionOf(known)} was committed.`);
@@ -124,9 +128,8 @@ export class SafetyChecker {
       this.report(
         'I15',
         server.id,
-        `It answers a read with its data as of entry ${shown}, but a client knew of entry ${read.mustSee} before the read began.`,
+        `It answers a read with its data as of entry ${shown}, but clients could see entry ${read.mustSee} before the read began.`,
       );
-    this.#seenIndex = Math.max(this.#seenIndex, shown);
   }
 
   #recordLeader({ currentTerm, id }: Server): void {

@@ -4,6 +4,7 @@
  * may get one at any time. They lead to situations that real messages reach only in long runs.
  */
 
+import { eventFields, type Fields } from '../../../generated/event-fields.ts';
 import type {
   LogEntry,
   LogIndex,
@@ -75,6 +76,32 @@ export function drawInvention({ servers, safety }: RunSoFar, random: SeededRando
 
 /** Null if the sender's state allows no such message. */
 export function inventMessage(run: RunSoFar, to: NodeId, invention: Invention): Sending | null {
+  const draft = draftMessage(run, to, invention);
+  if (draft === null) return null;
+  const { type, from } = draft.message;
+  const real = run.sent.findLast(
+    (one) => one.message.type === type && one.message.from === from && !one.original,
+  );
+  const message = withAllFields(draft.message, real?.message, eventFields[type] ?? {});
+  return message && { ...draft, message: message as ServerMessage };
+}
+
+/**
+ * An edit may add a field that this file does not know. It gets the value that the sender last gave it in a
+ * real message. Null if there was none: a guess could break a lemma although the edit is safe.
+ */
+function withAllFields(draft: object, real: object | undefined, fields: Fields): object | null {
+  const whole: Record<string, unknown> = { ...real, ...draft };
+  for (const [name, type] of Object.entries(fields)) {
+    if (!(name in whole) && type.kind !== 'optional') return null;
+    if (type.kind !== 'record') continue;
+    whole[name] = withAllFields(whole[name] as object, real && Reflect.get(real, name), type.fields);
+    if (whole[name] === null) return null;
+  }
+  return whole;
+}
+
+function draftMessage(run: RunSoFar, to: NodeId, invention: Invention): Sending | null {
   const { live } = run.servers[invention.sender] as SearchedServer;
   const { type } = invention;
   if (type.endsWith('Response')) {

@@ -9,6 +9,7 @@ import { allCharts, nameOfBranch, searchedBranches } from '../../tools/check/sea
 import { compareCharts } from '../../tools/check/verify/safety/chart-changes.ts';
 import { findEditedBranches } from '../../tools/check/verify/safety/edited-branches.ts';
 import { rulesOf } from '../../tools/check/verify/safety/rules-of-branch.ts';
+import { describeBaseline } from '../../tools/check/verify/safety/spec-edit.ts';
 import { testsOfFunctions } from '../../tools/check/verify/safety/tests-of-functions.ts';
 import { testsOfUncoveredFiles } from '../../tools/check/verify/safety/uncovered-files.ts';
 import { allBranches } from '../../tools/lib/chart/all-branches.ts';
@@ -305,4 +306,15 @@ it('without a history, no transition is known to be edited', () => {
   rmSync(join(folder, '.git'), { recursive: true });
 
   expect(findEditedBranches(folder, allBranches).affected.size).toBe(0);
+});
+
+it('the baseline is named, and so is a commit that stands for the edit', () => {
+  edit('spec/rules/elections.ts', 'votedFor = event.candidateId;', 'votedFor = event.from;');
+
+  const pending = describeBaseline(folder);
+  git('commit', '--all', '--quiet', '--message', 'edited');
+  git('commit', '--allow-empty', '--quiet', '--message', 'elsewhere');
+
+  expect(pending).toMatch(/^Comparing the uncommitted changes of spec\/ with commit \w+ "before"\.$/);
+  expect(describeBaseline(folder)).toMatch(/^spec\/ has no uncommitted edit, .*\n {2}\w+ "edited"$/);
 });

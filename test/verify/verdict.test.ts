@@ -6,7 +6,12 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { searchedBranches } from '../../tools/check/search/searched-branches.ts';
 import { type Difference, isSafetyCritical } from '../../tools/check/verify/differences/difference.ts';
-import { acceptanceOf, type Evidence, verdictOf } from '../../tools/check/verify/edit-verdict.ts';
+import {
+  acceptanceOf,
+  type Evidence,
+  verdictOf,
+  verdictOfSearch,
+} from '../../tools/check/verify/edit-verdict.ts';
 import { accept } from '../../tools/check/verify/judge-edit.ts';
 import { testsOfFunctions } from '../../tools/check/verify/safety/tests-of-functions.ts';
 
@@ -184,4 +189,16 @@ it('--accept is suggested only for a checked edit with a result to record', () =
   expect(printed([changed], 'offered')).toContain('--accept');
   expect(printed([changed], 'tolerated')).toBe('');
   expect(printed([aborted], 'offered')).toBe('');
+});
+
+it.each([
+  ['searched', evidence, []],
+  ['not checked', { ...evidence, missed: [first, second] }, []],
+  ['different', evidence, ['I7: A rule of this design.']],
+])('the search alone gives the verdict "%s", and says that no test ran', (expected, found, brokenRules) => {
+  const { verdict, text } = verdictOfSearch(found, brokenRules);
+
+  expect(verdict).toBe(expected);
+  expect(text).toContain('The tests, the simulation and the static checks did not run');
+  expect(text).toContain(brokenRules.join());
 });

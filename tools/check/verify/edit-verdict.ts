@@ -14,19 +14,20 @@ export type Verdict =
   | 'uncertain'
   | 'different'
   | 'untidy'
+  | 'searched'
   | 'no difference'
   | 'unchanged';
 
-export interface Evidence {
+/** What the search shows. */
+export interface SearchEvidence {
   /** The transitions that the edit affects. */
   readonly affected: readonly Branch[];
   /** The affected transitions that no run took. */
   readonly missed: readonly Branch[];
   /** One line for each piece of edited code that the runs have not exercised in full. */
   readonly unexercised: readonly string[];
-  /** Edited functions and files that no lemma covers, because the search never runs them, and their tests. */
+  /** Edited functions and files that no lemma covers, because the search never runs them. */
   readonly unsearched: readonly string[];
-  readonly ownTests: readonly string[];
   /** The edited files with lemmas or invariants. */
   readonly lemmaFiles: readonly string[];
   /** The number of random phases. */
@@ -35,6 +36,11 @@ export interface Evidence {
   readonly affectedCount: number;
   /** The comparison with the core before the edit. Only some of the steps are compared. */
   readonly comparison: Comparison | null;
+}
+
+export interface Evidence extends SearchEvidence {
+  /** The tests of what is `unsearched`. */
+  readonly ownTests: readonly string[];
   /** The number of tests and scenarios whose result changed. */
   readonly differences: number;
   /** How many of the `differences` are safety-critical. */
@@ -64,6 +70,21 @@ export function verdictOf(evidence: Evidence): Judgement {
   return { verdict, text: lines.join('\n') };
 }
 
+/** The verdict of `--search-only`. `brokenRules` are internal invariants. */
+export function verdictOfSearch(evidence: SearchEvidence, brokenRules: readonly string[]): Judgement {
+  const unchecked = uncheckedPart({ ...evidence, failedTests: 0 });
+  const skipped = 'The tests, the simulation and the static checks did not run: omit --search-only.';
+  const judgement = (verdict: Verdict, ...lines: string[]) => ({
+    verdict,
+    text: [...lines, skipped].join('\n'),
+  });
+  if (unchecked !== null) return judgement('not checked', `NOT CHECKED: ${unchecked}`);
+  const extent = [extentOf(evidence), NO_PROOF];
+  if (brokenRules.length === 0) return judgement('searched', 'NO VIOLATION FOUND BY THE SEARCH.', ...extent);
+  const broken = brokenRules.map((rule) => `An internal invariant now fails. ${rule}`);
+  return judgement('different', 'NO VIOLATION FOUND, BUT BEHAVIOUR CHANGED.', ...broken, ...extent);
+}
+
 /**
  * What `--accept` does with the differences. It is only `tolerated` where the verdict stays NOT CHECKED
  * afterwards, so that a user who has checked the edit in another way can update the tests.
@@ -73,13 +94,15 @@ export function acceptanceOf(evidence: Evidence): 'offered' | 'tolerated' | 'ref
   return uncheckedPart(evidence) === null ? 'offered' : 'tolerated';
 }
 
+type Tested = SearchEvidence & Pick<Evidence, 'failedTests'>;
+
 /** Tests show a change that no run has met, so the lemmas have said nothing about it. */
-function changesUnreachedBehaviour({ failedTests, comparison }: Evidence): boolean {
+function changesUnreachedBehaviour({ failedTests, comparison }: Tested): boolean {
   return failedTests > 0 && comparison?.differences === 0;
 }
 
 /** Why the lemmas say nothing about some part of the edit; null if they cover all of it. */
-function uncheckedPart(evidence: Evidence): string | null {
+function uncheckedPart(evidence: Tested): string | null {
   const { affected, missed, unsearched, unexercised } = evidence;
   if (affected.length > 0 && missed.length === affected.length)
     return `no run exercised ${transitionsOf(evidence)}.`;
@@ -129,7 +152,7 @@ function judge(evidence: Evidence): Judgement {
 const NO_PROOF = 'This does not prove that the edit is safe: a random search can miss bugs.';
 
 /** How thoroughly the edit was searched. */
-function extentOf({ runs, affectedCount, comparison }: Evidence): string {
+function extentOf({ runs, affectedCount, comparison }: SearchEvidence): string {
   const number = (count: number) => count.toLocaleString('en');
   const taken = affectedCount === 0 ? '' : ` took edited transitions ${number(affectedCount)} times`;
   const differed =
@@ -139,7 +162,7 @@ function extentOf({ runs, affectedCount, comparison }: Evidence): string {
   return `${number(runs)} random phases${taken}${differed}${taken + differed === '' ? ' found no violation' : ''}.`;
 }
 
-function transitionsOf({ affected }: Evidence): string {
+function transitionsOf({ affected }: SearchEvidence): string {
   return affected.length === 1
     ? 'the transition that the edit affects'
     : `any of the ${affected.length} transitions that the edit affects`;

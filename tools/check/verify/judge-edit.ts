@@ -1,11 +1,18 @@
 /** Checks an edited specification. Each part of the verdict is printed as soon as it is known. */
 
 import { chartOf, nameOfBranch, searchedBranches } from '../search/searched-branches.ts';
-import { acceptDifferences } from './differences/accepted-failures.ts';
+import { acceptDifferences, readAcceptedFailures, testKey } from './differences/accepted-failures.ts';
 import { type Difference, isSafetyCritical, titleOf } from './differences/difference.ts';
-import { findDifferences } from './differences/find-differences.ts';
+import { findDifferences, findViolatedScenarios } from './differences/find-differences.ts';
 import { reportDifferences } from './differences/format-differences.ts';
-import { acceptanceOf, type Evidence, type Verdict, verdictOf } from './edit-verdict.ts';
+import {
+  acceptanceOf,
+  type Evidence,
+  type SearchEvidence,
+  type Verdict,
+  verdictOf,
+  verdictOfSearch,
+} from './edit-verdict.ts';
 import { type Outcome, runSteps, stepRunner } from './run-steps.ts';
 import { insertProbes } from './safety/edit-probes.ts';
 import { type EditedBranches, findEditedBranches } from './safety/edited-branches.ts';
@@ -14,7 +21,7 @@ import { judgeSimulation } from './safety/judge-simulation.ts';
 import { type DeepOptions, type DeepSearch, searchDeeply } from './safety/search-deeply.ts';
 import { type PreparedSearch, prepareSearch, type Safety, searchSafety } from './safety/search-safety.ts';
 import type { ReportedFinding } from './safety/search-worker.ts';
-import { baseOfEdit, findSpecEdit } from './safety/spec-edit.ts';
+import { describeBaseline, findSpecEdit } from './safety/spec-edit.ts';
 import { testsOfFunctions } from './safety/tests-of-functions.ts';
 import { qualityChecks, simulation, testStep } from './steps.ts';
 
@@ -22,6 +29,8 @@ export interface VerifyOptions {
   readonly root: string;
   /** Record the differences as intended, so that the tests expect them from now on. */
   readonly accepts: boolean;
+  /** Skip the tests, the simulation and the static checks. */
+  readonly onlySearches: boolean;
   /** Null without `--deep`. */
   readonly deep: DeepOptions | null;
   readonly print: (line: string) => void;
@@ -49,19 +58,21 @@ export interface VerifyResult {
 }
 
 export async function judgeEdit(options: VerifyOptions): Promise<VerifyResult> {
-  const { root, deep, print } = options;
-  if (baseOfEdit(root) === null) print(`${NO_BASELINE}\n`);
+  const { root, deep, onlySearches, print } = options;
+  print(`${describeBaseline(root) ?? NO_BASELINE}\n`);
   const edit = findSpecEdit(root);
   const edited = findEditedBranches(root, searchedBranches, edit);
   const prepared = await prepareSearch(root, edited, insertProbes(root, edit, edited.guardsOfNewEvents));
   const searched = await searchAndSimulate(options, prepared, edited);
   const { safety } = searched;
   const { counterexample } = safety;
+  if (counterexample?.severity === 'lemma' && (await violatesScenario(options, counterexample, edited)))
+    return { verdict: 'unsafe', finding: counterexample, ...(deep && { searches: [] }) };
   if (counterexample === null) print(describeSafety(safety, edited).join('\n'));
-  if (counterexample === null && !affectsRaft(edited)) print(ONLY_MIGRATION);
+  const judgeWithoutFinding = onlySearches ? judgeSearch : judgeRest;
   const verdict = await (counterexample
     ? printCounterexample(options, counterexample, edited)
-    : judgeRest(options, searched, edited));
+    : judgeWithoutFinding(options, searched, edited));
   if (deep !== null && verdict !== 'unsafe')
     return judgeDeeply({ ...options, deep }, { prepared, edited, first: counterexample, verdict });
   if (verdict !== 'unsafe' && verdict !== 'stuck')
@@ -71,7 +82,7 @@ export async function judgeEdit(options: VerifyOptions): Promise<VerifyResult> {
 
 interface Searched {
   readonly safety: Safety;
-  /** It may still be running. Undefined after a counterexample, or if the edit does not affect Raft. */
+  /** It may still be running. Undefined after a counterexample, and if nothing is to be simulated. */
   readonly simulated?: Promise<Outcome> | undefined;
 }
 
@@ -80,14 +91,14 @@ interface Searched {
  * would end alone, while the other cores are idle.
  */
 async function searchAndSimulate(
-  { root, printProgress }: VerifyOptions,
+  { root, onlySearches, printProgress }: VerifyOptions,
   prepared: PreparedSearch,
   edited: EditedBranches,
 ): Promise<Searched> {
   const needless = new AbortController();
   let simulated: Promise<Outcome> | undefined;
   const simulate = () => {
-    if (affectsRaft(edited)) simulated ??= stepRunner(root, needless.signal)(simulation);
+    if (affectsRaft(edited) && !onlySearches) simulated ??= stepRunner(root, needless.signal)(simulation);
     return simulated;
   };
   const safety = await searchSafety(prepared, (done) => {
@@ -97,6 +108,22 @@ async function searchAndSimulate(
   if (safety.counterexample === null) return { safety, simulated: simulate() };
   needless.abort();
   return { safety };
+}
+
+/** Scenarios take runs that are too rare for the search, and may show where a broken lemma leads. */
+async function violatesScenario(
+  { root, onlySearches, print, printProgress }: VerifyOptions,
+  { violation, trace }: ReportedFinding,
+  edited: EditedBranches,
+): Promise<boolean> {
+  if (onlySearches || !affectsRaft(edited)) return false;
+  printProgress('running the scenarios');
+  const violated = await findViolatedScenarios(root);
+  if (violated.length === 0) return false;
+  print(`SAFETY VIOLATION in a scenario.\n\n${reportDifferences(root, violated)}`);
+  print(`\nThe edit also breaks lemma ${violation.id}: ${meaningOf(violation)}`);
+  if (trace !== null) print(`Open a short run that breaks it: npm run inspect -- ${trace}`);
+  return true;
 }
 
 /** Prints the counterexample, and returns its verdict. */
@@ -144,6 +171,31 @@ async function judgeDeeply(
   return { verdict: await judged, finding: worst, searches };
 }
 
+function judgeSearch({ root, print }: VerifyOptions, { safety }: Searched, edited: EditedBranches): Verdict {
+  const accepted = readAcceptedFailures(root);
+  const broken = brokenRulesOf(safety).filter((rule) => !accepted.has(testKey(RULES, rule)));
+  const { verdict, text } = verdictOfSearch(evidenceOfSearch(safety, edited), broken);
+  print(`\n${text}`);
+  return verdict;
+}
+
+const brokenRulesOf = ({ brokenInvariants }: Safety) =>
+  brokenInvariants.map(({ violation }) => `${violation.id}: ${meaningOf(violation)}`);
+
+function evidenceOfSearch(safety: Safety, edited: EditedBranches): SearchEvidence {
+  const affected = searchedBranches.filter(({ number }) => edited.affected.has(number));
+  return {
+    affected,
+    missed: affected.filter(({ number }) => !safety.branches.has(number)),
+    unexercised: [...untakenEdits(edited, safety), ...safety.unexercised, ...edited.editedLimits],
+    unsearched: edited.unsearched,
+    lemmaFiles: edited.lemmaFiles,
+    runs: safety.phases,
+    affectedCount: safety.affectedCount,
+    comparison: edited.isComparable ? safety.comparison : null,
+  };
+}
+
 /** Runs the protocol tests and the static checks concurrently, and awaits the simulation. */
 async function judgeRest(
   options: VerifyOptions,
@@ -151,13 +203,14 @@ async function judgeRest(
   edited: EditedBranches,
 ): Promise<Verdict> {
   const { root, print, printProgress } = options;
-  const affected = searchedBranches.filter(({ number }) => edited.affected.has(number));
+  if (!affectsRaft(edited)) print(ONLY_MIGRATION);
+  const searchEvidence = evidenceOfSearch(safety, edited);
+  const { affected, missed } = searchEvidence;
   const editsMigration = affected.map(chartOf).includes('migration');
   const ownTests = testsOfFunctions(root, { ...edited, editsMigration });
   // `findDifferences` runs those in test/paper.
   const moreTests = ownTests.filter((path) => !path.startsWith('test/paper/'));
   const tests = moreTests.length === 0 ? null : testStep(moreTests);
-  const missed = affected.filter(({ number }) => !safety.branches.has(number));
   // Deriving all paths takes longer than everything else, and `npm test` does it too. It is worth that time
   // only if a transition may have become unreachable.
   const checksPaths = edited.changesPaths && missed.length > 0;
@@ -172,23 +225,15 @@ async function judgeRest(
     for (const line of ['', 'SAFETY VIOLATION', ...violation]) print(line);
     return 'unsafe';
   }
-  const rules = safety.brokenInvariants.map(({ violation }) => `${violation.id}: ${meaningOf(violation)}`);
-  const differences = withBrokenRules(found, [...rules, ...brokenRules]);
+  const differences = withBrokenRules(found, [...brokenRulesOf(safety), ...brokenRules]);
   const unsafe = differences.filter(
     (one) => isSafetyCritical(one) || (one.kind === 'test' && ownTests.includes(one.path)),
   );
   const failsOwnTests = tests !== null && checked[0]?.isPassed === false;
   const failedChecks = checked.filter(({ isPassed }) => isPassed === false);
   const evidence: Evidence = {
-    affected,
-    missed,
-    unexercised: [...untakenEdits(edited, safety), ...safety.unexercised, ...edited.editedLimits],
-    unsearched: edited.unsearched,
+    ...searchEvidence,
     ownTests,
-    lemmaFiles: edited.lemmaFiles,
-    runs: safety.phases,
-    affectedCount: safety.affectedCount,
-    comparison: edited.isComparable ? safety.comparison : null,
     differences: differences.length,
     unsafeDifferences: unsafe.length + (failsOwnTests ? 1 : 0),
     failedTests: differences.filter(({ kind }) => kind === 'test').length,

@@ -14,7 +14,7 @@ const DEEP_PHASES = 100_000;
 const command = scriptCommand('verify')
   .description(
     'Searches for safety and liveness violations in an edited specification, and reports changed behaviour. ' +
-      'Exit code 0: no violation was found, and all tests pass. 1: any other verdict. ' +
+      'Exit code 0: no violation was found, and the tests that ran pass. 1: any other verdict. ' +
       '2: verify itself failed.',
   )
   .addOption(
@@ -24,6 +24,12 @@ const command = scriptCommand('verify')
   )
   .option('--phases <N>', 'the length of each deep search', wholeNumber(1), DEEP_PHASES)
   .addOption(shardOption('the deep searches'))
+  .addOption(
+    new Option(
+      '--search-only',
+      'for quick rounds: skip the tests, the simulation and the static checks',
+    ).conflicts(['accept', 'check', 'selfCheck', 'induction']),
+  )
   .option('--accept', 'record the differences as intended, so that the tests expect them')
   .option('--check', 'run only the steps of `npm run check`: types, style, unused code, generated files')
   .option('--self-check', 'plant known bugs in the specification, and report which of them the search finds')
@@ -40,6 +46,7 @@ interface Flags {
   readonly shard?: Shard;
   readonly induction?: true;
   readonly json?: true;
+  readonly searchOnly?: true;
   readonly selfCheck?: true;
 }
 
@@ -68,13 +75,14 @@ async function main(words: readonly string[]): Promise<void> {
   const { verdict, finding, searches } = await verify({
     root,
     accepts: flags.accept === true,
+    onlySearches: flags.searchOnly === true,
     deep: deep === undefined ? null : { searches: deep === true ? Infinity : deep, phases, shard },
     print,
     printProgress: (line) => status.show(line),
   });
   status.clear();
   const seconds = (performance.now() - began) / 1000;
-  if (verdict !== 'unchanged' && verdict !== 'no difference') process.exitCode ||= 1;
+  if (!['unchanged', 'no difference', 'searched'].includes(verdict)) process.exitCode ||= 1;
   const { violation, trace } = finding ?? {};
   console.log(
     json

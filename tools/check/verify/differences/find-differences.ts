@@ -43,16 +43,26 @@ export async function findDifferences(
   return [...outcomes.flatMap(differencesIn), ...missing.map(outdated)];
 }
 
+/** Runs only the scenarios, and returns those that end in a safety violation. */
+export async function findViolatedScenarios(root: string): Promise<readonly Difference[]> {
+  const outcomes = await runTests(root, () => undefined, ['test/scenarios/scenarios']);
+  return outcomes.flatMap(differencesIn).filter((one) => one.kind === 'failure' && one.isViolation);
+}
+
 function outdated(key: string): Difference {
   const [path = '', ...rest] = key.split(': ');
   return { kind: 'outdated', path, testName: rest.join(': ') };
 }
 
-function runTests(root: string, onOutcome: (outcome: FileOutcome) => void): Promise<readonly FileOutcome[]> {
+function runTests(
+  root: string,
+  onOutcome: (outcome: FileOutcome) => void,
+  filters: readonly string[] = [],
+): Promise<readonly FileOutcome[]> {
   return new Promise((resolve, reject) => {
     const outcomes: FileOutcome[] = [];
     const vitest = join(root, 'node_modules/vitest/vitest.mjs');
-    const child = fork(vitest, vitestArguments, { cwd: root, execArgv: [], silent: true });
+    const child = fork(vitest, [...vitestArguments, ...filters], { cwd: root, execArgv: [], silent: true });
     const output: Buffer[] = [];
     for (const stream of [child.stdout, child.stderr])
       stream?.on('data', (chunk: Buffer) => output.push(chunk));

@@ -68,6 +68,16 @@ function findEdited(root: string): Edited | null {
 /** The commit before the edit. Null if there is no git history. */
 export const baseOfEdit = (root: string): string | null => findEdited(root)?.base ?? null;
 
+/** Says which two versions of `spec/` are compared. Null if there is no git history. */
+export function describeBaseline(root: string): string | null {
+  const base = baseOfEdit(root);
+  if (base === null) return null;
+  const titleOf = (commit: string) => gitIn(root)('log', '-1', '--format=%h "%s"', commit).trim();
+  if (base === 'HEAD') return `Comparing the uncommitted changes of spec/ with commit ${titleOf(base)}.`;
+  const last = titleOf(base.replace(/~1$/, ''));
+  return `spec/ has no uncommitted edit, so the edit is the last commit that changed it, compared with its parent:\n  ${last}`;
+}
+
 /** Compares `spec/` with its version before the edit. The edit is empty if there is no git history. */
 export function findSpecEdit(root: string): SpecEdit {
   const edit = { before: new Map<string, string | null>(), functions: new Set<string>() };

@@ -71,7 +71,9 @@ export async function migrate(run: MigrationRun): Promise<boolean> {
   let requests = [run.cancellation.then(() => ({ type: 'CancelRequested' }) as const)];
   while (chart.role !== 'ended' && chart.role !== 'failed') {
     const event = await Promise.race([...requests, result]);
+    // Each event is delivered once. If the step starts no effect, only a cancellation can follow.
     if (event.type === 'CancelRequested') requests = [];
+    else result = new Promise(() => {});
     step(chart, event, effects);
   }
   attempt.stopCopying();

@@ -78,6 +78,11 @@ const rebind: Edit = (text, random, style) => {
       text.replace(imported, `${other} as ${name}Rule`),
       `const { ${name} } = { ${name}: ${name}Rule };`,
     ),
+    declare(text.replace(boundValue(name), 'chosen'), `let chosen = ${name};\nchosen = ${other};`),
+    declare(
+      text.replace("{ 'brief': 2, 'medium': 5, 'long': 9 }", 'lengths'),
+      "const lengths = { 'brief': 2, 'medium': 5, 'long': 9 };\nlengths.long = 8;",
+    ),
     text.replace(/;\n$/, `.provide(${options});\n`),
     text.replace(';\nexport const', `.extend(${options});\nexport const`),
   ]);

@@ -299,6 +299,11 @@ export class ChartSyntax {
     return { at: documented ? statement : property, value: resolved };
   }
 
+  /** The variables whose initializers were followed so far. */
+  get variablesRead(): readonly VariableDeclaration[] {
+    return [...this.#declarations.values()].filter((declaration) => declaration !== undefined);
+  }
+
   /** The constant that an identifier refers to, in its own file or an imported one. */
   #declarationOf(identifier: Node): VariableDeclaration | undefined {
     const name = identifier.getText();

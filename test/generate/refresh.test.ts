@@ -1,7 +1,7 @@
 /** Commands do not run code that was generated from an earlier spec. */
 
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, readFileSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { repository } from '../../tools/build/repository.ts';
@@ -24,6 +24,12 @@ const refresh = () => run(process.execPath, '--import', 'tsx', 'tools/generate/r
 it('does not run the generator in a new clone', () => {
   expect(refresh()).toMatchObject({ status: 0, stdout: '', stderr: '' });
   expect(existsSync(join(clone.root, '.cache'))).toBe(false);
+});
+
+it('ignores the dangling link with which Emacs locks a file', () => {
+  symlinkSync('user@host.1', join(clone.root, 'spec/machines/.#leader.ts'));
+
+  expect(refresh()).toMatchObject({ status: 0, stderr: '' });
 });
 
 it('regenerates after an edit, once', () => {

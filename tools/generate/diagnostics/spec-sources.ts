@@ -10,7 +10,8 @@ export type Sources = ReadonlyMap<string, string>;
 export function readSources(root: string): Sources {
   const entries = readdirSync(join(root, 'spec'), { recursive: true, withFileTypes: true });
   const paths = entries
-    .filter((entry) => !entry.isDirectory() && entry.name.endsWith('.ts'))
+    // Emacs locks a file with a dangling link named `.#file.ts`.
+    .filter((entry) => !entry.isDirectory() && entry.name.endsWith('.ts') && !entry.name.startsWith('.'))
     .map((entry) => join(entry.parentPath, entry.name))
     .sort();
   return new Map(

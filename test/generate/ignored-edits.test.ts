@@ -41,6 +41,21 @@ const edits: Readonly<Record<string, readonly [Change, ...Change[]]>> = {
   ],
   "every 50 ms: 'extraTimer' is shorter, and restarts it": [newPeriod, extraTimer(6)],
   "'minimumElectionTimeout' expires first, and leaves 'leader.supported'": [newPeriod, extraTimer(9)],
+  "'extraTimer' expires first, and leaves 'preCandidate'": [
+    [
+      'candidates',
+      'after: { electionTimeout',
+      "initial: 'a', states: { a: { after: { extraTimer: '#server.follower' } } }, $&",
+    ],
+    extraTimer(2),
+  ],
+  "The delay 99 of 'electionTimeout' has no effect": [
+    ['follower-progress.machine', 'probeRetry: 3', '$&, electionTimeout: 99'],
+  ],
+  "a leader timeout of 5800 ms: 'extraTimer' expires first": [
+    ['lock-request.machine', '  leaderTimeout: {', "extraTimer: '#lockRequest.ended', $&"],
+    ['lock-request.machine', 'leaderTimeout: 1', '$&, extraTimer: 2'],
+  ],
   'the runtime has no timers for the migration chart': [
     ['migration.machine', "entry: 'fenceTarget',", "$& after: { extraTimer: '#migration.failed' },"],
     ['migration.machine', 'guards: {', 'delays: { extraTimer: 4 }, $&'],

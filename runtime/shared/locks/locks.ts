@@ -37,8 +37,8 @@ import { revisionOf, type SharedStore } from '../shared-store.ts';
 import { isName, keysWith, MAX_NAME_BYTES } from '../store-keys.ts';
 import { allLocks, joinCommand, lockPrefix, MAX_TTL_MS, requestKey } from './lock-commands.ts';
 import { type LockSnapshot, queryLocks } from './lock-queues.ts';
+import { DEFAULT_TTL_MS, lockTimerLengthMs, RENEWALS_PER_TTL } from './lock-timers.ts';
 
-const DEFAULT_TTL_MS = 10_000;
 /** A lock must outlive an election, during which it cannot be renewed. */
 const MIN_TTL_ELECTION_TIMEOUTS = 3;
 /**
@@ -258,8 +258,6 @@ export interface Lock {
   readonly isHeld: () => boolean;
 }
 
-/** The number of renewals per TTL. The lock survives the loss of two in a row. */
-const RENEWALS_PER_TTL = 4;
 /** Aligned renewals are sent at this many times per interval, so each is up to 2% of it early or late. */
 const SLOTS_PER_INTERVAL = 25;
 /**
@@ -312,6 +310,8 @@ interface LockRequestDependencies {
   readonly isIrreplaceableLeader?: () => boolean;
 }
 
+type TopLevel<Role> = Role extends `${infer State}.${string}` ? State : Role;
+
 /** Runs the chart `lock-request.machine.ts` for one lock request, and performs its effects. */
 class LockRequest {
   /** Settles with the result of `locks.request`. */
@@ -319,7 +319,6 @@ class LockRequest {
   readonly #options: LockRequestOptions;
   readonly #dependencies: LockRequestDependencies;
   readonly #request: Request;
-  /** The chart's timers. Except for `leaderTimeout`, their delays are multiples of the renewal interval. */
   readonly #timers: TimersOfChart<TimerName>;
   /** Events are queued, because an effect may raise another event during a step. */
   readonly #events: (LockRequestEvent | Timeout)[] = [];
@@ -353,7 +352,7 @@ class LockRequest {
       dependencies.clock,
       delays.lockRequest,
       (delay, timer) =>
-        delay * (timer === 'leaderTimeout' ? dependencies.leaderTimeoutMs : ttlMs / RENEWALS_PER_TTL),
+        lockTimerLengthMs(timer, delay, { ttlMs, leaderTimeoutMs: dependencies.leaderTimeoutMs }),
       (timer) => this.#send({ type: 'Timeout', timer }),
     );
     const state = { ttlMs, clockDrift, token: 0, renewedMs: Number.NEGATIVE_INFINITY };
@@ -369,8 +368,13 @@ class LockRequest {
 
   /** The request's key while it is being renewed; otherwise null. */
   get keyInQueue(): ByteString | null {
+    return this.#isIn('waiting') || this.#isIn('held') ? this.#key : null;
+  }
+
+  /** True in a top-level state of the chart, and in the states inside it. */
+  #isIn(state: TopLevel<Request['role']>): boolean {
     const { role } = this.#request;
-    return role.startsWith('waiting') || role === 'held' ? this.#key : null;
+    return role === state || role.startsWith(`${state}.`);
   }
 
   /** Call when this process has lost or found a leader. */
@@ -438,7 +442,7 @@ class LockRequest {
     try {
       const key = requestKey(name, mode, await store.uniqueName());
       // The request was withdrawn while the session was being opened, so there is nothing to write.
-      if (this.#request.role === 'withdrawn') return this.#send({ type: 'RequestRefused' });
+      if (this.#isIn('withdrawn')) return this.#send({ type: 'RequestRefused' });
       this.#key = key;
       // Before the write, so that a client gets a free lock in one round trip.
       this.#waitForTurn(key);

@@ -3,6 +3,7 @@
  * records what it assumes about each chart, and refuses edits that it would ignore.
  */
 
+import { DEFAULT_TTL_MS, lockTimerLengthMs } from '../../../runtime/shared/locks/lock-timers.ts';
 import type { timerLengthMs } from '../../../spec/timers.ts';
 import { endsChart, listOf } from '../chart.ts';
 import type { ReadChart } from '../read-chart.ts';
@@ -27,9 +28,17 @@ const defaultLengths = [
   { electionTimeoutMs: 400, heartbeatIntervalMs: 80 },
 ];
 
+/** The leader timeout is the request timeout plus two election timeouts. */
+const defaultLockLengths = { ttlMs: DEFAULT_TTL_MS, leaderTimeoutMs: 5800 };
+
 /** The lengths that the runtime gives to the timers of a chart, under each default configuration. */
 export async function timingsOf(source: SpecSource, { chart }: ReadChart): Promise<readonly Timing[]> {
   const delayOf = (timer: string) => Number(chart.delays.get(timer));
+  if (chart.name === 'lockRequest') {
+    const { ttlMs, leaderTimeoutMs } = defaultLockLengths;
+    const condition = ` with a TTL of ${ttlMs} ms and a leader timeout of ${leaderTimeoutMs} ms`;
+    return [{ condition, lengthOf: (timer) => lockTimerLengthMs(timer, delayOf(timer), defaultLockLengths) }];
+  }
   if ((chart.parent ?? chart).name !== 'server' || source.timersFile === undefined)
     return [{ condition: '', lengthOf: delayOf }];
   const lengthMs = (await source.load(source.timersFile)).timerLengthMs as typeof timerLengthMs;
@@ -56,7 +65,7 @@ export function checkRuntimeAssumptions(
   for (const [timer, usual] of Object.entries(configuredDelays)) {
     const delay = chart.delays.get(timer) ?? usual;
     const isIgnored = ({ lengthOf }: Timing) => lengthOf(timer, 0.5) === lengthOf(timer, 0.5, usual);
-    if (chart.name !== 'server' || delay === usual || !timings.every(isIgnored)) continue;
+    if ((chart.parent ?? chart).name !== 'server' || delay === usual || !timings.every(isIgnored)) continue;
     const problem = `The delay ${delay} of '${timer}' has no effect: this timer follows the configured election timeout.`;
     const fix = `Write ${usual}, and change its case in spec/timers.ts, or the option electionTimeoutMs.`;
     refusals.add(syntax.locationInSetup(timer), problem, fix);

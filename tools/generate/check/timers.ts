@@ -102,8 +102,20 @@ function entersAgain({ source, branches }: BranchList, state: ChartState): boole
 
 /** True if this timer starts no later than `state`, and leaves it whichever guards hold. */
 function alwaysLeaves({ source, branches }: BranchList, state: ChartState): boolean {
-  if (!lineage(state).includes(source) || !coverAllCases(branches)) return false;
-  return leavesOf(source).every((leaf) => branches.every((each) => planOf(each, leaf).left.includes(source)));
+  const outer = lineage(state).includes(source) ? source : state;
+  if (!coverAllCases(branches) || (outer !== source && !isCoextensive(source, state))) return false;
+  return leavesOf(source).every((leaf) => branches.every((each) => planOf(each, leaf).left.includes(outer)));
+}
+
+/** True if `inner` is entered and left exactly when `outer` is, as its only child may be. */
+function isCoextensive(inner: ChartState, outer: ChartState): boolean {
+  if (!leavesOf(outer).every((leaf) => lineage(leaf).includes(inner))) return false;
+  return leavesOf(inner).every((leaf) =>
+    lineage(leaf)
+      .flatMap(({ lists }) => lists.flatMap(({ branches }) => branches))
+      .map((branch) => planOf(branch, leaf).left)
+      .every((left) => !left.includes(inner) || left.includes(outer)),
+  );
 }
 
 function refuseStarved(

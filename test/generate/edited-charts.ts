@@ -78,11 +78,6 @@ const rebind: Edit = (text, random, style) => {
       text.replace(imported, `${other} as ${name}Rule`),
       `const { ${name} } = { ${name}: ${name}Rule };`,
     ),
-    declare(text.replace(boundValue(name), 'chosen'), `let chosen = ${name};\nchosen = ${other};`),
-    declare(
-      text.replace("{ 'brief': 2, 'medium': 5, 'long': 9 }", 'lengths'),
-      "const lengths = { 'brief': 2, 'medium': 5, 'long': 9 };\nlengths.long = 8;",
-    ),
     text.replace(/;\n$/, `.provide(${options});\n`),
     text.replace(';\nexport const', `.extend(${options});\nexport const`),
   ]);
@@ -147,7 +142,21 @@ const changeDelay: Edit = (text, random) => {
   ]);
 };
 
-const edits = Object.entries({ rebind, wrap, nest, negate, rename, reorder, changeDelay });
+/** Moves a part of setup() into a variable. Half of the time, a later statement changes that. */
+const extract: Edit = (text, random, style) => {
+  const [guard, other] = [random.pick(guards), random.pick(guards)];
+  const object = /(?<=guards: ){.*}(?=,\n)/;
+  const entry = `${style.guards}({ ${guard}: ${other} }).${guard}`;
+  const changes = [
+    `moved.${guard} = ${entry};`,
+    `Object.keys(moved).forEach((name) => { moved[name] = ${entry}; });`,
+    `function tune() { Object.assign(moved, { ${guard}: ${entry} }); }\ntune();`,
+  ];
+  const change = random.chance(0.5) ? random.pick(changes) : '';
+  return declare(text.replace(object, 'moved'), `const moved = ${object.exec(text)?.[0]};\n${change}`);
+};
+
+const edits = Object.entries({ rebind, wrap, nest, negate, rename, reorder, changeDelay, extract });
 export const editKinds = edits.map(([kind]) => kind);
 
 export interface EditedChart {

@@ -13,6 +13,7 @@ import {
   Node,
   type SourceFile,
 } from '../../generate/spec-source.ts';
+import { refuseChange } from './changed-variables.ts';
 import { Copier, type Refuse, scopeOf } from './copy-code.ts';
 import { docComment, layOut } from './layout.ts';
 import { isReserved, quoted } from './project-chart.ts';
@@ -140,6 +141,8 @@ export class OuterNames {
       const problem = `'${declaration.getName()}' can change outside the context, so the same events could have different results.`;
       this.refuse(declaration, { problem, fix: 'Move it to the context.' });
     }
+    const { source, refusals } = this.#options;
+    refuseChange(source, declaration.getSourceFile(), declaration.getName() ?? '', refusals);
     const rename = (part: Node) => (part === declaration.getNameNode() ? name : undefined);
     const copied = new Copier(this.use, this.refuse).copy(declaration, rename);
     const text = copied.text.replace(/^export (default )?/, '');

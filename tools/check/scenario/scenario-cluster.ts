@@ -35,7 +35,7 @@ export class ScenarioCluster {
     new InvariantChecker(internalInvariants),
     new InvariantChecker(safetyProperties),
   ]);
-  /** The last index that any server has applied, and so may have shown to a client. */
+  /** The last entry with an effect that any server has applied, and so may have shown to a client. */
   #shownIndex = 0;
   /** By the token of each read, the index that it must see. @thesis §6.4 */
   readonly #mustSee = new Map<number, number>();
@@ -294,7 +294,8 @@ export class ScenarioCluster {
     const sent = one.effects.flatMap((effect) => (effect.kind === 'left' ? [effect] : []));
     const applied = one.effects.flatMap((effect) => (effect.kind === 'applied' ? effect.entries : []));
     this.#checkInvariants({ server: one.id, event, sent, applied, touchedTimers: one.touchedTimers });
-    this.#shownIndex = Math.max(this.#shownIndex, applied.at(-1)?.index ?? 0);
+    for (const { kind, index } of applied)
+      if (kind !== 'noop') this.#shownIndex = Math.max(this.#shownIndex, index);
     this.#checkReads(one);
     for (const { to, message } of sent) this.#dispatch({ from: one.id, to, message });
   }

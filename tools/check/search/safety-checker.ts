@@ -124,7 +124,8 @@ export class SafetyChecker {
     if (outcome !== 'readable' || !('index' in answer)) return;
     const read = this.#reads.find((one) => one.token === token);
     const shown = Math.min(server.lastApplied, answer.index);
-    if (read !== undefined && shown < read.mustSee)
+    // A no-op changes no data, so no client can tell that a read has missed one.
+    if (read !== undefined && this.committed.slice(shown, read.mustSee).some(({ kind }) => kind !== 'noop'))
       this.report(
         'I15',
         server.id,

@@ -85,7 +85,7 @@ function plainMachine<State extends object>(
     name,
     charts: [{ name, table, transitions: transitionsOf(table) }],
     lockstep: new Lockstep({ boot: structuredClone, copy: structuredClone }, code),
-    graphs: [{ name, model, bounds: { isBeyond: () => false, statesIn: () => 30 } }],
+    graphs: [{ name, model, bounds: { isBeyond: () => false, statesIn: () => 300 } }],
   };
 }
 

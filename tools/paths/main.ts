@@ -54,7 +54,8 @@ function reportOn<State extends object, Image>(machine: TestedMachine<State, Ima
   const transitions = machine.charts.flatMap((chart) => chart.transitions);
   const rows = coverageRows(transitions, survey.transitions, machine.impossibleTransitions ?? []);
   console.log(`${reportOf(rows)}\n`);
-  if (rows.some(isMissed)) process.exitCode = 1;
+  if (survey.difference !== null) console.log(`Chart and generated code differ:\n${survey.difference}\n`);
+  if (rows.some(isMissed) || survey.difference !== null) process.exitCode = 1;
   return { rows, paths };
 }
 

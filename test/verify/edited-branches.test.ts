@@ -1,7 +1,16 @@
 /** Finds the transitions that an edit affects, in repositories that the tests make. */
 
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -9,7 +18,7 @@ import { allCharts, nameOfBranch, searchedBranches } from '../../tools/check/sea
 import { compareCharts } from '../../tools/check/verify/safety/chart-changes.ts';
 import { findEditedBranches } from '../../tools/check/verify/safety/edited-branches.ts';
 import { rulesOf } from '../../tools/check/verify/safety/rules-of-branch.ts';
-import { describeBaseline } from '../../tools/check/verify/safety/spec-edit.ts';
+import { describeBaseline, findSpecEdit } from '../../tools/check/verify/safety/spec-edit.ts';
 import { testsOfFunctions } from '../../tools/check/verify/safety/tests-of-functions.ts';
 import { testsOfUncoveredFiles } from '../../tools/check/verify/safety/uncovered-files.ts';
 import { allBranches } from '../../tools/lib/chart/all-branches.ts';
@@ -317,4 +326,12 @@ it('the baseline is named, and so is a commit that stands for the edit', () => {
 
   expect(pending).toMatch(/^Comparing the uncommitted changes of spec\/ with commit \w+ "before"\.$/);
   expect(describeBaseline(folder)).toMatch(/^spec\/ has no uncommitted edit, .*\n {2}\w+ "edited"$/);
+});
+
+it('the lock file of Emacs is no edit, and does not hide the charts before one', () => {
+  symlinkSync('user@host.1', join(folder, 'spec/machines/.#leader.ts'));
+  edit('spec/machines/leader.ts', ", actions: 'haltOnSecondLeader' }", ' }');
+
+  expect([...findSpecEdit(folder).before.keys()]).toEqual(['spec/machines/leader.ts']);
+  expect(findEditedBranches(folder, allBranches).affected.size).toBeLessThan(5);
 });

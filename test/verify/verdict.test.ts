@@ -192,13 +192,14 @@ it('--accept is suggested only for a checked edit with a result to record', () =
 });
 
 it.each([
-  ['searched', evidence, []],
-  ['not checked', { ...evidence, missed: [first, second] }, []],
-  ['different', evidence, ['I7: A rule of this design.']],
-])('the search alone gives the verdict "%s", and says that no test ran', (expected, found, brokenRules) => {
-  const { verdict, text } = verdictOfSearch(found, brokenRules);
+  ['searched', evidence, [], 'NO VIOLATION FOUND BY THE SEARCH'],
+  ['searched', { ...evidence, lemmaFiles: ['spec/lemmas/reads.ts'] }, [], 'changes the proof itself'],
+  ['not checked', { ...evidence, missed: [first, second] }, [], 'any of the 2 transitions'],
+  ['different', evidence, ['I7: A rule of this design.'], 'now fails. I7'],
+])('the search alone gives the verdict "%s", and says that no test ran', (expected, found, rules, words) => {
+  const { verdict, text } = verdictOfSearch(found, rules);
 
   expect(verdict).toBe(expected);
+  expect(text).toContain(words);
   expect(text).toContain('The tests, the simulation and the static checks did not run');
-  expect(text).toContain(brokenRules.join());
 });

@@ -2,6 +2,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { isSourceFile } from '../../lib/source-file.ts';
 import { namedBugs } from '../bugs/all-bugs.ts';
 import { asPattern, changesOf, type KnownBug, type Replacement, textsWith } from '../bugs/known-bug.ts';
 import { Source } from '../bugs/syntax.ts';
@@ -78,7 +79,7 @@ const isMigration = (name: string) => name.startsWith('migration.');
 function sourcesIn(root: string, folder: string, isWanted: (name: string) => boolean): readonly Source[] {
   const names = readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' });
   return names
-    .filter((name) => isWanted(name) && !isMigration(name))
+    .filter((name) => isSourceFile(name) && isWanted(name) && !isMigration(name))
     .sort()
     .map((name) => read(root, `${folder}/${name}`));
 }

@@ -57,17 +57,18 @@ interface Judgement {
 
 /** The text names what the lemmas do not cover, whatever the verdict is. */
 export function verdictOf(evidence: Evidence): Judgement {
-  const { unsearched, ownTests, lemmaFiles } = evidence;
+  const { unsearched, ownTests } = evidence;
   const { verdict, text } = judge(evidence);
   const lines = [text];
   const tests =
     ownTests.length === 0 ? 'No test imports it either.' : `Only its tests ran: ${ownTests.join(', ')}.`;
   if (unsearched.length > 0) lines.push(`No lemma covers ${unsearched.join(', ')}. ${tests}`);
-  if (lemmaFiles.length > 0)
-    lines.push(
-      `The edit changes the proof itself: ${lemmaFiles.join(', ')}. The tests of the lemmas ran, but nothing checks that the lemmas still imply the guarantees: see spec/lemmas/README.md.`,
-    );
-  return { verdict, text: lines.join('\n') };
+  return { verdict, text: [...lines, ...proofNotes(evidence)].join('\n') };
+}
+
+function proofNotes({ lemmaFiles }: SearchEvidence): readonly string[] {
+  const note = `The edit changes the proof itself: ${lemmaFiles.join(', ')}. Nothing checks that the lemmas still imply the guarantees: see spec/lemmas/README.md.`;
+  return lemmaFiles.length === 0 ? [] : [note];
 }
 
 /** The verdict of `--search-only`. `brokenRules` are internal invariants. */
@@ -76,7 +77,7 @@ export function verdictOfSearch(evidence: SearchEvidence, brokenRules: readonly 
   const skipped = 'The tests, the simulation and the static checks did not run: omit --search-only.';
   const judgement = (verdict: Verdict, ...lines: string[]) => ({
     verdict,
-    text: [...lines, skipped].join('\n'),
+    text: [...lines, ...proofNotes(evidence), skipped].join('\n'),
   });
   if (unchecked !== null) return judgement('not checked', `NOT CHECKED: ${unchecked}`);
   const extent = [extentOf(evidence), NO_PROOF];

@@ -2,6 +2,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { isSourceFile } from '../../lib/source-file.ts';
 import type { Refusal } from '../refusal.ts';
 
 /** The contents of the TypeScript files in spec/, by path. */
@@ -10,8 +11,7 @@ export type Sources = ReadonlyMap<string, string>;
 export function readSources(root: string): Sources {
   const entries = readdirSync(join(root, 'spec'), { recursive: true, withFileTypes: true });
   const paths = entries
-    // Emacs locks a file with a dangling link named `.#file.ts`.
-    .filter((entry) => !entry.isDirectory() && entry.name.endsWith('.ts') && !entry.name.startsWith('.'))
+    .filter((entry) => !entry.isDirectory() && isSourceFile(entry.name))
     .map((entry) => join(entry.parentPath, entry.name))
     .sort();
   return new Map(

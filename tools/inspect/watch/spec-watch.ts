@@ -6,6 +6,7 @@ import { dirname, join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { build } from 'esbuild';
 import { type Watch, watchSpec } from '../../generate/watch.ts';
+import { isEditorFile } from '../../lib/source-file.ts';
 import type { SpecBuild, SpecEdit } from './edit-progress.ts';
 import { runTool } from './spec-process.ts';
 
@@ -147,7 +148,6 @@ export async function counterexampleOf(
 export function filesIn(root: string, folder: string, extension: string): Readonly<Record<string, string>> {
   const paths = readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
     .map((name) => `${folder}/${name.replaceAll('\\', '/')}`)
-    // Emacs locks a file with a dangling link named `.#file.ts`.
-    .filter((path) => path.endsWith(extension) && !path.includes('/.'));
+    .filter((path) => path.endsWith(extension) && !isEditorFile(path));
   return Object.fromEntries(paths.map((path) => [path, readFileSync(join(root, path), 'utf8')]));
 }

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { buildSync } from 'esbuild';
 import type { AnyStateMachine, AnyStateNode, AnyTransitionDefinition } from 'xstate';
+import { isEditorFile } from '../../../lib/source-file.ts';
 import { crossingOf, nameOfAction, searchedCharts } from './rules-of-branch.ts';
 import type { SpecEdit } from './spec-edit.ts';
 
@@ -147,7 +148,8 @@ const guardsIn = (condition: Condition): readonly string[] =>
 function readOldCharts(root: string, { before }: Pick<SpecEdit, 'before'>): readonly Chart[] {
   const folder = mkdtempSync(join(tmpdir(), 'raftchart-old-spec-'));
   try {
-    cpSync(join(root, 'spec'), join(folder, 'spec'), { recursive: true, dereference: true });
+    const filter = (path: string) => !isEditorFile(path);
+    cpSync(join(root, 'spec'), join(folder, 'spec'), { recursive: true, dereference: true, filter });
     for (const [path, text] of before) {
       mkdirSync(dirname(join(folder, path)), { recursive: true });
       writeFileSync(join(folder, path), text ?? '');

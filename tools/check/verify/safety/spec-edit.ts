@@ -3,6 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { isSourceFile } from '../../../lib/source-file.ts';
 
 export interface SpecEdit {
   /** The previous text of each edited file, by its path. Null for a new file. */
@@ -21,7 +22,7 @@ const isLemmaFile = (path: string) =>
  * transition by transition, and the lemmas and invariants, which check the protocol but are not part of it.
  */
 export const hasFunctions = (path: string) =>
-  path.endsWith('.ts') && !/^spec\/(machines|variants)\//.test(path) && !isLemmaFile(path);
+  isSourceFile(path) && !/^spec\/(machines|variants)\//.test(path) && !isLemmaFile(path);
 
 /**
  * In a project created from the Raft template, `spec/` is a symlink, and git must run in the project. That
@@ -110,7 +111,7 @@ export function changedLines(root: string): readonly string[] {
 }
 
 /** The TypeScript paths in git's output. */
-export const pathsIn = (list: string) => list.split('\n').filter((path) => path.endsWith('.ts'));
+export const pathsIn = (list: string) => list.split('\n').filter(isSourceFile);
 
 /** The text of a file; empty if the edit has removed it. */
 export const textOf = (root: string, path: string) =>

@@ -15,8 +15,5 @@ export const testsOfUncoveredFiles: ReadonlyMap<string, readonly string[]> = new
   ['spec/machines/lift.ts', [serverPaths]],
   ['spec/machines/role-path.ts', childChart],
   ['spec/machines/lift-child-rules.ts', childChart],
-  [
-    'spec/machines/lift-plain-rules.ts',
-    ['test/groups/migration-chart.test.ts', 'test/model/paths.test.ts'],
-  ],
+  ['spec/machines/lift-plain-rules.ts', ['test/groups/migration-chart.test.ts', 'test/model/paths.test.ts']],
 ]);

@@ -44,6 +44,18 @@ const onlyStateChecks: Plugin = {
   },
 };
 
+/** Vite would only warn, and bundle whatever imports such a module, which may be the whole generator. */
+const noNodeModules: Plugin = {
+  name: 'no-node-modules',
+  enforce: 'pre',
+  resolveId: {
+    filter: { id: /^node:/ },
+    handler(name, importer) {
+      this.error(`${importer} imports ${name}, so the inspector cannot use it in a browser.`);
+    },
+  },
+};
+
 /**
  * Empties the folder first. Sets NODE_ENV, because under vitest vite would bundle the larger development
  * builds of packages.
@@ -57,7 +69,7 @@ export async function buildPage(outDir: string): Promise<void> {
     base: './',
     logLevel: 'warn',
     mode: 'production',
-    plugins: [onlyStateChecks],
+    plugins: [onlyStateChecks, noNodeModules],
     // The trace worker imports the reader for each format on demand.
     worker: { format: 'es' },
     oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },

@@ -1,6 +1,6 @@
 /** Draws any XState machine, with the same layout code as the generated diagrams. */
 
-import { drawSvg } from '../../../generate/chart/emit-chart.ts';
+import { drawSvg } from '../../../generate/chart/draw-svg.ts';
 import { layOut } from '../../../generate/chart/lay-out.ts';
 import type { Arrow, Box, BoxLine, Drawing, Mark } from '../../../generate/chart/read-drawing.ts';
 import type { StateOutline, TransitionOutline } from '../../protocol/machine-outline.ts';

@@ -223,6 +223,14 @@ describe('the history of a run', () => {
     expect(found(' ')).toEqual([]);
   });
 
+  it('finds the steps that enter a state, by its name or its path', () => {
+    const { history, timeline } = historyOf([...elected, 'heartbeat n1', 'settle']);
+    const servers = (text: string) => history.find(text).map((moment) => timeline.moment(moment)?.actor);
+
+    expect(servers('hearing')).toEqual(['n2', 'n3']);
+    expect(servers('candidate.nominee')).toEqual(['n1']);
+  });
+
   it('drops what is older than its timeline, and keeps the log', () => {
     const { history, timeline, playground } = historyOf(elected, new Timeline(40));
     playground.perform('propose n1 "x=3"');

@@ -6,6 +6,7 @@
 
 import type { Flight } from '../timeline/flights.ts';
 import type { Moment } from '../timeline/moment.ts';
+import { activePaths, type Snapshot } from '../timeline/moment.ts';
 import type { Timeline } from '../timeline/timeline.ts';
 import { columnsOf } from './columns.ts';
 import type { LogHistory } from './log-history.ts';
@@ -164,7 +165,7 @@ export class RunHistory {
 
 /**
  * The moments whose description or event type contains all words of `text`. "term 4" counts as one word.
- * Numbers match as a whole: "x=1" does not find x=12.
+ * Numbers match as a whole: "x=1" does not find x=12. The name of a state also finds the steps that enter it.
  */
 function findMoments(text: string, events: readonly RunEvent[], timeline: Timeline): readonly number[] {
   const patterns = (text.match(/term \d+|\S+/gi) ?? []).map(patternOf);
@@ -174,9 +175,17 @@ function findMoments(text: string, events: readonly RunEvent[], timeline: Timeli
     const isFound = patterns.every(
       (pattern) => pattern.test(event.text) || pattern.test(timeline.moment(event.moment)?.event?.type ?? ''),
     );
-    if (isFound) found.push(event.moment);
+    if (isFound || entersState(timeline, event.moment, text)) found.push(event.moment);
   }
   return found;
+}
+
+/** `name` is the path of a state, or its last part. */
+function entersState(timeline: Timeline, number: number, name: string): boolean {
+  const { actor = null, snapshot = null } = timeline.moment(number) ?? {};
+  const isIn = (one: Snapshot | null) =>
+    one !== null && activePaths(one.value).some((path) => `.${path}`.endsWith(`.${name}`));
+  return actor !== null && isIn(snapshot) && !isIn(timeline.snapshotAt(actor, number - 1));
 }
 
 function patternOf(word: string): RegExp {

@@ -2,12 +2,13 @@
 
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Reporter, TestModule, TestSpecification } from 'vitest/node';
+import type { Reporter, TestCase, TestModule, TestSpecification } from 'vitest/node';
 import { repository } from '../../tools/build/repository.ts';
 import QuietReporter from '../reporter.ts';
 
 const SUFFIX = '.machine.ts';
-const NOT_MEASURED = 'not measured: its path test has failed or did not run.';
+const NOT_MEASURED = 'not measured: its test of coverage did not run.';
+const FIX = 'Fix: correct the guard, or see "Cover a new transition" in docs/spec/model-based-tests.md.';
 
 // biome-ignore lint/style/noDefaultExport: vitest reads the default export.
 export default class CoverageReporter extends QuietReporter {
@@ -25,13 +26,18 @@ export default class CoverageReporter extends QuietReporter {
     super.onTestRunEnd(files, errors, reason);
     const tests = files.flatMap(({ children }) => [...children.allTests()]);
     const reported = new Map(tests.flatMap((test) => Object.entries(test.meta().chartCoverage ?? {})));
+    const isUncovered = (test: TestCase) =>
+      test.result().errors?.some(({ diff }) => diff?.includes('never: '));
     // The charts come from spec/, so that one without a path test is listed too.
     const charts = readdirSync(join(repository, 'spec/machines'))
       .filter((file) => file.endsWith(SUFFIX))
       .map((file) => file.slice(0, -SUFFIX.length));
     const width = Math.max(...charts.map(({ length }) => length));
+    // A run that selects tests by name measures nothing.
+    if (reported.size === 0 && reason === 'passed') return;
     this.log('Coverage of transitions:');
     for (const chart of charts)
       this.log(`  ${chart.padEnd(width)}  ${(reported.get(chart) ?? [NOT_MEASURED]).join('\n    ')}`);
+    if (tests.some(isUncovered)) this.log(FIX);
   }
 }

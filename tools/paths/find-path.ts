@@ -46,13 +46,13 @@ export type IsReached = (edge: Pick<Edge<unknown>, 'before' | 'after'>) => boole
 
 /**
  * Parses a target: 'leader', 'follower AppendEntriesRequest', 'follower AppendEntriesRequest 2', or a line of
- * test output that ends with a transition's title. A state inherits the transitions of its ancestors. For an
- * unknown name, throws an Error that suggests similar ones.
+ * test output that ends with a transition's title or target. A state inherits the transitions of its
+ * ancestors. For an unknown name, throws an Error that suggests similar ones.
  */
 export function targetNamed(text: string, charts: Charts): IsReached {
   const reported = charts.transitions.find(({ title }) => text.endsWith(title));
   if (reported !== undefined) return takes([reported]);
-  const [name = '', ...words] = text.trim().split(/\s+/);
+  const [name = '', ...words] = text.replace(/ → .*/, '').replace(' × ', ' ').trim().split(/\s+/);
   const node = stateNamed(name, charts.machines);
   if (words.length === 0) return isIn(node, charts);
   const position = /^\d+$/.test(words.at(-1) ?? '') ? Number(words.pop()) : null;

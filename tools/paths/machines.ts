@@ -11,6 +11,8 @@ import { lockRequestMachine } from '../../spec/machines/lock-request.machine.ts'
 import { migrationMachine } from '../../spec/machines/migration.machine.ts';
 import { followers } from '../../spec/machines/server-setup.ts';
 import type { MigrationState } from '../../spec/migration.ts';
+import * as lockRules from '../../spec/rules/locks.ts';
+import * as migrationRules from '../../spec/rules/migration.ts';
 import type { ServerState } from '../../spec/state.ts';
 import { BranchTable } from '../lib/chart/branch-table.ts';
 import { objectsWith } from '../lib/chart/field-values.ts';
@@ -48,6 +50,7 @@ export const lockRequest = plainMachine<LockRequestState>('lock-request', {
   table: new BranchTable(lockRequestMachine, lockBranches),
   code: lockCode,
   types: chartEvents.lockRequest,
+  rules: lockRules,
   input: { ttlMs: 1000, clockDrift: 0.05, token: 0, renewedMs: Number.NEGATIVE_INFINITY },
 });
 
@@ -55,6 +58,7 @@ const migration = plainMachine<MigrationState>('migration', {
   table: new BranchTable(migrationMachine, migrationBranches),
   code: migrationCode,
   types: chartEvents.migration,
+  rules: migrationRules,
   input: { number: 2 },
 });
 
@@ -65,15 +69,17 @@ interface PlainMachine<State> {
   readonly code: Subject<State, unknown, object>;
   /** The types of its events. */
   readonly types: readonly string[];
+  /** The module with its guards. */
+  readonly rules: object;
   readonly input: State;
 }
 
 /** A machine without children, which gets the same events in every state. */
 function plainMachine<State extends object>(
   name: string,
-  { table, code, types, input }: PlainMachine<State>,
+  { table, code, types, rules, input }: PlainMachine<State>,
 ): TestedMachine<State, State> {
-  const events = eventsOf(types, input);
+  const events = eventsOf(types, [...Object.values(input), ...literalsIn(rules)]);
   const model = {
     machine: table.machine,
     table,
@@ -89,13 +95,21 @@ function plainMachine<State extends object>(
   };
 }
 
-/** Guards compare the numbers of an event with those of the state, so these are below, at and above them. */
-function eventsOf(types: readonly string[], input: object) {
-  const known = Object.values(input).filter((value) => Number.isInteger(value));
-  const numbers = [...new Set([1, ...known, 0, 1_000_000])];
+/** The numbers and strings that the rules compare something with. */
+function literalsIn(rules: object): readonly unknown[] {
+  const comparisons = Object.values(rules)
+    .join()
+    .matchAll(/(?:[!=]==|[<>]=?) ?(?:([\d_e]+)\b|(['"])(.*?)\2)/g);
+  return [...comparisons].map(([, number, , text]) => text ?? Number(number?.replaceAll('_', '')));
+}
+
+/** The fields get the `known` values, and others below and above them. */
+function eventsOf(types: readonly string[], known: readonly unknown[]) {
+  const numbers = [...new Set([1, ...known.filter(Number.isInteger), 0, 1_000_000])] as number[];
+  const strings = [...new Set(['x', '', ...known.filter((value) => typeof value === 'string')])];
   // Server ids, terms and the like get the values that a new server would get.
   const state = bootServerState(bootImages(3)[0] as BootImage);
-  const context = { state, servers: serversOf(state), from: null, mayContradict: true, numbers };
+  const context = { state, servers: serversOf(state), from: null, mayContradict: true, numbers, strings };
   return types.flatMap((type) =>
     objectsWith(eventFields[type] ?? {}, context).map((fields) => ({ type, ...fields })),
   );

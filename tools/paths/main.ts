@@ -39,8 +39,10 @@ function showPath(to: string, file: string): void {
 
 function showCoverage({ page, inspector }: Settings): void {
   const { rows, paths } = reportOn(server);
-  if (page !== null) writeFileSync(page, serverPage(rows, paths, inspector));
   for (const machine of machines) if (machine !== server) reportOn(machine);
+  if (page === null) return;
+  writeFileSync(page, serverPage(rows, paths, inspector));
+  console.log(`Written to ${page}`);
 }
 
 function reportOn<State extends object, Image>(machine: TestedMachine<State, Image>) {

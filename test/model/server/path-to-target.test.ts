@@ -38,11 +38,12 @@ test.each([
   `${rejection?.name}`,
   `${rejection?.name.replace('follower', 'follower.hearing')}`,
   `never: ${rejection?.title}`,
+  `${rejection?.name} → ${rejection?.target}`,
 ])('a path to a transition takes it in its last step: %s', (name) => {
   const path = pathToTarget(name);
 
   expect(keysTaken(path?.state.trace ?? [])).toContain(rejection?.key);
-  expect(path?.steps.length).toBe(name.includes('hearing') ? 4 : 3);
+  expect(path?.steps.length).toBe(name.startsWith('follower.hearing') ? 4 : 3);
 });
 
 test('a transient state counts as reached when it is left', () => {

@@ -22,8 +22,9 @@ export interface SampleContext {
   readonly from: NodeId | null;
   /** True if the values may contradict the state, such as a newer term or an index after the last entry. */
   readonly mayContradict: boolean;
-  /** The values of number fields, if they do not relate to the server's state. */
+  /** The values of number and string fields, if they do not relate to the server's state. */
   readonly numbers?: readonly number[];
+  readonly strings?: readonly string[];
 }
 
 /** A request token that no tool uses for its own requests. */
@@ -87,7 +88,7 @@ function typicalValues(name: string, type: FieldType, context: SampleContext): r
     case 'number':
       return numbersFor(name, type.name, context).filter((number) => number >= (type.minimum ?? 0));
     case 'string':
-      if (type.name !== 'NodeId') return mayContradict ? ['x', ''] : ['x'];
+      if (type.name !== 'NodeId') return context.strings ?? (mayContradict ? ['x', ''] : ['x']);
       if (from === null) return servers;
       return name === 'from' ? [from] : [from, state.id];
     case 'bytes':

@@ -22,7 +22,8 @@ const forgetsItsVote = withFault((server, event) => {
 const countsItselfEarly = withFault(
   () => undefined,
   (server) => {
-    if (server.role === 'leader.supported.heartbeat') server.durableIndex = server.log.length as LogIndex;
+    if (server.role.startsWith('leader.supported.heartbeat'))
+      server.durableIndex = server.log.length as LogIndex;
   },
 );
 

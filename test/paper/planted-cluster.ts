@@ -2,6 +2,7 @@
 
 import { bootServerState } from '../../spec/boot.ts';
 import type { ServerView, StepView } from '../../spec/cluster-view.ts';
+import type { FollowerRole } from '../../spec/followers.ts';
 import { InvariantChecker } from '../../spec/invariant-checker.ts';
 import type { Violation } from '../../spec/invariants.ts';
 import type { ServerMessage } from '../../spec/messages.ts';
@@ -189,7 +190,7 @@ function plantFollowers(state: ServerState, { match = {}, next = {}, confirmed =
   for (const [follower, matchIndex] of Object.entries(match)) {
     followers.set(follower as NodeId, {
       id: follower as NodeId,
-      role: 'replicate.free',
+      role: 'replicate.free' as FollowerRole,
       inFlight: [],
       inFlightBytes: 0,
       matchIndex: matchIndex as LogIndex,

@@ -26,8 +26,8 @@ describe('a cluster of nodes', () => {
     await cluster.advance(1000);
 
     const roles = ['n1', 'n2', 'n3'].map((id) => cluster.node(id).status().role);
-    expect(roles.filter((role) => role === 'leader.supported.heartbeat')).toHaveLength(1);
-    expect(roles.filter((role) => role === 'follower.hearing')).toHaveLength(2);
+    expect(roles.filter((role) => role.startsWith('leader.supported.heartbeat'))).toHaveLength(1);
+    expect(roles.filter((role) => role.startsWith('follower.hearing'))).toHaveLength(2);
   });
 
   it('keeps its leader as long as heartbeats arrive (§5.2)', async () => {
@@ -216,8 +216,8 @@ describe('a node', () => {
       name: 'NodeStoppedError',
     });
     await cluster.advance(2000);
-    const leaders = ['n2', 'n3'].filter(
-      (id) => cluster.node(id).status().role === 'leader.supported.heartbeat',
+    const leaders = ['n2', 'n3'].filter((id) =>
+      cluster.node(id).status().role.startsWith('leader.supported.heartbeat'),
     );
     expect(leaders).toHaveLength(1);
   });

@@ -89,7 +89,7 @@ describe('in random runs of small clusters', () => {
       start: generatedCore.start,
       step: (server, event, effects) => {
         generatedCore.step(server, event, effects);
-        if (event.type === 'PreVoteRequest' && server.role === 'follower.silent')
+        if (event.type === 'PreVoteRequest' && server.role.startsWith('follower.silent'))
           effects.startTimer('electionTimeout');
       },
     };

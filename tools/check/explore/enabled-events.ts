@@ -136,8 +136,8 @@ function enabledFollowerEvents(
   const patience: LocalEvent = { type: 'FollowerTimeout', id, timer: 'snapshotPatience' };
   const lost: LocalEvent = { type: 'PeerUnreachable', peer: id };
   return [
-    ...(role === 'probe.free' ? [] : [enabled(retry, 'retries')]),
-    ...(role === 'snapshot.taking.waiting' ? [enabled(patience, 'retries')] : []),
+    ...(role.startsWith('probe.free') ? [] : [enabled(retry, 'retries')]),
+    ...(role.startsWith('snapshot.taking.waiting') ? [enabled(patience, 'retries')] : []),
     ...(role.startsWith('probe') ? [] : [enabled(lost, 'retries')]),
   ];
 }

@@ -90,7 +90,7 @@ export class ScenarioServer implements StepEffects {
     this.id = id;
     this.#core = core;
     this.#beginning = { id, configuration: simpleConfiguration(voters), limits };
-    this.server = { ...this.disk.boot(this.#beginning), role: 'follower.silent' };
+    this.server = { ...this.disk.boot(this.#beginning), role: 'follower.silent' as Server['role'] };
   }
 
   start(): void {

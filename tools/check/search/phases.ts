@@ -179,7 +179,7 @@ function passTakeover(run: Run, random: SeededRandom, mix: EventMix): void {
   }
   const mayLead = ({ live }: SearchedServer) =>
     !leads(live) &&
-    live.role !== 'follower.hearing' &&
+    !live.role.startsWith('follower.hearing') &&
     votingServers(live.configuration).includes(live.id) &&
     (connected & (1 << indexOfServer(live.id))) !== 0;
   const { ledTerm } = run.safety;

@@ -214,7 +214,7 @@ class Stickiness {
   /** Called after every step. Returns a description of the violation, or null. */
   check({ id, role, state }: WatchedServer, event: ServerEvent | Timeout | null): string | null {
     const currentTerm = this.#terms.get(id) ?? null;
-    const knowsLeader = role === 'follower.hearing' || role.startsWith('leader');
+    const knowsLeader = role.startsWith('follower.hearing') || role.startsWith('leader');
     this.#terms.set(id, knowsLeader ? state.currentTerm : null);
     if (currentTerm === null || event?.type !== 'RequestVoteRequest' || event.mayDisruptLeader) return null;
     if (currentTerm === state.currentTerm) return null;

@@ -76,6 +76,10 @@ export const compiledCharts: Readonly<Record<string, string>> = {
       ${oneAndTwo}, last: { type: 'history', target: 'other' }, other: { type: 'history', target: 'two' },
     } },
   }`),
+  immutableValueWithAdd: fileOf(
+    `on: { A: { guard: ({ context }) => context.n < price.cents + total, actions: ${count} } }`,
+    'const price = { cents: 1, add: (cents: number) => 1 + cents };\nconst total = price.add(1);',
+  ),
   guardsWithEqualBodies: fileOf(`on: {
     A: { guard: ({ context: { n } }) => n > 1, actions: ${count} },
     B: { guard: ({ event: { n } }) => n > 1, actions: ${count} },
@@ -306,6 +310,13 @@ export const refusedCharts: Readonly<Record<string, readonly [problem: string, t
   computedState: [
     'These actions cannot be read',
     fileOf("initial: 'a', states: { a: state() }", 'const state = () => ({ entry: () => {} });'),
+  ],
+  setFilledByLoop: [
+    "This code changes 'small'",
+    fileOf(
+      'on: { A: { guard: ({ context }) => small.has(context.n) } }',
+      'const small = new Set<number>();\nfor (const n of [0, 1]) small.add(n);',
+    ),
   ],
   computedBranches: [
     'These actions cannot be read',

@@ -5,7 +5,6 @@ import { unwrapped } from '../../generate/machine-calls.ts';
 import type { Refusals } from '../../generate/refusal.ts';
 import { type ChartSource, Node, type SourceFile, ts } from '../../generate/spec-source.ts';
 import { getOrInsert } from '../../lib/cache.ts';
-import { isFunction } from './chart-functions.ts';
 import { scopeOf } from './copy-code.ts';
 
 /** The methods that change an array, a Map or a Set. */
@@ -20,7 +19,7 @@ export function checkVariablesRead(source: ChartSource, syntax: ChartSyntax, ref
       refuseChange(source, file, variable.getName(), refusals);
 }
 
-/** Refuses code that changes a top-level variable while this file is loaded. */
+/** Refuses a top-level statement that changes a variable, itself or in a function that it calls. */
 export function refuseChange(source: ChartSource, file: SourceFile, name: string, refusals: Refusals): void {
   const change = getOrInsert(changesByFile, file, changesIn).get(name);
   if (change === undefined) return;
@@ -30,19 +29,17 @@ export function refuseChange(source: ChartSource, file: SourceFile, name: string
 
 function changesIn(file: SourceFile): ReadonlyMap<string, Node> {
   const changes = new Map<string, Node>();
-  const called = new Set<Node>([file]);
-  for (const code of called)
-    code.forEachDescendant((node, traversal) => {
-      // A callback of a statement, as in `keys.forEach(…);`, runs at once. The rules of a chart run later.
-      const isCallback = () =>
-        node.getFirstAncestor(Node.isStatement)?.isKind(ts.SyntaxKind.ExpressionStatement);
-      if (Node.isFunctionDeclaration(node) || (isFunction(node) && !isCallback()))
-        return void traversal.skip();
+  // Declarations are left out: most functions in them are rules, which do not run while the file is loaded.
+  const isDeclaration = (statement: Node) =>
+    Node.isExportable(statement) || Node.isExportAssignment(statement);
+  const running = new Set<Node>(file.getStatements().filter((statement) => !isDeclaration(statement)));
+  for (const code of running)
+    code.forEachDescendant((node) => {
       const root = rootOf(targetOf(node));
       if (Node.isIdentifier(root) && scopeOf(root) === undefined) changes.set(root.getText(), node);
       const callee = Node.isCallExpression(node) ? node.getExpression().getText() : '';
       const helper = file.getFunction(callee) ?? file.getVariableDeclaration(callee)?.getInitializer();
-      if (helper !== undefined) called.add(helper);
+      if (helper !== undefined) running.add(helper);
     });
   return changes;
 }
@@ -53,7 +50,11 @@ function targetOf(node: Node): Node | undefined {
   if (Node.isCallExpression(node)) {
     const callee = node.getExpression();
     if (callee.getText() === 'Object.assign') return node.getArguments()[0];
-    return Node.isPropertyAccessExpression(callee) && mutators.test(callee.getName()) ? callee : undefined;
+    // An immutable value may have such a method too, as in `const total = price.add(tax)`.
+    const isForEffect =
+      Node.isExpressionStatement(node.getParent()) || Node.isArrowFunction(node.getParent());
+    const isMutator = Node.isPropertyAccessExpression(callee) && mutators.test(callee.getName());
+    return isMutator && isForEffect ? callee : undefined;
   }
   if (!Node.isBinaryExpression(node)) return undefined;
   const operator = node.getOperatorToken().getKind();

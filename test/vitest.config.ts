@@ -67,6 +67,7 @@ const projects = [
       'test/{explore,mutate,search,simulate,variants,verify}/**/*.test.ts',
       'test/kit/compiler/corner-cases.test.ts',
       'test/generate/{labyrinth,many-guards,new-message,refused-children,single-errors,substates}.test.ts',
+      'test/generate/{random-edits,refresh}.test.ts',
       'test/model/server/{cluster-sizes,path-to-target,random-walks}.test.ts',
     ],
     globalSetup: bundledThread,

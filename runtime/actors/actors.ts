@@ -9,6 +9,7 @@ import { type ActorsOptions, chartOf, type StoredPosition } from './chart.ts';
 import { checkOptions, invalid } from './check-options.ts';
 import { Committer } from './committer.ts';
 import { type ActorState, Draft } from './draft.ts';
+import { type ActorEnvironment, systemEnvironment } from './environment.ts';
 import { follow } from './follow.ts';
 import { type ActorRecord, actorStore, type View } from './store.ts';
 import { decode, encode } from './values.ts';
@@ -50,7 +51,16 @@ export function openActors<Machine extends AnyStateMachine>(
   machine: Machine,
   options: ActorsOptions = {},
 ): Actors<Machine> {
-  return new Actors(new Committer(openMachine(cluster, actorStore), chartOf(machine, options)));
+  return openActorsIn(systemEnvironment, cluster, machine, options);
+}
+
+export function openActorsIn<Machine extends AnyStateMachine>(
+  environment: ActorEnvironment,
+  cluster: Parameters<typeof openMachine>[0],
+  machine: Machine,
+  options: ActorsOptions,
+): Actors<Machine> {
+  return new Actors(new Committer(openMachine(cluster, actorStore), chartOf(environment, machine, options)));
 }
 
 /**

@@ -1,6 +1,6 @@
 /** Commits the changes of one turn of the event loop in one command, which costs much less than one each. */
 
-import { setImmediate } from 'node:timers';
+import type { ActorEnvironment } from './environment.ts';
 import type { Change, Committed } from './store.ts';
 
 /** This keeps a command within a few milliseconds. A larger change travels alone. */
@@ -17,11 +17,13 @@ interface Waiting {
 type Send = (changes: Change[]) => Promise<readonly (Committed | null)[]>;
 
 export class Batcher {
+  readonly #clock: ActorEnvironment['clock'];
   readonly #send: Send;
   #batch: Waiting[] = [];
   #weight = 0;
 
-  constructor(send: Send) {
+  constructor({ clock }: ActorEnvironment, send: Send) {
+    this.#clock = clock;
     this.#send = send;
   }
 
@@ -36,7 +38,7 @@ export class Batcher {
     ];
     const weight = texts.reduce((sum, text) => sum + ITEM_WEIGHT + text.length, 0);
     if (this.#weight + weight > MAX_WEIGHT) this.#flush();
-    if (this.#batch.length === 0) setImmediate(() => this.#flush());
+    if (this.#batch.length === 0) this.#clock.defer(() => this.#flush());
     this.#weight += weight;
     return new Promise((resolve, reject) => this.#batch.push({ change, resolve, reject }));
   }

@@ -4,6 +4,7 @@ import type { AnyStateMachine, InspectionEvent, Observer, StateValue } from 'xst
 import { NotDurableError } from './actor-errors.ts';
 import { isChartName } from './addresses.ts';
 import { checkOptions, invalid } from './check-options.ts';
+import type { ActorEnvironment } from './environment.ts';
 import { actorNames, isMachine, obstaclesIn } from './interpreter.ts';
 
 export interface StoredPosition {
@@ -33,6 +34,7 @@ export interface ActorsOptions {
 }
 
 export interface Chart extends ActorsOptions {
+  readonly environment: ActorEnvironment;
   readonly machine: AnyStateMachine;
   readonly retainMs: number;
   readonly version: number;
@@ -41,7 +43,11 @@ export interface Chart extends ActorsOptions {
 const DAY_MS = 86_400_000;
 
 /** Throws InvalidOptionsError or NotDurableError. */
-export function chartOf(machine: AnyStateMachine, options: ActorsOptions): Chart {
+export function chartOf(
+  environment: ActorEnvironment,
+  machine: AnyStateMachine,
+  options: ActorsOptions,
+): Chart {
   if (!isMachine(machine))
     throw invalid('Cannot open actors without a machine. Pass what createMachine returns.');
   const obstacles = new Set(obstaclesIn(machine));
@@ -56,5 +62,5 @@ export function chartOf(machine: AnyStateMachine, options: ActorsOptions): Chart
   checkOptions('retries', retries, Object.fromEntries(actorNames(machine).map((name) => [name, 'object'])));
   for (const [name, policy] of Object.entries(retries))
     checkOptions(`retries.${name}`, policy, { attempts: [1, Number.POSITIVE_INFINITY], delayMs: [0] });
-  return { ...options, machine, retainMs, version };
+  return { ...options, environment, machine, retainMs, version };
 }

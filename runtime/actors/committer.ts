@@ -1,7 +1,6 @@
 /** The one way to change an actor: compute a step here, and commit it unless another process was first. */
 
 import { EventEmitter } from 'node:events';
-import { setTimeout } from 'node:timers/promises';
 import { toObserver } from 'xstate';
 import type { OpenedMachine } from '../index.ts';
 import { ActorFinishedError, ActorStuckError, NoSuchActorError } from './actor-errors.ts';
@@ -9,6 +8,7 @@ import { taskKey } from './addresses.ts';
 import { Batcher } from './batcher.ts';
 import type { Chart } from './chart.ts';
 import { Draft } from './draft.ts';
+import { pause } from './environment.ts';
 import type { ActorRecord, actorStore, Change, ClaimedTask, Committed, View } from './store.ts';
 
 export type Store = OpenedMachine<typeof actorStore>;
@@ -58,7 +58,10 @@ export class Committer {
     this.store = store;
     this.chart = chart;
     this.name = chart.machine.id;
-    this.#batchers = { starts: new Batcher(commit), steps: new Batcher(commit) };
+    this.#batchers = {
+      starts: new Batcher(chart.environment, commit),
+      steps: new Batcher(chart.environment, commit),
+    };
   }
 
   async load(address: string): Promise<View> {
@@ -137,7 +140,9 @@ export class Committer {
       }
       const committed = change && (await this.#commit(change, draft));
       if (committed) return { draft, committed };
-      if (++conflicts > 2) await setTimeout(Math.random() * Math.min(2 ** conflicts, MAX_CONFLICT_PAUSE_MS));
+      const { environment } = this.chart;
+      if (++conflicts > 2)
+        await pause(environment, environment.random() * Math.min(2 ** conflicts, MAX_CONFLICT_PAUSE_MS));
     }
   }
 

@@ -1,6 +1,6 @@
 /** Computes one step of one actor from what the store has, as a `Change`. It does no I/O. */
 
-import { createHash, randomUUID } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import type { AnyEventObject, AnyMachineSnapshot, InspectionEvent } from 'xstate';
 import { ChartChangedError, NotDurableError } from './actor-errors.ts';
 import type { Chart } from './chart.ts';
@@ -56,7 +56,12 @@ export class Draft {
     this.#chart = chart;
     this.#address = address;
     this.#view = view;
-    const empty = () => ({ version: chart.version, seed: randomUUID(), taskCount: 0, timers: [] });
+    const empty = () => ({
+      version: chart.version,
+      seed: chart.environment.randomUUID(),
+      taskCount: 0,
+      timers: [],
+    });
     this.#state = record ? decode(record.state) : { actor: { status: 'active' }, ...empty() };
     // Only the store knows the time of a commit, at which the step's timers start.
     for (const timer of this.#state.timers) timer.sinceMs ??= record?.atMs;
@@ -69,7 +74,7 @@ export class Draft {
   }
 
   start(input: unknown): void {
-    this.#tree = new ActorTree(this.#address, this.#chart.machine, { input });
+    this.#tree = new ActorTree(this.#chart.environment, this.#address, this.#chart.machine, { input });
   }
 
   /** Throws what the chart throws. */
@@ -118,7 +123,7 @@ export class Draft {
       address: this.#address,
       expected: this.#view.record?.etag,
       isGuess: this.#view.isGuess === true,
-      etag: randomUUID(),
+      etag: this.#chart.environment.randomUUID(),
       state: encode('state', state, this.#tree?.locate),
       dueMs: Math.min(NEVER, ...state.timers.map(dueMsOf)),
       delayMs: Math.min(NEVER, ...starting.map(({ delayMs }) => delayMs)),
@@ -181,7 +186,7 @@ export class Draft {
       );
     };
     const from = { actor, timers, convert: stored < version ? convert : undefined };
-    this.#tree = new ActorTree(this.#address, machine, from);
+    this.#tree = new ActorTree(this.#chart.environment, this.#address, machine, from);
     this.#state.version = version;
     return this.#tree;
   }

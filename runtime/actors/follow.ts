@@ -1,6 +1,5 @@
 /** Follows one actor through the commits of this process, and through a watch of its record. */
 
-import { clearTimeout, setTimeout } from 'node:timers';
 import { NodeStoppedError } from '../index.ts';
 import { NoSuchActorError } from './actor-errors.ts';
 import type { Committer, Step } from './committer.ts';
@@ -58,7 +57,11 @@ async function latest(committer: Committer, address: string, report: Report, las
 }
 
 /** Returns the function that unsubscribes. */
-function subscribe({ store, steps, workers }: Committer, key: string, listener: (report: Report) => void) {
+function subscribe(
+  { chart, store, steps, workers }: Committer,
+  key: string,
+  listener: (report: Report) => void,
+) {
   let watching: AbortController | undefined;
   const watch = async () => {
     watching = new AbortController();
@@ -68,11 +71,13 @@ function subscribe({ store, steps, workers }: Committer, key: string, listener: 
       throw new NodeStoppedError(`Cannot watch ${key}: the node or client was closed. Open another one.`);
   };
   const delayMs = [...workers].some((worker) => worker.isRunning(key)) ? WATCH_DELAY_MS : 0;
-  const timer = setTimeout(() => watch().catch((error) => listener({ error })), delayMs);
+  const timer = chart.environment.clock.startTimer(delayMs, () =>
+    watch().catch((error) => listener({ error })),
+  );
   steps.on(key, listener);
   return () => {
     steps.off(key, listener);
-    clearTimeout(timer);
+    timer.cancel();
     watching?.abort();
   };
 }

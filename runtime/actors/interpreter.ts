@@ -3,11 +3,11 @@
  * instead of executing them. This is the only file that relies on internals of XState 5.
  */
 
-import { randomUUID } from 'node:crypto';
 import type { AnyActor, AnyActorLogic, AnyActorScope, AnyEventObject, AnyMachineSnapshot } from 'xstate';
 import { type AnyStateMachine, type AnyStateNode, createActor, type InspectionEvent } from 'xstate';
 import { ChartChangedError, NotDurableError } from './actor-errors.ts';
 import { addressOf, chartIn, idIn } from './addresses.ts';
+import type { ActorEnvironment } from './environment.ts';
 import { isPlain, Reference } from './values.ts';
 
 export type Outcome = { status: 'done'; output?: unknown } | { status: 'error'; error?: unknown };
@@ -70,6 +70,7 @@ export class ActorTree {
   readonly messages: { to: Reference; event: AnyEventObject }[] = [];
   /** What an inspector may see once the step is committed: the restored actors, and the step itself. */
   readonly inspected = { restored: [] as InspectionEvent[], step: [] as InspectionEvent[] };
+  readonly #environment: ActorEnvironment;
   readonly #address: string;
   readonly #members = new Map<AnyActor, Member>();
   readonly #root: AnyActor;
@@ -78,7 +79,13 @@ export class ActorTree {
   #failure: { error: unknown } | undefined;
 
   /** Starts or restores the actor. Takes ownership of `from`. Throws what the chart throws. */
-  constructor(address: string, machine: AnyStateMachine, from: { input: unknown } | Restored) {
+  constructor(
+    environment: ActorEnvironment,
+    address: string,
+    machine: AnyStateMachine,
+    from: { input: unknown } | Restored,
+  ) {
+    this.#environment = environment;
     this.#address = address;
     this.#convert = 'input' in from ? undefined : from.convert;
     const options = 'input' in from ? from : { snapshot: from.actor };
@@ -179,7 +186,7 @@ export class ActorTree {
   #adopt(actor: AnyActor): void {
     const parent = this.#members.get(actor._parent as AnyActor);
     // XState's default id comes from a counter, which another process would repeat.
-    if (parent !== undefined && actor.id === actor.sessionId) actor.id = randomUUID();
+    if (parent !== undefined && actor.id === actor.sessionId) actor.id = this.#environment.randomUUID();
     const self = new Reference(this.#address, parent && [...parent.self.path, actor.id]);
     const source = parent ? [...parent.source, actor.src as string] : [];
     const member = { self, source, logic: actor.logic };

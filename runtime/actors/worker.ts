@@ -1,15 +1,13 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 /** Claims the due tasks of one chart, and runs them. Any number of workers can run, on members or clients. */
 
-import { randomBytes } from 'node:crypto';
-import { clearInterval, clearTimeout, setInterval, setTimeout } from 'node:timers';
-import { setTimeout as pause } from 'node:timers/promises';
 import { inspect, types } from 'node:util';
-import { NodeStoppedError } from '../index.ts';
+import { NodeStoppedError, type RunningTimer } from '../index.ts';
 import { addressIn, idIn, taskIdIn } from './addresses.ts';
 import { checkOptions } from './check-options.ts';
 import type { Committer, LocalWorker } from './committer.ts';
 import type { Message, Work } from './draft.ts';
+import { type ActorEnvironment, pause } from './environment.ts';
 import { functionFor, type Outcome } from './interpreter.ts';
 import { type ClaimedTask, type Lease, NEVER, PAGE_ITEMS, POLL_MS } from './store.ts';
 import { decode, encode } from './values.ts';
@@ -49,6 +47,7 @@ const MAX_PROBLEM_LENGTH = 1000;
 
 export class Worker implements ActorWorker, LocalWorker {
   readonly #committer: Committer;
+  readonly #environment: ActorEnvironment;
   readonly #options: Required<WorkerOptions>;
   readonly #lease: Lease;
   /** The tasks whose leases it renews, each with the promise of its end. */
@@ -58,7 +57,7 @@ export class Worker implements ActorWorker, LocalWorker {
   /** How many more tasks it can take. */
   readonly #room: Record<'wake' | 'work', number>;
   readonly #closing = new AbortController();
-  readonly #renewals: NodeJS.Timeout;
+  #renewal: RunningTimer | undefined;
   readonly #serving: Promise<void>;
   /** Whether due tasks are waiting for room. New tasks must then queue behind them. */
   readonly #hasBacklog = { wake: false, work: false };
@@ -71,10 +70,11 @@ export class Worker implements ActorWorker, LocalWorker {
     const warn = (error: unknown, id = '') => console.warn(`${committer.name}/${id} failed:`, error);
     const { concurrency = 100, leaseMs = 10_000, maxCrashes = 5, onError = warn } = options;
     this.#committer = committer;
+    this.#environment = committer.chart.environment;
     this.#options = { concurrency, leaseMs, maxCrashes, onError };
-    this.#lease = { owner: randomBytes(9).toString('base64url'), leaseMs };
+    this.#lease = { owner: this.#environment.randomBytes(9).toString('base64url'), leaseMs };
     this.#room = { wake: MAX_WAKES, work: concurrency };
-    this.#renewals = setInterval(() => this.#renew(), leaseMs / 4);
+    this.#scheduleRenewal();
     committer.workers.add(this);
     this.#serving = this.#serve();
     void this.#listen();
@@ -88,11 +88,11 @@ export class Worker implements ActorWorker, LocalWorker {
     const abortAll = () => {
       for (const { controller } of this.#runs.keys()) controller.abort();
     };
-    const timer = setTimeout(abortAll, options.timeoutMs ?? 10_000);
+    const timer = this.#environment.clock.startTimer(options.timeoutMs ?? 10_000, abortAll);
     await this.#serving;
     while (this.#runs.size > 0) await Promise.all(this.#runs.values());
-    clearTimeout(timer);
-    clearInterval(this.#renewals);
+    timer.cancel();
+    this.#renewal?.cancel();
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -145,9 +145,9 @@ export class Worker implements ActorWorker, LocalWorker {
       });
       const waitMs = await this.#claimDueTasks().catch((error) => this.#backOff(error, this.#closing.signal));
       if (!waitMs) continue;
-      const timer = setTimeout(this.poll, waitMs);
+      const timer = this.#environment.clock.startTimer(waitMs, this.poll);
       await polled;
-      clearTimeout(timer);
+      timer.cancel();
     }
   }
 
@@ -271,9 +271,16 @@ export class Worker implements ActorWorker, LocalWorker {
     await this.#committer.store.commands.release(release).catch((cause) => this.#report(cause, key));
   }
 
+  #scheduleRenewal(): void {
+    this.#renewal = this.#environment.clock.startTimer(this.#lease.leaseMs / 4, () => {
+      this.#scheduleRenewal();
+      void this.#renew();
+    });
+  }
+
   async #backOff(error: unknown, signal: AbortSignal, key?: string): Promise<void> {
     this.#report(error, key);
-    await pause(POLL_MS, undefined, { signal }).catch(() => {});
+    await pause(this.#environment, POLL_MS, signal);
   }
 
   #report(error: unknown, key?: string): void {

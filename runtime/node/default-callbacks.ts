@@ -1,5 +1,6 @@
 /** What a node or host does without `onFailure` or `onProblem`: it must not stop or diverge silently. */
 
+import type { Clock } from '../raft/clock/clock.ts';
 import type { NodeStoppedError } from '../raft/errors.ts';
 
 export function warnOfFailure({ message }: NodeStoppedError): void {
@@ -24,11 +25,11 @@ export function warnOfProblem({ kind, detail }: { readonly kind: string; readonl
 const PROGRESS_INTERVAL_MS = 2000;
 
 /** For a start that takes long. Prints at most one line every two seconds, and none during the first two. */
-export function progressOnStderr(): (line: string) => void {
-  let lastMs = performance.now();
+export function progressOnStderr(clock: Clock): (line: string) => void {
+  let lastMs = clock.nowMs();
   return (line) => {
-    if (performance.now() - lastMs < PROGRESS_INTERVAL_MS) return;
-    lastMs = performance.now();
+    if (clock.nowMs() - lastMs < PROGRESS_INTERVAL_MS) return;
+    lastMs = clock.nowMs();
     console.error(`raftchart: ${line}`);
   };
 }

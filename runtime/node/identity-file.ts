@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { StorageFailedError } from '../raft/storage/storage-errors.ts';
 import { codeOf, messageOf } from '../raft/value-kinds.ts';
-import { nodeFileSystem as files } from './storage/file-system.ts';
+import type { FileSystem } from './storage/file-system.ts';
 import { replaceFileSync } from './storage/replace-file.ts';
 
 export interface Identity {
@@ -27,7 +27,7 @@ interface IdentityFile {
 }
 
 /** Null if there is no file: no server was ever started in this directory. Throws StorageFailedError. */
-export function readIdentity(dataDir: string): Identity | null {
+export function readIdentity(files: FileSystem, dataDir: string): Identity | null {
   const path = join(dataDir, FILE_NAME);
   let content: unknown;
   try {
@@ -44,9 +44,9 @@ export function readIdentity(dataDir: string): Identity | null {
  * Durably writes the identity if there is none. The caller must hold the directory lock. Throws
  * StorageFailedError, also if a racing process wrote a different identity before this one got the lock.
  */
-export function settleIdentity(dataDir: string, identity: Identity): void {
-  const known = readIdentity(dataDir);
-  if (known === null) return writeIdentity(dataDir, identity);
+export function settleIdentity(files: FileSystem, dataDir: string, identity: Identity): void {
+  const known = readIdentity(files, dataDir);
+  if (known === null) return writeIdentity(files, dataDir, identity);
   if (isDeepStrictEqual(known, identity)) return;
   const described = ({ id, initialVoters }: Identity) =>
     `${id} (initial voters: ${initialVoters.join(', ') || 'none'})`;
@@ -56,7 +56,7 @@ export function settleIdentity(dataDir: string, identity: Identity): void {
   );
 }
 
-function writeIdentity(dataDir: string, identity: Identity): void {
+function writeIdentity(files: FileSystem, dataDir: string, identity: Identity): void {
   const path = join(dataDir, FILE_NAME);
   try {
     files.makeDirectory(dataDir);

@@ -10,7 +10,7 @@ import { sessionsOf } from '../raft/sessions/session-machine.ts';
 import type { StateMachine } from '../raft/state-machine.ts';
 import type { DiskImage } from '../raft/storage/storage.ts';
 import { isLogOfSessions, machineCommandOf } from '../shared/machine-checks.ts';
-import { nodeFileSystem as files } from './storage/file-system.ts';
+import type { FileSystem } from './storage/file-system.ts';
 import { replaceFileSync } from './storage/replace-file.ts';
 
 /** These strings are stored in the file. */
@@ -25,6 +25,7 @@ export function kindOfMachine(machine: StateMachine | undefined): string {
 }
 
 export class MachineFile {
+  readonly #files: FileSystem;
   readonly #path: string;
   readonly #kind: string;
   /**
@@ -33,7 +34,8 @@ export class MachineFile {
    */
   #isInDoubt = false;
 
-  constructor(dataDir: string, machine: StateMachine | undefined) {
+  constructor(files: FileSystem, dataDir: string, machine: StateMachine | undefined) {
+    this.#files = files;
     this.#path = join(dataDir, 'state-machine.json');
     this.#kind = kindOfMachine(machine);
   }
@@ -64,7 +66,7 @@ export class MachineFile {
   record(): void {
     if (this.#isInDoubt || this.#read() === this.#kind) return;
     try {
-      replaceFileSync(files, this.#path, `${JSON.stringify({ writtenFor: this.#kind })}\n`);
+      replaceFileSync(this.#files, this.#path, `${JSON.stringify({ writtenFor: this.#kind })}\n`);
     } catch {
       // Ignore the error: the next log write reports a full or failing disk, and the next start writes this
       // file again.
@@ -74,7 +76,7 @@ export class MachineFile {
   /** Undefined if the file is unreadable or missing, as in directories of earlier releases. */
   #read(): string | undefined {
     try {
-      return JSON.parse(files.readAll(this.#path).toString('utf8')).writtenFor;
+      return JSON.parse(this.#files.readAll(this.#path).toString('utf8')).writtenFor;
     } catch {
       return undefined;
     }

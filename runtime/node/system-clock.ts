@@ -16,7 +16,7 @@ function startMeasuredTimer(delayMs: number, fire: () => void): NodeJS.Timeout {
   }, wholeMs);
 }
 
-export const systemClock: Clock = {
+export const systemClock: Required<Clock> = {
   nowMs: () => performance.now(),
   unixMs: () => Date.now(),
   startTimer(delayMs: number, fire: () => void): RunningTimer {

@@ -8,7 +8,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { StorageFailedError } from '../raft/storage/storage-errors.ts';
 import { messageOf } from '../raft/value-kinds.ts';
 import { LATEST_CLUSTER_VERSION } from './cluster-version.ts';
-import { nodeFileSystem as files } from './storage/file-system.ts';
+import type { Environment } from './environment.ts';
 import { replaceFileSync } from './storage/replace-file.ts';
 
 interface VersionRecord {
@@ -24,13 +24,20 @@ interface VersionRecord {
 }
 
 export class VersionFile {
+  readonly #environment: Environment;
   readonly #path: string;
   readonly #isFounder: boolean;
   readonly #disk: Pick<VersionRecord, 'startCount'>;
   #record: VersionRecord | null = null;
 
   /** `isFounder` is true at the first start of a member of a new cluster. */
-  constructor(dataDir: string, isFounder: boolean, disk: Pick<VersionRecord, 'startCount'>) {
+  constructor(
+    environment: Environment,
+    dataDir: string,
+    isFounder: boolean,
+    disk: Pick<VersionRecord, 'startCount'>,
+  ) {
+    this.#environment = environment;
     this.#disk = disk;
     this.#isFounder = isFounder;
     this.#path = join(dataDir, 'version.json');
@@ -46,7 +53,7 @@ export class VersionFile {
    * is missing or unusable, and for the cluster version also after a rollback.
    */
   noteStart(supported: number): { readonly forMs: number; readonly latestForMs: number } {
-    const nowMs = Date.now();
+    const nowMs = this.#environment.clock.unixMs();
     const known = this.#read();
     const { startCount } = this.#disk;
     const { clusterVersion, clusterSinceMs } =
@@ -81,7 +88,7 @@ export class VersionFile {
   /** Null if there is no usable file. */
   #read(): VersionRecord | null {
     try {
-      const content = JSON.parse(files.readAll(this.#path).toString('utf8'));
+      const content = JSON.parse(this.#environment.files.readAll(this.#path).toString('utf8'));
       const { supported, sinceMs, isHeld, clusterVersion = 0, clusterSinceMs = 0, startCount = 0 } = content;
       const numbers = { supported, sinceMs, clusterVersion, clusterSinceMs, startCount };
       return Object.values(numbers).every(Number.isFinite) ? { ...numbers, isHeld: isHeld === true } : null;
@@ -91,7 +98,7 @@ export class VersionFile {
   }
 
   #write(record: VersionRecord): void {
-    replaceFileSync(files, this.#path, `${JSON.stringify(record)}\n`);
+    replaceFileSync(this.#environment.files, this.#path, `${JSON.stringify(record)}\n`);
     this.#record = record;
   }
 }

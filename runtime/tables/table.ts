@@ -98,6 +98,11 @@ export class Table<Value> extends TableData<Value> {
     this.#tables = tables;
   }
 
+  /** @internal */
+  get host(): RaftHost {
+    return this.#tables.host;
+  }
+
   get #record(): TableRecord {
     return this.access.record();
   }

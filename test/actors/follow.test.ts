@@ -1,6 +1,7 @@
 import { EventEmitter } from 'node:events';
 import { expect, it } from 'vitest';
 import type { Committer } from '../../runtime/actors/committer.ts';
+import { systemEnvironment } from '../../runtime/actors/environment.ts';
 import { follow } from '../../runtime/actors/follow.ts';
 
 const recordAt = (atMs: number) => ({ record: { etag: `${atMs}`, atMs, state: '' } });
@@ -12,7 +13,12 @@ it.each([
   const steps = new EventEmitter();
   let stored = recordAt(1);
   // With a local worker, the watch starts late, so these reports are the only ones.
-  const committer = { steps, workers: [{ isRunning: () => true }], load: async () => stored };
+  const committer = {
+    chart: { environment: systemEnvironment },
+    steps,
+    workers: [{ isRunning: () => true }],
+    load: async () => stored,
+  };
   const reader = follow(committer as unknown as Committer, 'm/a', undefined);
   await reader.next();
 

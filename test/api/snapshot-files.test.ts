@@ -1,10 +1,12 @@
 /** Files from `etcdctl snapshot save`: reading them, and restoring them as the data of a new cluster. */
+
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command } from 'commander';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { readIdentity } from '../../runtime/node/identity-file.ts';
 import { openNode } from '../../runtime/node/open-node.ts';
+import { systemEnvironment } from '../../runtime/node/system-environment.ts';
 import { ApiServer } from '../../runtime/server/api/api-server.ts';
 import { snapshotBlobs } from '../../runtime/server/api/etcd/services/snapshot-blobs.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
@@ -125,7 +127,7 @@ describe('snapshot restore', () => {
   it('prevents servers restored to different revisions from forming a cluster', async () => {
     const votersAfter = async (dataDir: string, ...flags: string[]) => {
       await run('restore', file, '--data-dir', join(directory, dataDir), ...flags);
-      return readIdentity(join(directory, dataDir))?.initialVoters;
+      return readIdentity(systemEnvironment.files, join(directory, dataDir))?.initialVoters;
     };
 
     const one = await votersAfter('one', '--bump-revision=1', '--mark-compacted');
@@ -137,7 +139,7 @@ describe('snapshot restore', () => {
   it('keeps servers of the old cluster, or restored from another file, out of the new cluster', async () => {
     await run('restore', file, '--data-dir', join(directory, 'default'));
 
-    const { id, initialVoters } = readIdentity(join(directory, 'default')) ?? {};
+    const { id, initialVoters } = readIdentity(systemEnvironment.files, join(directory, 'default')) ?? {};
 
     expect([id, initialVoters]).toEqual([
       'default',

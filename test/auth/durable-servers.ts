@@ -1,7 +1,9 @@
 /** Servers with data directories and peers, opened in this process as `raftchart serve` opens them. */
+
 import { onTestFinished } from 'vitest';
 import { readForcedCluster } from '../../runtime/node/forced-cluster/forced-cluster-file.ts';
 import type { OpenNodeOptions } from '../../runtime/node/open-node.ts';
+import { systemEnvironment } from '../../runtime/node/system-environment.ts';
 import { ApiServer } from '../../runtime/server/api/api-server.ts';
 import { replaceKeyOfFormerCluster } from '../../runtime/server/api/etcd/auth/signing-key.ts';
 import { raftBackend } from '../../runtime/server/raft-backend.ts';
@@ -17,7 +19,7 @@ export async function openServer(cluster: OpenedNodes, id = 'n1', options: Parti
   const node = await cluster.open(id, { stateMachine: machine, ...versions, ...options });
   const dataDir = cluster.directoryOf(id);
   const backend = { ...raftBackend(node, machine, 'opened nodes'), dataDir };
-  await replaceKeyOfFormerCluster(node, backend, readForcedCluster(dataDir)?.name);
+  await replaceKeyOfFormerCluster(node, backend, readForcedCluster(systemEnvironment.files, dataDir)?.name);
   const api = await ApiServer.start({ node: backend, host: '127.0.0.1', port: 0, onFailure: () => {} });
   const stop = () => api.close(0).then(() => node.stop());
   onTestFinished(stop);

@@ -3,6 +3,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { type Endpoint, hostAndPort } from '../../runtime/node/endpoint.ts';
 import { settleIdentity } from '../../runtime/node/identity-file.ts';
 import { openNode } from '../../runtime/node/open-node.ts';
+import { systemEnvironment } from '../../runtime/node/system-environment.ts';
 import { encodeMembers } from '../../runtime/server/api/peers/peer-queries.ts';
 import { membershipOf } from '../../runtime/server/command-line/serve/membership.ts';
 import type { ServeSettings } from '../../runtime/server/command-line/settings/serve-settings.ts';
@@ -15,7 +16,7 @@ it.each([
   ['n2', [expect.stringContaining('has the data of n1, but --name is n2')]],
 ])('the directory of n1 is used with --name %s', async (name, warnings) => {
   const dataDir = newDirectory();
-  settleIdentity(dataDir, { id: 'n1', initialVoters: ['n1', 'n2'] });
+  settleIdentity(systemEnvironment.files, dataDir, { id: 'n1', initialVoters: ['n1', 'n2'] });
   const lines: string[] = [];
   const log = pino({ level: 'warn' }, { write: (line: string) => void lines.push(line) });
   const ownAddress = { host: '127.0.0.1', port: 1 };

@@ -6,6 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { BackupReader, type Section, writeBackup } from '../../runtime/node/backup/backup-file.ts';
 import { chooseSections } from '../../runtime/node/backup/choose-sections.ts';
 import { checkFiles } from '../../runtime/node/backup/restore-table.ts';
+import { systemEnvironment } from '../../runtime/node/system-environment.ts';
 import { defaultRequestLimits } from '../../runtime/raft/requests/request-limits.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import { rowKey } from '../../runtime/tables/shard-state.ts';
@@ -23,7 +24,7 @@ function section(
 }
 
 function keysIn(path: string): Promise<readonly string[]> {
-  return BackupReader.using([path], async (readers) => {
+  return BackupReader.using(systemEnvironment, [path], async (readers) => {
     const keys: string[] = [];
     for (const each of (await checkFiles(readers, {})).flatMap(({ sections }) => sections))
       for await (const { rows } of each.file.rowsOf(each)) keys.push(...rows.map(({ key }) => key));
@@ -33,7 +34,7 @@ function keysIn(path: string): Promise<readonly string[]> {
 
 async function written(directory: string): Promise<string> {
   const path = join(directory, 'backup');
-  await writeBackup(path, header, async (writer) => {
+  await writeBackup(systemEnvironment, path, header, async (writer) => {
     await writer.addRows(Array.from({ length: 50 }, (_, at) => row(`discarded ${at}`)));
     writer.discardSection();
     await writer.addRows([row('a'), row('b')]);
@@ -52,7 +53,7 @@ describe('a backup file', () => {
     const value = Buffer.alloc(40_000);
     const rows = Array.from({ length: 500 }, (_, at) => ({ ...row(String(at)), value }));
 
-    await writeBackup(path, header, async (writer) => {
+    await writeBackup(systemEnvironment, path, header, async (writer) => {
       await writer.addRows(rows);
       await writer.endSection(section('', null));
     });
@@ -64,7 +65,7 @@ describe('a backup file', () => {
     const path = join(newDirectory(), 'backup');
     const large = { ...row('k'.repeat(1024)), value: Buffer.alloc(defaultRequestLimits.maxRequestBytes) };
 
-    await writeBackup(path, header, async (writer) => {
+    await writeBackup(systemEnvironment, path, header, async (writer) => {
       await writer.addRows([large]);
       await writer.endSection(section('', null));
     });
@@ -90,7 +91,9 @@ describe('a backup file', () => {
     const directory = newDirectory();
     const path = await written(directory);
 
-    await expect(writeBackup(path, header, () => Promise.reject(new Error('lost')))).rejects.toThrow('lost');
+    await expect(
+      writeBackup(systemEnvironment, path, header, () => Promise.reject(new Error('lost'))),
+    ).rejects.toThrow('lost');
 
     expect([readdirSync(directory), await keysIn(path)]).toEqual([['backup'], ['a', 'b']]);
   });

@@ -2,6 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { systemClock } from '../../runtime/node/system-clock.ts';
+import { systemEnvironment } from '../../runtime/node/system-environment.ts';
 import { sendPeerQuery } from '../../runtime/node/transport/peer-query.ts';
 import { TcpTransport } from '../../runtime/node/transport/tcp-transport.ts';
 import type { NodeId } from '../../spec/vocabulary.ts';
@@ -14,6 +15,7 @@ const events = { onMessage: () => undefined, onReachable: () => undefined };
 function queryAt(address: string, clusterId: string): Promise<Uint8Array> {
   const [host = '', port] = address.split(':');
   return sendPeerQuery(Uint8Array.of(7), {
+    environment: systemEnvironment,
     address: { host, port: Number(port) },
     clusterId,
     timeoutMs: HUNG_MS,

@@ -2,6 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { settleIdentity } from '../../runtime/node/identity-file.ts';
+import { systemEnvironment } from '../../runtime/node/system-environment.ts';
 import type { TransportProblem } from '../../runtime/node/transport/transport-problem.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { eventually } from './eventually.ts';
@@ -28,7 +29,10 @@ it('each server reports both lists, and what to do (§6)', async () => {
 it('a restored server and one that was not restored both advise a restore, not a new directory', async () => {
   const cluster = await OpenedNodes.prepare(['n1', 'n2']);
   const snapshot = `snapshot-${'ab'.repeat(16)}-rekeyed`;
-  settleIdentity(cluster.directoryOf('n1'), { id: 'n1', initialVoters: ['n1', 'n2', snapshot] });
+  settleIdentity(systemEnvironment.files, cluster.directoryOf('n1'), {
+    id: 'n1',
+    initialVoters: ['n1', 'n2', snapshot],
+  });
   const texts: Record<string, string> = {};
 
   for (const id of ['n1', 'n2']) {

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { DiskDescription } from '../../generated/disk-vocabulary.ts';
 import type { LogIndex, Term } from '../../generated/vocabulary.ts';
 import { DiskFile } from '../../runtime/node/disks/disk-file.ts';
+import { systemEnvironment } from '../../runtime/node/system-environment.ts';
 import { DiskMemory } from '../../runtime/raft/storage/disk-memory.ts';
 import { simpleConfiguration } from '../../spec/rules/membership.ts';
 import { MemoryDisk } from './memory-disk.ts';
@@ -86,8 +87,8 @@ describe('a remembered disk', () => {
 describe('the identity file of a directory', () => {
   it('records each start, and keeps its disk id', () => {
     const files = new MemoryDisk('/data');
-    const first = new DiskFile(files, '/data').noteStart();
-    const second = new DiskFile(files, '/data').noteStart();
+    const first = new DiskFile({ ...systemEnvironment, files: files }, '/data').noteStart();
+    const second = new DiskFile({ ...systemEnvironment, files: files }, '/data').noteStart();
 
     expect(second?.diskId).toBe(first?.diskId);
     expect(second?.starts).toEqual([first?.starts[0], expect.any(String)]);
@@ -96,23 +97,30 @@ describe('the identity file of a directory', () => {
 
   it('keeps the latest 500 starts', () => {
     const files = new MemoryDisk('/data');
-    for (let start = 0; start < 501; start += 1) new DiskFile(files, '/data').noteStart();
+    for (let start = 0; start < 501; start += 1)
+      new DiskFile({ ...systemEnvironment, files: files }, '/data').noteStart();
 
-    expect(new DiskFile(files, '/data').noteStart()).toMatchObject({ startCount: 502 });
-    expect(new DiskFile(files, '/data').noteStart()?.starts).toHaveLength(500);
+    expect(new DiskFile({ ...systemEnvironment, files: files }, '/data').noteStart()).toMatchObject({
+      startCount: 502,
+    });
+    expect(new DiskFile({ ...systemEnvironment, files: files }, '/data').noteStart()?.starts).toHaveLength(
+      500,
+    );
   });
 
   it('does not prevent a start on a full disk', () => {
     const files = new MemoryDisk('/data');
-    const before = new DiskFile(files, '/data').noteStart();
+    const before = new DiskFile({ ...systemEnvironment, files: files }, '/data').noteStart();
     files.capacityBytes = 0;
 
-    expect(new DiskFile(files, '/data').noteStart()).toEqual(before);
+    expect(new DiskFile({ ...systemEnvironment, files: files }, '/data').noteStart()).toEqual(before);
   });
 
   it.each(['', '{}', 'null', '{"diskId":1}'])('is rejected if it contains %j', (text) => {
     const files = new MemoryDisk('/data', new Map([['disks.json', Buffer.from(text)]]));
 
-    expect(() => new DiskFile(files, '/data').noteStart()).toThrow(/disks\.json.*delete the file/s);
+    expect(() => new DiskFile({ ...systemEnvironment, files: files }, '/data').noteStart()).toThrow(
+      /disks\.json.*delete the file/s,
+    );
   });
 });

@@ -1,15 +1,25 @@
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it } from 'vitest';
+import { systemEnvironment } from '../../runtime/node/system-environment.ts';
 import { MemoryFileSystem } from '../../tools/check/fuzz/memory-file-system.ts';
 import { entry, saving, vote, voting } from './entries.ts';
 import { imageIn, storageIn } from './storage-directory.ts';
 
+const withClock = (nowMs: () => number) => ({
+  ...systemEnvironment,
+  clock: { ...systemEnvironment.clock, nowMs },
+});
+
 it('small batches are written in the background while the disk is slow, so that the event loop is not blocked', async () => {
   const memory = new MemoryFileSystem('/data');
-  let flushMs = 20;
+  let [nowMs, flushMs] = [0, 20];
   memory.beforeCall = (call) => {
-    if (call === 'flush') for (const endMs = performance.now() + flushMs; performance.now() < endMs; );
+    if (call === 'flush') nowMs += flushMs;
   };
-  const storage = storageIn('/data', { files: memory, segmentBytes: 1 << 20 });
+  const storage = storageIn('/data', {
+    environment: withClock(() => nowMs),
+    files: memory,
+    segmentBytes: 1 << 20,
+  });
   await storage.open();
   await storage.write(voting(vote(1, null), [entry(1, 1)]));
   let last = 2;
@@ -31,9 +41,11 @@ it('small batches are written in the background while the disk is slow, so that 
 it('only the fsync of a large batch runs in the background, until writes become slow', async () => {
   const memory = new MemoryFileSystem('/data');
   let [nowMs, writeMs, backgroundWrites] = [0, 0, 0];
-  const now = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
-  onTestFinished(() => now.mockRestore());
-  const storage = storageIn('/data', { files: memory, segmentBytes: 1 << 20 });
+  const storage = storageIn('/data', {
+    environment: withClock(() => nowMs),
+    files: memory,
+    segmentBytes: 1 << 20,
+  });
   await storage.open();
   const large = (index: number) => entry(index, 1, new Uint8Array(10_000));
   await storage.write(voting(vote(1, null), [entry(1, 1)]));

@@ -14,6 +14,7 @@ import {
 import { readIdentity, settleIdentity } from '../../runtime/node/identity-file.ts';
 import { nodeFileSystem } from '../../runtime/node/storage/file-system.ts';
 import { systemClock } from '../../runtime/node/system-clock.ts';
+import { systemEnvironment } from '../../runtime/node/system-environment.ts';
 import { zlibChecksum } from '../../runtime/node/transport/zlib-checksum.ts';
 import { absentMachine } from '../../runtime/raft/absent-machine.ts';
 import { type EntryCodec, sealedEntryCodec } from '../../runtime/raft/storage/entry-codec.ts';
@@ -183,13 +184,16 @@ it('the JSON files preserve arbitrary names and the largest numbers', async () =
   const forced = { name: 'forced', formerMembers: awkwardIds, phase: 'begun' } as const;
   const disk = { diskId: 'd', start: 's', startCount: most, currentTerm: most, heldIndex: most };
   const others = Object.fromEntries(awkwardIds.map((id) => [id, disk as never]));
-  const disks = new DiskFile(nodeFileSystem, directory);
+  const disks = new DiskFile({ ...systemEnvironment, files: nodeFileSystem }, directory);
 
-  settleIdentity(directory, identity);
-  writeForcedCluster(directory, forced);
+  settleIdentity(systemEnvironment.files, directory, identity);
+  writeForcedCluster(systemEnvironment.files, directory, forced);
   await disks.write({ diskId: 'own', startCount: 500, starts: Array(500).fill('start'), others });
 
-  expect([readIdentity(directory), readForcedCluster(directory)]).toEqual([identity, forced]);
+  expect([
+    readIdentity(systemEnvironment.files, directory),
+    readForcedCluster(systemEnvironment.files, directory),
+  ]).toEqual([identity, forced]);
   expect(Object.entries(disks.noteStart()?.others ?? {})).toEqual(Object.entries(others));
 });
 

@@ -5,6 +5,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { clusterIdOf } from '../../runtime/node/cluster-id.ts';
 import { addressOf } from '../../runtime/node/endpoint.ts';
 import { openNode } from '../../runtime/node/open-node.ts';
+import { systemEnvironment } from '../../runtime/node/system-environment.ts';
 import type { OpenedNode } from '../../runtime/node/thread/opened-node.ts';
 import { sendPeerQuery } from '../../runtime/node/transport/peer-query.ts';
 import { StorageLockedError } from '../../runtime/raft/storage/storage-errors.ts';
@@ -115,6 +116,7 @@ describe('a node in a thread', () => {
     await cluster.open('n1', { onPeerQuery: async (query) => query.toReversed() });
 
     const answer = await sendPeerQuery(bytesOf('abc'), {
+      environment: systemEnvironment,
       address: addressOf('n1', cluster.peers.n1 as string),
       clusterId: clusterIdOf('hosted nodes'),
       timeoutMs: 60_000,

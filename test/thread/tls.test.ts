@@ -3,6 +3,7 @@
 import { expect, it } from 'vitest';
 import { clusterIdOf } from '../../runtime/node/cluster-id.ts';
 import { addressOf } from '../../runtime/node/endpoint.ts';
+import { systemEnvironment } from '../../runtime/node/system-environment.ts';
 import { TlsCredentials } from '../../runtime/node/tls/credentials.ts';
 import { sendPeerQuery } from '../../runtime/node/transport/peer-query.ts';
 import { InvalidOptionsError } from '../../runtime/raft/errors.ts';
@@ -26,6 +27,7 @@ it('nodes in threads accept commands over TLS connections, and reject other conn
   const address = addressOf('n1', cluster.peers.n1 as string);
   const query = (credentials: TlsCredentials | null) =>
     sendPeerQuery(Uint8Array.of(7), {
+      environment: systemEnvironment,
       address,
       clusterId: clusterIdOf('hosted nodes'),
       timeoutMs: 30_000,

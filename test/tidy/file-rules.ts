@@ -30,6 +30,42 @@ const purity: FileRule = ({ path, text }) => {
     : [`${found[0]}: time, randomness and Node enter as events and leave as effects`];
 };
 
+/** The real machine itself, and what works only there: TLS, threads, traces, metrics and offline tools. */
+const outsideEnvironment = new RegExp(
+  `^runtime/(actors/environment|node/(${[
+    'system-.*|(tls|thread|trace|metrics)/.*|testing/running-clock|transport/host-lookup',
+    'storage/(file-system|disk-syncs|lock/.*|read-directory|shared-log/read-group)',
+    'backup/(save-tables|replay-replica)|read-text-.*|value-files|open-files|space-limits|packed-files',
+  ].join('|')}))\\.ts$`,
+);
+
+/** These choose the real machine for a public function or class, and pass it on. */
+const choosesEnvironment = new RegExp(
+  `/(${['open-node|open-host|connect|actors|restore-backup|test-cluster', 'file-storage|tcp-transport'].join(
+    '|',
+  )})\\.ts$`,
+);
+
+const machineModule =
+  /^import (?!type )(.*) from 'node:(?:fs|net|dns|timers|os|child_process|perf_hooks)\b/gm;
+/** The default id of a client has the host name, which affects nothing. */
+const harmlessImports = /\btype \w+|\bisIP\w*|\bhostname\b|\W/g;
+const randomImport = /^import .*\brandom[A-Z].* from 'node:crypto'/m;
+const machineTime =
+  /\b(?:performance|set(?:Timeout|Interval|Immediate))\b|Date\.now|new Date\(\)|\.timeout\(/;
+const machineName =
+  /\b(?:nodeFileSystem|DirectoryLock)\b|system-clock|Math\.random|process\.(?:hrtime|nextTick)/;
+
+const oneEnvironment: FileRule = ({ path, text }) => {
+  if (!/^runtime\/(node|actors)\/.*\.ts$/.test(path) || outsideEnvironment.test(path)) return [];
+  const chosen = choosesEnvironment.test(path) ? null : /\bsystem\w*Environment\b/.exec(withoutStrings(text));
+  const code = withoutComments(text);
+  const imported = [...text.matchAll(machineModule)].find(([, names]) => names?.replace(harmlessImports, ''));
+  const found =
+    imported ?? randomImport.exec(text) ?? machineTime.exec(code) ?? machineName.exec(code) ?? chosen;
+  return found === null ? [] : [`${found[0]}: use the Environment, or the simulator cannot run this`];
+};
+
 const longest = 700;
 
 const size: FileRule = ({ path, text }) => {
@@ -123,6 +159,7 @@ const rules = [
   anyBundle,
   anyRealm,
   purity,
+  oneEnvironment,
   size,
   lineWidth,
   fileName,

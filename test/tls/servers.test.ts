@@ -1,6 +1,7 @@
 /** Servers that connect to each other with TLS. */
 
 import { describe, expect, it } from 'vitest';
+import { systemEnvironment } from '../../runtime/node/system-environment.ts';
 import { TlsCredentials } from '../../runtime/node/tls/credentials.ts';
 import { sendPeerQuery } from '../../runtime/node/transport/peer-query.ts';
 import { openPeerQueryPort } from '../../runtime/node/transport/peer-query-port.ts';
@@ -75,9 +76,19 @@ describe('a peer query to a TLS server', () => {
       clusterId: 'test',
       onPeerQuery: async (query: Uint8Array) => query,
     };
-    const close = await openPeerQueryPort({ ...options, tls: credentials() });
+    const close = await openPeerQueryPort({
+      network: systemEnvironment.network,
+      ...options,
+      tls: credentials(),
+    });
     try {
-      return await sendPeerQuery(Uint8Array.of(7), { address, clusterId: 'test', timeoutMs: HUNG_MS, tls });
+      return await sendPeerQuery(Uint8Array.of(7), {
+        environment: systemEnvironment,
+        address,
+        clusterId: 'test',
+        timeoutMs: HUNG_MS,
+        tls,
+      });
     } finally {
       await close();
     }

@@ -2,6 +2,7 @@
 
 import type { LookupAddress } from 'node:dns';
 import { describe, expect, it } from 'vitest';
+import { systemEnvironment } from '../../runtime/node/system-environment.ts';
 import { HostLookup } from '../../runtime/node/transport/host-lookup.ts';
 import { sendPeerQuery } from '../../runtime/node/transport/peer-query.ts';
 import { Listener, n1, n2 } from './messages.ts';
@@ -100,6 +101,11 @@ describe('a peer that is known by name', () => {
 
 it('a failed peer query names the address and the reason', async () => {
   const address = { host: 'localhost', port: 1 };
-  const answer = sendPeerQuery(new Uint8Array(1), { address, clusterId: 'test', timeoutMs: 10_000 });
+  const answer = sendPeerQuery(new Uint8Array(1), {
+    environment: systemEnvironment,
+    address,
+    clusterId: 'test',
+    timeoutMs: 10_000,
+  });
   await expect(answer).rejects.toThrow(/Cannot query the server at localhost:1: connect ECONNREFUSED/);
 });

@@ -1,6 +1,7 @@
 /** Queries on the peer port, which non-members may also send. */
 
 import { describe, expect, it } from 'vitest';
+import { systemEnvironment } from '../../runtime/node/system-environment.ts';
 import { encodeQueryFrame, sendPeerQuery } from '../../runtime/node/transport/peer-query.ts';
 import { openPeerQueryPort } from '../../runtime/node/transport/peer-query-port.ts';
 import type { PeerAddress } from '../../runtime/node/transport/tcp-transport-options.ts';
@@ -15,7 +16,7 @@ const portWith = async (options: Partial<ServerOptions> = {}) =>
 
 const bytes = (text: string) => new TextEncoder().encode(text);
 const ask = (address: PeerAddress, clusterId = 'test') =>
-  sendPeerQuery(bytes('who?'), { address, clusterId, timeoutMs: HUNG_MS });
+  sendPeerQuery(bytes('who?'), { environment: systemEnvironment, address, clusterId, timeoutMs: HUNG_MS });
 const echo = async (query: Uint8Array) => bytes(`${new TextDecoder().decode(query)} you!`);
 
 describe('a peer query', () => {
@@ -43,7 +44,12 @@ describe('a peer query', () => {
   });
 
   it('is rejected, naming the limit, if it is too large for the server', async () => {
-    const options = { address: await portWith({ onPeerQuery: echo }), clusterId: 'test', timeoutMs: HUNG_MS };
+    const options = {
+      environment: systemEnvironment,
+      address: await portWith({ onPeerQuery: echo }),
+      clusterId: 'test',
+      timeoutMs: HUNG_MS,
+    };
 
     await expect(sendPeerQuery(new Uint8Array(2 ** 14), options)).rejects.toThrow('the limit is 16384');
   });
@@ -82,7 +88,12 @@ describe('a peer query', () => {
 
   it('is served by a server that has not joined yet and serves nothing else', async () => {
     const address = { host: LOOPBACK, port: await freePortRun(1) };
-    const close = await openPeerQueryPort({ listen: address, clusterId: 'test', onPeerQuery: echo });
+    const close = await openPeerQueryPort({
+      network: systemEnvironment.network,
+      listen: address,
+      clusterId: 'test',
+      onPeerQuery: echo,
+    });
 
     expect(await sendBytes(address, bytes('\x02\0\0\0hi'))).toHaveLength(0);
     expect(await ask(address)).toEqual(bytes('who? you!'));

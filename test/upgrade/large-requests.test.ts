@@ -7,6 +7,7 @@ import { createClient } from '@connectrpc/connect';
 import { createGrpcTransport } from '@connectrpc/connect-node';
 import { expect, it } from 'vitest';
 import { settleIdentity } from '../../runtime/node/identity-file.ts';
+import { systemEnvironment } from '../../runtime/node/system-environment.ts';
 import { KV, Maintenance, Watch } from '../../runtime/server/api/protocol/rpc_pb.ts';
 import { WITH_LARGE_TXNS } from '../../runtime/store/command-version.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
@@ -65,7 +66,7 @@ it.each([2, 10_000])(
 it('large requests end the time for a rollback, unless an operator holds the upgrade', async () => {
   const cluster = await ProcessCluster.prepare(['n1']);
   // A directory that has an identity is not new, so it stays at the first versions for a day.
-  settleIdentity(cluster.dataDirOf('n1'), { id: 'n1', initialVoters: ['n1'] });
+  settleIdentity(systemEnvironment.files, cluster.dataDirOf('n1'), { id: 'n1', initialVoters: ['n1'] });
   const url = cluster.endpointOf('n1');
   const versions = async () => (await fetch(`${url}/upgrade`)).json();
   await cluster.launch('n1', 'new', ['n1'], RAISED).listening();

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { settleIdentity } from '../../runtime/node/identity-file.ts';
+import { systemEnvironment } from '../../runtime/node/system-environment.ts';
 import { ApiServer } from '../../runtime/server/api/api-server.ts';
 import { raftBackend } from '../../runtime/server/raft-backend.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
@@ -71,7 +72,7 @@ it('raftchart upgrade shows the version, puts the next one on hold, and raises i
 
 it('raftchart upgrade shows and raises the cluster version of a cluster that an earlier build has founded', async () => {
   const cluster = await OpenedNodes.prepare(['n1']);
-  settleIdentity(cluster.directoryOf('n1'), { id: 'n1', initialVoters: ['n1'] });
+  settleIdentity(systemEnvironment.files, cluster.directoryOf('n1'), { id: 'n1', initialVoters: ['n1'] });
   const endpoint = await serve(cluster);
 
   expect(await run('--endpoints', endpoint)).toContain(

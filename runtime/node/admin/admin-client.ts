@@ -1,6 +1,5 @@
 /** Sends an operator's command to the client ports of a cluster, until a member takes it. */
 
-import { setTimeout as pause } from 'node:timers/promises';
 import {
   NoLeaderError,
   NotLeaderError,
@@ -19,13 +18,15 @@ import {
   type OpenConnection,
   PROTOCOL_VERSION,
 } from '../clients/protocol.ts';
+import { type ClientEnvironment, repeat } from '../environment.ts';
 import { fromJson, toJson } from '../json.ts';
-import { systemClock } from '../system-clock.ts';
 import { receivedError, type SentError } from '../thread/sent-errors.ts';
 import { OFFSET_BYTES } from './admin-calls.ts';
 import type { AdminOutput, AdminRequest } from './admin-commands.ts';
 
-export type AdminOptions = Pick<ConnectOptions, 'endpoints' | 'secret' | 'tls'>;
+export type AdminOptions = Pick<ConnectOptions, 'endpoints' | 'secret' | 'tls'> & {
+  readonly environment: ClientEnvironment;
+};
 
 /** How long to look for a member that takes the command. It outlasts an election. */
 const SEARCH_MS = 5000;
@@ -49,7 +50,9 @@ export async function askCluster<Result>(
   output: Partial<AdminOutput> = {},
   searchMs = SEARCH_MS,
 ): Promise<Result> {
-  const { endpoints, dialler } = diallersOf(options);
+  const { clock, network } = options.environment;
+  const pause = () => new Promise<void>((resolve) => clock.startTimer(RETRY_MS, resolve));
+  const { endpoints, dialler } = diallersOf(network, options);
   const problems = new Map<string, Error>();
   let cluster: string | undefined;
   const onGreeting = (greeting: Greeting) => {
@@ -60,25 +63,20 @@ export async function askCluster<Result>(
       if (open !== undefined) endpoints.set(address, open);
     }
   };
-  for (let endMs: number | undefined; ; await pause(RETRY_MS)) {
+  for (let endMs: number | undefined; ; await pause()) {
     // The iteration also visits the addresses that are learned meanwhile.
     for (const [endpoint, open] of endpoints)
       try {
-        return (await askMember(
-          new AdminConnection(open, options.secret),
-          request,
-          output,
-          onGreeting,
-        )) as Result;
+        return (await askMember(new AdminConnection(open, options), request, output, onGreeting)) as Result;
       } catch (cause) {
         if (!isPassedOver(cause)) throw cause;
         problems.set(endpoint, cause);
         // Behind a load balancer, such addresses would use up the time in which it leads to the leader.
         if (cause instanceof PassedOver && !options.endpoints.includes(endpoint)) endpoints.delete(endpoint);
       }
-    endMs ??= performance.now() + searchMs;
+    endMs ??= clock.nowMs() + searchMs;
     const failure = failureOf(request, problems);
-    if (failure instanceof AccessDeniedError || performance.now() >= endMs) throw failure;
+    if (failure instanceof AccessDeniedError || clock.nowMs() >= endMs) throw failure;
   }
 }
 
@@ -150,10 +148,10 @@ class AdminConnection {
   /** Null unless `next` waits. */
   #wake: (() => void) | null = null;
 
-  constructor(open: OpenConnection, secret: string | undefined) {
+  constructor(open: OpenConnection, { secret, environment: { clock } }: AdminOptions) {
     const hello: Hello = { protocol: PROTOCOL_VERSION, secret, credential: '', isAdmin: true };
-    const pings = setInterval(() => this.#ping(), PING_MS);
-    this.stream = new FrameStream(open, systemClock, {
+    const stopPings = repeat(clock, PING_MS, () => this.#ping());
+    this.stream = new FrameStream(open, clock, {
       onOpen: () => this.stream.send('hello', NO_CALL, toJson(hello)),
       onData: () => {
         this.#silentPings = 0;
@@ -164,7 +162,7 @@ class AdminConnection {
         this.#wake?.();
       },
       onClose: (reason) => {
-        clearInterval(pings);
+        stopPings();
         this.#closing = reason;
         this.#wake?.();
       },

@@ -11,6 +11,7 @@ import { HostTables } from '../../tables/host-tables.ts';
 import { streamBackup } from '../backup/back-up.ts';
 import type { BackupSink } from '../backup/backup-file.ts';
 import { addressOf } from '../endpoint.ts';
+import { repeat } from '../environment.ts';
 import { type AdminTarget, adminStatus } from './admin-status.ts';
 import { collectionsOf, type EntriesRequest, type Entry, sendEntries } from './stored-keys.ts';
 
@@ -122,12 +123,12 @@ async function retire(host: RaftHost, id: string, { signal, progress }: AdminOut
   // It would stop before it could report the end.
   if (id === host.id) throw new NotLeaderError('it is the host that retires');
   const tables = await HostTables.of(host);
-  const timer = setInterval(() => {
+  const stopReports = repeat(host.clock, PROGRESS_INTERVAL_MS, () => {
     const shards = [...tables.directory.tables.values()].flatMap(({ parts }) => parts);
     progress(
       `Retiring ${id}: ${shards.filter(({ members }) => members.includes(id)).length} replicas are left`,
     );
-  }, PROGRESS_INTERVAL_MS);
+  });
   try {
     await retireHost(host, id, { signal });
     return { isRetired: true };
@@ -135,6 +136,6 @@ async function retire(host: RaftHost, id: string, { signal, progress }: AdminOut
     if (cause === signal.reason) return { isRetired: false };
     throw cause;
   } finally {
-    clearInterval(timer);
+    stopReports();
   }
 }

@@ -15,7 +15,7 @@ import { kindOf } from '../../raft/value-kinds.ts';
 import type { ByteString } from '../../store/byte-string.ts';
 import { Table } from '../../tables/table.ts';
 import { ShardScan, type TableAccess } from '../../tables/table-scan.ts';
-import { systemClock } from '../system-clock.ts';
+import { environmentOf } from '../system-environment.ts';
 import { type BackupWriter, headerOf, writeBackup } from './backup-file.ts';
 
 export interface BackupProgress {
@@ -70,8 +70,9 @@ export async function backUpTable<Value>(
   if (typeof file !== 'string' || file === '')
     throw invalidArgument(`Cannot write a backup to ${formatValue(file)}. Pass the path of a file.`);
   const { access, name } = table;
-  return await writeBackup(file, headerOf(name, access.record()), (writer) =>
-    new Backup(access, writer, systemClock, options).run(),
+  const environment = environmentOf(table.host);
+  return await writeBackup(environment, file, headerOf(name, access.record()), (writer) =>
+    new Backup(access, writer, environment.clock, options).run(),
   );
 }
 

@@ -11,6 +11,7 @@ import { HostTables } from '../../tables/host-tables.ts';
 import { Table } from '../../tables/table.ts';
 import { fromJson } from '../json.ts';
 import { kindOfMachine } from '../machine-file.ts';
+import { environmentOf } from '../system-environment.ts';
 import { copyTable } from './back-up-table.ts';
 import { type BackupContents, labelOf, saveBackup } from './backup-contents.ts';
 import { type BackupSink, BackupWriter, headerOf } from './backup-file.ts';
@@ -58,7 +59,7 @@ export async function backUp(
   if (typeof file !== 'string' || file === '')
     throw invalidArgument(`Cannot write a backup to ${formatValue(file)}. Pass the path of a file.`);
   if (source instanceof RaftNode || source instanceof RaftHost)
-    return await saveBackup(file, (sink) => streamBackup(source, sink, options));
+    return await saveBackup(environmentOf(source), file, (sink) => streamBackup(source, sink, options));
   const inThread: Partial<NodeInThread> = Object(source);
   if (inThread.backUpInThread !== undefined) return await inThread.backUpInThread(file, options);
   throw invalidArgument(
@@ -67,12 +68,9 @@ export async function backUp(
 }
 
 /** Like `backUp`, but passes the bytes of the file to `sink`. */
-export async function streamBackup(
-  source: RaftNode | RaftHost,
-  sink: BackupSink,
-  options: BackUpOptions & { readonly createdMs?: number },
-) {
-  const { signal, onProgress, allowMissing, createdMs = Date.now() } = options;
+export async function streamBackup(source: RaftNode | RaftHost, sink: BackupSink, options: BackUpOptions) {
+  const { signal, onProgress, allowMissing } = options;
+  const createdMs = environmentOf(source).clock.unixMs();
   const { groups, tables, missing } =
     source instanceof RaftHost
       ? await dataOf(source)

@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto';
 import { SHARED_GROUP } from '../../groups/raft-host.ts';
 import { formatValue } from '../../raft/format-value.ts';
 import { invalidArgument } from '../../raft/option-checks.ts';
+import type { Environment } from '../environment.ts';
 import {
   BackupFileError,
   BackupReader,
@@ -38,8 +39,12 @@ export function labelOf(header: ItemName): string {
 }
 
 /** Reads the files completely. Rejects with BackupFileError, or InvalidOptionsError if they do not match. */
-export function checkBackup(files: readonly string[], options: RestoreOptions = {}): Promise<BackupContents> {
-  return BackupReader.using(files, async (readers) => {
+export function checkBackup(
+  environment: Environment,
+  files: readonly string[],
+  options: RestoreOptions = {},
+): Promise<BackupContents> {
+  return BackupReader.using(environment, files, async (readers) => {
     const { createdMs, items, missing } = await readBackup(readers, options);
     return { createdMs, items, missing };
   });
@@ -50,13 +55,16 @@ export function checkBackup(files: readonly string[], options: RestoreOptions = 
  * directories form a new cluster, whose nightly backup must not replace the only copy of the old data.
  */
 export function saveBackup(
+  environment: Environment,
   path: string,
   fill: (sink: BackupSink) => Promise<unknown>,
   options: RestoreOptions = {},
 ) {
   const indexOf = (file: string) =>
-    BackupReader.using([file], async ([reader]) => await reader?.sharedIndex()).catch(() => undefined);
-  return replaceBackup(path, async (sink, written): Promise<BackupContents> => {
+    BackupReader.using(environment, [file], async ([reader]) => await reader?.sharedIndex()).catch(
+      () => undefined,
+    );
+  return replaceBackup(environment, path, async (sink, written): Promise<BackupContents> => {
     const before = await indexOf(path);
     await fill(sink);
     const after = await indexOf(written);
@@ -65,7 +73,7 @@ export function saveBackup(
         `Cannot replace the backup ${path}: it is from log index ${before}, and this cluster is only at ${after}. ` +
           'If the cluster has lost its data, restore that file. Otherwise delete it, or name another.',
       );
-    return await checkBackup([written], options);
+    return await checkBackup(environment, [written], options);
   });
 }
 

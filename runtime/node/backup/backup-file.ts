@@ -1,7 +1,5 @@
 /** Writes and reads backup files. README.md describes the format. */
 
-import { randomBytes } from 'node:crypto';
-import { open, rename, rm, stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { SHARED_GROUP } from '../../groups/raft-host.ts';
@@ -13,7 +11,7 @@ import type { ByteString } from '../../store/byte-string.ts';
 import { ByteWriter } from '../../store/byte-writer.ts';
 import { shardKeyOfRow } from '../../tables/shard-state.ts';
 import { copiesOfTable, type ShardRange, type TableRecord } from '../../tables/table-record.ts';
-import { nodeFileSystem } from '../storage/file-system.ts';
+import type { BackupFile, Environment } from '../environment.ts';
 
 /** A backup file cannot be written or read, or is damaged. */
 export class BackupFileError extends RaftError {
@@ -126,6 +124,7 @@ export type BackupSink = (bytes: Uint8Array, offset: number) => Promise<void>;
  * it is durable, so a crash or an error never leaves a partial backup under that name.
  */
 export async function replaceBackup<Result>(
+  { files, backupFiles, randomBytes }: Environment,
   path: string,
   fill: (sink: BackupSink, temporary: string) => Promise<Result>,
 ): Promise<Result> {
@@ -134,7 +133,7 @@ export async function replaceBackup<Result>(
     const message = `Cannot write the backup ${path}: ${messageOf(cause)}. Correct that, or name another file.`;
     throw new BackupFileError(message, { cause });
   };
-  const file = await open(temporary, 'wx', 0o600).catch(failed);
+  const file = await backupFiles.open(temporary, 'wx', 0o600).catch(failed);
   let end = 0;
   const write: BackupSink = async (bytes, offset) => {
     if (offset < end) await file.truncate(offset);
@@ -145,22 +144,23 @@ export async function replaceBackup<Result>(
   try {
     const result = await fill((bytes, offset) => write(bytes, offset).catch(failed), temporary);
     await file.datasync().catch(failed);
-    await rename(temporary, path).catch(failed);
-    await nodeFileSystem.flushDirectory(dirname(resolve(path))).catch(failed);
+    await backupFiles.rename(temporary, path).catch(failed);
+    await files.flushDirectory(dirname(resolve(path))).catch(failed);
     return result;
   } finally {
     await file.close();
-    await rm(temporary, { force: true });
+    await backupFiles.rm(temporary, { force: true });
   }
 }
 
 /** Like `replaceBackup`, with a writer that has written the header. */
 export function writeBackup<Result>(
+  environment: Environment,
   path: string,
   header: Header,
   fill: (writer: BackupWriter) => Promise<Result>,
 ): Promise<Result> {
-  return replaceBackup(path, async (sink) => {
+  return replaceBackup(environment, path, async (sink) => {
     const writer = new BackupWriter(sink);
     await writer.begin(header);
     const result = await fill(writer);
@@ -252,18 +252,13 @@ interface Frame {
   readonly next: number;
 }
 
-/** The subset of Node's FileHandle that a reader uses. */
-export interface ReadableFile {
-  read(bytes: Buffer, at: number, length: number, offset: number): Promise<{ readonly bytesRead: number }>;
-}
-
 /** All methods reject with BackupFileError. */
 export class BackupReader {
   readonly path: string;
   readonly size: number;
-  readonly #file: ReadableFile;
+  readonly #file: Pick<BackupFile, 'read'>;
 
-  constructor(path: string, file: ReadableFile, size: number) {
+  constructor(path: string, file: Pick<BackupFile, 'read'>, size: number) {
     this.path = path;
     this.size = size;
     this.#file = file;
@@ -271,16 +266,20 @@ export class BackupReader {
 
   /** Opens the files for as long as `use` runs. */
   static async using<Result>(
+    environment: Environment,
     paths: readonly string[],
     use: (readers: readonly BackupReader[]) => Promise<Result>,
   ): Promise<Result> {
     const [path, ...rest] = paths;
     if (path === undefined) return await use([]);
     const failed = (cause: unknown) => unreadable(path, cause);
-    const { size } = await stat(path).catch(failed);
-    const file = await open(path, 'r').catch(failed);
-    const reader = new BackupReader(path, file, size);
-    return await BackupReader.using(rest, (others) => use([reader, ...others])).finally(() => file.close());
+    const file = await environment.backupFiles.open(path, 'r').catch(failed);
+    try {
+      const reader = new BackupReader(path, file, (await file.stat().catch(failed)).size);
+      return await BackupReader.using(environment, rest, (others) => use([reader, ...others]));
+    } finally {
+      await file.close();
+    }
   }
 
   /** Reads the whole file and checks every frame. Calls `onRead` with the offset after each. */

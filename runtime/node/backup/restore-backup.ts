@@ -3,16 +3,15 @@
  * from it, with the members, addresses and certificates of the program's own options.
  */
 
-import { constants, createReadStream, createWriteStream, existsSync, readdirSync } from 'node:fs';
-import { rename, rm } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { pipeline } from 'node:stream/promises';
 import { formatValue } from '../../raft/format-value.ts';
 import { validateSignal } from '../../raft/leadership/job-arguments.ts';
 import { invalidArgument, type TypesOf, validateOptions } from '../../raft/option-checks.ts';
 import { messageOf } from '../../raft/value-kinds.ts';
+import type { Environment } from '../environment.ts';
 import { readIdentity } from '../identity-file.ts';
-import { makeDirectory, nodeFileSystem, openDataFile, VOTE_FILE } from '../storage/file-system.ts';
+import { VOTE_FILE, writeAll } from '../storage/file-system.ts';
+import { systemEnvironment } from '../system-environment.ts';
 import { type Backup, type BackupContents, checkBackup, readBackup } from './backup-contents.ts';
 import { BackupFileError, BackupReader } from './backup-file.ts';
 import type { RestoreOptions } from './restore-table.ts';
@@ -29,6 +28,7 @@ const restoreOptions: TypesOf<RestoreBackupOptions> = {
 const STAGED = 'restore';
 const UNFINISHED = 'restore.unfinished';
 const USED = 'restore.used';
+const COPIED_BYTES = 1024 * 1024;
 
 /**
  * Checks the backup, and copies it into `dataDir`. Do that for every member, with the same files, and then
@@ -37,10 +37,19 @@ const USED = 'restore.used';
  * Rejects with BackupFileError if a file is damaged or cannot be copied, and with InvalidOptionsError if
  * `dataDir` has data or the files are incomplete. See docs/library/backup.md.
  */
-export async function restoreBackup(
+export function restoreBackup(
   files: string | readonly string[],
   dataDir: string,
   options: RestoreBackupOptions = {},
+): Promise<BackupContents> {
+  return restoreBackupIn(systemEnvironment, files, dataDir, options);
+}
+
+export async function restoreBackupIn(
+  environment: Environment,
+  files: string | readonly string[],
+  dataDir: string,
+  options: RestoreBackupOptions,
 ): Promise<BackupContents> {
   validateOptions('restoreBackup', options, restoreOptions);
   validateSignal('restoreBackup', options.signal);
@@ -50,44 +59,57 @@ export async function restoreBackup(
       `Cannot restore ${formatValue(files)} into ${formatValue(dataDir)}. Pass the paths of the backup and of ` +
         'the data directory.',
     );
-  const contents = await checkBackup(paths, options);
+  const contents = await checkBackup(environment, paths, options);
   if (contents.missing.length > 0 && options.allowMissing !== true)
     throw invalidArgument(
       `Cannot restore everything: the backup lacks ${contents.missing.join(', ')}. Add the files of other ` +
         'hosts, or set allowMissing (--allow-missing) to restore the rest.',
     );
-  if (
-    existsSync(join(dataDir, VOTE_FILE)) ||
-    existsSync(join(dataDir, STAGED)) ||
-    readIdentity(dataDir) !== null
-  )
+  const isUsed = [VOTE_FILE, STAGED].some((name) => environment.files.exists(join(dataDir, name)));
+  if (isUsed || readIdentity(environment.files, dataDir) !== null)
     throw invalidArgument(
       `Cannot restore into ${dataDir}: it has the data of a member, or another backup. Stop the member and ` +
         'move the directory away, or name a new one.',
     );
-  await copyInto(dataDir, paths).catch((cause: unknown) => {
+  await copyInto(environment, dataDir, paths).catch((cause: unknown) => {
     const message = `Cannot copy the backup into ${dataDir}: ${messageOf(cause)}. Correct that, and try again.`;
     throw new BackupFileError(message, { cause });
   });
   return contents;
 }
 
-async function copyInto(dataDir: string, paths: readonly string[]): Promise<void> {
+async function copyInto(environment: Environment, dataDir: string, paths: readonly string[]): Promise<void> {
+  const { files, backupFiles } = environment;
   const directory = join(dataDir, UNFINISHED);
-  await rm(directory, { recursive: true, force: true });
-  makeDirectory(directory);
-  for (const [at, path] of paths.entries()) {
-    const fd = openDataFile(join(directory, `${at}.backup`), constants.O_WRONLY);
-    await pipeline(createReadStream(path), createWriteStream('', { fd, flush: true }));
+  await backupFiles.rm(directory, { recursive: true, force: true });
+  files.makeDirectory(directory);
+  for (const [at, path] of paths.entries())
+    await copyFile(environment, path, join(directory, `${at}.backup`));
+  await files.flushDirectory(directory);
+  await backupFiles.rename(directory, join(dataDir, STAGED));
+  for (const each of [dataDir, dirname(resolve(dataDir))]) await files.flushDirectory(each);
+}
+
+async function copyFile({ files, backupFiles }: Environment, from: string, to: string): Promise<void> {
+  const source = await backupFiles.open(from, 'r');
+  const bytes = Buffer.allocUnsafe(COPIED_BYTES);
+  let file: number | undefined;
+  try {
+    file = files.open(to, 'create');
+    for (let position = 0, count = 1; count > 0; position += count) {
+      count = (await source.read(bytes, 0, bytes.length, position)).bytesRead;
+      await writeAll(files, { file, bytes, from: 0, to: count, position });
+    }
+    await files.flush(file);
+  } finally {
+    if (file !== undefined) files.close(file);
+    await source.close();
   }
-  await nodeFileSystem.flushDirectory(directory);
-  await rename(directory, join(dataDir, STAGED));
-  for (const each of [dataDir, dirname(resolve(dataDir))]) await nodeFileSystem.flushDirectory(each);
 }
 
 /** Throws InvalidOptionsError after an interrupted `restoreBackup`: a start would create an empty cluster. */
-export function hasStagedBackup(dataDir: string): boolean {
-  if (!existsSync(join(dataDir, UNFINISHED))) return existsSync(join(dataDir, STAGED));
+export function hasStagedBackup({ files }: Environment, dataDir: string): boolean {
+  if (!files.exists(join(dataDir, UNFINISHED))) return files.exists(join(dataDir, STAGED));
   throw invalidArgument(
     `Cannot start in ${dataDir}: a restore into it has not finished. Wait for it, or restore the backup again.`,
   );
@@ -95,6 +117,7 @@ export function hasStagedBackup(dataDir: string): boolean {
 
 /** Passes the staged backup to `restore`, and deletes it once that has succeeded. A crash repeats both. */
 export async function useStagedBackup(
+  environment: Environment,
   { dataDir, joinExisting }: { readonly dataDir: string; readonly joinExisting?: boolean },
   restore: (backup: Backup) => Promise<void>,
 ): Promise<void> {
@@ -104,10 +127,11 @@ export async function useStagedBackup(
       `Cannot join a cluster with ${dataDir}: it has a backup, which starts a new one. Omit joinExisting, or ` +
         'use an empty directory.',
     );
-  const files = readdirSync(directory).map((name) => join(directory, name));
-  await BackupReader.using(files, async (readers) => restore(await readBackup(readers, {})));
+  const { files, backupFiles } = environment;
+  const paths = files.list(directory).map((name) => join(directory, name));
+  await BackupReader.using(environment, paths, async (readers) => restore(await readBackup(readers, {})));
   // A crash must not leave only some of the files under the name that a start looks for.
-  await rename(directory, join(dataDir, USED));
-  await nodeFileSystem.flushDirectory(dataDir);
-  await rm(join(dataDir, USED), { recursive: true });
+  await backupFiles.rename(directory, join(dataDir, USED));
+  await files.flushDirectory(dataDir);
+  await backupFiles.rm(join(dataDir, USED), { recursive: true });
 }

@@ -14,16 +14,16 @@ import { useStagedBackup } from './restore-backup.ts';
 import { checkFitsNode, initialVotersOf, restoreGroup } from './start-restored.ts';
 
 export function restoreNode(options: ForcedClusterOptions & { readonly stateMachine?: StateMachine }) {
-  const { id, dataDir, clusterToken, peers } = options;
-  return useStagedBackup(options, async (backup) => {
+  const { environment, id, dataDir, clusterToken, peers } = options;
+  return useStagedBackup(environment, options, async (backup) => {
     checkFitsNode(backup, options.stateMachine ?? undefined);
     const codec = sealedEntryCodec(createPeerCodec(zlibChecksum));
     const clusterId = clusterIdOf(clusterToken);
-    const storage = new FileStorage({ directory: dataDir, clusterId, nodeId: id, codec });
+    const storage = new FileStorage({ environment, directory: dataDir, clusterId, nodeId: id, codec });
     const { snapshot } = await storage.open();
     try {
-      const member = { id, peers, nowMs: Date.now() };
-      settleIdentity(dataDir, { id, initialVoters: initialVotersOf(backup, member) });
+      const member = { id, peers, nowMs: environment.clock.unixMs() };
+      settleIdentity(environment.files, dataDir, { id, initialVoters: initialVotersOf(backup, member) });
       storage.raiseClusterVersion(LATEST_CLUSTER_VERSION);
       if (snapshot === null) await restoreGroup(storage, SHARED_GROUP, backup, member);
     } finally {

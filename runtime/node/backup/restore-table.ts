@@ -1,6 +1,5 @@
 /** Creates a table from a backup, or from the files that were saved from the hosts of a lost cluster. */
 
-import { randomUUID } from 'node:crypto';
 import { TABLE_VERSION } from '../../groups/host-versions.ts';
 import { RaftHost } from '../../groups/raft-host.ts';
 import { OutcomeUnknownError } from '../../raft/errors.ts';
@@ -16,6 +15,7 @@ import { HostTables } from '../../tables/host-tables.ts';
 import { Table } from '../../tables/table.ts';
 import { checkTableName } from '../../tables/table-data.ts';
 import { includes, type ShardRange, type TableRecord } from '../../tables/table-record.ts';
+import { environmentOf } from '../system-environment.ts';
 import {
   type BackupHeader,
   BackupReader,
@@ -79,7 +79,7 @@ export async function restoreTable(
   options: RestoreOptions = {},
 ): Promise<RestoreResult> {
   validateArguments(host, name, files, options);
-  return await BackupReader.using(files, async (readers) => {
+  return await BackupReader.using(environmentOf(host), files, async (readers) => {
     const items = await checkFiles(readers, options);
     // The backup of a whole cluster has all tables under their names.
     const isWhole = items.some(({ header }) => 'member' in header);
@@ -185,7 +185,7 @@ export async function fillTable(
   const { splitBy, keepTogether, partBytes } = header;
   const copies = options.copies ?? header.copies;
   const tableOptions = { splitBy, partBytes, copies, ...(keepTogether === null ? {} : { keepTogether }) };
-  const layout = { restoring: randomUUID(), starts: ranges.map(({ start }) => start) };
+  const layout = { restoring: environmentOf(host).randomUUID(), starts: ranges.map(({ start }) => start) };
   const isOurs = (record: TableRecord | undefined) => record?.restoring === layout.restoring;
   /** Set once the table is full, and only its publication is left. */
   let filled: { readonly keys: number; readonly firstVersion: number | undefined } | undefined;

@@ -29,6 +29,7 @@ import { withoutSizeLimit } from '../storage/shared-log/log-size.ts';
 import { hasGroups } from '../storage/shared-log/read-group.ts';
 import { SharedLog } from '../storage/shared-log/shared-log.ts';
 import { systemClock } from '../system-clock.ts';
+import { systemEnvironment } from '../system-environment.ts';
 import { zlibChecksum } from '../transport/zlib-checksum.ts';
 import { labelOf } from './backup-contents.ts';
 import { type BackupWriter, headerOf, type Section, writeBackup } from './backup-file.ts';
@@ -116,12 +117,17 @@ async function saveGroups(host: StoppedHost, tables: readonly SavedTable[]): Pro
     ...tables.flatMap(({ name }) => (name === null ? [] : [{ name }])),
   ];
   const file = join(host.outputDir, `${fileNameOf(member)}.backup`);
-  await writeBackup(file, { member, cluster, createdMs: Date.now(), missing }, async (writer) => {
-    for (const [group, { term, index, voters, snapshot }] of replicas) {
-      await writer.beginItem({ group, term, index, voters, machine: kindOfMachine(undefined) });
-      await writer.addSnapshot(snapshot());
-    }
-  });
+  await writeBackup(
+    systemEnvironment,
+    file,
+    { member, cluster, createdMs: Date.now(), missing },
+    async (writer) => {
+      for (const [group, { term, index, voters, snapshot }] of replicas) {
+        await writer.beginItem({ group, term, index, voters, machine: kindOfMachine(undefined) });
+        await writer.addSnapshot(snapshot());
+      }
+    },
+  );
   return { file, items: [...replicas.keys()].map((group) => labelOf({ group })), skipped };
 }
 
@@ -153,8 +159,11 @@ async function saveTable(host: StoppedHost, name: string, record: TableRecord): 
   const origin = JSON.stringify([cluster, name, record.firstVersion ?? 0]);
   const file = join(host.outputDir, `${fileNameOf(name)}.${fileNameOf(nodeId)}.table`);
   const shards = activeShards(record).map(({ id }) => id);
-  const counts = await writeBackup(file, { ...headerOf(name, record), origin, cluster, shards }, (writer) =>
-    saveShards(host, writer, { label: name, shards, migrations: record.underWay }),
+  const counts = await writeBackup(
+    systemEnvironment,
+    file,
+    { ...headerOf(name, record), origin, cluster, shards },
+    (writer) => saveShards(host, writer, { label: name, shards, migrations: record.underWay }),
   );
   return { name, file, ...counts, shards: record.parts.length };
 }
@@ -165,7 +174,7 @@ async function saveWithoutDirectory(host: StoppedHost): Promise<SavedTable> {
   const file = join(host.outputDir, `${fileNameOf(nodeId)}.shards`);
   const groups = [...host.log.groups.keys()].filter((name) => name.startsWith(SHARD_GROUP_PREFIX));
   const shards = groups.map((name) => Number(name.slice(SHARD_GROUP_PREFIX.length)));
-  const counts = await writeBackup(file, { cluster }, (writer) =>
+  const counts = await writeBackup(systemEnvironment, file, { cluster }, (writer) =>
     saveShards(host, writer, { label: 'unknown table', shards, migrations: [] }),
   );
   return { name: null, file, ...counts, shards: shards.length };

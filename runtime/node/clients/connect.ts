@@ -1,6 +1,5 @@
 /** Connects a client to the client ports of a cluster, over TCP or TLS. */
 
-import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
 import { formatValue } from '../../raft/format-value.ts';
 import { invalidArgument, type TypesOf, validateOptions } from '../../raft/option-checks.ts';
@@ -8,7 +7,8 @@ import { MAX_TIMER_MS } from '../../raft/option-ranges.ts';
 import { defaultRequestLimits } from '../../raft/requests/request-limits.ts';
 import { isName, MAX_NAME_BYTES } from '../../shared/store-keys.ts';
 import { addressIn, addressOf, isThisMachine } from '../endpoint.ts';
-import { systemClock } from '../system-clock.ts';
+import type { ClientEnvironment, Network } from '../environment.ts';
+import { systemClientEnvironment } from '../system-client-environment.ts';
 import { readTrustedAuthority } from '../tls/certificate-files.ts';
 import { TlsCredentials } from '../tls/credentials.ts';
 import { type SelfSignedTls, type TlsFiles, type TlsOptions, tlsOptions } from '../tls/tls-options.ts';
@@ -49,6 +49,10 @@ const LOOKUP_TIMEOUT_MS = 2000;
  * InvalidOptionsError if an option is invalid. See docs/library/clients.md.
  */
 export function connect(options: ConnectOptions): RaftClient {
+  return connectIn(systemClientEnvironment, options);
+}
+
+export function connectIn(environment: ClientEnvironment, options: ConnectOptions): RaftClient {
   validateOptions('connect', options, connectOptions);
   const { secret, requestTimeoutMs = defaultRequestLimits.requestTimeoutMs } = options;
   const id = options.id ?? `${hostname()}:${process.pid}`;
@@ -57,22 +61,26 @@ export function connect(options: ConnectOptions): RaftClient {
     throw invalidArgument(
       `Cannot use ${formatValue(id)} as the id of a client: it must be a well-formed string of 1 to ${MAX_NAME_BYTES} bytes.`,
     );
-  const system = { clock: systemClock, random: Math.random, credential: randomUUID() };
-  return new RaftClient({ ...system, id, ...diallersOf(options), secret, requestTimeoutMs });
+  const { clock, random, network } = environment;
+  const system = { clock, random, credential: environment.randomUUID() };
+  return new RaftClient({ ...system, id, ...diallersOf(network, options), secret, requestTimeoutMs });
 }
 
 /** How to dial each endpoint, and an address that a member has named. Throws InvalidOptionsError. */
-export function diallersOf(options: ConnectOptions) {
+export function diallersOf(network: Network, options: ConnectOptions) {
   const tls = credentialsOf(options.tls ?? null);
   const endpoints = new Map(
-    endpointsIn(options).map((endpoint) => [endpoint, dialler(addressOf('a member', endpoint), tls)]),
+    endpointsIn(options).map((endpoint) => [
+      endpoint,
+      dialler(network, addressOf('a member', endpoint), tls),
+    ]),
   );
   const isLocal = options.endpoints.some((endpoint) => isThisMachine(addressOf('a member', endpoint).host));
   // A learned address is verified like an endpoint: the member's certificate must be valid for its host.
   const learned = (text: string) => {
     const address = addressIn(text);
     // The loopback address of a remote member would lead to some other program on this machine.
-    return address && (isLocal || !isThisMachine(address.host)) ? dialler(address, tls) : undefined;
+    return address && (isLocal || !isThisMachine(address.host)) ? dialler(network, address, tls) : undefined;
   };
   return { endpoints, dialler: learned };
 }
@@ -110,10 +118,11 @@ function credentialsOf(tls: NonNullable<ConnectOptions['tls']> | null): DialCred
   };
 }
 
-function dialler(address: PeerAddress, tls: DialCredentials | null): OpenConnection {
+function dialler(network: Network, address: PeerAddress, tls: DialCredentials | null): OpenConnection {
   let attempts = 0;
   return (events) => {
     const socket = dial(address, {
+      network,
       tls,
       timeoutMs: LOOKUP_TIMEOUT_MS,
       // A name with several addresses, such as that of a Kubernetes service, leads to each of them in turn.

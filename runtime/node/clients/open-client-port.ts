@@ -1,7 +1,7 @@
 /** The option `clients` of a member: listens for clients on a TCP port, with or without TLS. */
 
 import { once } from 'node:events';
-import { createServer, isIP, type Server, type Socket } from 'node:net';
+import { isIP, type Server, type Socket } from 'node:net';
 import type { RaftHost } from '../../groups/raft-host.ts';
 import { invalidArgument, type TypesOf, withDefaults } from '../../raft/option-checks.ts';
 import { TransportFailedError } from '../../raft/transport/transport.ts';
@@ -10,7 +10,7 @@ import type { RaftNode } from '../../shared/raft-node.ts';
 import { REJECTIONS } from '../default-callbacks.ts';
 import { addressIn, addressOf, hostAndPort, isThisMachine } from '../endpoint.ts';
 import { openFiles } from '../open-files.ts';
-import { backgroundClock } from '../system-clock.ts';
+import { environmentOf } from '../system-environment.ts';
 import { TlsCredentials } from '../tls/credentials.ts';
 import { TlsAcceptor } from '../tls/tls-acceptor.ts';
 import { isSelfSigned, type TlsOptions, tlsOptions } from '../tls/tls-options.ts';
@@ -113,6 +113,7 @@ export class ClientListener {
   /** `owner` is what the application has opened. Rejects with TransportFailedError. */
   async listen(owner: RaftNode | RaftHost, member: Member): Promise<void> {
     const { secrets, maxConnections = DEFAULT_MAX_CONNECTIONS, limitsPerClient, admin } = this.#options;
+    const { backgroundClock, network } = environmentOf(owner);
     const limits = withDefaults(defaultClientLimits, limitsPerClient);
     const settings = { clock: backgroundClock, secrets: secrets ?? null, maxConnections, limits };
     const addresses = new MemberAddresses(member.node, (peerAddress) => this.#advertised(peerAddress));
@@ -122,7 +123,7 @@ export class ClientListener {
       addresses,
       admin: admin == null ? undefined : { ...admin, member: owner, rejections: this.#rejections },
     });
-    const server = createServer({ noDelay: true }, (socket) => this.#accept(port, socket));
+    const server = network.createServer((socket) => this.#accept(port, socket));
     this.#port = port;
     this.#server = server;
     clientPorts.set(owner, () => port.status);

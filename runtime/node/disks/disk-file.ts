@@ -4,11 +4,11 @@
  * file, so peers can detect a stale copy.
  */
 
-import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import type { DiskDescription, RememberedDisk } from '../../../generated/disk-vocabulary.ts';
 import { isFullDisk, StorageFailedError } from '../../raft/storage/storage-errors.ts';
 import { messageOf } from '../../raft/value-kinds.ts';
+import type { Environment } from '../environment.ts';
 import { type FileSystem, isMissing } from '../storage/file-system.ts';
 import { replaceFile, replaceFileSync } from '../storage/replace-file.ts';
 import { isRememberedDisk } from './disk-messages.ts';
@@ -27,9 +27,14 @@ const KEPT_STARTS = 500;
 
 export class DiskFile {
   readonly #files: FileSystem;
+  readonly #randomName: () => string;
   readonly #path: string;
 
-  constructor(files: FileSystem, dataDir: string) {
+  constructor(
+    { files, randomBytes }: Pick<Environment, 'randomBytes'> & { files: FileSystem },
+    dataDir: string,
+  ) {
+    this.#randomName = () => randomBytes(9).toString('base64url');
     this.#files = files;
     this.#path = join(dataDir, FILE_NAME);
   }
@@ -43,9 +48,9 @@ export class DiskFile {
     try {
       const before = this.#read();
       const content: DiskFileContent = {
-        diskId: before?.diskId ?? randomName(),
+        diskId: before?.diskId ?? this.#randomName(),
         startCount: (before?.startCount ?? 0) + 1,
-        starts: [...(before?.starts ?? []), randomName()].slice(-KEPT_STARTS),
+        starts: [...(before?.starts ?? []), this.#randomName()].slice(-KEPT_STARTS),
         others: before?.others ?? {},
       };
       try {
@@ -86,7 +91,6 @@ export class DiskFile {
 }
 
 const textOf = (content: DiskFileContent) => `${JSON.stringify(content)}\n`;
-const randomName = () => randomBytes(9).toString('base64url');
 
 function isContent(value: unknown): value is DiskFileContent {
   if (typeof value !== 'object' || value === null) return false;

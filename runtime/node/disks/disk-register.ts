@@ -10,7 +10,7 @@ import type { NodeStatus } from '../../raft/node-status.ts';
 import { DiskMemory } from '../../raft/storage/disk-memory.ts';
 import { lossDescriptions } from '../../raft/storage/loss-descriptions.ts';
 import { LostDataError } from '../../raft/storage/storage-errors.ts';
-import { nodeFileSystem } from '../storage/file-system.ts';
+import type { Environment } from '../environment.ts';
 import type { PeerScreening, SendPeerQuery } from '../transport/tcp-transport-options.ts';
 import type { TransportProblem } from '../transport/transport-problem.ts';
 import { DiskFile, type DiskFileContent } from './disk-file.ts';
@@ -20,6 +20,7 @@ import { decodeDiskQuery, decodeDiskResponse, encodeJson } from './disk-messages
 const REPORT_MS = 5000;
 
 export interface DiskRegisterOptions {
+  readonly environment: Environment;
   readonly id: NodeId;
   readonly dataDir: string;
   readonly onProblem?: (problem: TransportProblem) => void;
@@ -57,7 +58,7 @@ export class DiskRegister implements PeerScreening {
 
   constructor(options: DiskRegisterOptions) {
     this.#options = options;
-    this.#file = new DiskFile(nodeFileSystem, options.dataDir);
+    this.#file = new DiskFile(options.environment, options.dataDir);
   }
 
   /** Call this at each start, once the directory is locked. Throws StorageFailedError. */
@@ -98,7 +99,7 @@ export class DiskRegister implements PeerScreening {
 
   async reportProgress(peer: NodeId, send: SendPeerQuery): Promise<void> {
     const last = this.#reported.get(peer);
-    const isEarly = last !== undefined && performance.now() - last.atMs < REPORT_MS;
+    const isEarly = last !== undefined && this.#nowMs - last.atMs < REPORT_MS;
     if (this.#own === null || isEarly || last?.heldIndex === this.#status?.lastApplied) return;
     // If this report fails, the next one covers it.
     await this.#describe(peer, send, false).catch(() => null);
@@ -110,7 +111,7 @@ export class DiskRegister implements PeerScreening {
     const { from, disk, isIntroduction } = decoded;
     const loss = this.#memory.checkAndRecord(from, disk, this.#status);
     if (!isIntroduction) {
-      if (performance.now() - this.#savedAtMs > REPORT_MS) void this.#save();
+      if (this.#nowMs - this.#savedAtMs > REPORT_MS) void this.#save();
       return encodeJson({ loss: null });
     }
     // Persist the description before responding. After the response the peer may vote and acknowledge
@@ -136,6 +137,10 @@ export class DiskRegister implements PeerScreening {
     if (this.#memory.noticeLost(peer, this.#status)) void this.#save();
   }
 
+  get #nowMs(): number {
+    return this.#options.environment.clock.nowMs();
+  }
+
   get #status(): RegisteredProgress | null {
     try {
       return this.#node?.status() ?? null;
@@ -158,7 +163,7 @@ export class DiskRegister implements PeerScreening {
       heldIndex,
     };
     const { id: from } = this.#options;
-    this.#reported.set(peer, { heldIndex, atMs: performance.now() });
+    this.#reported.set(peer, { heldIndex, atMs: this.#nowMs });
     return await send(encodeJson({ ask: 'rememberDisk', from, disk, isIntroduction }));
   }
 
@@ -177,7 +182,7 @@ export class DiskRegister implements PeerScreening {
    * information is kept only in memory.
    */
   #save(): Promise<void> {
-    this.#savedAtMs = performance.now();
+    this.#savedAtMs = this.#nowMs;
     this.#saving = this.#saving.then(async () => {
       if (this.#own === null) return;
       const content = { ...this.#own, others: this.#memory.content };

@@ -3,8 +3,6 @@
  * A crash leaves either the old cluster, or a record from which the next start completes the change.
  */
 
-import { randomBytes } from 'node:crypto';
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { createPeerCodec } from '../../../generated/messages/peer-codec.ts';
 import {
@@ -21,6 +19,7 @@ import { sealedEntryCodec } from '../../raft/storage/entry-codec.ts';
 import { isFullDisk } from '../../raft/storage/storage-errors.ts';
 import { clusterIdOf } from '../cluster-id.ts';
 import { addressIn } from '../endpoint.ts';
+import type { Environment } from '../environment.ts';
 import { FileStorage } from '../storage/file-storage.ts';
 import { VOTE_FILE } from '../storage/vote-file.ts';
 import { TlsCredentials } from '../tls/credentials.ts';
@@ -30,6 +29,7 @@ import { zlibChecksum } from '../transport/zlib-checksum.ts';
 import { type ForcedClusterRecord, readForcedCluster, writeForcedCluster } from './forced-cluster-file.ts';
 
 export interface ForcedClusterOptions {
+  readonly environment: Environment;
   readonly id: string;
   readonly dataDir: string;
   readonly clusterToken: string;
@@ -49,16 +49,17 @@ export function settleForcedCluster(
   options: ForcedClusterOptions,
 ): ForcedClusterRecord | null | Promise<ForcedClusterRecord> {
   const isRequested = options.forceNewCluster === true;
-  const known = readForcedCluster(options.dataDir);
+  const known = readForcedCluster(options.environment.files, options.dataDir);
   const isUnchanged = known === null ? !isRequested : known.phase === phaseAfterStart(isRequested);
   return isUnchanged ? known : changeDirectory(options);
 }
 
 async function changeDirectory(options: ForcedClusterOptions): Promise<ForcedClusterRecord> {
-  const { id, dataDir, clusterToken } = options;
-  if (!existsSync(join(dataDir, VOTE_FILE))) throw noData(options);
+  const { environment, id, dataDir, clusterToken } = options;
+  if (!environment.files.exists(join(dataDir, VOTE_FILE))) throw noData(options);
   const codec = sealedEntryCodec(createPeerCodec(zlibChecksum));
   const storage = new FileStorage({
+    environment,
     directory: dataDir,
     clusterId: clusterIdOf(clusterToken),
     nodeId: id,
@@ -80,20 +81,21 @@ async function settle(
   options: ForcedClusterOptions,
 ): Promise<ForcedClusterRecord> {
   const { id, dataDir, peers } = options;
+  const { files } = options.environment;
   const isRequested = options.forceNewCluster === true;
-  const known = readForcedCluster(dataDir);
+  const known = readForcedCluster(files, dataDir);
   const begins = known === null || (known.phase === 'settled' && isRequested);
   const record = begins ? await newRecord(disk, known, options) : known;
   // Write the record before changing the log. If a crash left the new configuration without the record,
   // nothing would make this server reject the former members.
-  if (begins) writeForcedCluster(dataDir, record);
+  if (begins) writeForcedCluster(files, dataDir, record);
   if (record.phase === 'begun') {
     const { termAndVote, entry } = forcedCluster(disk, peers[id] ?? '');
     await storage.write({ termAndVote, logStart: null, entries: [[entry]] });
   }
   const completed = { ...record, phase: phaseAfterStart(isRequested) } as const;
   try {
-    writeForcedCluster(dataDir, completed);
+    writeForcedCluster(files, dataDir, completed);
   } catch (thrown) {
     // A full disk need not prevent this start. Only the transition to `settled` is lost, and the next start
     // without the option records it.
@@ -107,10 +109,11 @@ async function newRecord(
   known: ForcedClusterRecord | null,
   options: ForcedClusterOptions,
 ): Promise<ForcedClusterRecord> {
-  const { id, clusterToken, peers, tls } = options;
+  const { environment, id, clusterToken, peers, tls } = options;
   const configuration = savedConfigurations(disk).at(-1);
   if (configuration === undefined) throw noData(options);
   const live = await liveQuorum({
+    environment,
     id: disk.id,
     configuration,
     peers,
@@ -119,7 +122,7 @@ async function newRecord(
   });
   if (live.length > 0) throw majorityRuns(id, live);
   return {
-    name: `forced-${randomBytes(8).toString('hex')}`,
+    name: `forced-${environment.randomBytes(8).toString('hex')}`,
     formerMembers: [...new Set([...(known?.formerMembers ?? []), ...formerMembers(disk)])].sort(),
     phase: 'begun',
   };
@@ -148,6 +151,7 @@ export const HAS_BEGUN = '{"ask":"hasBegun"}';
 const QUERY_TIMEOUT_MS = 2000;
 
 interface Search {
+  readonly environment: Environment;
   readonly id: NodeId;
   readonly configuration: Configuration;
   /** Addresses by server, in addition to those in the configuration. */
@@ -178,11 +182,12 @@ async function liveQuorum(search: Search): Promise<readonly NodeId[]> {
  * Whether a server of this cluster responds at the address. One that is still waiting to bootstrap with an
  * empty directory does not count, because it cannot help to elect a leader.
  */
-async function isAlive(text: string, { clusterId, tls }: Search): Promise<boolean> {
+async function isAlive(text: string, { environment, clusterId, tls }: Search): Promise<boolean> {
   const address = addressIn(text);
   if (address === undefined) return false;
   try {
     const response = await sendPeerQuery(Buffer.from(HAS_BEGUN), {
+      environment,
       address,
       clusterId,
       timeoutMs: QUERY_TIMEOUT_MS,

@@ -6,7 +6,7 @@
 import { join } from 'node:path';
 import { StorageFailedError } from '../../raft/storage/storage-errors.ts';
 import { codeOf, messageOf } from '../../raft/value-kinds.ts';
-import { nodeFileSystem as files, isMissing } from '../storage/file-system.ts';
+import { type FileSystem, isMissing } from '../storage/file-system.ts';
 import { replaceFileSync } from '../storage/replace-file.ts';
 
 /**
@@ -31,7 +31,7 @@ export interface ForcedClusterRecord {
 const FILE_NAME = 'forced-cluster.json';
 
 /** Null if no new cluster was ever forced in this directory. Throws StorageFailedError. */
-export function readForcedCluster(dataDir: string): ForcedClusterRecord | null {
+export function readForcedCluster(files: FileSystem, dataDir: string): ForcedClusterRecord | null {
   const path = join(dataDir, FILE_NAME);
   try {
     const content: unknown = JSON.parse(files.readAll(path).toString('utf8'));
@@ -45,7 +45,7 @@ export function readForcedCluster(dataDir: string): ForcedClusterRecord | null {
 }
 
 /** The caller must hold the directory lock. Throws StorageFailedError. */
-export function writeForcedCluster(dataDir: string, record: ForcedClusterRecord): void {
+export function writeForcedCluster(files: FileSystem, dataDir: string, record: ForcedClusterRecord): void {
   const path = join(dataDir, FILE_NAME);
   try {
     replaceFileSync(files, path, `${JSON.stringify(record)}\n`);

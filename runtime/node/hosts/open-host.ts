@@ -4,6 +4,7 @@ import { createPeerCodec } from '../../../generated/messages/peer-codec.ts';
 import { type LogIndex, type NodeId, simpleConfiguration, type Term } from '../../../generated/vocabulary.ts';
 import { LabelledCodec } from '../../groups/group-messages.ts';
 import { HostClock } from '../../groups/host-clock.ts';
+import type { HostStorage } from '../../groups/host-storage.ts';
 import { HostTransport } from '../../groups/host-transport.ts';
 import { RaftHost, type RaftHostDependencies, SHARED_GROUP } from '../../groups/raft-host.ts';
 import type { NodeStoppedError } from '../../raft/errors.ts';
@@ -25,13 +26,12 @@ import { ClusterVersion, LATEST_CLUSTER_VERSION, WITH_TYPED_MACHINES } from '../
 import { progressOnStderr, warnOfFailure, warnOfProblem } from '../default-callbacks.ts';
 import { DiskRegister, type RegisteredProgress } from '../disks/disk-register.ts';
 import { addressOf } from '../endpoint.ts';
+import type { Environment } from '../environment.ts';
 import { readIdentity, settleIdentity } from '../identity-file.ts';
-import { checkDataDir, type OpenNodeOptions, peersOf } from '../open-node.ts';
-import { timedFileSystem } from '../storage/disk-syncs.ts';
-import { nodeFileSystem } from '../storage/file-system.ts';
+import { checkDataDir, type OpenNodeOptions, peersOf, transportIn } from '../open-node.ts';
 import type { StorageIdentity } from '../storage/log/segment-header.ts';
 import { SharedLog } from '../storage/shared-log/shared-log.ts';
-import { backgroundClock, systemClock } from '../system-clock.ts';
+import { environmentOf, environments, systemEnvironment } from '../system-environment.ts';
 import { tlsOptions } from '../tls/tls-options.ts';
 import { TcpTransport } from '../transport/tcp-transport.ts';
 import { zlibChecksum } from '../transport/zlib-checksum.ts';
@@ -117,16 +117,27 @@ export const optionsOfHosts = new WeakMap<RaftHost, Pick<OpenHostOptions, 'clust
  * Opens the shared log in `dataDir` and listens for other hosts. Rejects with the same errors as `openNode`.
  * See docs/library/groups.md.
  */
-export async function openHost(options: OpenHostOptions): Promise<RaftHost> {
+export function openHost(options: OpenHostOptions): Promise<RaftHost> {
+  return openHostIn(systemEnvironment, options);
+}
+
+export async function openHostIn(environment: Environment, options: OpenHostOptions): Promise<RaftHost> {
   validateOptions('openHost', options, openHostOptions);
+  checkDataDir(options.dataDir);
+  const host = await assemble(environment, options);
+  optionsOfHosts.set(host, { clusterToken: options.clusterToken, dataDir: options.dataDir });
+  return host;
+}
+
+async function assemble(environment: Environment, options: OpenHostOptions): Promise<RaftHost> {
   const { id, dataDir, joinExisting = false } = options;
-  checkDataDir(dataDir);
+  const { backgroundClock, random, probes } = environment;
   const clusterId = clusterIdOf(`${clusterIdOf(options.clusterToken)}${CLUSTER_SUFFIX}`);
   const onProblem = guardedCallback('onProblem', options.onProblem ?? warnOfProblem);
   const clients = options.clients == null ? null : new ClientListener(options.clients, onProblem);
-  const clock = new HostClock(systemClock);
-  const common = { clock, random: Math.random, onProblem };
-  const register = new DiskRegister({ id: id as NodeId, dataDir, onProblem });
+  const clock = new HostClock(environment.clock);
+  const common = { clock, random, onProblem };
+  const register = new DiskRegister({ environment, id: id as NodeId, dataDir, onProblem });
   const clusterVersion = new ClusterVersion(WITH_TYPED_MACHINES);
   const onRemoved = () => host.stopWith(new HostRemovedError(id));
   const reached = new Set<NodeId>();
@@ -134,15 +145,19 @@ export async function openHost(options: OpenHostOptions): Promise<RaftHost> {
     reached.add(peer);
     if (isFounder) versions.followBuilds();
   };
-  const linking = { common, clusterId, register, clusterVersion, onRemoved, onReached };
+  const linking = { environment, common, clusterId, register, clusterVersion, onRemoved, onReached };
   const transport = createTransport(options, linking);
-  const isFounder = !joinExisting && readIdentity(dataDir) === null;
-  const { log, storage } = createStorage(dataDir, { clusterId, nodeId: id }, clock, register);
+  const isFounder = !joinExisting && readIdentity(environment.files, dataDir) === null;
+  const { log, storage } = createStorage(
+    { environment, dataDir, register },
+    { clusterId, nodeId: id },
+    clock,
+  );
   const versions = new NegotiatedVersions(options, transport, {
     delayMs: options.machineVersionDelayMs ?? 0,
     clusterVersion,
     clock: backgroundClock,
-    file: new VersionFile(dataDir, isFounder, register),
+    file: new VersionFile(environment, dataDir, isFounder, register),
     hasNeverRun: (peer) => isFounder && !reached.has(peer),
     hasReplayed: () => isFounder || (optionsOfHosts.has(host) && host.hasReplayedCommands),
   });
@@ -157,6 +172,7 @@ export async function openHost(options: OpenHostOptions): Promise<RaftHost> {
     transport,
     versions,
     checksum: zlibChecksum,
+    probe: probes?.group,
     storage,
     quota: hostQuota(options.quotaBytes),
     onFailure: guardedCallback('onFailure', options.onFailure ?? warnOfFailure, onProblem),
@@ -164,44 +180,47 @@ export async function openHost(options: OpenHostOptions): Promise<RaftHost> {
     onSharedNode: (node) => void followDirectoryMembers(host, node),
     onClose: () => clients?.close(),
   });
-  await start(host, { dataDir, log, register, clusterVersion, versions }, async () => {
+  environments.set(host, environment);
+  await start(host, { environment, dataDir, log, register, clusterVersion, versions }, async () => {
     await connect(host, options, { storage, clusterVersion });
     await openShared(host, options, clients, clusterId);
   });
-  optionsOfHosts.set(host, { clusterToken: options.clusterToken, dataDir });
   return host;
 }
 
 function createStorage(
-  directory: string,
+  { environment, dataDir: directory, register }: Pick<HostDisk, 'environment' | 'dataDir' | 'register'>,
   identity: StorageIdentity,
   clock: HostClock,
-  register: DiskRegister,
 ) {
-  const location = { directory, files: timedFileSystem(nodeFileSystem) };
+  const location = { directory, files: environment.files };
   const codec = sealedEntryCodec(createPeerCodec(zlibChecksum));
   const log = new SharedLog({
     ...identity,
     ...location,
+    environment,
     codec,
     segmentBytes: SEGMENT_BYTES,
+    ...environment.limits?.log,
     clock: clock.turnEnd,
   });
-  return { log, storage: new HostFiles({ ...location, identity, log }, register) };
+  const storage = new HostFiles({ ...location, identity, log }, register);
+  return { log, storage: environment.probes?.hostStorage(storage) ?? storage };
 }
 
 /** If the data directory has a backup, this starts a new cluster from it. */
 function connect(
   host: RaftHost,
   options: OpenHostOptions,
-  { storage, clusterVersion }: { readonly storage: HostFiles; readonly clusterVersion: ClusterVersion },
+  { storage, clusterVersion }: { readonly storage: HostStorage; readonly clusterVersion: ClusterVersion },
 ): Promise<void> {
-  if (!hasStagedBackup(options.dataDir)) return host.connect();
-  return useStagedBackup(options, async (backup) => {
+  const environment = environmentOf(host);
+  if (!hasStagedBackup(environment, options.dataDir)) return host.connect();
+  return useStagedBackup(environment, options, async (backup) => {
     clusterVersion.raise(LATEST_CLUSTER_VERSION);
-    await restoreGroups(storage, backup, { ...options, nowMs: Date.now() });
+    await restoreGroups(storage, backup, { ...options, nowMs: environment.clock.unixMs() });
     await host.connect();
-    await restoreTables(host, backup, progressOnStderr());
+    await restoreTables(host, backup, progressOnStderr(environment.clock));
   });
 }
 
@@ -217,7 +236,7 @@ async function openShared(
   await clients?.listen(host, { node, cluster, tables: new HostedTables(() => HostTables.of(host)) });
 }
 
-interface TransportDependencies extends Pick<HostDisk, 'register' | 'clusterVersion'> {
+interface TransportDependencies extends Pick<HostDisk, 'environment' | 'register' | 'clusterVersion'> {
   readonly common: Pick<RaftHostDependencies, 'clock' | 'random'> & {
     readonly onProblem: NonNullable<OpenHostOptions['onProblem']>;
   };
@@ -235,6 +254,7 @@ function createTransport(options: OpenHostOptions, dependencies: TransportDepend
   const refusedPeers = new Set<string>();
   const labels = new LabelledCodec();
   const link = new TcpTransport({
+    ...transportIn(dependencies.environment),
     ...common,
     ...definedOptions(options, ['tls']),
     clusterId,
@@ -262,6 +282,7 @@ function createTransport(options: OpenHostOptions, dependencies: TransportDepend
 }
 
 interface HostDisk {
+  readonly environment: Environment;
   readonly dataDir: string;
   readonly log: SharedLog;
   readonly register: DiskRegister;
@@ -275,11 +296,12 @@ interface HostDisk {
  */
 async function start(host: RaftHost, disk: HostDisk, onOpened: () => Promise<void>): Promise<void> {
   const { dataDir, log, register, clusterVersion, versions } = disk;
-  seedKeyIndexes(Math.random);
+  const { files, random } = disk.environment;
+  seedKeyIndexes(random);
   try {
     await log.open();
-    settleIdentity(dataDir, { id: host.id, initialVoters: [] });
-    finishRemovals({ log, files: nodeFileSystem, directory: dataDir });
+    settleIdentity(files, dataDir, { id: host.id, initialVoters: [] });
+    finishRemovals({ log, files, directory: dataDir });
     register.open(0 as Term);
     register.follow({ status: () => progressOf(log), stopWith: (cause) => host.stopWith(cause) });
     versions.open();

@@ -20,9 +20,10 @@ import {
   StorageFailedError,
 } from '../../raft/storage/storage-errors.ts';
 import { messageOf } from '../../raft/value-kinds.ts';
-import { type FileSystem, nodeFileSystem } from './file-system.ts';
+import type { Environment } from '../environment.ts';
+import { systemEnvironment } from '../system-environment.ts';
+import type { FileSystem } from './file-system.ts';
 import { formatsOf } from './format-version.ts';
-import { DirectoryLock } from './lock/directory-lock.ts';
 import { type LogDirectory, type RecoveredLog, recoverLog } from './log/log-recovery.ts';
 import type { LogReplay } from './log/log-replay.ts';
 import { LogWriter } from './log/log-writer.ts';
@@ -50,6 +51,8 @@ export interface FileStorageOptions extends StorageIdentity {
    */
   readonly synchronousBytes?: number;
   readonly files?: FileSystem;
+  /** @internal Default: the real machine. */
+  readonly environment?: Environment;
   /**
    * @internal Called if a range of the log is unreadable although later batches are intact. `open` then
    * succeeds, and the lost entries have empty commands. Use it only for logs whose entries are never
@@ -68,6 +71,7 @@ const fileStorageOptions: TypesOf<FileStorageOptions> = {
   segmentBytes: { ...atLeast(0), most: LARGEST_SEGMENT_BYTES },
   synchronousBytes: atLeast(0),
   files: 'object',
+  environment: 'unlisted',
   onLostEntries: 'unlisted',
   recentBytes: 'unlisted',
 };
@@ -77,7 +81,7 @@ const DEFAULT_SYNCHRONOUS_BYTES = 8 * 1024;
 
 /** The open files of the storage. */
 interface Opened {
-  readonly lock: DirectoryLock;
+  readonly lock: ReturnType<Environment['lockDirectory']>;
   readonly votes: VoteFile;
   readonly writer: LogWriter;
   readonly syncs: SyncRecord;
@@ -85,6 +89,7 @@ interface Opened {
 
 export class FileStorage implements Storage {
   readonly #options: FileStorageOptions;
+  readonly #environment: Environment;
   readonly #files: FileSystem;
   readonly #location: Omit<LogDirectory, 'format'>;
   readonly #snapshots: SnapshotDirectory;
@@ -94,9 +99,11 @@ export class FileStorage implements Storage {
 
   constructor(options: FileStorageOptions) {
     validateOptions('FileStorage', options, fileStorageOptions);
-    const { clusterId, nodeId, files = nodeFileSystem, segmentBytes = DEFAULT_SEGMENT_BYTES } = options;
+    const { clusterId, nodeId, environment = systemEnvironment, files = environment.files } = options;
+    const { segmentBytes = DEFAULT_SEGMENT_BYTES } = { ...options, ...environment.limits?.log };
     for (const id of [clusterId, nodeId]) checkId(id);
     this.#options = options;
+    this.#environment = environment;
     this.#files = files;
     const bytes = Math.max(SMALLEST_SEGMENT_BYTES, roundUpToDiskBlock(segmentBytes));
     const directory = resolve(options.directory);
@@ -108,13 +115,13 @@ export class FileStorage implements Storage {
   }
 
   async open(): Promise<DiskImage> {
-    let lock: DirectoryLock | null = null;
+    let lock: Opened['lock'] | null = null;
     let votes: VoteFile | null = null;
     let syncs: SyncRecord | null = null;
     try {
       this.#makeDirectory();
       // Lock first: recovery rewrites files, which would corrupt the log of a server that is still running.
-      lock = DirectoryLock.acquire(this.#files, this.#location.directory);
+      lock = this.#environment.lockDirectory(this.#files, this.#location.directory);
       syncs = new SyncRecord(this.#files, this.#location.directory);
       votes = this.#openVotes();
       this.#snapshots.open();
@@ -308,7 +315,8 @@ export class FileStorage implements Storage {
       syncs,
     });
     const { recentBytes = location.segmentBytes } = this.#options;
-    const writer = new LogWriter(location, { codec, synchronousBytes, recentBytes }, recovered);
+    const { clock } = this.#environment;
+    const writer = new LogWriter(location, { clock, codec, synchronousBytes, recentBytes }, recovered);
     try {
       await writer.start(recovered, firstSegment);
       syncs.begin(await repeatLastBatch(recovered, writer, syncs));

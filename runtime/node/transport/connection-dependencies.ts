@@ -4,6 +4,7 @@ import type { Checksum } from '../../../generated/messages/byte-reader.ts';
 import type { NodeId } from '../../../generated/vocabulary.ts';
 import type { TransportEvents } from '../../raft/transport/transport.ts';
 import type { ClusterVersion } from '../cluster-version.ts';
+import type { Network } from '../environment.ts';
 import type { TlsCredentials } from '../tls/credentials.ts';
 import type { Hello } from './handshake.ts';
 import type { HostLookup } from './host-lookup.ts';
@@ -21,6 +22,7 @@ export interface ConnectionDependencies
   readonly refusedPeers: ReadonlySet<string>;
   readonly clusterVersion: ClusterVersion;
   readonly limits: TcpTransportLimits;
+  readonly network: Network;
   readonly lookup: HostLookup;
   /** Null if this server does not use TLS. */
   readonly tls: TlsCredentials | null;

@@ -1,6 +1,7 @@
 /** Serves peer queries on the peer port of a server that has not joined its cluster yet. */
 
-import { createServer, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
+import type { Network } from '../environment.ts';
 import type { TlsCredentials } from '../tls/credentials.ts';
 import { acceptPeersWithTls, listenForPeers } from './accept-peers.ts';
 import { FrameAssembler } from './frame-assembler.ts';
@@ -9,6 +10,7 @@ import { isPeerQuery, MAX_QUERY_BYTES, rejectPeerQuery, servePeerQuery } from '.
 import { DEFAULT_LIMITS, type PeerAddress } from './tcp-transport-options.ts';
 
 export interface PeerQueryPortOptions {
+  readonly network: Network;
   readonly listen: PeerAddress;
   readonly clusterId: string;
   readonly onPeerQuery: (query: Uint8Array) => Promise<Uint8Array>;
@@ -21,6 +23,7 @@ export interface PeerQueryPortOptions {
  * listen.
  */
 export async function openPeerQueryPort({
+  network,
   listen,
   clusterId,
   onPeerQuery,
@@ -48,7 +51,7 @@ export async function openPeerQueryPort({
     tls === null
       ? null
       : acceptPeersWithTls({ credentials: tls, handshakeMs: DEFAULT_LIMITS.handshakeMs, onPeer: serve });
-  const server = createServer((socket) => {
+  const server = network.createServer((socket) => {
     sockets.add(socket);
     socket.on('close', () => sockets.delete(socket));
     if (acceptor === null) serve(socket, null);

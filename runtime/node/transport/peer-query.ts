@@ -7,9 +7,11 @@
 import type { Socket } from 'node:net';
 import { ByteReader } from '../../../generated/messages/byte-reader.ts';
 import { ByteWriter } from '../../../generated/messages/byte-writer.ts';
+import type { Clock, RunningTimer } from '../../raft/clock/clock.ts';
 import { TransportFailedError } from '../../raft/transport/transport.ts';
 import { isError } from '../../raft/value-kinds.ts';
 import { hostAndPort } from '../endpoint.ts';
+import type { Network } from '../environment.ts';
 import type { TlsCredentials } from '../tls/credentials.ts';
 import { dial, dialFailure } from './dial.ts';
 import { FrameAssembler } from './frame-assembler.ts';
@@ -99,6 +101,7 @@ export const rejectPeerQuery = (rejection: 'tlsRequired' | 'untrustedCertificate
   encodeResponse(rejection, nothing);
 
 export interface PeerQueryOptions {
+  readonly environment: { readonly clock: Clock; readonly network: Network };
   readonly address: PeerAddress;
   readonly clusterId: string;
   /** The response timeout. The preceding name lookup has a separate timeout of the same length. */
@@ -115,20 +118,20 @@ export interface PeerQueryOptions {
  */
 export function sendPeerQuery(
   query: Uint8Array,
-  { address, clusterId, timeoutMs, tls = null, kind = 'program' }: PeerQueryOptions,
+  { clusterId, kind = 'program', ...destination }: PeerQueryOptions,
 ): Promise<Uint8Array> {
   const frame = encodeQueryFrame(clusterId, query, kind);
   if (frame.length > MAX_QUERY_BYTES) {
     const sizes = `the query has ${frame.length} bytes, and the limit is ${MAX_QUERY_BYTES}`;
     const reason = `${sizes}. Use shorter addresses`;
     return Promise.reject(
-      new TransportFailedError(`Cannot query the server at ${hostAndPort(address)}: ${reason}.`),
+      new TransportFailedError(`Cannot query the server at ${hostAndPort(destination.address)}: ${reason}.`),
     );
   }
-  return exchange(frame, { address, timeoutMs, tls }, decodeResponse);
+  return exchange(frame, destination, decodeResponse);
 }
 
-type Destination = Pick<PeerQueryOptions, 'address' | 'timeoutMs' | 'tls'>;
+type Destination = Pick<PeerQueryOptions, 'environment' | 'address' | 'timeoutMs' | 'tls'>;
 
 /**
  * Returns the cluster id of the server at the address. It sends a hello instead of a query, because every
@@ -146,16 +149,16 @@ export function clusterIdAt(destination: Destination): Promise<string> {
 /** Sends one frame on a new connection, and decodes the first frame that comes back. */
 function exchange<Response>(
   frame: Uint8Array,
-  { address, timeoutMs, tls = null }: Destination,
+  { environment: { clock, network }, address, timeoutMs, tls = null }: Destination,
   decode: (bytes: Uint8Array, start: number, end: number) => Response | Error,
 ): Promise<Response> {
   return new Promise((resolve, reject) => {
-    let timer: NodeJS.Timeout | undefined;
+    let timer: RunningTimer | undefined;
     const onConnecting = () => {
-      timer = setTimeout(() => fail(`it did not respond within ${timeoutMs} ms`), timeoutMs);
+      timer = clock.startTimer(timeoutMs, () => fail(`it did not respond within ${timeoutMs} ms`));
     };
     const onConnected = (connected: Socket) => connected.write(frame);
-    const socket = dial(address, { timeoutMs, tls, failures: 0, onConnecting, onConnected });
+    const socket = dial(address, { network, timeoutMs, tls, failures: 0, onConnecting, onConnected });
     const fail = (reason: string, cause?: unknown) => {
       socket.destroy();
       reject(
@@ -165,7 +168,7 @@ function exchange<Response>(
     const assembler = new FrameAssembler(MAX_RESPONSE_BYTES);
     socket.on('error', (error) => fail(dialFailure(error), error));
     socket.on('close', () => {
-      clearTimeout(timer);
+      timer?.cancel();
       fail(NOT_RAFTCHART);
     });
     socket.on('data', (chunk) => {

@@ -6,6 +6,7 @@ import type { Clock, Random } from '../../raft/clock/clock.ts';
 import { atLeast, numbersAs, type TypesOf } from '../../raft/option-checks.ts';
 import type { ClusterVersion } from '../cluster-version.ts';
 import { type DeprecatedTransportOptions, deprecatedTransportOptions } from '../deprecated-options.ts';
+import type { Network } from '../environment.ts';
 import { type TlsOptions, tlsOptions } from '../tls/tls-options.ts';
 import type { HostLookup } from './host-lookup.ts';
 import type { TransportProblem } from './transport-problem.ts';
@@ -90,6 +91,8 @@ export interface TcpTransportOptions extends DeprecatedTransportOptions {
   /** Called for each problem, but only once per kind and peer until that peer is reachable again. */
   readonly onProblem?: (problem: TransportProblem) => void;
   readonly limits?: Partial<TcpTransportLimits>;
+  /** @internal Default: the sockets of the real machine. */
+  readonly network?: Network;
   /** Looks up host names, for tests. Default: the system's lookup. */
   readonly lookup?: HostLookup;
   /** Wraps the codec on both ends of a connection, to add data to each message. Default: no wrapper. */
@@ -116,6 +119,7 @@ export const tcpTransportOptions: TypesOf<TcpTransportOptions> = {
   random: 'function',
   onProblem: 'function',
   limits: numbersAs(DEFAULT_LIMITS),
+  network: 'unlisted',
   lookup: 'object',
   wrapCodec: 'function',
 };

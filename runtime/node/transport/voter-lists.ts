@@ -8,7 +8,7 @@ import { isRestoredMarker } from '../../raft/restored-marker.ts';
 import { hostAndPort } from '../endpoint.ts';
 import { fromJson, toJson } from '../json.ts';
 import type { TlsCredentials } from '../tls/credentials.ts';
-import { sendPeerQuery } from './peer-query.ts';
+import { type PeerQueryOptions, sendPeerQuery } from './peer-query.ts';
 import type { PeerAddress } from './tcp-transport-options.ts';
 import type { ProblemReporter } from './transport-problem.ts';
 
@@ -20,7 +20,7 @@ interface Bootstrap {
   readonly isForced: boolean;
 }
 
-export interface VoterListsOptions {
+export interface VoterListsOptions extends Pick<PeerQueryOptions, 'environment'> {
   /** The initial voters of this server's cluster. If null, they are unknown, and peers are not queried. */
   readonly own: readonly string[] | null;
   readonly isForced: boolean;
@@ -67,9 +67,16 @@ export class VoterLists {
 
   /** Returns `unknown` if the query fails, as it does with older releases. */
   async #query(address: PeerAddress): Promise<Bootstrap> {
-    const { clusterId, timeoutMs, tls } = this.#options;
+    const { environment, clusterId, timeoutMs, tls } = this.#options;
     try {
-      const response = await sendPeerQuery(QUERY, { address, clusterId, timeoutMs, tls, kind: 'transport' });
+      const response = await sendPeerQuery(QUERY, {
+        environment,
+        address,
+        clusterId,
+        timeoutMs,
+        tls,
+        kind: 'transport',
+      });
       const { initialVoters, isForced }: Partial<Bootstrap> = Object(fromJson(response));
       return {
         initialVoters: Array.isArray(initialVoters) ? initialVoters.map(String) : [],

@@ -66,7 +66,7 @@ export class RestoreCheck {
       // Commands are applied between any two chunks.
       return world.timeline.sleep(2, life);
     };
-    await streamBackup(member, sink, { allowMissing: true, createdMs: NOW_MS });
+    await streamBackup(member, sink, { allowMissing: true });
     const read = async (target: Buffer, at: number, length: number, offset: number) => ({
       bytesRead: bytes.copy(target, at, offset, offset + length),
     });

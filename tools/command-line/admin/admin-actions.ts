@@ -9,6 +9,7 @@ import type { BackupSink } from '../../../runtime/node/backup/backup-file.ts';
 import { restoreBackup } from '../../../runtime/node/backup/restore-backup.ts';
 import type { RestoreProgress } from '../../../runtime/node/backup/restore-table.ts';
 import { readTextFile } from '../../../runtime/node/read-text-file.ts';
+import { systemEnvironment } from '../../../runtime/node/system-environment.ts';
 import { NoLeaderError, RaftError } from '../../../runtime/raft/errors.ts';
 import { jsonLine, visibleText } from '../../../runtime/raft/trace/visible-text.ts';
 import { messageOf } from '../../../runtime/raft/value-kinds.ts';
@@ -123,12 +124,12 @@ const actions = {
       const request = { command: 'backup', allowMissing: flags.allowMissing } as const;
       return Promise.race([ask(flags, request, { progress: onStep, chunk }), interrupted]);
     };
-    const contents = await saveBackup(file, download, { onProgress });
+    const contents = await saveBackup(systemEnvironment, file, download, { onProgress });
     return { json: contents, lines: [...contentsLines(contents), '', `Saved and checked ${file}.`] };
   },
 
   async verify([files]: [string[]]): Promise<Report> {
-    const contents = await checkBackup(files, { onProgress });
+    const contents = await checkBackup(systemEnvironment, files, { onProgress });
     return { json: contents, lines: [...contentsLines(contents), '', 'The files are intact.'] };
   },
 
@@ -165,6 +166,7 @@ function optionsOf({ endpoints, secretFile, cacert, cert, key, tls }: Flags): Ad
     throw new CommandRefusedError('--cert and --key belong together. Give both.');
   const files = { trustedCaFile: cacert, ...(cert && key && { certFile: cert, keyFile: key }) };
   return {
+    environment: systemEnvironment,
     endpoints: endpoints.split(',').map((endpoint) => endpoint.trim()),
     secret: secretFile === undefined ? process.env.RAFTCHART_ADMIN_SECRET : secretIn(secretFile),
     tls: tls === true || (cacert ?? cert) !== undefined ? files : undefined,

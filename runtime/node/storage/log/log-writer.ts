@@ -5,6 +5,7 @@
 
 import { join } from 'node:path';
 import type { LogEntry, LogPosition } from '../../../../generated/vocabulary.ts';
+import type { Clock } from '../../../raft/clock/clock.ts';
 import { BrokenInvariantError } from '../../../raft/errors.ts';
 import type { EntryCodec } from '../../../raft/storage/entry-codec.ts';
 import { DiskFullError, isFullDisk } from '../../../raft/storage/storage-errors.ts';
@@ -24,11 +25,8 @@ const MAX_COPIED_BYTES = 1024 * 1024;
 /** The factor by which the latency estimate decays with each faster write. */
 const SLOWNESS_DECAY = 0.5;
 
-/** Updates a latency estimate, which rises at once and falls gradually. */
-const latencySince = (beganAtMs: number, estimateMs: number) =>
-  Math.max(performance.now() - beganAtMs, estimateMs * SLOWNESS_DECAY);
-
 export interface LogWriterSettings {
+  readonly clock: Pick<Clock, 'nowMs'>;
   readonly codec: EntryCodec;
   /** A batch of up to this size is written synchronously while the disk is fast. */
   readonly synchronousBytes: number;
@@ -244,7 +242,7 @@ export class LogWriter {
   #write(pending: PendingWrite): Promise<void> | void {
     const { request } = pending;
     if (!this.#isSmall(request) || this.#writeMs > SLOW_WRITE_MS) return this.#writeInBackground(pending);
-    const beganAtMs = performance.now();
+    const beganAtMs = this.#settings.clock.nowMs();
     try {
       writeAllSync(this.#files, request);
     } catch (cause) {
@@ -255,13 +253,13 @@ export class LogWriter {
     } catch (cause) {
       throw this.#abandon(pending, cause);
     }
-    this.#writeMs = latencySince(beganAtMs, this.#writeMs);
+    this.#writeMs = this.#latencySince(beganAtMs, this.#writeMs);
     this.#advance(pending);
   }
 
   async #writeInBackground(pending: PendingWrite): Promise<void> {
     const { request } = pending;
-    const beganAtMs = performance.now();
+    const beganAtMs = this.#settings.clock.nowMs();
     try {
       // Usually only the fsync waits for the disk. Each trip through the thread pool wakes two threads, which
       // costs more than the copy, and on a busy machine each of them waits for a CPU.
@@ -270,12 +268,18 @@ export class LogWriter {
     } catch (cause) {
       throw this.#handleWriteError(pending, cause);
     }
-    if (request.to - request.from <= MAX_COPIED_BYTES) this.#copyMs = latencySince(beganAtMs, this.#copyMs);
+    if (request.to - request.from <= MAX_COPIED_BYTES)
+      this.#copyMs = this.#latencySince(beganAtMs, this.#copyMs);
     await this.#files.flush(request.file).catch((cause: unknown) => {
       throw this.#abandon(pending, cause);
     });
-    if (this.#isSmall(request)) this.#writeMs = latencySince(beganAtMs, this.#writeMs);
+    if (this.#isSmall(request)) this.#writeMs = this.#latencySince(beganAtMs, this.#writeMs);
     this.#advance(pending);
+  }
+
+  /** Updates a latency estimate, which rises at once and falls gradually. */
+  #latencySince(beganAtMs: number, estimateMs: number): number {
+    return Math.max(this.#settings.clock.nowMs() - beganAtMs, estimateMs * SLOWNESS_DECAY);
   }
 
   #isSmall({ from, to }: WriteRequest): boolean {

@@ -8,6 +8,7 @@ import type { Logger } from 'pino';
 import { isMajority, type NodeId, simpleConfiguration } from '../../../../generated/vocabulary.ts';
 import { clusterIdOf } from '../../../node/cluster-id.ts';
 import { type Endpoint, urlOf } from '../../../node/endpoint.ts';
+import { systemEnvironment } from '../../../node/system-environment.ts';
 import type { TlsCredentials } from '../../../node/tls/credentials.ts';
 import { sendPeerQuery } from '../../../node/transport/peer-query.ts';
 import { openPeerQueryPort } from '../../../node/transport/peer-query-port.ts';
@@ -45,6 +46,7 @@ export async function clusterHasBegun(
   const others = [...cluster].filter(([other]) => other !== name);
   const initialVoters = simpleConfiguration([...cluster.keys()] as NodeId[]);
   const closePort = await openPeerQueryPort({
+    network: systemEnvironment.network,
     listen: await bindAddress(listenPeers, settings),
     clusterId: clusterIdOf(token),
     onPeerQuery: respondNotStarted,
@@ -82,7 +84,13 @@ async function hasBegunAt(
   { token, queryTls = null }: QueryingSettings,
   onFailure: (thrown: unknown) => void,
 ): Promise<boolean | null> {
-  const to = { address, clusterId: clusterIdOf(token), timeoutMs: QUERY_TIMEOUT_MS, tls: queryTls };
+  const to = {
+    environment: systemEnvironment,
+    address,
+    clusterId: clusterIdOf(token),
+    timeoutMs: QUERY_TIMEOUT_MS,
+    tls: queryTls,
+  };
   try {
     return decodeHasBegun(await sendPeerQuery(encodePeerQuery({ ask: 'hasBegun' }), to));
   } catch (thrown) {

@@ -9,6 +9,7 @@ import type { Logger } from 'pino';
 import { clusterIdOf } from '../../../node/cluster-id.ts';
 import { addressIn, type Endpoint, hostAndPort, sameEndpoint, urlOf } from '../../../node/endpoint.ts';
 import { readIdentity } from '../../../node/identity-file.ts';
+import { systemEnvironment } from '../../../node/system-environment.ts';
 import { clusterIdAt, rejectionOf, sendPeerQuery } from '../../../node/transport/peer-query.ts';
 import { decodeMembers, encodePeerQuery, type PeerMembers } from '../../api/peers/peer-queries.ts';
 import { CommandRefusedError } from '../command-errors.ts';
@@ -43,7 +44,7 @@ export async function membershipOf(
   settings: QueryingSettings & ServeSettings,
   log: Logger,
 ): Promise<Membership> {
-  const known = readIdentity(settings.dataDir);
+  const known = readIdentity(systemEnvironment.files, settings.dataDir);
   if (known !== null) {
     const { id, initialVoters } = known;
     // A server may be renamed, but the name of another initial voter means that directories were mixed up.
@@ -146,7 +147,12 @@ async function clusterAt(address: Endpoint, settings: QueryingSettings): Promise
     return { token: settings.token, members: await membersAt(address, settings) };
   } catch (thrown) {
     if (rejectionOf(thrown) !== 'wrongCluster') throw thrown;
-    const token = await clusterIdAt({ address, timeoutMs: QUERY_TIMEOUT_MS, tls: settings.queryTls ?? null });
+    const token = await clusterIdAt({
+      environment: systemEnvironment,
+      address,
+      timeoutMs: QUERY_TIMEOUT_MS,
+      tls: settings.queryTls ?? null,
+    });
     return { token, members: await membersAt(address, { ...settings, token }) };
   }
 }
@@ -159,7 +165,13 @@ export async function membersAt(
   address: Endpoint,
   { token, queryTls = null }: QueryingSettings,
 ): Promise<PeerMembers | null> {
-  const to = { address, clusterId: clusterIdOf(token), timeoutMs: QUERY_TIMEOUT_MS, tls: queryTls };
+  const to = {
+    environment: systemEnvironment,
+    address,
+    clusterId: clusterIdOf(token),
+    timeoutMs: QUERY_TIMEOUT_MS,
+    tls: queryTls,
+  };
   return decodeMembers(await sendPeerQuery(encodePeerQuery({ ask: 'members' }), to)) ?? null;
 }
 

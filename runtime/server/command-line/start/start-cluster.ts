@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import { type Identity, readIdentity } from '../../../node/identity-file.ts';
 import { makeDirectory } from '../../../node/storage/file-system.ts';
+import { systemEnvironment } from '../../../node/system-environment.ts';
 import { messageOf } from '../../../raft/value-kinds.ts';
 import type { User } from '../client/client-settings.ts';
 import { CommandRefusedError, EXIT_REFUSED, say } from '../command-errors.ts';
@@ -144,7 +145,7 @@ function checkClusterSize({ dataDir, nodes }: Pick<StartSettings, 'dataDir' | 'n
 /** Returns null if the file cannot be read. The server reports that itself. */
 function identityIn(directory: string): Identity | null {
   try {
-    return readIdentity(directory);
+    return readIdentity(systemEnvironment.files, directory);
   } catch {
     return null;
   }

@@ -8,6 +8,7 @@ import { askCluster } from '../../../../runtime/node/admin/admin-client.ts';
 import { replaceBackup } from '../../../../runtime/node/backup/backup-file.ts';
 import { restoreBackup } from '../../../../runtime/node/backup/restore-backup.ts';
 import { connect, openMachine, openMap } from '../../../../runtime/node/clients/index.ts';
+import { systemEnvironment } from '../../../../runtime/node/system-environment.ts';
 import { freePortRun } from '../../../../runtime/server/command-line/start/cluster-ports.ts';
 import { isTransient } from '../../../../runtime/shared/named-job.ts';
 import { CONNECT_CLIENT, CONNECT_MEMBER } from '../../../build/built-program.ts';
@@ -230,12 +231,12 @@ class ClientsTest implements TortureTest<unknown> {
   /** Backs up at a random time among the faults, as `raftchart admin backup` does. */
   async #backUp(): Promise<void> {
     const run = this.#run;
-    const admin = { endpoints: this.#endpointsOf(0), secret: ADMIN_SECRET };
+    const admin = { environment: systemEnvironment, endpoints: this.#endpointsOf(0), secret: ADMIN_SECRET };
     await run.pause(Math.max(this.#forMs, 2 * PAUSE_MS.members) * run.random.fork('backup').fraction());
     await run.step('Backing up', () =>
       withRetries(() => {
         this.#rollBack = this.#history.beginBackup();
-        return replaceBackup(run.path(BACKUP_FILE), (chunk) =>
+        return replaceBackup(systemEnvironment, run.path(BACKUP_FILE), (chunk) =>
           askCluster(admin, { command: 'backup', allowMissing: false }, { chunk }),
         );
       }, 'a backup'),

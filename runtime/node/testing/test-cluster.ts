@@ -1,22 +1,25 @@
 /// <reference lib="esnext.disposable" preserve="true" />
-/** A cluster of real nodes whose network, disks and clock are in memory. */
+/** A cluster of nodes that `openNode` assembles, and whose network, disks and clock are in memory. */
 
+import { resolve } from 'node:path';
 import { isMajority, membersOf } from '../../../generated/vocabulary.ts';
-import { absentMachine } from '../../raft/absent-machine.ts';
 import { NodeStoppedError, NoLeaderError } from '../../raft/errors.ts';
 import { formatValue } from '../../raft/format-value.ts';
+import type { NodeProblem } from '../../raft/node-problem.ts';
 import { invalidArgument, type TypesOf, validateNumber, validateOptions } from '../../raft/option-checks.ts';
-import { numericOptions } from '../../raft/option-ranges.ts';
+import { MAX_TIMER_MS, numericOptions } from '../../raft/option-ranges.ts';
 import { commonOptions, definedOptions } from '../../raft/passed-options.ts';
 import { defaultTimers, type RaftNodeOptions } from '../../raft/raft-node-options.ts';
 import type { StateMachine } from '../../raft/state-machine.ts';
-import { MemoryStorage } from '../../raft/storage/memory-storage.ts';
-import { MemoryNetwork } from '../../raft/transport/memory-transport.ts';
-import type { VersionNegotiation } from '../../shared/machines/machine-support.ts';
 import type { MapStore } from '../../shared/maps/shared-map.ts';
-import { RaftNode } from '../../shared/raft-node.ts';
-import { warnOfFailure, warnOfProblem } from '../default-callbacks.ts';
+import type { RaftNode } from '../../shared/raft-node.ts';
+import { warnOfProblem } from '../default-callbacks.ts';
+import type { Environment } from '../environment.ts';
+import { openNodeIn } from '../open-node.ts';
+import { systemEnvironment } from '../system-environment.ts';
 import { LeaderStore } from './leader-store.ts';
+import { MemoryFiles } from './memory-files.ts';
+import { MemorySockets } from './memory-sockets.ts';
 import { RunningClock } from './running-clock.ts';
 
 const passedOptions = [...commonOptions, 'machineVersion', 'onProblem'] as const;
@@ -52,11 +55,16 @@ const clusterOptions: TypesOf<TestClusterOptions> = {
 /** `leader()` gives up after this many election timeouts. */
 const MAX_ELECTIONS = 25;
 
-const sameBuild: VersionNegotiation = { allowsChanges: () => true, requireTypedMachines: async () => {} };
+/** A connection that is dialled during a partition waits for its end, so `heal` takes effect at once. */
+const limits = {
+  log: { segmentBytes: 256 * 1024 },
+  transport: { minBackoffMs: 1, handshakeMs: MAX_TIMER_MS },
+};
+
+const hostOf = (id: string) => `127.0.0.${id.slice(1)}`;
 
 interface Member {
   readonly options: MemberOptions;
-  readonly storage: MemoryStorage;
   readonly node: RaftNode;
 }
 
@@ -82,7 +90,14 @@ export class TestCluster {
   readonly sharedStore: MapStore;
   readonly #options: MemberOptions;
   readonly #clock = new RunningClock();
-  readonly #network = new MemoryNetwork({ defer: (task) => this.#clock.defer(task) });
+  readonly #files = new MemoryFiles();
+  readonly #sockets = new MemorySockets((from, to) => (_bytes, arrive) => {
+    const held = this.#cuts.get(`${from} ${to}`);
+    if (held === undefined) this.#clock.defer(arrive);
+    else held.push(arrive);
+  });
+  /** The packets that wait at each link that is cut. */
+  readonly #cuts = new Map<string, (() => void)[]>();
   readonly #store = new LeaderStore(this.#clock, () => this.leader());
   readonly #members = new Map<string, Member>();
   #isClosed = false;
@@ -134,39 +149,37 @@ export class TestCluster {
     await before?.node.stop();
     this.#throwIfClosed();
     const merged = { ...(before?.options ?? this.#options), ...options };
-    const storage = new MemoryStorage(before === undefined ? {} : { image: before.storage.crash() });
-    const node = new RaftNode(
-      {
-        onFailure: warnOfFailure,
-        onProblem: warnOfProblem,
-        ...definedOptions(merged, passedOptions),
-        id,
-        voters: this.ids,
-        storage,
-        transport: this.#network.join(id),
-        clock: this.#clock,
-        random: Math.random,
-        stateMachine: merged.stateMachine?.(id) ?? absentMachine,
-        onLeader: (leaderId) => leaderId === id && this.#store.moveWatches(),
-      },
-      { versions: sameBuild },
-    );
-    this.#members.set(id, { options: merged, storage, node });
-    await node.start();
+    const node = await openNodeIn(this.#environmentOf(id), {
+      ...definedOptions(merged, passedOptions),
+      id,
+      dataDir: resolve('/', id),
+      clusterToken: 'test',
+      peers: Object.fromEntries(this.ids.map((each) => [each, `${hostOf(each)}:2380`])),
+      stateMachine: merged.stateMachine?.(id) as StateMachine,
+      onLeader: (leaderId) => leaderId === id && this.#store.moveWatches(),
+      // The test itself causes the problems with peers.
+      onProblem: (problem) => problem.peer ?? (merged.onProblem ?? warnOfProblem)(problem as NodeProblem),
+    });
+    this.#members.set(id, { options: merged, node });
+    if (this.#isClosed) await node.stop();
+    this.#throwIfClosed();
     return node;
   }
 
   /** Cuts these members off from all others, in both directions, until `heal`. */
   partition(...members: readonly (string | RaftNode | readonly (string | RaftNode)[])[]): void {
-    const inside = members.flat().map((member) => this.#idOf(member));
-    for (const from of this.ids)
-      for (const to of this.ids)
-        if (inside.includes(from) !== inside.includes(to)) this.#network.cut(from, to);
+    const inside = members.flat().map((member) => hostOf(this.#idOf(member)));
+    const isCut = (from: string, to: string) => inside.includes(from) !== inside.includes(to);
+    for (const from of this.ids.map(hostOf))
+      for (const to of this.ids.map(hostOf))
+        if (isCut(from, to)) this.#cuts.set(`${from} ${to}`, this.#cuts.get(`${from} ${to}`) ?? []);
+    this.#sockets.reset(isCut);
   }
 
   /** Ends all partitions. */
   heal(): void {
-    for (const from of this.ids) for (const to of this.ids) this.#network.heal(from, to);
+    for (const arrive of [...this.#cuts.values()].flat()) this.#clock.defer(arrive);
+    this.#cuts.clear();
   }
 
   /** Moves the `nowMs` of commands forward by `ms`, and runs the members' timers for up to a minute of it. */
@@ -188,6 +201,21 @@ export class TestCluster {
     return this.close();
   }
 
+  /** Backups still go to the real disk. */
+  #environmentOf(id: string): Environment {
+    const clock = this.#clock;
+    const owner = { host: hostOf(id), defer: (task: () => void) => clock.defer(task), survives: () => true };
+    return {
+      ...systemEnvironment,
+      clock,
+      backgroundClock: clock,
+      files: this.#files,
+      lockDirectory: () => ({ release: () => undefined }),
+      network: this.#sockets.networkOf(owner),
+      limits,
+    };
+  }
+
   #leadsMajority(node: RaftNode): boolean {
     const { leaderId, configuration } = node.status();
     if (leaderId !== node.id) return false;
@@ -196,7 +224,7 @@ export class TestCluster {
     return isMajority(configuration, new Set(this.nodes.filter(follows).map(({ id }) => id)));
   }
 
-  /** Does what `openNode` does in the background. If it fails, the next call of `leader` tries again. */
+  /** Does at once what `openNode` does within a second. If it fails, the next call of `leader` tries again. */
   async #raiseVersion(leader: RaftNode): Promise<void> {
     const { machineVersion, configuration } = leader.status();
     const members = membersOf(configuration);

@@ -128,6 +128,35 @@ describe('a job', () => {
     expect([before, during, after, run.signal.aborted]).toEqual([true, true, false, false]);
   });
 
+  it.each(['at once', 'after a renewal'])(
+    'runs again if it ends %s because isHeld() was false',
+    async (when) => {
+      let pausedMs = 0;
+      const clock = {
+        nowMs: () => cluster.clock.nowMs() + pausedMs,
+        startTimer: (delayMs: number, fire: () => void) => cluster.clock.startTimer(delayMs, fire),
+        defer: (task: () => void) => cluster.clock.defer(task),
+      };
+      await cluster.startNode('n1', { clock });
+      for (const id of ['n2', 'n3']) await cluster.startNode(id);
+      await cluster.elect('n1');
+      work('n1', { maxBlockedMs: 200 });
+      await cluster.pass(100);
+      const [run] = runs as [Run];
+
+      pausedMs = 300;
+      const isHeld = run.isHeld();
+      // A late acknowledgement has the same effect: the end of the lease is ahead again.
+      if (when === 'after a renewal') pausedMs = 0;
+      run.end('interrupted');
+      await cluster.settle();
+      await cluster.pass(200);
+
+      expect([isHeld, outcomes]).toEqual([false, {}]);
+      expect(runs.map((each) => each.isHeld())).toEqual([false, true]);
+    },
+  );
+
   it('can ask for less time than the other servers wait', async () => {
     await cluster.start();
     await cluster.elect('n1');

@@ -55,6 +55,7 @@ export class JobRun {
   readonly #dependencies: JobRunDependencies;
   readonly #controller = new AbortController();
   #isLost = false;
+  #hasExpired = false;
   #hasEnded = false;
   #alarm: RunningTimer | null = null;
   #alarmMs = 0;
@@ -102,18 +103,24 @@ export class JobRun {
     if (!this.isAborted) this.#controller.abort(reason);
   }
 
-  /** The job has ended. */
+  /**
+   * The job has ended. If it blocked the event loop beyond its lease, the timer has not fired yet, so this
+   * checks the clock: the result of a run that was lost must not be reported as a success.
+   */
   end(): void {
+    this.check();
     this.#hasEnded = true;
     this.#alarm?.cancel();
   }
 
   /**
    * Reads the clock instead of relying on the timer: after a process pause the job can resume before the
-   * timer fires, while another server is already running it.
+   * timer fires, while another server is already running it. A late renewal does not revive the run, because
+   * the job may have seen the expiry, and be about to return with its work undone.
    */
   #isHeld(): boolean {
-    return this.#dependencies.clock.nowMs() < this.endMs;
+    this.#hasExpired ||= this.#dependencies.clock.nowMs() >= this.endMs;
+    return !this.#hasExpired;
   }
 
   /**

@@ -266,3 +266,19 @@ test('an operator’s transfer has priority 0 (thesis §3.10)', () => {
 
   expect(nominations(server)).toEqual([{ to: 'n2', priority: 0 }]);
 });
+
+describe('a leader that resigns', () => {
+  const resignation = { ...transferTo(null), resigns: true };
+
+  test('passes its own priority on, so that its successor does not transfer back (thesis §3.10)', () => {
+    const server = ready({ priorities: { n1: 3 } }).step(resignation);
+
+    expect(nominations(server)).toEqual([{ to: 'n2', priority: 3 }]);
+  });
+
+  test('goes on leading if no voter is caught up (thesis §3.10)', () => {
+    const server = leader({ term: 2, log: [1] }).saved();
+
+    expect(isHandingOver(server.step(resignation))).toBe(false);
+  });
+});

@@ -253,6 +253,68 @@ describe('the call of whileLeading', () => {
   });
 });
 
+describe('a server whose job has thrown', () => {
+  const termOf = (id: string) => cluster.node(id).status().currentTerm;
+  /** Longer than a leader waits after a transfer before it considers the priorities. */
+  const TRANSFER_DELAY_MS = 70 * ELECTION_TIMEOUT_MS;
+
+  /** Throws in the latest run. */
+  async function failAndPass(milliseconds: number): Promise<void> {
+    runs.at(-1)?.fail(new RangeError('no paper'));
+    await pass(milliseconds);
+  }
+
+  /** Meanwhile, runs end when they are told to. */
+  async function pass(milliseconds: number): Promise<void> {
+    for (let passed = 0; passed < milliseconds; passed += 50) {
+      await cluster.advance(50);
+      for (const { signal, end } of runs) if (signal.aborted) end();
+    }
+  }
+
+  it('does not keep the leadership that its priority brings back, and is then left out', async () => {
+    cluster = new NodeCluster(3, { priorities: { n1: 1 } });
+    await begin();
+
+    await failAndPass(TRANSFER_DELAY_MS + 5 * ELECTION_TIMEOUT_MS);
+    const [holdersThen, termThen] = [holders(), termOf('n1')];
+    await pass(TRANSFER_DELAY_MS);
+
+    expect(holdersThen).toEqual(['n2']);
+    expect([holders(), termOf('n1')]).toEqual([['n2'], termThen]);
+  });
+
+  it('leads again if it calls whileLeading again', async () => {
+    cluster = new NodeCluster(3, { priorities: { n1: 1 } });
+    await begin();
+    await failAndPass(200);
+
+    work('n1');
+    await pass(TRANSFER_DELAY_MS + 5 * ELECTION_TIMEOUT_MS);
+
+    expect([runners(), holders()]).toEqual([['n1', 'n2', 'n1'], ['n1']]);
+  });
+
+  it('passes leadership on until it reaches the server that still has the job', async () => {
+    await begin();
+    await failAndPass(200);
+
+    await failAndPass(10 * ELECTION_TIMEOUT_MS);
+
+    expect([runners(), holders()]).toEqual([servers, ['n3']]);
+  });
+
+  it('keeps the leadership in the end if the job has thrown everywhere', async () => {
+    await begin();
+    for (const _ of servers) await failAndPass(20 * ELECTION_TIMEOUT_MS);
+    const term = termOf('n1');
+
+    await pass(TRANSFER_DELAY_MS);
+
+    expect([runners(), termOf('n1')]).toEqual([servers, term]);
+  });
+});
+
 describe('close()', () => {
   it('lets jobs end while their server still leads, and hands over before it stops', async () => {
     const run = await begin();

@@ -10,6 +10,7 @@ import {
   ledTerm,
   roundIsConfirmed,
   type Term,
+  type TransferRequested,
 } from '../../../generated/vocabulary.ts';
 import type { Clock, RunningTimer } from '../clock/clock.ts';
 import type { TimerLengths } from '../effects/chart-timers.ts';
@@ -46,7 +47,7 @@ export const jobOptions = {
 interface LeaderJobsDependencies extends LeaderLeaseDependencies {
   readonly clock: Clock;
   readonly timers: TimerLengths;
-  readonly handle: (event: ClientProposal | HeartbeatRequested) => void;
+  readonly handle: (event: ClientProposal | HeartbeatRequested | TransferRequested) => void;
   /** Returns a unique request token. */
   readonly nextToken: () => number;
   /** Transfers leadership to another server, if one is eligible. */
@@ -76,6 +77,18 @@ interface Call {
 const noCommand: readonly Uint8Array[] = [new Uint8Array(0)];
 /** A leader that cannot run its jobs for this many election timeouts transfers leadership. */
 const TIMEOUTS_WITHOUT_RUN = 2;
+/**
+ * If leadership returns this often to a server that resigns, each time within so many election timeouts, no
+ * other server has the job either.
+ */
+const FUTILE = { returns: 2, timeouts: 32 };
+
+/** When a server last tried to resign, and how often in a row leadership had returned to it by then. */
+interface Resignation {
+  readonly term: Term | null;
+  readonly atMs: number;
+  readonly returns: number;
+}
 
 export class LeaderJobs {
   readonly #dependencies: LeaderJobsDependencies;
@@ -87,6 +100,8 @@ export class LeaderJobs {
   #tickIsScheduled = false;
   /** The time since which this leader has been unable to run its jobs, or null if it can run them. */
   #stalledSinceMs: number | null = null;
+  /** Set from the error of a job until the next call: that job runs nowhere while this server leads. */
+  #resignation: Resignation | null = null;
   /** Set when the node is closed. No run starts after that. */
   #closing: NodeStoppedError | null = null;
   /** Set when the node has stopped itself. */
@@ -113,6 +128,7 @@ export class LeaderJobs {
     return new Promise((resolve, reject) => {
       validateOptions('whileLeading', options, jobOptions);
       if (this.#closing !== null) return resolve(undefined);
+      this.#resignation = null;
       const resolveUnknown = resolve as (result: unknown) => void;
       this.#calls.add({
         job,
@@ -135,7 +151,7 @@ export class LeaderJobs {
 
   /** Call this after each step of the core. */
   observe(): void {
-    if (this.#calls.size === 0) return;
+    if (this.#isIdle) return;
     this.#lease.observe();
     const { term } = this.#lease;
     for (const call of this.#calls) this.#advance(call, term);
@@ -156,6 +172,7 @@ export class LeaderJobs {
   /** Asks all jobs to end and starts no new ones. Resolves when they have ended. */
   close(reason: NodeStoppedError): Promise<void> {
     this.#closing ??= reason;
+    this.#resignation = null;
     const ended = new Promise<void>((resolve) => this.#onAllEnded.push(resolve));
     for (const call of this.#calls) {
       if (call.run === null) this.#settle(call, { result: undefined });
@@ -171,6 +188,10 @@ export class LeaderJobs {
     this.#nextTick?.cancel();
     for (const { run } of this.#calls) run?.lose(reason);
     void this.close(reason);
+  }
+
+  get #isIdle(): boolean {
+    return this.#calls.size === 0 && this.#resignation === null;
   }
 
   #advance(call: Call, term: Term | null): void {
@@ -201,7 +222,9 @@ export class LeaderJobs {
     // The job runs again when this server regains leadership.
     if (run.isLost) return this.observe();
     this.#settle(call, outcome);
-    if ('error' in outcome) this.#dependencies.handOver();
+    if (!('error' in outcome)) return;
+    this.#resignation = { term: null, atMs: Number.NEGATIVE_INFINITY, returns: 0 };
+    this.#dependencies.handOver();
   }
 
   #settle(call: Call, outcome: JobOutcome): void {
@@ -225,16 +248,16 @@ export class LeaderJobs {
     });
   }
 
-  /** Runs once per heartbeat interval while this server is the leader and has jobs. */
+  /** Runs once per heartbeat interval while this server is the leader, and has jobs or has to resign. */
   #tick(): void {
     this.#nextTick = null;
     const { clock, timers } = this.#dependencies;
-    if (this.#calls.size === 0 || this.#lease.term === null) {
+    if (this.#isIdle || this.#lease.term === null) {
       this.#stalledSinceMs = null;
       return;
     }
     this.#nextTick = clock.startTimer(timers.heartbeatIntervalMs, () => this.#tick());
-    this.#lease.renew();
+    if (this.isUsed) this.#lease.renew();
     for (const call of this.#calls) this.#propose(call);
     this.#handOverIfStalled();
   }
@@ -256,18 +279,30 @@ export class LeaderJobs {
   }
 
   /**
-   * Transfers leadership if jobs cannot run here: a job has ignored its abort signal and is still running, or
-   * a failed transfer has revoked the lease for the rest of the term.
+   * Transfers leadership if jobs cannot run here: a job has thrown, a job has ignored its abort signal and is
+   * still running, or a failed transfer has revoked the lease for the rest of the term.
    */
   #handOverIfStalled(): void {
     const { clock, timers, handOver } = this.#dependencies;
     const isStalled = this.#lease.isRevoked || [...this.#calls].some(({ run }) => run?.isLost);
-    if (!isStalled) this.#stalledSinceMs = null;
+    if (!isStalled && this.#resignation === null) this.#stalledSinceMs = null;
     else if (this.#stalledSinceMs === null) this.#stalledSinceMs = clock.nowMs();
     else if (clock.nowMs() - this.#stalledSinceMs >= TIMEOUTS_WITHOUT_RUN * timers.electionTimeoutMs) {
       this.#stalledSinceMs = null;
-      handOver();
+      if (isStalled) handOver();
+      else if (this.#resignation !== null) this.#resign(this.#resignation);
     }
+  }
+
+  /** The response is ignored: if the transfer fails, a later tick tries again. */
+  #resign(last: Resignation): void {
+    const { clock, timers, handle, nextToken, server } = this.#dependencies;
+    const [term, atMs] = [this.#lease.term, clock.nowMs()];
+    const isRecent = atMs - last.atMs < FUTILE.timeouts * timers.electionTimeoutMs;
+    const returns = isRecent ? last.returns + Number(term !== last.term) : 0;
+    const isFutile = returns >= FUTILE.returns || server()?.configuration.voters.length === 1;
+    this.#resignation = isFutile ? null : { term, atMs, returns };
+    if (!isFutile) handle({ type: 'TransferRequested', token: nextToken(), target: null, resigns: true });
   }
 }
 

@@ -38,8 +38,8 @@ export class KeyValueStore {
   #completeRevision: number | undefined;
   #versionCount: number;
   #keyBytes: number;
-  /** The memory of deleted keys, excluding those from a restored snapshot. */
-  #deletedKeyBytes = 0;
+  /** The memory of deleted keys. */
+  #deletedKeyBytes: number;
   readonly #records: KeyRecords;
   readonly #live: OrderedKeys;
   readonly #deleted: OrderedKeys;
@@ -55,6 +55,7 @@ export class KeyValueStore {
     this.#compactRevision = contents.compactRevision;
     this.#versionCount = contents.versionCount;
     this.#keyBytes = contents.keyBytes;
+    this.#deletedKeyBytes = contents.deletedKeyBytes;
     this.#records = contents.records;
     this.#live = contents.live;
     this.#deleted = contents.deleted;

@@ -10,7 +10,7 @@ import {
   reorderChanges,
 } from './change-history.ts';
 import type { KeyRecord } from './key-record.ts';
-import { KEY_BYTES, KeyValueStore } from './key-value-store.ts';
+import { KEY_BYTES, KeyValueStore, VERSION_BYTES } from './key-value-store.ts';
 import type { LeaseTable } from './lease-table.ts';
 import { RestoredValueMover } from './older-value-mover.ts';
 import type { ValueDisk } from './older-value-writer.ts';
@@ -141,6 +141,7 @@ export class StoreBuilder {
     const record = this.#record;
     if (record === undefined) return;
     (record.version > 0 ? this.#contents.live : this.#contents.deleted).append(record.key);
+    if (record.version === 0) this.#contents.deletedKeyBytes += record.key.length + KEY_BYTES + VERSION_BYTES;
     if (record.lease !== 0n) this.leases.attach(record.key, record.lease);
     this.#record = undefined;
   }

@@ -13,6 +13,8 @@ export interface StoreContents {
   compactRevision: number;
   versionCount: number;
   keyBytes: number;
+  /** The memory of the keys in `deleted`, each with its deletion. */
+  deletedKeyBytes: number;
   readonly records: KeyRecords;
   readonly live: OrderedKeys;
   /** Deleted keys that still have versions. */
@@ -37,6 +39,7 @@ export function emptyContents(): StoreContents {
     compactRevision: -1,
     versionCount: 0,
     keyBytes: 0,
+    deletedKeyBytes: 0,
     records,
     live: new OrderedKeys(),
     deleted: new OrderedKeys(),

@@ -228,6 +228,7 @@ export class NodeMachine implements StateMachine, VersionedMachine {
   }
 
   #report(command: Uint8Array, response: Uint8Array): Uint8Array {
+    this.localStore.quota.limitGaps();
     this.#onCommand(command, response);
     return response;
   }

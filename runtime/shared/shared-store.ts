@@ -151,7 +151,10 @@ export class SharedStore {
   }
 
   /** @internal The sizes of the local store. */
-  get local(): Pick<KeyValueMachine, 'appliedBytes' | 'storeBytes' | 'indexBytes'> {
+  get local(): Pick<
+    KeyValueMachine,
+    'appliedBytes' | 'storeBytes' | 'indexBytes' | 'dataBytes' | 'limitGaps'
+  > {
     return this.#localStore;
   }
 
@@ -415,9 +418,9 @@ class HistoryCompactor {
 
   #revisionToCompact(): number | null {
     const { localStore, mayCompact } = this.#dependencies;
-    const { storeBytes, historyBytes, watchers } = localStore;
+    const { dataBytes, historyBytes, watchers } = localStore;
     const changes = watchers.through - watchers.firstWatchable;
-    const isTooLarge = changes > 0 && historyBytes > this.limits.maxBytes(storeBytes - historyBytes);
+    const isTooLarge = changes > 0 && historyBytes > this.limits.maxBytes(dataBytes);
     if (!(isTooLarge || changes >= MAX_CHANGES) || !mayCompact()) return null;
     return isTooLarge ? watchers.through : watchers.through - KEPT_CHANGES;
   }

@@ -8,12 +8,15 @@ import type { ByteString } from '../store/byte-string.ts';
 import type { KeyValueMachine, SpaceLimits } from '../store/key-value-machine.ts';
 import { KEY_BYTES, VERSION_BYTES } from '../store/key-value-store.ts';
 
-/** The first value allocates 32 KiB, so a store with less would be full before it has any data. */
+/** The first value allocates 32 KiB, so a store cannot keep to less. */
 export const quotaBytesRange = atLeast(40 * 1024);
 
 const MAX_RESERVE_BYTES = 32 * 1024 * 1024;
 /** A write that adds more than this is new data, whatever it looks like. */
 const MAX_RESERVED_WRITE_BYTES = 4096;
+
+/** Values of awkward sizes leave almost this share of their chunks unused, however often they are moved. */
+const GAP_SHARE = 1 / 4;
 
 /**
  * How much of the reserve each kind of write may fill. The more a kind resembles a producer's, the earlier it
@@ -51,11 +54,17 @@ export class StoreQuota {
     this.#limits = limits;
   }
 
-  /** The history does not count: the leader compacts it, and deleting keys must make room at once. */
+  /** Neither the history nor the gaps between values count: deleting keys must make room at once. */
   get isFull(): boolean {
-    const { storeBytes, historyBytes, indexBytes } = this.#store;
+    const { dataBytes, historyBytes, indexBytes } = this.#store;
     const limits = this.#limits;
-    return storeBytes - historyBytes >= limits.bytes || indexBytes - historyBytes >= limits.indexBytes;
+    return dataBytes >= limits.bytes || indexBytes - historyBytes >= limits.indexBytes;
+  }
+
+  /** Call after each command. Closing gaps copies values, so it waits until they exceed the quota. */
+  limitGaps(): void {
+    const store = this.#store;
+    if (store.storeBytes - store.historyBytes > this.#limits.bytes) store.limitGaps(GAP_SHARE);
   }
 
   /** `isInSmallerMap` says that a new key is not in the map that producers have filled. */
@@ -69,7 +78,6 @@ export class StoreQuota {
     return added.every(({ key }) => isInSmallerMap(key)) && this.#fits(bytes, SHARES.addsToSmallerMap);
   }
 
-  /** Ignores the gaps between values, which grow with each compaction and could swallow the reserve. */
   #fits(bytes: number, share: number): boolean {
     const { bytesInUse, historyBytes, indexBytes } = this.#store;
     const isWithin = (used: number, limit: number) =>

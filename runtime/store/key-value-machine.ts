@@ -48,6 +48,9 @@ const SWEEP_BATCH = 2000;
  */
 const SWEPT_PER_COMMAND = 16;
 
+/** The chunk that is being filled may be almost empty. */
+const MIN_GAP_BYTES = 32 * 1024;
+
 /** The approximate memory overhead of a log entry, excluding its command. */
 const ENTRY_BYTES = 250;
 
@@ -248,6 +251,19 @@ export class KeyValueMachine implements StateMachine {
   /** @internal `storeBytes` without the gaps between values. */
   get bytesInUse(): number {
     return this.#state.store.bytesInUse;
+  }
+
+  /** @internal The live data: `bytesInUse` without the history. Only this counts towards `quotaBytes`. */
+  get dataBytes(): number {
+    return this.bytesInUse - this.historyBytes;
+  }
+
+  /** @internal Starts to close the gaps between values, if they take more than this share of the store. */
+  limitGaps(share: number): void {
+    const { store } = this.#state;
+    if (store.bytes - store.bytesInUse <= MIN_GAP_BYTES + store.bytes * share || !store.isSwept) return;
+    store.defragment();
+    this.#sweep();
   }
 
   /** @internal The approximate memory of old versions and deleted keys. */

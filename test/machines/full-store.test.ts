@@ -16,6 +16,7 @@ const queue = defineMachine({
   commands: {
     add: ({ jobs }, id: string) => jobs.set(id, ''),
     append: ({ jobs }, [id, text]: [string, string]) => jobs.set(id, jobs.get(id) + text),
+    replace: ({ jobs }, [id, text]: [string, string]) => jobs.set(id, text),
     mark: ({ jobs }, id: string) => jobs.set(id, WORKER),
     record: ({ running }, id: string) => running.set(id, WORKER),
     move({ jobs, running }, id: string) {
@@ -85,6 +86,49 @@ describe('after a burst of tiny jobs has filled the store', () => {
     await burst(ids(400), commands.add);
 
     expect(await burst(['0'], commands.mark)).toEqual([]);
+  });
+});
+
+describe('only live data fills the store', () => {
+  const quotaBytes = 2 ** 20;
+  const value = 'x'.repeat(2000);
+  /** Nine tenths of the quota. */
+  const keys = ids(430);
+
+  it.each(['map', 'typed machine'])('the gaps that overwrites leave in a %s do not', async (kind) => {
+    const cluster = await MachineCluster.open({ machines: [queue], quotaBytes });
+    const node = cluster.node('n2');
+    const [jobs, { commands }] = [openMap<string>(node, 'jobs'), openMachine(node, queue)];
+    const write = (id: string) => (kind === 'map' ? jobs.set(id, value) : commands.replace([id, value]));
+    const writeAll = (some: string[]) => cluster.until(Promise.all(some.map(write)));
+    await writeAll(keys);
+    // Almost half of each chunk of memory becomes unused, which is too little to free it.
+    await writeAll(keys.filter((_, at) => at % 16 < 7));
+    const { sharedStore } = node;
+    await cluster.until(sharedStore.attempt({ kind: 'compact', revision: sharedStore.revision }));
+
+    await writeAll(['new']);
+
+    await cluster.wait(100);
+    for (const member of cluster.nodes.values()) {
+      expect(member.isStoreFull).toBe(false);
+      expect(member.sharedStore.bytes).toBeLessThan(1.1 * quotaBytes);
+    }
+  });
+
+  it('the deleted keys in a snapshot do not', async () => {
+    const { cluster, node, burst, commands } = await start();
+    const jobs = await burst(ids(400), commands.add);
+    await burst(jobs, commands.finish);
+    const before = node.sharedStore.local.dataBytes;
+    node.trigger({ type: 'CompactionRequested' });
+    await cluster.wait(100);
+
+    await cluster.restart('n2');
+
+    expect(cluster.node('n2').sharedStore.local.dataBytes).toBe(before);
+    const again = openMachine(cluster.node('n2'), queue).commands;
+    expect(await burst(jobs.slice(0, 200), (id) => again.add(`${id}b`))).toHaveLength(200);
   });
 });
 

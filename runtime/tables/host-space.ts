@@ -9,11 +9,21 @@ import type { RaftHost } from '../groups/raft-host.ts';
 import { NotLeaderError } from '../raft/errors.ts';
 import { openMap, type SharedMap } from '../shared/maps/shared-map.ts';
 import type { RaftNode } from '../shared/raft-node.ts';
-import { ReplicaSpace } from './replica-space.ts';
+import { ReplicaSpace, type ReplicaUsage } from './replica-space.ts';
 import { NoSpaceError } from './table-errors.ts';
 
 /** A full host accepts writes again below this share of its quota, so that the flag does not flap. */
 const RESUME_SHARE = 0.9;
+/**
+ * Logs, old values and gaps do not count towards the quota. They may take this share on top of it, and count
+ * only beyond that. The minimum does not apply to the limit of the heap.
+ */
+const ALLOWANCE = { share: 1 / 4, minBytes: 64 * 1024 * 1024 };
+/**
+ * From this share of the allowance on, nothing is kept for lagging followers or for scans. The other half
+ * exceeds the margin of RESUME_SHARE, so garbage cannot keep a host full.
+ */
+const TIGHT_SHARE = 1 / 2;
 /** How soon after a write the usage is measured. The quota can be exceeded by what is written meanwhile. */
 const MEASURE_DELAY_MS = 25;
 const UPKEEP_INTERVAL_MS = 1000;
@@ -34,6 +44,7 @@ export class HostSpace {
   #usedBytes = 0;
   #heapBytes = 0;
   #isFull = false;
+  #isTight = false;
   #isMeasureScheduled = false;
   #isPublishing = false;
 
@@ -45,7 +56,7 @@ export class HostSpace {
     this.#scheduleUpkeep();
   }
 
-  /** The memory of all replicas on this host, with their history and their logs. */
+  /** The rows of all replicas on this host, or more if their garbage has exceeded its allowance. */
   get usedBytes(): number {
     return this.#usedBytes;
   }
@@ -104,11 +115,10 @@ export class HostSpace {
 
   #freeGarbage(): void {
     const replicas = [...this.#replicas];
-    const isTight = this.#usedBytes >= this.quotaBytes * RESUME_SHARE;
     let writing = replicas.reduce((sum, [, { snapshotBytes }]) => sum + snapshotBytes, 0);
     for (const [id, replica] of replicas) {
       const before = replica.snapshotBytes;
-      replica.freeGarbage(writing < CONCURRENT_SNAPSHOT_BYTES, isTight);
+      replica.freeGarbage(writing < CONCURRENT_SNAPSHOT_BYTES, this.#isTight);
       writing += replica.snapshotBytes - before;
       if (replica.snapshotBytes <= before) continue;
       // Move it to the end, so that a busy shard cannot keep the others from their turn.
@@ -127,13 +137,19 @@ export class HostSpace {
   }
 
   #measure(): void {
-    this.#usedBytes = 0;
-    this.#heapBytes = 0;
-    for (const [id, { usage }] of this.#replicas) {
+    const usages: ReplicaUsage[] = [];
+    for (const [id, { usage }] of this.#replicas)
       if (usage === null) this.#replicas.delete(id);
-      this.#usedBytes += usage?.bytes ?? 0;
-      this.#heapBytes += usage?.heapBytes ?? 0;
-    }
+      else usages.push(usage);
+    const sum = (kind: keyof ReplicaUsage) => usages.reduce((bytes, usage) => bytes + usage[kind], 0);
+    const { bytes, indexBytes } = this.#host.quota;
+    const allowance = Math.max(ALLOWANCE.minBytes, bytes * ALLOWANCE.share);
+    const heapAllowance = indexBytes * ALLOWANCE.share;
+    this.#usedBytes = Math.max(sum('dataBytes'), Math.floor(sum('totalBytes') - allowance));
+    this.#heapBytes = Math.max(sum('indexBytes'), sum('heapBytes') - heapAllowance);
+    this.#isTight =
+      sum('totalBytes') > bytes + TIGHT_SHARE * allowance ||
+      sum('heapBytes') > indexBytes + TIGHT_SHARE * heapAllowance;
     this.#isFull = this.#usedBytes >= this.quotaBytes * (this.#isFull ? RESUME_SHARE : 1);
     void this.#publish();
   }

@@ -14,9 +14,9 @@ export const shardCompactionLimits: Partial<CompactionLimits> = { keptEntries: 0
 
 /** The approximate heap usage of a log entry. Its command is read from the disk when it is needed. */
 const ENTRY_BYTES = 400;
-/** Less history, or less unused memory between values, is not worth freeing. */
-const MIN_GARBAGE_BYTES = 32 * 1024;
-/** The share of the live data that the history may take. It is below the margin at which writes resume. */
+/** Less history is not worth freeing. */
+const MIN_HISTORY_BYTES = 32 * 1024;
+/** The share of the live data that the history may take, and the log too while memory is tight. */
 const HISTORY_SHARE = 1 / 16;
 /** The store's defragmentation leaves at most an eighth of its memory unused. */
 const UNUSED_SHARE = 1 / 8;
@@ -35,8 +35,13 @@ const IDLE_ROUNDS = 3;
 const SNAPSHOT_ROUNDS = 30;
 
 export interface ReplicaUsage {
-  readonly bytes: number;
-  /** The part of `bytes` that is on the JavaScript heap: everything except the values. */
+  /** The rows. */
+  readonly dataBytes: number;
+  /** The rows with the log, the history and the gaps between values. */
+  readonly totalBytes: number;
+  /** The part of the store that is on the JavaScript heap: everything except the values. */
+  readonly indexBytes: number;
+  /** `indexBytes` with the log. */
   readonly heapBytes: number;
 }
 
@@ -65,7 +70,7 @@ export class ReplicaSpace {
     this.#holds = new ScanHolds(store, clock);
     this.#snapshot = this.#markAt(node.status().snapshotIndex);
     store.limitHistory({
-      maxBytes: (liveBytes) => Math.max(MIN_GARBAGE_BYTES, liveBytes * HISTORY_SHARE),
+      maxBytes: (liveBytes) => Math.max(MIN_HISTORY_BYTES, liveBytes * HISTORY_SHARE),
       heldRevision: () => this.#holds.lowestRevision(),
     });
     store.onCommand = () => {
@@ -78,9 +83,9 @@ export class ReplicaSpace {
   /** Null once the node has stopped. */
   get usage(): ReplicaUsage | null {
     if (!this.#node.isRunning) return null;
-    const { storeBytes, indexBytes } = this.#node.sharedStore.local;
-    const logBytes = (this.#commands - this.#snapshot.commands) * ENTRY_BYTES;
-    return { bytes: storeBytes + logBytes, heapBytes: indexBytes + logBytes };
+    const { dataBytes, storeBytes, indexBytes } = this.#node.sharedStore.local;
+    const logBytes = this.#logHeapBytes;
+    return { dataBytes, totalBytes: storeBytes + logBytes, indexBytes, heapBytes: indexBytes + logBytes };
   }
 
   get isScanned(): boolean {
@@ -94,39 +99,36 @@ export class ReplicaSpace {
 
   /**
    * Call about once a second. It does not wake a quiesced group unless there is something to free. `isTight`
-   * says that the host is close to its quota.
+   * says that the host has no memory to spare for lagging followers and for scans.
    */
   freeGarbage(maySnapshot: boolean, isTight: boolean): void {
     if (!this.#node.isRunning) return;
     const status = this.#node.status();
     this.#idleRounds += 1;
+    this.#holds.isTight = isTight;
     if (status.leaderId === status.id) this.#holds.deleteExpired();
-    this.#defragment();
+    this.#node.sharedStore.local.limitGaps(UNUSED_SHARE);
     this.#followSnapshots(status);
     if (!maySnapshot || this.#requested !== null || !this.#isSnapshotDue(status, isTight)) return;
     this.#requested = { mark: this.#markAt(status.lastApplied), rounds: SNAPSHOT_ROUNDS };
     this.#node.trigger({ type: 'CompactionRequested' });
   }
 
-  /** Deleted values leave holes between the others, which the store does not close by itself. */
-  #defragment(): void {
-    const store = this.#node.sharedStore;
-    const size = store.readLocal({ kind: 'size' });
-    if (size.kind !== 'size' || !size.isSwept) return;
-    if (size.bytes - size.bytesInUse > MIN_GARBAGE_BYTES + size.bytes * UNUSED_SHARE)
-      store.readLocal({ kind: 'defragment' });
+  get #logHeapBytes(): number {
+    return (this.#commands - this.#snapshot.commands) * ENTRY_BYTES;
   }
 
   #isSnapshotDue(status: NodeStatus, isTight: boolean): boolean {
     const { liveBytes, bytes, local } = this.#node.sharedStore;
     if (status.lastApplied === status.snapshotIndex) return false;
+    // The majority must be able to write, even if a follower has to start again from a newer snapshot.
+    if (isTight && this.#logHeapBytes > local.dataBytes * HISTORY_SHARE) return true;
     const followers = Object.values(status.followers);
     // A new snapshot would restart the transfer of the present one.
     if (followers.some(({ progress }) => progress.startsWith('snapshot.taking'))) return false;
     const share = this.#idleRounds >= IDLE_ROUNDS ? LOG_SHARE.idle : LOG_SHARE.busy;
     const hasLaggard = followers.some(({ nextIndex }) => nextIndex <= status.lastApplied);
-    // The small logs of many shards could keep the host full for ever, even after all rows were deleted.
-    const limit = Math.max(isTight ? 0 : MIN_LOG_BYTES, liveBytes * (hasLaggard ? LAG_FACTOR : share));
+    const limit = Math.max(MIN_LOG_BYTES, liveBytes * (hasLaggard ? LAG_FACTOR : share));
     const logBytes = local.appliedBytes - this.#snapshot.appliedBytes;
     // Deletions add little to the log, but leave their rows in the last snapshot.
     const hasShrunk = this.#snapshot.storeBytes > MIN_LOG_BYTES + 2 * bytes;

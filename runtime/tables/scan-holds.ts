@@ -16,6 +16,8 @@ const HOLDS = 'scan/';
 export const HOLD_TIMEOUT_MS = 5 * 60_000;
 /** Holds expire if the history exceeds both this size and that of the live data. */
 const MAX_HELD_BYTES = 64 * 1024 * 1024;
+/** While memory is tight, they expire at this share of the live data: twice the usual history. */
+const TIGHT_SHARE = 1 / 8;
 
 /** `name` must be unique in the shard. */
 export function holdKey(name: string): ByteString {
@@ -24,6 +26,8 @@ export function holdKey(name: string): ByteString {
 
 /** The holds in a local replica. */
 export class ScanHolds {
+  /** True while the host is short of memory. Writes then take precedence over scans. */
+  isTight = false;
   readonly #store: SharedStore;
   readonly #clock: Pick<Clock, 'nowMs'>;
   /** When this replica first saw each hold, by the revision of its latest renewal. */
@@ -57,7 +61,8 @@ export class ScanHolds {
 
   #isExpired({ modRevision }: KeyValue): boolean {
     const { bytes, liveBytes } = this.#store;
-    if (bytes - liveBytes > Math.max(MAX_HELD_BYTES, liveBytes)) return true;
+    const maxBytes = this.isTight ? liveBytes * TIGHT_SHARE : Math.max(MAX_HELD_BYTES, liveBytes);
+    if (bytes - liveBytes > maxBytes) return true;
     return this.#clock.nowMs() - (this.#seenAtMs.get(modRevision) ?? 0) > HOLD_TIMEOUT_MS;
   }
 }

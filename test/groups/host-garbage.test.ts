@@ -1,0 +1,94 @@
+/** Logs and old values do not fill the quota of a host, and are bounded all the same. */
+
+import { expect, it, onTestFinished } from 'vitest';
+import { openMap } from '../../runtime/shared/maps/shared-map.ts';
+import { put } from '../../runtime/store/build-requests.ts';
+import { HostTables } from '../../runtime/tables/host-tables.ts';
+import { ReplicaSpace, shardCompactionLimits } from '../../runtime/tables/replica-space.ts';
+import { holdKey } from '../../runtime/tables/scan-holds.ts';
+import { MachineCluster } from '../machines/machine-cluster.ts';
+import { VirtualHosts } from './virtual-hosts.ts';
+
+const QUOTA_BYTES = 2 ** 18;
+const keys = Array.from({ length: 650 }, (_, at) => `page${at}/0`);
+
+async function tableWith(quota: { bytes: number; indexBytes: number }) {
+  const hosts = new VirtualHosts(['h1', 'h2', 'h3'], { quota });
+  onTestFinished(() => Promise.all(['h1', 'h2', 'h3'].map((id) => hosts.host(id).close())).then(() => {}));
+  const table = await hosts.table<number>('visits', { splitBy: 'range', keepTogether: '/' });
+  const writeAll = async (value: number) => {
+    await hosts.settle(Promise.all(keys.map((key) => table.set(key, value))));
+    await hosts.pass(50);
+  };
+  return { hosts, writeAll, space: (await HostTables.of(hosts.host('h1'))).space };
+}
+
+it('a half full table accepts overwrites while its log is kept for a host that is down', async () => {
+  const { hosts, writeAll, space } = await tableWith({ bytes: QUOTA_BYTES, indexBytes: Infinity });
+  await writeAll(0);
+  hosts.setLinks('h3', 'cut');
+
+  for (const value of [1, 2, 3]) await writeAll(value);
+
+  expect(space.usedBytes).toBeLessThan(0.6 * QUOTA_BYTES);
+});
+
+it('writes are refused while the logs would overfill the heap, until a snapshot has replaced them', async () => {
+  const { hosts, writeAll } = await tableWith({ bytes: Infinity, indexBytes: QUOTA_BYTES });
+  await writeAll(0);
+
+  await expect(writeAll(1)).rejects.toMatchObject({ name: 'NoSpaceError' });
+
+  await hosts.pass(3000);
+  await writeAll(2);
+});
+
+/** The leader's replica of a shard. */
+async function replica() {
+  const cluster = await MachineCluster.open({ compactionLimits: shardCompactionLimits });
+  const node = cluster.node('n1');
+  const space = new ReplicaSpace(node, cluster.clock, () => {});
+  const rows = openMap<number>(node, 'rows');
+  const writeAll = () => cluster.until(Promise.all(keys.map((key) => rows.set(key, 0))));
+  const freeGarbage = async (isTight: boolean) => {
+    space.freeGarbage(true, isTight);
+    await cluster.wait(300);
+  };
+  return { cluster, node, space, writeAll, freeGarbage };
+}
+
+it('the log is kept for a follower that receives a snapshot, unless memory is tight', async () => {
+  const { cluster, node, space, writeAll, freeGarbage } = await replica();
+  cluster.isolate('n3');
+  for (const _ of [1, 2]) await writeAll();
+  await freeGarbage(false);
+  cluster.bytesPerMs = 20;
+  cluster.isLost = () => false;
+  await cluster.wait(300);
+  cluster.bytesPerMs = null;
+  cluster.isLost = ({ type }) => type === 'InstallSnapshotRequest';
+  await writeAll();
+  const { snapshotIndex, followers } = node.status();
+  expect(followers.n3?.progress).toMatch(/^snapshot.taking/);
+
+  space.freeGarbage(true, false);
+  const kept = space.snapshotBytes;
+  await freeGarbage(true);
+
+  expect(kept).toBe(0);
+  expect(node.status().snapshotIndex).toBeGreaterThan(snapshotIndex);
+});
+
+it('old values are kept for a scan, unless memory is tight', async () => {
+  const { cluster, node, space, writeAll, freeGarbage } = await replica();
+  await writeAll();
+  await cluster.until(node.sharedStore.change(put(holdKey('reader'), new Uint8Array(0))));
+  await writeAll();
+  await freeGarbage(false);
+  const wasScanned = space.isScanned;
+
+  await freeGarbage(true);
+
+  expect([wasScanned, space.isScanned]).toEqual([true, false]);
+  expect(node.sharedStore.bytes - node.sharedStore.liveBytes).toBeLessThan(32 * 1024);
+});

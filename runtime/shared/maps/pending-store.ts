@@ -1,10 +1,18 @@
 /** A store that can be used before it is open. */
 
+import type { MachineDefinition } from '../machines/machine-signatures.ts';
 import type { MapStore } from './shared-map.ts';
 
 /** Each call waits for `opened`, and rejects with its error. A watch ends instead. */
-export function pendingStore(opened: () => Promise<MapStore>): MapStore {
+export function pendingStore(
+  opened: () => Promise<MapStore>,
+  machines: () => readonly { readonly name: string }[],
+): MapStore {
   return {
+    mapsOf(name) {
+      const machine = machines().find((each) => each.name === name) as MachineDefinition | undefined;
+      return Object.keys(machine?.state ?? {});
+    },
     change: async (command, abort) => (await opened()).change(command, abort),
     read: async (query, abort) => (await opened()).read(query, abort),
     follow(range, reader) {

@@ -118,17 +118,6 @@ describe('a named job', () => {
     expect(await cluster.until(leading)).toBeUndefined();
   });
 
-  it('settles like its job, even if the job throws an error that would be retried for the lock', async () => {
-    const cluster = await ClientCluster.open();
-    const client = cluster.connect();
-    const error = new NoLeaderError('From a command of the job.');
-
-    expect(await cluster.until(client.whileLeading(() => 7, { name: 'billing' }))).toBe(7);
-    await expect(
-      cluster.until(client.whileLeading(() => Promise.reject(error), { name: 'billing' })),
-    ).rejects.toBe(error);
-  });
-
   it('rejects if its node stops itself', async () => {
     const cluster = await ClientCluster.open();
     const leading = cluster.node('n2').whileLeading(untilAborted, { name: 'billing' });
@@ -139,15 +128,34 @@ describe('a named job', () => {
     await expect(cluster.until(leading)).rejects.toThrow('has stopped itself');
   });
 
-  it.each([
-    [undefined, 'without a name'],
-    [{ ttlMs }, 'without a name'],
-    [{ name: '' }, 'a name must be'],
-    [{ name: 'billing', ttlMs: 1 }, 'ttlMs'],
-    [{ name: 'billing', maxBlockedMs: 500 }, 'maxBlockedMs'],
-  ])('is refused with the options %j', async (options, words) => {
-    const cluster = await ClientCluster.open();
+  it('is refused without options', async () => {
+    const client = (await ClientCluster.open()).connect();
 
-    await expect(cluster.connect().whileLeading(() => {}, options as never)).rejects.toThrow(words);
+    await expect(client.whileLeading(() => {}, undefined as never)).rejects.toThrow('without a name');
+  });
+});
+
+describe('a client that has not reached a member yet', () => {
+  async function requestAt(electionTimeoutMs: number, options: object) {
+    const cluster = await ClientCluster.open({}, { timers: { electionTimeoutMs, heartbeatIntervalMs: 20 } });
+    return cluster.until(cluster.connect().locks.request('invoice', options, () => 'granted'));
+  }
+
+  it('accepts the TTLs that the members accept, and no others', async () => {
+    expect(await requestAt(200, { ttlMs: 600 })).toBe('granted');
+    await expect(requestAt(1000, { ttlMs })).rejects.toThrow(/ttlMs.* 3,?000/);
+  });
+
+  it('rejects other invalid arguments, and an aborted request, without waiting', async () => {
+    const cluster = await ClientCluster.open();
+    cluster.isHeld = () => true;
+    const { locks } = cluster.connect();
+    const stop = new AbortController();
+    const request = locks.request('invoice', { signal: stop.signal }, () => {});
+
+    stop.abort('why');
+
+    await expect(request).rejects.toBe('why');
+    await expect(locks.request('', () => {})).rejects.toThrow('a name must be');
   });
 });

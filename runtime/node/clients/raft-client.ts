@@ -33,7 +33,7 @@ const closeOptions: TypesOf<CloseClientOptions> = {
 };
 
 const CLOSE_MS = 5000;
-/** The defaults of a member. They apply to a lock that is requested before the first greeting. */
+/** The defaults of a member. No lock request uses them, because it first waits for a greeting. */
 const assumed = { electionTimeoutMs: 400, clockDrift: 0.05 };
 
 export class RaftClient {
@@ -91,7 +91,7 @@ export class RaftClient {
   }
 
   /**
-   * Aborts the signals of running jobs and waits for them, releases the locks, ends the watches, and
+   * Ends the watches, aborts the signals of running jobs and waits for them, releases the locks, and
    * disconnects. Calls that are still pending then reject. An open client keeps its process alive.
    */
   async close(options: CloseClientOptions = {}): Promise<void> {
@@ -155,6 +155,7 @@ function locksOn(link: ClusterLink, store: SharedStore, dependencies: RaftClient
     id,
     store,
     turns,
+    learnsTiming: true,
     reachesLeader: () => link.reachesLeader,
     get electionTimeoutMs() {
       return cluster().electionTimeoutMs;

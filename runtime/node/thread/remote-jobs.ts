@@ -52,13 +52,12 @@ export class RemoteJobs {
   }
 
   /** Runs the job while the lock is held. Settles like `Locks.request`. */
-  async lock(node: RaftNode, { id, name, options, hasJob }: SentLock): Promise<LockCallOutcome> {
+  async lock(node: RaftNode, { id, name, options }: SentLock): Promise<LockCallOutcome> {
     const request = new AbortController();
     this.#lockRequests.set(id, request);
     const job = (lock: Lock | null) => (lock === null ? 'taken' : this.#runLocked(id, lock));
     try {
-      const given = hasJob ? job : (undefined as never);
-      return await node.locks.request(name, { ...options, signal: request.signal }, given);
+      return await node.locks.request(name, { ...options, signal: request.signal }, job);
     } catch (error) {
       if (error === jobFailed) return 'failed';
       if (error === withdrawn) return 'withdrawn';

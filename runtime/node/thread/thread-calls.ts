@@ -69,8 +69,6 @@ export interface SentLock {
   readonly id: number;
   readonly name: string;
   readonly options: Omit<LockOptions, 'signal'>;
-  /** False if the caller passed something other than a function. */
-  readonly hasJob: boolean;
 }
 
 /**

@@ -71,7 +71,7 @@ export interface LockOptions {
 }
 
 /** The valid options. The minimum of `ttlMs` depends on the node's election timeout. */
-export const lockOptions = (minTtlMs: number): TypesOf<LockOptions> => ({
+const lockOptions = (minTtlMs: number): TypesOf<LockOptions> => ({
   mode: 'any',
   ttlMs: { least: minTtlMs, most: MAX_TTL_MS, whole: false },
   signal: 'any',
@@ -83,6 +83,8 @@ export type LockJob<Result> = (lock: Lock) => Result | PromiseLike<Result>;
 export interface LocksDependencies extends LockRequestDependencies {
   readonly store: LockRequestDependencies['store'] & Pick<SharedStore, 'readPage'>;
   readonly electionTimeoutMs: number;
+  /** True for a client, whose `electionTimeoutMs` and `clockDrift` are guesses until it has a session. */
+  readonly learnsTiming?: boolean;
 }
 
 export class Locks {
@@ -92,9 +94,11 @@ export class Locks {
   #reachesLeader: boolean | null = null;
   /** Set when the node is closed. */
   #closing: NodeStoppedError | null = null;
+  #knowsTiming: boolean;
 
   constructor(dependencies: LocksDependencies) {
     this.#dependencies = dependencies;
+    this.#knowsTiming = dependencies.learnsTiming !== true;
   }
 
   /**
@@ -117,19 +121,15 @@ export class Locks {
     second?: LockOptions | LockJob<Result> | null,
     third?: (lock: never) => Result | PromiseLike<Result>,
   ): Promise<Result> {
-    const [options, job] = typeof second === 'function' ? [{}, second] : [second ?? {}, third];
+    if (!this.#knowsTiming) await this.#learnTiming(checkedRequest([name, second, third]).options);
     const minTtlMs = MIN_TTL_ELECTION_TIMEOUTS * this.#dependencies.electionTimeoutMs;
-    checkArguments(name, job);
-    validateOptions('locks.request', options, lockOptions(minTtlMs));
+    const { options, job } = checkedRequest([name, second, third], minTtlMs);
     const {
       ttlMs = Math.max(DEFAULT_TTL_MS, minTtlMs),
       mode = 'exclusive',
       signal,
       ifAvailable = false,
     } = options;
-    validateMode(mode);
-    validateSignal('locks.request', signal);
-    if (signal?.aborted) throw signal.reason;
     if (this.#closing !== null) throw this.#closing;
     if (this.#requests.size >= MAX_REQUESTS)
       throw new QueueFullError(
@@ -138,7 +138,7 @@ export class Locks {
       );
     const alignsRenewals = this.#requests.size >= MAX_UNALIGNED_REQUESTS;
     const request = new LockRequest(
-      { name, mode, ttlMs, ifAvailable, alignsRenewals, job: job as (lock: Lock | null) => unknown },
+      { name, mode, ttlMs, ifAvailable, alignsRenewals, job },
       this.#dependencies,
     );
     const onAbort = () => request.withdraw(signal?.reason);
@@ -187,9 +187,9 @@ export class Locks {
    * return. Resolves when all requests have left their queues.
    */
   async close(reason: NodeStoppedError): Promise<void> {
-    this.#closing ??= reason;
+    this.#closing ??= refusalFor(reason);
     for (const request of this.#requests) {
-      request.withdraw(reason);
+      request.withdraw(this.#closing);
       request.abortJob(reason);
     }
     const ended = [...this.#requests].map((request) =>
@@ -203,14 +203,41 @@ export class Locks {
 
   /** Call when the server or client has stopped. */
   stop(reason: NodeStoppedError): void {
-    this.#closing = reason;
-    for (const request of this.#requests) request.stop(reason);
+    this.#closing = refusalFor(reason);
+    for (const request of this.#requests) request.stop(reason, this.#closing);
   }
 
   /** The keys of the requests that this process is renewing. */
   protected renewedKeys(): ReadonlySet<ByteString> {
     return new Set([...this.#requests].flatMap(({ keyInQueue }) => keyInQueue ?? []));
   }
+
+  /** Opens the session, which the request needs anyway. The caller reports an abort. */
+  async #learnTiming({ signal }: LockOptions): Promise<void> {
+    if (this.#closing !== null) return;
+    try {
+      await abortable('locks.request', { signal }, () => this.#dependencies.store.uniqueName());
+      this.#knowsTiming = true;
+    } catch (error) {
+      if (!signal?.aborted) throw error;
+    }
+  }
+}
+
+/** The error of a request whose job has not run. */
+const refusalFor = ({ message, cause }: NodeStoppedError) =>
+  new NodeStoppedError(message, { cause, outcome: 'refused' });
+
+/** Reads the arguments of `locks.request`. Throws InvalidOptionsError, or the reason of an aborted signal. */
+export function checkedRequest([name, second, third]: readonly unknown[], minTtlMs = 0) {
+  const options: LockOptions = typeof second === 'function' ? {} : (second ?? {});
+  const job = typeof second === 'function' ? second : third;
+  checkArguments(name, job);
+  validateOptions('locks.request', options, lockOptions(minTtlMs));
+  validateMode(options.mode);
+  validateSignal('locks.request', options.signal);
+  if (options.signal?.aborted) throw options.signal.reason;
+  return { options, job: job as LockRequestOptions['job'] };
 }
 
 function checkName(verb: 'request' | 'query', name: unknown): void {
@@ -220,8 +247,7 @@ function checkName(verb: 'request' | 'query', name: unknown): void {
     );
 }
 
-/** Throws InvalidOptionsError. */
-export function validateMode(mode: unknown): void {
+function validateMode(mode: unknown): void {
   if (mode !== undefined && mode !== 'exclusive' && mode !== 'shared')
     throw invalidArgument(
       `Cannot use ${formatValue(mode)} as mode of locks.request: it must be 'exclusive' or 'shared'. Correct ` +
@@ -394,9 +420,9 @@ class LockRequest {
   }
 
   /** Call when the server has stopped. The lock can no longer be renewed, so it is lost at once. */
-  stop(reason: RaftError): void {
+  stop(reason: RaftError, refusal: RaftError): void {
     this.#stopWaiting();
-    this.withdraw(reason);
+    this.withdraw(refusal);
     this.abortJob(reason);
     this.#send({ type: 'LockTimeEnded' });
     this.#timers.close();

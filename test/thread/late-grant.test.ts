@@ -1,0 +1,27 @@
+import { expect, it } from 'vitest';
+import { HostedJobs } from '../../runtime/node/thread/hosted-jobs.ts';
+import { HostedLocks } from '../../runtime/node/thread/hosted-locks.ts';
+import { JobTimes } from '../../runtime/node/thread/job-times.ts';
+import type { SentLock } from '../../runtime/node/thread/thread-calls.ts';
+
+it.each(['granted', 'taken'])(
+  'a job does not start after an abort that crossed the response "%s"',
+  async (response) => {
+    const [jobs, stop, times] = [new HostedJobs(), new AbortController(), new JobTimes(Infinity)];
+    times.leaseEndMs = Infinity;
+    const nodeThread = async (name: string, { id }: SentLock) => {
+      if (name !== 'requestLock') return;
+      stop.abort('why');
+      if (response === 'taken') return response;
+      return (await jobs.start({ id, token: 1, memory: times.memory })).hasFailed ? 'failed' : 'returned';
+    };
+
+    const request = new HostedLocks(jobs, nodeThread as never).request(
+      'a',
+      { signal: stop.signal },
+      () => 'ran',
+    );
+
+    await expect(request).rejects.toBe('why');
+  },
+);

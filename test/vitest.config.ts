@@ -55,7 +55,9 @@ const projects = [
       'test/store/{slices,snapshot-damage}.test.ts',
       'test/locks/{handover-work,shared-locks}.test.ts',
       'test/raft-node/packed-files.test.ts',
+      'test/contracts/ways-in.test.ts',
     ],
+    globalSetup: bundledThread,
     setupFiles: pacedClock,
   },
   {

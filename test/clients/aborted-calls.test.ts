@@ -3,7 +3,7 @@
 import { getEventListeners } from 'node:events';
 import { describe, expect, it } from 'vitest';
 import { openMachine, openMap } from '../../runtime/node/clients/index.ts';
-import { ClientCluster, collect, counter, untilAborted } from './client-cluster.ts';
+import { ClientCluster, counter } from './client-cluster.ts';
 
 async function start(kind: 'client' | 'node') {
   const cluster = await ClientCluster.open();
@@ -69,33 +69,6 @@ describe.each(['client', 'node'] as const)('on a %s', (kind) => {
     stop.abort('why');
 
     expect(await cluster.until(updates)).toEqual([1, ['AbortError', 'refused', 'why'], 101]);
-  });
-
-  it('an abort ends a named job, and releases its lock', async () => {
-    const { cluster, process, stop, signal } = await start(kind);
-    const job = endOf(process.whileLeading(untilAborted, { name: 'job', signal }));
-    await cluster.wait(40);
-
-    stop.abort('why');
-
-    expect(await cluster.until(job)).toEqual(['AbortError', 'unknown', 'why']);
-    expect(await cluster.until(process.locks.query())).toEqual({ held: [], pending: [] });
-  });
-
-  it('a watch yields only its key or prefix', async () => {
-    const { cluster, prices } = await start(kind);
-    await cluster.until(Promise.all(['pe', 'pear', 'plum'].map((key) => prices.set(key, 1))));
-    const watches = [{ key: 'pear' }, { prefix: 'pea' }].map((options) => collect(prices.watch(options)));
-    await cluster.wait(40);
-
-    for (const key of ['pears', 'peb', 'pear']) await cluster.until(prices.set(key, 2));
-    await cluster.wait(40);
-
-    expect(watches.map(({ items }) => items.map(({ key, value }) => key + value))).toEqual([
-      ['pear1', 'pear2'],
-      ['pear1', 'pears2', 'pear2'],
-    ]);
-    await expect(prices.watch({ key: 'a', prefix: 'b' }).next()).rejects.toThrow('both a key and a prefix');
   });
 });
 

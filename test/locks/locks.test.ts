@@ -228,33 +228,6 @@ describe('a lock request', () => {
     expect(await outcome).toBe('LockLostError');
   });
 
-  it('rejects with the job’s error, and releases the lock', async () => {
-    ask('n1');
-    await cluster.pass(100);
-    runs[0]?.fail(new TypeError('no invoice'));
-    ask('n2');
-    await cluster.pass(100);
-
-    expect(outcomes).toEqual({ n1: 'TypeError' });
-    expect(holders()).toEqual(['n2']);
-  });
-
-  it('leaves the queue when its signal is aborted', async () => {
-    const controller = new AbortController();
-    ask('n1');
-    await cluster.pass(100);
-    ask('n2', { signal: controller.signal });
-    await cluster.pass(100);
-    controller.abort(new RangeError('enough'));
-    ask('n3');
-    await cluster.pass(100);
-    runs[0]?.end();
-    await cluster.pass(100);
-
-    expect(outcomes).toEqual({ n1: 'nothing', n2: 'RangeError' });
-    expect(runners()).toEqual(['n1', 'n3']);
-  });
-
   it('leaves the queue if its signal is aborted before it is enqueued', async () => {
     const controller = new AbortController();
     ask('n2', { signal: controller.signal });
@@ -265,19 +238,6 @@ describe('a lock request', () => {
 
     expect(outcomes).toEqual({ n2: 'RangeError' });
     expect(runners()).toEqual(['n3']);
-  });
-
-  it('passes null to the job if the lock is taken and the caller does not want to wait', async () => {
-    const once = (id: string) =>
-      cluster.node(id).locks.request('a', { ifAvailable: true }, (lock) => lock?.name ?? 'not free');
-    const free = once('n1');
-    await cluster.pass(100);
-    ask('n2', {}, 'a');
-    await cluster.pass(100);
-    const taken = once('n3');
-    await cluster.pass(100);
-
-    expect([await free, await taken]).toEqual(['a', 'not free']);
   });
 
   it('says which argument is wrong', async () => {
@@ -422,23 +382,6 @@ describe('a lock request whose response is lost', () => {
 });
 
 describe('a node that is closed', () => {
-  it('keeps its locks until their jobs have ended, and then releases them immediately', async () => {
-    ask('n2');
-    await cluster.pass(100);
-    ask('n3');
-    const closed = cluster.node('n2').close({ timeoutMs: TTL_MS });
-    await cluster.pass(500);
-    const [run] = runs;
-    expect([run?.signal.aborted, run?.isHeld(), runners()]).toEqual([true, true, ['n2']]);
-
-    run?.end('cleaned up');
-    await cluster.pass(200);
-    await closed;
-
-    expect(outcomes).toEqual({ n2: 'cleaned up' });
-    expect(runners()).toEqual(['n2', 'n3']);
-  });
-
   it('rejects waiting and later requests', async () => {
     ask('n1');
     await cluster.pass(100);

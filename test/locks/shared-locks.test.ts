@@ -69,16 +69,6 @@ describe('a shared lock', () => {
     expect(Object.values(locks).map(({ mode }) => mode)).toEqual(['shared', 'shared', 'exclusive']);
     expect(locks.n1?.token).toBeGreaterThan(locks.n3?.token as number);
   });
-
-  it('is not requested with an unknown mode', async () => {
-    const { cluster } = await started(1);
-
-    const request = cluster.node('n1').locks.request('a', { mode: 'read' as never }, () => {});
-
-    await expect(request).rejects.toThrow(
-      /"read" as mode of locks.request: it must be 'exclusive' or 'shared'/,
-    );
-  });
 });
 
 describe('a query of locks', () => {

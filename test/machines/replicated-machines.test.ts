@@ -3,7 +3,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { z } from 'zod';
 import { type TestClusterOptions, testCluster } from '../../runtime/node/testing/test-cluster.ts';
-import { CommandRefusedError } from '../../runtime/raft/errors.ts';
 import { defineMachine, map } from '../../runtime/shared/machines/define-machine.ts';
 import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
 import { openMap } from '../../runtime/shared/maps/shared-map.ts';
@@ -27,17 +26,6 @@ it('commands take effect on every member, in the order of their calls', async ()
   expect(results).toEqual([3, 1, 2]);
   for (const node of cluster.nodes)
     expect(await openMachine<typeof inventory>(node, 'inventory').queries.available('pear')).toBe(2);
-});
-
-it('a throw reaches the caller as a refusal, and changes nothing', async () => {
-  const { cluster, commands, queries } = await start();
-
-  const error = await commands.reserve({ id: 'a', sku: 'pear', count: 1 }).catch((cause) => cause);
-
-  expect(error).toBeInstanceOf(CommandRefusedError);
-  expect(error).toMatchObject({ reason: 'sold out', code: 'SOLD_OUT', outcome: 'refused' });
-  expect(await queries.holdCount()).toBe(0);
-  expect(cluster.nodes).toHaveLength(3);
 });
 
 it('an invalid argument or an unknown command does not enter the log', async () => {

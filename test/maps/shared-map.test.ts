@@ -45,45 +45,12 @@ describe('a map', () => {
       });
   });
 
-  it('gives every process the same entries', async () => {
-    await resultOf(carts('n2').set('ann', pear));
-    await resultOf(carts('n3').set('bob', plum));
-
-    expect(await resultOf(carts('n1').get('ann'))).toEqual(pear);
-    expect(await resultOf(carts('n1').entries())).toEqual(
-      new Map([
-        ['ann', pear],
-        ['bob', plum],
-      ]),
-    );
-    expect(await resultOf(carts('n2').delete('ann'))).toBe(true);
-    expect(await resultOf(carts('n2').delete('ann'))).toBe(false);
-    expect(await resultOf(carts('n3').get('ann'))).toBeUndefined();
-  });
-
   it('shares no keys with other maps, whatever their names are', async () => {
     const names = ['a', 'a/', 'a/1', '1/a', 'ä', '\0'];
     for (const name of names) await resultOf(openMap(cluster.node('n1'), name).set('1/x', name));
 
     for (const name of names)
       expect(await resultOf(openMap(cluster.node('n2'), name).entries())).toEqual(new Map([['1/x', name]]));
-  });
-
-  it('changes a value only if it is the expected one', async () => {
-    const map = carts('n2');
-    const steps: (readonly [Cart | undefined, Cart | undefined])[] = [
-      [pear, plum],
-      [undefined, pear],
-      [undefined, plum],
-      [{ items: ['pear'] }, plum],
-      [plum, undefined],
-    ];
-    const changed: boolean[] = [];
-    for (const [expected, next] of steps)
-      changed.push(await resultOf(map.compareAndSet('ann', expected, next)));
-
-    expect(changed).toEqual([false, true, false, true, true]);
-    expect(await resultOf(map.entries())).toEqual(new Map());
   });
 
   it('rejects values and names that it cannot store', async () => {
@@ -108,12 +75,6 @@ describe('a map', () => {
 });
 
 describe('a watcher of a map', () => {
-  it('rejects a signal that is not an AbortSignal', async () => {
-    const watcher = carts('n1').watch({ signal: 5 as never });
-
-    await expect(watcher.next()).rejects.toThrow('its signal is Number');
-  });
-
   async function watch(id: string): Promise<MapChange<Cart>[]> {
     const seen: MapChange<Cart>[] = [];
     void (async () => {
@@ -123,21 +84,6 @@ describe('a watcher of a map', () => {
     await cluster.pass(100);
     return seen;
   }
-
-  it('gets the entries, and then each change', async () => {
-    await resultOf(carts('n1').set('ann', pear));
-    await cluster.pass(100);
-    const seen = await watch('n3');
-    await resultOf(carts('n1').set('bob', plum));
-    await resultOf(carts('n1').delete('ann'));
-    await cluster.pass(100);
-
-    expect(seen).toEqual([
-      { key: 'ann', value: pear },
-      { key: 'bob', value: plum },
-      { key: 'ann', value: undefined },
-    ]);
-  });
 
   it('gets the latest value of each key if it is slow', async () => {
     const changes = carts('n1').watch()[Symbol.asyncIterator]();

@@ -158,17 +158,6 @@ describe('a call to whileLeading', () => {
     expect((await node.whileLeading(job))?.()).toBe('done');
   });
 
-  it('rejects with the error of the job, and another server continues', async () => {
-    const run = await begin();
-    const error = new RangeError('no paper');
-
-    run.fail(error);
-    const next = await nextRun(run);
-
-    expect(outcomes[run.id]).toBe(error);
-    expect(next.id).not.toBe(run.id);
-  });
-
   it('resolves when the node is stopped and the job has ended', async () => {
     const run = await begin();
 

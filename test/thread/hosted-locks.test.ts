@@ -49,58 +49,6 @@ it('keeps a lock while its job blocks this thread for longer than the TTL', asyn
   expect(isHeldByBoth).toBe(false);
 });
 
-it('forwards options, errors and the abort reason of a signal', async () => {
-  const { result, fail } = await hold(first);
-  const withdrawal = new AbortController();
-  const waiting = second.locks.request('invoice/42', { signal: withdrawal.signal }, () => 'never');
-  const [reason, error] = [new Error('no time'), new RangeError('no paper')];
-
-  const ifAvailable = await second.locks.request('invoice/42', { ifAvailable: true }, (lock) => lock);
-  withdrawal.abort(reason);
-  fail(error);
-  const outcomes = await Promise.allSettled([waiting, result]);
-
-  expect(ifAvailable).toBe(null);
-  expect(outcomes).toEqual([
-    { status: 'rejected', reason },
-    { status: 'rejected', reason: error },
-  ]);
-  await expect(second.locks.request('invoice/42', 7 as never)).rejects.toThrow(/Pass a function/);
-});
-
-it('shares a lock, and lists its holders', async () => {
-  // The longest TTL, so that no stall of this process can end the locks.
-  const options = { mode: 'shared', ttlMs: 86_400_000 } as const;
-
-  const [modes, snapshot] = await first.locks.request('prices', options, (outer) =>
-    second.locks.request('prices', options, async (inner) => [
-      [outer.mode, inner.mode],
-      await second.locks.query('prices'),
-    ]),
-  );
-
-  expect(modes).toEqual(['shared', 'shared']);
-  expect(snapshot).toMatchObject({
-    held: ['n1', 'n2'].map((clientId) => ({ name: 'prices', mode: 'shared', clientId })),
-    pending: [],
-  });
-  await expect(first.locks.request('a', { mode: 'read' as never }, () => {})).rejects.toThrow(/as mode/);
-});
-
-it('loses a lock that cannot be renewed', async () => {
-  const { lock, result, fail } = await hold(first);
-  const error = new RangeError('no paper');
-
-  await second.stop();
-  await eventually('the job is told', () => lock.signal.aborted);
-  const isHeld = lock.isHeld();
-  fail(error);
-
-  expect(isHeld).toBe(false);
-  expect(lock.signal.reason).toBeInstanceOf(LockLostError);
-  await expect(result).rejects.toMatchObject({ name: 'LockLostError', cause: error });
-});
-
 it('rejects a waiting request if the majority is lost', async () => {
   const cluster = await HostedNodes.prepare('n1', 'n2');
   const requestLimits = { requestTimeoutMs: 3000 };

@@ -1,8 +1,7 @@
 /** Maps of nodes that run in other threads. */
 
 import { expect, it } from 'vitest';
-import type { HostedNode } from '../../runtime/node/thread/hosted-node.ts';
-import { type MapChange, openMap, type SharedMap } from '../../runtime/shared/maps/shared-map.ts';
+import { type MapChange, openMap } from '../../runtime/shared/maps/shared-map.ts';
 import { eventually } from '../server/eventually.ts';
 import { HostedNodes } from './hosted-nodes.ts';
 
@@ -10,29 +9,8 @@ interface Cart {
   readonly items: readonly string[];
 }
 
-type Carts = SharedMap<Cart>;
-
 const pear: Cart = { items: ['pear'] };
 const plum: Cart = { items: ['plum'] };
-
-it('gives all processes the same entries', async () => {
-  const cluster = await HostedNodes.prepare('n1', 'n2');
-  const nodes = await Promise.all([cluster.open('n1'), cluster.open('n2')]);
-  const [first, second] = nodes.map((node) => openMap<Cart>(node, 'carts')) as [Carts, Carts];
-
-  await first.set('ann', pear);
-  const isChanged = [
-    await second.compareAndSet('ann', pear, plum),
-    await second.compareAndSet('ann', pear, plum),
-  ];
-  await second.set('bob', pear);
-  const wasDeleted = await first.delete('bob');
-
-  expect(isChanged).toEqual([true, false]);
-  expect(wasDeleted).toBe(true);
-  expect(await first.get('ann')).toEqual(plum);
-  expect(await second.entries()).toEqual(new Map([['ann', plum]]));
-});
 
 it('delivers the entries and their changes until the loop or the node ends', async () => {
   const cluster = await HostedNodes.prepare('n1');
@@ -62,18 +40,6 @@ it('delivers the entries and their changes until the loop or the node ends', asy
     { key: 'ann', value: undefined },
   ]);
   await expect(carts.get('bob')).rejects.toMatchObject({ name: 'NodeStoppedError', outcome: 'refused' });
-});
-
-it('lets processes update one key concurrently', async () => {
-  const cluster = await HostedNodes.prepare('n1', 'n2');
-  const nodes = await Promise.all([cluster.open('n1'), cluster.open('n2')]);
-
-  const updates = nodes.flatMap((node) =>
-    Array.from({ length: 10 }, () => openMap<number>(node, 'counts').update('n', (count = 0) => count + 1)),
-  );
-  await Promise.all(updates);
-
-  expect(await openMap(nodes[0] as HostedNode, 'counts').get('n')).toBe(20);
 });
 
 it('counts map writes towards the limit on outstanding bytes before they reach the thread', async () => {

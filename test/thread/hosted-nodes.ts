@@ -11,7 +11,7 @@ import { JOURNAL_MACHINE } from '../../tools/build/built-program.ts';
 import { newDirectory } from '../new-directory.ts';
 
 /** The thread that `openNodeInThread` starts, from bundle-thread.ts. */
-const NODE_THREAD = join(import.meta.dirname, '../../dist/tools/bundled/paced-thread.mjs');
+export const NODE_THREAD = join(import.meta.dirname, '../../dist/tools/bundled/paced-thread.mjs');
 
 export const bytesOf = (text: string) => new TextEncoder().encode(text);
 const textOf = (bytes: Uint8Array) => new TextDecoder().decode(bytes);

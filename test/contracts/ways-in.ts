@@ -1,0 +1,157 @@
+/** The kinds of process through which an application uses a cluster, each with real files and sockets. */
+
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { connect } from '../../runtime/node/clients/connect.ts';
+import { openHost } from '../../runtime/node/hosts/open-host.ts';
+import { openNode } from '../../runtime/node/open-node.ts';
+import { openNodeWith } from '../../runtime/node/thread/open-node-in-thread.ts';
+import type { OpenedNode } from '../../runtime/node/thread/opened-node.ts';
+import type { LeaderJob } from '../../runtime/raft/leadership/leader-jobs.ts';
+import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
+import type { Locks } from '../../runtime/shared/locks/locks.ts';
+import type { NodeWithStore } from '../../runtime/shared/maps/shared-map.ts';
+import type { NamedJobOptions } from '../../runtime/shared/named-job.ts';
+import { repository } from '../../tools/build/repository.ts';
+import { inventory } from '../machines/inventory.ts';
+import { type AtEnd, newDirectory } from '../new-directory.ts';
+import { eventually, HUNG_MS } from '../server/eventually.ts';
+import { NODE_THREAD } from '../thread/hosted-nodes.ts';
+
+export const WAYS = ['leader', 'follower', 'thread', 'host', 'client'] as const;
+export type Way = (typeof WAYS)[number];
+
+/** Above the limit of a request, so that both can be reached. */
+export const QUOTA_BYTES = 5 * 2 ** 20;
+/** Three election timeouts. */
+export const MIN_TTL_MS = 1200;
+
+/** What all ways in have in common. */
+export interface Process extends NodeWithStore {
+  readonly locks: Pick<Locks, 'request' | 'query'>;
+  whileLeading<Result>(job: LeaderJob<Result>, options: NamedJobOptions): Promise<Result | undefined>;
+  close(options?: { readonly timeoutMs?: number }): Promise<void>;
+}
+
+const IDS = ['n1', 'n2', 'n3'];
+const OTHERS = IDS.slice(1);
+const INVENTORY = pathToFileURL(join(repository, 'dist/test/machines/inventory.js'));
+
+/** Three members that run the inventory, and the process under test: n1, or a client that calls itself so. */
+export class Deployment {
+  readonly way: Way;
+  readonly #directory: string;
+  readonly #firstPort: number;
+  readonly #members = new Map<string, Process>();
+  #client: Process | undefined;
+
+  private constructor(way: Way, directory: string, firstPort: number) {
+    this.way = way;
+    this.#directory = directory;
+    this.#firstPort = firstPort;
+  }
+
+  static async open(way: Way, atEnd: AtEnd): Promise<Deployment> {
+    const deployment = new Deployment(way, newDirectory(atEnd), await freePortRun(2 * IDS.length));
+    atEnd(() => deployment.#close());
+    await deployment.#open(IDS);
+    if (way === 'leader' || way === 'follower') await deployment.lead(way === 'leader' ? 'n1' : 'n2');
+    if (way === 'client') deployment.#client = deployment.#connect();
+    return deployment;
+  }
+
+  /** The process under test. */
+  get process(): Process {
+    return this.#client ?? (this.#members.get('n1') as Process);
+  }
+
+  /** Another process of the cluster. */
+  get other(): Process {
+    return this.#members.get('n2') as Process;
+  }
+
+  /** Not for hosts. */
+  node(id: string): OpenedNode {
+    return this.#members.get(id) as unknown as OpenedNode;
+  }
+
+  /** Moves the leadership to a member. Not for hosts. */
+  async lead(id: string): Promise<void> {
+    await eventually(`${id} leads`, async () => {
+      const { leaderId } = await this.node(id).status();
+      if (leaderId === null || leaderId === id) return leaderId === id;
+      // The leader may have changed meanwhile, or still be transferring.
+      await Promise.allSettled([this.node(leaderId).transferLeadership(id)]);
+      return false;
+    });
+  }
+
+  async loseMajority(): Promise<void> {
+    await Promise.all(OTHERS.map((id) => this.#members.get(id)?.close({ timeoutMs: 0 })));
+  }
+
+  regainMajority(): Promise<void> {
+    return this.#open(OTHERS);
+  }
+
+  async #open(ids: readonly string[]): Promise<void> {
+    await Promise.all(ids.map(async (id) => this.#members.set(id, await this.#openMember(id))));
+  }
+
+  #openMember(id: string): Promise<Process> {
+    const options = {
+      id,
+      dataDir: join(this.#directory, id),
+      clusterToken: 'ways in',
+      peers: Object.fromEntries(IDS.map((peer) => [peer, this.#addressOf(peer, 'peers')])),
+      clients: { listen: this.#addressOf(id, 'clients') },
+      machines: [inventory],
+      quotaBytes: QUOTA_BYTES,
+      onProblem: () => {},
+    };
+    if (this.way === 'host') return openHost(options);
+    if (this.way !== 'thread' || id !== 'n1') return openNode(options);
+    return openNodeWith(pathToFileURL(NODE_THREAD), { ...options, machines: [INVENTORY] });
+  }
+
+  #connect(): Process {
+    const endpoints = IDS.map((id) => this.#addressOf(id, 'clients'));
+    return connect({ id: 'n1', endpoints, requestTimeoutMs: HUNG_MS });
+  }
+
+  #addressOf(id: string, port: 'peers' | 'clients'): string {
+    return `127.0.0.1:${this.#firstPort + IDS.indexOf(id) + (port === 'peers' ? 0 : IDS.length)}`;
+  }
+
+  async #close(): Promise<void> {
+    await this.#client?.close({ timeoutMs: 0 });
+    await Promise.all([...this.#members.values()].map((member) => member.close({ timeoutMs: 0 })));
+  }
+}
+
+/** A job whose runs last until the test ends them. */
+export function heldJob<Given extends object>() {
+  type Run = Given & { readonly end: (result?: string) => void; readonly fail: (error: unknown) => void };
+  const runs: Run[] = [];
+  return {
+    runs,
+    job: (given: Given) => new Promise<string | undefined>((end, fail) => runs.push({ ...given, end, fail })),
+    run: (count = 1) => eventually(`run ${count} starts`, () => runs[count - 1]),
+  };
+}
+
+/** The result or the error of a call, which may also throw at once. Never rejects. */
+export async function endOf(call: () => unknown): Promise<unknown> {
+  try {
+    return await call();
+  } catch (error) {
+    return error;
+  }
+}
+
+/** Resolves once this many requests wait for the lock. */
+export async function untilPending({ locks }: Process, name: string, count: number): Promise<void> {
+  await eventually(`${count} requests wait`, async () => (await locks.query(name)).pending.length === count);
+}
+
+export const invalid = { name: 'InvalidOptionsError' };

@@ -18,6 +18,7 @@ import type { VersionFile } from './version-file.ts';
 import {
   decodeVersionQuery,
   encodeVersionMessage,
+  foundingVersionOf,
   type MemberVersion,
   type SupportedVersion,
   supportedVersionOf,
@@ -45,6 +46,8 @@ export interface MachineVersionsOptions {
   readonly ask: (peer: NodeId, query: Uint8Array, timeoutMs: number) => Promise<Uint8Array>;
   /** Whether this server has run since its cluster was created, and has never reached the peer. */
   readonly hasNeverRun?: (peer: NodeId) => boolean;
+  /** True if this server is no founder of its cluster. */
+  readonly hasJoined?: boolean | undefined;
   /** The peers to poll for a later cluster version. Null while this server leaves that to another one. */
   readonly peersToPoll?: () => readonly NodeId[] | null;
   /** False while a replay of the log may still stop this server. */
@@ -84,6 +87,7 @@ export class MachineVersions {
   #sinceMs = 0;
   /** The same for the cluster version. */
   #latestSinceMs = 0;
+  #foundedWith: number | null = 1;
   #node: VersionedNode | null = null;
   #timer: RunningTimer | null = null;
   #clusterTimer: RunningTimer | null = null;
@@ -95,8 +99,9 @@ export class MachineVersions {
 
   /** Call this at each start, once the directory is locked. */
   open(): void {
-    const { clock, file, supported } = this.#options;
-    const { forMs, latestForMs } = file.noteStart(supported);
+    const { clock, file, supported, hasJoined } = this.#options;
+    const { forMs, latestForMs, foundedWith = 1 } = file.noteStart(supported);
+    this.#foundedWith = hasJoined === true && foundedWith === 1 ? null : foundedWith;
     this.#sinceMs = clock.nowMs() - forMs;
     this.#latestSinceMs = clock.nowMs() - latestForMs;
   }
@@ -110,11 +115,18 @@ export class MachineVersions {
     this.#clusterTimer?.cancel();
     if (this.#isClosed || clusterVersion.current >= LATEST_CLUSTER_VERSION) return;
     this.#clusterTimer = clock.startTimer(RETRY_MS, () => void this.followBuilds());
-    const peers = this.#mayLeaveBehind(this.#own) ? (peersToPoll?.() ?? null) : null;
+    const mayRaise = this.#foundedWith === null || this.#mayLeaveBehind(this.#own);
+    const peers = mayRaise ? (peersToPoll?.() ?? null) : null;
     if (peers === null) return;
     const polled = await this.#poll(peers);
-    const all = (await withOutsiders?.(polled)) ?? polled;
-    if (all.every((member) => this.#mayLeaveBehind(member))) this.#raiseCluster(all);
+    const all = [this.#own, ...((await withOutsiders?.(polled)) ?? polled)];
+    // Those who have joined a new cluster have no earlier build to go back to.
+    const isNew = (oldestFounderOf(all) ?? 1) >= LATEST_CLUSTER_VERSION;
+    const awaited = all.filter(
+      ({ latestForMs, foundedWith, isHeld }) =>
+        !isNew || latestForMs === undefined || foundedWith !== null || isHeld,
+    );
+    if (awaited.every((member) => this.#mayLeaveBehind(member))) this.#raiseCluster(all);
   }
 
   /** Raises the cluster version to the latest that all members support, whatever the delay or a hold says. */
@@ -178,9 +190,9 @@ export class MachineVersions {
   }
 
   /**
-   * Raises the cluster version to WITH_TYPED_MACHINES at least, on any server. That needs no log entry: a
-   * peer learns the version from the handshake before it receives a message, so no earlier build gets a typed
-   * command. Rejects with UnsupportedVersionError.
+   * Raises the cluster version to WITH_CHANGES, or to WITH_TYPED_MACHINES if an earlier build has founded the
+   * cluster, on any server. That needs no log entry: a peer learns the version from the handshake before it
+   * receives a message, so no earlier build gets a typed command. Rejects with UnsupportedVersionError.
    */
   async requireTypedMachines(peers: readonly NodeId[], hasAnnounced: (id: NodeId) => boolean): Promise<void> {
     const { clusterVersion, delayMs, hasNeverRun, withOutsiders } = this.#options;
@@ -192,6 +204,13 @@ export class MachineVersions {
     const all = (await withOutsiders?.(polled)) ?? polled;
     // A member of a new cluster that has started during the poll has missed its query, but can respond now.
     if (!notStarted.every(hasNoData)) return await this.requireTypedMachines(peers, hasAnnounced);
+    const silent = all.filter(({ supported }) => supported === 0);
+    const oldest = oldestFounderOf([this.#own, ...all]);
+    const mayBeNew = (oldest ?? WITH_CHANGES) >= WITH_CHANGES;
+    // One founder proves nothing: it may have started late, in a cluster that runs an earlier build.
+    const hasMajority = 2 * silent.length <= all.length;
+    if (mayBeNew && oldest !== null && hasMajority)
+      return this.#raiseCluster([{ latestClusterVersion: WITH_CHANGES }]);
     // A silent member would be locked out if it returned with an earlier build, so it counts as lacking the
     // version, unless it is known to have it, or has no data to lose.
     const lacking = all.filter(({ id, supported, latestClusterVersion = 1 }) =>
@@ -204,6 +223,9 @@ export class MachineVersions {
     const started = [this.#own, ...all.filter(({ id }) => !hasNoData(id))];
     if (started.every(({ latestForMs = 0, isHeld }) => latestForMs >= delayMs && !isHeld))
       this.#raiseCluster(started);
+    // Only the silent members know whether the cluster is new, and a logged call cannot be taken back.
+    if (mayBeNew && silent.length > 0 && !this.allowsChanges())
+      throw new UnsupportedVersionError('a raftchart with typed machines', silent);
     this.#raiseCluster([{ latestClusterVersion: WITH_TYPED_MACHINES }]);
   }
 
@@ -235,6 +257,7 @@ export class MachineVersions {
       clusterVersion: this.#options.clusterVersion.wanted,
       latestClusterVersion: LATEST_CLUSTER_VERSION,
       latestForMs: hasReplayed?.() === false ? undefined : clock.nowMs() - this.#latestSinceMs,
+      foundedWith: this.#foundedWith,
       forMs: clock.nowMs() - this.#sinceMs,
       build: packageVersion(),
       isHeld: file.isHeld,
@@ -308,4 +331,10 @@ export class MachineVersions {
     const ask = (id: NodeId) => supportedVersionOf(this.#options.ask(id, query, QUERY_TIMEOUT_MS));
     return Promise.all(peers.map(async (id) => ({ id, ...(await ask(id)) })));
   }
+}
+
+/** The lowest version with which one of the members has founded the cluster. Null if no founder responds. */
+function oldestFounderOf(members: readonly SupportedVersion[]): number | null {
+  const versions = members.flatMap((member) => foundingVersionOf(member) ?? []);
+  return versions.length === 0 ? null : Math.min(...versions);
 }

@@ -1,6 +1,6 @@
 /**
  * The file `version.json`: since when this server has supported its highest machine version and cluster
- * version, and whether an operator has put the upgrade on hold.
+ * version, with which it has founded its cluster, and whether an operator has put the upgrade on hold.
  */
 
 import { join } from 'node:path';
@@ -19,8 +19,15 @@ interface VersionRecord {
   readonly clusterVersion: number;
   /** 0 if the server has founded its cluster with this version, so that there is nothing to go back to. */
   readonly clusterSinceMs: number;
+  /** The `clusterVersion` at the first start of a founder; 1 for other servers, and for any below 5. */
+  readonly foundedWith: number;
   /** The number of this build's last start. Earlier builds count their starts, but leave this file alone. */
   readonly startCount: number;
+}
+
+interface StartRecord extends Partial<Pick<VersionRecord, 'foundedWith'>> {
+  readonly forMs: number;
+  readonly latestForMs: number;
 }
 
 export class VersionFile {
@@ -50,9 +57,10 @@ export class VersionFile {
   /**
    * Call this at each start, once the directory is locked. Returns for how many milliseconds this server has
    * supported each version, so that restarts do not reset the upgrade delay. The delay starts now if the file
-   * is missing or unusable, and for the cluster version also after a rollback.
+   * is missing or unusable, and for the cluster version also after a rollback. Throws StorageFailedError at
+   * the first start of a founder, which no later start could make up for.
    */
-  noteStart(supported: number): { readonly forMs: number; readonly latestForMs: number } {
+  noteStart(supported: number): StartRecord {
     const nowMs = this.#environment.clock.unixMs();
     const known = this.#read();
     const { startCount } = this.#disk;
@@ -62,27 +70,21 @@ export class VersionFile {
         : { clusterVersion: LATEST_CLUSTER_VERSION, clusterSinceMs: this.#isFounder ? 0 : nowMs };
     const machine =
       known !== null && known.supported >= supported ? known : { supported, sinceMs: nowMs, isHeld: false };
-    this.#record = { ...machine, clusterVersion, clusterSinceMs, startCount };
+    const foundedWith = known?.foundedWith ?? (this.#isFounder ? LATEST_CLUSTER_VERSION : 1);
+    this.#record = { ...machine, clusterVersion, clusterSinceMs, foundedWith, startCount };
     try {
       if (!isDeepStrictEqual(this.#record, known)) this.#write(this.#record);
-    } catch {
-      // Ignore the error: the next log write reports a full or failing disk.
+    } catch (cause) {
+      // Otherwise ignore the error: the next log write reports a full or failing disk.
+      if (this.#isFounder) throw cause;
     }
-    return { forMs: Math.max(0, nowMs - machine.sinceMs), latestForMs: Math.max(0, nowMs - clusterSinceMs) };
+    const forMs = Math.max(0, nowMs - machine.sinceMs);
+    return { forMs, latestForMs: Math.max(0, nowMs - clusterSinceMs), foundedWith };
   }
 
   /** Throws StorageFailedError. */
   hold(): void {
-    try {
-      this.#write({ ...(this.#record as VersionRecord), isHeld: true });
-    } catch (cause) {
-      throw new StorageFailedError(
-        `Cannot write ${this.#path}: ${messageOf(cause)}. Correct that, then try again.`,
-        {
-          cause,
-        },
-      );
-    }
+    this.#write({ ...(this.#record as VersionRecord), isHeld: true });
   }
 
   /** Null if there is no usable file. */
@@ -90,7 +92,9 @@ export class VersionFile {
     try {
       const content = JSON.parse(this.#environment.files.readAll(this.#path).toString('utf8'));
       const { supported, sinceMs, isHeld, clusterVersion = 0, clusterSinceMs = 0, startCount = 0 } = content;
-      const numbers = { supported, sinceMs, clusterVersion, clusterSinceMs, startCount };
+      // Commit fae4b2ef marks a founder only by the time 0.
+      const { foundedWith = content.clusterSinceMs === 0 ? clusterVersion : 1 } = content;
+      const numbers = { supported, sinceMs, clusterVersion, clusterSinceMs, foundedWith, startCount };
       return Object.values(numbers).every(Number.isFinite) ? { ...numbers, isHeld: isHeld === true } : null;
     } catch {
       return null;
@@ -98,7 +102,12 @@ export class VersionFile {
   }
 
   #write(record: VersionRecord): void {
-    replaceFileSync(this.#environment.files, this.#path, `${JSON.stringify(record)}\n`);
+    try {
+      replaceFileSync(this.#environment.files, this.#path, `${JSON.stringify(record)}\n`);
+    } catch (cause) {
+      const message = `Cannot write ${this.#path}: ${messageOf(cause)}. Correct that, then try again.`;
+      throw new StorageFailedError(message, { cause });
+    }
     this.#record = record;
   }
 }

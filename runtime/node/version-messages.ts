@@ -1,6 +1,7 @@
 /** The JSON queries and responses with which servers agree on the machine version. */
 
 import type { NodeId } from '../../generated/vocabulary.ts';
+import { WITH_CHANGES } from './cluster-version.ts';
 import { fromJson, toJson } from './json.ts';
 import { rejectionOf } from './transport/peer-query.ts';
 
@@ -22,6 +23,11 @@ export interface SupportedVersion {
    * and so does a server that is still replaying its log, because that may yet call for a rollback.
    */
   readonly latestForMs?: number | undefined;
+  /**
+   * The highest cluster version of the build with which it has founded its cluster; 1 for any below 5. Null
+   * if it has joined later. Commit fae4b2ef and earlier builds omit it.
+   */
+  readonly foundedWith?: number | null;
   /** For how many milliseconds the server has supported its highest machine version. */
   readonly forMs: number;
   /** The version of raftchart. Null if it is unknown. */
@@ -53,6 +59,19 @@ export async function supportedVersionOf(response: Promise<Uint8Array>): Promise
     // The first releases do not know the query, and reject it with this reason.
     return rejectionOf(thrown) === 'wrongVersion' ? FIRST_RELEASES : NO_RESPONSE;
   }
+}
+
+/** No delay has run for 30 years: a founder counts its time from 1970. */
+const FOUNDER_FOR_MS = 1e12;
+
+/** `foundedWith`, also for the builds that omit it. Null if the member tells nothing about its cluster. */
+export function foundingVersionOf(member: SupportedVersion): number | null {
+  const { supported, foundedWith, latestClusterVersion = 1, latestForMs } = member;
+  if (supported === 0) return null;
+  if (foundedWith !== undefined) return foundedWith;
+  if (latestClusterVersion < WITH_CHANGES) return 1;
+  if (latestForMs === undefined) return null;
+  return latestForMs > FOUNDER_FOR_MS ? latestClusterVersion : 1;
 }
 
 const NO_RESPONSE: SupportedVersion = {

@@ -1,9 +1,13 @@
 /** The cluster version rises at once in a new cluster, and after the delay in one of commit 0d10d03f. */
 
-import { readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
-import { LATEST_CLUSTER_VERSION } from '../../runtime/node/cluster-version.ts';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import {
+  LATEST_CLUSTER_VERSION,
+  WITH_CHANGES,
+  WITH_TYPED_MACHINES,
+} from '../../runtime/node/cluster-version.ts';
 import { openHost } from '../../runtime/node/hosts/open-host.ts';
 import { type OpenNodeOptions, openNode } from '../../runtime/node/open-node.ts';
 import { clusterVersionOf } from '../../runtime/node/storage/format-version.ts';
@@ -64,7 +68,15 @@ async function prepare(kind: keyof Library) {
   };
   const delayStartOf = (id: string): number =>
     JSON.parse(readFileSync(join(prepared.directoryOf(id), 'version.json'), 'utf8')).clusterSinceMs;
-  return { start, stop, machineOn, versionOf, replays, delayStartOf };
+  return {
+    start,
+    stop,
+    machineOn,
+    versionOf,
+    replays,
+    delayStartOf,
+    directoryOf: (id: string) => prepared.directoryOf(id),
+  };
 }
 
 type Cluster = Awaited<ReturnType<typeof prepare>>;
@@ -113,6 +125,71 @@ it('a founder that has not started keeps the version down, but not beyond the fi
   await whenPossible(() => machineOn('n1').commands.append('first'));
 
   expect([await replays('n1'), await replays('n2')]).toEqual([false, false]);
+});
+
+describe.each(['openNode', 'openHost'] as const)('the first typed command of %s', (kind) => {
+  const read = ({ machineOn }: Cluster, id: string) =>
+    whenPossible(() => machineOn(id).state.entries.get('any'));
+
+  async function versionAfterCommand({ machineOn, versionOf }: Cluster, id: string) {
+    await whenPossible(() => machineOn(id).commands.append('first'));
+    return versionOf(id);
+  }
+
+  /** n1 and n2 run, and then n1 and n3, so that the three are never connected. */
+  async function startInTurns(cluster: Cluster, library: Library, options: Options) {
+    for (const id of ['n1', 'n2']) await cluster.start(id, library, options);
+    await read(cluster, 'n2');
+    await cluster.stop('n2');
+    await cluster.start('n3', present, options);
+  }
+
+  it.each([{}, FOR_A_LONG_TIME])(
+    'logs no call if the founders have run in turns, with %j',
+    async (options) => {
+      const cluster = await prepare(kind);
+
+      await startInTurns(cluster, present, options);
+
+      expect(await versionAfterCommand(cluster, 'n1')).toBe(WITH_CHANGES);
+    },
+  );
+
+  it('logs no call after an upgrade from commit fae4b2ef, if a founder has never started', async () => {
+    const cluster = await prepare(kind);
+    for (const id of ['n1', 'n2']) {
+      await cluster.start(id, present);
+      await cluster.stop(id);
+      const path = join(cluster.directoryOf(id), 'version.json');
+      const { foundedWith: _, ...ofRelease } = JSON.parse(readFileSync(path, 'utf8'));
+      writeFileSync(path, JSON.stringify(ofRelease));
+    }
+
+    for (const id of ['n1', 'n2']) await cluster.start(id, present, FOR_A_LONG_TIME);
+
+    expect(await versionAfterCommand(cluster, 'n1')).toBe(WITH_CHANGES);
+  });
+
+  it('logs no call if the first start of a founder could not write version.json', async () => {
+    const cluster = await prepare(kind);
+    const obstacle = join(cluster.directoryOf('n1'), 'version.json');
+    mkdirSync(obstacle, { recursive: true });
+    await expect(cluster.start('n1', present)).rejects.toThrow(obstacle);
+    rmdirSync(obstacle);
+
+    await startInTurns(cluster, present, FOR_A_LONG_TIME);
+
+    expect(await versionAfterCommand(cluster, 'n1')).toBe(WITH_CHANGES);
+  });
+
+  it('keeps the rollback of an earlier cluster, also on a founder that has started late', async () => {
+    const cluster = await prepare(kind);
+    await startInTurns(cluster, await releasedLibrary(), FOR_A_LONG_TIME);
+
+    await cluster.start('n1', present, FOR_A_LONG_TIME);
+
+    expect(await versionAfterCommand(cluster, 'n3')).toBe(WITH_TYPED_MACHINES);
+  });
 });
 
 it.each(['openNode', 'openHost'] as const)(

@@ -151,3 +151,54 @@ it.each([
     expect([await versionAfter(DELAY_MS - 1), await versionAfter(1)]).toEqual([1, expected]);
   },
 );
+
+const founder = { ...latest, foundedWith: 5, latestForMs: 2e12 };
+const upgraded = { ...latest, foundedWith: 1 };
+const joiner = { ...latest, foundedWith: null };
+
+/** A server that has just joined, with a delay, and the responses of its peers; null means no response. */
+function joinerAmong(responses: readonly (object | null)[]) {
+  const clusterVersion = new ClusterVersion();
+  const peers = responses.map((_, at) => String(at) as NodeId);
+  const versions = new MachineVersions({
+    supported: 1,
+    delayMs: DELAY_MS,
+    hasJoined: true,
+    file: { noteStart: () => ({ forMs: 0, latestForMs: 0 }), hold: () => undefined, isHeld: false },
+    clusterVersion,
+    clock: new VirtualClock(),
+    peersToPoll: () => peers,
+    ask: async (peer) => Buffer.from(JSON.stringify(responses[Number(peer)])),
+  });
+  versions.open();
+  return { versions, clusterVersion, peers };
+}
+
+it.each([
+  ['a founder of a new cluster responds', [founder, null], 5],
+  ['a founder that runs commit fae4b2ef responds', [{ ...founder, foundedWith: undefined }, null], 5],
+  ['a founder was upgraded', [founder, upgraded], 4],
+  ['a founder was upgraded to commit fae4b2ef', [founder, latest], 4],
+  ['no founder responds', [joiner, null], 1],
+  ['only half of the members respond', [founder, null, null], 1],
+])('the first typed command of a member that has joined, if %s', async (_, responses, expected) => {
+  const { versions, clusterVersion, peers } = joinerAmong(responses);
+
+  const error = await versions.requireTypedMachines(peers, () => true).catch(({ name }) => name);
+
+  expect(clusterVersion.current).toBe(expected);
+  expect(error).toBe(expected > 1 ? undefined : 'UnsupportedVersionError');
+});
+
+it.each([
+  ['do not delay a new cluster', [founder, joiner], 5],
+  ['delay one that was upgraded', [founder, { ...upgraded, latestForMs: DELAY_MS }], 1],
+  ['delay one without founders', [joiner, joiner], 1],
+  ['are waited for while they are silent', [founder, null], 1],
+])('members that have joined %s', async (_, responses, expected) => {
+  const { versions, clusterVersion } = joinerAmong(responses);
+
+  await versions.followBuilds();
+
+  expect(clusterVersion.current).toBe(expected);
+});

@@ -158,6 +158,7 @@ async function assemble(environment: Environment, options: OpenHostOptions): Pro
     clusterVersion,
     clock: backgroundClock,
     file: new VersionFile(environment, dataDir, isFounder, register),
+    hasJoined: joinExisting,
     hasNeverRun: (peer) => isFounder && !reached.has(peer),
     hasReplayed: () => isFounder || (optionsOfHosts.has(host) && host.hasReplayedCommands),
   });
@@ -300,11 +301,12 @@ async function start(host: RaftHost, disk: HostDisk, onOpened: () => Promise<voi
   seedKeyIndexes(random);
   try {
     await log.open();
-    settleIdentity(files, dataDir, { id: host.id, initialVoters: [] });
     finishRemovals({ log, files, directory: dataDir });
     register.open(0 as Term);
     register.follow({ status: () => progressOf(log), stopWith: (cause) => host.stopWith(cause) });
     versions.open();
+    // Last, because a start that finds the identity no longer records that it is a founder.
+    settleIdentity(files, dataDir, { id: host.id, initialVoters: [] });
     clusterVersion.raise(log.clusterVersion);
     // The transport registers its listener later, so this one runs first. A new cluster version is thus on
     // disk before a peer can send data that requires it.

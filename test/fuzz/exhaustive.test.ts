@@ -33,12 +33,12 @@ describe('a corruption of a small log', () => {
     found = await survey(subject, { from: 0, to: damageCount(subject), step });
   });
 
-  it('is rejected with its location, is harmless, or keeps the batches before the truncation', () => {
+  it('is rejected with its location, or is harmless', () => {
     const counts = found.endings.reduce((sum, { count }) => sum + count, 0);
 
     expect(found.violations).toEqual([]);
     const shortened = found.endings.filter(({ outcome }) => isShortened(outcome));
-    expect(new Set(shortened.map(({ kind }) => kind))).toEqual(new Set(['truncation']));
+    expect(shortened).toEqual([]);
     expect(counts).toBe(Math.ceil((9 * bytes) / step));
     const flips = found.endings.filter(({ kind }) => kind === 'flip').map(({ outcome }) => outcome);
     expect(flips).toContain('whole');
@@ -116,11 +116,8 @@ it('a changed entry, an older term and another vote are violations', async () =>
   for (const liar of liars) await expect(outcomeOf(liar, noDamage)).rejects.toThrow(BrokenPromise);
 });
 
-describe.each([
-  { name: 'snapshot', shortened: [], least: 3 },
-  { name: 'restarts', shortened: ['truncation'], least: 3 },
-] as const)('a damaged $name', ({ name, shortened, least }) => {
-  it('is rejected with its location, is harmless, or keeps a log that continues the snapshot', async () => {
+describe.each(['snapshot', 'restarts'] as const)('a damaged %s', (name) => {
+  it('is rejected with its location, or is harmless', async () => {
     const subject = await subjectNamed(name, 65_536);
     const step = name === 'snapshot' ? 13 : 811;
     const outcomes: { readonly kind: string; readonly outcome: string }[] = [];
@@ -129,9 +126,9 @@ describe.each([
       outcomes.push({ kind: kindOf(subject, damage), outcome: await outcomeOf(subject, damage) });
 
     expect(subject.log.snapshotData).toHaveLength(900);
-    expect(new Set(outcomes.map(({ outcome }) => outcome)).size).toBeGreaterThanOrEqual(least);
+    expect(new Set(outcomes.map(({ outcome }) => outcome)).size).toBeGreaterThanOrEqual(3);
     const short = outcomes.filter(({ outcome }) => isShortened(outcome)).map(({ kind }) => kind);
-    expect([...new Set(short)]).toEqual(shortened);
+    expect(short).toEqual([]);
     if (name === 'snapshot') expect(outcomes.filter(({ outcome }) => outcome === 'whole')).toEqual([]);
   });
 

@@ -20,8 +20,10 @@ async function cutOffInNextSegment(): Promise<Files> {
   const storage = storageIn('/data', { segmentBytes, files: memory });
   await storage.open();
   await storage.write({ termAndVote: vote(1, 'n1'), logStart: null, entries: [] });
-  for (const each of entries(1, 4, { bytes: 1500 })) await storage.write(saving([each]));
-  const files = memory.files();
+  for (const each of entries(1, 3, { bytes: 1500 })) await storage.write(saving([each]));
+  const synced = memory.readAll('/data/synced');
+  await storage.write(saving(entries(4, 1, { bytes: 1500 })));
+  const files = withFile(memory.files(), 'synced', synced);
   await storage.close();
   const torn = Buffer.from(files.get(second) ?? []);
   torn.fill(0, DISK_BLOCK_BYTES, DISK_BLOCK_BYTES + SECTOR_BYTES);

@@ -21,6 +21,8 @@ const SECTOR = 512;
  */
 interface SmallLog {
   readonly files: Files;
+  /** The files before the storage was closed. */
+  readonly crashed: Files;
   readonly prefixes: readonly string[];
 }
 
@@ -49,8 +51,11 @@ async function smallLog(): Promise<SmallLog> {
     log.splice((order[0]?.index ?? 1) - 1, log.length, ...order);
     prefixes.push(textOf({ ...vote(3, 'n2'), log }));
   }
+  // After this turn the next segment is preallocated.
+  await new Promise(setImmediate);
+  const crashed = memory.files();
   await storage.close();
-  return { files: memory.files(), prefixes };
+  return { files: memory.files(), crashed, prefixes };
 }
 
 const recover = (files: Files) => recovered(files, { segmentBytes });
@@ -96,22 +101,41 @@ describe('a damaged log', () => {
     expect(openCount).toBe(0);
   });
 
-  it('with a truncated last segment starts with the complete batches', async () => {
-    const [, name = ''] = names;
-    const held = new Set([0]);
-    for (const length of someLengths()) {
-      const { image, refusal, files } = await recover(
-        withFile(log.files, name, bytesOf(name).subarray(0, length)),
-      );
+  const without = (files: Files, ...missing: string[]) =>
+    new Map([...files].filter(([name]) => !missing.includes(name)));
 
-      expect(refusal, `after ${length} bytes`).toBeNull();
-      expect(prefixOf(image), `after ${length} bytes`).toBeGreaterThanOrEqual(Math.max(...held));
-      held.add(prefixOf(image));
-      expect(prefixOf((await recover(files)).image), `after ${length} bytes, once more`).toBe(
-        prefixOf(image),
-      );
+  it.each(['a clean stop', 'a crash', 'a power failure'])(
+    'with a truncated last segment is rejected after %s, unless the log visibly ends before the cut',
+    async (ending) => {
+      const [, name = ''] = names;
+      const running = ending === 'a crash' ? log.crashed : without(log.crashed, 'synced');
+      const files = ending === 'a clean stop' ? log.files : running;
+      for (const length of someLengths()) {
+        const { image, refusal } = await recover(withFile(files, name, bytesOf(name).subarray(0, length)));
+
+        const isNamed = refusal instanceof DamagedStorageError && refusal.path.endsWith(name);
+        const expected = length < 4 * BLOCK + SECTOR ? 'rejected' : 6;
+        expect(isNamed ? 'rejected' : prefixOf(image), `after ${length} bytes`).toBe(expected);
+      }
+    },
+  );
+
+  it('without its newest segments is rejected, after a clean stop and after a crash', async () => {
+    for (const files of [log.files, log.crashed]) {
+      const { refusal } = await recover(without(files, ...names.slice(1)));
+
+      expect(refusal).toBeInstanceOf(DamagedStorageError);
     }
-    expect([...held]).toEqual([0, 3, 4, 5, 6]);
+  });
+
+  it('whose last batch is zeroed is rejected after a clean stop', async () => {
+    const [, name = ''] = names;
+
+    const { refusal } = await recover(
+      withFile(log.files, name, Buffer.from(bytesOf(name)).fill(0, 3 * BLOCK)),
+    );
+
+    expect(refusal?.message).toContain('although batch 6 was synced');
   });
 
   it('with a truncated preallocated segment opens normally', async () => {
@@ -152,13 +176,13 @@ describe('a damaged log', () => {
   });
 
   it.each([512, BLOCK])(
-    'with %i lost bytes is rejected wherever they were acknowledged, except in the last batch',
+    'with %i lost bytes is rejected wherever they were acknowledged, except in the last batch before a crash',
     async (lostBytes) => {
       const outcomes = new Set<string>();
       for (const name of names.slice(0, 2)) {
         for (let at = 0; at < segmentBytes; at += lostBytes) {
           const lost = Buffer.from(bytesOf(name)).fill(0, at, at + lostBytes);
-          const { image, refusal } = await recover(withFile(log.files, name, lost));
+          const { image, refusal } = await recover(withFile(log.crashed, name, lost));
 
           const isLastBatch = name === names[1] && at >= 3 * BLOCK;
           const isUnwritten = lost.equals(bytesOf(name));

@@ -56,6 +56,17 @@ const logBytes = (disk: MemoryDisk) =>
     .reduce((sum, [, { length }]) => sum + length, 0);
 
 describe('a shared log', () => {
+  it('is rejected if its file was cut short after a crash', async () => {
+    const disk = new MemoryDisk('/data');
+    const storage = (await hostOn(disk, 20_000, { segmentBytes: 65_536 })).group('g');
+    await storage.open();
+    for (const each of entries(1, 5)) await storage.write(voting(vote(1, null), [each]));
+
+    disk.truncate('/data/log-000000000001.segment', 16_384);
+
+    await expect(hostOn(new MemoryDisk('/data', disk.files()))).rejects.toThrow('the file was cut short');
+  });
+
   it('writes and syncs once for all groups that write in one turn', async () => {
     const disk = new MemoryDisk('/data');
     const host = await hostOn(disk, 20_000, { segmentBytes: 100_000 });

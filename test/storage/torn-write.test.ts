@@ -124,6 +124,22 @@ describe('a torn write', () => {
     await everySubset(await tornBy(65_536, entries(1, 3), entries(4, 40, { bytes: 256 })));
   });
 
+  it('of a batch larger than a segment is still discarded if its repair was interrupted', async () => {
+    const segmentBytes = 8192;
+    const { before, after } = await tornBy(segmentBytes, entries(1, 1), entries(2, 4, { bytes: 1900 }));
+    const name = 'log-000000000002.segment';
+    const torn = Buffer.from(after.get(name) ?? []).fill(0, segmentBytes);
+    const disk = new MemoryDisk('/data', new Map([...before, [name, torn]]));
+    disk.beforeCall = (call, path) => {
+      if (call === 'write' && path.endsWith(name)) throw failure('EIO', path);
+    };
+    await expect(storageIn('/data', { segmentBytes, files: disk }).open()).rejects.toThrow('EIO');
+
+    const { image } = await recovered(disk.files(), { segmentBytes });
+
+    expect(image?.log).toHaveLength(1);
+  });
+
   it('is durably zeroed, even if the first sync of the zeros fails and the process exits', async () => {
     const segmentBytes = 24_576;
     const { before, after } = await tornBy(segmentBytes, entries(1, 2), entries(3, 3, { bytes: 2000 }));

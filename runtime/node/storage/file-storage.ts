@@ -315,8 +315,9 @@ export class FileStorage implements Storage {
       syncs,
     });
     const { recentBytes = location.segmentBytes } = this.#options;
-    const { clock } = this.#environment;
-    const writer = new LogWriter(location, { clock, codec, synchronousBytes, recentBytes }, recovered);
+    const onNewSegment = (first: number) => syncs.advance(first);
+    const settings = { clock: this.#environment.clock, codec, synchronousBytes, recentBytes, onNewSegment };
+    const writer = new LogWriter(location, settings, recovered);
     try {
       await writer.start(recovered, firstSegment);
       syncs.begin(await repeatLastBatch(recovered, writer, syncs));

@@ -14,6 +14,7 @@ import { readingFileSystem as files } from './file-system.ts';
 import { throwIfInUse } from './lock/directory-lock.ts';
 import { readLog } from './log/log-recovery.ts';
 import { SnapshotDirectory } from './snapshots/snapshot-directory.ts';
+import { SyncRecord } from './sync-record.ts';
 import { VoteFile } from './vote-file.ts';
 
 export interface StoredData extends Pick<Storage, 'readSnapshot'> {
@@ -65,7 +66,8 @@ async function readUnlocked<Result>(
   });
   try {
     snapshots.open();
-    const settings = { codec, currentTerm, firstSegment, isNew: sequence === 1, onLostEntries };
+    const syncs = new SyncRecord(files, directory);
+    const settings = { codec, currentTerm, firstSegment, isNew: sequence === 1, onLostEntries, syncs };
     const { before, log } = readLog(location, settings).replay;
     snapshots.assertNoGap(before);
     const { metadata: snapshot } = snapshots;

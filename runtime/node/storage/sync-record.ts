@@ -9,8 +9,8 @@ import { type FileSystem, writeAllSync } from './file-system.ts';
 
 /**
  * The file exists as long as no fsync has failed. It contains the sequence number of a durable batch; all
- * earlier batches are durable too. The file itself need not survive a power failure, which empties the page
- * cache, so that everything still readable is durable.
+ * earlier batches are durable too, and a log that lacks one of them is refused. The file itself need not
+ * survive a power failure, which empties the page cache, so that everything still readable is durable.
  */
 const FILE = 'synced';
 
@@ -44,15 +44,21 @@ export class SyncRecord {
    */
   begin(lastSequence: number): void {
     try {
-      const file = this.#files.open(this.#path, 'create');
-      try {
-        const bytes = Buffer.from(String(lastSequence));
-        writeAllSync(this.#files, { file, bytes, from: 0, to: bytes.length, position: 0 });
-      } finally {
-        this.#files.close(file);
-      }
+      this.#write(lastSequence, 'create');
     } catch (cause) {
       if (!isFullDisk(cause)) throw cause;
+    }
+  }
+
+  /**
+   * Call this when the first batch of a segment is durable, so that the loss of that file is noticed after a
+   * crash too. It does not bring back a file that `forget` has deleted.
+   */
+  advance(lastSequence: number): void {
+    try {
+      this.#write(lastSequence, 'existing');
+    } catch {
+      // Ignore the error: the earlier number is still true.
     }
   }
 
@@ -67,6 +73,16 @@ export class SyncRecord {
     } catch {
       // Either the file is already missing, or the directory is not writable, and then no server can start on
       // it anyway.
+    }
+  }
+
+  #write(lastSequence: number, mode: 'create' | 'existing'): void {
+    const file = this.#files.open(this.#path, mode);
+    try {
+      const bytes = Buffer.from(String(lastSequence));
+      writeAllSync(this.#files, { file, bytes, from: 0, to: bytes.length, position: 0 });
+    } finally {
+      this.#files.close(file);
     }
   }
 

@@ -36,14 +36,14 @@ export interface LogDirectory {
 interface RecoverySettings extends Omit<ReplaySettings, 'files' | 'identity'> {
   /** True if nothing was ever persisted in this directory. Only then may the first segment be missing. */
   readonly isNew: boolean;
-  /** Records whether an earlier fsync has failed. */
+  /** Records whether an earlier fsync has failed, and a batch that the log must have. */
   readonly syncs: SyncRecord;
   /** Validates the log as a whole, and throws to reject it. It is called before recovery modifies the log. */
   readonly accept: (replay: LogReplay) => void;
 }
 
 type LogLocation = Omit<LogDirectory, 'segmentBytes' | 'format'>;
-type ReadSettings = Omit<RecoverySettings, 'syncs' | 'accept'>;
+type ReadSettings = Omit<RecoverySettings, 'accept'>;
 
 /** Replays the log without modifying anything. Throws DamagedStorageError. */
 export function readLog(location: LogLocation, settings: ReadSettings) {
@@ -58,6 +58,13 @@ export function readLog(location: LogLocation, settings: ReadSettings) {
   reader.withoutFailures(() => replay.throwIfTailDamaged());
   reader.end();
   if (!replay.hasBegun) throw missingBeginning(location.directory, settings.firstSegment);
+  const { lastSequence } = settings.syncs;
+  if (replay.nextSequence <= lastSequence) {
+    const { ordinal = settings.firstSegment, end: offset = 0 } = replayed.at(-1) ?? {};
+    const path = join(location.directory, segmentName(ordinal));
+    const actual = `nothing, nor does a later segment, although batch ${lastSequence} was synced`;
+    throw new DamagedStorageError({ path, offset, expected: `batch ${replay.nextSequence}`, actual });
+  }
   return { replay, replayed, ordinals, used };
 }
 
@@ -169,7 +176,12 @@ class SegmentReader {
 
 /** Segments are filled in order, so unused ones are at the end. */
 function withoutUnusedTail(reader: SegmentReader, ordinals: readonly number[]): readonly number[] {
-  const lastUsed = ordinals.findLastIndex((ordinal) => !isUnused(reader.read(ordinal).bytes));
+  const lastUsed = ordinals.findLastIndex((ordinal) => {
+    const { bytes } = reader.read(ordinal);
+    // The next segment is preallocated only after the first batch, which a file this short has lost.
+    const isEmptied = bytes.length < DISK_BLOCK_BYTES + SECTOR_BYTES && ordinal !== ordinals.at(-1);
+    return isEmptied || !isUnused(bytes);
+  });
   return ordinals.slice(0, lastUsed + 1);
 }
 
@@ -206,14 +218,14 @@ function preparedSegment(
   files.flushDirectorySync(directory);
   if (!ordinals.includes(next)) return null;
   const path = join(directory, segmentName(next));
-  const isWhole = isPrepared && sizeOf(files, path) === segmentBytes;
-  if (!isWhole) {
-    syncs.forget();
-    files.truncate(path, segmentBytes);
-  }
+  const fileBytes = sizeOf(files, path);
+  const isWhole = isPrepared && fileBytes === segmentBytes;
+  if (!isWhole) syncs.forget();
   const header = segmentHeaderBlock(identity, { version: format, ordinal: next, segmentBytes });
   const bytes = isWhole ? header : Buffer.concat([header], segmentBytes);
   overwrite(location, path, { bytes, position: 0 });
+  // Only now: a file that is shorter than its header says, and ends within a torn batch, would be refused.
+  if (fileBytes > segmentBytes) files.truncate(path, segmentBytes);
   return next;
 }
 

@@ -136,7 +136,8 @@ export class LogReplay {
     const tail = { bytes: padded, offset: end, nextSequence, fileBytes: bytes.length, segmentBytes };
     const isShortened = bytes.length < segmentBytes;
     this.#recordTail(path, {
-      asLast: tailDamage(tail),
+      // In format 3, a large batch could make its file grow, so a torn write could leave it short.
+      asLast: isShortened && version !== SHARED_BLOCKS_FORMAT ? shortenedTailDamage(tail) : tailDamage(tail),
       beforeOthers: followedTailDamage(tail, isBlankAfterEnd),
     });
     return {
@@ -390,6 +391,20 @@ function tailDamage(tail: Tail): LogDamage | null {
 }
 
 /**
+ * Like tailDamage, for a file that was cut short. It had its full length before its first write, so the
+ * missing part may have held acknowledged batches, unless the log visibly ends before it.
+ */
+function shortenedTailDamage(tail: Tail): LogDamage | null {
+  const { bytes, offset, fileBytes, segmentBytes } = tail;
+  if (offset >= segmentBytes) return null;
+  const end = offset + (readBatchHeader(bytes, offset)?.contentBytes ?? SECTOR_BYTES);
+  for (let at = offset; at < end && at + SECTOR_BYTES <= fileBytes; at += SECTOR_BYTES) {
+    if (isBlankSector(bytes, at)) return null;
+  }
+  return shortenedBy(fileBytes, segmentBytes);
+}
+
+/**
  * Checks the tail of a segment, assuming that a later batch is readable, which proves that all earlier ones
  * were acknowledged. Returns null if the tail is clean.
  */
@@ -415,7 +430,8 @@ function headerDamage({
       continue;
     return { ...location, actual: `something else, although batch ${header.sequence} was written after it` };
   }
-  if (isBlankSector(bytes, 0) || fileBytes < SECTOR_BYTES) return null;
+  if (fileBytes < SECTOR_BYTES) return { ...location, actual: FILE_ENDS };
+  if (isBlankSector(bytes, 0)) return null;
   return { ...location, actual: 'a sector whose checksum is wrong' };
 }
 
@@ -446,10 +462,8 @@ function unreadable(offset: number, expected: string): LogDamage {
   return { offset, expected, actual: 'only part of it, although a later segment was written' };
 }
 
+const FILE_ENDS = 'nothing: the file was cut short';
+
 function shortenedBy(fileBytes: number, segmentBytes: number): LogDamage {
-  return {
-    offset: fileBytes,
-    expected: `the rest of ${segmentBytes} bytes`,
-    actual: 'nothing: the file ends here, although a later segment was written',
-  };
+  return { offset: fileBytes, expected: `the rest of ${segmentBytes} bytes`, actual: FILE_ENDS };
 }

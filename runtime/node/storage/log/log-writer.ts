@@ -32,6 +32,8 @@ export interface LogWriterSettings {
   readonly synchronousBytes: number;
   /** The entries of the latest batches stay in memory, up to this size. */
   readonly recentBytes: number;
+  /** Called when the first batch of a segment is durable. */
+  readonly onNewSegment: (sequence: number) => void;
 }
 
 /** A segment that contains batches. Only the last one is written to. */
@@ -327,6 +329,7 @@ export class LogWriter {
       this.#open = target;
       this.#held.push({ ordinal: prepared.ordinal, highestIndex: 0 });
       this.#supply.prepare(prepared.ordinal + 1);
+      this.#settings.onNewSegment(sequence);
     }
     const byteLength = request.to - request.from;
     const stored = new StoredBatch({ path: target.path, offset: request.position, sequence }, this.#batches);

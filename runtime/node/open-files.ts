@@ -1,6 +1,6 @@
 /**
  * Counts this process's file descriptors. Each connection takes one, and a server that cannot open its next
- * log segment must stop.
+ * log segment cannot write.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 

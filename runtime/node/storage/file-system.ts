@@ -3,6 +3,7 @@
 import * as fs from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
+import { isShortage } from '../../raft/storage/storage-errors.ts';
 import { codeOf } from '../../raft/value-kinds.ts';
 
 /** Every data directory has this file from its first start on. */
@@ -225,4 +226,15 @@ function atLeastOne(written: number): number {
 /** True for Node's error ENOENT. */
 export function isMissing(cause: unknown): boolean {
   return codeOf(cause) === 'ENOENT';
+}
+
+/** Runs a cleanup that can be left to a later one, or to the next start. Returns false after a shortage. */
+export function unlessShortage(cleanUp: () => void): boolean {
+  try {
+    cleanUp();
+    return true;
+  } catch (cause) {
+    if (isShortage(cause)) return false;
+    throw cause;
+  }
 }

@@ -42,7 +42,7 @@ export class DiskWatch {
     const reason = need === undefined ? '' : `: ${describeNeed(need)}`;
     const detail =
       `The disk of ${id} is full${reason}. Until space is freed, the server ${consequences[refused]}. Free some space: it ` +
-      'then continues without a restart.';
+      'then continues without a restart. If the disk has space, the process lacks file descriptors or memory.';
     onProblem({ kind: 'diskFull', peer: null, detail });
   }
 

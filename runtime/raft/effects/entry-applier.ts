@@ -8,6 +8,7 @@ import { CommandFailedError, RaftError, ReplayDivergedError, UnusableAnswerError
 import { raisesVersion, type VersionedMachine } from '../machine-version.ts';
 import { SharedBuffer } from '../shared-buffer.ts';
 import { isSlicedWork, type SlicedWork, type StateMachine } from '../state-machine.ts';
+import { ShortageError } from '../storage/storage-errors.ts';
 import { kindOf } from '../value-kinds.ts';
 import { quietly } from './guarded-snapshots.ts';
 import { type MachineResult, toResult, unawaited } from './machine-result.ts';
@@ -33,6 +34,8 @@ const noResult = new Uint8Array(0);
 /** What a replay costs beyond applying: it reads, verifies and decodes the log at startup, and on use. */
 const READ_ENTRY_MS = 0.003;
 const READ_BYTE_MS = 0.000_003;
+/** The pause after a command could not be read from disk, for lack of file descriptors or memory. */
+const SHORTAGE_PAUSE_MS = 100;
 
 export class EntryApplier {
   /** The estimated time to replay all entries that were applied since the start. */
@@ -92,9 +95,10 @@ export class EntryApplier {
   advance(): void {
     if (this.#isScheduled || this.#isApplying || this.#waiting.length === 0) return;
     if (this.#budget.isSpent()) return this.#schedule();
-    const failure = this.#applySlice();
+    const thrown = this.#applySlice();
+    const failure = thrown instanceof ShortageError ? null : thrown;
     if (failure !== null) this.forget();
-    if (this.#waiting.length > 0) this.#schedule();
+    if (this.#waiting.length > 0) this.#schedule(thrown !== null);
     if (this.#results.length > 0)
       this.#dependencies.onApplied({ type: 'EntriesApplied', index: this.#lastIndex });
     if (failure !== null) this.#dependencies.onFailure(failure);
@@ -105,12 +109,14 @@ export class EntryApplier {
     return this.#results[this.#results.length - 1 - (this.#lastIndex - index)] as MachineResult;
   }
 
-  #schedule(): void {
+  #schedule(isAfterShortage = false): void {
+    const { clock } = this.#dependencies;
     this.#isScheduled = true;
-    this.#dependencies.clock.defer(this.#next);
+    if (isAfterShortage) clock.startTimer(SHORTAGE_PAUSE_MS, this.#next);
+    else clock.defer(this.#next);
   }
 
-  /** Returns the error if the state machine threw. */
+  /** Returns the error if the state machine threw, or a command could not be read. */
   #applySlice(): RaftError | null {
     const { clock, watch } = this.#dependencies;
     const beganMs = this.#budget.lastReadMs;

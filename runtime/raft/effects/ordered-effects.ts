@@ -18,7 +18,7 @@ import type {
   Term,
 } from '../../../generated/vocabulary.ts';
 import type { DiskImage, Storage } from '../storage/storage.ts';
-import { DiskFullError } from '../storage/storage-errors.ts';
+import { DiskFullError, ShortageError } from '../storage/storage-errors.ts';
 import type { Transport } from '../transport/transport.ts';
 import type { EntryApplier } from './entry-applier.ts';
 import { type HeldSend, hasWrites, type OrderedBatch, OrderedSaves } from './ordered-saves.ts';
@@ -212,10 +212,12 @@ export class OrderedEffects implements StepEffects {
   }
 
   /**
-   * A full disk is recoverable: its contents are intact, and the batch is retried once there is space. Any
-   * other error is fatal, and so is DiskFullError for a batch that needs no space.
+   * A full disk and a shortage are recoverable: the contents are intact, and the batch is retried. Any other
+   * error is fatal, and so is DiskFullError for a batch that needs no space.
    */
   #failWrite(ordered: OrderedBatch, cause: unknown): void {
+    if (!this.#stopped && cause instanceof ShortageError)
+      return this.#handlers.retryLater(() => this.#repeatWrite(ordered));
     const needsRoom = ordered.batch.entries.length > 0 || ordered.batch.logStart?.keepsRest === false;
     if (this.#stopped || !needsRoom || !(cause instanceof DiskFullError)) return this.#fail(cause);
     this.#writing = false;
@@ -223,6 +225,13 @@ export class OrderedEffects implements StepEffects {
     this.#held = [];
     this.#isWaitingForSpace = true;
     if (!this.#isFull) this.#startWaitingForSpace();
+    this.flush();
+  }
+
+  /** The write has counted as in progress meanwhile, so its messages and all later writes have waited. */
+  #repeatWrite(ordered: OrderedBatch): void {
+    if (this.#stopped) return;
+    this.#beginWrite({ ...ordered, held: this.#held });
     this.flush();
   }
 

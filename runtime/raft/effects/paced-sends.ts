@@ -5,6 +5,7 @@
 
 import { LogRecord, type NodeId, type PeerMessage } from '../../../generated/vocabulary.ts';
 import type { Clock } from '../clock/clock.ts';
+import { ShortageError } from '../storage/storage-errors.ts';
 import type { Transport } from '../transport/transport.ts';
 import { TurnBudget } from './turn-budget.ts';
 
@@ -29,7 +30,7 @@ export class PacedSends implements Pick<Transport, 'send' | 'flush'> {
   send(to: NodeId, message: PeerMessage): void {
     const waiting = this.#waiting.get(to);
     if (waiting !== undefined) waiting.push(message);
-    else if (!needsDisk(message) || !this.#budget.isSpent()) this.#dependencies.transport.send(to, message);
+    else if (!needsDisk(message) || !this.#budget.isSpent()) this.#sendNow(to, message);
     else {
       if (this.#waiting.size === 0) this.#schedule();
       this.#waiting.set(to, [message]);
@@ -46,13 +47,22 @@ export class PacedSends implements Pick<Transport, 'send' | 'flush'> {
   drain(): void {
     for (const [to, messages] of this.#waiting) {
       this.#waiting.delete(to);
-      for (const message of messages) this.#dependencies.transport.send(to, message);
+      for (const message of messages) this.#sendNow(to, message);
     }
   }
 
   /** Nothing is sent afterwards, and the disk is not read. */
   stop(): void {
     this.#waiting.clear();
+  }
+
+  /** Drops a message whose entries cannot be read for the moment. The leader repeats it, as after a loss. */
+  #sendNow(to: NodeId, message: PeerMessage): void {
+    try {
+      this.#dependencies.transport.send(to, message);
+    } catch (cause) {
+      if (!(cause instanceof ShortageError)) throw cause;
+    }
   }
 
   #schedule(): void {
@@ -71,7 +81,7 @@ export class PacedSends implements Pick<Transport, 'send' | 'flush'> {
     this.#budget.begin();
     for (const [to, messages] of this.#waiting) {
       while (messages.length > 0 && !this.#budget.isSpent())
-        this.#dependencies.transport.send(to, messages.shift() as PeerMessage);
+        this.#sendNow(to, messages.shift() as PeerMessage);
       if (messages.length === 0) this.#waiting.delete(to);
     }
     this.flush();

@@ -14,7 +14,7 @@ import { SnapshotRefusedError } from '../errors.ts';
 import type { ReportProblem } from '../node-problem.ts';
 import type { SnapshotSink, SnapshotSource, StateMachine } from '../state-machine.ts';
 import type { SnapshotWriter, Storage } from '../storage/storage.ts';
-import { DiskFullError } from '../storage/storage-errors.ts';
+import { DiskFullError, ShortageError } from '../storage/storage-errors.ts';
 import type { DiskWatch } from './disk-watch.ts';
 import { beginRestore, takeSnapshot } from './guarded-snapshots.ts';
 import type { MachineWatch } from './machine-watch.ts';
@@ -190,7 +190,7 @@ export class SnapshotCoordinator {
     try {
       return this.#dependencies.storage.readSnapshot(offset, byteCount);
     } catch (cause) {
-      this.#fail(cause);
+      if (!(cause instanceof ShortageError)) this.#fail(cause);
       return null;
     }
   }

@@ -1,4 +1,4 @@
-/** Errors of the storage. Only DiskFullError is ever retried. */
+/** Errors of the storage. Only DiskFullError and ShortageError are ever retried. */
 
 import type { DiskLoss } from '../../../generated/disk-vocabulary.ts';
 import { RaftError } from '../errors.ts';
@@ -131,15 +131,19 @@ export class OutdatedStorageError extends RaftError {
 }
 
 /**
- * The disk is full. Acknowledged data is unaffected and the storage still works, so the write can be retried.
+ * The disk is full, or the process is out of file descriptors or memory. Acknowledged data is unaffected and
+ * the storage still works, so the write can be retried.
  */
 export class DiskFullError extends RaftError {
   override readonly name = 'DiskFullError';
   readonly path: string;
 
   constructor(path: string, what: string, cause: unknown) {
+    const advice = isOutOfResources(cause)
+      ? 'Free some file descriptors or memory'
+      : 'The disk is full: free some space';
     super(
-      `Cannot write ${what} to ${path}: ${messageOf(cause)}. The disk is full: free some space. The server then continues without a restart.`,
+      `Cannot write ${what} to ${path}: ${messageOf(cause)}. ${advice}. The server then continues without a restart.`,
       { cause },
     );
     this.path = path;
@@ -151,7 +155,19 @@ export function isFullDisk(cause: unknown): boolean {
   return ['ENOSPC', 'EDQUOT'].includes(codeOf(cause));
 }
 
+const isOutOfResources = (cause: unknown) => ['EMFILE', 'ENFILE', 'ENOMEM'].includes(codeOf(cause));
+
+/** Whether space, file descriptors or memory were lacking. That may pass, and does not mean a faulty disk. */
+export const isShortage = (cause: unknown): boolean => isFullDisk(cause) || isOutOfResources(cause);
+
 /** A write or a sync failed. The contents of the disk are unknown until a new process opens the storage. */
 export class StorageFailedError extends RaftError {
   override readonly name = 'StorageFailedError';
+}
+
+/** A file could not be opened or read during a shortage. The storage still works: repeat the call later. */
+export class ShortageError extends StorageFailedError {
+  constructor(action: string, cause: unknown) {
+    super(`Cannot ${action}: ${messageOf(cause)}. Free some file descriptors, memory or space.`, { cause });
+  }
 }

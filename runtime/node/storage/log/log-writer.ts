@@ -8,8 +8,14 @@ import type { LogEntry, LogPosition } from '../../../../generated/vocabulary.ts'
 import type { Clock } from '../../../raft/clock/clock.ts';
 import { BrokenInvariantError } from '../../../raft/errors.ts';
 import type { EntryCodec } from '../../../raft/storage/entry-codec.ts';
-import { DiskFullError, isFullDisk } from '../../../raft/storage/storage-errors.ts';
-import { type FileSystem, type WriteRequest, writeAll, writeAllSync } from '../file-system.ts';
+import { DiskFullError, isShortage } from '../../../raft/storage/storage-errors.ts';
+import {
+  type FileSystem,
+  unlessShortage,
+  type WriteRequest,
+  writeAll,
+  writeAllSync,
+} from '../file-system.ts';
 import { DISK_BLOCK_BYTES } from '../sectors.ts';
 import { BatchBuffer, type BatchContent, type BatchSequence } from './batch-format.ts';
 import type { LogDirectory, RecoveredLog } from './log-recovery.ts';
@@ -171,10 +177,11 @@ export class LogWriter {
     return (needed ?? this.#held.at(-1))?.ordinal ?? null;
   }
 
-  /** Releases all segments whose ordinal is below `firstNeeded`. */
+  /** Releases all segments whose ordinal is below `firstNeeded`. After a shortage, the next call does. */
   release(firstNeeded: number): void {
     while (this.#held[0] !== undefined && this.#held[0].ordinal < firstNeeded) {
-      this.#supply.release(this.#held[0].ordinal);
+      const { ordinal } = this.#held[0];
+      if (!unlessShortage(() => this.#supply.release(ordinal))) return;
       this.#held.shift();
     }
   }
@@ -225,7 +232,7 @@ export class LogWriter {
     try {
       prepared = await this.#supply.obtain(DISK_BLOCK_BYTES + extentBytes);
     } catch (cause) {
-      throw isFullDisk(cause) ? this.#diskFull(cause) : cause;
+      throw isShortage(cause) ? this.#diskFull(cause) : cause;
     }
     await this.#roll(prepared, extentBytes, batch);
   }
@@ -299,7 +306,7 @@ export class LogWriter {
    * even in a preallocated segment. The range is then zeroed, so that recovery never finds a partial batch.
    */
   #handleWriteError(pending: PendingWrite, cause: unknown): unknown {
-    if (!isFullDisk(cause)) return this.#abandon(pending, cause);
+    if (!isShortage(cause)) return this.#abandon(pending, cause);
     const { request } = pending;
     const byteLength = request.to - request.from;
     try {

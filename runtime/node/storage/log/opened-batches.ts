@@ -2,7 +2,12 @@
 
 import { type LogEntry, LogRecord, type StoredEntries } from '../../../../generated/vocabulary.ts';
 import { type EntryCodec, type OpenedEntry, viewBefore } from '../../../raft/storage/entry-codec.ts';
-import { DamagedStorageError, StorageFailedError } from '../../../raft/storage/storage-errors.ts';
+import {
+  DamagedStorageError,
+  isShortage,
+  ShortageError,
+  StorageFailedError,
+} from '../../../raft/storage/storage-errors.ts';
 import { messageOf } from '../../../raft/value-kinds.ts';
 import { type FileSystem, readFullySync } from '../file-system.ts';
 import { DISK_BLOCK_BYTES } from '../sectors.ts';
@@ -62,7 +67,7 @@ export class OpenedBatches {
 
   /**
    * Returns the batch up to the end of its entries. Throws DamagedStorageError if it has changed on disk, and
-   * StorageFailedError on an I/O error.
+   * ShortageError or StorageFailedError on an I/O error.
    */
   read(location: BatchLocation): Buffer {
     const known = this.#cache.get(location.sequence) ?? this.#previousCache.get(location.sequence);
@@ -168,6 +173,7 @@ export class OpenedBatches {
         this.#files.close(file);
       }
     } catch (cause) {
+      if (isShortage(cause)) throw new ShortageError(`read an entry from ${path}`, cause);
       const reason = messageOf(cause);
       const message = `Cannot read an entry from ${path}: ${reason}. Stop the server and check its disk.`;
       throw new StorageFailedError(message, { cause });

@@ -1,8 +1,8 @@
 /** Preallocates the next segment in the background: a header followed by zeros, synced and then renamed. */
 
 import { join } from 'node:path';
-import { isFullDisk } from '../../../raft/storage/storage-errors.ts';
-import { type FileSystem, writeAll } from '../file-system.ts';
+import { isFullDisk, isShortage } from '../../../raft/storage/storage-errors.ts';
+import { type FileSystem, unlessShortage, writeAll } from '../file-system.ts';
 import { DISK_BLOCK_BYTES } from '../sectors.ts';
 import type { LogDirectory } from './log-recovery.ts';
 import { segmentHeaderBlock, segmentName } from './segment-header.ts';
@@ -32,7 +32,7 @@ export class SegmentSupply {
   #ready: PreparedSegment | null = null;
   #work: Promise<void> = Promise.resolve();
   #isWorking = false;
-  /** The error of the last preallocation. If the disk was full, it is retried. */
+  /** The error of the last preallocation. After a shortage, it is retried. */
   #failure: unknown = null;
 
   constructor(location: LogDirectory) {
@@ -73,12 +73,12 @@ export class SegmentSupply {
   }
 
   /**
-   * Like `take`, but waits for the preallocation, and rejects with its error. If the disk was full it retries
+   * Like `take`, but waits for the preallocation, and rejects with its error. After a shortage it retries
    * once; if that fails too, nothing has changed.
    */
   async obtain(byteLength: number): Promise<PreparedSegment> {
     await this.#work;
-    if (this.#ready === null && isFullDisk(this.#failure)) this.#retry();
+    if (this.#ready === null && isShortage(this.#failure)) this.#retry();
     await this.settle();
     const ready = this.#ready;
     if (ready === null) throw new Error(`no segment was prepared in ${this.#location.directory}`);
@@ -111,13 +111,10 @@ export class SegmentSupply {
   release(ordinal: number): void {
     const { directory } = this.#location;
     const path = join(directory, segmentName(ordinal));
-    if (this.#spares.length > 0) {
-      this.#files.remove(path);
-      return;
-    }
     const spare = join(directory, `spare-${ordinal}`);
-    this.#files.rename(path, spare);
-    this.#spares.push(spare);
+    const isRecycled = this.#spares.length === 0 && unlessShortage(() => this.#files.rename(path, spare));
+    if (isRecycled) this.#spares.push(spare);
+    else this.#files.remove(path);
   }
 
   async close(): Promise<void> {
@@ -146,12 +143,14 @@ export class SegmentSupply {
    */
   async #create(ordinal: number, segmentBytes: number): Promise<void> {
     const { directory, identity, format } = this.#location;
-    const spare = this.#spares.pop();
+    const spare = this.#spares.at(-1);
     const temporary = spare ?? join(directory, `spare-${ordinal}`);
     // The rename to `spare-<n>` must be durable before the content changes. Otherwise a power failure could
     // bring back the old name with the new content.
     if (spare !== undefined) await this.#files.flushDirectory(directory);
     const file = this.#files.open(temporary, spare === undefined ? 'create' : 'existing');
+    // Only now, so that a failure above does not leave the file behind.
+    if (spare !== undefined) this.#spares.pop();
     let path = temporary;
     try {
       if (spare !== undefined) this.#files.truncate(temporary, segmentBytes);
@@ -168,7 +167,7 @@ export class SegmentSupply {
       await this.#files.flushDirectory(directory);
     } catch (cause) {
       this.#files.close(file);
-      if (isFullDisk(cause)) this.#files.remove(path);
+      if (isShortage(cause)) unlessShortage(() => this.#files.remove(path));
       if (this.#ready === null) this.#failure = cause;
       throw cause;
     }

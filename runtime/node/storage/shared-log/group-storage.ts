@@ -11,7 +11,8 @@ import type { DiskImage, SaveBatch, SnapshotWriter, Storage } from '../../../raf
 import {
   DamagedStorageError,
   DiskFullError,
-  isFullDisk,
+  isShortage,
+  ShortageError,
   StorageFailedError,
 } from '../../../raft/storage/storage-errors.ts';
 import { messageOf } from '../../../raft/value-kinds.ts';
@@ -55,7 +56,7 @@ export class GroupStorage implements Storage {
       return await this.#open();
     } catch (cause) {
       const { directory, name } = this.#options;
-      throw isFullDisk(cause) ? new DiskFullError(directory, `the files of group ${name}`, cause) : cause;
+      throw isShortage(cause) ? new DiskFullError(directory, `the files of group ${name}`, cause) : cause;
     }
   }
 
@@ -160,13 +161,22 @@ export class GroupStorage implements Storage {
    * memory; if a crash loses it, the log merely starts earlier than necessary.
    */
   #saveOnFullDisk(log: GroupLog, { termAndVote, logStart }: SaveBatch): void {
-    const { files, directory } = this.#options;
     if (termAndVote !== null) {
-      this.#votes ??= VoteFile.open(files, snapshotDirectory(directory, log), () => undefined);
+      this.#votes ??= this.#openVotes(log);
       this.#votes.save(termAndVote);
     }
     const keptStart = logStart?.keepsRest === true ? logStart : null;
     log.save({ kind: 'saved', group: log.group, termAndVote, logStart: keptStart }, null);
+  }
+
+  /** It may be repeated, because opening rewrites whatever a failed sync has left uncertain. */
+  #openVotes(log: GroupLog): VoteFile {
+    const { files, directory } = this.#options;
+    try {
+      return VoteFile.open(files, snapshotDirectory(directory, log), () => undefined);
+    } catch (cause) {
+      throw isShortage(cause) ? new ShortageError(`save the vote of group ${log.name}`, cause) : cause;
+    }
   }
 
   /**
@@ -196,7 +206,7 @@ export class GroupStorage implements Storage {
     const { name } = this.#options;
     const reason = messageOf(cause);
     const failure =
-      cause instanceof RaftError
+      cause instanceof RaftError && !(cause instanceof ShortageError)
         ? cause
         : new StorageFailedError(
             `Cannot write to group ${name}: ${reason}. Stop the host and check its disk.`,

@@ -14,7 +14,11 @@ import type { Clock } from '../../../raft/clock/clock.ts';
 import { InvalidOptionsError } from '../../../raft/errors.ts';
 import { netEntries } from '../../../raft/storage/net-entries.ts';
 import type { LogStart, SaveBatch } from '../../../raft/storage/storage.ts';
-import { DamagedStorageError, StorageFailedError } from '../../../raft/storage/storage-errors.ts';
+import {
+  DamagedStorageError,
+  ShortageError,
+  StorageFailedError,
+} from '../../../raft/storage/storage-errors.ts';
 import { FileStorage, type FileStorageOptions } from '../file-storage.ts';
 import { RecentEntries } from '../log/recent-entries.ts';
 import type { StoredData } from '../read-directory.ts';
@@ -317,7 +321,7 @@ export class SharedLog {
     try {
       return encode();
     } catch (cause) {
-      this.#failure ??= cause;
+      if (!(cause instanceof ShortageError)) this.#failure ??= cause;
       failed(cause);
       return null;
     }
@@ -414,8 +418,8 @@ export class SharedLog {
     const cut = this.#size.cutFor(liveBytes);
     if (cut === undefined) return;
     this.#isCompacting = true;
-    // Ignore the error. On a full disk, a later write triggers another attempt. Any other I/O error fails the
-    // storage, and so is reported by the groups' next writes.
+    // Ignore the error. After a shortage, a later write triggers another attempt. Any other I/O error fails
+    // the storage, and so is reported by the groups' next writes.
     void this.#compact(cut)
       .catch(() => undefined)
       .finally(() => {

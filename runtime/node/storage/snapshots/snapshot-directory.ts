@@ -8,11 +8,12 @@ import { MAX_SNAPSHOT_READ_BYTES, type SnapshotWriter } from '../../../raft/stor
 import {
   DamagedStorageError,
   DiskFullError,
-  isFullDisk,
+  isShortage,
+  ShortageError,
   StorageFailedError,
 } from '../../../raft/storage/storage-errors.ts';
 import { messageOf } from '../../../raft/value-kinds.ts';
-import { type FileSystem, readFullySync, writeAll } from '../file-system.ts';
+import { type FileSystem, readFullySync, unlessShortage, writeAll } from '../file-system.ts';
 import { formatsOf } from '../format-version.ts';
 import { checkOwner, type StorageIdentity } from '../log/segment-header.ts';
 import {
@@ -127,7 +128,7 @@ export class SnapshotDirectory {
     try {
       return new SnapshotFileWriter(this.#location, this.#owner, { metadata, format, serial: this.#serial });
     } catch (cause) {
-      if (isFullDisk(cause)) throw new DiskFullError(this.#location.directory, 'a snapshot', cause);
+      if (isShortage(cause)) throw new DiskFullError(this.#location.directory, 'a snapshot', cause);
       throw this.#fail(cause);
     }
   }
@@ -150,8 +151,8 @@ export class SnapshotDirectory {
     const old = this.#current;
     this.#current = SnapshotReader.open(files, path);
     if (old === null) return;
-    old.close();
-    files.remove(old.path);
+    unlessShortage(() => old.close());
+    unlessShortage(() => files.remove(old.path));
   }
 
   /** Oldest first, because the names sort like their numbers. */
@@ -186,7 +187,7 @@ interface SnapshotOwner {
   accept(path: string): void;
   /** Called when another snapshot may begin. */
   onEnd(): void;
-  /** Reports an I/O error other than a full disk. The storage then rejects all writes. */
+  /** Reports an I/O error other than a shortage. The storage then rejects all writes. */
   fail(cause: unknown): RaftError;
 }
 
@@ -277,7 +278,7 @@ class SnapshotFileWriter implements SnapshotWriter {
     } catch (cause) {
       this.#cleanUp();
       if (!this.#discarded) this.#owner.onEnd();
-      if (isFullDisk(cause)) throw new DiskFullError(this.#location.directory, 'a snapshot', cause);
+      if (isShortage(cause)) throw new DiskFullError(this.#location.directory, 'a snapshot', cause);
       throw cause instanceof RaftError ? cause : this.#owner.fail(cause);
     }
     if (state === 'busy' && !this.#discarded) this.#state = 'idle';
@@ -302,16 +303,15 @@ class SnapshotFileWriter implements SnapshotWriter {
     const path = join(directory, snapshotName(metadata));
     if (this.#temporary !== null) files.rename(this.#temporary, path);
     this.#temporary = null;
-    await this.#flushDirectory();
-    this.#owner.accept(path);
-  }
-
-  /** If this fails, the rename may or may not survive a crash, so even a full disk fails the storage. */
-  async #flushDirectory(): Promise<void> {
-    const { files, directory } = this.#location;
-    await files.flushDirectory(directory).catch((cause: unknown) => {
-      throw this.#owner.fail(cause);
-    });
+    try {
+      await files.flushDirectory(directory);
+      this.#owner.accept(path);
+    } catch (cause) {
+      // The previous snapshot stays in use, so remove this one. If a crash brings it back, it is complete, as
+      // after a crash just before the log recorded its new start.
+      if (isShortage(cause)) this.#temporary = path;
+      throw cause;
+    }
   }
 
   #assertIdle(): void {
@@ -479,6 +479,7 @@ class SnapshotReader {
     try {
       return readFullySync(this.#files, this.#file, bytes, offset);
     } catch (cause) {
+      if (isShortage(cause)) throw new ShortageError(`read ${this.path}`, cause);
       const message = `Cannot read ${this.path}: ${messageOf(cause)}. Stop the server and check its disk.`;
       throw new StorageFailedError(message, { cause });
     }

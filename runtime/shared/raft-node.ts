@@ -22,6 +22,7 @@ import type { SpaceLimits } from '../store/key-value-machine.ts';
 import { decodeCall, decodeCommand, encodeRequest } from '../store/request-encoding.ts';
 import { type CallRequest, type KvRequest, lostRunsOf, type PutRequest } from '../store/requests.ts';
 import type { Abort } from './abort.ts';
+import type { HealthProblem } from './health.ts';
 import { MemberLocks } from './locks/member-locks.ts';
 import { handlersOf } from './machines/define-machine.ts';
 import { KeptChanges } from './machines/kept-changes.ts';
@@ -143,9 +144,16 @@ export class RaftNode extends RaftServer {
    * after stop. In a rolling restart, wait for it before you stop the next server.
    */
   isReady(): boolean {
-    if (this.running === null) return false;
-    const { server, disk } = this.running;
-    return this.reachesLeader() && this.hasReplayed && !server.machineIsBehind && !disk.isFull;
+    return this.healthProblem === null;
+  }
+
+  /** @internal Why the server is not ready, or null. A cause comes before the problems that it leads to. */
+  get healthProblem(): HealthProblem | null {
+    if (this.running === null) return 'stopped';
+    if (this.running.disk.isFull) return 'diskFull';
+    if (!this.reachesLeader()) return 'noLeader';
+    if (!this.hasReplayed) return 'replaying';
+    return this.running.server.machineIsBehind ? 'behind' : null;
   }
 
   /**

@@ -46,6 +46,7 @@ export class HostTransport {
   #members = new Map<NodeId, string>();
   readonly #refused: Set<string>;
   readonly #reachable = new Set<NodeId>();
+  readonly #connectionWatchers: ((peer: NodeId) => void)[] = [];
   #isFlushScheduled = false;
 
   constructor(options: HostTransportOptions) {
@@ -62,17 +63,19 @@ export class HostTransport {
     this.calls = new HostCalls({ id, clock, random, timeoutMs: CALL_TIMEOUT_MS, send });
   }
 
-  /**
-   * Calls `onConnection` whenever a connection is established or lost. Rejects with TransportFailedError if
-   * the host cannot listen.
-   */
-  async start(onConnection: () => void): Promise<void> {
+  /** Calls `onConnection` whenever a connection is established or lost. */
+  watchConnections(onConnection: (peer: NodeId) => void): void {
+    this.#connectionWatchers.push(onConnection);
+  }
+
+  /** Rejects with TransportFailedError if the host cannot listen. */
+  async start(): Promise<void> {
     await this.#link.start({
       onMessage: (message) => this.#receive(message),
       onReachable: (peer, reachable) => {
         if (reachable) this.#reachable.add(peer);
         else this.#reachable.delete(peer);
-        onConnection();
+        for (const onConnection of this.#connectionWatchers) onConnection(peer);
         this.#options.onReachable(peer, reachable);
         if (!reachable) this.calls.onLost(peer);
         for (const group of [...this.#groups.values()]) group.events?.onReachable(peer, reachable);

@@ -4,6 +4,7 @@ import type { CallOptions } from '../shared/abort.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import { waitForDrop } from './drop-table.ts';
 import type { HostTables } from './host-tables.ts';
+import type { ClusterView } from './planner/cluster-view.ts';
 import { Placement } from './planner/placement.ts';
 import { minShards, withEqualRanges } from './shard-keys.ts';
 import { readState } from './shard-state.ts';
@@ -55,6 +56,7 @@ export async function createTable(
     partBytes = DEFAULT_SHARD_BYTES,
   } = options;
   await tables.waitForHosts(STARTUP_WAIT_MS, (view) => view.activeHosts.every((host) => view.isLive(host)));
+  const polled = await tables.polledView(STARTUP_WAIT_MS);
   const count = layout?.starts.length ?? minShards(options, tables.view().activeHosts.length);
   const ids = await tables.directory.newShardIds(count);
   const settings = {
@@ -70,7 +72,7 @@ export async function createTable(
     // Several hosts may create the table at once. The first record wins, and the other shard ids stay unused.
     record = (await tables.change(name, (known) => {
       if (known !== undefined && known.parts.length > 0) return known;
-      const parts = withEqualRanges(placed(tables, ids, copies)).map((shard, at) => ({
+      const parts = withEqualRanges(placed(tables.view(polled), ids, copies)).map((shard, at) => ({
         ...shard,
         start: layout?.starts[at] ?? shard.start,
       }));
@@ -84,8 +86,8 @@ export async function createTable(
   return record;
 }
 
-function placed(tables: HostTables, ids: readonly number[], copies: number): readonly NewShard[] {
-  const placement = new Placement(tables.view());
+function placed(view: ClusterView, ids: readonly number[], copies: number): readonly NewShard[] {
+  const placement = new Placement(view);
   return ids.map((id) => {
     const members = placement.allocate(copies);
     placement.add(members);

@@ -1,11 +1,10 @@
 /** Opens a replica of each shard of which this host is a member, and deletes those no longer in use. */
 
-import { OWN_GROUPS, type RaftHost } from '../groups/raft-host.ts';
-import { InvalidOptionsError, type NodeStoppedError } from '../raft/errors.ts';
+import { isTransientFailure, OWN_GROUPS, type RaftHost } from '../groups/raft-host.ts';
+import { InvalidOptionsError, type NodeStoppedError, type RaftError } from '../raft/errors.ts';
 import { DamagedStorageError } from '../raft/storage/storage-errors.ts';
 import type { RaftNode } from '../shared/raft-node.ts';
 import type { HostContext, OpenShard } from './host-context.ts';
-import { HostRemovedError } from './host-record.ts';
 import { isQuorum, type ReplicaReport } from './planner/cluster-view.ts';
 import { shardCompactionLimits } from './replica-space.ts';
 import { ShardAdvisor } from './shard-advice.ts';
@@ -17,6 +16,10 @@ import { activeShards, type NewShard, type TableRecord } from './table-record.ts
 export const SHARD_GROUP_PREFIX = `${OWN_GROUPS}part/`;
 /** How long a shard is kept after its whole range has migrated, for hosts with a stale table record. */
 const RETENTION_MS = 60_000;
+const REOPEN_DELAY_MS = 1000;
+/** If a replica stops this often within `STOP_WINDOW_MS`, reopening it does not help, and the host fails. */
+const MAX_STOPS = 3;
+const STOP_WINDOW_MS = 60_000;
 
 interface Replica extends NewShard {
   /** The name of the table. */
@@ -27,6 +30,8 @@ interface Replica extends NewShard {
   running?: { readonly node: RaftNode; readonly advisor: ShardAdvisor };
   /** True once no table uses the shard. Its id is never used again. */
   isRetired: boolean;
+  /** When the replica has recently stopped itself. */
+  stopsAtMs: readonly number[];
 }
 
 export class LocalReplicas {
@@ -41,7 +46,7 @@ export class LocalReplicas {
     this.#host = host;
     this.#tables = tables;
     // Shards may have been retired while this host was down. `#remove` keeps those that are still in use.
-    for (const name of host.groupNames)
+    for (const name of host.storedGroups)
       if (name.startsWith(SHARD_GROUP_PREFIX)) this.#retire(Number(name.slice(SHARD_GROUP_PREFIX.length)));
   }
 
@@ -63,6 +68,13 @@ export class LocalReplicas {
     }
   }
 
+  /** The groups of the shards that are in use. */
+  get groups(): readonly string[] {
+    return [...this.#replicas.values()].flatMap(({ id, isRetired }) =>
+      isRetired ? [] : SHARD_GROUP_PREFIX + id,
+    );
+  }
+
   report(): readonly ReplicaReport[] {
     const used = [...this.#replicas.values()].filter(({ isRetired }) => !isRetired);
     return used.map(({ id, state, running }) => {
@@ -73,8 +85,12 @@ export class LocalReplicas {
 
   #add(name: string, { id, members }: NewShard): void {
     const shard = Promise.resolve(null);
-    const replica: Replica = { name, id, members, state: 'running', shard, isRetired: false };
+    const replica: Replica = { name, id, members, state: 'running', shard, isRetired: false, stopsAtMs: [] };
     this.#replicas.set(id, replica);
+    this.#start(replica);
+  }
+
+  #start(replica: Replica): void {
     replica.shard = this.#open(replica).catch((cause: unknown) => this.#onOpeningFailed(replica, cause));
   }
 
@@ -84,7 +100,7 @@ export class LocalReplicas {
     const node = await this.#host.openOwnGroup(`${SHARD_GROUP_PREFIX}${id}`, {
       members,
       priorities: { [members[0] as string]: 1 },
-      onFailure: (error: NodeStoppedError) => this.#onFailure(replica, error.cause, error.message),
+      onFailure: (error: NodeStoppedError) => this.#onStopped(replica, error),
       compactionLimits: shardCompactionLimits,
     });
     // The preferred leader of a new shard campaigns at once instead of waiting for an election timeout.
@@ -92,6 +108,7 @@ export class LocalReplicas {
       node.trigger({ type: 'ElectionRequested' });
     const store = node.sharedStore;
     const advisor = new ShardAdvisor(id, store, this.#writes);
+    replica.state = 'running';
     replica.running = { node, advisor };
     void runShard({ name, id, node, advisor, tables }).then(() => this.#writes.delete(id));
     tables.space.track(id, node);
@@ -109,20 +126,42 @@ export class LocalReplicas {
       // shard, so fetch the current ones. If these list it too, the planner rebuilds the replica.
       replica.state = 'damaged';
       await this.#tables.directory.refresh(replica.name).catch(() => undefined);
-    } else if (!this.#tables.isClosed) this.#onFailure(replica, cause, String(cause));
+    } else if (cause instanceof DamagedStorageError || isTransientFailure(cause))
+      this.#recover(replica, cause);
+    else if (!this.#host.isStopped) this.#host.stopWith(cause as RaftError);
     return null;
   }
 
-  #onFailure(replica: Replica, cause: unknown, message: string): void {
+  #onStopped(replica: Replica, error: NodeStoppedError): void {
+    const host = this.#host;
+    if (host.isStopped) return;
+    const nowMs = host.clock.nowMs();
+    replica.stopsAtMs = [...replica.stopsAtMs.filter((atMs) => nowMs - atMs < STOP_WINDOW_MS), nowMs];
+    if (error.cause instanceof DamagedStorageError) return this.#recover(replica, error.cause);
+    if (replica.stopsAtMs.length >= MAX_STOPS) return host.stopWith(error);
+    const detail = `A replica of the table "${replica.name}" has stopped, and will be reopened. ${error.message}`;
+    host.onProblem({ kind: 'damagedPart', peer: null, detail });
+    this.#recover(replica, error.cause);
+  }
+
+  /** Takes the replica out of service. The planner replaces a damaged one, and any other is opened again. */
+  #recover(replica: Replica, cause: unknown): void {
+    const host = this.#host;
+    const node = replica.running?.node;
     replica.state = cause instanceof DamagedStorageError ? 'damaged' : 'stopped';
     replica.shard = Promise.resolve(null);
     delete replica.running;
-    if (cause instanceof HostRemovedError) return;
-    const detail =
-      cause instanceof DamagedStorageError
-        ? this.#describeDamage(replica, cause)
-        : `A replica of the table "${replica.name}" has stopped, until the host is opened again. ${message}`;
-    this.#host.onProblem({ kind: 'damagedPart', peer: null, detail });
+    if (cause instanceof DamagedStorageError)
+      return host.onProblem({
+        kind: 'damagedPart',
+        peer: null,
+        detail: this.#describeDamage(replica, cause),
+      });
+    host.backgroundClock.startTimer(REOPEN_DELAY_MS, async () => {
+      // A node that has stopped itself still has its storage open.
+      await node?.stop().catch((thrown: RaftError) => host.stopWith(thrown));
+      if (!replica.isRetired && !host.isStopped) this.#start(replica);
+    });
   }
 
   #describeDamage({ name, members }: Replica, { path, expected, actual }: DamagedStorageError): string {
@@ -148,7 +187,7 @@ export class LocalReplicas {
     const tables = this.#tables;
     // The group may still be opening, and would then be left behind.
     await this.get(id);
-    if (!this.#host.groupNames.includes(name)) return;
+    if (!this.#host.storedGroups.includes(name)) return;
     // After a restart the local records may be stale or missing, for example while this is the only host that
     // is up. Without a linearizable read of the directory, the host could delete replicas that are in use.
     await tables.directory.refresh();
@@ -157,6 +196,6 @@ export class LocalReplicas {
     const isDropped = tables.record(this.#replicas.get(id)?.name ?? '')?.isDropped === true;
     if (!isDropped && tables.space.isScanned(id)) return this.#retire(id);
     this.#replicas.delete(id);
-    await this.#host.removeGroup(name);
+    await this.#host.removeOwnGroup(name);
   }
 }

@@ -23,7 +23,7 @@ export async function followDirectoryMembers(host: RaftHost, node: RaftNode): Pr
 }
 
 async function takeStep(host: RaftHost, node: RaftNode): Promise<unknown> {
-  const tables = await HostTables.of(host);
+  const tables = await HostTables.open(host);
   const { directory } = tables;
   if (nextStep(node, tables) === null)
     return tables.changed(directory.sharedChange?.isDone === false ? AWAITED_INTERVAL_MS : CHECK_INTERVAL_MS);

@@ -126,7 +126,7 @@ describe("a client's scan", () => {
 
     await whenPossible(() => dropTable(h2, 'orders'));
 
-    await expect.poll(() => h2.groupNames).not.toContain(`${SHARD_GROUP_PREFIX}${shard?.id}`);
+    await expect.poll(() => h2.storedGroups).not.toContain(`${SHARD_GROUP_PREFIX}${shard?.id}`);
     await expect(collect(scan).ended).rejects.toBeInstanceOf(TableDroppedError);
   });
 });

@@ -31,7 +31,7 @@ describe('the shared group', () => {
 
     await hosts.pass(3000);
 
-    expect(FOUNDERS.flatMap((name) => hosts.host(name).groupNames)).not.toContain(SHARED_GROUP);
+    expect(FOUNDERS.flatMap((name) => hosts.host(name).storedGroups)).not.toContain(SHARED_GROUP);
   });
 
   it('passes the vote of a retiring host to one that has never used it', async () => {

@@ -133,7 +133,7 @@ it('a host stops if it cannot open its replica of the shared group', async () =>
   const hosts = await founded(FOUNDERS);
   const host = hosts.join('h4', ['h1']);
   const damage = new DamagedStorageError({ path: 'log', offset: 0, expected: 'a record', actual: 'zeros' });
-  host.sharedNode = () => Promise.reject(damage);
+  hosts.failOpening('h4', SHARED_GROUP, damage);
 
   await hosts.settle(HostTables.of(host));
   await hosts.pass(3000);

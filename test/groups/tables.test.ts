@@ -100,7 +100,7 @@ describe('a table', () => {
     const hosts = await OpenedHosts.open();
     const [, two] = await hosts.table<number>('orders', { splitBy: 'range' });
     await two.set('pear', 1);
-    const damaged = hosts.host('h1').groupNames.filter((name) => name.includes('/part/'));
+    const damaged = hosts.host('h1').storedGroups.filter((name) => name.includes('/part/'));
     await hosts.stop('h1');
     damageOnOpening(damaged);
 
@@ -114,7 +114,7 @@ describe('a table', () => {
     expect(hosts.problems.join()).toContain(
       'damagedPart: h1 has a damaged replica of a shard of the table "orders"',
     );
-    const isRemoved = () => !hosts.host('h1').groupNames.some((name) => damaged.includes(name));
+    const isRemoved = () => !hosts.host('h1').storedGroups.some((name) => damaged.includes(name));
     await eventually('the damaged copy is deleted', isRemoved);
     await hosts.stop('h2');
     expect(await one.get('pear')).toBe(3);
@@ -136,7 +136,7 @@ describe('a table', () => {
     const hosts = await OpenedHosts.open();
     const [, two] = await hosts.table<number>('orders', { splitBy: 'range' });
     await two.set('pear', 1);
-    await hosts.host('h3').removeGroup('raftchart/part/1');
+    await hosts.host('h3').removeOwnGroup('raftchart/part/1');
     await hosts.stop('h3');
 
     const three = await openTable<number>(await hosts.start('h3'), 'orders', { splitBy: 'range' });
@@ -168,7 +168,7 @@ describe('a table', () => {
 
     const all = (['h1', 'h2', 'h3'] as const).map((name) => hosts.host(name));
     const isResting = (host: RaftHost) =>
-      host.groupNames.filter((name) => name.includes('part')).every((name) => host.isResting(name));
+      host.storedGroups.filter((name) => name.includes('part')).every((name) => host.isResting(name));
     await eventually('both parts rest on all hosts', () => all.every(isResting));
 
     expect(await one.get('order 007')).toBe(7);

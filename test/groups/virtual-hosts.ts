@@ -12,6 +12,7 @@ import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import { MemoryStorage } from '../../runtime/raft/storage/memory-storage.ts';
 import { MemoryNetwork } from '../../runtime/raft/transport/memory-transport.ts';
 import type { TableOptions } from '../../runtime/tables/create-table.ts';
+import { InternalGroups } from '../../runtime/tables/internal-groups.ts';
 import { followDirectoryMembers } from '../../runtime/tables/shared-members.ts';
 import { openTable, type Table } from '../../runtime/tables/table.ts';
 import { SeededRandom } from '../../tools/lib/seeded-random.ts';
@@ -22,6 +23,12 @@ const PATIENCE_MS = 120_000;
 
 type HostOptions = Partial<Pick<RaftHostDependencies, 'quota' | 'lostAfterMs' | 'joinExisting'>>;
 
+interface MemoryDisk {
+  readonly storages: MemoryStorage[];
+  /** The groups that fail to open. */
+  readonly failures: Map<string, Error>;
+}
+
 export class VirtualHosts {
   readonly #clock = new VirtualClock();
   readonly #network = new MemoryNetwork({ defer: (task) => this.#clock.defer(task) });
@@ -29,6 +36,7 @@ export class VirtualHosts {
   readonly #labels = new LabelledCodec();
   readonly #random = new SeededRandom(1, 'hosts');
   readonly #hosts = new Map<string, RaftHost>();
+  readonly #disks = new Map<string, MemoryDisk>();
 
   constructor(names: readonly string[], options: HostOptions = {}) {
     Object.assign(this.#network, { codec: this.#labels.wrap(this.#network.codec) });
@@ -57,6 +65,16 @@ export class VirtualHosts {
       this.#network[change](name, other);
       this.#network[change](other, name);
     }
+  }
+
+  /** Applies to the groups that are open. */
+  setDiskFull(name: string, isFull: boolean): void {
+    for (const storage of this.#disks.get(name)?.storages ?? []) storage.isFull = isFull;
+  }
+
+  /** Makes every attempt of a host to open the group reject. */
+  failOpening(name: string, group: string, error: Error): void {
+    this.#disks.get(name)?.failures.set(group, error);
   }
 
   async pass(ms: number): Promise<void> {
@@ -91,30 +109,36 @@ export class VirtualHosts {
       labelOf,
       onReachable: () => undefined,
     });
+    const disk: MemoryDisk = { storages: [], failures: new Map() };
+    this.#disks.set(name, disk);
     const host: RaftHost = new RaftHost({
       ...common,
       joinExisting: false,
       ...options,
       peers: Object.fromEntries(names.map((id) => [id, `${id}:2380`])),
       backgroundClock: this.#clock,
-      storage: memoryHostStorage(),
+      storage: memoryHostStorage(disk),
       transport,
       onSharedNode: (node) => void followDirectoryMembers(host, node),
     });
-    void host.connect();
+    const internalGroups = new InternalGroups(host);
+    void host.connect().then(() => internalGroups.start());
     return host;
   }
 }
 
 /** Each group can be opened only once. */
-function memoryHostStorage(): HostStorage {
+function memoryHostStorage({ storages, failures }: MemoryDisk): HostStorage {
   const voters = new Map<string, readonly string[]>();
   return {
     groupNames: () => [...voters.keys()],
     initialVotersOf: (name) => voters.get(name),
     storageOf: (name, initialVoters, onClosed) => {
       voters.set(name, initialVoters);
-      return Object.assign(new MemoryStorage(), { close: async () => onClosed() });
+      const storage = Object.assign(new MemoryStorage(), { close: async () => onClosed() });
+      if (failures.has(name)) storage.open = () => Promise.reject(failures.get(name));
+      storages.push(storage);
+      return storage;
     },
     remove: async (name) => void voters.delete(name),
     close: async () => undefined,

@@ -132,10 +132,10 @@ async function dataOf(host: RaftHost) {
 /**
  * A group need not have a replica on this host. A host that is down, or runs an earlier release, adds none.
  */
-async function groupsOfCluster({ links, groupNames }: RaftHost): Promise<readonly string[]> {
+async function groupsOfCluster({ links, storedGroups }: RaftHost): Promise<readonly string[]> {
   const ask = (peer: NodeId) => links.calls.call(peer, 'groups', new Uint8Array(0)).then(fromJson, () => []);
   const others = await Promise.all(links.neighbours.filter((peer) => links.isReachable(peer)).map(ask));
-  return [...new Set([...groupNames, ...(others.flat() as string[])])];
+  return [...new Set([...storedGroups, ...(others.flat() as string[])])];
 }
 
 function missingGroups(host: string, names: readonly string[]) {

@@ -16,6 +16,7 @@ import { sealedEntryCodec } from '../../raft/storage/entry-codec.ts';
 import { seedKeyIndexes } from '../../store/key-index.ts';
 import { HostRemovedError } from '../../tables/host-record.ts';
 import { HostTables } from '../../tables/host-tables.ts';
+import { InternalGroups } from '../../tables/internal-groups.ts';
 import { followDirectoryMembers } from '../../tables/shared-members.ts';
 import { hasStagedBackup, useStagedBackup } from '../backup/restore-backup.ts';
 import { restoreGroups, restoreTables } from '../backup/start-restored.ts';
@@ -183,8 +184,10 @@ async function assemble(environment: Environment, options: OpenHostOptions): Pro
   });
   environments.set(host, environment);
   await start(host, { environment, dataDir, log, register, clusterVersion, versions }, async () => {
+    const internalGroups = new InternalGroups(host);
     await connect(host, options, { storage, clusterVersion });
     await openShared(host, options, clients, clusterId);
+    internalGroups.start();
   });
   return host;
 }
@@ -225,14 +228,15 @@ function connect(
   });
 }
 
-/** Commands need a majority of replicas, so a host that sends none itself must open the shared group too. */
+/** Opens the shared group if it has data or the options need it, so that `openHost` rejects if that fails. */
 async function openShared(
   host: RaftHost,
   { machines }: OpenHostOptions,
   clients: ClientListener | null,
   cluster: string,
 ) {
-  if (machines == null && clients === null && !host.groupNames.includes(SHARED_GROUP)) return;
+  if (host.hasGroup(SHARED_GROUP)) await host.openSharedGroup();
+  if (machines == null && clients === null) return;
   const node = await host.sharedNode();
   await clients?.listen(host, { node, cluster, tables: new HostedTables(() => HostTables.of(host)) });
 }

@@ -93,8 +93,9 @@ export class HostMonitor {
       const report = await links.calls.call(host as NodeId, 'report', new Uint8Array(0));
       return (JSON.parse(textOfBytes(report)) as HostReport | null) ?? 'failed';
     } catch (cause) {
-      // The previous release refuses this call, and so does a host that has not opened a table.
-      return cause instanceof NotLeaderError && versions.current < TABLE_VERSION ? 'none' : 'failed';
+      // The previous release refuses this call, and so does a host that has not opened the directory.
+      const mayBeOld = versions.current < TABLE_VERSION && versions.allowsRollback;
+      return cause instanceof NotLeaderError && mayBeOld ? 'none' : 'failed';
     }
   }
 }

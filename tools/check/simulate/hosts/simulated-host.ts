@@ -138,7 +138,7 @@ export class SimulatedHost extends PausableProcess implements LinkEnd {
           if (life.isAlive) world.fail('restore', this.id, String(cause));
         });
       if (life.isAlive) this.#staged = null;
-      if (host.groupNames.includes(SHARED_GROUP)) await host.sharedNode();
+      if (host.storedGroups.includes(SHARED_GROUP)) await host.sharedNode();
     });
   }
 

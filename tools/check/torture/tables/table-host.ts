@@ -68,7 +68,7 @@ async function retried<Result>(call: () => Promise<Result>): Promise<Result> {
 /** Opening the table before the restore has begun would create an empty one. */
 async function waitForRestore(file: string): Promise<void> {
   const exists = async () => (await raftchart.tablesStatus(host)).tables.some(({ name }) => name === NAME);
-  const isRestorer = Object.keys(options.peers)[0] === options.id && host.groupNames.length === 0;
+  const isRestorer = Object.keys(options.peers)[0] === options.id && host.storedGroups.length === 0;
   if (isRestorer) await retried(() => raftchart.restoreTable(host, NAME, [file]));
   while (!(await exists())) await pause(RETRY_MS);
 }
@@ -124,7 +124,7 @@ const calls = {
   backUp: (file: string) => raftchart.backUpTable(table, file),
   backUpAll: (file: string) => raftchart.backUp(host, file),
   lock: () => host.locks.request('lock', ({ token }) => storeToken(token)),
-  memory: async () => ({ ...(await measureMemory()), replicas: host.groupNames.length }),
+  memory: async () => ({ ...(await measureMemory()), replicas: host.storedGroups.length }),
 };
 export type TableCalls = typeof calls;
 

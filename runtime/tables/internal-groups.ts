@@ -1,0 +1,140 @@
+/**
+ * Keeps a host's replicas of the directory and of the shared group open, whatever its own program uses: once
+ * any host needs these groups, every host runs them. Until then they do not exist, because hosts that have
+ * only their own groups need not agree on `peers`, and could not found them.
+ */
+
+import { membersOf, type NodeId } from '../../generated/vocabulary.ts';
+import { DIRECTORY, isTransientFailure, type RaftHost, SHARED_GROUP } from '../groups/raft-host.ts';
+import { NotLeaderError, type RaftError } from '../raft/errors.ts';
+import { bytesOfText, textOfBytes } from '../shared/store-keys.ts';
+import { HostRemovedError } from './host-record.ts';
+import { HostTables, SHARD_GROUP_PREFIX, tablesOfHosts } from './host-tables.ts';
+import { areSameHosts } from './planner/shared-group.ts';
+
+const CHECK_INTERVAL_MS = 1000;
+const nothing = new Uint8Array(0);
+
+/** Asks another host to open the directory. Sent as JSON. */
+interface Invitation {
+  /** None if the sender has joined. */
+  readonly founders: readonly string[];
+  readonly hasSharedGroup: boolean;
+}
+
+export class InternalGroups {
+  readonly #host: RaftHost;
+  /** The hosts that were invited on their present connection. An earlier release declines. */
+  readonly #invited = new Map<NodeId, { hasDeclined: boolean }>();
+  /** Whether the directory was read since the start, so that this host knows all its shards. */
+  #knowsShards = false;
+
+  /** Call this before the host connects, or it would decline the first invitations. */
+  constructor(host: RaftHost) {
+    this.#host = host;
+    const { links } = host;
+    links.calls.handle('invite', async (request) => this.#onInvitation(JSON.parse(textOfBytes(request))));
+    links.calls.handle('removed', async () => {
+      host.stopWith(new HostRemovedError(host.id));
+      return nothing;
+    });
+    links.watchConnections((peer) => {
+      this.#invited.delete(peer);
+      this.#invite();
+    });
+    host.internalGroups = { due: () => this.#due(), onOpened: () => this.#invite() };
+  }
+
+  /** Opens the groups, and retries failures until the host stops. Call it once the host is connected. */
+  start(): void {
+    const host = this.#host;
+    if (host.isStopped) return;
+    for (const name of [DIRECTORY, SHARED_GROUP]) if (host.hasGroup(name)) this.#open(name);
+    this.#readDirectory();
+    this.#invite();
+    // A removed host learns of its removal when it connects, unless this host had not read of it by then.
+    for (const peer of host.links.refused as NodeId[])
+      if (host.links.isReachable(peer))
+        host.links.calls.call(peer, 'removed', nothing).catch(() => undefined);
+    host.backgroundClock.startTimer(CHECK_INTERVAL_MS, () => this.start());
+  }
+
+  #open(name: string): void {
+    const host = this.#host;
+    if (host.nodeOf(name) !== undefined) return;
+    const opening = name === DIRECTORY ? HostTables.open(host) : host.openSharedGroup();
+    opening.then(
+      () => this.#readDirectory(),
+      (cause: RaftError) => isTransientFailure(cause) || host.isStopped || host.stopWith(cause),
+    );
+  }
+
+  #readDirectory(): void {
+    if (this.#knowsShards) return;
+    const onRead = () => {
+      this.#knowsShards = true;
+    };
+    tablesOfHosts
+      .get(this.#host)
+      ?.directory.refresh()
+      .then(onRead, () => undefined);
+  }
+
+  #invite(): void {
+    const host = this.#host;
+    const directory = host.nodeOf(DIRECTORY);
+    if (directory?.isRunning !== true) return;
+    const members = membersOf(directory.status().configuration);
+    const invitation: Invitation = {
+      founders: host.sharedVoters,
+      hasSharedGroup: host.hasGroup(SHARED_GROUP),
+    };
+    for (const peer of members.length > 0 ? members : (Object.keys(host.peers) as NodeId[])) {
+      if (peer === host.id || this.#invited.has(peer) || !host.links.isReachable(peer)) continue;
+      const invited = { hasDeclined: false };
+      this.#invited.set(peer, invited);
+      host.links.calls
+        .call(peer, 'invite', bytesOfText(JSON.stringify(invitation)))
+        .catch((cause: unknown) => {
+          if (cause instanceof NotLeaderError) invited.hasDeclined = true;
+          else this.#invited.delete(peer);
+        });
+    }
+  }
+
+  #onInvitation({ founders, hasSharedGroup }: Invitation): Uint8Array {
+    const host = this.#host;
+    const own = host.sharedVoters;
+    // The initial voters of a group are final, so a host with other `peers` must not found it unasked. Nor
+    // does a host that has joined only for the application's groups become a member.
+    const fits =
+      own.length === 0
+        ? host.hasGroup(DIRECTORY) || founders.includes(host.id)
+        : founders.length === 0 || areSameHosts(own, founders);
+    if (!fits) throw new NotLeaderError(`${host.id} is not one of these founders.`);
+    if (hasSharedGroup && own.length > 0) this.#open(SHARED_GROUP);
+    this.#open(DIRECTORY);
+    return nothing;
+  }
+
+  /**
+   * The internal groups that count for the host's health. One that its program does not use counts only if
+   * the cluster can run it. Otherwise leftover data would hold up a rolling upgrade or a rollback for ever.
+   */
+  #due(): readonly string[] {
+    const host = this.#host;
+    const isLeftover =
+      host.usedGroups.size === 0 && [...this.#invited.values()].some((peer) => peer.hasDeclined);
+    const isDue = (name: string) => {
+      const node = host.nodeOf(name);
+      const hasNeverRun = node?.isRunning === true && node.status().lastLogIndex === 0;
+      return host.usedGroups.has(name) || (host.hasGroup(name) && !hasNeverRun && !isLeftover);
+    };
+    const due = [DIRECTORY, SHARED_GROUP].filter(isDue);
+    if (!due.includes(DIRECTORY)) return due;
+    const stored = this.#knowsShards
+      ? []
+      : host.storedGroups.filter((name) => name.startsWith(SHARD_GROUP_PREFIX));
+    return [...due, ...stored, ...(tablesOfHosts.get(host)?.replicaGroups ?? [])];
+  }
+}

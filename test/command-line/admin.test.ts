@@ -4,9 +4,10 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { encodeHeader } from '../../runtime/node/clients/protocol.ts';
 import { toJson } from '../../runtime/node/json.ts';
+import { DiskFullError } from '../../runtime/raft/storage/storage-errors.ts';
 import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
 import { openMap } from '../../runtime/shared/maps/shared-map.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
@@ -59,6 +60,28 @@ describe('on nodes', () => {
     expect((await admin('add-member', 'n4', 'host:1')).text).toContain('it is a member already');
     expect((await admin('add-member', 'n5', 'nowhere')).text).toContain('not an address');
     expect((await admin('remove-member', 'n1')).text).toContain('the members are n2, n3, n4');
+  });
+
+  it.each([
+    ['has a full disk', () => Promise.reject(new DiskFullError('data', 'entries', 'ENOSPC')), 'is full'],
+    ['does not catch up', () => new Promise<void>(() => undefined), 'is behind'],
+  ])('names a follower that %s, and does not count it for a removal', async (_, write, words) => {
+    const { nodes, admin } = await withKeys('n1', 'n2', 'n3');
+    await expect.poll(() => nodes.every((node) => node.isReady())).toBe(true);
+    const [unhealthy, other] = nodes.filter((node) => node.status().leaderId !== node.id) as [
+      RaftNode,
+      RaftNode,
+    ];
+    const { storage } = Object(unhealthy).settings;
+    vi.spyOn(storage, 'write').mockImplementation(write);
+    vi.spyOn(storage, 'hasRoom').mockReturnValue(words !== 'is full');
+
+    await openMap(other, 'settings').set('colour', 'red');
+
+    const text = expect.stringContaining(`${unhealthy.id} ${words}`);
+    await expect.poll(() => admin('status')).toMatchObject({ code: 1, text });
+    expect(await admin('remove-member', other.id)).toMatchObject({ code: 1, text });
+    expect(await admin('remove-member', unhealthy.id)).toMatchObject({ code: 0 });
   });
 
   it('finds the leader through a follower', async () => {
@@ -171,6 +194,16 @@ describe('on hosts', () => {
     await expect.poll(() => tablesStatus(joined)).toMatchObject({ isSettled: true });
     await joined.close();
     await expect.poll(() => admin('remove-host', 'h4', '--allow-data-loss')).toMatchObject({ code: 0 });
+  });
+
+  it("names a host on which one of the application's groups is not ready", async () => {
+    const { hosts, json } = await withTable('h1', 'h2');
+
+    await hosts[1]?.openGroup('own');
+
+    await expect
+      .poll(async () => (await json('status')).problems)
+      .toEqual([expect.stringContaining('h2 is not connected to a leader in own.')]);
   });
 
   it('takes a retirement back at Ctrl-C', async () => {

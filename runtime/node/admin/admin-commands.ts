@@ -5,6 +5,7 @@ import { RaftHost } from '../../groups/raft-host.ts';
 import { NotLeaderError } from '../../raft/errors.ts';
 import { formatValue } from '../../raft/format-value.ts';
 import { invalidArgument } from '../../raft/option-checks.ts';
+import { describeProblem } from '../../shared/health.ts';
 import type { RaftNode } from '../../shared/raft-node.ts';
 import { removeHost, retireHost } from '../../tables/host-operations.ts';
 import { HostTables } from '../../tables/host-tables.ts';
@@ -13,6 +14,7 @@ import type { BackupSink } from '../backup/backup-file.ts';
 import { addressOf } from '../endpoint.ts';
 import { repeat } from '../environment.ts';
 import { type AdminTarget, adminStatus } from './admin-status.ts';
+import { healthOfMembers } from './member-health.ts';
 import { collectionsOf, type EntriesRequest, type Entry, sendEntries } from './stored-keys.ts';
 
 export type AdminRequest =
@@ -102,6 +104,7 @@ async function addMember(leader: RaftNode, { id, address }: { id: string; addres
 }
 
 async function removeMember(leader: RaftNode, id: string) {
+  const health = await healthOfMembers(leader);
   const { configuration } = leader.status();
   const members = membersOf(configuration);
   if (!members.some((known) => known === id))
@@ -109,11 +112,14 @@ async function removeMember(leader: RaftNode, id: string) {
       `Cannot remove ${formatValue(id)}: the members are ${members.join(', ')}. Correct the id.`,
     );
   const voters = configuration.voters.filter((voter) => voter !== id);
-  const live = voters.filter((voter) => voter === leader.id || leader.isReachable(voter));
-  if (!isMajority(simpleConfiguration(voters), new Set(live)))
+  const healthy = voters.filter((voter) => health.get(voter) === null);
+  const problems = [...health].map(([each, problem]) =>
+    problem && each !== id ? ` ${describeProblem(each, problem)}` : '',
+  );
+  if (!isMajority(simpleConfiguration(voters), new Set(healthy)))
     throw invalidArgument(
-      `Cannot remove ${id}: ${live.length} of the ${voters.length} other voters are running, which is no ` +
-        'majority. First start or remove those that are down, or add a member.',
+      `Cannot remove ${id}: ${healthy.length} of the ${voters.length} other voters are healthy, which is no ` +
+        `majority. First start, repair or remove the others, or add a member.${problems.join('')}`,
     );
   await leader.reconfigure([{ kind: 'remove', id }]);
   return {};

@@ -3,8 +3,10 @@
 import { membersOf } from '../../../generated/vocabulary.ts';
 import { RaftHost } from '../../groups/raft-host.ts';
 import { NotLeaderError } from '../../raft/errors.ts';
+import { describeProblem, type HealthProblem } from '../../shared/health.ts';
 import type { RaftNode } from '../../shared/raft-node.ts';
-import { type TablesStatus, tablesStatus } from '../../tables/tables-status.ts';
+import { clusterStatus, type TablesStatus } from '../../tables/tables-status.ts';
+import { healthOfMembers } from './member-health.ts';
 
 export interface AdminTarget {
   readonly member: RaftNode | RaftHost;
@@ -34,25 +36,24 @@ export async function adminStatus(
   { member, rejections }: AdminTarget,
   atLeader: boolean,
 ): Promise<AdminStatus> {
-  if (!(member instanceof RaftHost)) return statusOf(member, atLeader, rejections);
-  const shared = statusOf(await member.sharedNode(), atLeader, rejections);
-  const { hosts, tables, isSettled, problems } = await tablesStatus(member);
-  return {
-    ...shared,
-    hosts,
-    tables,
-    isSettled,
-    problems: [...problems, ...shared.problems.filter((each) => each === FULL)],
-  };
+  const node = member instanceof RaftHost ? await member.sharedNode() : member;
+  if (atLeader && node.status().leaderId !== node.id) throw new NotLeaderError('it is not the leader');
+  const full = node.isStoreFull ? [FULL] : [];
+  if (member instanceof RaftHost) {
+    const { hosts, tables, isSettled, problems } = await clusterStatus(member, { withOwnGroups: true });
+    return { ...statusOf(node), hosts, tables, isSettled, problems: [...problems, ...full] };
+  }
+  const health = await healthOfMembers(node);
+  const status = statusOf(node);
+  return { ...status, problems: [...full, ...memberProblems(status, health, rejections)] };
 }
 
 const FULL =
   'Maps and typed machines are at their quota, and refuse new data. Delete keys, or raise quotaBytes.';
 
-function statusOf(node: RaftNode, atLeader: boolean, rejections: AdminTarget['rejections']): AdminStatus {
-  const { leaderId, currentTerm, configuration, followers, lastLogIndex, diskIsFull } = node.status();
+function statusOf(node: RaftNode): Omit<AdminStatus, 'problems'> {
+  const { leaderId, currentTerm, configuration, followers, lastLogIndex } = node.status();
   const leads = leaderId === node.id;
-  if (atLeader && !leads) throw new NotLeaderError('it is not the leader');
   const members = membersOf(configuration).map((id) => {
     const following = configuration.voters.includes(id) ? 'follower' : 'learner';
     const { matchIndex = lastLogIndex } = followers[id] ?? {};
@@ -65,20 +66,29 @@ function statusOf(node: RaftNode, atLeader: boolean, rejections: AdminTarget['re
       lag: leads && matchIndex > 0 ? lastLogIndex - matchIndex : null,
     } as const;
   });
+  const storeBytes = node.sharedStore.liveBytes;
+  return { member: node.id, leader: leaderId, term: currentTerm, storeBytes, members };
+}
+
+function memberProblems(
+  { member, leader, members }: Omit<AdminStatus, 'problems'>,
+  health: ReadonlyMap<string, HealthProblem | null>,
+  rejections: AdminTarget['rejections'],
+): readonly string[] {
   const waiting = 'It waits for its data: after a restore, from the member whose id sorts first. Start that.';
   const withoutQuorum = 'Start a majority of the voters. If they are gone for good, restore a backup.';
   const rejected = (id: string) =>
     rejections.has(id) && `${id} is not connected, and was rejected: ${rejections.get(id)}`;
-  const problems = [
-    leaderId === null && `${node.id} knows no leader. ${members.length === 0 ? waiting : withoutQuorum}`,
-    node.isStoreFull && FULL,
-    diskIsFull && `The disk of ${node.id} is full. Free some space.`,
+  return [
+    leader === null && `${member} knows no leader. ${members.length === 0 ? waiting : withoutQuorum}`,
+    ...[...health].map(
+      ([id, problem]) =>
+        problem !== null && (problem !== 'noLeader' || leader !== null) && describeProblem(id, problem),
+    ),
     ...members.map(
       ({ id, isConnected }) =>
         !isConnected &&
         (rejected(id) || `${id} is not connected. Start it, or remove it if its disk is gone for good.`),
     ),
   ].filter((problem) => problem !== false);
-  const storeBytes = node.sharedStore.liveBytes;
-  return { member: node.id, leader: leaderId, term: currentTerm, storeBytes, members, problems };
 }

@@ -2,9 +2,9 @@
 
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
-import { connect } from 'node:net';
+import { type AddressInfo, connect, createServer } from 'node:net';
 import { join } from 'node:path';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { encodeHeader } from '../../runtime/node/clients/protocol.ts';
 import { toJson } from '../../runtime/node/json.ts';
 import { DiskFullError } from '../../runtime/raft/storage/storage-errors.ts';
@@ -218,6 +218,24 @@ describe('on hosts', () => {
 
     expect([(await command.ended).code, command.stdout]).toEqual([1, 'h2 is active again.\n']);
     expect(await stateOfH2()).toBe('active');
+  });
+
+  it('retires no host if Ctrl-C comes while the first endpoint is silent', async () => {
+    const { cluster, hosts } = await withTable('h1', 'h2');
+    const silent = createServer((socket) => socket.on('error', () => undefined).resume());
+    onTestFinished(() => void silent.close());
+    await once(silent.listen(0, '127.0.0.1'), 'listening');
+    const endpoints = [`127.0.0.1:${(silent.address() as AddressInfo).port}`, cluster.endpointOf('h1')];
+    const command = operatorOf(cluster).start('retire-host', 'h2', '--endpoints', endpoints.join());
+    await once(silent, 'connection');
+
+    command.signal('SIGINT');
+
+    expect([(await command.ended).code, command.stderr]).toEqual([
+      1,
+      expect.stringContaining('Nothing was changed'),
+    ]);
+    expect((await tablesStatus(hosts[0])).hosts[1]?.state).toBe('active');
   });
 });
 

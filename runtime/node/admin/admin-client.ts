@@ -7,6 +7,7 @@ import {
   type RaftError,
   ReconfigurationRefusedError,
 } from '../../raft/errors.ts';
+import { AbortError } from '../../shared/abort.ts';
 import { AccessDeniedError } from '../clients/access-denied.ts';
 import { type ConnectOptions, diallersOf } from '../clients/connect.ts';
 import {
@@ -42,7 +43,8 @@ class PassedOver extends Error {}
 
 /**
  * Rejects with the member's error, with AccessDeniedError, or with NoLeaderError if no member takes the
- * command within `searchMs`. `output` may start again if a member passes the command over.
+ * command within `searchMs`. `output` may start again if a member passes the command over. Its `signal`
+ * cancels the command at the member that has it, and otherwise ends the search with AbortError.
  */
 export async function askCluster<Result>(
   options: AdminOptions,
@@ -67,9 +69,11 @@ export async function askCluster<Result>(
     // The iteration also visits the addresses that are learned meanwhile.
     for (const [endpoint, open] of endpoints)
       try {
+        throwIfAborted(output);
         return (await askMember(new AdminConnection(open, options), request, output, onGreeting)) as Result;
       } catch (cause) {
         if (!isPassedOver(cause)) throw cause;
+        throwIfAborted(output, cause);
         problems.set(endpoint, cause);
         // Behind a load balancer, such addresses would use up the time in which it leads to the leader.
         if (cause instanceof PassedOver && !options.endpoints.includes(endpoint)) endpoints.delete(endpoint);
@@ -78,6 +82,12 @@ export async function askCluster<Result>(
     const failure = failureOf(request, problems);
     if (failure instanceof AccessDeniedError || clock.nowMs() >= endMs) throw failure;
   }
+}
+
+function throwIfAborted({ signal }: Partial<AdminOutput>, passedOver?: Error): void {
+  // A member that has lost its leader may have begun the command.
+  const outcome = passedOver === undefined || passedOver instanceof PassedOver ? 'refused' : 'unknown';
+  if (signal?.aborted === true) throw new AbortError(signal.reason, outcome);
 }
 
 /** An endpoint that is down must not hide a wrong secret. */
@@ -111,7 +121,7 @@ async function askMember(
   output: Partial<AdminOutput>,
   onGreeting: (greeting: Greeting) => void,
 ): Promise<unknown> {
-  const cancel = () => connection.stream.send('cancel', CALL_ID);
+  const cancel = () => connection.cancel();
   output.signal?.addEventListener('abort', cancel);
   try {
     const { kind, payload } = await connection.next();
@@ -119,6 +129,7 @@ async function askMember(
     if (kind !== 'greeting') throw new AccessDeniedError(greeting.reason);
     if (greeting.hasAdmin !== true) throw new AccessDeniedError('its release has no commands for operators');
     onGreeting(greeting);
+    throwIfAborted(output);
     connection.begin(request);
     for (;;) {
       const { kind, payload } = await connection.next();
@@ -173,6 +184,11 @@ class AdminConnection {
   begin(request: AdminRequest): void {
     this.#phase = 'running';
     this.stream.send('admin', CALL_ID, toJson(request));
+  }
+
+  cancel(): void {
+    if (this.#phase === 'running') this.stream.send('cancel', CALL_ID);
+    else this.stream.close('the command was cancelled');
   }
 
   async next(): Promise<Frame> {

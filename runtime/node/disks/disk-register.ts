@@ -6,6 +6,7 @@
 
 import type { DiskDescription, DiskLoss } from '../../../generated/disk-vocabulary.ts';
 import type { LogIndex, NodeId, Term } from '../../../generated/vocabulary.ts';
+import type { Clock, RunningTimer } from '../../raft/clock/clock.ts';
 import type { NodeStatus } from '../../raft/node-status.ts';
 import { DiskMemory } from '../../raft/storage/disk-memory.ts';
 import { lossDescriptions } from '../../raft/storage/loss-descriptions.ts';
@@ -41,8 +42,9 @@ export interface RegisteredNode {
 export class DiskRegister implements PeerScreening {
   readonly #options: DiskRegisterOptions;
   readonly #file: DiskFile;
-  /** The progress that was last reported to each peer, and when. */
-  readonly #reported = new Map<string, { readonly heldIndex: LogIndex; readonly atMs: number }>();
+  readonly #clock: Clock;
+  /** The progress that was last reported to each peer, and when; null if that report has failed. */
+  readonly #reported = new Map<string, { readonly heldIndex: LogIndex | null; readonly atMs: number }>();
   /**
    * The content of `disks.json`. Null before `open`, after `close`, and if the disk was too full to create
    * the file.
@@ -55,9 +57,12 @@ export class DiskRegister implements PeerScreening {
   #node: RegisteredNode | null = null;
   #saving: Promise<void> = Promise.resolve();
   #savedAtMs = Number.NEGATIVE_INFINITY;
+  /** Set while the memory has something that the file lacks, and no write is queued. */
+  #nextSave: RunningTimer | null = null;
 
   constructor(options: DiskRegisterOptions) {
     this.#options = options;
+    this.#clock = options.environment.backgroundClock;
     this.#file = new DiskFile(options.environment, options.dataDir);
   }
 
@@ -99,10 +104,11 @@ export class DiskRegister implements PeerScreening {
 
   async reportProgress(peer: NodeId, send: SendPeerQuery): Promise<void> {
     const last = this.#reported.get(peer);
-    const isEarly = last !== undefined && this.#nowMs - last.atMs < REPORT_MS;
+    const isEarly = last !== undefined && this.#clock.nowMs() - last.atMs < REPORT_MS;
     if (this.#own === null || isEarly || last?.heldIndex === this.#status?.lastApplied) return;
-    // If this report fails, the next one covers it.
-    await this.#describe(peer, send, false).catch(() => null);
+    const response = await this.#describe(peer, send, false).catch(() => null);
+    // Repeat a failed report, even if there is no further progress.
+    if (response === null) this.#reported.set(peer, { heldIndex: null, atMs: this.#clock.nowMs() });
   }
 
   async answer(query: Uint8Array): Promise<Uint8Array> {
@@ -111,7 +117,7 @@ export class DiskRegister implements PeerScreening {
     const { from, disk, isIntroduction } = decoded;
     const loss = this.#memory.checkAndRecord(from, disk, this.#status);
     if (!isIntroduction) {
-      if (this.#nowMs - this.#savedAtMs > REPORT_MS) void this.#save();
+      this.#saveSoon();
       return encodeJson({ loss: null });
     }
     // Persist the description before responding. After the response the peer may vote and acknowledge
@@ -122,9 +128,10 @@ export class DiskRegister implements PeerScreening {
   }
 
   /**
-   * Call this before the directory lock is released. Waits for a pending write, and prevents further ones.
+   * Call this before the directory lock is released. Completes pending writes, and prevents further ones.
    */
   async close(): Promise<void> {
+    if (this.#nextSave !== null) void this.#save();
     this.#own = null;
     await this.#saving;
   }
@@ -135,10 +142,6 @@ export class DiskRegister implements PeerScreening {
    */
   noticeLost(peer: NodeId): void {
     if (this.#memory.noticeLost(peer, this.#status)) void this.#save();
-  }
-
-  get #nowMs(): number {
-    return this.#options.environment.clock.nowMs();
   }
 
   get #status(): RegisteredProgress | null {
@@ -163,7 +166,7 @@ export class DiskRegister implements PeerScreening {
       heldIndex,
     };
     const { id: from } = this.#options;
-    this.#reported.set(peer, { heldIndex, atMs: this.#nowMs });
+    this.#reported.set(peer, { heldIndex, atMs: this.#clock.nowMs() });
     return await send(encodeJson({ ask: 'rememberDisk', from, disk, isIntroduction }));
   }
 
@@ -177,16 +180,25 @@ export class DiskRegister implements PeerScreening {
     });
   }
 
+  /** Saves as soon as REPORT_MS have passed since the last write. */
+  #saveSoon(): void {
+    if (this.#own === null) return;
+    const delayMs = Math.max(0, this.#savedAtMs + REPORT_MS - this.#clock.nowMs());
+    this.#nextSave ??= this.#clock.startTimer(delayMs, () => void this.#save());
+  }
+
   /**
-   * Saves what is known about the peers' disks, after any pending write. Never rejects: on a full disk the
-   * information is kept only in memory.
+   * Saves what is known about the peers' disks, after any pending write. Never rejects: a write that fails,
+   * as on a full disk, is repeated later.
    */
   #save(): Promise<void> {
-    this.#savedAtMs = this.#nowMs;
+    const own = this.#own;
+    this.#savedAtMs = this.#clock.nowMs();
+    this.#nextSave?.cancel();
+    this.#nextSave = null;
     this.#saving = this.#saving.then(async () => {
-      if (this.#own === null) return;
-      const content = { ...this.#own, others: this.#memory.content };
-      await this.#file.write(content).catch(() => undefined);
+      if (own === null) return;
+      await this.#file.write({ ...own, others: this.#memory.content }).catch(() => this.#saveSoon());
     });
     return this.#saving;
   }

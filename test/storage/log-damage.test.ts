@@ -196,6 +196,17 @@ describe('a damaged log', () => {
     },
   );
 
+  it('with garbage in the block being written is rejected, like garbage in its last batch', async () => {
+    const [, name = ''] = names;
+    for (const at of [4 * BLOCK, 3 * BLOCK]) {
+      const garbled = Buffer.from(bytesOf(name)).fill(0xa5, at, at + BLOCK);
+
+      const { refusal } = await recover(withFile(log.crashed, name, garbled));
+
+      expect(refusal).toMatchObject({ offset: at, actual: 'a sector whose checksum is wrong' });
+    }
+  });
+
   it('with a flipped bit in an unwritten region opens unchanged', async () => {
     const [, active = '', prepared = ''] = names;
     const blankFrom = bytesOf(active).findLastIndex((byte) => byte !== 0) + BLOCK;

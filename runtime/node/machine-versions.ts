@@ -11,6 +11,7 @@ import {
   type ClusterVersion,
   LATEST_CLUSTER_VERSION,
   WITH_CHANGES,
+  WITH_TOKEN_FLOOR,
   WITH_TYPED_MACHINES,
 } from './cluster-version.ts';
 import { packageVersion } from './package-version.ts';
@@ -137,6 +138,11 @@ export class MachineVersions {
   /** @see VersionNegotiation */
   allowsChanges(): boolean {
     return this.#options.clusterVersion.current >= WITH_CHANGES;
+  }
+
+  /** @see VersionNegotiation */
+  allowsTokenFloor(): boolean {
+    return this.#options.clusterVersion.current >= WITH_TOKEN_FLOOR;
   }
 
   /** Handles a version query from a peer. Returns null for any other query. */

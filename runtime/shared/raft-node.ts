@@ -7,6 +7,7 @@ import type { Clock, Random } from '../raft/clock/clock.ts';
 import { closestName } from '../raft/closest-name.ts';
 import { takeSnapshot } from '../raft/effects/guarded-snapshots.ts';
 import { CommandRefusedError, type NodeStoppedError, StoreFullError } from '../raft/errors.ts';
+import { validateJob } from '../raft/leadership/job-arguments.ts';
 import type { LeaderJob, WhileLeadingOptions } from '../raft/leadership/leader-jobs.ts';
 import type { NodeStatus } from '../raft/node-status.ts';
 import { invalidArgument, validateNumber } from '../raft/option-checks.ts';
@@ -30,7 +31,7 @@ import { LoggedCalls } from './machines/logged-calls.ts';
 import { type Handler, validArgument } from './machines/machine-handler.ts';
 import { MachineSupport, type VersionNegotiation } from './machines/machine-support.ts';
 import type { StoredState } from './machines/state-draft.ts';
-import { isNamedJob, type NamedJobOptions, runNamedJob } from './named-job.ts';
+import { isNamedJob, type NamedJobOptions, RETRY_MS, runNamedJob } from './named-job.ts';
 import { type CommandSizeCheck, NodeMachine } from './node-machine.ts';
 import { SharedStore } from './shared-store.ts';
 import { afterPrefix, keyOfText, keysWith, textOfKey } from './store-keys.ts';
@@ -62,6 +63,7 @@ export class RaftNode extends RaftServer {
   readonly sharedStore: SharedStore;
   /** @internal Whether the option `machines` has any command or query. */
   readonly hasTypedMachines: boolean;
+  private readonly versions: VersionNegotiation | undefined;
   private readonly support: MachineSupport;
   private readonly loggedCalls: LoggedCalls;
   private readonly keptChanges = new KeptChanges();
@@ -76,6 +78,7 @@ export class RaftNode extends RaftServer {
     const { clock, random, timers, id, requestLimits, stateMachine } = this.settings;
     const machine = stateMachine as NodeMachine;
     const { versions } = environment;
+    this.versions = versions;
     this.hasTypedMachines = machine.handlers.size > 0;
     const admission = new StoreAdmission({
       machine,
@@ -203,7 +206,7 @@ export class RaftNode extends RaftServer {
     job: LeaderJob<Result>,
     options: WhileLeadingOptions | NamedJobOptions = {},
   ): Promise<Result | undefined> {
-    if (!isNamedJob(options)) return super.whileLeading(job, options);
+    if (!isNamedJob(options)) return super.whileLeading(this.withTokenFloor(job), options);
     // A node that is not running rejects both kinds of jobs alike.
     if (this.running === null) return super.whileLeading(job);
     return runNamedJob(job, options, { locks: this.locks, clock: this.settings.clock });
@@ -246,6 +249,21 @@ export class RaftNode extends RaftServer {
     this.loggedCalls.observe(server);
     const dropThrough = this.keptChanges.excessIn(server);
     if (dropThrough !== null) this.trigger({ type: 'CompactionRequested', dropThrough });
+  }
+
+  /** Each run proposes its floor before it starts, or as soon as the cluster version allows it. */
+  private withTokenFloor<Result>(job: LeaderJob<Result>): LeaderJob<Result> {
+    validateJob('whileLeading', job);
+    return (leadership) => {
+      const raise = () => {
+        if (!leadership.isHeld() || this.versions?.allowsTokenFloor === undefined) return;
+        const retry = () => void this.settings.clock.startTimer(RETRY_MS, raise);
+        if (this.versions.allowsTokenFloor()) this.sharedStore.raiseTokens(leadership.token).catch(retry);
+        else retry();
+      };
+      raise();
+      return job(leadership);
+    };
   }
 
   private watchLoggedCalls({ localStore, snapshot }: NodeMachine): LoggedCalls {

@@ -30,6 +30,7 @@ import { attemptIn, comparedKey, KeyTurns, OwnAttempts } from './key-turns.ts';
 import type { NodeMachine } from './node-machine.ts';
 import { RangeFollower, type RangeReader, readBatch } from './range-follower.ts';
 import { forStore } from './store-prefix.ts';
+import { encodeTokenFloor } from './token-floor.ts';
 
 /** Opening a session is retried, because the leader may fail before it responds. */
 const OPEN_SESSION_ATTEMPTS = 3;
@@ -123,6 +124,11 @@ export class SharedStore {
     const payload = encodeRequest(command);
     const response = await this.#node.propose(encodeCommand({ kind: 'plain', payload }));
     return this.#decode(decodeSessionResponse(response).payload);
+  }
+
+  /** Makes the fencing tokens of later lock requests greater than this one. Rejects with a RaftError. */
+  async raiseTokens(token: number): Promise<void> {
+    await this.#node.propose(encodeCommand({ kind: 'plain', payload: encodeTokenFloor(token) }));
   }
 
   /** A linearizable read: it reflects every change that was acknowledged before this call. */

@@ -198,6 +198,11 @@ export class KeyValueStore {
     this.compact(this.#revision);
   }
 
+  /** Unlike {@link skipRevisions}, it keeps the history, so no watcher has to relist. */
+  raiseRevision(revision: number): void {
+    this.#revision = Math.max(this.#revision, revision);
+  }
+
   /** The first revision whose changes are all available. A watcher that starts there misses nothing. */
   get firstWatchable(): number {
     return this.#hasCompactedChanges ? this.#compactRevision : this.#compactRevision + 1;

@@ -181,6 +181,16 @@ export function describeLeaderJobs(deployment: () => Deployment): void {
       expect(second.token).toBeGreaterThan(first.token);
     });
 
+    it('leaves a lower fencing token than the job gets when it is given a name', async () => {
+      const node = deployment().node('n1');
+      await deployment().lead('n1');
+      const unnamed = await node.whileLeading(({ token }) => token);
+
+      const named = await node.whileLeading(({ token }) => token, { name: 'renamed' });
+
+      expect(named).toBeGreaterThan(unnamed as number);
+    });
+
     it('rejects with the error of the job, which then runs on another node', async () => {
       const error = new RangeError('no paper');
       await deployment().lead('n1');

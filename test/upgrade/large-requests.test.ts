@@ -82,7 +82,7 @@ it('large requests end the time for a rollback, unless an operator holds the upg
   await cluster.launch('n1', 'new', ['n1'], RAISED).listening();
   await whenAvailable(() => kvAt(url).put({ key, value }));
 
-  expect(await versions()).toMatchObject({ version: WITH_LARGE_TXNS, clusterVersion: 5 });
+  expect(await versions()).toMatchObject({ version: WITH_LARGE_TXNS, clusterVersion: 6 });
 });
 
 it('10 MiB survive forwarding, a watch, a snapshot transfer, a restart and a backup', async () => {

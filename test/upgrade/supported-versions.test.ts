@@ -85,7 +85,7 @@ it.each([
   ['has announced them, but was rolled back', earlier, { hasAnnounced: true }, 1],
   ['is silent', null, {}, 1],
   ['is silent, but has announced them', null, { hasAnnounced: true }, 4],
-  ['has never run', null, { hasNeverRun: true }, 5],
+  ['has never run', null, { hasNeverRun: true }, 6],
   ['supports changes', latest, {}, 5],
   ['supports changes, but is on hold', { ...latest, isHeld: true }, {}, 4],
   ['starts just after it has missed the query', current, { hasNeverRun: true }, 4],
@@ -120,7 +120,7 @@ const waited = { ...latest, latestForMs: DELAY_MS };
 
 it.each([
   ['has supported it for the delay', waited, 5],
-  ['supports a still later one', { ...waited, latestClusterVersion: 9 }, 5],
+  ['supports a still later one', { ...waited, latestClusterVersion: 9 }, 6],
   ['has supported it for less than the delay', { ...waited, latestForMs: DELAY_MS - 1 }, 1],
   ['is still replaying its log', { ...waited, latestForMs: undefined }, 1],
   ['is on hold', { ...waited, isHeld: true }, 1],

@@ -76,7 +76,7 @@ it('raftchart upgrade shows and raises the cluster version of a cluster that an 
   const endpoint = await serve(cluster);
 
   expect(await run('--endpoints', endpoint)).toContain(
-    'Cluster version 5 is possible: it begins in 23 h 59 min',
+    'Cluster version 6 is possible: it begins in 23 h 59 min',
   );
   expect(await run('--endpoints', endpoint, '--now')).toContain('No later version is known');
 });

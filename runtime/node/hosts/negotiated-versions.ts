@@ -89,6 +89,10 @@ export class NegotiatedVersions implements HostVersions {
     return this.#versions.allowsChanges();
   }
 
+  allowsTokenFloor(): boolean {
+    return this.#versions.allowsTokenFloor();
+  }
+
   requireTypedMachines(peers: readonly NodeId[], hasAnnounced: (id: NodeId) => boolean): Promise<void> {
     return this.#versions.requireTypedMachines(this.#withJoined(peers), hasAnnounced);
   }

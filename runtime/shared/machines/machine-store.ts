@@ -19,6 +19,7 @@ import type { CallRequest } from '../../store/requests.ts';
 import { encodeResult } from '../../store/result-encoding.ts';
 import { bytesOfText, textOfKey } from '../store-keys.ts';
 import { StoreQuota } from '../store-quota.ts';
+import { decodeTokenFloor } from '../token-floor.ts';
 import {
   type Change,
   changeIn,
@@ -103,6 +104,12 @@ export class MachineStore extends KeyValueMachine {
   }
 
   #applyTyped(command: Uint8Array): Uint8Array | undefined {
+    const floor = decodeTokenFloor(command);
+    if (floor !== undefined)
+      return this.withStore(command, (store) => {
+        store.raiseRevision(floor);
+        return encodeResult({ kind: 'done', revision: store.revision });
+      });
     const call = decodeCall(command);
     if (call === undefined) return undefined;
     const change = changeIn(call);

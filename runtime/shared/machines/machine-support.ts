@@ -28,6 +28,8 @@ const CHANGES = 'raftchart/5';
 export interface VersionNegotiation {
   /** True once the cluster version has locked out the builds without changes and salted sessions. */
   allowsChanges(): boolean;
+  /** True once it has locked out the builds that would skip a token floor, and diverge. Default: false. */
+  allowsTokenFloor?(): boolean;
   /**
    * Call it before the first typed command. Locks out builds without typed machines, and if possible those
    * without changes. A peer that `hasAnnounced` typed machines need not be reachable.

@@ -1,0 +1,22 @@
+/**
+ * The fencing token of a leader job is an index of the log, and that of a lock a revision of the store, which
+ * grows more slowly. So that a job can be given a name, each run raises the revision to its own token.
+ */
+
+import { ByteReader } from '../store/byte-reader.ts';
+import { ByteWriter } from '../store/byte-writer.ts';
+
+/** The first byte of the command. `decodeCommand` does not know it, so no client can send it. */
+const TOKEN_FLOOR = 22;
+
+export function encodeTokenFloor(token: number): Uint8Array {
+  const writer = new ByteWriter();
+  writer.byte(TOKEN_FLOOR);
+  writer.integer(token);
+  return writer.finish();
+}
+
+/** Undefined for any other command. */
+export function decodeTokenFloor(command: Uint8Array): number | undefined {
+  return command[0] === TOKEN_FLOOR ? new ByteReader(command.subarray(1)).integer() : undefined;
+}

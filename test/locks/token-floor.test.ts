@@ -1,0 +1,39 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { openMap } from '../../runtime/shared/maps/shared-map.ts';
+import { collect, untilAborted } from '../clients/client-cluster.ts';
+import { NodeCluster } from '../raft-node/node-cluster.ts';
+
+it('a leader job raises the tokens of locks once the cluster version allows it, and for good', async () => {
+  const cluster = new NodeCluster(3);
+  onTestFinished(() => cluster.stop());
+  let isAllowed = false;
+  const allowsTokenFloor = () => isAllowed;
+  cluster.environment = {
+    versions: { allowsChanges: () => true, allowsTokenFloor, requireTypedMachines: async () => {} },
+  };
+  await cluster.start();
+  await cluster.elect('n1');
+  await cluster.proposeMany(50);
+  const prices = openMap<number>(cluster.node('n3'), 'prices');
+  const watch = collect(prices.watch());
+  const tokens: number[] = [];
+  const note = ({ token }: { token: number }) => void tokens.push(token);
+  const lock = () => Promise.all([cluster.node('n2').locks.request('job', note), cluster.pass(200)]);
+  void cluster.node('n1').whileLeading((run) => note(run) ?? untilAborted(run));
+  await Promise.all([prices.set('pear', 1), cluster.pass(200)]);
+  await lock();
+
+  isAllowed = true;
+  await cluster.pass(200);
+  cluster.node('n2').trigger({ type: 'CompactionRequested' });
+  await cluster.pass(200);
+  await cluster.node('n2').stop();
+  await cluster.startNode('n2');
+  await Promise.all([prices.set('pear', 2), cluster.pass(500)]);
+  await lock();
+
+  const [unnamed = 0, before, after] = tokens;
+  expect(before).toBeLessThan(unnamed);
+  expect(after).toBeGreaterThan(unnamed);
+  expect(watch.items.map(({ value }) => value)).toEqual([1, 2]);
+});

@@ -83,3 +83,19 @@ it('a write that has failed is repeated', async () => {
 
   await expect.poll(savedIndex).toBe(7);
 });
+
+it('an introduction that arrives after a later one is no proof of lost data, unless it is repeated', async () => {
+  const [receiver, sender] = [opened(n1), opened(n2)];
+  const queries: Uint8Array[] = [];
+  await sender.register.introduce(n1, async (query) => {
+    queries.push(query);
+    return null;
+  });
+  sender.reach(7);
+  await sender.register.introduce(n1, (query) => receiver.register.answer(query));
+
+  const late = () => receiver.register.answer(queries[0] as Uint8Array);
+
+  await expect(late()).rejects.toThrow('may be out of date');
+  expect(JSON.parse(Buffer.from(await late()).toString())).toEqual({ loss: 'entries' });
+});

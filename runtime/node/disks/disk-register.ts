@@ -45,6 +45,8 @@ export class DiskRegister implements PeerScreening {
   readonly #clock: Clock;
   /** The progress that was last reported to each peer, and when; null if that report has failed. */
   readonly #reported = new Map<string, { readonly heldIndex: LogIndex | null; readonly atMs: number }>();
+  /** The peers whose last introduction has shown a loss. */
+  readonly #suspects = new Set<string>();
   /**
    * The content of `disks.json`. Null before `open`, after `close`, and if the disk was too full to create
    * the file.
@@ -119,6 +121,13 @@ export class DiskRegister implements PeerScreening {
     if (!isIntroduction) {
       this.#saveSoon();
       return encodeJson({ loss: null });
+    }
+    // A query of an earlier connection, or of an earlier process, may arrive after a later one. So a loss
+    // counts only if the peer's next attempt shows it too.
+    if (loss === null) this.#suspects.delete(from);
+    else if (loss !== 'everything' && !this.#suspects.has(from)) {
+      this.#suspects.add(from);
+      throw new Error(`The description of ${from} may be out of date.`);
     }
     // Persist the description before responding. After the response the peer may vote and acknowledge
     // entries, and this server must remember, even across a crash, which disk holds them.

@@ -16,8 +16,8 @@ export interface NodeProblem {
    * - `clockSkew`: the time of typed commands is ahead of this server's clock.
    * - `callbackFailed`: a callback threw, or its promise rejected.
    * - `diskFull`: there is no disk space for entries or a snapshot. `diskHasRoom`: there is space again.
-   * - `damagedPart`: a host's replica of a shard is unreadable and will be replaced, or has stopped after a
-   *   fatal error.
+   * - `damagedPart`: a host's replica of a shard is unreadable and will be replaced, or one of its internal
+   *   groups has stopped or cannot be opened.
    */
   readonly kind:
     | 'slowStateMachine'

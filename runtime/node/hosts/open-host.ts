@@ -32,7 +32,7 @@ import { readIdentity, settleIdentity } from '../identity-file.ts';
 import { checkDataDir, type OpenNodeOptions, peersOf, transportIn } from '../open-node.ts';
 import type { StorageIdentity } from '../storage/log/segment-header.ts';
 import { SharedLog } from '../storage/shared-log/shared-log.ts';
-import { environmentOf, environments, systemEnvironment } from '../system-environment.ts';
+import { environments, systemEnvironment } from '../system-environment.ts';
 import { tlsOptions } from '../tls/tls-options.ts';
 import { TcpTransport } from '../transport/tcp-transport.ts';
 import { zlibChecksum } from '../transport/zlib-checksum.ts';
@@ -67,7 +67,7 @@ export interface OpenHostOptions
    */
   readonly joinExisting?: boolean;
   /**
-   * The memory, in bytes, that all replicas of tables on this host may use; at least 1 MiB. At the quota,
+   * The memory, in bytes, that the live rows of tables on this host may use; at least 1 MiB. At the quota,
    * writes to its shards reject with NoSpaceError. Default: 40 % of the process's memory limit, and
    * less on machines with under 2.5 GiB.
    */
@@ -125,17 +125,29 @@ export function openHost(options: OpenHostOptions): Promise<RaftHost> {
 export async function openHostIn(environment: Environment, options: OpenHostOptions): Promise<RaftHost> {
   validateOptions('openHost', options, openHostOptions);
   checkDataDir(options.dataDir);
-  const host = await assemble(environment, options);
+  const onProblem = guardedCallback('onProblem', options.onProblem ?? warnOfProblem);
+  const clients = options.clients == null ? null : new ClientListener(options.clients, onProblem);
+  const { host, disk } = assemble(environment, options, onProblem, clients);
+  environments.set(host, environment);
+  await start(host, disk, async () => {
+    const internalGroups = new InternalGroups(host);
+    await connect(host, options, disk);
+    await openShared(host, options, clients);
+    internalGroups.start();
+  });
   optionsOfHosts.set(host, { clusterToken: options.clusterToken, dataDir: options.dataDir });
   return host;
 }
 
-async function assemble(environment: Environment, options: OpenHostOptions): Promise<RaftHost> {
+function assemble(
+  environment: Environment,
+  options: OpenHostOptions,
+  onProblem: TransportDependencies['common']['onProblem'],
+  clients: ClientListener | null,
+) {
   const { id, dataDir, joinExisting = false } = options;
   const { backgroundClock, random, probes } = environment;
   const clusterId = clusterIdOf(`${clusterIdOf(options.clusterToken)}${CLUSTER_SUFFIX}`);
-  const onProblem = guardedCallback('onProblem', options.onProblem ?? warnOfProblem);
-  const clients = options.clients == null ? null : new ClientListener(options.clients, onProblem);
   const clock = new HostClock(environment.clock);
   const common = { clock, random, onProblem };
   const register = new DiskRegister({ environment, id: id as NodeId, dataDir, onProblem });
@@ -182,14 +194,7 @@ async function assemble(environment: Environment, options: OpenHostOptions): Pro
     onSharedNode: (node) => void followDirectoryMembers(host, node),
     onClose: () => clients?.close(),
   });
-  environments.set(host, environment);
-  await start(host, { environment, dataDir, log, register, clusterVersion, versions }, async () => {
-    const internalGroups = new InternalGroups(host);
-    await connect(host, options, { storage, clusterVersion });
-    await openShared(host, options, clients, clusterId);
-    internalGroups.start();
-  });
-  return host;
+  return { host, disk: { environment, dataDir, log, storage, register, clusterVersion, versions } };
 }
 
 function createStorage(
@@ -216,9 +221,8 @@ function createStorage(
 function connect(
   host: RaftHost,
   options: OpenHostOptions,
-  { storage, clusterVersion }: { readonly storage: HostStorage; readonly clusterVersion: ClusterVersion },
+  { environment, storage, clusterVersion }: HostDisk,
 ): Promise<void> {
-  const environment = environmentOf(host);
   if (!hasStagedBackup(environment, options.dataDir)) return host.connect();
   return useStagedBackup(environment, options, async (backup) => {
     clusterVersion.raise(LATEST_CLUSTER_VERSION);
@@ -229,16 +233,15 @@ function connect(
 }
 
 /** Opens the shared group if it has data or the options need it, so that `openHost` rejects if that fails. */
-async function openShared(
-  host: RaftHost,
-  { machines }: OpenHostOptions,
-  clients: ClientListener | null,
-  cluster: string,
-) {
+async function openShared(host: RaftHost, { machines }: OpenHostOptions, clients: ClientListener | null) {
   if (host.hasGroup(SHARED_GROUP)) await host.openSharedGroup();
   if (machines == null && clients === null) return;
   const node = await host.sharedNode();
-  await clients?.listen(host, { node, cluster, tables: new HostedTables(() => HostTables.of(host)) });
+  await clients?.listen(host, {
+    node,
+    cluster: host.clusterId as string,
+    tables: new HostedTables(() => HostTables.of(host)),
+  });
 }
 
 interface TransportDependencies extends Pick<HostDisk, 'environment' | 'register' | 'clusterVersion'> {
@@ -290,6 +293,7 @@ interface HostDisk {
   readonly environment: Environment;
   readonly dataDir: string;
   readonly log: SharedLog;
+  readonly storage: HostStorage;
   readonly register: DiskRegister;
   readonly clusterVersion: ClusterVersion;
   readonly versions: NegotiatedVersions;

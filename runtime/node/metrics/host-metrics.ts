@@ -94,7 +94,7 @@ function tableMetrics(host: RaftHost): readonly Metric[] {
         hosts.filter((name) => view.healthOf(name) === health).length,
       ]),
     },
-    ofHost('used_bytes', 'The memory of all replicas on this host.', space.usedBytes),
+    ofHost('used_bytes', 'The memory of the live rows of all replicas on this host.', space.usedBytes),
     ofHost('quota_bytes', 'The memory at which this host is full.', space.quotaBytes),
     ofHost('full', '1 while writes to the shards of this host are refused.', Number(space.isFull(host.id))),
   ];

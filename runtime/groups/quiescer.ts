@@ -43,6 +43,13 @@ interface QuiescedPeers {
 const YES = Uint8Array.of(1);
 const NO = Uint8Array.of(0);
 
+/**
+ * Whether the node's quiesced peers may never notice what has become of it. If it has stopped, its host is
+ * still up, so they see no lost connection, and would not replace it as their leader. If it has woken alone
+ * and lost its leader, it may be a learner, which sends no vote request that would wake them.
+ */
+const isLeftAlone = (node: RaftNode) => node.isStopped || node.status().leaderId === null;
+
 export class Quiescer {
   readonly #groups: ReadonlyMap<string, OpenGroup>;
   readonly #links: Links;
@@ -51,8 +58,8 @@ export class Quiescer {
   readonly #lastIndexes = new WeakMap<OpenGroup, number>();
   readonly #quiescedPeers = new Map<RaftNode, QuiescedPeers>();
   /**
-   * Quiesced peers that must be woken because the local node of their group has stopped. An entry stays until
-   * all its hosts confirm the wake-up, which may never happen.
+   * Quiesced peers that must be woken, because of `isLeftAlone`. An entry stays until all its hosts confirm
+   * the wake-up, which may never happen.
    */
   readonly #toWake = new Set<QuiescedPeers>();
   #timer: RunningTimer | null = null;
@@ -87,7 +94,7 @@ export class Quiescer {
     this.#timer = this.#clock.startTimer(IDLE_CHECK_INTERVAL_MS, () => {
       for (const [name, group] of this.#groups) if (!group.clock.isQuiesced) this.#checkIdle(name, group);
       for (const [node, peers] of this.#quiescedPeers)
-        if (node.isStopped && this.#quiescedPeers.delete(node)) this.#toWake.add(peers);
+        if (isLeftAlone(node) && this.#quiescedPeers.delete(node)) this.#toWake.add(peers);
       for (const peers of this.#toWake) this.#wake(peers);
       this.#scheduleCheck();
     });
@@ -135,10 +142,6 @@ export class Quiescer {
     return YES;
   }
 
-  /**
-   * Wakes the peers of a stopped node. The node's host is still up, so the peers see no lost connection. If
-   * the node was their leader, they would otherwise never elect a new one.
-   */
   #wake(peers: QuiescedPeers): void {
     const { name, hosts } = peers;
     if (hosts.size === 0) this.#toWake.delete(peers);

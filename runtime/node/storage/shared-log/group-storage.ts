@@ -56,7 +56,8 @@ export class GroupStorage implements Storage {
       return await this.#open();
     } catch (cause) {
       const { directory, name } = this.#options;
-      throw isShortage(cause) ? new DiskFullError(directory, `the files of group ${name}`, cause) : cause;
+      if (isShortage(cause)) throw new DiskFullError(directory, `the files of group ${name}`, cause);
+      throw cause instanceof RaftError ? cause : this.#fail(cause);
     }
   }
 

@@ -55,6 +55,8 @@ export interface MachineVersionsOptions {
   readonly hasReplayed?: () => boolean;
   /** Adds the servers that are no members, but that a later cluster version would lock out too. */
   readonly withOutsiders?: (members: readonly MemberVersion[]) => Promise<readonly MemberVersion[]>;
+  /** Every build that knows this cluster version supports that machine version. */
+  readonly implied?: Pick<SupportedVersion, 'clusterVersion' | 'supported'>;
   readonly clusterVersion: ClusterVersion;
   readonly clock: Clock;
   readonly file: Pick<VersionFile, 'noteStart' | 'hold' | 'isHeld'>;
@@ -181,7 +183,7 @@ export class MachineVersions {
     for (const deadlineMs = clock.nowMs() + REQUIRE_TIMEOUT_MS; clock.nowMs() < deadlineMs; ) {
       const node = this.#node as VersionedNode;
       if (node.status().machineVersion >= version) return;
-      lacking = (await this.#membersOf(node)).filter(({ supported }) => supported < version);
+      lacking = (await this.#supportersOf(node)).filter(({ supported }) => supported < version);
       // Fail fast only for an old binary. An unreachable member may just be starting.
       if (lacking.some(({ supported }) => supported > 0)) break;
       if (lacking.length === 0) await this.#raiseOnLeader(node, version);
@@ -211,11 +213,7 @@ export class MachineVersions {
     // A member of a new cluster that has started during the poll has missed its query, but can respond now.
     if (!notStarted.every(hasNoData)) return await this.requireTypedMachines(peers, hasAnnounced);
     const silent = all.filter(({ supported }) => supported === 0);
-    const oldest = oldestFounderOf([this.#own, ...all]);
-    const mayBeNew = (oldest ?? WITH_CHANGES) >= WITH_CHANGES;
-    // One founder proves nothing: it may have started late, in a cluster that runs an earlier build.
-    const hasMajority = 2 * silent.length <= all.length;
-    if (mayBeNew && oldest !== null && hasMajority)
+    if (isNewCluster([this.#own, ...all]))
       return this.#raiseCluster([{ latestClusterVersion: WITH_CHANGES }]);
     // A silent member would be locked out if it returned with an earlier build, so it counts as lacking the
     // version, unless it is known to have it, or has no data to lose.
@@ -230,6 +228,7 @@ export class MachineVersions {
     if (started.every(({ latestForMs = 0, isHeld }) => latestForMs >= delayMs && !isHeld))
       this.#raiseCluster(started);
     // Only the silent members know whether the cluster is new, and a logged call cannot be taken back.
+    const mayBeNew = (oldestFounderOf([this.#own, ...all]) ?? WITH_CHANGES) >= WITH_CHANGES;
     if (mayBeNew && silent.length > 0 && !this.allowsChanges())
       throw new UnsupportedVersionError('a raftchart with typed machines', silent);
     this.#raiseCluster([{ latestClusterVersion: WITH_TYPED_MACHINES }]);
@@ -295,7 +294,7 @@ export class MachineVersions {
     const node = this.#node;
     const { id, leaderId, machineVersion = 0 } = node?.status() ?? {};
     if (node === null || leaderId !== id || machineVersion >= version) return;
-    const members = await this.#membersOf(node);
+    const members = await this.#supportersOf(node);
     // This fails if a membership change is in progress. The caller retries.
     if (members.every(({ supported }) => supported >= version))
       await this.#append(node, version, members).catch(() => undefined);
@@ -307,7 +306,7 @@ export class MachineVersions {
     const { id, leaderId, machineVersion } = node.status();
     if (machineVersion >= supported) return true;
     if (leaderId !== id || this.#own.forMs < delayMs) return false;
-    const members = await this.#membersOf(node);
+    const members = await this.#supportersOf(node);
     const version = Math.min(...members.map((member) => member.supported));
     if (version > machineVersion && members.every(({ forMs, isHeld }) => forMs >= delayMs && !isHeld))
       await this.#append(node, version, members);
@@ -324,6 +323,16 @@ export class MachineVersions {
     await node.raiseMachineVersion(version, ids);
   }
 
+  /** A member that is lost must not hold back the version that is needed to replace it. */
+  async #supportersOf(node: VersionedNode): Promise<readonly MemberVersion[]> {
+    const { implied, clusterVersion } = this.#options;
+    const members = await this.#membersOf(node);
+    if (!implied || (clusterVersion.current < implied.clusterVersion && !isNewCluster(members)))
+      return members;
+    const forMs = Number.POSITIVE_INFINITY;
+    return members.map((member) => (member.supported === 0 ? { ...member, ...implied, forMs } : member));
+  }
+
   async #membersOf(node: VersionedNode): Promise<readonly MemberVersion[]> {
     const { id: own, configuration } = node.status();
     const members = membersOf(configuration);
@@ -337,6 +346,13 @@ export class MachineVersions {
     const ask = (id: NodeId) => supportedVersionOf(this.#options.ask(id, query, QUERY_TIMEOUT_MS));
     return Promise.all(peers.map(async (id) => ({ id, ...(await ask(id)) })));
   }
+}
+
+/** Whether the members prove that their cluster began with WITH_CHANGES or a later version. */
+function isNewCluster(members: readonly SupportedVersion[]): boolean {
+  // One founder proves nothing: it may have started late, in a cluster that runs an earlier build.
+  const hasMajority = 2 * members.filter(({ supported }) => supported > 0).length > members.length;
+  return hasMajority && (oldestFounderOf(members) ?? 1) >= WITH_CHANGES;
 }
 
 /** The lowest version with which one of the members has founded the cluster. Null if no founder responds. */

@@ -62,6 +62,19 @@ it('replaces a dead host, and keeps it out if it returns', async () => {
   expect(await one.get('pear')).toBe(1);
 });
 
+it('removes a founder that was lost before the first table was opened', async () => {
+  const hosts = await OpenedHosts.open();
+  await hosts.stop('h3');
+  const h1 = hosts.host('h1');
+  await whenPossible(() => openTable(h1, 'orders', { ...options, copies: 1 }));
+
+  await removeHost(h1, 'h3');
+
+  expect((await tablesStatus(h1)).hosts).toContainEqual(
+    expect.objectContaining({ name: 'h3', state: 'removed' }),
+  );
+});
+
 it('names joinExisting on a host whose new cluster gets no leader', async () => {
   const host = await (await OpenedHosts.stopped()).start('h1');
   const { directory } = await HostTables.of(host);

@@ -43,6 +43,7 @@ export class NegotiatedVersions implements HostVersions {
     this.#versions = new MachineVersions({
       ...options,
       supported: TABLE_VERSION,
+      implied: { clusterVersion: WITH_TABLE_VERSIONS, supported: 2 },
       ask,
       // Hosts have no common leader, so each one polls.
       peersToPoll: () => {

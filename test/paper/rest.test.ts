@@ -88,6 +88,10 @@ describe('a follower', () => {
     expect(followerMayRest(server, { ...point, ...asked } as RestPoint)).toBe(false);
   });
 
+  test('does not rest while its disk is full (thesis §10.2.1)', () => {
+    expect(followerMayRest({ ...following(2), diskIsFull: true }, point as RestPoint)).toBe(false);
+  });
+
   test('that is the only voter does not rest, because its timer makes it the leader (§5.2)', () => {
     expect(leaderMayRest(follower({ voters: ['n1'] }).server, ids())).toBe(false);
   });

@@ -144,6 +144,25 @@ describe('a server whose disk is full', () => {
     expect(cluster.journal('n3')).toEqual(['one']);
   });
 
+  it('is ready again if another leader sends entries instead of that snapshot (§7)', async () => {
+    const cluster = await electedCluster(3, { compactionLimits: { keptEntries: 0 } });
+    await cluster.node('n3').stop();
+    await put(cluster, 'n1', 'one', 100);
+    cluster.node('n1').trigger({ type: 'CompactionRequested' });
+    await cluster.advance(100);
+    await cluster.startNode('n3');
+    vi.spyOn(cluster.storages.get('n3') as MemoryStorage, 'createSnapshot').mockImplementation(() => {
+      throw new DiskFullError('/data', 'a snapshot', new Error('no space'));
+    });
+    await cluster.advance(3000);
+    const during = cluster.node('n3').isReady();
+
+    await cluster.node('n1').stop();
+    await cluster.advance(5000);
+
+    expect([during, cluster.node('n3').isReady()]).toEqual([false, true]);
+  });
+
   it('rejects commands with the reason if no other server can lead, and recovers by itself (§8)', async () => {
     const cluster = await electedCluster(1);
 

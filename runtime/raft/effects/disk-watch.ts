@@ -22,6 +22,7 @@ const consequences: Readonly<Record<Refused, string>> = {
 export class DiskWatch {
   readonly #dependencies: DiskWatchDependencies;
   readonly #refused = new Set<Refused>();
+  #savedIndex = 0;
 
   constructor(dependencies: DiskWatchDependencies) {
     this.#dependencies = dependencies;
@@ -44,6 +45,12 @@ export class DiskWatch {
       `The disk of ${id} is full${reason}. Until space is freed, the server ${consequences[refused]}. Free some space: it ` +
       'then continues without a restart. If the disk has space, the process lacks file descriptors or memory.';
     onProblem({ kind: 'diskFull', peer: null, detail });
+  }
+
+  /** A log that grows needs no snapshot any more: a new leader may still have the entries. */
+  noteSaved(lastIndex: number): void {
+    if (lastIndex > this.#savedIndex && this.#refused.size > 0) this.reportSpace('receivedSnapshot');
+    this.#savedIndex = lastIndex;
   }
 
   reportSpace(...refused: readonly Refused[]): void {

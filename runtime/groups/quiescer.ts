@@ -68,9 +68,12 @@ export class Quiescer {
     this.#groups = groups;
     this.#links = links;
     this.#clock = clock;
-    links.calls.handle('quiesce', async (request) =>
-      this.#onQuiesceRequest(JSON.parse(textOfBytes(request))),
-    );
+    links.calls.handle('quiesce', async (request) => {
+      // The last heartbeat may have arrived with the request. Its step would wake the follower, but not the
+      // leader, and the follower would time out.
+      await new Promise<void>((resolve) => clock.defer(resolve));
+      return this.#onQuiesceRequest(JSON.parse(textOfBytes(request)));
+    });
     links.calls.handle('wake', async (name) => {
       groups.get(textOfBytes(name))?.clock.wake();
       return YES;

@@ -37,7 +37,11 @@ describe('the leader of a group', () => {
   function restingLeader(answer: () => Promise<Uint8Array>) {
     const time = new VirtualClock();
     const clock = new GroupClock(time);
-    const node = { unusedState: settled().server, isStopped: false };
+    const node = {
+      unusedState: settled().server,
+      isStopped: false,
+      status: () => ({ leaderId: 'n1' as string | null }),
+    };
     const calls: string[] = [];
     const call = (to: string, kind: string) => {
       calls.push(`${kind} ${to}`);
@@ -77,6 +81,16 @@ describe('the leader of a group', () => {
     await pass(4);
 
     expect(calls).toEqual(['quiesce n2', 'quiesce n3', 'wake n2', 'wake n3', 'wake n2']);
+  });
+
+  it('that has woken alone and knows no leader wakes the others, as a learner must', async () => {
+    const { node, calls, pass } = restingLeader(async () => Uint8Array.of(1));
+    await pass(2);
+
+    node.status = () => ({ leaderId: null });
+    await pass(2);
+
+    expect(calls).toEqual(['quiesce n2', 'quiesce n3', 'wake n2', 'wake n3']);
   });
 });
 

@@ -1,7 +1,7 @@
 /** What a node or host does without `onFailure` or `onProblem`: it must not stop or diverge silently. */
 
-import type { Clock } from '../raft/clock/clock.ts';
 import type { NodeStoppedError } from '../raft/errors.ts';
+import type { Environment } from './environment.ts';
 
 export function warnOfFailure({ message }: NodeStoppedError): void {
   warn(message, 'onFailure');
@@ -25,12 +25,12 @@ export function warnOfProblem({ kind, detail }: { readonly kind: string; readonl
 const PROGRESS_INTERVAL_MS = 2000;
 
 /** For a start that takes long. Prints at most one line every two seconds, and none during the first two. */
-export function progressOnStderr(clock: Clock): (line: string) => void {
+export function progressOnStderr({ clock, printError }: Environment): (line: string) => void {
   let lastMs = clock.nowMs();
   return (line) => {
     if (clock.nowMs() - lastMs < PROGRESS_INTERVAL_MS) return;
     lastMs = clock.nowMs();
-    console.error(`raftchart: ${line}`);
+    printError(`raftchart: ${line}`);
   };
 }
 

@@ -27,6 +27,8 @@ export interface Environment extends ClientEnvironment {
   readonly backupFiles: BackupFiles;
   /** Throws StorageLockedError if another process, or this one, is using the directory. */
   readonly lockDirectory: (files: FileSystem, directory: string) => { release(): void };
+  /** Writes a line to the standard error. */
+  readonly printError: (line: string) => void;
   /** Replaces limits that are no options, and that suit only real disks and networks. */
   readonly limits?: {
     readonly log?: {

@@ -13,6 +13,7 @@ export const systemEnvironment: Environment = {
   files: { ...timedFileSystem(nodeFileSystem), exists: (path) => existsSync(path) },
   backupFiles,
   lockDirectory: DirectoryLock.acquire,
+  printError: (line) => console.error(line),
 };
 
 /** By the result of `openNode` or `openHost`. */

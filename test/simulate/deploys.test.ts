@@ -2,44 +2,45 @@
 
 import { describe, expect, it } from 'vitest';
 import { injectableDeployBugs } from '../../tools/check/bugs/all-bugs.ts';
-import type { LoadedModules } from '../../tools/check/bugs/edited-modules.ts';
-import { editSimulator } from '../../tools/check/bugs/edited-simulator.ts';
+import { editHostSimulator } from '../../tools/check/bugs/edited-simulator.ts';
 import type { KnownBug } from '../../tools/check/bugs/known-bug.ts';
 import { readCommandLine, replayLine } from '../../tools/check/simulate/command-line.ts';
-import { drawPlan } from '../../tools/check/simulate/plan.ts';
+import { drawHostsPlan } from '../../tools/check/simulate/hosts/hosts-plan.ts';
 
-const TICKS = 900;
+const TICKS = 5000;
 const SEEDS = 200;
 
 /** Each bug, the check that finds it, and the seed at which the search begins, to save time. */
 const stories = [
-  ['predecessor-not-checked', 'wrong state', 4],
-  ['count-rewinds', 'wrong state', 91],
-  ['refusal-skips-log', 'I15', 4],
-  ['duplicate-gets-pending-result', 'I15', 26],
-  ['no-op-is-cached', 'L4', 9],
-  ['dropped-change-advances', 'wrong state', 6],
-  ['logged-call-keeps-id', 'wrong state', 6],
-  ['version-not-compared', 'wrong predecessor', 14],
-  ['retry-not-recorded', 'stalls', 6],
+  ['predecessor-not-checked', 'wrong state', 1],
+  ['count-rewinds', 'wrong state', 88],
+  ['refusal-skips-log', 'I15', 1],
+  ['duplicate-gets-pending-result', 'I15', 1],
+  ['no-op-is-cached', 'L2', 1],
+  ['dropped-change-advances', 'wrong state', 1],
+  ['logged-call-keeps-id', 'wrong state', 7],
+  ['version-not-compared', 'wrong predecessor', 1],
+  ['retry-not-recorded', 'stalls', 12],
+  ['new-cluster-logs-calls', 'replay', 2],
 ] as const;
 
-const planOf = (seed: number) => drawPlan(seed, TICKS, { deploys: true });
+const planOf = (seed: number) => drawHostsPlan(seed, TICKS, { deploys: true });
+/** A call that never ends is repeated for all of `workTicks`, which takes long. */
+const impatient = (seed: number) => ({ ...planOf(seed), workTicks: 10_000 });
 
 /** The shipped code. It shares most modules with the edited simulators, which saves much time. */
-const kept: LoadedModules = new Map();
-const { simulate } = await editSimulator({ id: 'none', name: 'no bug', why: '', changes: [] }, kept);
+const { simulateHosts } = await editHostSimulator({ id: 'none', name: 'no bug', why: '', changes: [] });
 
 describe('typed machines pass a seed in which the simulator finds the bug', () => {
   it.each(stories)('%s', async (bug, check, firstSeed) => {
-    const edited = await editSimulator(injectableDeployBugs.get(bug) as KnownBug, kept);
+    const edited = await editHostSimulator(injectableDeployBugs.get(bug) as KnownBug);
     let seed: number = firstSeed;
-    while ((await edited.simulate(planOf(seed))).failure?.id !== check) {
+    while ((await edited.simulateHosts(impatient(seed))).failure?.id !== check) {
       seed += 1;
       if (seed === firstSeed + SEEDS) throw new Error(`No seed finds ${bug} by the check ${check}.`);
     }
 
-    expect((await simulate(planOf(seed))).failure, `seed ${seed}`).toBeNull();
+    expect((await simulateHosts(impatient(seed))).failure, `seed ${seed}`).toBeNull();
   });
 });
 
@@ -50,8 +51,8 @@ it('every bug of typed machines has such a test', () => {
 it('a run with deploys is repeated by the command that the report prints', async () => {
   const again = readCommandLine(replayLine(6, TICKS, { deploys: true }, null).split(' ').slice(4));
 
-  const first = await simulate(planOf(6));
-  const second = await simulate(drawPlan(again.seed, again.ticks, again.limits));
+  const first = await simulateHosts(planOf(6));
+  const second = await simulateHosts(drawHostsPlan(again.seed, again.ticks, again.limits));
 
   expect(first.commands).toBeGreaterThan(100);
   expect(second).toEqual(first);

@@ -1,5 +1,6 @@
 /** Short runs of three hosts, each with only the groups and faults that one promise is about. */
 
+import { defaultCompactionLimits } from '../../runtime/raft/raft-node-options.ts';
 import {
   drawHostsPlan,
   type HostFault,
@@ -23,8 +24,15 @@ function story(seed: number, changes: Partial<HostsPlan>): HostsPlan {
   const drawn = drawHostsPlan(seed, changes.ticks ?? 0, { hosts: 'groups', servers: 3 });
   const faultRates = { ...drawn.faultRates, drop: 0, mostDrift: 0, mostWriteTicks: 3, mostDelayTicks: 5 };
   const quiet = { groups: [], schedule: [], outageTicks: 0, undisturbedTicks: 0, usualDelayTicks: 1 };
-  return { ...drawn, ...quiet, faultRates, ...changes };
+  const release = { usesTable: Boolean(changes.table), usesShared: Boolean(changes.life) };
+  const start = { startTicks: [], firstCallTick: 0, bytesPerTick: Number.POSITIVE_INFINITY, release };
+  return { ...drawn, ...quiet, ...start, faultRates, ...changes };
 }
+
+const defaultLimits = {
+  groupLimits: { compactionLimits: defaultCompactionLimits, batchLimits: {}, flowLimits: {} },
+  logLimits: { segmentBytes: 2 ** 22, spareBytes: 2 ** 24, recordBytes: 2 ** 20 },
+};
 
 const members = ['h1', 'h2', 'h3'];
 const group = (use: PlannedGroup['use']) => ({ groups: [{ name: use, members, use }] });
@@ -57,6 +65,20 @@ function table(ticks: number, changes: Partial<TablePlan> = {}): Partial<HostsPl
 
 /** The plan that `npm run simulate -- --tables --servers 3 --ticks 2000` draws, without any change. */
 const drawn = (seed: number) => drawHostsPlan(seed, 2000, { hosts: 'tables', servers: 3 });
+
+/** The plan of `npm run simulate -- --tables --ticks 10000`, which has an operator. */
+const drawnWithOperator = (seed: number) => drawHostsPlan(seed, 10_000, { hosts: 'tables' });
+
+/** All hosts run, but two have closed a group for long. */
+function withoutMajority(seed: number): HostsPlan {
+  const closed = (server: number) => ({
+    ...fault('closedGroups', 1000, 14_000),
+    server,
+    aimsAtHandover: false,
+  });
+  const release = { usesTable: false, usesShared: true };
+  return story(seed, { ...group('idle'), release, ticks: 15_000, schedule: [1, 2].map(closed) });
+}
 
 /** Three founders and a fourth host, without clients. */
 function life(seed: number, steps: readonly LifeStep[]): HostsPlan {
@@ -116,7 +138,7 @@ export const stories: readonly Story[] = [
   },
   {
     promise: 'a former leader that goes on with a handover overwrites nothing',
-    ...{ bug: 'former-stamp-accepted', check: 'I15', firstSeed: 25 },
+    ...{ bug: 'former-stamp-accepted', check: 'I15', firstSeed: 27 },
     planOf: (seed) =>
       story(seed, {
         ...table(6000, { families: 4, mostOperatorTicks: 1500 }),
@@ -148,7 +170,7 @@ export const stories: readonly Story[] = [
   },
   {
     promise: 'a part that was given up is removed, also if the directory did not answer at first',
-    ...{ bug: 'removal-not-repeated', check: 'removal', firstSeed: 6 },
+    ...{ bug: 'removal-not-repeated', check: 'removal', firstSeed: 7 },
     planOf: (seed) =>
       story(seed, { ...table(1500, { clients: 0 }), outageTicks: 66_000, awaitsRemoval: true }),
   },
@@ -169,7 +191,7 @@ export const stories: readonly Story[] = [
   },
   {
     promise: 'locks and maps survive the loss of the only founder as soon as the directory does',
-    ...{ bug: 'shared-group-trails', check: 'L2', firstSeed: 7 },
+    ...{ bug: 'shared-group-trails', check: 'life', firstSeed: 7 },
     planOf: (seed) => ({
       ...life(seed, []),
       life: { founders: 1, steps: [{ kind: 'join', host: 1 }, { kind: 'join', host: 2 }, lose, join] },
@@ -200,15 +222,20 @@ export const stories: readonly Story[] = [
     promise: 'a host reads every record that it has written',
     bug: 'record-too-large-to-read',
     check: 'stopped',
-    firstSeed: 64,
-    planOf: drawn,
+    firstSeed: 11,
+    planOf: (seed) => {
+      const large = { valueBytes: 100_000, burstWrites: 60, mostOperatorTicks: 1e6 };
+      // A stalled disk saves several bursts at once.
+      const schedule = [{ ...fault('stall', 500, 2000), server: 2, aimsAtHandover: false }];
+      return story(seed, { ...table(3000, large), ...defaultLimits, schedule });
+    },
   },
   {
     promise: 'changeAll writes no row outside its shard, wherever the table is split',
     bug: 'only-first-key-checked',
     check: 'memory',
-    firstSeed: 19,
-    planOf: drawn,
+    firstSeed: 54,
+    planOf: (seed) => story(seed, table(1500)),
   },
   {
     promise: 'the memory of a shard is bounded by its rows and its limits',
@@ -221,7 +248,7 @@ export const stories: readonly Story[] = [
     promise: 'without faults, a call succeeds or names a documented limit',
     bug: 'too-many-changes-sent',
     check: 'answer',
-    firstSeed: 5,
+    firstSeed: 7,
     planOf: drawn,
   },
   {
@@ -234,7 +261,7 @@ export const stories: readonly Story[] = [
     promise: 'a healthy disk opens after a power loss',
     bug: 'group-directory-not-synced',
     check: 'storage',
-    firstSeed: 4,
+    firstSeed: 25,
     planOf: (seed) =>
       story(seed, {
         ...table(1000, { mostOperatorTicks: 1e6 }),
@@ -245,7 +272,47 @@ export const stories: readonly Story[] = [
     promise: 'all data is there after an orderly restart',
     bug: 'snapshot-omits-rows',
     check: 'restart',
-    firstSeed: 6,
+    firstSeed: 21,
     planOf: (seed) => story(seed, table(1000, { mostOperatorTicks: 1e6 })),
+  },
+  {
+    promise: 'a log that has lost acknowledged entries is refused',
+    ...{ bug: 'cut-log-accepted', check: 'storage' },
+    planOf: drawnWithOperator,
+  },
+  {
+    promise: 'the status reports a host that is not ready',
+    ...{ bug: 'status-ignores-health', check: 'status' },
+    planOf: withoutMajority,
+  },
+  {
+    promise: 'a host that is ready has a leader',
+    ...{ bug: 'ready-without-leader', check: 'ready' },
+    planOf: withoutMajority,
+  },
+  {
+    promise: 'a job that outlives its lease runs again',
+    ...{ bug: 'expired-job-succeeds', check: 'job' },
+    planOf: (seed) => story(seed, { ...group('rivals'), ticks: 4000 }),
+  },
+  {
+    promise: 'a rolling deploy can begin to use a lock or a table',
+    ...{ bug: 'hosts-not-invited', check: 'life', firstSeed: 18 },
+    planOf: drawnWithOperator,
+  },
+  {
+    promise: 'a host joins although the entry that adds it is lost',
+    ...{ bug: 'uncommitted-join-trusted', check: 'life', firstSeed: 10 },
+    planOf: drawnWithOperator,
+  },
+  {
+    promise: 'a host outlasts a moment without file descriptors',
+    ...{ bug: 'shortage-remembered', check: 'stopped', firstSeed: 15 },
+    planOf: drawnWithOperator,
+  },
+  {
+    promise: 'a store is full only if its live data fills it',
+    ...{ bug: 'gaps-fill-quota', check: 'space', firstSeed: 6 },
+    planOf: (seed) => drawHostsPlan(seed, 10_000, { deploys: true }),
   },
 ];

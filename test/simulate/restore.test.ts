@@ -2,28 +2,25 @@
 
 import { describe, expect, it } from 'vitest';
 import { injectableRestoreBugs } from '../../tools/check/bugs/all-bugs.ts';
-import type { LoadedModules } from '../../tools/check/bugs/edited-modules.ts';
-import { editHostSimulator, editSimulator } from '../../tools/check/bugs/edited-simulator.ts';
+import { editHostSimulator } from '../../tools/check/bugs/edited-simulator.ts';
 import type { KnownBug } from '../../tools/check/bugs/known-bug.ts';
 import { readCommandLine, replayLine } from '../../tools/check/simulate/command-line.ts';
 import { drawHostsPlan } from '../../tools/check/simulate/hosts/hosts-plan.ts';
-import { drawPlan } from '../../tools/check/simulate/plan.ts';
 
-const TICKS = 1000;
+const TICKS = 3000;
 const SEEDS = 50;
 const noBug: KnownBug = { id: 'none', name: 'no bug', why: '', changes: [] };
-const kept: LoadedModules = new Map();
 
 /** Each bug, the check that finds it, and the seed at which the search begins, to save time. */
 const stories = [
-  ['backup-without-barrier', 'backup', 11],
-  ['tokens-continue-from-backup', 'restored token', 11],
+  ['backup-without-barrier', 'backup', 8],
+  ['tokens-continue-from-backup', 'restored token', 3],
 ] as const;
 
 async function nodesWith(bug: KnownBug, seed: number) {
   const line = replayLine(seed, TICKS, { deploys: true, restore: true }, null);
   const { ticks, limits } = readCommandLine(line.split(' ').slice(4));
-  return await (await editSimulator(bug, kept)).simulate(drawPlan(seed, ticks, limits));
+  return await (await editHostSimulator(bug)).simulateHosts(drawHostsPlan(seed, ticks, limits));
 }
 
 describe('restored nodes pass a seed in which the simulator finds the bug', () => {
@@ -39,7 +36,7 @@ describe('restored nodes pass a seed in which the simulator finds the bug', () =
 });
 
 it('restored hosts pass a seed in which the simulator finds a table that the backup has skipped', async () => {
-  const plan = drawHostsPlan(1, 3 * TICKS, { hosts: 'tables', restore: true, servers: 3, clients: 2 });
+  const plan = drawHostsPlan(1, TICKS, { hosts: 'tables', restore: true, servers: 3, clients: 2 });
   const skipsTables = {
     ...noBug,
     changes: [{ path: 'runtime/node/backup/back-up.ts', from: 'access } of tables)', to: 'access } of [])' }],

@@ -228,7 +228,7 @@ function connect(
     clusterVersion.raise(LATEST_CLUSTER_VERSION);
     await restoreGroups(storage, backup, { ...options, nowMs: environment.clock.unixMs() });
     await host.connect();
-    await restoreTables(host, backup, progressOnStderr(environment.clock));
+    await restoreTables(host, backup, progressOnStderr(environment));
   });
 }
 

@@ -8,6 +8,7 @@ import { hostBugs } from './host-bugs.ts';
 import type { KnownBug } from './known-bug.ts';
 import { leaseBugs } from './lease-bugs.ts';
 import { membershipBugs } from './membership-bugs.ts';
+import { promiseBugs } from './promise-bugs.ts';
 import { replicationBugs } from './replication-bugs.ts';
 import { restoreBugs } from './restore-bugs.ts';
 import { snapshotBugs } from './snapshot-bugs.ts';
@@ -38,7 +39,7 @@ export const injectableBugs: ReadonlyMap<string, KnownBug> = new Map(
 
 /** The bugs that the simulator must detect with `--groups` or `--tables`, keyed by id. */
 export const injectableHostBugs: ReadonlyMap<string, KnownBug> = new Map(
-  hostBugs.map((bug) => [bug.id, bug]),
+  [...hostBugs, ...promiseBugs].map((bug) => [bug.id, bug]),
 );
 
 /** The bugs that the simulator must detect with `--deploys`, keyed by id. */

@@ -5,6 +5,7 @@ import type { KnownBug, Replacement } from './known-bug.ts';
 const store = 'runtime/shared/machines/machine-store.ts';
 const evaluator = 'runtime/shared/machines/leader-evaluator.ts';
 const sessions = 'runtime/raft/sessions/session-machine.ts';
+const versions = 'runtime/node/machine-versions.ts';
 
 /** Lets `early(effect)` in the evaluator respond to a call without an entry. */
 const earlyResponses: readonly Replacement[] = [
@@ -127,5 +128,14 @@ export const deployBugs: readonly KnownBug[] = [
     path: evaluator,
     from: 'lostRuns === 0 || callId === undefined',
     to: 'true',
+  },
+  {
+    id: 'new-cluster-logs-calls',
+    name: 'a founder that is down keeps a new cluster at the version that logs calls',
+    why: 'Members with different programs replay a call differently.',
+    changes: [
+      { path: versions, from: 'if (isNewCluster([this.#own, ...all]))', to: 'if (false)' },
+      { path: versions, from: 'if (mayBeNew && silent', to: 'if (false && silent' },
+    ],
   },
 ];

@@ -11,8 +11,8 @@ const restBugs: readonly KnownBug[] = [
     name: 'resting groups are not woken when a connection is lost',
     why: 'The followers of a failed leader never elect a new one (TiKV #16429).',
     path: 'runtime/groups/host-transport.ts',
-    from: 'onConnection();',
-    to: 'if (!reachable) return this.calls.onLost(peer);\nonConnection();',
+    from: 'for (const onConnection of this.#connectionWatchers) onConnection(peer);',
+    to: 'if (!reachable) return this.calls.onLost(peer);\nfor (const watcher of this.#connectionWatchers) watcher(peer);',
   },
   {
     id: 'closed-group-wakes-no-member',

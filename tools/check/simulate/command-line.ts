@@ -48,12 +48,17 @@ export function simulateCommand(): Command {
     .addOption(shardOption('the seeds').conflicts(['trace', 'measureInjectedBugs', 'measurePlants']))
     .option(
       '--ticks <N>',
-      'duration of fault injection, in simulated ms (10000; hosts 30000; deploys 3000)',
+      'duration of fault injection, in simulated ms (10000; with --groups or --tables 30000)',
       count,
     )
     .addOption(new Option('--groups', 'run hosts with many groups').conflicts(notWithHosts))
     .addOption(new Option('--tables', 'run hosts with many groups and a table').conflicts(notWithHosts))
-    .option('--deploys', 'add typed machines whose programs change between restarts')
+    .addOption(
+      new Option('--deploys', 'run nodes or hosts whose typed machines change at each start').conflicts([
+        'shrink',
+        'without',
+      ]),
+    )
     .option('--restore', 'with --deploys or --tables: back up under load, and restore into a new cluster')
     .option('--json', 'print one JSON object instead of text')
     .option('--shrink', 'shrink the first failing run')
@@ -91,7 +96,7 @@ export function readCommandLine(given: readonly string[], command = simulateComm
   const flags = command.parse(given, { from: 'user' }).opts<Flags>();
   const injectedBug = flags.injectBug ?? flags.plant ?? null;
   const limits = limitsOf(flags);
-  const { hosts, deploys } = limits;
+  const { hosts } = limits;
   if (injectedBug !== null) checkBug(injectedBug, limits);
   const { runs = flags.trace === undefined ? 100 : 1, shard = ONLY_SHARD } = flags;
   checkShare(runs, shard, '--runs');
@@ -99,7 +104,7 @@ export function readCommandLine(given: readonly string[], command = simulateComm
     seed: flags.seed ?? 1,
     runs,
     shard,
-    ticks: flags.ticks ?? (deploys ? 3000 : hosts === undefined ? 10_000 : 30_000),
+    ticks: flags.ticks ?? (hosts === undefined ? 10_000 : 30_000),
     limits,
     injectedBug,
     json: flags.json ?? false,

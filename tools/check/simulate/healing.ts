@@ -6,7 +6,6 @@
 import { lastIndexOf, sameMembers } from '../../../spec/cluster-view.ts';
 import { isJoint, votes } from '../../../spec/rules/membership.ts';
 import { formatConfiguration } from '../../trace/format-message.ts';
-import type { DeployClients } from './deploys/deploy-clients.ts';
 import { latestOf, type Membership } from './membership.ts';
 import type { Nemesis } from './nemesis.ts';
 import type { Operator } from './operator.ts';
@@ -29,7 +28,6 @@ export interface FaultFreePhase {
 export interface HealingDependencies {
   readonly nemesis: Nemesis;
   readonly clients: SimulatedClients;
-  readonly typedClients: DeployClients | null;
   readonly operator: Operator;
   readonly membership: Membership;
 }
@@ -67,8 +65,6 @@ export class Healing implements FaultFreePhase {
     if (this.#hasCurrentLeader(reached) && this.#hasProgress()) this.#dependencies.clients.stop();
     if (this.#hasConverged(reached)) {
       for (const { machine } of reached) machine?.recordNow();
-      if (plan.deploys && new Set(reached.map(({ node }) => node?.sharedStore.revision)).size > 1)
-        this.#world.fail('replicas differ', null, 'The same log has left different revisions of the store.');
       return true;
     }
     const late = timeline.tick - this.#catchUpTicks - this.#beganTick;
@@ -95,8 +91,7 @@ export class Healing implements FaultFreePhase {
   }
 
   get #openCalls(): number {
-    const { clients, typedClients } = this.#dependencies;
-    return clients.openCount + (typedClients?.openCount ?? 0);
+    return this.#dependencies.clients.openCount;
   }
 
   #hasConverged(reached: readonly SimulatedServer[]): boolean {

@@ -13,15 +13,8 @@ export class Membership {
   readonly #watch: ClusterWatch;
   readonly #servers: readonly SimulatedServer[];
   readonly #first: PlacedConfiguration;
-  readonly #isRestored: boolean;
 
-  constructor(
-    watch: ClusterWatch,
-    servers: readonly SimulatedServer[],
-    voters: readonly NodeId[],
-    isRestored = false,
-  ) {
-    this.#isRestored = isRestored;
+  constructor(watch: ClusterWatch, servers: readonly SimulatedServer[], voters: readonly NodeId[]) {
     this.#watch = watch;
     this.#servers = servers;
     this.#first = { index: 0 as LogIndex, configuration: simpleConfiguration(voters) };
@@ -68,8 +61,7 @@ export class Membership {
     const isOpen = this.#servers.some((server) => {
       const latest = latestOf(server);
       const isNewer = latest.index > index && !sameMembers(latest.configuration, configuration);
-      const awaitsRestore = this.#isRestored && latest.index === 0;
-      return members.includes(server.id) && (isNewer || awaitsRestore);
+      return members.includes(server.id) && isNewer;
     });
     return isOpen ? null : configuration;
   }

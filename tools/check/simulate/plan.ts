@@ -6,7 +6,6 @@
 import type { CompactionLimits, FlowLimits } from '../../../generated/vocabulary.ts';
 import type { LeaseReads } from '../../../runtime/raft/requests/lease-reads.ts';
 import { SeededRandom } from '../../lib/seeded-random.ts';
-import { type DeployPlan, drawDeploys } from './deploys/deploy-plan.ts';
 import { type Fault, type FaultClass, faultClasses } from './faults.ts';
 import {
   drawLeaseFaults,
@@ -107,12 +106,6 @@ export interface Plan {
    * `storeLeases`.
    */
   readonly usesLocks?: true;
-  /** Only with `--deploys`: the servers also run typed machines, whose programs change. */
-  readonly deploys?: DeployPlan;
-  /** Only with `--restore`: when the first backup is tried, and the run of the cluster that starts from it. */
-  readonly restore?: { readonly backupTick: number; readonly plan: Plan };
-  /** Set in the plan of that cluster. */
-  readonly isRestored?: true;
   /**
    * The state machine needs 1 to `mostTicks` ticks for some commands, and blocks its server. Absent in most
    * seeds.
@@ -169,7 +162,7 @@ export interface PlanLimits {
   readonly onlyHarm?: boolean;
   /** Runs hosts with many groups instead of one cluster, and with `tables` also a table. */
   readonly hosts?: 'groups' | 'tables';
-  /** Adds typed machines whose programs change between restarts. */
+  /** Runs nodes or hosts with typed machines, whose programs change between restarts. */
   readonly deploys?: boolean;
   /** With `deploys` or tables: backs up under load, and then runs a new cluster from that backup. */
   readonly restore?: boolean;
@@ -182,7 +175,6 @@ const lateClasses: readonly FaultClass[] = ['slowMachine', 'otherEvent', 'lostDi
 const mostServers = 7;
 
 export function drawPlan(seed: number, ticks: number, limits: PlanLimits = {}): Plan {
-  if (limits.restore === true) return drawRestore(seed, ticks, { ...limits, restore: false });
   const random = new SeededRandom(seed, 'plan');
   const losesDisks = limits.without?.includes('lostDisk') !== true && random.fork('lost').chance(0.125);
   if (!losesDisks) return drawUsualPlan(random, ticks, limits);
@@ -194,19 +186,6 @@ export function drawPlan(seed: number, ticks: number, limits: PlanLimits = {}): 
     ...plan,
     schedule: [...plan.schedule, ...lost.filter(({ number }) => limits.only?.includes(number) ?? true)],
   };
-}
-
-/** The new cluster has other members, limits and faults. Both log changes, so a replay needs no program. */
-function drawRestore(seed: number, ticks: number, limits: PlanLimits): Plan {
-  const random = new SeededRandom(seed, 'restore');
-  const [old, next] = [seed, random.below(2 ** 30)].map((each) => drawPlan(each, ticks, limits)) as [
-    Plan,
-    Plan,
-  ];
-  const deploys = { ...(old.deploys as DeployPlan), loggedCalls: 0 };
-  const compactionLimits = { ...next.compactionLimits, pieceBytes: old.compactionLimits.pieceBytes };
-  const plan: Plan = { ...next, deploys, compactionLimits, isRestored: true };
-  return { ...old, deploys, restore: { backupTick: random.below(ticks), plan } };
 }
 
 function drawUsualPlan(random: SeededRandom, ticks: number, limits: PlanLimits): Plan {
@@ -266,7 +245,7 @@ function drawUsualPlan(random: SeededRandom, ticks: number, limits: PlanLimits):
 /** The features that only some runs use. */
 interface Extras {
   readonly leases: Leases | null;
-  readonly plan: Pick<Plan, 'sessions' | 'storeLeases' | 'usesLocks' | 'sizes' | 'deploys'>;
+  readonly plan: Pick<Plan, 'sessions' | 'storeLeases' | 'usesLocks' | 'sizes'>;
   /**
    * The clock drift that leases of any kind tolerate. Null if there are no leases, in which case clocks may
    * also jump.
@@ -277,8 +256,6 @@ interface Extras {
 /** Each feature has a random stream of its own. */
 function drawExtras(random: SeededRandom, options: ScheduleOptions, limits: PlanLimits): Extras {
   const leases = drawLeases(random.fork('leases'), options);
-  const deploys = limits.deploys === true ? drawDeploys(random.fork('deploys')) : null;
-  if (deploys !== null) return { leases, plan: { deploys }, leaseDrift: leases?.clockDrift ?? null };
   const sessions = drawSessions(random.fork('sessions'));
   const sizes = drawSizes(random.fork('sizes'), options);
   if (sessions !== null)
@@ -423,7 +400,7 @@ const LEAST_PIECE_WITH_LOCKS = 2048;
 function drawCompaction(
   random: SeededRandom,
   isOff: boolean,
-  { usesLocks, sizes, deploys }: Extras['plan'],
+  { usesLocks, sizes }: Extras['plan'],
 ): CompactionLimits {
   const maxEntries = random.pick([4, 12, 40, 150]);
   const maxBytes = random.pick([200, 2000, never, never]);
@@ -431,7 +408,7 @@ function drawCompaction(
   const drawnPieceBytes = random.pick([64, 256, 256, 2048, 1 << 20]);
   const leastPieceBytes =
     usesLocks === true ? LEAST_PIECE_WITH_LOCKS : 4 * (sizes?.requestLimits.maxRequestBytes ?? 0);
-  const pieceBytes = Math.max(drawnPieceBytes, leastPieceBytes, deploys?.leastPieceBytes ?? 0);
+  const pieceBytes = Math.max(drawnPieceBytes, leastPieceBytes);
   if (isOff) return { maxEntries: never, maxBytes: never, keptEntries, pieceBytes };
   return { maxEntries, maxBytes, keptEntries, pieceBytes };
 }

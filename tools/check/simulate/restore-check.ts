@@ -5,34 +5,34 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type { RaftHost } from '../../../runtime/groups/raft-host.ts';
-import { streamBackup } from '../../../runtime/node/backup/back-up.ts';
+import { backUp } from '../../../runtime/node/backup/back-up.ts';
 import { type Backup, readBackup } from '../../../runtime/node/backup/backup-contents.ts';
 import { BackupReader } from '../../../runtime/node/backup/backup-file.ts';
-import type { NewMember } from '../../../runtime/node/backup/start-restored.ts';
+import { environmentOf } from '../../../runtime/node/system-environment.ts';
 import { absentMachine } from '../../../runtime/raft/absent-machine.ts';
 import { RaftError } from '../../../runtime/raft/errors.ts';
-import type { StateMachine } from '../../../runtime/raft/state-machine.ts';
 import { type MapStore, type NodeWithStore, openMap } from '../../../runtime/shared/maps/shared-map.ts';
 import { NodeMachine } from '../../../runtime/shared/node-machine.ts';
 import type { RaftNode } from '../../../runtime/shared/raft-node.ts';
+import { onlyKey, put, range } from '../../../runtime/store/build-requests.ts';
+import type { ByteString } from '../../../runtime/store/byte-string.ts';
+import { KeyValueMachine } from '../../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../../runtime/store/request-encoding.ts';
 import { decodeResult } from '../../../runtime/store/result-encoding.ts';
 import type { CommittedEntry } from '../../../spec/cluster-view.ts';
-import type { Life } from './life.ts';
-import type { BasicPlan, World } from './world.ts';
+import type { HostsPlan } from './hosts/hosts-plan.ts';
+import type { World } from './world.ts';
 
-/** The Unix time of the backup and of the restore. Indexes and revisions then continue near 1.8e15. */
-const NOW_MS = Date.UTC(2027, 0, 1);
 const MAP_KEYS = 20;
+/** The key that the old cluster writes in the byte-level state machine of nodes. */
+const OLD_KEY = 'old' as ByteString;
+const readOldKey = encodeRequest(range(onlyKey(OLD_KEY)));
 
 /** Returns the committed log of each group, by its name. */
 type Logs = () => ReadonlyMap<string, readonly CommittedEntry[]>;
 
-export const newMember = (id: string, members: readonly string[]): NewMember => ({
-  id,
-  peers: Object.fromEntries(members.map((member) => [member, `${member}:2380`])),
-  nowMs: NOW_MS,
-});
+/** `oldValue` is the response of the byte-level state machine, if there is one. */
+type Model = NodeWithStore & { readonly oldValue: Uint8Array | null };
 
 /** Faults explain every RaftError. */
 export function ignoreRaftError(cause: unknown): void {
@@ -43,40 +43,36 @@ export class RestoreCheck {
   /** Null until the files have all `requiredGroups`. */
   backup: Backup | null = null;
   /** That of the old cluster at first, and then that of the new one. */
-  world: World<BasicPlan>;
+  world: World<HostsPlan>;
   readonly #logs: Logs;
   readonly #requiredGroups: readonly string[];
-  readonly #files: BackupReader[] = [];
+  /** The files that make up `backup`. */
+  readonly files: Buffer[] = [];
+  #attempts = 0;
   #highestOldToken = 0;
 
-  constructor(world: World<BasicPlan>, logs: Logs, requiredGroups: readonly string[]) {
+  constructor(world: World<HostsPlan>, logs: Logs, requiredGroups: readonly string[]) {
     this.world = world;
     this.#logs = logs;
     this.#requiredGroups = requiredGroups;
   }
 
   /** Adds the file of this member, unless the backup is complete. Never settles after a crash. */
-  async backUp(member: RaftNode | RaftHost, life: Life): Promise<void> {
+  async backUp(member: RaftNode | RaftHost): Promise<void> {
     if (this.backup !== null) return;
     const { world } = this;
     const committed = new Map([...this.#logs()].map(([group, log]) => [group, log.length]));
-    let bytes = Buffer.alloc(0);
-    const sink = (chunk: Uint8Array, offset: number) => {
-      bytes = Buffer.concat([bytes.subarray(0, offset), chunk]);
-      // Commands are applied between any two chunks.
-      return world.timeline.sleep(2, life);
-    };
-    await streamBackup(member, sink, { allowMissing: true });
-    const read = async (target: Buffer, at: number, length: number, offset: number) => ({
-      bytesRead: bytes.copy(target, at, offset, offset + length),
-    });
-    const file = new BackupReader(member.id, { read }, bytes.length);
+    const path = `/attempt-${++this.#attempts}`;
+    await backUp(member, path, { allowMissing: true });
+    const bytes = environmentOf(member).files.readAll(path);
+    const file = readerOfFile(bytes);
     for (const [group, { header }] of (await readBackup([file], {})).groups)
       if (header.index < (committed.get(group) ?? 0))
         world.fail('backup', member.id, `${group} ends at ${header.index}, but more was committed before.`);
-    this.#files.push(file);
-    const backup = await readBackup([...this.#files], {});
-    if (this.#requiredGroups.every((group) => backup.groups.has(group))) this.backup ??= backup;
+    if (this.backup !== null) return;
+    this.files.push(bytes);
+    const backup = await readBackup(this.files.map(readerOfFile), {});
+    if (this.#requiredGroups.every((group) => backup.groups.has(group))) this.backup = backup;
   }
 
   /** Gets both kinds of tokens, and writes to a map. The lock and the map are named after the cluster. */
@@ -92,29 +88,35 @@ export class RestoreCheck {
     await node.locks.request(name, { ttlMs: 4 * node.lockTiming.electionTimeoutMs }, async ({ token }) => {
       this.#onToken(node, token);
       await openMap(node, name).set(`${token % MAP_KEYS}`, token);
+      if (world.plan.deploys?.isOnNodes && !world.plan.isRestored)
+        await node.propose(encodeRequest(put(OLD_KEY, Buffer.from(`${token}`))));
     });
   }
 
   /** Applies the group's old log up to the point of the backup. Returns the store that this leaves. */
-  replay(group: string, machine: StateMachine = absentMachine): NodeWithStore {
+  replay(group: string): Model {
+    const machine = this.world.plan.deploys?.isOnNodes ? new KeyValueMachine() : absentMachine;
     const model = new NodeMachine(machine, { nowMs: () => 0, defer: () => undefined }, Number.MAX_VALUE);
     const log = this.#logs().get(group) ?? [];
     for (const { entry } of log.slice(0, this.backup?.groups.get(group)?.header.index ?? 0))
       if (entry.command.length === 0) continue;
       else if (entry.kind === 'command') model.apply(entry.command);
       else model.applyVersion(entry.command);
-    return readerOf((query) => decodeResult(model.localStore.query(encodeRequest(query))));
+    const store = readerOf((query) => decodeResult(model.localStore.query(encodeRequest(query))));
+    return { ...store, oldValue: machine instanceof KeyValueMachine ? machine.query(readOldKey) : null };
   }
 
   /** Compares the node's own replica with the result of `replay`. */
-  async compare(node: RaftNode, model: NodeWithStore): Promise<void> {
+  async compare(node: RaftNode, model: Model): Promise<void> {
     const replica = readerOf((query) => node.sharedStore.readLocal(query));
     const [found, expected] = await Promise.all([replica, model].map((one) => openMap(one, 'old').entries()));
-    if (!isDeepStrictEqual(found, expected))
+    const isValueLost =
+      model.oldValue !== null && Buffer.compare(await node.read(readOldKey), model.oldValue) !== 0;
+    if (isValueLost || !isDeepStrictEqual(found, expected))
       this.world.fail(
         'restored data',
         node.id,
-        'Its map is not what the log had at the point of the backup.',
+        'Its data is not what the log had at the point of the backup.',
       );
   }
 
@@ -127,4 +129,11 @@ export class RestoreCheck {
 
 function readerOf(read: (query: Parameters<MapStore['read']>[0]) => unknown): NodeWithStore {
   return { sharedStore: { read: async (query) => read(query) } as MapStore };
+}
+
+function readerOfFile(bytes: Buffer): BackupReader {
+  const read = async (target: Buffer, at: number, length: number, offset: number) => ({
+    bytesRead: bytes.copy(target, at, offset, offset + length),
+  });
+  return new BackupReader('the backup', { read }, bytes.length);
 }

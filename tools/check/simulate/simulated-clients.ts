@@ -41,8 +41,6 @@ export class SimulatedClients {
   readonly #leases: LeaseClients | null;
   /** Null if no application uses locks. */
   readonly #locks: LockClients | null;
-  /** Keeps the keys and values of a restored cluster's history apart from those in its backup. */
-  readonly #prefix: string;
   #puts = 0;
   /** The latest revision in any response. Later calls must see at least this revision. */
   #knownRevision = 0;
@@ -54,7 +52,6 @@ export class SimulatedClients {
     this.#world = world;
     this.#targets = () => servers;
     this.#applied = applied;
-    this.#prefix = world.plan.isRestored ? 'r' : '';
     this.#randoms = Array.from({ length: world.plan.clients }, (_, client) =>
       world.random.fork(`client/${client}`),
     );
@@ -135,11 +132,10 @@ export class SimulatedClients {
     const kind = isCompaction
       ? 'compact'
       : random.pick(this.#world.plan.leaseReads === null ? usualCalls : mostlyReads);
-    const key = `${this.#prefix}k${random.below(this.#world.plan.keys)}`;
+    const key = `k${random.below(this.#world.plan.keys)}`;
     if (server === undefined || server.node === null || !server.running) return this.#think(client);
     if (kind === 'put') this.#puts += 1;
-    const value =
-      kind === 'put' ? `${this.#prefix}v${this.#puts}`.padEnd(this.#drawLength(random), '.') : null;
+    const value = kind === 'put' ? `v${this.#puts}`.padEnd(this.#drawLength(random), '.') : null;
     const operation = this.history.call(
       { client, server: server.id, kind, key, value },
       this.#world.timeline.tick,

@@ -81,12 +81,6 @@ export class SimulatedNetwork {
     }
   }
 
-  /** Delays the packets that the server sends next until this tick, except those that are reordered. */
-  holdPackets(from: Port, untilTick: number): void {
-    for (const link of this.#ends.map((to) => this.#link(from, to)))
-      this.#lastTick[link] = Math.max(this.#lastTick[link] as number, untilTick);
-  }
-
   /** Sends a packet, unless it is lost. */
   carry(from: Port, to: NodeId, message: PeerMessage): void {
     const target = this.#ports.get(to);

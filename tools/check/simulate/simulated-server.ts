@@ -7,9 +7,6 @@ import {
   type PeerMessage,
   type ServerState,
 } from '../../../generated/vocabulary.ts';
-import { SHARED_GROUP } from '../../../runtime/groups/raft-host.ts';
-import type { Backup } from '../../../runtime/node/backup/backup-contents.ts';
-import { restoreGroup } from '../../../runtime/node/backup/start-restored.ts';
 import type { NodeStatus } from '../../../runtime/raft/node-status.ts';
 import type { RaftNodeOptions } from '../../../runtime/raft/raft-node-options.ts';
 import type { DiskImage } from '../../../runtime/raft/storage/storage.ts';
@@ -25,11 +22,9 @@ import { isJoint, simpleConfiguration } from '../../../spec/rules/membership.ts'
 import type { SeededRandom } from '../../lib/seeded-random.ts';
 import type { AppliedCommands } from './applied-commands.ts';
 import type { ClusterWatch } from './cluster-watch.ts';
-import type { Programs } from './deploys/programs.ts';
 import { Life } from './life.ts';
 import { type CoreObserver, observedCore } from './observed-core.ts';
 import { PausableProcess } from './pausable-process.ts';
-import { newMember } from './restore-check.ts';
 import { ClockFault, SimulatedClock } from './simulated-clock.ts';
 import { type DiskCopy, SimulatedDisk } from './simulated-disk.ts';
 import type { Port, SimulatedNetwork } from './simulated-network.ts';
@@ -51,10 +46,6 @@ export interface ServerDependencies {
   readonly network: SimulatedNetwork;
   readonly watch: ClusterWatch;
   readonly applied: AppliedCommands;
-  /** Null in runs without deploys. */
-  readonly programs: Programs | null;
-  /** The backup from which the first members start, or null. */
-  readonly backup: Backup | null;
   /** The ids of all servers, members or not. */
   readonly names: readonly NodeId[];
   /** The members of the first configuration. */
@@ -90,23 +81,20 @@ export class SimulatedServer extends PausableProcess implements Port {
   /** Expires store leases. Null while the server is down, and in runs without such leases. */
   expiry: LeaseExpiry | null = null;
   #replacedDisks = 0;
-  /** The members that the server was configured with; empty if it joins later or is restored. */
+  /** The members that the server was configured with; empty if it joins later. */
   #voters: readonly NodeId[];
   readonly #dependencies: ServerDependencies;
   readonly #random: SeededRandom;
   #transport: SimulatedTransport | null = null;
   #occasions = { isSaving: false, isChanging: false };
-  /** The backup in the data directory, until a start has used it. */
-  #staged: Backup | null;
   #lives = 0;
 
   constructor(number: number, dependencies: ServerDependencies) {
-    const { world, voters, backup } = dependencies;
+    const { world, voters } = dependencies;
     super(world.timeline);
     this.number = number;
     this.id = dependencies.names[number] as NodeId;
-    this.#staged = voters.includes(this.id) ? backup : null;
-    this.#voters = voters.includes(this.id) && backup === null ? voters : [];
+    this.#voters = voters.includes(this.id) ? voters : [];
     this.#dependencies = dependencies;
     this.#random = world.random.fork(`server/${this.id}`);
     this.disk = new SimulatedDisk(world, this.id);
@@ -134,21 +122,8 @@ export class SimulatedServer extends PausableProcess implements Port {
     this.#transport = new SimulatedTransport(network, this, life, watch.onSend.bind(watch, this));
     this.node = this.#makeNode(life, this.#transport);
     this.expiry = this.#makeExpiry(life, this.node);
-    this.#dependencies.programs?.watch(this.node, life);
     world.timeline.settleLonger();
-    const starting = this.#staged === null ? this.node.start() : this.#restore(this.#staged, this.node, life);
-    starting.catch((cause: unknown) => this.#stopped(life, cause));
-  }
-
-  /** Does what `openNode` does with a staged backup. A crash may interrupt it. */
-  async #restore(backup: Backup, node: RaftNode, life: Life): Promise<void> {
-    const { world, voters } = this.#dependencies;
-    const storage = new SimulatedStorage(this.disk, life, world);
-    if ((await storage.open()).snapshot === null)
-      await restoreGroup(storage, SHARED_GROUP, backup, newMember(this.id, voters));
-    if (!life.isAlive) return;
-    this.#staged = null;
-    await node.start();
+    this.node.start().catch((cause: unknown) => this.#stopped(life, cause));
   }
 
   /** Kills the process immediately, even between two effects of one step. */
@@ -250,14 +225,12 @@ export class SimulatedServer extends PausableProcess implements Port {
   }
 
   #makeNode(life: Life, transport: SimulatedTransport): RaftNode {
-    const { world, applied, programs } = this.#dependencies;
+    const { world, applied } = this.#dependencies;
     const { plan } = world;
     const core = world.makeCore();
     const random = this.#random.fork(`life/${life.number}`);
     this.machine = new WatchedMachine({ world, applied, server: this }, life);
-    const program = programs?.deploy(this, life);
     const options: RaftNodeOptions = {
-      ...program?.options,
       id: this.id,
       voters: this.#voters,
       storage: new SimulatedStorage(this.disk, life, world),
@@ -278,7 +251,7 @@ export class SimulatedServer extends PausableProcess implements Port {
       onFailure: (reason) => this.#stopped(life, reason.cause),
       core: observedCore(this.#observer(life), world.trace?.coreOf(core) ?? core),
     };
-    return new RaftNode(options, program?.environment);
+    return new RaftNode(options);
   }
 
   #makeExpiry(life: Life, node: RaftNode): LeaseExpiry | null {

@@ -21,7 +21,10 @@ export interface Failure {
 export type TraceSink = ((line: string) => void) | null;
 
 /** The part of a plan that disks, clocks and checks read. */
-export type BasicPlan = Pick<Plan, 'seed' | 'onlyHarm' | 'faultRates' | 'isRestored'>;
+export type BasicPlan = Pick<Plan, 'seed' | 'onlyHarm' | 'faultRates'> & {
+  /** Set if the cluster starts from a backup. */
+  readonly isRestored?: true;
+};
 
 export class World<OwnPlan extends BasicPlan = Plan> {
   readonly plan: OwnPlan;

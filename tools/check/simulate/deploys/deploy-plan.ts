@@ -3,18 +3,25 @@
 import type { SeededRandom } from '../../../lib/seeded-random.ts';
 
 export interface DeployPlan {
-  /** The cluster has version 4, and logs calls instead of changes, until it has applied this many. */
+  /** Otherwise the members are hosts. */
+  readonly isOnNodes: boolean;
+  /** If not 0, an earlier release has founded the cluster. It logs this many calls until its upgrade. */
   readonly loggedCalls: number;
   /** What a few calls do besides their usual writes, in every run of their function. */
   readonly trait: 'none' | 'stalls' | 'crashes' | 'large';
   /** With smaller chunks, a snapshot would be outdated before its transfer ends. */
   readonly leastPieceBytes: number;
+  /** The maximum time between two bursts of calls. */
+  readonly mostThinkTicks: number;
 }
 
 export function drawDeploys(random: SeededRandom): DeployPlan {
   const trait = random.chance(0.1) ? 'large' : random.pick(['none', 'stalls', 'stalls', 'crashes'] as const);
+  const isOnNodes = random.chance(0.75);
   return {
-    loggedCalls: random.chance(0.5) ? 0 : random.between(5, 40),
+    isOnNodes,
+    loggedCalls: isOnNodes && random.chance(0.4) ? random.between(5, 40) : 0,
+    mostThinkTicks: random.pick([20, 100]),
     trait,
     leastPieceBytes: trait === 'large' ? 1 << 20 : 4096,
   };

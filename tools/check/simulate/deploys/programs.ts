@@ -1,16 +1,27 @@
 /** The programs that servers run. Each start may deploy another release, earlier or later. */
 
 import { mayEvaluateCommands, type ServerState } from '../../../../generated/vocabulary.ts';
+import { actorStore } from '../../../../runtime/actors/store.ts';
+import { SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
+import type { Environment } from '../../../../runtime/node/environment.ts';
+import { settleIdentity } from '../../../../runtime/node/identity-file.ts';
+import { MAX_TIMER_MS } from '../../../../runtime/raft/option-ranges.ts';
+import { defaultTimers } from '../../../../runtime/raft/raft-node-options.ts';
 import { defineMachine, map } from '../../../../runtime/shared/machines/define-machine.ts';
 import type { CallContext } from '../../../../runtime/shared/machines/machine-handler.ts';
 import { encodePlain } from '../../../../runtime/shared/machines/plain-json.ts';
 import type { StateMap } from '../../../../runtime/shared/machines/state-draft.ts';
-import type { RaftNode } from '../../../../runtime/shared/raft-node.ts';
 import { keyOfText } from '../../../../runtime/shared/store-keys.ts';
+import { quotaBytesRange } from '../../../../runtime/shared/store-quota.ts';
 import { call } from '../../../../runtime/store/build-requests.ts';
+import { KeyValueMachine } from '../../../../runtime/store/key-value-machine.ts';
 import type { SeededRandom } from '../../../lib/seeded-random.ts';
+import type { HostProgram } from '../hosts/host-program.ts';
+import type { HostsPlan } from '../hosts/hosts-plan.ts';
+import { DATA_DIRECTORY } from '../hosts/simulated-files.ts';
+import type { SimulatedMachine } from '../hosts/simulated-machine.ts';
+import type { WatchedGroups } from '../hosts/watched-groups.ts';
 import type { Life } from '../life.ts';
-import type { Port, SimulatedNetwork } from '../simulated-network.ts';
 import type { World } from '../world.ts';
 import type { DeployPlan } from './deploy-plan.ts';
 import { type Run, RunCheck } from './run-check.ts';
@@ -30,38 +41,34 @@ export interface Argument {
 type Inputs = Argument & Record<'release' | 'version', number>;
 type State = Record<'head' | 'items', StateMap<string>>;
 
-/** The server on which a program runs. */
-interface DeployedServer extends Port {
-  readonly state: ServerState;
-  readonly life: Life | null;
-  crash(): void;
-  pause(ticks: number): void;
-}
+type DeployedServer = SimulatedMachine & { readonly id: string; crashAndRestart(): void };
 
 export class Programs {
   readonly check: RunCheck;
-  /** True from cluster version 5 on. Real members learn of it before they get a message of that version. */
-  allowsChanges: boolean;
   /** Set once no member replays commands. Until then, the program is deterministic and does not change. */
-  mayChange = false;
-  readonly #world: World;
-  readonly #network: SimulatedNetwork;
+  mayChange: boolean;
+  /** The processes whose quota is too small for the data. */
+  readonly cramped = new Set<Life>();
+  readonly #world: World<HostsPlan>;
+  readonly #groups: WatchedGroups;
   readonly #random: SeededRandom;
   /** How often the function of each call has stalled or crashed a server. */
   readonly #stalls = new Map<number, number>();
 
-  constructor(world: World, network: SimulatedNetwork) {
+  constructor(world: World<HostsPlan>, groups: WatchedGroups) {
     this.check = new RunCheck(world);
-    this.allowsChanges = world.plan.deploys?.loggedCalls === 0;
+    this.mayChange = world.plan.deploys?.loggedCalls === 0;
     this.#world = world;
-    this.#network = network;
+    this.#groups = groups;
     this.#random = world.random.fork('programs');
-    world.timeline.settlesAllPromises = true;
   }
 
-  /** The options and the environment for a node that is about to start. */
-  deploy(server: DeployedServer, life: Life) {
+  /** The options for a member that is about to start. */
+  deploy(server: DeployedServer, { files }: Environment) {
     const { check } = this;
+    const { plan, healed } = this.#world;
+    const { isOnNodes, loggedCalls } = plan.deploys as DeployPlan;
+    const life = server.life as Life;
     const release = this.mayChange ? this.#random.below(COMMANDS.length) : 0;
     const command = (state: State, argument: Argument, { version }: CallContext) =>
       life.isAlive && this.#run(server, state, { ...argument, release, version });
@@ -75,27 +82,39 @@ export class Programs {
           check.onApplied(server.id, check.observe(server.id, state), version),
       },
     });
-    // Each member has its own quota. One that is over it refuses calls that add data.
-    const space = { bytes: this.#random.chance(0.1) ? 2000 : 2 ** 30, indexBytes: 2 ** 30 };
-    // A fault-free phase forces the switch, because a logged call may wait 4 s for a broken member.
-    const allowsChanges = () => (this.allowsChanges ||= this.#world.healed);
+    const machines = [app, actorStore];
+    if (!isOnNodes) return { machines };
+    // This file is all that shows that an earlier release has run in the directory.
+    if (loggedCalls > 0) settleIdentity(files, DATA_DIRECTORY, { id: server.id, initialVoters: plan.hosts });
+    if (!healed && this.#random.chance(0.1)) this.cramped.add(life);
     return {
-      options: { machines: [app], machineVersion: 1000 },
-      environment: { space, versions: { allowsChanges, requireTypedMachines: () => Promise.resolve() } },
+      machines,
+      stateMachine: new KeyValueMachine(),
+      machineVersion: 1000,
+      // Only the operator raises the versions.
+      machineVersionDelayMs: MAX_TIMER_MS,
+      ...(this.cramped.has(life) && { quotaBytes: quotaBytesRange.least }),
     };
   }
 
-  /** Checks the node's replica after each command. A short history keeps its snapshots small. */
-  watch({ sharedStore }: RaftNode, life: Life): void {
-    sharedStore.onCommand = () => life.isAlive && sharedStore.readLocal(INSPECT);
-    sharedStore.limitHistory({ maxBytes: () => 4000, heldRevision: () => Number.POSITIVE_INFINITY });
+  /** Checks the member's replica after each command. A short history keeps its snapshots small. */
+  watch({ openNodes, life }: HostProgram): void {
+    const store = openNodes.get(SHARED_GROUP)?.sharedStore;
+    if (store === undefined) return;
+    store.onCommand = () => life.isAlive && store.readLocal(INSPECT);
+    store.limitHistory({ maxBytes: () => 4000, heldRevision: () => Number.POSITIVE_INFINITY });
   }
 
   /** Reads a range, sets and deletes some keys, and returns or throws the id of this run. */
   #run(server: DeployedServer, state: State, { call, trait, release, version }: Inputs): string {
     const { check, mayChange } = this;
-    if (mayChange && !mayEvaluateCommands(server.state))
-      this.#world.fail('replay', server.id, `It replays call ${call} after the switch to changes.`);
+    const replica = this.#groups.byName.get(SHARED_GROUP)?.replicas[server.number];
+    if (mayChange && !mayEvaluateCommands(replica?.state as ServerState))
+      this.#world.fail(
+        'replay',
+        server.id,
+        `It runs call ${call} from its log, in a cluster that logs changes.`,
+      );
     if (trait === 'stalls' || trait === 'crashes') this.#stall(server, call, trait);
     // A logged call must be deterministic. It still depends on the state, so that a wrong replay shows.
     const random = mayChange ? this.#random : this.#random.fork(`${call} ${state.head.get('run')}`);
@@ -121,12 +140,7 @@ export class Programs {
     const count = (this.#stalls.get(call) ?? 0) + 1;
     this.#stalls.set(call, count);
     if (count > 2) this.#world.fail('stalls', server.id, `Call ${call} ${trait} for the third time.`);
-    if (trait === 'crashes') return server.crash();
-    const { plan, timeline } = this.#world;
-    const life = server.life as Life;
-    life.busyUntilTick = Math.max(life.busyUntilTick, timeline.tick) + 30 + 2 * plan.electionTimeoutMs;
-    server.pause(life.busyUntilTick - timeline.tick);
-    // The current step runs to its end in this tick, but its messages leave after the stall.
-    this.#network.holdPackets(server, life.busyUntilTick);
+    if (trait === 'crashes') server.crashAndRestart();
+    else server.block(30 + 2 * defaultTimers.electionTimeoutMs);
   }
 }

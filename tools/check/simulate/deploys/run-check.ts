@@ -29,11 +29,11 @@ export class RunCheck {
   ]);
   /** The ids of the applied runs, by depth. */
   readonly path = [ROOT];
-  readonly #world: World;
+  readonly #world: Pick<World, 'fail'>;
   /** The calls that must not take effect, because they already have, or were refused. */
   readonly #ended = new Map<number, 'applied' | 'refused'>();
 
-  constructor(world: World) {
+  constructor(world: Pick<World, 'fail'>) {
     this.#world = world;
   }
 

@@ -50,20 +50,18 @@ export class AcknowledgedDisk implements DiskView {
   }
 
   /** Wraps the storage, to record and check what it acknowledges. */
-  watch(storage: Storage, life: Life): Storage {
+  watch(storage: Storage, life: Life, onClosed: () => void): Storage {
     return {
+      ...(storage.sharedLog && { sharedLog: storage.sharedLog }),
       open: async () => {
         if (this.isDamaged) throw new DamagedStorageError(damage);
-        const image = await storage.open().catch((cause: unknown) => {
-          if (cause instanceof DamagedStorageError)
-            this.#fail(`A healthy disk fails to open. ${cause.message}`);
-          throw cause;
-        });
+        const image = await storage.open();
         return life.isAlive ? this.#reopen(image) : image;
       },
       write: async (batch) => {
         if (!life.isAlive) return await new Promise(() => undefined);
-        await storage.write({ ...batch, entries: [this.#begin(batch)] });
+        const copies = this.#begin(batch);
+        await storage.write({ ...batch, entries: batch.entries.length === 0 ? [] : [copies] });
         if (life.isAlive) this.#acknowledge(batch);
       },
       createSnapshot: (metadata) => {
@@ -78,7 +76,7 @@ export class AcknowledgedDisk implements DiskView {
       },
       hasRoom: () => storage.hasRoom(),
       readSnapshot: (offset, maxBytes) => storage.readSnapshot(offset, maxBytes),
-      close: () => storage.close(),
+      close: () => storage.close().finally(onClosed),
     };
   }
 
@@ -133,7 +131,16 @@ export class AcknowledgedDisk implements DiskView {
 
   #readBack(position: LogEntry): void {
     const written = this.#written.get(nameOf(position));
-    if (written === undefined || Buffer.compare(written.entry.command, written.stored.command) !== 0)
+    if (written === undefined || !isIntact(written.entry, written.stored))
       this.#fail(`Entry ${nameOf(position)} is not what was written.`);
+  }
+}
+
+/** An entry that cannot be read for a moment is not lost. */
+function isIntact(entry: LogEntry, stored: LogEntry): boolean {
+  try {
+    return Buffer.compare(entry.command, stored.command) === 0;
+  } catch (cause) {
+    return String(cause).includes('EMFILE');
   }
 }

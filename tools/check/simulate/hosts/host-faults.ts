@@ -1,7 +1,9 @@
 /** Injects the scheduled faults of a run with hosts, and heals them. */
 
+import { SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
 import { SHARD_GROUP_PREFIX } from '../../../../runtime/tables/host-tables.ts';
 import type { HostFault } from './hosts-plan.ts';
+import type { DiskError } from './simulated-files.ts';
 import type { HostDependencies, SimulatedHost } from './simulated-host.ts';
 
 /**
@@ -12,6 +14,8 @@ const MAX_CRASH_TICKS = 100;
 /** A fault that targets a migration waits for one of the next few steps, but at most MAX_WAIT_TICKS. */
 const MIGRATION_STEPS = 4;
 const MAX_WAIT_TICKS = 1000;
+
+const diskErrors = { fullDisk: 'ENOSPC', noFiles: 'EMFILE', failingDisk: 'EIO' } as const;
 
 export class HostFaults {
   readonly #dependencies: HostDependencies;
@@ -38,7 +42,8 @@ export class HostFaults {
   }
 
   #schedule(fault: HostFault): void {
-    if (!fault.aimsAtHandover || this.#dependencies.world.plan.table === null) return this.begin(fault);
+    if (!fault.aimsAtHandover) return this.begin(fault);
+    if (this.#dependencies.world.plan.table === null) return this.begin(this.#retarget(fault));
     this.#waiting.set(fault, fault.sides % MIGRATION_STEPS);
     this.#endWait(fault, MAX_WAIT_TICKS);
   }
@@ -59,21 +64,24 @@ export class HostFaults {
 
   /** Heals all faults, including the random ones, and starts all hosts. */
   heal(): void {
-    const { world, hosts } = this.#dependencies;
+    const { world, hosts, programs } = this.#dependencies;
     world.healed = true;
     this.#waiting.clear();
     for (const end of this.#active) end();
     for (const host of hosts) {
+      if (host.life !== null && programs?.cramped.has(host.life)) host.crash();
       host.resumeNow();
       host.start();
-      if (host.files !== null) host.files.stalledUntilTick = 0;
+      host.drive.stalledUntilTick = Math.min(host.drive.stalledUntilTick, world.timeline.tick);
     }
   }
 
   /** Returns the function that heals the fault. */
   #inject(fault: HostFault): () => void {
-    const { world, hosts, cuts } = this.#dependencies;
+    const { world, hosts, wires } = this.#dependencies;
+    const { cuts } = wires;
     const host = hosts[fault.server] as SimulatedHost;
+    const endTick = world.timeline.tick + fault.ticks;
     switch (fault.kind) {
       case 'crash':
       case 'powerLoss':
@@ -82,6 +90,18 @@ export class HostFaults {
         return this.#crash(hosts, fault);
       case 'damage':
         return this.#damage(host, fault);
+      case 'shutdown': {
+        const stopping = host.stop(fault.sides % 2 === 0);
+        return () => void stopping.then(() => host.start());
+      }
+      case 'cutFile':
+        return this.#cutFile(host, fault);
+      case 'fullDisk':
+      case 'noFiles':
+      case 'failingDisk':
+        return failDisk(host, diskErrors[fault.kind]);
+      case 'wrongTime':
+        return shiftTime(host, fault.sides % 2 === 0 ? fault.ticks : -fault.ticks);
       case 'partition':
         cuts.change(fault, 1);
         return () => cuts.change(fault, -1);
@@ -90,12 +110,15 @@ export class HostFaults {
         return () => host.program?.openGroups();
       case 'pause':
         host.pause(fault.ticks);
+        host.heldUntilTick = Math.max(host.heldUntilTick, endTick);
         break;
       case 'lostConnection':
-        host.link?.lose((hosts[fault.other] as SimulatedHost).id);
+        wires.sockets.reset(
+          (...ends) => ends.includes(host.address) && ends.includes(hosts[fault.other]?.address ?? ''),
+        );
         break;
       case 'stall':
-        if (host.files !== null) host.files.stalledUntilTick = world.timeline.tick + fault.ticks;
+        host.drive.stalledUntilTick = endTick;
     }
     return () => undefined;
   }
@@ -103,10 +126,10 @@ export class HostFaults {
   #crash(hosts: readonly SimulatedHost[], { kind, effects, ticks, sides }: HostFault): () => void {
     const { timeline } = this.#dependencies.world;
     const crashes = hosts.map((host) => {
-      const { program } = host;
-      if (program !== null) program.life.effectsLeft = effects;
+      const { life } = host;
+      if (life !== null) life.effectsLeft = effects;
       if (kind === 'powerLoss' || (kind === 'crashAll' && sides % 2 === 0)) host.hasPower = false;
-      return () => host.program === program && host.crash();
+      return () => host.life === life && host.crash();
     });
     const crashAll = () => crashes.map((crash) => crash());
     timeline.after(Math.min(ticks, MAX_CRASH_TICKS), null, crashAll);
@@ -124,15 +147,48 @@ export class HostFaults {
     return () => host.start();
   }
 
-  /** Redirects the fault to the host that is running a migration, if there is one. */
+  /** An interrupted copy of the directory. Unless the member repairs the file, it is copied again. */
+  #cutFile(host: SimulatedHost, { number }: HostFault): () => void {
+    if (host.isCut) return () => undefined;
+    const random = this.#dependencies.world.random.fork(`cut/${number}`);
+    host.crash();
+    const [, file] = random.pick([...host.drive.names].filter(([path]) => path.endsWith('.segment'))) ?? [];
+    if (file === undefined) return () => host.start();
+    const whole = file.bytes;
+    const cut = Buffer.from(whole.subarray(0, random.below(whole.length)));
+    file.bytes = cut;
+    host.isCut = true;
+    host.start();
+    return () => {
+      host.crash();
+      if (file.bytes === cut) file.bytes = whole;
+      host.isCut = false;
+      host.start();
+    };
+  }
+
+  /** Redirects the fault to the host that is running a migration, or else to the leader of the shared group. */
   #retarget(fault: HostFault): HostFault {
     const { hosts, groups } = this.#dependencies;
     const [migration] = hosts
       .flatMap(({ program }) => [...(program?.records.values() ?? [])])
       .flatMap(({ underWay }) => underWay);
-    const replicas = groups.byName.get(`${SHARD_GROUP_PREFIX}${migration?.from}`)?.replicas ?? [];
+    const replicas =
+      groups.byName.get(migration ? `${SHARD_GROUP_PREFIX}${migration.from}` : SHARED_GROUP)?.replicas ?? [];
     const server = replicas.findIndex(({ role }) => role.startsWith('leader'));
     if (server === -1) return fault;
     return { ...fault, server, other: fault.other === server ? fault.server : fault.other };
   }
+}
+
+function failDisk({ drive: { errors } }: SimulatedHost, error: DiskError): () => void {
+  errors.push(error);
+  return () => errors.splice(errors.indexOf(error), 1);
+}
+
+function shiftTime(host: SimulatedHost, byMs: number): () => void {
+  host.skewMs += byMs;
+  return () => {
+    host.skewMs -= byMs;
+  };
 }

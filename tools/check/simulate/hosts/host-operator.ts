@@ -1,12 +1,15 @@
 /** The operator of a cluster's whole life. Takes one step after another, with only the documented calls. */
 
+import { membersOf } from '../../../../generated/vocabulary.ts';
+import { SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
+import type { AdminRequest } from '../../../../runtime/node/admin/admin-commands.ts';
 import { dropTable } from '../../../../runtime/tables/drop-table.ts';
-import { removeHost, retireHost } from '../../../../runtime/tables/host-operations.ts';
 import { openTable, type Table } from '../../../../runtime/tables/table.ts';
 import { TableDroppedError } from '../../../../runtime/tables/table-errors.ts';
 import type { SeededRandom } from '../../../lib/seeded-random.ts';
+import { type ClientProgram, PORTS } from './client-program.ts';
 import type { HostProgram } from './host-program.ts';
-import type { LifeStep } from './life-plan.ts';
+import type { LifeStep, Release } from './life-plan.ts';
 import type { Recovery } from './recovery.ts';
 import type { HostDependencies, SimulatedHost } from './simulated-host.ts';
 
@@ -22,9 +25,11 @@ export class Operator {
   copies: number;
   readonly #dependencies: HostDependencies;
   readonly #recovery: Recovery;
+  readonly #client: ClientProgram;
   readonly #random: SeededRandom;
 
-  constructor(dependencies: HostDependencies, recovery: Recovery) {
+  constructor(dependencies: HostDependencies, recovery: Recovery, client: ClientProgram) {
+    this.#client = client;
     this.#dependencies = dependencies;
     this.#recovery = recovery;
     this.#random = dependencies.world.random.fork('operator');
@@ -43,24 +48,76 @@ export class Operator {
   }
 
   async #take(step: LifeStep): Promise<void> {
-    if (step.kind === 'drop') return await this.#createAndDrop();
-    if (step.kind === 'configure') {
-      this.copies = step.copies;
-      return await this.#repeat('configure', (_, table) => table.configure({ copies: step.copies }));
-    }
-    const host = this.#dependencies.hosts[step.host] as SimulatedHost;
+    if ('host' in step)
+      return await this.#changeMember(step.kind, this.#dependencies.hosts[step.host] as SimulatedHost);
     switch (step.kind) {
+      case 'drop':
+        return await this.#createAndDrop();
+      case 'cleanUp':
+        return await this.#cleanUp();
+      case 'deploy':
+        return await this.#deploy(step.release);
+      case 'configure':
+        this.copies = step.copies;
+        return await this.#repeat('configure', (_, table) => table.configure({ copies: step.copies }));
+    }
+  }
+
+  async #changeMember(kind: Extract<LifeStep, { host: number }>['kind'], host: SimulatedHost): Promise<void> {
+    const { id } = host;
+    const { world, groups } = this.#dependencies;
+    const isOnNodes = world.plan.deploys?.isOnNodes === true;
+    // A command for nodes fails if it is repeated after it has succeeded.
+    const isMember = () => {
+      const latest = groups.byName.get(SHARED_GROUP)?.watch.committedConfigurations.at(-1);
+      return latest === undefined ? !host.joinsLater : membersOf(latest.configuration).includes(id);
+    };
+    switch (kind) {
       case 'join':
+        if (isOnNodes)
+          await this.#admin(
+            { command: 'add-member', id, address: `${host.address}:${PORTS.peers}` },
+            isMember,
+          );
         host.admit();
-        return await this.#until(() => host.program?.table != null);
+        return await this.#until(() => host.program?.isServing === true);
       case 'retire':
-        await this.#repeat(`retire ${host.id}`, (program) => retireHost(program.host, host.id));
+        if (isOnNodes) await this.#admin({ command: 'remove-member', id }, () => !isMember());
+        else await this.#admin({ command: 'retire-host', id });
         return host.leave();
       case 'lose':
         return await this.#lose(host);
       case 'remove':
-        return await this.#repeat(`remove ${host.id}`, (program) => removeHost(program.host, host.id));
+        return await this.#admin({ command: 'remove-host', id, allowDataLoss: false });
+      case 'revive':
+        for (; !host.knowsRemoval; await world.timeline.sleep(RETRY_TICKS)) host.switchOn();
+        return host.leave();
     }
+  }
+
+  async #deploy(release: Release): Promise<void> {
+    for (const host of this.#dependencies.hosts) {
+      host.release = release;
+      if (!host.isPresent) continue;
+      await host.stop(true);
+      host.start();
+      await this.#until(() => host.program?.isServing === true);
+    }
+  }
+
+  async #cleanUp(): Promise<void> {
+    const { hosts, world } = this.#dependencies;
+    for (const { program } of hosts)
+      for (const name of program?.host.groupNames ?? [])
+        if (!world.plan.groups.some((group) => group.name === name))
+          await program?.call(`remove ${name}`, () => program.host.removeGroup(name));
+  }
+
+  /** Repeats the command until it succeeds, or until `isDone`. */
+  async #admin(request: AdminRequest, isDone = () => false): Promise<void> {
+    const client = this.#client;
+    while (!isDone() && typeof (await client.call(request.command, () => client.admin(request))) === 'string')
+      await client.sleep(RETRY_TICKS);
   }
 
   async #lose(host: SimulatedHost): Promise<void> {
@@ -87,14 +144,14 @@ export class Operator {
     await this.#repeat('drop a table', ({ host }) => dropTable(host, SCRATCH));
     await this.#repeat('create it again', async (program) => {
       if ((await (await open(program)).get('key')) !== undefined)
-        world.fail('drop', program.host.id, 'A new table has a row of the dropped one.');
+        world.fail('drop', program.id, 'A new table has a row of the dropped one.');
     });
     for (const [program, table] of handles) {
       const write = () =>
         table.set('key', 2).catch((cause) => (cause instanceof TableDroppedError ? null : 0));
       const outcome = await program.call('write to a dropped table', write);
       if (typeof outcome !== 'string' && outcome.result === undefined)
-        world.fail('drop', program.host.id, 'A write to a dropped table succeeds.');
+        world.fail('drop', program.id, 'A write to a dropped table succeeds.');
     }
     await this.#repeat('drop it again', ({ host }) => dropTable(host, SCRATCH));
   }

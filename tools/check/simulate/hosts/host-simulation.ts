@@ -1,17 +1,20 @@
 /**
- * Runs one seed with hosts: injects faults while clients use groups and a table, then checks the recovery.
+ * Runs one seed with real nodes or hosts: injects faults while clients use them, then checks the recovery.
  */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { DIRECTORY } from '../../../../runtime/groups/raft-host.ts';
+import { DIRECTORY, SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
 import { defaultTimers } from '../../../../runtime/raft/raft-node-options.ts';
 import { activeShards } from '../../../../runtime/tables/table-record.ts';
 import { tablesStatus } from '../../../../runtime/tables/tables-status.ts';
 import { isLeader } from '../../../../spec/cluster-view.ts';
-import { Cuts } from '../partition.ts';
+import { ActorClients } from '../deploys/actor-clients.ts';
+import { DeployClients } from '../deploys/deploy-clients.ts';
+import { Programs } from '../deploys/programs.ts';
 import { joinOutcomes, type Outcome } from '../run-outcome.ts';
 import { type TraceSink, World } from '../world.ts';
+import { ClientProgram } from './client-program.ts';
 import { DesiredState } from './desired-state.ts';
 import { GroupClients } from './group-clients.ts';
 import { HostFaults } from './host-faults.ts';
@@ -19,9 +22,12 @@ import { Operator } from './host-operator.ts';
 import type { HostProgram } from './host-program.ts';
 import { HostsBackup } from './hosts-backup.ts';
 import type { HostsPlan } from './hosts-plan.ts';
+import { Promises } from './promises.ts';
 import { Recovery } from './recovery.ts';
 import { ShardOwners } from './shard-owners.ts';
+import { SharedClients } from './shared-clients.ts';
 import { type HostDependencies, SimulatedHost } from './simulated-host.ts';
+import { SimulatedWires } from './simulated-wires.ts';
 import { TableClients } from './table-clients.ts';
 import { WatchedGroups } from './watched-groups.ts';
 import { Workload } from './workload.ts';
@@ -38,6 +44,7 @@ const QUIESCE_TICKS = 4000;
  */
 const REMOVAL_TICKS = 600_000;
 const POLL_TICKS = 50;
+const MAX_STATUS_TICKS = 3000;
 
 export interface HostsOutcome extends Omit<Outcome, 'history'> {
   readonly history: readonly unknown[];
@@ -45,7 +52,7 @@ export interface HostsOutcome extends Omit<Outcome, 'history'> {
 
 export interface HostsOptions {
   readonly trace?: TraceSink;
-  /** The group whose steps are traced. Default: the table directory, or else the first group. */
+  /** The group whose steps are traced. Default: the table directory, the first group, or the shared one. */
   readonly tracedGroup?: string | null;
 }
 
@@ -63,7 +70,7 @@ async function simulateCluster(plan: HostsPlan, options: HostsOptions, backup: H
   world.timeline.settlesAllPromises = true;
   world.note('plan', { ...plan });
   const tracedGroup = options.tracedGroup ?? (plan.table === null ? plan.groups[0]?.name : DIRECTORY);
-  const run = new HostsRun(world, tracedGroup ?? '', backup);
+  const run = new HostsRun(world, tracedGroup ?? SHARED_GROUP, backup);
   process.on('unhandledRejection', fail);
   await run.run().catch(fail);
   await nextTurn();
@@ -90,42 +97,52 @@ class HostsRun {
   readonly #workload: Workload;
   readonly #groupClients: GroupClients;
   readonly #tableClients: TableClients | null;
+  readonly #client: ClientProgram;
+  readonly #sharedClients: SharedClients;
+  readonly #actors: ActorClients | null;
+  readonly #promises: Promises;
 
   constructor(world: World<HostsPlan>, tracedGroup: string, restored: HostsBackup | null) {
     const { plan } = world;
     const hosts = this.#hosts;
     const owners = new ShardOwners(world, (id) => tableOf(hosts, id));
     const groups = new WatchedGroups({ world, hosts, tracedGroup, onGroup: (group) => owners.follow(group) });
-    const dependencies: HostDependencies = {
-      world,
-      hosts,
-      groups,
-      owners,
-      backup: restored?.check.backup ?? null,
-      cuts: new Cuts(plan.hosts.length),
-    };
+    const wires = new SimulatedWires(world);
+    const programs = plan.deploys && new Programs(world, groups);
+    const backup = restored?.check.files ?? [];
+    const dependencies: HostDependencies = { world, wires, hosts, groups, owners, programs, backup };
     for (const number of plan.hosts.keys()) hosts.push(new SimulatedHost(number, dependencies));
     const workload = new Workload(world, hosts);
+    const client = new ClientProgram(world, wires);
+    this.#client = client;
     this.#world = world;
     this.#groups = groups;
     this.#workload = workload;
     this.#faults = new HostFaults(dependencies);
     owners.onStep = () => this.#faults.onMigrationStep();
     this.#recovery = new Recovery(dependencies);
-    this.#operator = new Operator(dependencies, this.#recovery);
+    this.#operator = new Operator(dependencies, this.#recovery, client);
     this.#desired = new DesiredState(dependencies, this.#recovery, this.#operator);
     this.#groupClients = new GroupClients(workload);
     this.#tableClients = plan.table && new TableClients(workload, plan.table, owners);
-    this.backup = plan.restore
-      ? new HostsBackup(world, groups, this.#tableClients as TableClients)
-      : restored;
-    this.backup?.addClients(workload);
+    this.#sharedClients = new SharedClients(workload, client);
+    this.#actors = programs && new ActorClients(workload);
+    if (programs !== null) new DeployClients(workload, programs, client);
+    this.#promises = new Promises(dependencies);
+    workload.repeat(
+      'status',
+      MAX_STATUS_TICKS,
+      async ({ release }) => release.usesShared && this.#promises.checkStatus(client),
+    );
+    this.backup = plan.restore ? new HostsBackup(dependencies, this.#tableClients) : restored;
+    this.backup?.addClients(workload, programs);
   }
 
   async run(): Promise<void> {
     const { plan, timeline } = this.#world;
+    if (plan.isRestored) await this.backup?.continueRuns();
     for (const host of this.#hosts) {
-      host.start();
+      timeline.at(plan.startTicks[host.number] ?? 0, null, () => host.start());
       if (host.joinsLater && plan.joinTick !== null) timeline.at(plan.joinTick, null, () => host.admit());
     }
     this.#workload.start(plan.ticks);
@@ -134,7 +151,7 @@ class HostsRun {
     if (plan.outageTicks > 0) await this.#outage();
     await this.#finishLife();
     await this.#recover();
-    if (plan.life !== null || plan.awaitsRemoval) await this.#settle();
+    if (plan.table !== null && (plan.life !== null || plan.awaitsRemoval)) await this.#settle();
     await this.#failQuiescedLeader();
     await this.#recover();
     await this.#useAgain();
@@ -185,7 +202,7 @@ class HostsRun {
       this.#world.plan.life?.steps.filter((step) => step.kind === kind).length ?? 0;
     const lost = count('lose') - count('remove');
     if (problems.length !== lost || isSettled !== (lost === 0))
-      this.#world.fail('status', program.host.id, `With ${lost} lost hosts: ${JSON.stringify(outcome)}`);
+      this.#world.fail('status', program.id, `With ${lost} lost hosts: ${JSON.stringify(outcome)}`);
   }
 
   async #recover(): Promise<void> {
@@ -193,7 +210,8 @@ class HostsRun {
     const { workTicks } = this.#world.plan;
     this.#faults.heal();
     await this.#await('L1', LEADER_TICKS, () => recovery.missingLeader(null));
-    await this.#await('L2', workTicks, () => recovery.missingWork());
+    await this.#await('ready', workTicks, () => this.#promises.missingReadiness());
+    await this.#await('L2', workTicks, () => recovery.missingWork() ?? this.#sharedClients.missingProgress());
     await this.#await(
       'rest',
       workTicks + QUIESCE_TICKS,
@@ -218,16 +236,29 @@ class HostsRun {
   async #useAgain(): Promise<void> {
     const { groups, undisturbedTicks } = this.#world.plan;
     if (this.#world.failure !== null) return;
+    await this.#checkHealth();
     for (const program of this.#programs) program.isUndisturbed = true;
     this.#workload.start(undisturbedTicks);
     await this.#advance(undisturbedTicks);
     await this.#recover();
     const locked = groups.find(({ use }) => use === 'locks');
-    const program = this.#programs.find(({ host }) => host.id === locked?.members[0]);
+    const program = this.#programs.find(({ id }) => id === locked?.members[0]);
     if (locked === undefined || program === undefined) return;
     const problem = `A job in ${locked.name} fails to acquire or keep its lock although there is no fault.`;
     if (!(await this.#finish(this.#groupClients.keepLock(locked.name, program), problem)))
-      this.#world.fail('use', program.host.id, problem);
+      this.#world.fail('use', program.id, problem);
+  }
+
+  /** The actors finish, and `admin status` finds no fault where there is none. */
+  async #checkHealth(): Promise<void> {
+    const [program] = this.#programs;
+    if (program?.release.usesShared !== true) return;
+    if (this.#actors !== null) await this.#finish(this.#actors.finish(program), 'An actor does not finish.');
+    const { life, quotaBytes } = this.#world.plan;
+    if (quotaBytes !== null || life?.steps.some(({ kind }) => kind === 'lose')) return;
+    const problems = await this.#finish(this.#promises.checkStatus(this.#client), 'There is no status.');
+    if (problems?.length !== 0)
+      this.#world.fail('status', null, `Without a fault, it has ${JSON.stringify(problems)}.`);
   }
 
   /** Restarts all hosts gracefully. Each must then read the same data as before. */
@@ -243,7 +274,7 @@ class HostsRun {
     if (this.#world.failure !== null) return null;
     const reads = this.#programs.map(async (program) => {
       program.isUndisturbed = true;
-      await this.#groupClients.checkSharedMap(program);
+      await this.#sharedClients.checkMap(program);
       return Promise.all([this.#tableClients?.readAll(program), this.#groupClients.readMaps(program)]);
     });
     return await this.#finish(Promise.all(reads), 'The data cannot be read.');

@@ -1,13 +1,14 @@
-/** Applies `RestoreCheck` to every group of the hosts, and compares the restored table with its history. */
+/** Applies `RestoreCheck` to every group, and compares the restored table with its history. */
 
 import { SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
+import { openMachine } from '../../../../runtime/shared/machines/open-machine.ts';
 import { openTable } from '../../../../runtime/tables/table.ts';
+import type { Programs } from '../deploys/programs.ts';
 import { RestoreCheck } from '../restore-check.ts';
-import type { World } from '../world.ts';
 import { type HostProgram, TABLES } from './host-program.ts';
-import type { HostsPlan, TablePlan } from './hosts-plan.ts';
+import type { TablePlan } from './hosts-plan.ts';
+import type { HostDependencies } from './simulated-host.ts';
 import type { TableClients } from './table-clients.ts';
-import type { WatchedGroups } from './watched-groups.ts';
 import type { Workload } from './workload.ts';
 
 const MAX_THINK_TICKS = 1000;
@@ -15,30 +16,42 @@ const MAX_THINK_TICKS = 1000;
 export class HostsBackup {
   readonly check: RestoreCheck;
   /** These two are of the old cluster. */
-  readonly #world: World<HostsPlan>;
-  readonly #clients: TableClients;
+  readonly #old: HostDependencies;
+  readonly #clients: TableClients | null;
   readonly #names: readonly string[];
-  /** Null until a backup has begun. */
-  #scanRestored: ReturnType<TableClients['beginBackup']> | null = null;
+  /** Of the cluster that runs now. */
+  #programs: Programs | null = null;
+  /** Undefined until a backup of a table has begun. */
+  #scanRestored: ReturnType<TableClients['beginBackup']> | undefined;
 
-  constructor(world: World<HostsPlan>, groups: WatchedGroups, clients: TableClients) {
-    const logs = () => new Map([...groups.byName].map(([name, { watch }]) => [name, watch.committed]));
-    this.#world = world;
+  constructor(old: HostDependencies, clients: TableClients | null) {
+    const logs = () => new Map([...old.groups.byName].map(([name, { watch }]) => [name, watch.committed]));
+    this.#old = old;
     this.#clients = clients;
-    this.#names = [SHARED_GROUP, ...world.plan.groups.map(({ name }) => name)];
-    this.check = new RestoreCheck(world, logs, this.#names);
+    this.#names = [SHARED_GROUP, ...old.world.plan.groups.map(({ name }) => name)];
+    this.check = new RestoreCheck(old.world, logs, this.#names);
   }
 
   /** Called for the old cluster, and then for the new one. */
-  addClients(workload: Workload): void {
+  addClients(workload: Workload, programs: Programs | null): void {
     const { plan, timeline } = workload.world;
     this.check.world = workload.world;
+    this.#programs = programs;
     workload.repeat('restore', MAX_THINK_TICKS, async (program, random) => {
-      if (program.table === null) return;
+      if (plan.table !== null && program.table === null) return;
       if (timeline.tick >= (plan.restore?.backupTick ?? 0)) void this.#backUp(program);
       const node = program.nodes.get(random.pick(this.#names));
-      await program.call('use', async () => this.check.use(node ?? (await program.host.sharedNode())));
+      await program.call('use', async () => this.check.use(node ?? (await program.sharedNode())));
     });
+  }
+
+  /** Each replica of the new cluster must begin with the typed machine as the backup has it. */
+  async continueRuns(): Promise<void> {
+    if (this.#old.programs === null) return;
+    const head = await Reflect.get(openMachine(this.check.replay(SHARED_GROUP), 'app').state, 'head').get(
+      'run',
+    );
+    this.#programs?.check.continueFrom(this.#old.programs.check, head as string | undefined);
   }
 
   /** Without faults: completes the backup of the old cluster, or compares the new one with it. */
@@ -48,30 +61,30 @@ export class HostsBackup {
       programs.map((one) => (world.plan.isRestored ? this.#compare(one) : this.#backUp(one))),
     );
     if (this.check.backup === null) world.fail('backup', null, 'The files of all hosts lack a group.');
-    if (!world.plan.isRestored) return;
-    const { id, seen } = this.#world.failure ?? { id: 'restored table', seen: this.#clients.refute() };
+    if (!world.plan.isRestored || this.#clients === null) return;
+    const { id, seen } = this.#old.world.failure ?? { id: 'restored table', seen: this.#clients.refute() };
     if (seen !== null) world.fail(id, null, seen);
     const [program] = programs;
     await program?.call('write', async () => (await this.#openOldTable(program)).set('new', 'value'));
   }
 
   #backUp(program: HostProgram): Promise<unknown> {
-    this.#scanRestored ??= this.#clients.beginBackup();
+    this.#scanRestored ??= this.#clients?.beginBackup();
     return program.call('back up', async () => {
-      await program.host.sharedNode();
-      await this.check.backUp(program.host, program.life);
+      await program.sharedNode();
+      await this.check.backUp(program.member);
     });
   }
 
   async #compare(program: HostProgram): Promise<void> {
     await program.call('compare', async () => {
-      for (const [name, node] of program.host.openNodes)
+      for (const [name, node] of program.openNodes)
         if (this.#names.includes(name)) await this.check.compare(node, this.check.replay(name));
       await this.#scanRestored?.(program, await this.#openOldTable(program));
     });
   }
 
   #openOldTable({ host }: HostProgram) {
-    return openTable<string>(host, TABLES.old, (this.#world.plan.table as TablePlan).options);
+    return openTable<string>(host, TABLES.old, (this.#old.world.plan.table as TablePlan).options);
   }
 }

@@ -6,16 +6,26 @@
 import type { BatchLimits, CompactionLimits, FlowLimits } from '../../../../generated/vocabulary.ts';
 import type { TableOptions } from '../../../../runtime/tables/create-table.ts';
 import { SeededRandom } from '../../../lib/seeded-random.ts';
+import { type DeployPlan, drawDeploys } from '../deploys/deploy-plan.ts';
 import { partitionShapes } from '../faults.ts';
 import type { Cut } from '../partition.ts';
 import type { FaultRates, PlanLimits } from '../plan.ts';
 import type { BasicPlan } from '../world.ts';
-import { drawLife, hostCountOf, type LifePlan } from './life-plan.ts';
+import {
+  drawLife,
+  drawReleases,
+  drawReplacements,
+  hostCountOf,
+  type LifePlan,
+  type LifeStep,
+  type Release,
+} from './life-plan.ts';
 
 /**
  * `crash`: the operating system closes the process's connections. `powerLoss`: the other hosts get no signal.
  * `closedGroups`: the application closes its groups while the host keeps running. `damage`: a crash, after
- * which one replica of a shard is unreadable.
+ * which one replica of a shard is unreadable. `shutdown`: a graceful stop, often a long one. `cutFile`: a crash,
+ * after which a file of the log is too short. `noFiles`: the process is out of file descriptors.
  */
 const faultKinds = [
   'crash',
@@ -27,6 +37,12 @@ const faultKinds = [
   'stall',
   'closedGroups',
   'damage',
+  'shutdown',
+  'cutFile',
+  'fullDisk',
+  'noFiles',
+  'failingDisk',
+  'wrongTime',
 ] as const;
 
 /** `server` and `other` are indexes of hosts. Each kind of fault uses only some of the fields. */
@@ -35,7 +51,7 @@ export interface HostFault extends Cut {
   readonly number: number;
   readonly atTick: number;
   readonly kind: (typeof faultKinds)[number];
-  /** If true, the fault waits for one of the next steps of a migration, and hits the host that runs it. */
+  /** If true, the fault hits a leader: with a table, that of a migration, in one of its next steps. */
   readonly aimsAtHandover: boolean;
   /** The duration. For a crash, the time until the host starts again. */
   readonly ticks: number;
@@ -75,7 +91,19 @@ export interface HostsPlan extends BasicPlan {
   readonly hosts: readonly string[];
   /** The tick at which the last host joins the cluster; null if it is a founding member. */
   readonly joinTick: number | null;
-  /** The steps of an operator who replaces every founding host. Null in most seeds. */
+  /** The tick at which each founder is first started. Default: 0. */
+  readonly startTicks: readonly number[];
+  /** The clients wait until this tick. */
+  readonly firstCallTick: number;
+  /** The true Unix time at tick 0. */
+  readonly startUnixMs: number;
+  /** What the members run at first. */
+  readonly release: Release;
+  /** Null in a run without typed machines. */
+  readonly deploys: DeployPlan | null;
+  /** A small quota, more than half of which the clients fill. Null for the default. */
+  readonly quotaBytes: number | null;
+  /** The steps of an operator who deploys releases or replaces members. Null in some seeds. */
   readonly life: LifePlan | null;
   /** If it is short, hosts that are only paused or restarted count as lost, and then return. */
   readonly lostAfterMs: number;
@@ -95,8 +123,8 @@ export interface HostsPlan extends BasicPlan {
     readonly spareBytes: number;
     readonly recordBytes: number;
   };
-  /** True if a partition drops packets. Otherwise they are delivered when it heals, as with TCP. */
-  readonly cutsLosePackets: boolean;
+  /** The bandwidth of each connection until the faults are healed. */
+  readonly bytesPerTick: number;
   /** The network latency once the faults are healed. */
   readonly usualDelayTicks: number;
   readonly eagerTurns: boolean;
@@ -114,40 +142,36 @@ export interface HostsPlan extends BasicPlan {
   readonly faultAtRest: HostFault;
   /** True if the run continues until all retired shards are removed. */
   readonly awaitsRemoval: boolean;
-  /** As in Plan. */
+  /** Only with `--restore`: when the first backup is tried, and the run of the cluster that starts from it. */
   readonly restore?: { readonly backupTick: number; readonly plan: HostsPlan };
 }
 
+const MAX_DOWN_TICKS = 25_000;
+const faultsAtRest = ['crash', 'powerLoss', 'pause', 'partition', 'closedGroups'] as const;
+
 export function drawHostsPlan(seed: number, ticks: number, limits: PlanLimits): HostsPlan {
-  if (limits.restore === true) return withRestore(drawHostsPlan(seed, ticks, { ...limits, restore: false }));
+  if (limits.restore === true) return withRestore(seed, ticks, { ...limits, restore: false });
   const random = new SeededRandom(seed, 'hosts');
-  const hasTable = limits.hosts === 'tables';
-  const hasLife = hasTable && limits.servers === undefined && random.fork('has life').chance(0.3);
-  const life = hasLife ? drawLife(random.fork('life')) : null;
-  const drawnCount = random.between(3, 5);
-  const count = life === null ? (limits.servers ?? drawnCount) : hostCountOf(life);
-  const hosts = Array.from({ length: count }, (_, at) => `h${at + 1}`);
-  const joins = random.chance(0.3) && hasTable && !hasLife && hosts.length > 3;
-  const table = hasTable ? drawTable(random.fork('table'), limits) : null;
-  const schedule = drawSchedule(random.fork('schedule'), hosts.length, ticks).filter(
+  const cluster = drawCluster(random.fork('cluster'), ticks, limits);
+  const { hosts, table, life, deploys, quotaBytes } = cluster;
+  const { startTicks, turns } = drawFounding(random.fork('founding'), life?.founders ?? hosts.length, ticks);
+  const losesHosts = life?.steps.some(({ kind }) => kind === 'lose') === true;
+  const schedule = [...drawSchedule(random.fork('schedule'), hosts.length, ticks), ...turns]
+    .map((fault, number) => ({ ...fault, number }))
     // A damaged replica and a lost host together would be a majority.
-    ({ kind }) => !hasLife || kind !== 'damage',
-  );
+    .filter(({ kind }) => !losesHosts || kind !== 'damage');
   return {
     seed,
     ticks,
-    hosts,
+    ...cluster,
     onlyHarm: limits.onlyHarm ?? false,
-    joinTick: joins ? random.fork('join').below(ticks) : null,
-    life,
-    lostAfterMs: random.fork('lost').pick(hasLife ? [2000, 8000] : [2000, 300_000, 300_000]),
-    groups: hasLife
-      ? []
-      : drawGroups(random.fork('groups'), joins ? hosts.slice(0, -1) : hosts, hasTable ? 2 : 6),
-    table,
+    startTicks,
+    firstCallTick: random.chance(0.5) ? 0 : random.below(ticks / 2),
+    startUnixMs: Date.UTC(2027, 0, 1),
+    lostAfterMs: random.fork('lost').pick(losesHosts ? [2000, 8000] : [2000, 300_000, 300_000]),
     busyTicks: random.pick([3000, 6000, ticks]),
-    ...drawLimits(random.fork('limits'), table?.valueBytes ?? 0),
-    cutsLosePackets: random.chance(0.5),
+    ...drawLimits(random.fork('limits'), table?.valueBytes ?? 0, deploys),
+    bytesPerTick: random.pick([1250, 12_500, 125_000, 125_000]),
     usualDelayTicks: random.fork('delay').pick([1, 1, 30]),
     eagerTurns: random.chance(0.5),
     faultRates: drawFaultRates(random.fork('luck')),
@@ -157,21 +181,78 @@ export function drawHostsPlan(seed: number, ticks: number, limits: PlanLimits): 
     workTicks: 120_000,
     undisturbedTicks: Math.ceil(ticks / 10),
     faultAtRest: {
-      ...drawFault(random.fork('at rest'), hosts.length),
-      kind: random.pick(['crash', 'powerLoss', 'pause', 'partition', 'closedGroups'] as const),
+      ...drawFault(random.fork('at rest'), hosts.length, random.pick(faultsAtRest)),
       shape: random.pick(['isolate', 'deaf', 'mute'] as const),
     },
-    awaitsRemoval: random.chance(0.2) && hasTable,
+    awaitsRemoval: random.chance(0.2) && table !== null && quotaBytes === null,
   };
 }
 
-/** Adds the run of a new cluster with other hosts, limits and faults. */
-export function withRestore(old: HostsPlan): HostsPlan {
-  const random = new SeededRandom(old.seed, 'restore');
-  const next = drawHostsPlan(random.below(2 ** 30), old.ticks, {
-    hosts: 'tables',
-    servers: random.between(3, 5),
-  });
+/** What the operator does in a run. */
+type Theme = 'replacements' | 'releases' | 'small quota' | 'none';
+
+/** The members, what they run, and what the operator does with them. */
+function drawCluster(random: SeededRandom, ticks: number, limits: PlanLimits) {
+  const drawn = random.pick<Theme>(['replacements', 'releases', 'small quota', 'none']);
+  const theme = limits.servers === undefined ? drawn : 'none';
+  const cluster = limits.deploys ? drawTypedCluster(random, theme, limits) : drawHosts(random, theme, limits);
+  const { life, table } = cluster;
+  const hosts = Array.from({ length: hostCountOf(life) }, (_, at) => `h${at + 1}`);
+  const joins = random.chance(0.3) && table !== null && life.steps.length === 0 && hosts.length > 3;
+  const hasGroups = !limits.deploys && (table === null || theme !== 'replacements');
+  return {
+    ...cluster,
+    hosts,
+    life: life.steps.length === 0 ? null : life,
+    joinTick: joins ? random.below(ticks) : null,
+    quotaBytes: theme === 'small quota' && limits.hosts !== 'groups' ? 2 ** 20 : null,
+    groups: hasGroups ? drawGroups(random, joins ? hosts.slice(0, -1) : hosts, table === null ? 6 : 2) : [],
+  };
+}
+
+function drawHosts(random: SeededRandom, theme: Theme, limits: PlanLimits) {
+  const usesTable = limits.hosts === 'tables';
+  const last = { usesTable, usesShared: theme === 'replacements' || random.chance(0.5) };
+  const { release, steps } = theme === 'releases' ? drawReleases(random, last) : { release: last, steps: [] };
+  const founders = limits.servers ?? random.between(3, 5);
+  const life: LifePlan = theme === 'replacements' && usesTable ? drawLife(random) : { founders, steps };
+  const table = usesTable ? drawTable(random.fork('table'), limits) : null;
+  const smaller = theme === 'small quota' ? { valueBytes: 10 } : {};
+  return { release, life, deploys: null, table: table && { ...table, ...smaller } };
+}
+
+function drawTypedCluster(random: SeededRandom, theme: Theme, limits: PlanLimits) {
+  const deploys = drawDeploys(random.fork('deploys'));
+  const release = { usesTable: false, usesShared: true };
+  const founders = limits.servers ?? random.pick(deploys.isOnNodes ? [1, 3, 3, 3, 5] : [3, 5]);
+  const isReplaced = theme === 'replacements' && deploys.isOnNodes && deploys.loggedCalls === 0;
+  const deploy: LifeStep[] = theme === 'releases' ? [{ kind: 'deploy', release }] : [];
+  const life: LifePlan = { founders, steps: isReplaced ? drawReplacements(random, founders) : deploy };
+  return { release, life, deploys, table: null };
+}
+
+/** The founders start together, one after another, or in turns: each is stopped again after a while. */
+function drawFounding(random: SeededRandom, founders: number, ticks: number) {
+  const manner = random.pick(['together', 'together', 'late', 'in turns'] as const);
+  const gapTicks = manner === 'together' ? 0 : random.below(ticks / founders / 2);
+  const startTicks = random.sample(Array.from({ length: founders }, (_, at) => at * gapTicks));
+  const turns = startTicks.map((startTick, server) => ({
+    ...drawFault(random, founders, 'shutdown'),
+    server,
+    aimsAtHandover: false,
+    atTick: startTick + random.below(3 * gapTicks),
+  }));
+  return { startTicks, turns: turns.filter(() => manner === 'in turns' && random.chance(0.5)) };
+}
+
+/** Adds the run of a new cluster with other members, limits and faults. */
+function withRestore(seed: number, ticks: number, limits: PlanLimits): HostsPlan {
+  const drawn = drawHostsPlan(seed, ticks, limits);
+  // Both clusters log changes, so that a replay needs no program.
+  const deploys = drawn.deploys && { ...drawn.deploys, loggedCalls: 0 };
+  const old = { ...drawn, deploys, quotaBytes: null };
+  const random = new SeededRandom(seed, 'restore');
+  const next = drawHostsPlan(random.below(2 ** 30), ticks, { ...limits, servers: random.between(3, 5) });
   // A restore keeps the hosts of a group only if they all still exist.
   const groups = old.groups.map((group) =>
     group.members.every((id) => next.hosts.includes(id)) ? group : { ...group, members: next.hosts },
@@ -179,6 +260,9 @@ export function withRestore(old: HostsPlan): HostsPlan {
   const { table, groupLimits, logLimits } = old;
   const plan: HostsPlan = {
     ...next,
+    // A day later.
+    startUnixMs: old.startUnixMs + 86_400_000,
+    deploys,
     groups,
     table,
     groupLimits,
@@ -190,7 +274,11 @@ export function withRestore(old: HostsPlan): HostsPlan {
 }
 
 /** Most limits are close to the size of a value, so that one or a few values exceed them. */
-function drawLimits(random: SeededRandom, valueBytes: number): Pick<HostsPlan, 'groupLimits' | 'logLimits'> {
+function drawLimits(
+  random: SeededRandom,
+  valueBytes: number,
+  deploys: DeployPlan | null,
+): Pick<HostsPlan, 'groupLimits' | 'logLimits'> {
   const near = (min: number, factors: readonly number[]) => Math.max(min, valueBytes) * random.pick(factors);
   return {
     groupLimits: {
@@ -198,10 +286,14 @@ function drawLimits(random: SeededRandom, valueBytes: number): Pick<HostsPlan, '
         maxEntries: random.pick([20, 100, 1_000_000]),
         maxBytes: near(4096, [4, 32, 2 ** 16]),
         keptEntries: random.pick([0, 5, 50]),
-        pieceBytes: Math.min(2 ** 20, near(4096, [1, 64])),
+        pieceBytes: Math.min(2 ** 20, near(deploys?.leastPieceBytes ?? 4096, [1, 64])),
       },
       batchLimits: { maxBatchBytes: Math.min(2 ** 24, near(512, [1, 4, 512])) },
-      flowLimits: { maxInFlightBytes: near(4096, [4, 2048]) },
+      flowLimits: {
+        maxInFlightBytes: near(4096, [4, 2048]),
+        // The leader then refuses changes that it has computed.
+        ...(deploys && random.chance(0.3) && { maxUncommittedBytes: random.pick([200, 2000]) }),
+      },
     },
     logLimits: {
       segmentBytes: random.pick([2 ** 15, 2 ** 17, 2 ** 19]),
@@ -262,16 +354,19 @@ function drawFaultRates(random: SeededRandom): FaultRates {
 }
 
 /**
- * Each kind of fault is disabled in 40 % of the seeds, and `damage` in 80 %. Only one host is ever damaged,
+ * Each kind of fault is disabled in 60 % of the seeds, and `damage` in 80 %. Only one host is ever damaged,
  * so every shard keeps a majority.
  */
 function drawSchedule(random: SeededRandom, hosts: number, ticks: number): readonly HostFault[] {
-  const kinds = faultKinds.filter((kind) => random.chance(kind === 'damage' ? 0.2 : 0.6));
-  const maxGapTicks = random.pick([1500, 4000, 10_000]);
+  const kinds = faultKinds.filter((kind) => random.chance(kind === 'damage' ? 0.2 : 0.4));
+  const maxGapTicks = Math.min(ticks / 2, random.pick([500, 1500, 1500, 4500, 9000]));
+  // Long faults overlap, and a cluster that is down all the time does little that could go wrong.
+  const maxTicks = random.pick([maxGapTicks / 2, maxGapTicks, MAX_DOWN_TICKS]);
   const damaged = { server: random.below(hosts), aimsAtHandover: false };
   const faults: HostFault[] = [];
   for (let atTick = random.below(maxGapTicks); atTick < ticks && kinds.length > 0; ) {
-    const fault = { ...drawFault(random, hosts), number: faults.length, atTick, kind: random.pick(kinds) };
+    const drawn = drawFault(random, hosts, random.pick(kinds));
+    const fault = { ...drawn, atTick, ticks: Math.ceil(drawn.ticks % maxTicks) };
     faults.push(fault.kind === 'damage' ? { ...fault, ...damaged } : fault);
     atTick += random.between(1, maxGapTicks);
   }
@@ -279,16 +374,17 @@ function drawSchedule(random: SeededRandom, hosts: number, ticks: number): reado
 }
 
 /** The durations straddle the election timeout, and the timeout that closes a silent connection. */
-function drawFault(random: SeededRandom, hosts: number): HostFault {
+function drawFault(random: SeededRandom, hosts: number, kind: HostFault['kind']): HostFault {
   const server = random.below(hosts);
+  const longest = kind === 'shutdown' || kind === 'fullDisk' ? MAX_DOWN_TICKS : 1500;
   return {
     number: 0,
     atTick: 0,
-    kind: 'crash',
+    kind,
     server,
     other: (server + random.between(1, hosts - 1)) % hosts,
     aimsAtHandover: random.chance(0.5),
-    ticks: random.between(1, random.pick([300, 1500, 1500, 9000])),
+    ticks: random.between(1, random.pick([300, 1500, longest, Math.max(longest, 9000)])),
     effects: random.below(8),
     shape: random.pick(partitionShapes),
     sides: random.below(2 ** hosts),

@@ -84,9 +84,11 @@ export class Recovery {
 
   /** All groups are quiesced, except those in which a job is waiting for leadership. */
   missingQuiescence(): string | null {
-    const { hosts } = this.#dependencies;
+    const { hosts, world } = this.#dependencies;
+    // Nodes do not quiesce, and the workers of actors poll.
+    if (world.plan.deploys !== null) return null;
     for (const { name, replicas } of this.usedGroups) {
-      if (hosts.some(({ program }) => program?.host.openNodes.get(name)?.hasLeaderJobs)) continue;
+      if (hosts.some(({ program }) => program?.openNodes.get(name)?.hasLeaderJobs)) continue;
       const awake = hosts.find(
         ({ number, program }) => replicas[number]?.running && !program?.host.isResting(name),
       );
@@ -105,7 +107,7 @@ export class Recovery {
       if (owners.hasStrayRows(name)) return `${name} has rows outside its key range.`;
       if (owners.isHeld(name)) continue;
       for (const { id, program } of hosts) {
-        const bytes = program?.host.openNodes.get(name)?.sharedStore.bytes ?? 0;
+        const bytes = program?.openNodes.get(name)?.sharedStore.bytes ?? 0;
         if (bytes > liveBytes + Math.max(liveBytes, historyBytes) + SPARE_BYTES)
           return `${name} takes ${bytes} bytes on ${id}, for rows of ${liveBytes} bytes.`;
       }

@@ -2,13 +2,15 @@
 
 import {
   bootServerState,
+  type LogEntry,
   type NodeId,
   type ServerState,
   simpleConfiguration,
 } from '../../../../generated/vocabulary.ts';
-import { generatedCore, type ServerCore } from '../../../../runtime/raft/server-core.ts';
-import type { Storage } from '../../../../runtime/raft/storage/storage.ts';
+import type { RaftNodeOptions } from '../../../../runtime/raft/raft-node-options.ts';
+import { generatedCore } from '../../../../runtime/raft/server-core.ts';
 import type { ClusterTrace } from '../../../../runtime/raft/trace/cluster-trace.ts';
+import type { Transport } from '../../../../runtime/raft/transport/transport.ts';
 import type { ClusterWatch, WatchedServer } from '../cluster-watch.ts';
 import type { Life } from '../life.ts';
 import { observedCore } from '../observed-core.ts';
@@ -29,6 +31,8 @@ interface ReplicaDependencies {
   /** Null if this group is not traced. */
   readonly trace: ClusterTrace | null;
   readonly onStep: () => void;
+  /** Returns the object that stands for this entry in all replicas. */
+  readonly original: (entry: LogEntry) => LogEntry;
 }
 
 /** Placeholders: no check reads the limits of a server that is down. */
@@ -66,27 +70,47 @@ export class Replica implements WatchedServer {
     return this.#incarnation !== null && this.role !== 'booting';
   }
 
-  /** Called when the group is opened. Returns the storage, wrapped with checks. */
-  open(storage: Storage, life: Life): Storage {
+  /** Called when the group is opened. Returns the options, with checks around the core and what it uses. */
+  watch(options: RaftNodeOptions, life: Life): RaftNodeOptions {
+    const { trace, watch, onStep } = this.#dependencies;
     if (life.isAlive) {
-      this.#incarnation = storage;
+      this.#incarnation = options;
       this.role = 'booting';
     }
-    return this.disk.watch(storage, life);
-  }
-
-  /** The Raft core for the next incarnation. */
-  core(): ServerCore {
-    const { trace, watch, onStep } = this.#dependencies;
-    let incarnation: object | null = null;
-    const isAlive = () => {
-      incarnation ??= this.#incarnation;
-      return incarnation !== null && incarnation === this.#incarnation;
+    const isAlive = () => this.#incarnation === options;
+    const end = () => isAlive() && this.end();
+    return {
+      ...options,
+      storage: this.disk.watch(options.storage, life, end),
+      transport: this.#watched(options.transport, isAlive),
+      core: observedCore({ watch, server: this, isAlive, onStep }, trace?.coreOf() ?? generatedCore),
     };
-    return observedCore({ watch, server: this, isAlive, onStep }, trace?.coreOf() ?? generatedCore);
   }
 
-  /** Called when the group is closed, or its host has crashed. */
+  #watched(transport: Transport, isAlive: () => boolean): Transport {
+    const { watch, original } = this.#dependencies;
+    return {
+      start: (events) =>
+        transport.start({
+          ...events,
+          onMessage: (message) =>
+            events.onMessage(
+              'entries' in message ? { ...message, entries: message.entries.map(original) } : message,
+            ),
+        }),
+      send: (to, message) => {
+        if ('entries' in message) message.entries.forEach(original);
+        if (isAlive()) watch.onSend(this, to, message);
+        transport.send(to, message);
+      },
+      setPeers: (peers) => transport.setPeers(peers),
+      flush: () => transport.flush(),
+      isReachable: (peer) => transport.isReachable(peer),
+      stop: () => transport.stop(),
+    };
+  }
+
+  /** Called when the group has stopped, or its host has crashed. */
   end(): void {
     if (this.#incarnation === null) return;
     const { watch, trace } = this.#dependencies;

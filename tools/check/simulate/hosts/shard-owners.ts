@@ -65,7 +65,7 @@ export class ShardOwners {
     });
     const read = (query: Uint8Array) => decodeResult(machine.localStore.query(query));
     this.#readers.set(group.name, read);
-    this.#tables.set(group.name, this.#tableOf(Number(group.name.slice(SHARD_GROUP_PREFIX.length))));
+    this.#tableWith(group.name);
     let stepRevision = 0;
     group.onCommit = ({ kind, command }) => {
       if (kind !== 'command' || command.length === 0) return;
@@ -106,11 +106,19 @@ export class ShardOwners {
     this.#world.fail('removal', id, `${name} is deleted although it owns a key range.`);
   }
 
+  /** Undefined while only hosts that are still opening know the shard, as in a restore. */
+  #tableWith(name: string): string | undefined {
+    const table = this.#tables.get(name) ?? this.#tableOf(Number(name.slice(SHARD_GROUP_PREFIX.length)));
+    this.#tables.set(name, table);
+    return table;
+  }
+
   #setRange(name: string, keyRange: ShardRange | null): void {
     this.#ranges.delete(name);
     if (keyRange === null) return;
     for (const [other, owned] of this.#ranges) {
-      if (this.#tables.get(other) !== this.#tables.get(name)) continue;
+      const table = this.#tableWith(name);
+      if (table === undefined || table !== this.#tableWith(other)) continue;
       const shared = [owned.start, keyRange.start].find(
         (at) => includes(owned, at) && includes(keyRange, at),
       );

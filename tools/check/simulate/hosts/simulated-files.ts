@@ -1,15 +1,17 @@
-/**
- * The file system as one process of a host sees it. Syncs take time, and a power loss drops unsynced data.
- */
+/** The files of a machine. Syncs take time, calls can fail, and a power loss drops unsynced data. */
 
-import { basename, dirname } from 'node:path';
+import { dirname } from 'node:path';
+import type { BackupFiles } from '../../../../runtime/node/environment.ts';
 import { SECTOR_BYTES } from '../../../../runtime/node/storage/sectors.ts';
+import { failure, type MemoryFile, MemoryFiles } from '../../../../runtime/node/testing/memory-files.ts';
 import type { SeededRandom } from '../../../lib/seeded-random.ts';
-import { type MemoryFile, MemoryFileSystem } from '../../fuzz/memory-file-system.ts';
 import type { Life } from '../life.ts';
 import type { BasicPlan, World } from '../world.ts';
 
-export const DATA_DIRECTORY = '/simulated/data';
+export const DATA_DIRECTORY = '/data';
+
+/** ENOSPC: nothing can be created or grow. EMFILE: nothing can be opened. EIO: no file can be synced. */
+export type DiskError = 'ENOSPC' | 'EMFILE' | 'EIO';
 
 /** The writes to a file since its last sync. */
 interface Unsynced {
@@ -18,67 +20,94 @@ interface Unsynced {
   readonly replaced: { readonly position: number; readonly bytes: Buffer }[];
 }
 
-export class SimulatedFiles extends MemoryFileSystem {
+/** What outlasts a process: the disk with its faults, and the page cache. */
+export class SimulatedDrive {
   /** No sync completes before this tick. */
   stalledUntilTick = 0;
-  readonly #world: World<BasicPlan>;
-  readonly #life: Life;
-  readonly #random: SeededRandom;
-  readonly #unsynced: Map<MemoryFile, Unsynced>;
-  /** The directory entries as of each directory's last sync, by path. */
-  readonly #syncedNames: Map<string, MemoryFile>;
-  /**
-   * A copy of the directory entries from when the process died. `names` cannot be used, because the dead
-   * process's code runs on briefly and may still change it.
-   */
-  #lastNames: ReadonlyMap<string, MemoryFile> = new Map();
+  /** The errors that calls get at present. Faults overlap, so one may be listed twice. */
+  readonly errors: DiskError[] = [];
+  /** The tick at which a call last got each error. */
+  readonly thrownAtTick = new Map<DiskError, number>();
+  /** By path, as the last process has left them. */
+  names = new Map<string, MemoryFile>();
+  /** The directory entries as of each directory's last sync. */
+  readonly syncedNames = new Map<string, MemoryFile>();
+  readonly unsynced = new Map<MemoryFile, Unsynced>();
 
-  /** `before`: the files of the previous process, whose unsynced writes may still be in the page cache. */
-  constructor(world: World<BasicPlan>, life: Life, random: SeededRandom, before: SimulatedFiles | null) {
-    super(DATA_DIRECTORY);
-    this.#world = world;
-    this.#life = life;
-    this.#random = random;
-    this.#unsynced = new Map(before === null ? [] : before.#unsynced);
-    this.#syncedNames = new Map(before === null ? [] : before.#syncedNames);
-    for (const [path, file] of before === null ? [] : before.#lastNames) this.names.set(path, file);
+  /** Adds a durable file. No process may run. */
+  put(path: string, bytes: Buffer): void {
+    for (const names of [this.names, this.syncedNames]) names.set(path, { bytes });
+  }
+}
+
+interface FilesDependencies {
+  readonly world: World<BasicPlan>;
+  readonly drive: SimulatedDrive;
+  readonly life: Life;
+  readonly random: SeededRandom;
+  readonly block: (ticks: number) => void;
+}
+
+/** Each process has its own, because its code runs on briefly after a crash, and may still change names. */
+export class SimulatedFiles extends MemoryFiles {
+  readonly #dependencies: FilesDependencies;
+  readonly #drive: SimulatedDrive;
+  readonly #life: Life;
+
+  constructor(dependencies: FilesDependencies) {
+    super();
+    this.#dependencies = dependencies;
+    this.#drive = dependencies.drive;
+    this.#life = dependencies.life;
+    for (const [path, file] of this.#drive.names) this.names.set(path, file);
   }
 
   /** Called when the process ends. */
   end(hasPower: boolean): void {
-    // Drop the lock files: they name the simulator's own process, which is still alive.
-    const names = [...(hasPower ? this.names : this.#losePower())];
-    this.#lastNames = new Map(names.filter(([path]) => !isLock(path)));
-  }
-
-  /** Drops unsynced sectors and directory entries, at the plan's rate. Returns the surviving entries. */
-  #losePower(): ReadonlyMap<string, MemoryFile> {
-    const { lostWrites } = this.#world.plan.faultRates;
-    const drawLoss = () => ({ all: 1, none: 0, any: this.#random.pick([0, 0.02, 0.5, 1]) })[lostWrites];
-    const directories = new Set([...this.names.keys(), ...this.#syncedNames.keys()].map(dirname));
-    for (const directory of directories) if (!this.#random.chance(drawLoss())) this.#syncNames(directory);
-    for (const [path, file] of this.#syncedNames) {
-      if (path === DATA_DIRECTORY || this.#syncedNames.has(dirname(path))) this.#tear(file, drawLoss());
-      else this.#syncedNames.delete(path);
-    }
-    this.#unsynced.clear();
-    return this.#syncedNames;
+    this.#drive.names = new Map(hasPower ? this.names : this.#losePower());
   }
 
   /** As with a file, a new directory is durable only after its parent is synced. */
-  override makeDirectory(path = DATA_DIRECTORY): void {
-    if (!this.names.has(path)) this.names.set(path, { bytes: Buffer.alloc(0) });
+  override makeDirectory(path: string): void {
+    if (path === dirname(path) || this.exists(path)) return;
+    this.#mayFail('ENOSPC', path);
+    this.makeDirectory(dirname(path));
+    super.makeDirectory(path);
+  }
+
+  removeDirectory(path: string): void {
+    for (const each of [...this.pathsBelow(path), path]) this.names.delete(each);
+  }
+
+  override list(directory: string): string[] {
+    this.#mayFail('EMFILE', directory);
+    this.named(directory);
+    return super.list(directory);
+  }
+
+  override readAll(path: string): Buffer {
+    this.#mayFail('EMFILE', path);
+    return super.readAll(path);
+  }
+
+  override open(path: string, mode: 'create' | 'existing'): number {
+    this.#mayFail('EMFILE', path);
+    if (mode === 'create' && !this.exists(path)) this.#mayFail('ENOSPC', path);
+    return super.open(path, mode);
   }
 
   override writeSync(descriptor: number, bytes: Buffer, position: number): number {
     if (!this.#life.survives()) return bytes.length;
     const file = this.fileAt(descriptor);
-    const unsynced = this.#unsynced.get(file) ?? { syncedBytes: file.bytes.length, replaced: [] };
     const end = position + bytes.length;
-    if (end > file.bytes.length) file.bytes = extended(file.bytes, end);
-    unsynced.replaced.push({ position, bytes: Buffer.from(file.bytes.subarray(position, end)) });
-    this.#unsynced.set(file, unsynced);
-    return bytes.copy(file.bytes, position);
+    if (end > file.bytes.length) this.#mayFail('ENOSPC', 'write');
+    const unsynced = this.#drive.unsynced.get(file) ?? { syncedBytes: file.bytes.length, replaced: [] };
+    unsynced.replaced.push({
+      position,
+      bytes: Buffer.concat([file.bytes.subarray(position, end)], bytes.length),
+    });
+    this.#drive.unsynced.set(file, unsynced);
+    return super.writeSync(descriptor, bytes, position);
   }
 
   override truncate(path: string, byteLength: number): void {
@@ -86,68 +115,123 @@ export class SimulatedFiles extends MemoryFileSystem {
   }
 
   override flushSync(descriptor: number): void {
-    if (this.#life.survives()) this.#unsynced.delete(this.fileAt(descriptor));
+    this.#now(() => this.#syncFile(descriptor));
   }
 
   override flush(descriptor: number): Promise<void> {
-    return this.#later(() => this.flushSync(descriptor));
+    return this.#later(() => this.#syncFile(descriptor));
   }
 
   override flushDirectorySync(directory: string): void {
-    if (this.#life.survives()) this.#syncNames(directory);
+    this.#mayFail('EMFILE', directory);
+    this.#now(() => this.#syncNames(directory));
   }
 
-  override flushDirectory(directory: string): Promise<void> {
-    return this.#later(() => this.flushDirectorySync(directory));
+  override async flushDirectory(directory: string): Promise<void> {
+    this.#mayFail('EMFILE', directory);
+    await this.#later(() => this.#syncNames(directory));
   }
 
-  /**
-   * Runs `sync` after the disk's latency. The promise never settles if the host crashes, which it may do
-   * before the sync, or after the sync but before it is acknowledged.
-   */
-  #later(sync: () => void): Promise<void> {
-    const { plan, healed, timeline } = this.#world;
-    const stalledTicks = Math.max(0, this.stalledUntilTick - timeline.tick);
-    const ticks = stalledTicks + (healed ? 0 : this.#random.between(0, plan.faultRates.mostWriteTicks));
-    return new Promise((resolve) =>
-      timeline.after(ticks, this.#life, () => {
-        sync();
-        if (this.#life.survives()) resolve();
-      }),
+  #mayFail(code: DiskError, subject: string): void {
+    if (!this.#life.isAlive || !this.#drive.errors.includes(code)) return;
+    this.#drive.thrownAtTick.set(code, this.#dependencies.world.timeline.tick);
+    throw failure(code, subject);
+  }
+
+  #now(sync: () => void): void {
+    if (!this.#life.survives()) return;
+    sync();
+    this.#dependencies.block(this.#latency());
+  }
+
+  /** Never settles if the process crashes, which it may do before the sync, or before it learns of it. */
+  async #later(sync: () => void): Promise<void> {
+    await this.#dependencies.world.timeline.sleep(this.#latency(), this.#life);
+    if (this.#life.survives()) sync();
+    if (!this.#life.survives()) await new Promise(() => undefined);
+  }
+
+  #latency(): number {
+    const { world, random } = this.#dependencies;
+    const nowTick = Math.max(world.timeline.tick, this.#life.busyUntilTick);
+    const usual = world.healed ? 0 : random.between(0, world.plan.faultRates.mostWriteTicks);
+    return Math.max(0, this.#drive.stalledUntilTick - nowTick) + usual;
+  }
+
+  #syncFile(descriptor: number): void {
+    this.#mayFail('EIO', 'fdatasync');
+    this.#drive.unsynced.delete(this.fileAt(descriptor));
+  }
+
+  /** A directory that was renamed keeps what was durable in it. */
+  #syncNames(directory: string): void {
+    const { syncedNames } = this.#drive;
+    const durable = new Set(syncedNames.values());
+    const isInside = (path: string) => dirname(path) === directory;
+    for (const path of syncedNames.keys()) if (isInside(path)) syncedNames.delete(path);
+    for (const [path, file] of this.names)
+      if (isInside(path) || (durable.has(file) && isInside(dirname(path)) && this.#wasMoved(path, file)))
+        syncedNames.set(path, file);
+  }
+
+  #wasMoved(path: string, file: MemoryFile): boolean {
+    return [...this.#drive.syncedNames].every(
+      ([old, each]) => each !== file || dirname(old) !== dirname(path),
     );
   }
 
-  #syncNames(directory: string): void {
-    const isInside = (path: string) =>
-      path.lastIndexOf('/') === directory.length && path.startsWith(directory);
-    for (const path of this.#syncedNames.keys()) if (isInside(path)) this.#syncedNames.delete(path);
-    for (const [path, file] of this.names)
-      if (isInside(path) && !isLock(path)) this.#syncedNames.set(path, file);
+  /** Drops unsynced sectors and directory entries, at the plan's rate. Returns the surviving entries. */
+  #losePower(): ReadonlyMap<string, MemoryFile> {
+    const { world, random } = this.#dependencies;
+    const { syncedNames, unsynced } = this.#drive;
+    const { lostWrites } = world.plan.faultRates;
+    const drawLoss = () => ({ all: 1, none: 0, any: random.pick([0, 0.02, 0.5, 1]) })[lostWrites];
+    const directories = new Set([...this.names.keys(), ...syncedNames.keys()].map(dirname));
+    for (const directory of directories) if (!random.chance(drawLoss())) this.#syncNames(directory);
+    for (const path of [...syncedNames.keys()].sort()) {
+      if (dirname(path) !== '/' && !syncedNames.has(dirname(path))) syncedNames.delete(path);
+      else this.#tear(syncedNames.get(path) as MemoryFile, drawLoss());
+    }
+    unsynced.clear();
+    return syncedNames;
   }
 
-  /** Undoes each unsynced sector with the probability `loss`. */
+  /** Undoes each write to a sector with the probability `loss`. A sector that survives has all earlier ones. */
   #tear(file: MemoryFile, loss: number): void {
-    const { syncedBytes = file.bytes.length, replaced = [] } = this.#unsynced.get(file) ?? {};
+    const { syncedBytes = file.bytes.length, replaced = [] } = this.#drive.unsynced.get(file) ?? {};
+    const survivors = new Set<number>();
     for (const { position, bytes } of replaced.toReversed())
-      for (let at = 0; at < bytes.length; at += SECTOR_BYTES)
-        if (this.#random.chance(loss))
-          bytes.copy(file.bytes.subarray(position + at), 0, at, at + SECTOR_BYTES);
+      for (let at = 0; at < bytes.length; at += SECTOR_BYTES) {
+        const sector = Math.floor((position + at) / SECTOR_BYTES);
+        if (survivors.has(sector) || !this.#dependencies.random.chance(loss)) survivors.add(sector);
+        else bytes.copy(file.bytes.subarray(position + at), 0, at, at + SECTOR_BYTES);
+      }
     if (loss === 1) file.bytes = Buffer.from(file.bytes.subarray(0, syncedBytes));
   }
 }
 
-function isLock(path: string): boolean {
-  return /^(lock|claim)-/.test(basename(path));
-}
-
-/** The backing buffer of each file that has grown. It is zero beyond the end of the file. */
-const spareRoom = new WeakMap<Buffer, Buffer>();
-
-/** Appends zeros. The capacity doubles, so that a large file is not copied on every write. */
-function extended(bytes: Buffer, byteLength: number): Buffer {
-  const known = spareRoom.get(bytes) ?? bytes;
-  const room = known.length >= byteLength ? known : Buffer.concat([bytes], byteLength + bytes.length);
-  const longer = room.subarray(0, byteLength);
-  spareRoom.set(longer, room);
-  return longer;
+export function backupFilesOn(files: SimulatedFiles): BackupFiles {
+  return {
+    async open(path, flags) {
+      const file = files.open(path, flags === 'r' ? 'existing' : 'create');
+      return {
+        stat: async () => ({ size: files.sizeOf(file) }),
+        read: async (bytes, at, length, offset) => ({
+          bytesRead: files.readSync(file, bytes.subarray(at, at + length), offset),
+        }),
+        // The process does other work between any two writes.
+        write: async (bytes, at, length, offset) => {
+          await files.flush(file);
+          return {
+            bytesWritten: files.writeSync(file, Buffer.from(bytes.subarray(at, at + length)), offset),
+          };
+        },
+        truncate: async (byteLength = 0) => files.truncate(path, byteLength),
+        datasync: () => files.flush(file),
+        close: async () => files.close(file),
+      };
+    },
+    rename: async (from, to) => files.rename(from, to),
+    rm: async (path) => files.removeDirectory(path),
+  };
 }

@@ -1,83 +1,91 @@
-/** One machine: its files, a clock, and a new RaftHost after each crash. */
+/**
+ * The machine of one member. Each start calls the real `openHost` or `openNode`, and a supervisor restarts a
+ * process that gives up.
+ */
 
-import { createPeerCodec } from '../../../../generated/messages/peer-codec.ts';
 import type { NodeId } from '../../../../generated/vocabulary.ts';
-import { HostClock } from '../../../../runtime/groups/host-clock.ts';
 import type { HostStorage } from '../../../../runtime/groups/host-storage.ts';
-import { HostTransport } from '../../../../runtime/groups/host-transport.ts';
-import {
-  type OpenGroupOptions,
-  RaftHost,
-  type RaftHostDependencies,
-  SHARED_GROUP,
-} from '../../../../runtime/groups/raft-host.ts';
-import type { Backup } from '../../../../runtime/node/backup/backup-contents.ts';
-import { restoreGroups, restoreTables } from '../../../../runtime/node/backup/start-restored.ts';
-import type { DiskRegister } from '../../../../runtime/node/disks/disk-register.ts';
-import { labelOf } from '../../../../runtime/node/hosts/group-label.ts';
-import { HostFiles } from '../../../../runtime/node/hosts/host-files.ts';
-import { SharedLog } from '../../../../runtime/node/storage/shared-log/shared-log.ts';
-import { zlibChecksum } from '../../../../runtime/node/transport/zlib-checksum.ts';
-import { sealedEntryCodec } from '../../../../runtime/raft/storage/entry-codec.ts';
+import type { RaftHost } from '../../../../runtime/groups/raft-host.ts';
+import { restoreBackupIn } from '../../../../runtime/node/backup/restore-backup.ts';
+import type { Environment } from '../../../../runtime/node/environment.ts';
+import { openHostIn } from '../../../../runtime/node/hosts/open-host.ts';
+import { openNodeIn } from '../../../../runtime/node/open-node.ts';
+import type { TransportProblem } from '../../../../runtime/node/transport/transport-problem.ts';
+import type { RaftNodeOptions } from '../../../../runtime/raft/raft-node-options.ts';
+import { messageOf } from '../../../../runtime/raft/value-kinds.ts';
 import type { RaftNode } from '../../../../runtime/shared/raft-node.ts';
 import { HostRemovedError } from '../../../../runtime/tables/host-record.ts';
-import { followDirectoryMembers } from '../../../../runtime/tables/shared-members.ts';
-import { Life } from '../life.ts';
-import type { Cuts } from '../partition.ts';
-import { PausableProcess } from '../pausable-process.ts';
-import { newMember } from '../restore-check.ts';
-import { ClockFault, SimulatedClock } from '../simulated-clock.ts';
+import type { Programs } from '../deploys/programs.ts';
+import type { Life } from '../life.ts';
 import type { World } from '../world.ts';
+import type { Process } from './calling-program.ts';
+import { ADMIN_SECRET, PORTS } from './client-program.ts';
 import { HostProgram } from './host-program.ts';
 import type { HostsPlan } from './hosts-plan.ts';
+import type { Release } from './life-plan.ts';
 import type { Replica } from './replica.ts';
 import type { ShardOwners } from './shard-owners.ts';
-import { DATA_DIRECTORY, SimulatedFiles } from './simulated-files.ts';
-import { type LinkEnd, SimulatedLink } from './simulated-link.ts';
+import { DATA_DIRECTORY } from './simulated-files.ts';
+import { SimulatedMachine } from './simulated-machine.ts';
+import type { SimulatedWires } from './simulated-wires.ts';
 import type { WatchedGroups } from './watched-groups.ts';
 
 /** The dependencies that all hosts of a run share. */
 export interface HostDependencies {
   readonly world: World<HostsPlan>;
-  readonly cuts: Cuts;
+  readonly wires: SimulatedWires;
   readonly hosts: readonly SimulatedHost[];
   readonly groups: WatchedGroups;
   readonly owners: ShardOwners;
-  /** The backup from which all hosts start, or null. */
-  readonly backup: Backup | null;
+  /** Null in a run without typed machines. */
+  readonly programs: Programs | null;
+  /** The files of the backup from which all founders start. Empty for a new cluster. */
+  readonly backup: readonly Buffer[];
 }
 
-/** The simulation does not check the identities of disks. */
-const noRegister = { close: async () => undefined } as DiskRegister;
+const RESTART_TICKS = 500;
+/** For this long, a member may blame a failure on a lack of file descriptors. */
+const EXCUSE_TICKS = 1000;
 
-export class SimulatedHost extends PausableProcess implements LinkEnd {
-  readonly number: number;
+/** The problems that faults explain. */
+const expectedProblems: readonly TransportProblem['kind'][] = [
+  ...['unreachablePeer', 'silentPeer', 'handshakeTimeout', 'clockSkew', 'slowStateMachine'],
+  ...['diskFull', 'diskHasRoom', 'damagedPart'],
+  // A member that dies before it has read a rejection learns the cluster version only from the next one.
+  'wrongVersion',
+] as TransportProblem['kind'][];
+
+const causesOf = (error: unknown): unknown[] =>
+  error instanceof Error ? [error, ...causesOf(error.cause)] : [];
+
+export class SimulatedHost extends SimulatedMachine {
   readonly id: NodeId;
-  readonly clockFault: ClockFault;
-  hasPower = true;
-  /** Null until the process has opened its log. */
-  link: SimulatedLink | null = null;
-  /** Null while the process is down. */
+  /** What the next start runs. */
+  release: Release;
+  /** Null until the process has opened its member. */
   program: HostProgram | null = null;
-  /** The files of the latest process. Null before the first start. */
-  files: SimulatedFiles | null = null;
+  /** True while a file is cut short. */
+  isCut = false;
+  /** The end of the latest pause that a fault has caused. */
+  heldUntilTick = 0;
+  /** Set when it calls `onFailure` with a HostRemovedError. */
+  knowsRemoval = false;
   #groupNames: () => readonly string[] = () => [];
   readonly #dependencies: HostDependencies;
-  #lives = 0;
   /** The other `peers` of a host that has joined. */
   #seeds: readonly SimulatedHost[] | null = null;
   #hasLeft = false;
-  /** The backup in the data directory, until a start has used it. */
-  #staged: Backup | null;
+  /** The paths of the backup, until a restore into the data directory has succeeded. */
+  #backup: readonly string[];
 
   constructor(number: number, dependencies: HostDependencies) {
-    const { timeline, plan, random } = dependencies.world;
-    super(timeline);
-    this.number = number;
-    this.id = plan.hosts[number] as NodeId;
+    const { world, wires, backup } = dependencies;
+    super(number, world, wires);
+    this.id = world.plan.hosts[number] as NodeId;
+    this.release = world.plan.release;
     this.#dependencies = dependencies;
-    this.#staged = dependencies.backup;
-    this.clockFault = new ClockFault(1 + plan.faultRates.mostDrift * random.fork(this.id).pick([-1, 1]));
+    this.#backup = backup.map((_, at) => `/${at}.backup`);
+    for (const [at, path] of this.#backup.entries()) this.drive.put(path, backup[at] as Buffer);
   }
 
   /** The replicas for which this host has data. */
@@ -110,157 +118,124 @@ export class SimulatedHost extends PausableProcess implements LinkEnd {
     this.crash();
   }
 
+  /** Does nothing before the time at which the plan starts this founder. */
   start(): void {
-    const { world, cuts, hosts, groups } = this.#dependencies;
-    if (this.program !== null || !this.isPresent) return;
-    this.#lives += 1;
-    this.hasPower = true;
-    const life = new Life(this.#lives, this, () => this.crash());
-    const onSend = (label: number, ...sent: Parameters<SimulatedLink['send']>) =>
-      groups.onSend({ host: this.number, label }, ...sent);
-    const link = new SimulatedLink({ world, cuts, ends: hosts, onSend }, this, life);
-    const environment = this.#environmentOf(life, link);
-    const { log, storage } = this.#storageOf(life, environment.clock);
-    const onSharedNode = (node: RaftNode) => void followDirectoryMembers(host, node);
-    const host: RaftHost = new WatchedHost({ ...environment, storage, onSharedNode }, (name, options) =>
-      this.#watched(name, options, life),
-    );
-    this.program = new HostProgram(world, host, life, async () => {
-      await log.open().catch((cause: unknown) => {
-        if (life.isAlive) world.fail('storage', this.id, `A healthy disk fails to open. ${String(cause)}`);
-      });
-      const backup = this.#staged;
-      if (backup !== null) await restoreGroups(storage, backup, newMember(this.id, world.plan.hosts));
-      if (life.isAlive) this.link = link;
-      await host.connect();
-      if (backup !== null)
-        await restoreTables(host, backup, () => undefined).catch((cause: unknown) => {
-          if (life.isAlive) world.fail('restore', this.id, String(cause));
-        });
-      if (life.isAlive) this.#staged = null;
-      if (host.storedGroups.includes(SHARED_GROUP)) await host.sharedNode();
-    });
+    const { healed, timeline, plan } = this.#dependencies.world;
+    if (this.isPresent && (healed || timeline.tick >= (plan.startTicks[this.number] ?? 0))) this.switchOn();
   }
 
-  /** Closes the host gracefully, and then ends the process. */
-  async stop(): Promise<void> {
-    const { program } = this;
-    await program?.call('close', () => program.host.close());
-    this.crash();
+  /** Starts the process, even on a machine that has left. */
+  switchOn(): void {
+    if (this.life !== null) return;
+    const { world } = this.#dependencies;
+    const booted = this.boot();
+    const life = this.life as unknown as Life;
+    const process = { id: this.id, world, life, environment: { ...booted, probes: this.#probesOf(life) } };
+    const exit = (isStarting: boolean) => (cause: unknown) => this.#exit(life, cause, isStarting);
+    const { release } = this;
+    this.#open(process, exit(false)).then((member) => {
+      if (!life.isAlive) return;
+      this.program = new HostProgram(process, member, release, exit(true));
+      this.#dependencies.programs?.watch(this.program);
+    }, exit(true));
   }
 
-  /** Kills the process immediately, even between two effects of one step. */
-  crash(): void {
+  /** Closes the member gracefully, and then ends the process. */
+  async stop(handOver = false): Promise<void> {
+    const { program, life } = this;
+    if (program !== null) program.isClosing = true;
+    await program?.call('close', () => program.member.close({ handOver }));
+    if (this.life === life) this.crash();
+  }
+
+  override crash(): void {
     const { program } = this;
-    const { hosts, cuts, groups } = this.#dependencies;
-    if (program === null) return;
-    program.life.isAlive = false;
+    super.crash();
     this.program = null;
-    this.link = null;
-    this.dropBacklog();
-    this.files?.end(this.hasPower);
-    for (const replica of groups.replicasOn(this.number)) replica.end();
-    for (const { number, link } of hosts)
-      if (this.hasPower && cuts.isOpen(this.number, number)) link?.lose(this.id);
-    program.end();
+    for (const replica of this.#dependencies.groups.replicasOn(this.number)) replica.end();
+    program?.end();
   }
 
-  #environmentOf(life: Life, link: SimulatedLink): Omit<RaftHostDependencies, 'storage'> {
-    const { world, hosts } = this.#dependencies;
-    const stream = world.random.fork(`${this.id}/${life.number}`);
-    const backgroundClock = new SimulatedClock(world, life, this.clockFault, stream.fork('timers'));
+  /** Ends the process as if it had exited, so that the supervisor starts it again. */
+  crashAndRestart(): void {
+    this.crash();
+    this.#dependencies.world.timeline.after(RESTART_TICKS, null, () => this.start());
+  }
+
+  async #open({ world, life, environment }: Process, onFailure: (cause: unknown) => void) {
+    const { hosts, programs } = this.#dependencies;
+    const { deploys, lostAfterMs, quotaBytes } = world.plan;
+    const { usesShared } = this.release;
+    // A crash may come after the restore, but before its promise resolves.
+    if (this.#backup.length > 0 && !environment.files.exists(`${DATA_DIRECTORY}/restore`))
+      await restoreBackupIn(environment, this.#backup, DATA_DIRECTORY, { allowMissing: true });
+    if (life.isAlive) this.#backup = [];
     const known =
       this.#seeds === null ? hosts.filter(({ joinsLater }) => !joinsLater) : [...this.#seeds, this];
-    const peers = known.map(({ id }) => id);
-    const common = {
+    const options = {
       id: this.id,
-      clock: new HostClock(backgroundClock),
-      random: () => stream.fraction(),
-      onProblem: ({ kind, detail }: { readonly kind: string; readonly detail: string }) => {
-        if (kind !== 'damagedPart') world.fail('problem', this.id, detail);
-      },
-    };
-    const onReachable = () => undefined;
-    return {
-      ...common,
-      backgroundClock,
-      clusterId: 'simulated',
+      dataDir: DATA_DIRECTORY,
+      clusterToken: 'simulated',
+      peers: Object.fromEntries(known.map(({ id, address }) => [id, `${address}:${PORTS.peers}`])),
       joinExisting: this.joinsLater,
-      lostAfterMs: world.plan.lostAfterMs,
-      peers: Object.fromEntries(peers.map((id) => [id, `${id}:2380`])),
-      transport: new HostTransport({ ...common, peers, link, codec: link.labels, labelOf, onReachable }),
+      ...(quotaBytes !== null && { quotaBytes }),
+      ...(usesShared && {
+        clients: { listen: `${this.address}:${PORTS.clients}`, admin: { secrets: [ADMIN_SECRET] } },
+      }),
+      ...programs?.deploy(this, environment),
+      onFailure,
+      onProblem: ({ kind, detail }: TransportProblem) => {
+        if (life.isAlive && !expectedProblems.includes(kind)) world.fail('problem', this.id, detail);
+      },
     };
+    const opening: Promise<RaftNode | RaftHost> = deploys?.isOnNodes
+      ? openNodeIn(environment, options)
+      : openHostIn(environment, { ...options, lostAfterMs });
+    return await opening;
   }
 
-  /** Builds the storage as `openHost` does, but on simulated files. */
-  #storageOf(life: Life, { turnEnd: clock }: HostClock) {
-    const { world, groups, owners } = this.#dependencies;
-    const files = new SimulatedFiles(
-      world,
-      life,
-      world.random.fork(`files/${this.id}/${life.number}`),
-      this.files,
-    );
-    const identity = { clusterId: 'simulated', nodeId: this.id };
-    const location = { directory: DATA_DIRECTORY, files };
-    const codec = sealedEntryCodec(createPeerCodec(zlibChecksum));
-    // Synchronous writes are disabled, because the choice to use them depends on the real clock.
-    const log = new SharedLog({
-      ...identity,
-      ...location,
-      ...world.plan.logLimits,
-      codec,
-      clock,
-      synchronousBytes: 0,
+  #exit(life: Life, cause: unknown, isStarting: boolean): void {
+    if (!life.isAlive) return;
+    this.#checkFailure(cause, isStarting);
+    if (this.knowsRemoval) this.#hasLeft = true;
+    this.crashAndRestart();
+  }
+
+  /** A member may give up only if it cannot go on. A full disk keeps it from starting, but not from running. */
+  #checkFailure(cause: unknown, isStarting: boolean): void {
+    const { world } = this.#dependencies;
+    const has = (code: string) => causesOf(cause).some((each) => messageOf(each).includes(code));
+    const { thrownAtTick, stalledUntilTick } = this.drive;
+    const sinceTick = Math.max(thrownAtTick.get('EMFILE') ?? 0, stalledUntilTick, this.heldUntilTick);
+    const lacksFiles = has('EMFILE') && world.timeline.tick < sinceTick + EXCUSE_TICKS;
+    this.knowsRemoval ||= causesOf(cause).some((each) => each instanceof HostRemovedError);
+    if (this.knowsRemoval || this.isCut || has('EIO') || lacksFiles || (isStarting && has('ENOSPC'))) return;
+    const isDamaged = causesOf(cause).some((each) => (each as Error).name === 'DamagedStorageError');
+    world.fail(isDamaged && isStarting ? 'storage' : 'stopped', this.id, String(cause));
+  }
+
+  #probesOf(life: Life): NonNullable<Environment['probes']> {
+    const { groups, owners, world } = this.#dependencies;
+    const replicaOf = (name: string, voters: readonly string[]) =>
+      groups.named(name, voters).replicas[this.number] as Replica;
+    const hostStorage = (storage: HostStorage): HostStorage => {
+      this.#groupNames = () => storage.groupNames();
+      const remove = storage.remove.bind(storage);
+      return Object.assign(storage, {
+        remove: (name: string) => {
+          if (life.isAlive) owners.checkRemoval(replicaOf(name, []));
+          return remove(name);
+        },
+      });
+    };
+    const group = (name: string, options: RaftNodeOptions): RaftNodeOptions => ({
+      ...replicaOf(name, options.voters).watch(options, life),
+      ...world.plan.groupLimits,
+      onFailure: (error) => {
+        if (life.isAlive) this.#checkFailure(error, false);
+        options.onFailure?.(error);
+      },
     });
-    const hostFiles = new HostFiles({ ...location, identity, log }, noRegister);
-    // Only a restore opens the storage of a group that is not known yet.
-    const replicaOf = (name: string) => groups.named(name, []).replicas[this.number] as Replica;
-    const storage: HostStorage = {
-      groupNames: () => hostFiles.groupNames(),
-      initialVotersOf: (name) => hostFiles.initialVotersOf(name),
-      storageOf: (name, initialVoters, onClosed) => {
-        const end = () => {
-          if (life.isAlive) replicaOf(name).end();
-          onClosed();
-        };
-        return replicaOf(name).open(hostFiles.storageOf(name, initialVoters, end), life);
-      },
-      remove: (name) => {
-        if (life.isAlive) owners.checkRemoval(replicaOf(name));
-        return hostFiles.remove(name);
-      },
-      close: () => hostFiles.close(),
-    };
-    this.files = files;
-    this.#groupNames = storage.groupNames;
-    return { log, storage };
-  }
-
-  #watched(name: string, options: OpenGroupOptions, life: Life): OpenGroupOptions {
-    const { world, groups, hosts } = this.#dependencies;
-    const founders = hosts.filter(({ joinsLater }) => !joinsLater).map(({ id }) => id);
-    const replica = groups.named(name, options.members ?? founders).replicas[this.number] as Replica;
-    const onFailure = ({ message, cause }: Error) =>
-      life.isAlive &&
-      !(cause instanceof HostRemovedError) &&
-      world.fail('stopped', this.id, `${name}: ${message}`);
-    return { ...options, ...world.plan.groupLimits, onFailure, core: replica.core() };
-  }
-}
-
-type Adapt = (name: string, options: OpenGroupOptions) => OpenGroupOptions;
-
-/** Injects the simulation's options into every group, including those of tables. */
-class WatchedHost extends RaftHost {
-  readonly #adapt: Adapt;
-
-  constructor(environment: RaftHostDependencies, adapt: Adapt) {
-    super(environment);
-    this.#adapt = adapt;
-  }
-
-  override openOwnGroup(name: string, options: OpenGroupOptions = {}): Promise<RaftNode> {
-    return super.openOwnGroup(name, this.#adapt(name, options));
+    return { hostStorage, group };
   }
 }

@@ -27,7 +27,8 @@ import {
   tableLimits,
 } from '../../workload/table-store.ts';
 import { checkLinearizability } from '../history.ts';
-import type { CallOutcome, Fit, HostProgram } from './host-program.ts';
+import type { CallOutcome, Fit } from './calling-program.ts';
+import type { HostProgram } from './host-program.ts';
 import type { TablePlan } from './hosts-plan.ts';
 import type { ShardOwners } from './shard-owners.ts';
 import type { Workload } from './workload.ts';
@@ -198,7 +199,7 @@ export class TableClients {
       return isSorted ? entries : entries.sort(([one], [other]) => compareKeys(one, other));
     };
     return {
-      name: program.host.id,
+      name: program.id,
       read: (key) => program.call(`get ${key}`, () => readTable(table, key)).then(outcomeOf),
       scan: (range) => program.call('entries', () => scan(range)).then(outcomeOf),
       wasScanAtomic: () => this.#familyFitsPage || this.#owners.interruptions === interruptions,

@@ -1,7 +1,6 @@
 /** The groups of a run. Each is checked as a separate cluster, against all invariants after every step. */
 
-import type { LogEntry, NodeId, PeerMessage } from '../../../../generated/vocabulary.ts';
-import { labelOf } from '../../../../runtime/node/hosts/group-label.ts';
+import type { LogEntry } from '../../../../generated/vocabulary.ts';
 import { allBranches } from '../../../lib/chart/all-branches.ts';
 import { ClusterWatch } from '../cluster-watch.ts';
 import type { World } from '../world.ts';
@@ -23,7 +22,18 @@ export class WatchedGroup {
     this.name = name;
     this.watch = new ClusterWatch({ plan, timeline, fail });
     const trace = name === tracedGroup ? world.trace : null;
-    const dependencies = { world, name, watch: this.watch, trace, onStep: () => this.#reportCommits() };
+    const originals = new Map<string, LogEntry>();
+    // With decoded copies, the invariants would have to compare entries byte by byte at every step.
+    const original = (entry: LogEntry) => {
+      const id = `${entry.index}@${entry.term}`;
+      const known = originals.get(id) ?? entry;
+      if (known !== entry && Buffer.compare(known.command, entry.command) !== 0)
+        fail('codec', null, `Two entries ${id} differ.`);
+      originals.set(id, known);
+      return known;
+    };
+    const onStep = () => this.#reportCommits();
+    const dependencies = { world, name, watch: this.watch, trace, original, onStep };
     this.replicas = hosts.map(
       (host) => new Replica(host, voters.includes(host.id) ? voters : [], dependencies),
     );
@@ -47,7 +57,6 @@ export interface GroupsDependencies {
 
 export class WatchedGroups {
   readonly byName = new Map<string, WatchedGroup>();
-  readonly #byLabel = new Map<number, WatchedGroup>();
   readonly #dependencies: GroupsDependencies;
 
   constructor(dependencies: GroupsDependencies) {
@@ -60,7 +69,6 @@ export class WatchedGroups {
     if (known !== undefined) return known;
     const group = new WatchedGroup(name, voters, this.#dependencies);
     this.byName.set(name, group);
-    this.#byLabel.set(labelOf(name, []).group, group);
     this.#dependencies.onGroup(group);
     return group;
   }
@@ -68,11 +76,6 @@ export class WatchedGroups {
   /** The replicas of all groups on a host, including those for which it has no data. */
   replicasOn(host: number): readonly Replica[] {
     return [...this.byName.values()].map(({ replicas }) => replicas[host] as Replica);
-  }
-
-  onSend(sender: { readonly host: number; readonly label: number }, to: NodeId, message: PeerMessage) {
-    const group = this.#byLabel.get(sender.label);
-    group?.watch.onSend(group.replicas[sender.host] as Replica, to, message);
   }
 
   /** The statistics, summed over all groups. */

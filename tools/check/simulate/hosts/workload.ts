@@ -38,13 +38,19 @@ export class Workload {
     this.#clients.push((endTick) => this.#repeat(random, maxThinkTicks, endTick, act));
   }
 
+  /** Lets the present task of the program take so long. */
+  block(program: HostProgram, ticks: number): void {
+    this.#hosts.find((host) => host.program === program)?.block(ticks);
+  }
+
   /** Runs all clients for this many ticks. */
   start(ticks: number): void {
     for (const client of this.#clients) void client(this.world.timeline.tick + ticks);
   }
 
   async #repeat(random: SeededRandom, maxThinkTicks: number, endTick: number, act: Act): Promise<void> {
-    const { timeline } = this.world;
+    const { timeline, plan } = this.world;
+    await timeline.sleep(plan.firstCallTick - timeline.tick);
     for (;;) {
       await timeline.sleep(random.between(1, maxThinkTicks));
       if (timeline.tick >= endTick) return;

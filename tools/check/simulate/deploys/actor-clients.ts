@@ -1,0 +1,46 @@
+/** Starts durable actors with a timer and a promise. Every member works on them, and all must finish. */
+
+import { fromPromise, setup } from 'xstate';
+import { type Actors, openActorsIn } from '../../../../runtime/actors/actors.ts';
+import type { HostProgram } from '../hosts/host-program.ts';
+import type { Workload } from '../hosts/workload.ts';
+
+const MAX_THINK_TICKS = 1000;
+
+const errand = setup({ actors: { work: fromPromise(async () => undefined) } }).createMachine({
+  id: 'errand',
+  initial: 'waiting',
+  states: {
+    waiting: { after: { 200: 'working' } },
+    working: { invoke: { src: 'work', onDone: 'done' } },
+    done: { type: 'final' },
+  },
+});
+
+export class ActorClients {
+  readonly #opened = new WeakMap<HostProgram, Actors<typeof errand>>();
+  readonly #started: string[] = [];
+
+  constructor(workload: Workload) {
+    workload.repeat('actors', MAX_THINK_TICKS, async (program, random) => {
+      const id = `${random.next()}`;
+      const outcome = await program.call('start an actor', () => this.#actorsOn(program).start(id));
+      if (typeof outcome !== 'string') this.#started.push(id);
+    });
+  }
+
+  /** Resolves when all actors whose start was acknowledged have finished. */
+  finish(program: HostProgram): Promise<unknown> {
+    const finish = (id: string) => this.#actorsOn(program).waitFor(id, ({ status }) => status === 'done');
+    return program.call('wait for the actors', () => Promise.all(this.#started.map(finish)));
+  }
+
+  #actorsOn(program: HostProgram): Actors<typeof errand> {
+    const known = this.#opened.get(program);
+    if (known !== undefined) return known;
+    const actors = openActorsIn(program.environment, program.member, errand, {});
+    this.#opened.set(program, actors);
+    actors.work({ leaseMs: 2000, maxCrashes: 1000, onError: () => undefined });
+    return actors;
+  }
+}

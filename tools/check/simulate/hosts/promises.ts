@@ -1,0 +1,133 @@
+/**
+ * Checks, while faults go on, that members tell the truth about themselves. They notice a change only after
+ * a while, so a claim counts as false once it has been so for longer than any of their timeouts.
+ */
+
+import { RaftHost, SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
+import type { AdminStatus } from '../../../../runtime/node/admin/admin-status.ts';
+import { SHARD_GROUP_PREFIX, tablesOfHosts } from '../../../../runtime/tables/host-tables.ts';
+import { activeShards } from '../../../../runtime/tables/table-record.ts';
+import type { ClientProgram } from './client-program.ts';
+import type { HostProgram } from './host-program.ts';
+import type { HostDependencies, SimulatedHost } from './simulated-host.ts';
+
+const SAMPLE_TICKS = 100;
+/** A silent connection is given up after five or six seconds. */
+const GRACE_TICKS = 8000;
+/** The rest of a host's quota is for the history, and keeps a full host from flapping. */
+const LIVE_SHARE = 0.8;
+
+export class Promises {
+  readonly #dependencies: HostDependencies;
+  /** The statements that held in the last sample, with the tick since which they have. */
+  #sinceTicks = new Map<string, number>();
+
+  constructor(dependencies: HostDependencies) {
+    this.#dependencies = dependencies;
+    this.#sample();
+  }
+
+  /** Describes a member that is not ready, or returns null. */
+  missingReadiness(): string | null {
+    const host = this.#dependencies.hosts.find(({ isPresent, program }) => isPresent && !program?.isServing);
+    if (host === undefined) return null;
+    const { member } = host.program ?? {};
+    const why = member instanceof RaftHost ? member.healthProblems : (member?.healthProblem ?? 'not open');
+    return `${host.id} is not ready: ${JSON.stringify(why)}.`;
+  }
+
+  /** Runs `admin status`. It may report no problem only if every member was ready a moment ago. */
+  async checkStatus(client: ClientProgram): Promise<readonly string[] | null> {
+    const { world, hosts } = this.#dependencies;
+    const askedTick = world.timeline.tick;
+    const ask = () => client.admin<AdminStatus>({ command: 'status', atLeader: true });
+    const outcome = await client.call('admin status', ask);
+    if (typeof outcome === 'string') return null;
+    const { problems, members } = outcome.result;
+    const vouched = hosts.filter(
+      ({ id }) => problems.length === 0 && members.some((member) => member.id === id),
+    );
+    for (const { id, program } of vouched) {
+      const sinceTick = this.#sinceTicks.get(`${id} is not ready`) ?? askedTick;
+      if (sinceTick < askedTick - GRACE_TICKS && program?.member.isReady() !== true)
+        world.fail('status', id, `admin status reports no problem, although ${id} has long not been ready.`);
+    }
+    return problems;
+  }
+
+  #sample(): void {
+    const { world, hosts } = this.#dependencies;
+    const { tick } = world.timeline;
+    const before = this.#sinceTicks;
+    this.#sinceTicks = new Map();
+    const note = (statement: string) => {
+      this.#sinceTicks.set(statement, before.get(statement) ?? tick);
+      return tick - (before.get(statement) ?? tick);
+    };
+    for (const host of hosts) this.#sampleHost(host, note);
+    world.timeline.after(SAMPLE_TICKS, null, () => this.#sample());
+  }
+
+  /** `note` records that a statement holds, and returns for how long it has. */
+  #sampleHost(host: SimulatedHost, note: (statement: string) => number): void {
+    const { world } = this.#dependencies;
+    const { id, program, drive } = host;
+    const isReady = program?.member.isReady() === true;
+    if (host.isPresent && !isReady) note(`${id} is not ready`);
+    // A process that stands still cannot notice anything.
+    if (program === null || Math.max(host.heldUntilTick, drive.stalledUntilTick) > world.timeline.tick)
+      return;
+    for (const reason of isReady ? this.#reasonsNotToServe(host, program) : [])
+      if (note(`${id} ${reason}`) > GRACE_TICKS) world.fail('ready', id, `It is ready, although ${reason}.`);
+    const waste = drive.errors.length === 0 && this.#wastedQuota(program);
+    // Only the quota of tables depends on the reports of other hosts.
+    const graceTicks = world.plan.deploys === null ? 2 * GRACE_TICKS : SAMPLE_TICKS;
+    if (waste && note(`${id} wastes its quota`) > graceTicks) world.fail('space', id, waste);
+  }
+
+  #reasonsNotToServe(host: SimulatedHost, { records }: HostProgram): readonly string[] {
+    const { world, groups, hosts, wires } = this.#dependencies;
+    const replicas = groups.replicasOn(host.number);
+    const isSettled = (name: string) =>
+      replicas.some((replica) => replica.name === name && (replica.running || replica.disk.isDamaged));
+    const shards = [...records.values()]
+      .flatMap(activeShards)
+      .filter(({ members }) => members.includes(host.id));
+    const shardGroups = shards.map(({ id }) => `${SHARD_GROUP_PREFIX}${id}`);
+    const missing = shardGroups.filter((name) => !isSettled(name));
+    const served = [...shardGroups, ...world.plan.groups.map(({ name }) => name)];
+    const leaderless = replicas.filter(
+      ({ name, running, state }) => running && state.leaderId === null && served.includes(name),
+    );
+    const leaders = replicas.flatMap(({ running, state }) => (running ? [state.leaderId] : []));
+    const lost = hosts.filter(
+      (other) =>
+        leaders.includes(other.id) && !(other.life && wires.isOpen(other, host) && wires.isOpen(host, other)),
+    );
+    return [
+      ...missing.map((name) => `its replica of ${name} does not run`),
+      ...leaderless.map(({ name }) => `it knows no leader of ${name}`),
+      ...lost.map(({ id }) => `it cannot reach the leader ${id}`),
+    ];
+  }
+
+  /** Describes a store that is full although its live data would leave room. */
+  #wastedQuota({ host, openNodes, life }: HostProgram): string | false {
+    const { world, owners, programs } = this.#dependencies;
+    const { quotaBytes, deploys } = world.plan;
+    if (quotaBytes === null || programs?.cramped.has(life)) return false;
+    const shared = openNodes.get(SHARED_GROUP);
+    const shards = [...openNodes].filter(([name]) => name.startsWith(SHARD_GROUP_PREFIX));
+    // A scan holds the history that it needs.
+    const isFull = deploys
+      ? shared?.isStoreFull
+      : tablesOfHosts.get(host)?.space.isFull(host.id) && !shards.some(([name]) => owners.isHeld(name));
+    const nodes = deploys ? [shared] : shards.map(([, node]) => node);
+    const liveBytes = nodes.reduce((sum, node) => sum + (node?.sharedStore.local.dataBytes ?? 0), 0);
+    return (
+      isFull === true &&
+      liveBytes < (deploys ? 1 : LIVE_SHARE) * quotaBytes &&
+      `It is full with ${liveBytes} of ${quotaBytes} bytes.`
+    );
+  }
+}

@@ -1,0 +1,94 @@
+/** Uses the locks, maps and watches that a whole cluster shares, from members and from a client. */
+
+import { openMap } from '../../../../runtime/shared/maps/shared-map.ts';
+import { openTable } from '../../../../runtime/tables/table.ts';
+import type { SeededRandom } from '../../../lib/seeded-random.ts';
+import { LockCheck } from '../lock-clients.ts';
+import type { ClientProgram } from './client-program.ts';
+import { holdLock, LOCK_TTLS_MS } from './group-clients.ts';
+import type { HostProgram } from './host-program.ts';
+import type { Workload } from './workload.ts';
+
+const MAX_THINK_TICKS = 1000;
+/** The share of a small quota that is filled with values which are overwritten all the time. */
+const BALLAST_SHARE = 0.7;
+const BALLAST_VALUE = 'x'.repeat(2000);
+const BALLAST_WRITES = 20;
+
+type User = HostProgram | ClientProgram;
+
+export class SharedClients {
+  readonly #workload: Workload;
+  readonly #client: ClientProgram;
+  readonly #check: LockCheck;
+  /** The keys whose writes were acknowledged. Each is written once. */
+  readonly #acknowledged: string[] = [];
+  /** The keys that the watch of each process has yielded. */
+  readonly #watched = new Map<User, Set<string>>();
+  #ballastWrites = 0;
+
+  constructor(workload: Workload, client: ClientProgram) {
+    this.#workload = workload;
+    this.#client = client;
+    this.#check = new LockCheck(workload.world);
+    workload.repeat('shared', MAX_THINK_TICKS, async (program, random) => {
+      if (program.release.usesShared) await this.#use(random.chance(0.3) ? client : program, random);
+    });
+    if (workload.world.plan.quotaBytes !== null)
+      workload.repeat('ballast', MAX_THINK_TICKS / 5, (program, random) => this.#overwrite(program, random));
+  }
+
+  /** Describes a watch that lacks an acknowledged write, or a pending call of the client, or returns null. */
+  missingProgress(): string | null {
+    for (const [{ id, life }, keys] of this.#watched) {
+      const key = life.isAlive && this.#acknowledged.find((each) => !keys.has(each));
+      if (key) return `The watch of ${id} has not yielded ${key}.`;
+    }
+    const [call] = this.#client.openCalls;
+    return call === undefined ? null : `The client still has a pending call: ${call}.`;
+  }
+
+  /** Fails the run if this member cannot read a write that was acknowledged. */
+  async checkMap(program: HostProgram): Promise<void> {
+    const expected = [...this.#acknowledged];
+    if (expected.length === 0) return;
+    const read = () => Promise.all(expected.map((key) => openMap(program.member, 'map').get(key)));
+    const outcome = await program.call('read the shared map', read);
+    const lost = expected.find((key, at) => typeof outcome === 'string' || outcome.result[at] !== key);
+    if (lost !== undefined) this.#workload.world.fail('shared', program.id, `The key ${lost} is lost.`);
+  }
+
+  async #use(program: User, random: SeededRandom): Promise<void> {
+    const { member } = program;
+    const key = `${this.#workload.world.timeline.tick}`;
+    const outcome = await program.call('set', () => openMap(member, 'map').set(key, key));
+    if (typeof outcome === 'string') return;
+    this.#acknowledged.push(key);
+    if (!this.#watched.has(program)) void this.#watch(program);
+    const job = { program, node: member, check: this.#check, ticks: random.between(1, 300) };
+    await holdLock(job, random.pick(LOCK_TTLS_MS));
+  }
+
+  async #watch(program: User): Promise<void> {
+    const keys = new Set<string>();
+    this.#watched.set(program, keys);
+    await program.sleep(1);
+    for await (const { key } of openMap(program.member, 'map').watch()) keys.add(key);
+  }
+
+  /** Fills a map, or in a run with a table another table, and then overwrites random keys. */
+  async #overwrite(program: HostProgram, random: SeededRandom): Promise<void> {
+    const { quotaBytes, table } = this.#workload.world.plan;
+    const count = Math.floor((BALLAST_SHARE * (quotaBytes as number)) / BALLAST_VALUE.length);
+    const keys = Array.from({ length: BALLAST_WRITES }, () =>
+      String(this.#ballastWrites < count ? this.#ballastWrites++ : random.below(count)),
+    );
+    await program.call('overwrite', async () => {
+      const ballast =
+        table === null
+          ? openMap(program.member, 'ballast')
+          : await openTable(program.host, 'ballast', { splitBy: 'range' });
+      await Promise.all(keys.map((key) => ballast.set(key, BALLAST_VALUE)));
+    });
+  }
+}

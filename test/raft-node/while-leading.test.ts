@@ -157,6 +157,26 @@ describe('a job', () => {
     },
   );
 
+  it('is not repeated if it outlasts its lease without looking, and returns', async () => {
+    let pausedMs = 0;
+    const clock = {
+      nowMs: () => cluster.clock.nowMs() + pausedMs,
+      startTimer: (delayMs: number, fire: () => void) => cluster.clock.startTimer(delayMs, fire),
+      defer: (task: () => void) => cluster.clock.defer(task),
+    };
+    await cluster.startNode('n1', { clock });
+    for (const id of ['n2', 'n3']) await cluster.startNode(id);
+    await cluster.elect('n1');
+    const compute = () => {
+      pausedMs += 1500;
+      return pausedMs;
+    };
+
+    const [result] = await Promise.all([cluster.node('n1').whileLeading(compute), cluster.pass(200)]);
+
+    expect(result).toBe(1500);
+  });
+
   it('can ask for less time than the other servers wait', async () => {
     await cluster.start();
     await cluster.elect('n1');

@@ -104,11 +104,11 @@ export class JobRun {
   }
 
   /**
-   * The job has ended. If it blocked the event loop beyond its lease, the timer has not fired yet, so this
-   * checks the clock: the result of a run that was lost must not be reported as a success.
+   * The job has ended. If it has seen the expiry before the timer has fired, it may have left work undone, so
+   * the run is lost. One that has not looked has done its work, and would outlast its next lease too.
    */
   end(): void {
-    this.check();
+    if (this.#hasExpired) this.check();
     this.#hasEnded = true;
     this.#alarm?.cancel();
   }

@@ -573,6 +573,9 @@ class LockRequest {
     // Application code must not run inside a step of the chart.
     await Promise.resolve();
     this.#outcome = await outcomeOf(() => job(Object.assign(run.leadership, { name, mode })));
+    // If the job blocked the event loop beyond the TTL, the timer has not fired yet. Check the clock, so that
+    // a lost lock is not reported as a success.
+    run.check();
     run.end();
     isReleased = true;
     this.#send({ type: 'JobEnded' });

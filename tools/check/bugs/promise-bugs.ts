@@ -39,11 +39,11 @@ export const promiseBugs: readonly KnownBug[] = [
   },
   {
     id: 'expired-job-succeeds',
-    name: 'a job that ends after its lease has expired counts as done',
+    name: 'a job that ends because its lease has expired counts as done',
     why: 'No server runs it again.',
     path: 'runtime/raft/leadership/job-run.ts',
-    from: 'this.check();\n    this.#hasEnded = true;',
-    to: 'this.#hasEnded = true;',
+    from: 'if (this.#hasExpired) this.check();',
+    to: '',
   },
   {
     id: 'hosts-not-invited',

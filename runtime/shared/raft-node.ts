@@ -8,6 +8,7 @@ import { closestName } from '../raft/closest-name.ts';
 import { takeSnapshot } from '../raft/effects/guarded-snapshots.ts';
 import { CommandRefusedError, type NodeStoppedError, StoreFullError } from '../raft/errors.ts';
 import { validateJob } from '../raft/leadership/job-arguments.ts';
+import type { Leadership } from '../raft/leadership/job-run.ts';
 import type { LeaderJob, WhileLeadingOptions } from '../raft/leadership/leader-jobs.ts';
 import type { NodeStatus } from '../raft/node-status.ts';
 import { invalidArgument, validateNumber } from '../raft/option-checks.ts';
@@ -251,18 +252,22 @@ export class RaftNode extends RaftServer {
     if (dropThrough !== null) this.trigger({ type: 'CompactionRequested', dropThrough });
   }
 
-  /** Each run proposes its floor before it starts, or as soon as the cluster version allows it. */
-  private withTokenFloor<Result>(job: LeaderJob<Result>): LeaderJob<Result> {
+  /** Each run commits its floor before it starts, or else as soon as the cluster version allows it. */
+  private withTokenFloor<Result>(job: LeaderJob<Result>): LeaderJob<Result | undefined> {
     validateJob('whileLeading', job);
-    return (leadership) => {
-      const raise = () => {
-        if (!leadership.isHeld() || this.versions?.allowsTokenFloor === undefined) return;
-        const retry = () => void this.settings.clock.startTimer(RETRY_MS, raise);
-        if (this.versions.allowsTokenFloor()) this.sharedStore.raiseTokens(leadership.token).catch(retry);
-        else retry();
-      };
-      raise();
-      return job(leadership);
+    const { versions, settings } = this;
+    if (versions?.allowsTokenFloor === undefined) return job;
+    const raise = async ({ isHeld, signal, token }: Leadership): Promise<boolean> => {
+      while (isHeld() && !signal.aborted) {
+        const raising = versions.allowsTokenFloor?.() ? this.sharedStore.raiseTokens(token) : null;
+        if (await raising?.then(isHeld, () => false)) return true;
+        await new Promise<void>((resolve) => settings.clock.startTimer(RETRY_MS, resolve));
+      }
+      return false;
+    };
+    return async (leadership) => {
+      const raised = raise(leadership);
+      return versions.allowsTokenFloor?.() && !(await raised) ? undefined : await job(leadership);
     };
   }
 

@@ -37,3 +37,27 @@ it('a leader job raises the tokens of locks once the cluster version allows it, 
   expect(after).toBeGreaterThan(unnamed);
   expect(watch.items.map(({ value }) => value)).toEqual([1, 2]);
 });
+
+it('a leader job starts only once its floor is committed', async () => {
+  const cluster = new NodeCluster(3);
+  onTestFinished(() => cluster.stop());
+  const allows = () => true;
+  cluster.environment = {
+    versions: { allowsChanges: allows, allowsTokenFloor: allows, requireTypedMachines: async () => {} },
+  };
+  await cluster.start();
+  await cluster.elect('n1');
+  await cluster.proposeMany(50);
+  let unnamed = 0;
+
+  void cluster.node('n1').whileLeading(({ token }) => {
+    unnamed = token;
+    return cluster.node('n1').stop();
+  });
+  await cluster.pass(2000);
+  const locking = cluster.node('n2').locks.request('job', ({ token }) => token);
+  const [named] = await Promise.all([locking, cluster.pass(2000)]);
+
+  expect(unnamed).toBeGreaterThan(50);
+  expect(named).toBeGreaterThan(unnamed);
+});

@@ -198,9 +198,9 @@ export class MachineVersions {
   }
 
   /**
-   * Raises the cluster version to WITH_CHANGES, or to WITH_TYPED_MACHINES if an earlier build has founded the
-   * cluster, on any server. That needs no log entry: a peer learns the version from the handshake before it
-   * receives a message, so no earlier build gets a typed command. Rejects with UnsupportedVersionError.
+   * Raises the cluster version to that of the founders, and at least to WITH_TYPED_MACHINES, on any server.
+   * That needs no log entry: a peer learns the version from the handshake before it receives a message, so no
+   * earlier build gets a typed command. Rejects with UnsupportedVersionError.
    */
   async requireTypedMachines(peers: readonly NodeId[], hasAnnounced: (id: NodeId) => boolean): Promise<void> {
     const { clusterVersion, delayMs, hasNeverRun, withOutsiders } = this.#options;
@@ -213,8 +213,13 @@ export class MachineVersions {
     // A member of a new cluster that has started during the poll has missed its query, but can respond now.
     if (!notStarted.every(hasNoData)) return await this.requireTypedMachines(peers, hasAnnounced);
     const silent = all.filter(({ supported }) => supported === 0);
-    if (isNewCluster([this.#own, ...all]))
-      return this.#raiseCluster([{ latestClusterVersion: WITH_CHANGES }]);
+    const oldest = oldestFounderOf([this.#own, ...all]) ?? WITH_CHANGES;
+    if (isNewCluster([this.#own, ...all])) {
+      const known = all.map(({ latestClusterVersion = oldest }) =>
+        Math.max(WITH_CHANGES, latestClusterVersion),
+      );
+      return this.#raiseCluster([{ latestClusterVersion: Math.min(oldest, ...known) }]);
+    }
     // A silent member would be locked out if it returned with an earlier build, so it counts as lacking the
     // version, unless it is known to have it, or has no data to lose.
     const lacking = all.filter(({ id, supported, latestClusterVersion = 1 }) =>
@@ -228,8 +233,7 @@ export class MachineVersions {
     if (started.every(({ latestForMs = 0, isHeld }) => latestForMs >= delayMs && !isHeld))
       this.#raiseCluster(started);
     // Only the silent members know whether the cluster is new, and a logged call cannot be taken back.
-    const mayBeNew = (oldestFounderOf([this.#own, ...all]) ?? WITH_CHANGES) >= WITH_CHANGES;
-    if (mayBeNew && silent.length > 0 && !this.allowsChanges())
+    if (oldest >= WITH_CHANGES && silent.length > 0 && !this.allowsChanges())
       throw new UnsupportedVersionError('a raftchart with typed machines', silent);
     this.#raiseCluster([{ latestClusterVersion: WITH_TYPED_MACHINES }]);
   }

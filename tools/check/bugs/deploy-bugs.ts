@@ -135,7 +135,7 @@ export const deployBugs: readonly KnownBug[] = [
     why: 'Members with different programs replay a call differently.',
     changes: [
       { path: versions, from: 'if (isNewCluster([this.#own, ...all]))', to: 'if (false)' },
-      { path: versions, from: 'if (mayBeNew && silent', to: 'if (false && silent' },
+      { path: versions, from: 'if (oldest >= WITH_CHANGES && silent', to: 'if (false && silent' },
     ],
   },
 ];

@@ -22,6 +22,14 @@ it('the majority side of a partition elects the leader, and the other side catch
   expect(await openMap(old, 'prices').get('pear')).toBe(2);
 });
 
+it('two restarts of one member at once both succeed', async () => {
+  const cluster = await start();
+
+  const nodes = await Promise.all([cluster.restart('n1'), cluster.restart('n1')]);
+
+  expect(nodes.map(({ isRunning }) => isRunning)).toEqual([false, true]);
+});
+
 it('a watch yields all entries of a map that is larger than the queue of its reader', async () => {
   const notes = openMap<string>(await start(), 'notes');
   const keys = [...'abcdef'];

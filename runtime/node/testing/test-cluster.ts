@@ -96,6 +96,8 @@ export class TestCluster {
     if (held === undefined) this.#clock.defer(arrive);
     else held.push(arrive);
   });
+  /** The last restart of each member that is in progress. Two at once would compete for its port. */
+  readonly #starts = new Map<string, Promise<RaftNode>>();
   /** The packets that wait at each link that is cut. */
   readonly #cuts = new Map<string, (() => void)[]>();
   readonly #store = new LeaderStore(this.#clock, () => this.leader());
@@ -145,6 +147,16 @@ export class TestCluster {
   async restart(member: string | RaftNode, options: MemberOptions = {}): Promise<RaftNode> {
     validateOptions('restart', options, memberOptions);
     const id = this.#idOf(member);
+    const start = () => this.#start(id, options);
+    const starting = this.#starts.get(id)?.then(start, start) ?? start();
+    this.#starts.set(id, starting);
+    void Promise.allSettled([starting]).then(
+      () => this.#starts.get(id) === starting && this.#starts.delete(id),
+    );
+    return await starting;
+  }
+
+  async #start(id: string, options: MemberOptions): Promise<RaftNode> {
     const before = this.#members.get(id);
     await before?.node.stop();
     this.#throwIfClosed();

@@ -7,6 +7,7 @@ export interface HostStorage {
   groupNames(): readonly string[];
   /** The voters with which the group was first opened on this host. Undefined if it has no data. */
   initialVotersOf(name: string): readonly string[] | undefined;
+  wasRemoved?(name: string): boolean;
   /**
    * Returns the storage of a group. `Storage.open` persists `name` and `initialVoters` if the group is new,
    * and rejects with InvalidOptionsError if the group was removed. `Storage.close` calls `onClosed` when it

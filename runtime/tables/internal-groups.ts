@@ -4,7 +4,7 @@
  * only their own groups need not agree on `peers`, and could not found them.
  */
 
-import { membersOf, type NodeId } from '../../generated/vocabulary.ts';
+import { isMajority, membersOf, type NodeId } from '../../generated/vocabulary.ts';
 import { DIRECTORY, isTransientFailure, type RaftHost, SHARED_GROUP } from '../groups/raft-host.ts';
 import { NotLeaderError, type RaftError } from '../raft/errors.ts';
 import { bytesOfText, textOfBytes } from '../shared/store-keys.ts';
@@ -20,6 +20,8 @@ interface Invitation {
   /** None if the sender has joined. */
   readonly founders: readonly string[];
   readonly hasSharedGroup: boolean;
+  /** Whether the directory has had a leader, so that its founders are settled. */
+  readonly isFounded: boolean;
 }
 
 export class InternalGroups {
@@ -28,6 +30,8 @@ export class InternalGroups {
   readonly #invited = new Map<NodeId, { hasDeclined: boolean }>();
   /** Whether the directory was read since the start, so that this host knows all its shards. */
   #knowsShards = false;
+  /** Whether another host has said that the directory is founded. */
+  #isFounded = false;
 
   /** Call this before the host connects, or it would decline the first invitations. */
   constructor(host: RaftHost) {
@@ -49,7 +53,8 @@ export class InternalGroups {
   start(): void {
     const host = this.#host;
     if (host.isStopped) return;
-    for (const name of [DIRECTORY, SHARED_GROUP]) if (host.hasGroup(name)) this.#open(name);
+    for (const name of [DIRECTORY, SHARED_GROUP])
+      if (host.hasGroup(name) && !host.lacksInternalGroups) this.#open(name);
     this.#readDirectory();
     this.#invite();
     // A removed host learns of its removal when it connects, unless this host had not read of it by then.
@@ -84,12 +89,16 @@ export class InternalGroups {
     const host = this.#host;
     const directory = host.nodeOf(DIRECTORY);
     if (directory?.isRunning !== true) return;
-    const members = membersOf(directory.status().configuration);
+    const { configuration, lastLogIndex } = directory.status();
+    const peers = Object.keys(host.peers) as NodeId[];
+    // If the voters were replaced outside the directory, their successors decline, which marks it as leftover.
+    const guests = [...membersOf(configuration), ...(isMajority(configuration, new Set(peers)) ? [] : peers)];
     const invitation: Invitation = {
       founders: host.sharedVoters,
       hasSharedGroup: host.hasGroup(SHARED_GROUP),
+      isFounded: lastLogIndex > 0,
     };
-    for (const peer of members.length > 0 ? members : (Object.keys(host.peers) as NodeId[])) {
+    for (const peer of lastLogIndex > 0 ? guests : peers) {
       if (peer === host.id || this.#invited.has(peer) || !host.links.isReachable(peer)) continue;
       const invited = { hasDeclined: false };
       this.#invited.set(peer, invited);
@@ -102,7 +111,7 @@ export class InternalGroups {
     }
   }
 
-  #onInvitation({ founders, hasSharedGroup }: Invitation): Uint8Array {
+  #onInvitation({ founders, hasSharedGroup, isFounded }: Invitation): Uint8Array {
     const host = this.#host;
     const own = host.sharedVoters;
     // The initial voters of a group are final, so a host with other `peers` must not found it unasked. Nor
@@ -110,8 +119,9 @@ export class InternalGroups {
     const fits =
       own.length === 0
         ? host.hasGroup(DIRECTORY) || founders.includes(host.id)
-        : founders.length === 0 || areSameHosts(own, founders);
-    if (!fits) throw new NotLeaderError(`${host.id} is not one of these founders.`);
+        : areSameHosts(own, founders) || (founders.length === 0 && (!isFounded || host.hasGroup(DIRECTORY)));
+    if (!fits || host.lacksInternalGroups) throw new NotLeaderError(`${host.id} cannot run these groups.`);
+    this.#isFounded ||= isFounded;
     if (hasSharedGroup && own.length > 0) this.#open(SHARED_GROUP);
     this.#open(DIRECTORY);
     return nothing;
@@ -123,11 +133,12 @@ export class InternalGroups {
    */
   #due(): readonly string[] {
     const host = this.#host;
-    const isLeftover =
-      host.usedGroups.size === 0 && [...this.#invited.values()].some((peer) => peer.hasDeclined);
+    const isDeclined = [...this.#invited.values()].some((peer) => peer.hasDeclined);
+    const isLeftover = host.usedGroups.size === 0 && (isDeclined || host.lacksInternalGroups);
     const isDue = (name: string) => {
       const node = host.nodeOf(name);
-      const hasNeverRun = node?.isRunning === true && node.status().lastLogIndex === 0;
+      const isEmpty = node?.isRunning === true && node.status().lastLogIndex === 0;
+      const hasNeverRun = isEmpty && !(name === DIRECTORY && this.#isFounded);
       return host.usedGroups.has(name) || (host.hasGroup(name) && !hasNeverRun && !isLeftover);
     };
     const due = [DIRECTORY, SHARED_GROUP].filter(isDue);

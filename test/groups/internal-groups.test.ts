@@ -85,6 +85,32 @@ describe('a host that has only groups of the application', () => {
     expect([joined.storedGroups, joined.isReady()]).toEqual([[], true]);
   });
 
+  it('does not found a directory of its own at the invitation of a host that has joined', async () => {
+    const hosts = new VirtualHosts(FOUNDERS);
+    Object.assign(hosts.host('h3').peers, { h4: 'h4:2380' });
+    await hosts.settle(orders(hosts.host('h1')));
+
+    await hosts.settle(orders(hosts.join('h4', ['h1'])));
+    await hosts.pass(5000);
+
+    expect(hosts.host('h3').storedGroups).toEqual([]);
+  });
+
+  it('goes on if an earlier release has removed its shared group', async () => {
+    const onFailure = vi.fn();
+    const hosts = await OpenedHosts.stopped({ onFailure });
+    const canary = await hosts.start('h3');
+    await canary.openOwnGroup(SHARED_GROUP);
+    await canary.removeOwnGroup(SHARED_GROUP);
+    await hosts.stop('h3');
+    await hosts.reopen();
+
+    await whenPossible(() => prices(hosts.host('h1')).set('pear', 3));
+
+    await expect.poll(async () => (await tablesStatus(hosts.host('h1'))).problems.join()).toContain('h3');
+    expect([hosts.host('h3').isReady(), onFailure.mock.calls]).toEqual([true, []]);
+  });
+
   it('neither founds the directory nor gets a shard if its peers differ', async () => {
     const hosts = new VirtualHosts(FOUNDERS);
     Object.assign(hosts.host('h3').peers, { h4: 'h4:2380' });

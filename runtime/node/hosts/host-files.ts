@@ -30,6 +30,10 @@ export class HostFiles implements HostStorage {
     return this.#shared.log.groups.get(name)?.initialVoters;
   }
 
+  wasRemoved(name: string): boolean {
+    return this.#shared.log.wasRemoved(name);
+  }
+
   storageOf(name: string, initialVoters: readonly string[], onClosed: () => void): Storage {
     return new GroupStorage({ ...this.#shared, name, initialVoters, onClosed });
   }

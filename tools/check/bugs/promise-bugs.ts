@@ -50,8 +50,8 @@ export const promiseBugs: readonly KnownBug[] = [
     name: 'a host opens the internal groups only if its own program uses them',
     why: 'A rolling deploy that begins to use a lock or a table waits for ever at its first host.',
     path: 'runtime/tables/internal-groups.ts',
-    from: 'if (!fits) throw',
-    to: 'throw',
+    from: '!fits ||',
+    to: 'true ||',
   },
   {
     id: 'uncommitted-join-trusted',

@@ -210,6 +210,10 @@ export class SharedLog {
     return this.#disk.spaceNeed();
   }
 
+  wasRemoved(name: string): boolean {
+    return this.#removed.has(name);
+  }
+
   /**
    * Returns the group, and first creates it with these voters if it is new. Rejects with InvalidOptionsError
    * if a group of this name was removed.

@@ -306,6 +306,14 @@ export const stories: readonly Story[] = [
     planOf: drawnWithOperator,
   },
   {
+    promise: 'a node that is ready has a leader',
+    ...{ bug: 'node-ready-without-leader', check: 'ready' },
+    planOf: (seed) => ({
+      ...drawHostsPlan(seed, 12_000, { deploys: true, servers: 3 }),
+      schedule: [{ ...isolated(0), atTick: 2000, ticks: 10_000 }],
+    }),
+  },
+  {
     promise: 'a host outlasts a moment without file descriptors',
     ...{ bug: 'shortage-remembered', check: 'stopped', firstSeed: 15 },
     planOf: drawnWithOperator,

@@ -70,6 +70,14 @@ export const promiseBugs: readonly KnownBug[] = [
     to: '',
   },
   {
+    id: 'node-ready-without-leader',
+    name: 'a node is ready although it knows no leader',
+    why: 'A rolling deploy goes on although the cluster cannot serve.',
+    path: 'runtime/shared/raft-node.ts',
+    from: "if (!this.reachesLeader()) return 'noLeader';",
+    to: '',
+  },
+  {
     id: 'shortage-remembered',
     name: 'a preallocation that has found no file descriptor is not repeated',
     why: 'The server stops a whole segment later, with a healthy disk.',

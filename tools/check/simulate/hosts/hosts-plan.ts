@@ -153,13 +153,13 @@ export function drawHostsPlan(seed: number, ticks: number, limits: PlanLimits): 
   if (limits.restore === true) return withRestore(seed, ticks, { ...limits, restore: false });
   const random = new SeededRandom(seed, 'hosts');
   const cluster = drawCluster(random.fork('cluster'), ticks, limits);
-  const { hosts, table, life, deploys, quotaBytes } = cluster;
+  const { hosts, table, life, quotaBytes } = cluster;
   const { startTicks, turns } = drawFounding(random.fork('founding'), life?.founders ?? hosts.length, ticks);
   const losesHosts = life?.steps.some(({ kind }) => kind === 'lose') === true;
   const schedule = [...drawSchedule(random.fork('schedule'), hosts.length, ticks), ...turns]
     .map((fault, number) => ({ ...fault, number }))
-    // A damaged replica and a lost host together would be a majority.
-    .filter(({ kind }) => !losesHosts || kind !== 'damage');
+    // A damaged replica would be a majority, with a lost host or among fewer than three.
+    .filter(({ kind }) => kind !== 'damage' || !(losesHosts || hasFewCopies(life)));
   return {
     seed,
     ticks,
@@ -170,7 +170,7 @@ export function drawHostsPlan(seed: number, ticks: number, limits: PlanLimits): 
     startUnixMs: Date.UTC(2027, 0, 1),
     lostAfterMs: random.fork('lost').pick(losesHosts ? [2000, 8000] : [2000, 300_000, 300_000]),
     busyTicks: random.pick([3000, 6000, ticks]),
-    ...drawLimits(random.fork('limits'), table?.valueBytes ?? 0, deploys),
+    ...drawLimits(random.fork('limits'), cluster),
     bytesPerTick: random.pick([1250, 12_500, 125_000, 125_000]),
     usualDelayTicks: random.fork('delay').pick([1, 1, 30]),
     eagerTurns: random.chance(0.5),
@@ -186,6 +186,12 @@ export function drawHostsPlan(seed: number, ticks: number, limits: PlanLimits): 
     },
     awaitsRemoval: random.chance(0.2) && table !== null && quotaBytes === null,
   };
+}
+
+function hasFewCopies(life: LifePlan | null): boolean {
+  return (
+    life !== null && (life.founders < 3 || life.steps.some((step) => 'copies' in step && step.copies < 3))
+  );
 }
 
 /** What the operator does in a run. */
@@ -276,9 +282,11 @@ function withRestore(seed: number, ticks: number, limits: PlanLimits): HostsPlan
 /** Most limits are close to the size of a value, so that one or a few values exceed them. */
 function drawLimits(
   random: SeededRandom,
-  valueBytes: number,
-  deploys: DeployPlan | null,
+  { table, deploys, quotaBytes }: Pick<HostsPlan, 'table' | 'deploys' | 'quotaBytes'>,
 ): Pick<HostsPlan, 'groupLimits' | 'logLimits'> {
+  const valueBytes = table?.valueBytes ?? 0;
+  // In smaller chunks, the snapshot of a filled quota would be outdated before its transfer ends.
+  const leastPieceBytes = Math.max(deploys?.leastPieceBytes ?? 4096, (quotaBytes ?? 0) / 16);
   const near = (min: number, factors: readonly number[]) => Math.max(min, valueBytes) * random.pick(factors);
   return {
     groupLimits: {
@@ -286,7 +294,7 @@ function drawLimits(
         maxEntries: random.pick([20, 100, 1_000_000]),
         maxBytes: near(4096, [4, 32, 2 ** 16]),
         keptEntries: random.pick([0, 5, 50]),
-        pieceBytes: Math.min(2 ** 20, near(deploys?.leastPieceBytes ?? 4096, [1, 64])),
+        pieceBytes: Math.min(2 ** 20, near(leastPieceBytes, [1, 64])),
       },
       batchLimits: { maxBatchBytes: Math.min(2 ** 24, near(512, [1, 4, 512])) },
       flowLimits: {

@@ -3,12 +3,13 @@
  * a while, so a claim counts as false once it has been so for longer than any of their timeouts.
  */
 
-import { RaftHost, SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
+import { DIRECTORY, RaftHost, SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
 import type { AdminStatus } from '../../../../runtime/node/admin/admin-status.ts';
 import { SHARD_GROUP_PREFIX, tablesOfHosts } from '../../../../runtime/tables/host-tables.ts';
 import { activeShards } from '../../../../runtime/tables/table-record.ts';
 import type { ClientProgram } from './client-program.ts';
 import type { HostProgram } from './host-program.ts';
+import type { Replica } from './replica.ts';
 import type { HostDependencies, SimulatedHost } from './simulated-host.ts';
 
 const SAMPLE_TICKS = 100;
@@ -96,8 +97,11 @@ export class Promises {
     const shardGroups = shards.map(({ id }) => `${SHARD_GROUP_PREFIX}${id}`);
     const missing = shardGroups.filter((name) => !isSettled(name));
     const served = [...shardGroups, ...world.plan.groups.map(({ name }) => name)];
+    // An internal group that no program has used may never have had a leader.
+    const isServed = ({ name, state }: Replica) =>
+      served.includes(name) || ([DIRECTORY, SHARED_GROUP].includes(name) && state.lastApplied > 0);
     const leaderless = replicas.filter(
-      ({ name, running, state }) => running && state.leaderId === null && served.includes(name),
+      (each) => each.running && each.state.leaderId === null && isServed(each),
     );
     const leaders = replicas.flatMap(({ running, state }) => (running ? [state.leaderId] : []));
     const lost = hosts.filter(

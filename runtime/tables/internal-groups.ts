@@ -28,8 +28,8 @@ export class InternalGroups {
   readonly #host: RaftHost;
   /** The hosts that were invited on their present connection. An earlier release declines. */
   readonly #invited = new Map<NodeId, { hasDeclined: boolean }>();
-  /** Whether the directory was read since the start, so that this host knows all its shards. */
-  #knowsShards = false;
+  /** When the directory was first read since the start. From then on, this host knows all its shards. */
+  #readAtMs: number | null = null;
   /** Whether another host has said that the directory is founded. */
   #isFounded = false;
 
@@ -75,9 +75,9 @@ export class InternalGroups {
   }
 
   #readDirectory(): void {
-    if (this.#knowsShards) return;
+    if (this.#readAtMs !== null) return;
     const onRead = () => {
-      this.#knowsShards = true;
+      this.#readAtMs ??= this.#host.clock.nowMs();
     };
     tablesOfHosts
       .get(this.#host)
@@ -143,9 +143,9 @@ export class InternalGroups {
     };
     const due = [DIRECTORY, SHARED_GROUP].filter(isDue);
     if (!due.includes(DIRECTORY)) return due;
-    const stored = this.#knowsShards
-      ? []
-      : host.storedGroups.filter((name) => name.startsWith(SHARD_GROUP_PREFIX));
-    return [...due, ...stored, ...(tablesOfHosts.get(host)?.replicaGroups ?? [])];
+    const stored =
+      this.#readAtMs === null ? host.storedGroups.filter((name) => name.startsWith(SHARD_GROUP_PREFIX)) : [];
+    const replicas = tablesOfHosts.get(host)?.replicaGroups(this.#readAtMs ?? Number.POSITIVE_INFINITY);
+    return [...due, ...stored, ...(replicas ?? [])];
   }
 }

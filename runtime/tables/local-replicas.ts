@@ -16,6 +16,8 @@ import { activeShards, type NewShard, type TableRecord } from './table-record.ts
 export const SHARD_GROUP_PREFIX = `${OWN_GROUPS}part/`;
 /** How long a shard is kept after its whole range has migrated, for hosts with a stale table record. */
 const RETENTION_MS = 60_000;
+/** How long a new shard may take to open and to elect its first leader. */
+const FOUNDING_MS = 2000;
 const REOPEN_DELAY_MS = 1000;
 /** If a replica stops this often within `STOP_WINDOW_MS`, reopening it does not help, and the host fails. */
 const MAX_STOPS = 3;
@@ -30,6 +32,7 @@ interface Replica extends NewShard {
   running?: { readonly node: RaftNode; readonly advisor: ShardAdvisor };
   /** True once no table uses the shard. Its id is never used again. */
   isRetired: boolean;
+  readonly addedAtMs: number;
   /** When the replica has recently stopped itself. */
   stopsAtMs: readonly number[];
 }
@@ -68,11 +71,16 @@ export class LocalReplicas {
     }
   }
 
-  /** The groups of the shards that are in use. */
-  get groups(): readonly string[] {
-    return [...this.#replicas.values()].flatMap(({ id, isRetired }) =>
-      isRetired ? [] : SHARD_GROUP_PREFIX + id,
-    );
+  /**
+   * The groups of the shards that are in use. A shard that was added after `sinceMs` is left out while it is
+   * being founded, because every split would otherwise make all of its hosts not ready at once.
+   */
+  dueGroups(sinceMs: number): readonly string[] {
+    const fromMs = Math.max(sinceMs, this.#host.clock.nowMs() - FOUNDING_MS);
+    const isFounding = ({ addedAtMs, state, running }: Replica) =>
+      addedAtMs > fromMs && state === 'running' && running?.node.isStopped !== true;
+    const due = [...this.#replicas.values()].filter((each) => !each.isRetired && !isFounding(each));
+    return due.map(({ id }) => SHARD_GROUP_PREFIX + id);
   }
 
   report(): readonly ReplicaReport[] {
@@ -84,8 +92,16 @@ export class LocalReplicas {
   }
 
   #add(name: string, { id, members }: NewShard): void {
-    const shard = Promise.resolve(null);
-    const replica: Replica = { name, id, members, state: 'running', shard, isRetired: false, stopsAtMs: [] };
+    const start = { shard: Promise.resolve(null), addedAtMs: this.#host.clock.nowMs() };
+    const replica: Replica = {
+      name,
+      id,
+      members,
+      ...start,
+      state: 'running',
+      isRetired: false,
+      stopsAtMs: [],
+    };
     this.#replicas.set(id, replica);
     this.#start(replica);
   }

@@ -135,6 +135,22 @@ it('a restarted host is ready only once it serves its shards, although it opens 
   expect(host.nodeOf(SHARD)?.isReady()).toBe(true);
 });
 
+it('hosts stay ready while a shard is split', async () => {
+  const hosts = new VirtualHosts(FOUNDERS);
+  const table = await hosts.table('orders', { splitBy: 'range' });
+  await hosts.pass(3000);
+  const readiness = new Set<boolean>();
+
+  const splitting = table.split('pear');
+  for (let ms = 0; ms < 3000; ms += 10) {
+    await hosts.pass(1);
+    for (const name of FOUNDERS) readiness.add(hosts.host(name).isReady());
+  }
+  await hosts.settle(splitting);
+
+  expect([...readiness]).toEqual([true]);
+});
+
 it('the internal groups are not listed, and cannot be removed', async () => {
   const hosts = new VirtualHosts(['h1']);
   const host = hosts.host('h1');

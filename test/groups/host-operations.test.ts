@@ -75,6 +75,19 @@ it('removes a founder that was lost before the first table was opened', async ()
   );
 });
 
+it('refuses to remove a host that a group of the application needs', async () => {
+  const hosts = await OpenedHosts.open();
+  await hosts.table('orders', options);
+  for (const name of ['h2', 'h3'] as const)
+    await hosts.host(name).openGroup('pair', { members: ['h2', 'h3'] });
+  await hosts.stop('h3');
+  const remove = (allowDataLoss: boolean) => removeHost(hosts.host('h1'), 'h3', { allowDataLoss });
+
+  await expect.poll(() => remove(false).catch(String)).toContain('the group "pair" has no majority');
+
+  await remove(true);
+});
+
 it('names joinExisting on a host whose new cluster gets no leader', async () => {
   const host = await (await OpenedHosts.stopped()).start('h1');
   const { directory } = await HostTables.of(host);

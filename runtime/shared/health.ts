@@ -7,14 +7,16 @@
 const descriptions = {
   stopped: (id, where) =>
     `${id} is not running${where}. Check what its onProblem and onFailure have reported.`,
-  diskFull: (id) => `The disk of ${id} is full. Free some space.`,
+  diskFull: (id) =>
+    `The disk of ${id} is full. Free some space. If it has some, raise its limit of open files.`,
   noLeader: (id, where) =>
     `${id} is not connected to a leader${where}. Check its connections, and that a majority of the voters is running.`,
   replaying: (id, where) => `${id} is still replaying its log${where}. Wait until it is ready.`,
   behind: (id, where) =>
     `${id} is behind${where}: it does not keep up with the committed entries. Check its disk, CPU and network.`,
   /** Only another member can observe this. */
-  silent: (id) => `${id} is connected, but does not respond. Check whether its process is paused or blocked.`,
+  silent: (id) =>
+    `${id} is connected, but does not respond. Check whether its process is paused or blocked, or lacks file descriptors.`,
 } satisfies Record<string, (id: string, where: string) => string>;
 
 export type HealthProblem = keyof typeof descriptions;

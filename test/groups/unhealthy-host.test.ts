@@ -24,7 +24,7 @@ it('the status names a host whose disk is full, until it has space again', async
   const { hosts } = await withFullDiskOnH3();
   const problems = async () => (await hosts.settle(tablesStatus(hosts.host('h1')))).problems;
 
-  expect(await problems()).toEqual(['The disk of h3 is full. Free some space.']);
+  expect(await problems()).toEqual([expect.stringContaining('The disk of h3 is full.')]);
   hosts.setDiskFull('h3', false);
   await hosts.pass(5000);
 

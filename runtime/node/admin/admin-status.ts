@@ -5,6 +5,7 @@ import { RaftHost } from '../../groups/raft-host.ts';
 import { NotLeaderError } from '../../raft/errors.ts';
 import { describeProblem, type HealthProblem } from '../../shared/health.ts';
 import type { RaftNode } from '../../shared/raft-node.ts';
+import { tablesOfHosts } from '../../tables/host-tables.ts';
 import { clusterStatus, type TablesStatus } from '../../tables/tables-status.ts';
 import { healthOfMembers } from './member-health.ts';
 
@@ -40,6 +41,11 @@ export async function adminStatus(
   if (atLeader && node.status().leaderId !== node.id) throw new NotLeaderError('it is not the leader');
   const full = node.isStoreFull ? [FULL] : [];
   if (member instanceof RaftHost) {
+    if (member.joinExisting && !tablesOfHosts.has(member)) {
+      const advice =
+        'It does so once it uses a table, lock or map. Check that it reaches a host in its peers.';
+      return { ...statusOf(node), problems: [`${member.id} has not joined the cluster. ${advice}`] };
+    }
     const { hosts, tables, isSettled, problems } = await clusterStatus(member, { withOwnGroups: true });
     return { ...statusOf(node), hosts, tables, isSettled, problems: [...problems, ...full] };
   }
@@ -75,7 +81,8 @@ function memberProblems(
   health: ReadonlyMap<string, HealthProblem | null>,
   rejections: AdminTarget['rejections'],
 ): readonly string[] {
-  const waiting = 'It waits for its data: after a restore, from the member whose id sorts first. Start that.';
+  const waiting =
+    'It waits for its data. If it is new, run add-member. After a restore, start the member whose id sorts first.';
   const withoutQuorum = 'Start a majority of the voters. If they are gone for good, restore a backup.';
   const rejected = (id: string) =>
     rejections.has(id) && `${id} is not connected, and was rejected: ${rejections.get(id)}`;

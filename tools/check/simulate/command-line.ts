@@ -44,7 +44,7 @@ export function simulateCommand(): Command {
   return scriptCommand('simulate')
     .description('Runs whole clusters in simulated time, injects faults, and checks all invariants.')
     .option('--seed <N>', 'the first seed (1)', count)
-    .option('--runs <N>', 'the number of seeds (100; 1 with --trace)', count)
+    .option('--runs <N>', 'the number of seeds (100; 1 with --trace)', wholeNumber(1))
     .addOption(shardOption('the seeds').conflicts(['trace', 'measureInjectedBugs', 'measurePlants']))
     .option(
       '--ticks <N>',

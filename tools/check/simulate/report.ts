@@ -55,7 +55,7 @@ export function textOfReport(report: Report): string {
   const share = shard.count === 1 ? '' : `, shard ${shard.number}/${shard.count}`;
   const lines = [
     `${number.format(seeds)} seeds from ${firstSeed}${share}: ${number.format(ticks)} ticks, ` +
-      `${number.format(coreSteps)} core steps, ${number.format(operations)} client calls, ` +
+      `${number.format(coreSteps)} core steps, ${number.format(operations)} judged calls, ` +
       `${number.format(commands)} commands applied`,
     `${number.format(seconds)} s, ${number.format(report.coreStepsPerSecond)} core steps/s; ` +
       `${number.format(report.coreStepsPerProcessorSecond)} per CPU second`,

@@ -91,7 +91,7 @@ export class InternalGroups {
     if (directory?.isRunning !== true) return;
     const { configuration, lastLogIndex } = directory.status();
     const peers = Object.keys(host.peers) as NodeId[];
-    // If the voters were replaced outside the directory, their successors decline, which marks it as leftover.
+    // If the voters were replaced outside the directory, their successors decline: it is then leftover.
     const guests = [...membersOf(configuration), ...(isMajority(configuration, new Set(peers)) ? [] : peers)];
     const invitation: Invitation = {
       founders: host.sharedVoters,

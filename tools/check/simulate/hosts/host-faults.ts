@@ -167,7 +167,7 @@ export class HostFaults {
     };
   }
 
-  /** Redirects the fault to the host that is running a migration, or else to the leader of the shared group. */
+  /** Redirects the fault to the leader of a shard that is migrating, or else of the shared group. */
   #retarget(fault: HostFault): HostFault {
     const { hosts, groups } = this.#dependencies;
     const [migration] = hosts

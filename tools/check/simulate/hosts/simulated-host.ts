@@ -201,7 +201,7 @@ export class SimulatedHost extends SimulatedMachine {
     this.crashAndRestart();
   }
 
-  /** A member may give up only if it cannot go on. A full disk keeps it from starting, but not from running. */
+  /** A member may give up only if it cannot go on. A full disk only keeps it from starting. */
   #checkFailure(cause: unknown, isStarting: boolean): void {
     const { world } = this.#dependencies;
     const has = (code: string) => causesOf(cause).some((each) => messageOf(each).includes(code));

@@ -267,7 +267,9 @@ export class RaftNode extends RaftServer {
     };
     return async (leadership) => {
       const raised = raise(leadership);
-      return versions.allowsTokenFloor?.() && !(await raised) ? undefined : await job(leadership);
+      // A job that started after the abort would wait for that event for ever.
+      if (versions.allowsTokenFloor?.() && (!(await raised) || leadership.signal.aborted)) return undefined;
+      return await job(leadership);
     };
   }
 

@@ -1,4 +1,4 @@
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { openMap } from '../../runtime/shared/maps/shared-map.ts';
 import { collect, untilAborted } from '../clients/client-cluster.ts';
 import { NodeCluster } from '../raft-node/node-cluster.ts';
@@ -38,7 +38,7 @@ it('a leader job raises the tokens of locks once the cluster version allows it, 
   expect(watch.items.map(({ value }) => value)).toEqual([1, 2]);
 });
 
-it('a leader job starts only once its floor is committed', async () => {
+async function clusterWithFloor(): Promise<NodeCluster> {
   const cluster = new NodeCluster(3);
   onTestFinished(() => cluster.stop());
   const allows = () => true;
@@ -47,6 +47,11 @@ it('a leader job starts only once its floor is committed', async () => {
   };
   await cluster.start();
   await cluster.elect('n1');
+  return cluster;
+}
+
+it('a leader job starts only once its floor is committed', async () => {
+  const cluster = await clusterWithFloor();
   await cluster.proposeMany(50);
   let unnamed = 0;
 
@@ -60,4 +65,19 @@ it('a leader job starts only once its floor is committed', async () => {
 
   expect(unnamed).toBeGreaterThan(50);
   expect(named).toBeGreaterThan(unnamed);
+});
+
+it('a leader job does not start if its node is closed while the floor is being committed', async () => {
+  const cluster = await clusterWithFloor();
+  const node = cluster.node('n1');
+  const raiseTokens = node.sharedStore.raiseTokens.bind(node.sharedStore);
+  vi.spyOn(node.sharedStore, 'raiseTokens').mockImplementation((token) => {
+    void node.close();
+    return raiseTokens(token);
+  });
+  const job = vi.fn();
+
+  await Promise.all([node.whileLeading(job), cluster.pass(2000)]);
+
+  expect(job).not.toHaveBeenCalled();
 });

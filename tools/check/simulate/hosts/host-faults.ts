@@ -161,7 +161,7 @@ export class HostFaults {
     host.start();
     return () => {
       host.crash();
-      if (file.bytes === cut) file.bytes = whole;
+      if (file.bytes.length === cut.length) file.bytes = whole;
       host.isCut = false;
       host.start();
     };

@@ -8,7 +8,6 @@ import { closestName } from '../raft/closest-name.ts';
 import { takeSnapshot } from '../raft/effects/guarded-snapshots.ts';
 import { CommandRefusedError, type NodeStoppedError, StoreFullError } from '../raft/errors.ts';
 import { validateJob } from '../raft/leadership/job-arguments.ts';
-import type { Leadership } from '../raft/leadership/job-run.ts';
 import type { LeaderJob, WhileLeadingOptions } from '../raft/leadership/leader-jobs.ts';
 import type { NodeStatus } from '../raft/node-status.ts';
 import { invalidArgument, validateNumber } from '../raft/option-checks.ts';
@@ -257,19 +256,25 @@ export class RaftNode extends RaftServer {
     validateJob('whileLeading', job);
     const { versions, settings } = this;
     if (versions?.allowsTokenFloor === undefined) return job;
-    const raise = async ({ isHeld, signal, token }: Leadership): Promise<boolean> => {
-      while (isHeld() && !signal.aborted) {
-        const raising = versions.allowsTokenFloor?.() ? this.sharedStore.raiseTokens(token) : null;
-        if (await raising?.then(isHeld, () => false)) return true;
-        await new Promise<void>((resolve) => settings.clock.startTimer(RETRY_MS, resolve));
-      }
-      return false;
-    };
     return async (leadership) => {
-      const raised = raise(leadership);
+      const { isHeld, signal, token } = leadership;
+      let hasEnded = false;
+      const raise = async (): Promise<boolean> => {
+        while (!hasEnded && isHeld() && !signal.aborted) {
+          const raising = versions.allowsTokenFloor?.() ? this.sharedStore.raiseTokens(token) : null;
+          if (await raising?.then(isHeld, () => false)) return true;
+          await new Promise<void>((resolve) => settings.clock.startTimer(RETRY_MS, resolve));
+        }
+        return false;
+      };
+      const raised = raise();
       // A job that started after the abort would wait for that event for ever.
-      if (versions.allowsTokenFloor?.() && (!(await raised) || leadership.signal.aborted)) return undefined;
-      return await job(leadership);
+      if (versions.allowsTokenFloor?.() && (!(await raised) || signal.aborted)) return undefined;
+      try {
+        return await job(leadership);
+      } finally {
+        hasEnded = true;
+      }
     };
   }
 

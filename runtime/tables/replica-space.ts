@@ -18,7 +18,7 @@ const ENTRY_BYTES = 400;
 const MIN_HISTORY_BYTES = 32 * 1024;
 /** The share of the live data that the history may take, and the log too while memory is tight. */
 const HISTORY_SHARE = 1 / 16;
-/** The store's defragmentation leaves at most an eighth of its memory unused. */
+/** Gaps above this share are closed. Values of awkward sizes leave more, however often they are moved. */
 const UNUSED_SHARE = 1 / 8;
 /** A smaller log is not worth a snapshot. */
 const MIN_LOG_BYTES = 256 * 1024;
@@ -31,6 +31,8 @@ const LOG_SHARE = { busy: 1, idle: 1 / 8 };
 const LAG_FACTOR = 2;
 /** The number of calls of `freeGarbage` without a command after which the replica counts as idle. */
 const IDLE_ROUNDS = 3;
+/** After so many calls without a command, the remaining gaps cannot be closed. */
+const GAP_ROUNDS = 10;
 /** A snapshot that has not appeared after this many calls has failed, and is requested again. */
 const SNAPSHOT_ROUNDS = 30;
 
@@ -107,7 +109,7 @@ export class ReplicaSpace {
     this.#idleRounds += 1;
     this.#holds.isTight = isTight;
     if (status.leaderId === status.id) this.#holds.deleteExpired();
-    this.#node.sharedStore.local.limitGaps(UNUSED_SHARE);
+    if (this.#idleRounds <= GAP_ROUNDS) this.#node.sharedStore.local.limitGaps(UNUSED_SHARE);
     this.#followSnapshots(status);
     if (!maySnapshot || this.#requested !== null || !this.#isSnapshotDue(status, isTight)) return;
     this.#requested = { mark: this.#markAt(status.lastApplied), rounds: SNAPSHOT_ROUNDS };

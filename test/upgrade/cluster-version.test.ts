@@ -151,7 +151,7 @@ describe.each(['openNode', 'openHost'] as const)('the first typed command of %s'
 
       await startInTurns(cluster, present, options);
 
-      expect(await versionAfterCommand(cluster, 'n1')).toBe(WITH_CHANGES);
+      expect(await versionAfterCommand(cluster, 'n1')).toBe(LATEST_CLUSTER_VERSION);
     },
   );
 
@@ -162,7 +162,7 @@ describe.each(['openNode', 'openHost'] as const)('the first typed command of %s'
       await cluster.stop(id);
       const path = join(cluster.directoryOf(id), 'version.json');
       const { foundedWith: _, ...ofRelease } = JSON.parse(readFileSync(path, 'utf8'));
-      writeFileSync(path, JSON.stringify(ofRelease));
+      writeFileSync(path, JSON.stringify({ ...ofRelease, clusterVersion: WITH_CHANGES }));
     }
 
     for (const id of ['n1', 'n2']) await cluster.start(id, present, FOR_A_LONG_TIME);
@@ -179,7 +179,7 @@ describe.each(['openNode', 'openHost'] as const)('the first typed command of %s'
 
     await startInTurns(cluster, present, FOR_A_LONG_TIME);
 
-    expect(await versionAfterCommand(cluster, 'n1')).toBe(WITH_CHANGES);
+    expect(await versionAfterCommand(cluster, 'n1')).toBe(LATEST_CLUSTER_VERSION);
   });
 
   it('keeps the rollback of an earlier cluster, also on a founder that has started late', async () => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { ClusterVersion } from '../../runtime/node/cluster-version.ts';
+import { ClusterVersion, LATEST_CLUSTER_VERSION } from '../../runtime/node/cluster-version.ts';
 import { MachineVersions } from '../../runtime/node/machine-versions.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import type { NodeStatus } from '../../runtime/raft/node-status.ts';
@@ -191,7 +191,7 @@ it.each([
 });
 
 it.each([
-  ['do not delay a new cluster', [founder, joiner], 5],
+  ['do not delay a new cluster', [{ ...founder, foundedWith: LATEST_CLUSTER_VERSION }, joiner], 5],
   ['delay one that was upgraded', [founder, { ...upgraded, latestForMs: DELAY_MS }], 1],
   ['delay one without founders', [joiner, joiner], 1],
   ['are waited for while they are silent', [founder, null], 1],

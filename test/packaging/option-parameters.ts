@@ -18,6 +18,7 @@ const notOptions: ReadonlySet<string> = new Set([
   'Caller',
   'Cancellation',
   'DefinedMachine',
+  'Environment',
   'NodeEnvironment',
   'NodeWithStore',
   'SaveBatch',

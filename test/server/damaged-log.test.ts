@@ -5,7 +5,7 @@ import { CheckedLoad } from './checked-load.ts';
 import { putKey } from './gateway-client.ts';
 import { ProcessCluster } from './process-cluster.ts';
 import { type Choose, oneOf, printedSeed, seededRandom } from './seeded-random.ts';
-import { flipBit, logIncludes, truncateTail } from './written-log.ts';
+import { flipBit, logIncludes, tearTail } from './written-log.ts';
 
 let cluster: ProcessCluster;
 let choose: Choose;
@@ -46,7 +46,7 @@ test('a leader starts with a torn tail from a write that it never replicated', a
   const name = await leaderWithOwnWrite();
   await cluster.kill(name);
   for (const other of cluster.othersThan(name)) cluster.server(other).resume();
-  console.info(await truncateTail(cluster.dataDirOf(name), choose));
+  console.info(await tearTail(cluster.dataDirOf(name), choose));
 
   await cluster.start([name]);
   await cluster.leader();
@@ -55,7 +55,7 @@ test('a leader starts with a torn tail from a write that it never replicated', a
 });
 
 /**
- * Pauses the followers, and writes more to the leader than `truncateTail` removes. On a busy machine, the
+ * Pauses the followers, and writes more to the leader than `tearTail` removes. On a busy machine, the
  * leader may be deposed first, in which case the next leader is tried.
  */
 async function leaderWithOwnWrite(): Promise<string> {

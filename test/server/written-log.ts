@@ -1,8 +1,8 @@
 /** Corrupts segments in the log of a stopped server. */
 
-import { readdir, readFile, truncate, writeFile } from 'node:fs/promises';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { DISK_BLOCK_BYTES } from '../../runtime/node/storage/sectors.ts';
+import { DISK_BLOCK_BYTES, SECTOR_BYTES } from '../../runtime/node/storage/sectors.ts';
 import { type Choose, oneOf } from './seeded-random.ts';
 
 interface WrittenSegment {
@@ -37,11 +37,11 @@ export async function logIncludes(dataDir: string, text: string): Promise<boolea
   return segments.some((segment) => segment.includes(text));
 }
 
-/** Truncates the file within its last written kilobyte. Returns a description of the location. */
-export async function truncateTail(dataDir: string, choose: Choose): Promise<string> {
-  const { path, writtenBytes } = await lastWrittenSegment(dataDir);
-  const length = writtenBytes - 1 - choose(1024);
-  await truncate(path, length);
+/** Zeroes the last written sectors, as a power failure may. Returns a description of the location. */
+export async function tearTail(dataDir: string, choose: Choose): Promise<string> {
+  const { path, bytes, writtenBytes } = await lastWrittenSegment(dataDir);
+  const length = SECTOR_BYTES * Math.floor((writtenBytes - 1 - choose(512)) / SECTOR_BYTES);
+  await writeFile(path, bytes.fill(0, length));
   return `Of the ${writtenBytes} bytes in ${path}, ${length} are left.`;
 }
 

@@ -26,7 +26,7 @@ const stories = [
 
 const planOf = (seed: number) => drawHostsPlan(seed, TICKS, { deploys: true });
 /** A call that never ends is repeated for all of `workTicks`, which takes long. */
-const impatient = (seed: number) => ({ ...planOf(seed), workTicks: 10_000 });
+const impatient = (seed: number) => ({ ...planOf(seed), workTicks: 30_000 });
 
 /** The shipped code. It shares most modules with the edited simulators, which saves much time. */
 const { simulateHosts } = await editHostSimulator({ id: 'none', name: 'no bug', why: '', changes: [] });

@@ -114,7 +114,7 @@ it('a violation is explained with the first step in which the edit matters', asy
   expect([request.from, null]).toContain(vote);
   expect(index).toBeGreaterThan(0);
   expect(lines.slice(index)).toContainEqual(
-    expect.stringMatching(new RegExp(`^ {2}votedFor: ${vote}; without the edit: n\\d$`)),
+    expect.stringMatching(new RegExp(`^ {2}votedFor: ${vote ?? 'none'}; without the edit: n\\d$`)),
   );
 });
 

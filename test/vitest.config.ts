@@ -46,9 +46,10 @@ const projects = [
       'test/api/{etcd-fixes,paged-range}.test.ts',
       'test/auth/{new-passwords,signing-key}.test.ts',
       'test/groups/{hosts,migration,quiescer,snapshot-throttle,table-limits,tables}.test.ts',
-      'test/groups/{host-operations,migration-chart,planner}.test.ts',
+      'test/groups/{host-operations,internal-groups,migration-chart,planner}.test.ts',
       'test/groups/{host-space,joined-hosts,outages,shared-group,table-backup}.test.ts',
-      'test/storage/{format-5,format-6,lock-namespaces,released-cluster,shared-log-sizes,writer-limits}.test.ts',
+      'test/storage/{format-5,format-6,format-7,released-cluster}.test.ts',
+      'test/storage/{lock-namespaces,shared-log-sizes,writer-limits}.test.ts',
       // These try damage at every byte, or a crash at every step.
       'test/storage/{log-damage,snapshot-crash,snapshot-damage,torn-write,vote-damage}.test.ts',
       'test/storage/{random-restarts,shared-log}.test.ts',

@@ -116,6 +116,7 @@ class MemorySocket extends EventEmitter {
   /** The events that the process has not handled yet. */
   readonly #events: (() => void)[] = [];
   #isPaused = false;
+  #isGivenUp = false;
   /** How many of the two directions have ended. */
   #endCount = 0;
 
@@ -158,7 +159,9 @@ class MemorySocket extends EventEmitter {
     this.enqueue(() => undefined);
   }
 
+  /** A process that has not yet noticed a reset never will. */
   destroy(): void {
+    this.#isGivenUp = true;
     this.close(true);
   }
 
@@ -174,7 +177,7 @@ class MemorySocket extends EventEmitter {
     if (tellsPeer) this.#transmit(null);
     this.#isPaused = false;
     this.enqueue(() => {
-      if (error !== undefined) this.emit('error', error);
+      if (error !== undefined && !this.#isGivenUp) this.emit('error', error);
       this.closed = true;
       this.emit('close', error !== undefined);
     });

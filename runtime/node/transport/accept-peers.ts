@@ -48,7 +48,8 @@ export function acceptPeersWithTls({
 
 /** Resolves when the server listens. Rejects with TransportFailedError if it cannot. */
 export async function listenForPeers(server: Server, { host, port }: PeerAddress): Promise<void> {
-  await once(server.listen({ host, port }), 'listening').catch((cause: Error) => {
+  // Workers of Node's cluster module would otherwise share the port, and each pass for this member.
+  await once(server.listen({ host, port, exclusive: true }), 'listening').catch((cause: Error) => {
     const nextStep = 'Choose another address, or stop the process that uses it.';
     const message = `Cannot listen for other servers on ${host}:${port}: ${cause.message}. ${nextStep}`;
     throw new TransportFailedError(message, { cause });

@@ -111,7 +111,7 @@ export class SharedPort {
    * Resolves when connections are accepted. Rejects if the port cannot be opened. Port 0 takes any free port.
    */
   async listen(host: string, port: number): Promise<AddressInfo> {
-    await once(this.#tcp.listen({ host, port }), 'listening');
+    await once(this.#tcp.listen({ host, port, exclusive: true }), 'listening');
     return this.#tcp.address() as AddressInfo;
   }
 

@@ -65,7 +65,11 @@ export class ClusterService {
 
   async memberRemove(message: rpc.MemberRemoveRequest, call: Call): Promise<rpc.MemberRemoveResponse> {
     await this.#changeMember({ kind: 'remove', id: message.ID }, call);
-    return create(rpc.MemberRemoveResponseSchema, await this.#list(call));
+    const { header, members } = await this.#list(call);
+    return create(rpc.MemberRemoveResponseSchema, {
+      header,
+      members: members.filter(({ ID }) => ID !== message.ID),
+    });
   }
 
   async memberUpdate(message: rpc.MemberUpdateRequest, call: Call): Promise<rpc.MemberUpdateResponse> {
@@ -91,6 +95,8 @@ export class ClusterService {
       const outcome = await this.#tryOnce(request, signal);
       if (outcome.kind === 'refused') throw outcome.error;
       if (outcome.kind === 'done') {
+        // A removed server may never get the entry, and stops soon.
+        if (request.kind === 'remove' && request.id === this.#backend.status().memberId) return outcome.id;
         await this.#until(deadlineMs, signal, (members) => isDone(request, outcome.id, members));
         return outcome.id;
       }

@@ -58,7 +58,7 @@ export class MachineFile {
           'your own wrapper hides the same SessionMachine,';
     throw new InvalidOptionsError(
       `Cannot start with ${this.#kind}: the data was written for ${recorded}, and would be misread. ` +
-        `Start with the same stateMachine as before. ${exception} delete ${this.#path}.`,
+        `Start with the same stateMachine as before. ${exception} move ${this.#path} away.`,
     );
   }
 

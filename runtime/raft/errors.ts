@@ -203,7 +203,7 @@ export class DamagedSnapshotError extends RaftError {
 
   constructor(
     { offset, expected, actual }: SnapshotDamage,
-    advice = 'Delete this snapshot, and get a complete one from the leader.',
+    advice = 'Move this snapshot away, and get a complete one from the leader.',
   ) {
     super(
       `Cannot restore the state machine from this snapshot: at byte ${offset} it should hold ${expected}, but it ` +

@@ -120,7 +120,7 @@ describe('the identity file of a directory', () => {
     const files = new MemoryDisk('/data', new Map([['disks.json', Buffer.from(text)]]));
 
     expect(() => new DiskFile({ ...systemEnvironment, files: files }, '/data').noteStart()).toThrow(
-      /disks\.json.*delete the file/s,
+      /disks\.json.*move the file away/s,
     );
   });
 });

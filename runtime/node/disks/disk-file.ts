@@ -63,8 +63,8 @@ export class DiskFile {
     } catch (cause) {
       throw new StorageFailedError(
         `Cannot use ${this.#path}, which identifies this directory to the other servers: ` +
-          `${messageOf(cause)}. Correct that. If this is the only server of its cluster, delete the ` +
-          'file. Otherwise remove this server from the cluster, and add it under a new id, with an empty ' +
+          `${messageOf(cause)}. Correct that. If this is the only server of its cluster, move the file ` +
+          'away. Otherwise remove this server from the cluster, and add it under a new id, with an empty ' +
           'directory.',
         { cause },
       );

@@ -46,7 +46,7 @@ data:
     address() { echo "$1.shop-peers.$NAMESPACE.svc:2380"; }
     peer() { echo "\"$1\":\"$(address "$2")\""; }
 
-    [ ! -e /data/member/member.env ] || refuse 'its volume has a member. To replace it, delete the volume.'
+    [ ! -e /data/member/member.env ] || refuse 'its volume has a member. Check that the others have the data, and use a new volume.'
     # A new volume needs an id that was never used.
     id="$HOSTNAME-$(date -u +%Y%m%d%H%M%S)"
     peers="$(peer "$id" "$HOSTNAME")"

@@ -38,7 +38,7 @@ export interface ExportOptions {
 export async function exportSnapshot({ from, to, passwordFile }: ExportOptions) {
   // The file may be the input, or the only backup from before a migration.
   if (existsSync(to))
-    throw new CommandRefusedError(`Cannot export to ${to}: it exists. Name another file, or remove it.`);
+    throw new CommandRefusedError(`Cannot export to ${to}: it exists. Name another file, or move it away.`);
   const passwords = passwordFile === undefined ? new Map<ByteString, string>() : readPasswords(passwordFile);
   const { state, warnings: ofSource } = readSnapshotFile({ path: from, skipsHashCheck: false });
   const { store, auth } = state;

@@ -149,12 +149,12 @@ export const stories: readonly Story[] = [
   },
   {
     promise: 'at most one part answers for a place',
-    ...{ bug: 'old-part-keeps-places', check: 'two parts' },
+    ...{ bug: 'old-part-keeps-places', check: 'two parts', firstSeed: 2 },
     planOf: (seed) => story(seed, table(1500, { clients: 0 })),
   },
   {
     promise: 'the next leader ends a handover after the old part has given up its places',
-    ...{ bug: 'sealed-handover-not-continued', check: 'L2' },
+    ...{ bug: 'sealed-handover-not-continued', check: 'L2', firstSeed: 6 },
     planOf: (seed) =>
       story(seed, {
         ...table(1500, { clients: 0 }),
@@ -255,24 +255,32 @@ export const stories: readonly Story[] = [
     promise: 'a scan has only the keys of its range',
     bug: 'scan-ignores-its-end',
     check: 'entries',
+    firstSeed: 3,
     planOf: (seed) => story(seed, table(1000, { mostOperatorTicks: 1e6 })),
   },
   {
     promise: 'a healthy disk opens after a power loss',
     bug: 'group-directory-not-synced',
     check: 'storage',
-    firstSeed: 25,
-    planOf: (seed) =>
-      story(seed, {
-        ...table(1000, { mostOperatorTicks: 1e6 }),
-        schedule: [{ ...fault('powerLoss', 900, 50), aimsAtHandover: false }],
-      }),
+    planOf: (seed) => {
+      const plan = story(seed, {
+        ...table(3000, { mostOperatorTicks: 1e6 }),
+        logLimits: defaultLimits.logLimits,
+        // The log stays, or the replica would count as damaged, and be replaced.
+        groupLimits: {
+          ...defaultLimits.groupLimits,
+          compactionLimits: { ...defaultCompactionLimits, maxEntries: 20 },
+        },
+        schedule: [{ ...fault('powerLoss', 2900, 50), aimsAtHandover: false }],
+      });
+      return { ...plan, faultRates: { ...plan.faultRates, lostWrites: 'all' } };
+    },
   },
   {
     promise: 'all data is there after an orderly restart',
     bug: 'snapshot-omits-rows',
     check: 'restart',
-    firstSeed: 21,
+    firstSeed: 90,
     planOf: (seed) => story(seed, table(1000, { mostOperatorTicks: 1e6 })),
   },
   {
@@ -302,12 +310,19 @@ export const stories: readonly Story[] = [
   },
   {
     promise: 'a host joins although the entry that adds it is lost',
-    ...{ bug: 'uncommitted-join-trusted', check: 'life', firstSeed: 10 },
-    planOf: drawnWithOperator,
+    ...{ bug: 'uncommitted-join-trusted', check: 'ready' },
+    planOf: (seed) =>
+      story(seed, {
+        ...table(6000, { clients: 1, mostThinkTicks: 1000, mostOperatorTicks: 6000 }),
+        hosts: [...members, 'h4'],
+        joinTick: 3000,
+        // In some seeds, h1 leads the directory.
+        schedule: [{ ...isolated(0), shape: 'split', sides: 0b1001, atTick: 2990, ticks: 3000 }],
+      }),
   },
   {
     promise: 'a node that is ready has a leader',
-    ...{ bug: 'node-ready-without-leader', check: 'ready' },
+    ...{ bug: 'node-ready-without-leader', check: 'ready', firstSeed: 3 },
     planOf: (seed) => ({
       ...drawHostsPlan(seed, 12_000, { deploys: true, servers: 3 }),
       schedule: [{ ...isolated(0), atTick: 2000, ticks: 10_000 }],
@@ -315,8 +330,17 @@ export const stories: readonly Story[] = [
   },
   {
     promise: 'a host outlasts a moment without file descriptors',
-    ...{ bug: 'shortage-remembered', check: 'stopped', firstSeed: 15 },
-    planOf: drawnWithOperator,
+    ...{ bug: 'shortage-remembered', check: 'stopped' },
+    planOf: (seed) =>
+      story(seed, {
+        ...table(8000, { valueBytes: 100, mostThinkTicks: 100, mostOperatorTicks: 1e6 }),
+        logLimits: { ...defaultLimits.logLimits, segmentBytes: 2 ** 15 },
+        schedule: [0, 1, 2].map((server) => ({
+          ...fault('noFiles', 2000, 1000),
+          server,
+          aimsAtHandover: false,
+        })),
+      }),
   },
   {
     promise: 'a store is full only if its live data fills it',

@@ -10,6 +10,7 @@ export function warnOfFailure({ message }: NodeStoppedError): void {
 /** The problems with which a running peer stays out of the cluster, until an operator acts. */
 export const REJECTIONS: readonly string[] = [
   'otherFounders',
+  'otherHistory',
   'wrongCluster',
   'wrongPeer',
   'wrongVersion',

@@ -54,6 +54,8 @@ export interface Network {
 /** As in node:fs/promises. Backups are large and may lie on a remote disk, so no call may block. */
 export interface BackupFiles {
   open(path: string, flags: 'r' | 'wx', mode?: number): Promise<BackupFile>;
+  readlink(path: string): Promise<string>;
+  realpath(path: string): Promise<string>;
   rename(from: string, to: string): Promise<void>;
   rm(path: string, options: { readonly recursive?: boolean; readonly force?: boolean }): Promise<void>;
 }

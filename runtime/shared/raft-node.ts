@@ -63,6 +63,8 @@ export class RaftNode extends RaftServer {
   readonly sharedStore: SharedStore;
   /** @internal Whether the option `machines` has any command or query. */
   readonly hasTypedMachines: boolean;
+  /** @internal True if this server did not know the voters at its first start. */
+  readonly hasJoined: boolean;
   private readonly versions: VersionNegotiation | undefined;
   private readonly support: MachineSupport;
   private readonly loggedCalls: LoggedCalls;
@@ -79,6 +81,7 @@ export class RaftNode extends RaftServer {
     const machine = stateMachine as NodeMachine;
     const { versions } = environment;
     this.versions = versions;
+    this.hasJoined = options.voters.length === 0;
     this.hasTypedMachines = machine.handlers.size > 0;
     const admission = new StoreAdmission({
       machine,
@@ -175,6 +178,11 @@ export class RaftNode extends RaftServer {
     const status = this.status();
     const source = takeSnapshot(machine, { time: (_call, run) => run() });
     return { status, source, stateMachine: machine.wrapped };
+  }
+
+  /** @internal The index of the latest configuration, or of the snapshot that has it. 0 after a stop. */
+  get configurationIndex(): number {
+    return this.running?.server.configurations.at(-1)?.index ?? 0;
   }
 
   /** @internal Whether maps and typed machines have reached `quotaBytes`. */

@@ -9,7 +9,7 @@ import { deletion } from '../store/build-requests.ts';
 import { KeyValueMachine } from '../store/key-value-machine.ts';
 import { allLocks } from './locks/lock-commands.ts';
 import { NodeSnapshotSink, NodeSnapshotSource } from './node-snapshot.ts';
-import { keysWith } from './store-keys.ts';
+import { HISTORY_KEY, keysWith } from './store-keys.ts';
 
 export interface RestoredGroup {
   /** The snapshot of a NodeMachine. The chunks must stay valid. */
@@ -18,6 +18,8 @@ export interface RestoredGroup {
   readonly voters: Readonly<Record<string, string>>;
   /** All fencing tokens of the group will be higher than this. */
   readonly tokenFloor: number;
+  /** The value of HISTORY_KEY. */
+  readonly history: Uint8Array;
   readonly checksum: Checksum;
 }
 
@@ -44,7 +46,12 @@ export async function writeRestoredGroup(storage: Storage, group: RestoredGroup)
 }
 
 /** The application's own snapshot is copied, so its code is not needed. The store's sessions are dropped. */
-async function restoredSnapshot({ chunks, tokenFloor, checksum }: RestoredGroup): Promise<SnapshotSource> {
+async function restoredSnapshot({
+  chunks,
+  tokenFloor,
+  history,
+  checksum,
+}: RestoredGroup): Promise<SnapshotSource> {
   const store = new RestoredStore({ checksum });
   const withSessions = () => new SessionMachine(store) as Required<StateMachine>;
   const own: Uint8Array[] = [];
@@ -61,7 +68,7 @@ async function restoredSnapshot({ chunks, tokenFloor, checksum }: RestoredGroup)
   });
   for await (const chunk of chunks) sink.write(chunk);
   sink.finish();
-  store.leaveOldCluster(tokenFloor);
+  store.leaveOldCluster(tokenFloor, history);
   const machine = { next: () => own.shift() ?? null, close: ignore };
   return NodeSnapshotSource.of(machine, withSessions().snapshot(), version);
 }
@@ -70,10 +77,11 @@ class RestoredStore extends KeyValueMachine {
   /**
    * A lock request that stayed would get its turn with an old token, lower than some that were given since.
    */
-  leaveOldCluster(revision: number): void {
+  leaveOldCluster(revision: number, history: Uint8Array): void {
     this.withStore(new Uint8Array(0), (store) => {
       for (const keys of [allLocks, keysWith('machines/members/'), keysWith('clients/addresses/')])
         store.deleteRange({ ...deletion(keys.key), ...keys });
+      store.putPlain(HISTORY_KEY, history);
       store.skipRevisions(revision - store.revision);
     });
   }

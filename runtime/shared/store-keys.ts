@@ -9,6 +9,12 @@ import type { KeyRange } from '../store/requests.ts';
 /** The maximum size of the name of a lock, map or table, and of a key, in bytes of UTF-8. */
 export const MAX_NAME_BYTES = 1024;
 
+/**
+ * Its value names the history of the group. Clients cannot write it. Commit fae4b2ef deletes the keys with
+ * this prefix when it restores a backup, so a cluster that it restores does not pass for the original.
+ */
+export const HISTORY_KEY = 'clients/addresses/history' as ByteString;
+
 export function isName(value: unknown): value is string {
   if (typeof value !== 'string' || value === '') return false;
   return isWellFormedText(value) && utf8Length(value) <= MAX_NAME_BYTES;

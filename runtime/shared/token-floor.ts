@@ -9,6 +9,12 @@ import { ByteWriter } from '../store/byte-writer.ts';
 /** The first byte of the command. `decodeCommand` does not know it, so no client can send it. */
 const TOKEN_FLOOR = 22;
 
+/** No cluster gives out fencing tokens this fast for long, so the time stays ahead of all earlier ones. */
+export const TOKENS_PER_MS = 1000;
+
+/** Where the tokens of a restored cluster begin. */
+export const tokenFloorAt = (unixMs: number): number => Math.floor(unixMs * TOKENS_PER_MS);
+
 export function encodeTokenFloor(token: number): Uint8Array {
   const writer = new ByteWriter();
   writer.byte(TOKEN_FLOOR);

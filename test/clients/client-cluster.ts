@@ -93,6 +93,7 @@ export class ClientCluster extends NodeCluster {
   ): void {
     this.ports.get(id)?.close();
     const port = new ClientPort({
+      history: () => null,
       clock: this.clock,
       node: this.node(id),
       tables: null,

@@ -311,3 +311,14 @@ describe('access', () => {
     await expect(cluster.node('n1', { clients })).rejects.toThrow(words);
   });
 });
+
+it('names the history, and refuses endpoints that lead to two', async () => {
+  const [real, empty] = [await withKeys('a'), await withKeys('a')];
+  const [file, { history }] = [newFile(), await real.json('status')];
+  const endpoints = [empty, real].map(({ cluster }) => cluster.endpointOf('a')).join();
+
+  const refused = await real.admin('backup', file, '--endpoints', endpoints);
+
+  expect(refused.text).toMatch(new RegExp(`Cannot choose a cluster: .*${history.id}`));
+  expect((await real.admin('backup', file)).text).toContain(`It has the history "${history.id}"`);
+});

@@ -39,7 +39,7 @@ describe('a node that is opened with files and sockets', () => {
     await eventually('the failure is reported', () => failures.length > 0);
     await node.stop();
 
-    expect(failures).toEqual([expect.stringMatching(/entry 3, "tea" \(3 bytes\): TypeError: no shop/)]);
+    expect(failures).toEqual([expect.stringMatching(/entry \d, "tea" \(3 bytes\): TypeError: no shop/)]);
     expect(await readText(await cluster.open('n1'))).toBe('bread tea');
   });
 

@@ -65,9 +65,9 @@ it('the server of a forced new cluster and a former member both report the cause
   await eventually('both have reported it', () => texts.n1?.length === 1 && texts.n2?.length === 1);
 
   expect(texts.n1?.[0]).toMatch(
-    /^This server was made the only member .* Delete the data of n2 at .*, and add it/,
+    /^This server was made the only member .* move the data directory of n2 at .* away, and add it/,
   );
   expect(texts.n2?.[0]).toMatch(
-    /^n1 at \S+ was made the only member .* Delete the data of this server, and add it/,
+    /^n1 at \S+ was made the only member .* move the data directory of this server away, and add it/,
   );
 });

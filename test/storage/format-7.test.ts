@@ -4,10 +4,12 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createMachine, fromPromise } from 'xstate';
 import { actorStore, openActors } from '../../runtime/actors/index.ts';
+import { backUp } from '../../runtime/node/backup/back-up.ts';
 import { restoreBackup } from '../../runtime/node/backup/restore-backup.ts';
+import { historyKeepers } from '../../runtime/node/history/history-keeper.ts';
 import { openHost } from '../../runtime/node/hosts/open-host.ts';
 import { openNode } from '../../runtime/node/open-node.ts';
 import { ApiServer } from '../../runtime/server/api/api-server.ts';
@@ -128,6 +130,38 @@ it.each(SOURCES)(
       .toEqual(['waiting', 'paid', 'expired']);
   },
 );
+
+describe.each(['nodes', 'hosts'] as const)('the backup that the release has written of %s', (kind) => {
+  const ids = kind === 'nodes' ? ['a', 'b', 'c'] : ['h1', 'h2', 'h3'];
+
+  async function open(options: Awaited<ReturnType<typeof membersOf>>) {
+    const members = await Promise.all(options.map((each) => (kind === 'nodes' ? openNode : openHost)(each)));
+    for (const member of members) onTestFinished(() => member.close());
+    const idOf = (member: object) => historyKeepers.get(member)?.history?.id;
+    await expect.poll(() => members.every((member) => idOf(member) !== undefined)).toBe(true);
+    expect(new Set(members.map(idOf)).size).toBe(1);
+    return members[0] as NonNullable<(typeof members)[0]>;
+  }
+
+  it.each(SOURCES)('is replaced by the cluster that continues from the %s', async (source) => {
+    const member = await open(await membersOf(kind, source, ids));
+
+    const contents = await whenPossible(() => backUp(member, join(directory, `${kind}.backup`)));
+
+    expect(contents.missing).toEqual([]);
+  });
+
+  it('is kept by a new cluster, however long its log is', async () => {
+    const options = await membersOf(kind, 'directories', ids);
+    const member = await open(options.map((each) => ({ ...each, dataDir: newDirectory() })));
+    const keys = Array.from({ length: 500 }, (_, at) => `${at}`);
+    await whenPossible(() => Promise.all(keys.map((key) => openMap(member, 'noise').set(key, 1))));
+
+    await expect
+      .poll(() => backUp(member, join(directory, `${kind}.backup`)).catch(String))
+      .toMatch(/it is from a history without an id/);
+  });
+});
 
 it.each(SOURCES)('three hosts have their table and their map from the %s', async (source) => {
   const hosts = await Promise.all((await membersOf('hosts', source, ['h1', 'h2', 'h3'])).map(openHost));

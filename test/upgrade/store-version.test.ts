@@ -110,7 +110,7 @@ it('a cluster that is restored with users begins with the version that has them'
     codec,
   });
   await storage.open();
-  expect(storage.clusterVersion).toBe(2);
+  expect(storage.clusterVersion).toBe(6);
   await storage.close();
   const { node } = await serve(cluster, 'n2');
   expect(node.status().machineVersion).toBe(2);

@@ -7,6 +7,7 @@ import {
   type RaftError,
   ReconfigurationRefusedError,
 } from '../../raft/errors.ts';
+import { invalidArgument } from '../../raft/option-checks.ts';
 import { AbortError } from '../../shared/abort.ts';
 import { AccessDeniedError } from '../clients/access-denied.ts';
 import { type ConnectOptions, diallersOf } from '../clients/connect.ts';
@@ -20,6 +21,7 @@ import {
   PROTOCOL_VERSION,
 } from '../clients/protocol.ts';
 import { type ClientEnvironment, repeat } from '../environment.ts';
+import { asHistory, describeHistory } from '../history/history.ts';
 import { fromJson, toJson } from '../json.ts';
 import { receivedError, type SentError } from '../thread/sent-errors.ts';
 import { OFFSET_BYTES } from './admin-calls.ts';
@@ -32,6 +34,8 @@ export type AdminOptions = Pick<ConnectOptions, 'endpoints' | 'secret' | 'tls'> 
 /** How long to look for a member that takes the command. It outlasts an election. */
 const SEARCH_MS = 5000;
 const RETRY_MS = 200;
+/** How long a silent endpoint may delay every command. */
+const SURVEY_MS = 500;
 const PING_MS = 1000;
 /** A member is given up after this many pings without a response: soon, unless it has the command. */
 const MAX_SILENT_PINGS = { connecting: 2, running: 15 };
@@ -82,6 +86,33 @@ export async function askCluster<Result>(
     const failure = failureOf(request, problems);
     if (failure instanceof AccessDeniedError || clock.nowMs() >= endMs) throw failure;
   }
+}
+
+/**
+ * Throws InvalidOptionsError if the endpoints lead to two clusters that both have a leader. The first to
+ * respond may be a founder that has lost its disk.
+ */
+export async function throwIfSeveralHistories(options: AdminOptions): Promise<void> {
+  const { clock, network } = options.environment;
+  const { endpoints } = diallersOf(network, options);
+  if (endpoints.size < 2) return;
+  const greet = async ([endpoint, open]: [string, OpenConnection]) => {
+    const connection = new AdminConnection(open, options);
+    const timer = clock.startTimer(SURVEY_MS, () => connection.cancel());
+    const frame = await connection.next().catch(() => undefined);
+    timer.cancel();
+    connection.stream.close('');
+    const { role, history: sent } = Object(frame && fromJson(frame.payload));
+    const history = asHistory(sent);
+    return history === null || role === 'leaderless' ? [] : [{ endpoint, history }];
+  };
+  const found = (await Promise.all([...endpoints].map(greet))).flat();
+  if (found.every(({ history }) => history.id === found[0]?.history.id)) return;
+  const list = found.map(({ endpoint, history }) => `${endpoint} has ${describeHistory(history)}`);
+  throw invalidArgument(
+    `Cannot choose a cluster: ${list.join('; ')}. One has started with an empty directory, or was restored ` +
+      'or left behind. Find out which has your data, and pass only its endpoints.',
+  );
 }
 
 function throwIfAborted({ signal }: Partial<AdminOutput>, passedOver?: Error): void {

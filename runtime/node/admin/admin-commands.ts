@@ -13,6 +13,7 @@ import { streamBackup } from '../backup/back-up.ts';
 import type { BackupSink } from '../backup/backup-file.ts';
 import { addressOf } from '../endpoint.ts';
 import { repeat } from '../environment.ts';
+import { historyKeepers } from '../history/history-keeper.ts';
 import { type AdminTarget, adminStatus } from './admin-status.ts';
 import { healthOfMembers } from './member-health.ts';
 import { collectionsOf, type EntriesRequest, type Entry, sendEntries } from './stored-keys.ts';
@@ -43,7 +44,10 @@ export async function runAdminCommand(target: AdminTarget, request: AdminRequest
   const { member } = target;
   switch (request.command) {
     case 'status':
-      return await adminStatus(target, request.atLeader);
+      return {
+        ...(await adminStatus(target, request.atLeader)),
+        history: historyKeepers.get(member)?.history ?? null,
+      };
     case 'backup':
       await streamBackup(member, output.chunk, {
         allowMissing: request.allowMissing,

@@ -7,6 +7,7 @@ import { describeProblem, type HealthProblem } from '../../shared/health.ts';
 import type { RaftNode } from '../../shared/raft-node.ts';
 import { tablesOfHosts } from '../../tables/host-tables.ts';
 import { clusterStatus, type TablesStatus } from '../../tables/tables-status.ts';
+import type { History } from '../history/history.ts';
 import { healthOfMembers } from './member-health.ts';
 
 export interface AdminTarget {
@@ -18,6 +19,8 @@ export interface AdminTarget {
 export interface AdminStatus extends Partial<Pick<TablesStatus, 'hosts' | 'tables' | 'isSettled'>> {
   /** The member that has responded. */
   readonly member: string;
+  /** Null until the member knows it. Earlier releases omit it. */
+  readonly history?: History | null;
   /** On hosts, the next four fields describe the group of locks, maps and typed machines. */
   readonly leader: string | null;
   readonly term: number;

@@ -13,10 +13,12 @@ import { validateSignal } from '../../raft/leadership/job-arguments.ts';
 import { invalidArgument, type TypesOf, validateOptions } from '../../raft/option-checks.ts';
 import { kindOf } from '../../raft/value-kinds.ts';
 import type { ByteString } from '../../store/byte-string.ts';
+import { HostTables } from '../../tables/host-tables.ts';
 import { Table } from '../../tables/table.ts';
 import { ShardScan, type TableAccess } from '../../tables/table-scan.ts';
 import { environmentOf } from '../system-environment.ts';
 import { type BackupWriter, headerOf, writeBackup } from './backup-file.ts';
+import { markOfTables } from './take-mark.ts';
 
 export interface BackupProgress {
   /** The keys that have been written so far, and their size in the file. */
@@ -71,7 +73,13 @@ export async function backUpTable<Value>(
     throw invalidArgument(`Cannot write a backup to ${formatValue(file)}. Pass the path of a file.`);
   const { access, name } = table;
   const environment = environmentOf(table.host);
-  return await writeBackup(environment, file, headerOf(name, access.record()), (writer) =>
+  const mark = await markOfTables(await HostTables.of(table.host), environment.clock.unixMs());
+  const record = access.record();
+  // A restored cluster may lack this table, so only its past before an upgrade counts for all tables.
+  const inherited = mark.history?.origin === 'founded' ? mark.history.ancestors : [];
+  const ancestors = [...(record.restoredFrom ?? []), ...inherited];
+  const directory = { ...mark, history: mark.history && { ...mark.history, ancestors } };
+  return await writeBackup(environment, file, { ...headerOf(name, record), directory }, (writer) =>
     new Backup(access, writer, environment.clock, options).run(),
   );
 }
@@ -126,7 +134,7 @@ class Backup {
       signal?.throwIfAborted();
     }
     if (!scan.isComplete) throw revisionLost();
-    await this.#writer.endSection({ start, end: scan.position, epoch: 0, shard: 0, term: 0, index: 0 });
+    await this.#writer.endSection({ start, end: scan.position, ...scan.source, term: 0, index: 0 });
     this.#done = { keys, bytes };
     this.#next = scan.position;
   }

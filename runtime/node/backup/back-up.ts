@@ -9,12 +9,14 @@ import { kindOf } from '../../raft/value-kinds.ts';
 import { RaftNode } from '../../shared/raft-node.ts';
 import { HostTables } from '../../tables/host-tables.ts';
 import { Table } from '../../tables/table.ts';
+import type { History } from '../history/history.ts';
 import { fromJson } from '../json.ts';
 import { kindOfMachine } from '../machine-file.ts';
 import { environmentOf } from '../system-environment.ts';
 import { copyTable } from './back-up-table.ts';
 import { type BackupContents, labelOf, saveBackup } from './backup-contents.ts';
 import { type BackupSink, BackupWriter, headerOf } from './backup-file.ts';
+import { historyOfGroup, markOfTables } from './take-mark.ts';
 
 export interface BackUpProgress {
   /** What is being written, such as 'the table "orders"'. */
@@ -71,10 +73,10 @@ export async function backUp(
 export async function streamBackup(source: RaftNode | RaftHost, sink: BackupSink, options: BackUpOptions) {
   const { signal, onProgress, allowMissing } = options;
   const createdMs = environmentOf(source).clock.unixMs();
-  const { groups, tables, missing } =
+  const { groups, tables, missing, directory } =
     source instanceof RaftHost
-      ? await dataOf(source)
-      : { groups: new Map([[SHARED_GROUP, source]]), tables: [], missing: [] };
+      ? await dataOf(source, createdMs)
+      : { groups: new Map([[SHARED_GROUP, source]]), tables: [], missing: [], directory: null };
   if (missing.length > 0 && allowMissing !== true) throw missingGroups(source.id, missing);
   let progress = { item: 'the header', items: -1, totalItems: groups.size + tables.length };
   const writer = new BackupWriter((bytes, offset) => {
@@ -90,11 +92,12 @@ export async function streamBackup(source: RaftNode | RaftHost, sink: BackupSink
     member: source.id,
     cluster,
     createdMs,
+    directory,
     missing: missing.map((group) => ({ group })),
   });
   for (const [group, node] of groups) {
     beginItem(labelOf({ group }));
-    await copyGroup(group, node, writer);
+    await copyGroup(group, node, await historyOfGroup(source, node), writer);
   }
   for (const { name, access } of tables) {
     beginItem(labelOf({ name }));
@@ -104,29 +107,34 @@ export async function streamBackup(source: RaftNode | RaftHost, sink: BackupSink
   await writer.end();
 }
 
-async function copyGroup(group: string, node: RaftNode, writer: BackupWriter): Promise<void> {
+async function copyGroup(
+  group: string,
+  node: RaftNode,
+  history: History | null,
+  writer: BackupWriter,
+): Promise<void> {
   const { source, status, stateMachine } = await node.captureState();
   try {
     const { currentTerm: term, lastApplied: index, configuration } = status;
     const machine = kindOfMachine(stateMachine);
-    await writer.beginItem({ group, term, index, voters: configuration.voters, machine });
+    await writer.beginItem({ group, term, index, voters: configuration.voters, machine, history });
     await writer.addSnapshot(source);
   } finally {
     source.close();
   }
 }
 
-async function dataOf(host: RaftHost) {
+async function dataOf(host: RaftHost, createdMs: number) {
   const names = await groupsOfCluster(host);
   const groups = new Map<string, RaftNode>();
   if (names.includes(SHARED_GROUP)) groups.set(SHARED_GROUP, await host.sharedNode());
   for (const [name, node] of host.openNodes) if (!name.startsWith(OWN_GROUPS)) groups.set(name, node);
   const missing = names.filter((name) => !name.startsWith(OWN_GROUPS) && !groups.has(name));
-  if (!names.includes(DIRECTORY)) return { groups, missing, tables: [] };
+  if (!names.includes(DIRECTORY)) return { groups, missing, tables: [], directory: null };
   const tables = await HostTables.of(host);
-  await tables.directory.refresh();
+  const directory = await markOfTables(tables, createdMs);
   const records = [...tables.directory.tables].filter(([, record]) => !record.isDropped && !record.restoring);
-  return { groups, missing, tables: records.map(([name]) => new Table(tables, name)) };
+  return { groups, missing, directory, tables: records.map(([name]) => new Table(tables, name)) };
 }
 
 /**

@@ -5,21 +5,24 @@ import { SHARED_GROUP } from '../../groups/raft-host.ts';
 import { formatValue } from '../../raft/format-value.ts';
 import { invalidArgument } from '../../raft/option-checks.ts';
 import type { Environment } from '../environment.ts';
+import type { History, Point } from '../history/history.ts';
 import {
-  BackupFileError,
   BackupReader,
   type BackupSink,
-  type GroupHeader,
-  type ItemName,
   isOfAllShards,
   replaceBackup,
   type StoredItem,
 } from './backup-file.ts';
+import type { GroupHeader, ItemName } from './backup-headers.ts';
+import { firstHeaders, mixtureIn } from './combine-files.ts';
+import { ancestorsAfter, markOf } from './lineage.ts';
 import { checkFiles, type RestoreOptions, sourcesOf, type TableSources } from './restore-table.ts';
 
 export interface BackupContents {
   /** When the backup began, in Unix milliseconds. Null for the files of single tables. */
   readonly createdMs: number | null;
+  /** The history of the node, or of the hosts. Null if that had no id. */
+  readonly history: History | null;
   /** What it has, such as 'the table "orders"', and the size of that in the file. */
   readonly items: readonly { readonly item: string; readonly bytes: number }[];
   /** The groups, tables and key ranges that the cluster had, and the backup lacks. */
@@ -29,6 +32,10 @@ export interface BackupContents {
 export interface Backup extends BackupContents {
   readonly groups: ReadonlyMap<string, StoredItem<GroupHeader>>;
   readonly tables: readonly TableSources[];
+  /** The ancestors of the history of a directory that is restored from this backup. */
+  readonly directoryAncestors: readonly Point[];
+  /** Describes files that seem to be of different backups, or is null. */
+  readonly mixture: string | null;
   /** The same for the same files, in any order and under any names. */
   readonly digest: string;
 }
@@ -38,6 +45,13 @@ export function labelOf(header: ItemName): string {
   return header.group === SHARED_GROUP ? 'maps and machines' : `the group ${formatValue(header.group)}`;
 }
 
+export const contentsOf = ({ createdMs, history, items, missing }: Backup): BackupContents => ({
+  createdMs,
+  history,
+  items,
+  missing,
+});
+
 /** Reads the files completely. Rejects with BackupFileError, or InvalidOptionsError if they do not match. */
 export function checkBackup(
   environment: Environment,
@@ -45,34 +59,19 @@ export function checkBackup(
   options: RestoreOptions = {},
 ): Promise<BackupContents> {
   return BackupReader.using(environment, files, async (readers) => {
-    const { createdMs, items, missing } = await readBackup(readers, options);
-    return { createdMs, items, missing };
+    return contentsOf(await readBackup(readers, options));
   });
 }
 
-/**
- * Checks the file that `fill` writes before it replaces `path`. Members that were started with empty
- * directories form a new cluster, whose nightly backup must not replace the only copy of the old data.
- */
+/** Checks the file that `fill` writes before it replaces `path`. */
 export function saveBackup(
   environment: Environment,
   path: string,
   fill: (sink: BackupSink) => Promise<unknown>,
   options: RestoreOptions = {},
 ) {
-  const indexOf = (file: string) =>
-    BackupReader.using(environment, [file], async ([reader]) => await reader?.sharedIndex()).catch(
-      () => undefined,
-    );
   return replaceBackup(environment, path, async (sink, written): Promise<BackupContents> => {
-    const before = await indexOf(path);
     await fill(sink);
-    const after = await indexOf(written);
-    if (before !== undefined && after !== undefined && after < before)
-      throw new BackupFileError(
-        `Cannot replace the backup ${path}: it is from log index ${before}, and this cluster is only at ${after}. ` +
-          'If the cluster has lost its data, restore that file. Otherwise delete it, or name another.',
-      );
     return await checkBackup(environment, [written], options);
   });
 }
@@ -105,6 +104,9 @@ export async function readBackup(readers: readonly BackupReader[], options: Rest
   return {
     groups,
     tables,
+    directoryAncestors: ancestorsAfter(firstHeaders(stored).flatMap(({ header }) => markOf(header) ?? [])),
+    history: stored.flatMap(({ header }) => markOf(header)?.history ?? [])[0] ?? null,
+    mixture: mixtureIn(stored),
     createdMs: first === undefined ? null : Math.min(...manifests.map(({ createdMs }) => createdMs)),
     items: [...groups.values(), ...tables].map(({ header, bytes }) => ({ item: labelOf(header), bytes })),
     missing: [

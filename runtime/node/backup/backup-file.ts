@@ -2,69 +2,32 @@
 
 import { dirname, resolve } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { SHARED_GROUP } from '../../groups/raft-host.ts';
 import { RaftError } from '../../raft/errors.ts';
 import type { SnapshotSource } from '../../raft/state-machine.ts';
-import { messageOf } from '../../raft/value-kinds.ts';
+import { codeOf, messageOf } from '../../raft/value-kinds.ts';
 import { ByteReader } from '../../store/byte-reader.ts';
 import type { ByteString } from '../../store/byte-string.ts';
 import { ByteWriter } from '../../store/byte-writer.ts';
 import { shardKeyOfRow } from '../../tables/shard-state.ts';
 import { copiesOfTable, type ShardRange, type TableRecord } from '../../tables/table-record.ts';
 import type { BackupFile, Environment } from '../environment.ts';
+import type { BackupHeader, Header, ShardsHeader } from './backup-headers.ts';
+import { reasonToKeep } from './lineage.ts';
+import { linkTarget } from './link-target.ts';
 
 /** A backup file cannot be written or read, or is damaged. */
 export class BackupFileError extends RaftError {
   override readonly name = 'BackupFileError';
 }
 
-/** Stored as JSON, so the field names are fixed. */
-export interface BackupHeader extends Pick<TableRecord, 'splitBy' | 'keepTogether' | 'partBytes'> {
-  readonly name: string;
-  readonly copies: number;
-  /** Only in a file saved from a stopped host. Files can be combined if they have the same value. */
-  readonly origin?: string;
-  /** Only with `origin`: the id of the cluster, and the shards that the host knew to be the table's. */
-  readonly cluster?: string;
-  readonly shards?: readonly number[];
-}
-
-/** The header of a file with the shards of all tables, from a host that has lost its directory. */
-export interface ShardsHeader {
-  readonly cluster: string;
-}
-
-/** The first header of a file with everything that a node or host stores. Groups and tables follow. */
-export interface Manifest {
-  readonly member: string;
-  /** Only from a host. */
-  readonly cluster: string | undefined;
-  readonly createdMs: number;
-  /** What the cluster has, and this file leaves out. */
-  readonly missing: readonly ItemName[];
-}
-
-/** The name of a group or of a table. */
-export type ItemName = Pick<GroupHeader, 'group'> | Pick<BackupHeader, 'name'>;
-
-/** Precedes the snapshot of a Raft group. A node's has the name of the shared group of hosts. */
-export interface GroupHeader {
-  readonly group: string;
-  /** The position of the snapshot in the log. */
-  readonly term: number;
-  readonly index: number;
-  readonly voters: readonly string[];
-  /** The kind of the byte-level state machine, as in `state-machine.json`. */
-  readonly machine: string;
-}
-
-type Header = BackupHeader | ShardsHeader | Manifest | GroupHeader;
-
 /** Describes the rows of one key range. Stored as JSON, so the field names are fixed. */
 export interface Section extends ShardRange {
   readonly epoch: number;
-  /** The replica's shard, and the last entry in its log. All are 0 in the backup of a running cluster. */
+  /** 0, like `epoch`, if an earlier release has backed up a running cluster. */
   readonly shard: number;
+  /** Of the shard's store. Earlier releases omit it. */
+  readonly revision?: number;
+  /** The last entry in the log of a stopped replica. Both are 0 in the backup of a running cluster. */
   readonly term: number;
   readonly index: number;
 }
@@ -88,6 +51,10 @@ export interface StoredItem<Kind = Header> extends Extent {
 export const isOfAllShards = (item: StoredItem): item is StoredItem<ShardsHeader> =>
   Object.keys(item.header).join() === 'cluster';
 
+/** Whether a file with this first header is the backup of a table that an earlier release has written. */
+const lacksMark = (header: Header | undefined): header is BackupHeader =>
+  header !== undefined && 'name' in header && header.directory === undefined;
+
 export interface Row {
   readonly key: ByteString;
   readonly value: Uint8Array;
@@ -105,8 +72,8 @@ const CHECKSUM_BYTES = 4;
 const MAX_CONTENT_BYTES = 16 * 1024 * 1024;
 
 export function headerOf(name: string, record: TableRecord): BackupHeader {
-  const { splitBy, keepTogether, partBytes } = record;
-  return { name, splitBy, keepTogether, partBytes, copies: copiesOfTable(record) };
+  const { splitBy, keepTogether, partBytes, firstVersion = 1 } = record;
+  return { name, splitBy, keepTogether, partBytes, copies: copiesOfTable(record), firstVersion };
 }
 
 /** The checksum depends on the offset, so that a frame that was lost, repeated or moved is noticed. */
@@ -121,18 +88,21 @@ export type BackupSink = (bytes: Uint8Array, offset: number) => Promise<void>;
 
 /**
  * Creates or replaces `path` with what `fill` writes to the file `temporary`. That is renamed into place once
- * it is durable, so a crash or an error never leaves a partial backup under that name.
+ * it is durable, so a crash or an error never leaves a partial backup under that name. It replaces only its
+ * own past: members that have started with empty directories must not destroy the only copy of the data.
  */
 export async function replaceBackup<Result>(
-  { files, backupFiles, randomBytes }: Environment,
+  environment: Environment,
   path: string,
   fill: (sink: BackupSink, temporary: string) => Promise<Result>,
 ): Promise<Result> {
-  const temporary = `${path}.${randomBytes(4).toString('hex')}.part`;
+  const { files, backupFiles, randomBytes } = environment;
   const failed = (cause: unknown): never => {
     const message = `Cannot write the backup ${path}: ${messageOf(cause)}. Correct that, or name another file.`;
     throw new BackupFileError(message, { cause });
   };
+  const target = await linkTarget(backupFiles, path).catch(failed);
+  const temporary = `${target}.${randomBytes(4).toString('hex')}.part`;
   const file = await backupFiles.open(temporary, 'wx', 0o600).catch(failed);
   let end = 0;
   const write: BackupSink = async (bytes, offset) => {
@@ -144,13 +114,29 @@ export async function replaceBackup<Result>(
   try {
     const result = await fill((bytes, offset) => write(bytes, offset).catch(failed), temporary);
     await file.datasync().catch(failed);
-    await backupFiles.rename(temporary, path).catch(failed);
-    await files.flushDirectory(dirname(resolve(path))).catch(failed);
+    await throwUnlessPast(environment, path, temporary);
+    await backupFiles.rename(temporary, target).catch(failed);
+    await files.flushDirectory(dirname(resolve(target))).catch(failed);
     return result;
   } finally {
     await file.close();
     await backupFiles.rm(temporary, { force: true });
   }
+}
+
+async function throwUnlessPast(environment: Environment, path: string, written: string): Promise<void> {
+  const reason = await BackupReader.using(environment, [path, written], async ([old, next]) =>
+    // Scripts create an empty file to reserve its name.
+    old?.size === 0 ? null : reasonToKeep((await old?.headers()) ?? [], (await next?.headers()) ?? []),
+  ).catch((thrown: Error) => {
+    if (codeOf(thrown.cause) !== 'ENOENT') throw thrown;
+    return null;
+  });
+  if (reason === null) return;
+  throw new BackupFileError(
+    `Cannot replace the backup ${path}: ${reason}. If the cluster has lost its data, restore that file. Otherwise check ` +
+      'it with raftchart admin verify and move it away, or name another file.',
+  );
 }
 
 /** Like `replaceBackup`, with a writer that has written the header. */
@@ -286,6 +272,7 @@ export class BackupReader {
   async verify(onRead: (offset: number) => void): Promise<readonly StoredItem[]> {
     await this.#checkPreface();
     const items: StoredItem[] = [];
+    let checksum = 0;
     let frame = await this.#frameAt(PREFACE_BYTES);
     if (frame.kind !== 'header') throw this.#damaged(PREFACE_BYTES, 'the header is missing');
     while (frame.kind === 'header') {
@@ -297,12 +284,15 @@ export class BackupReader {
         at = frame.next;
         frame = await this.#frameAt(at);
         onRead(frame.next);
+        if (items.length === 0 && lacksMark(header)) checksum = crc32(frame.content, checksum);
         if (frame.kind !== 'section') continue;
         const section: Section = JSON.parse(frame.content.toString());
         sections.push({ ...section, file: this, offset, bytes: at - offset });
         offset = frame.next;
       } while (frame.kind !== 'header' && frame.kind !== 'end');
-      items.push({ header, sections, file: this, offset: start, bytes: at - start });
+      const directory = { history: null, term: 0, index: 0, atMs: 0, checksum };
+      const marked = items.length === 0 && lacksMark(header) ? { ...header, directory } : header;
+      items.push({ header: marked, sections, file: this, offset: start, bytes: at - start });
     }
     if (frame.next < this.size) throw this.#damaged(frame.next, 'data follows its end');
     return items;
@@ -321,11 +311,27 @@ export class BackupReader {
     }
   }
 
-  /** The log index of maps and machines, which come first in the backup of a cluster. Otherwise undefined. */
-  async sharedIndex(): Promise<number | undefined> {
-    const { kind, content } = await this.#frameAt((await this.#frameAt(PREFACE_BYTES)).next);
-    const { group, index } = kind === 'header' ? JSON.parse(content.toString()) : {};
-    return group === SHARED_GROUP ? index : undefined;
+  /**
+   * The first header and those of the groups, which precede the tables. It skips their data, and ends early
+   * at a damaged frame.
+   */
+  async headers(): Promise<readonly Header[]> {
+    const headers: Header[] = [];
+    try {
+      await this.#checkPreface();
+      for (let at = PREFACE_BYTES; ; ) {
+        const head = await this.#read(at, HEAD_BYTES);
+        const kind = KINDS[head[HEAD_BYTES - 1] ?? -1];
+        if (kind === 'header') headers.push(JSON.parse((await this.#frameAt(at)).content.toString()));
+        else if (kind !== 'chunk') break;
+        at += HEAD_BYTES + head.readUInt32LE() + CHECKSUM_BYTES;
+      }
+      return lacksMark(headers[0]) ? (await this.verify(() => {})).map(({ header }) => header) : headers;
+    } catch (thrown) {
+      // Only a failed read has a cause. The file may be intact then.
+      if ((thrown as Error).cause !== undefined) throw thrown;
+      return headers;
+    }
   }
 
   /** Yields the snapshot of a group. Checks each frame again. */

@@ -25,7 +25,15 @@ export function chooseSections<Source extends Section>(sections: readonly Source
  */
 function newest<Source extends Section>(sections: readonly Source[]): Source | undefined {
   const latestFirst = sections.toSorted((one, other) => other.term - one.term || other.index - one.index);
+  const latestOf = (shard: number) => {
+    const copies = latestFirst.filter((section) => section.shard === shard);
+    // The backup of a running cluster has no log position, but may be newer than a replica that was down.
+    return (
+      copies.find(({ term, revision = 0 }) => term === 0 && revision > (copies[0]?.revision ?? 0)) ??
+      copies[0]
+    );
+  };
   return latestFirst
-    .filter((section) => section === latestFirst.find(({ shard }) => shard === section.shard))
+    .filter((section) => section === latestOf(section.shard))
     .sort((one, other) => other.epoch - one.epoch)[0];
 }

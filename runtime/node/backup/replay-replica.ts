@@ -19,7 +19,7 @@ import type { StoredData } from '../storage/read-directory.ts';
 import { readGroup } from '../storage/shared-log/read-group.ts';
 import type { SharedLog } from '../storage/shared-log/shared-log.ts';
 import { systemClock } from '../system-clock.ts';
-import type { GroupHeader } from './backup-file.ts';
+import type { GroupHeader } from './backup-headers.ts';
 
 export interface StoppedReplicas {
   readonly dataDir: string;

@@ -12,7 +12,7 @@ import type { Environment } from '../environment.ts';
 import { readIdentity } from '../identity-file.ts';
 import { VOTE_FILE, writeAll } from '../storage/file-system.ts';
 import { systemEnvironment } from '../system-environment.ts';
-import { type Backup, type BackupContents, checkBackup, readBackup } from './backup-contents.ts';
+import { type Backup, type BackupContents, contentsOf, readBackup } from './backup-contents.ts';
 import { BackupFileError, BackupReader } from './backup-file.ts';
 import type { RestoreOptions } from './restore-table.ts';
 
@@ -59,7 +59,13 @@ export async function restoreBackupIn(
       `Cannot restore ${formatValue(files)} into ${formatValue(dataDir)}. Pass the paths of the backup and of ` +
         'the data directory.',
     );
-  const contents = await checkBackup(environment, paths, options);
+  const backup = await BackupReader.using(environment, paths, (readers) => readBackup(readers, options));
+  const [contents, { mixture }] = [contentsOf(backup), backup];
+  if (mixture !== null && options.allowMissing !== true)
+    throw invalidArgument(
+      `Cannot combine these backups: ${mixture}. Pass only the files of one backup. Or set allowMissing ` +
+        '(--allow-missing), to take each group and table from the newest file that has it.',
+    );
   if (contents.missing.length > 0 && options.allowMissing !== true)
     throw invalidArgument(
       `Cannot restore everything: the backup lacks ${contents.missing.join(', ')}. Add the files of other ` +

@@ -7,6 +7,7 @@ import { sealedEntryCodec } from '../../raft/storage/entry-codec.ts';
 import { clusterIdOf } from '../cluster-id.ts';
 import { LATEST_CLUSTER_VERSION } from '../cluster-version.ts';
 import type { ForcedClusterOptions } from '../forced-cluster/force-cluster.ts';
+import { firstRecord, writeHistoryRecord } from '../history/history-file.ts';
 import { settleIdentity } from '../identity-file.ts';
 import { FileStorage } from '../storage/file-storage.ts';
 import { zlibChecksum } from '../transport/zlib-checksum.ts';
@@ -22,7 +23,8 @@ export function restoreNode(options: ForcedClusterOptions & { readonly stateMach
     const storage = new FileStorage({ environment, directory: dataDir, clusterId, nodeId: id, codec });
     const { snapshot } = await storage.open();
     try {
-      const member = { id, peers, nowMs: environment.clock.unixMs() };
+      const member = { id, peers, nowMs: environment.clock.unixMs(), randomBytes: environment.randomBytes };
+      writeHistoryRecord(environment.files, dataDir, firstRecord('restored'));
       settleIdentity(environment.files, dataDir, { id, initialVoters: initialVotersOf(backup, member) });
       storage.raiseClusterVersion(LATEST_CLUSTER_VERSION);
       if (snapshot === null) await restoreGroup(storage, SHARED_GROUP, backup, member);

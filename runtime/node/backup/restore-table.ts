@@ -15,15 +15,13 @@ import { HostTables } from '../../tables/host-tables.ts';
 import { Table } from '../../tables/table.ts';
 import { checkTableName } from '../../tables/table-data.ts';
 import { includes, type ShardRange, type TableRecord } from '../../tables/table-record.ts';
+import type { Point } from '../history/history.ts';
 import { environmentOf } from '../system-environment.ts';
-import {
-  type BackupHeader,
-  BackupReader,
-  isOfAllShards,
-  type StoredItem,
-  type StoredSection,
-} from './backup-file.ts';
+import { BackupReader, isOfAllShards, type StoredItem, type StoredSection } from './backup-file.ts';
+import type { BackupHeader } from './backup-headers.ts';
 import { type ChosenRange, chooseSections } from './choose-sections.ts';
+import { checkOneHistory, firstHeaders, newestFirst } from './combine-files.ts';
+import { ancestorsAfter, markOf } from './lineage.ts';
 import { writeRows } from './write-rows.ts';
 
 export interface RestoreProgress {
@@ -112,6 +110,7 @@ export async function checkFiles(readers: readonly BackupReader[], { signal, onP
     items.push(...(await reader.verify(onRead)));
     bytes += reader.size;
   }
+  checkOneHistory(items);
   return items;
 }
 
@@ -119,6 +118,8 @@ export async function checkFiles(readers: readonly BackupReader[], { signal, onP
 export interface TableSources extends Pick<RestoreResult, 'missing'> {
   readonly header: BackupHeader;
   readonly ranges: readonly Source[];
+  /** The points in earlier histories from which the restored table continues. */
+  readonly ancestors: readonly Point[];
   readonly bytes: number;
 }
 
@@ -129,23 +130,33 @@ export function sourcesOf(items: readonly StoredItem[], name: string | undefined
       'name' in item.header && item.header.name === (name ?? item.header.name),
   );
   const unnamed = items.filter(isOfAllShards);
-  const [first] = named;
+  const copies = newestFirst(named, items);
+  const [first] = copies;
   if (first === undefined) throw noTable(items, name);
   const { header } = first;
-  const { origin, cluster } = header;
-  // Epochs order the rows only within one table of one cluster. Backups have none, but each is complete.
-  const other =
-    named.find(
-      (item) => item !== first && (item.header.origin !== origin || (origin ?? name) === undefined),
-    ) ?? unnamed.find((item) => item.header.cluster !== cluster);
+  const saved = copies.filter((item) => item.header.origin !== undefined);
+  const backup = copies.find((item) => item.header.origin === undefined);
+  const isOfTable = (item: typeof first) =>
+    item.header.origin === header.origin || item.header.firstVersion === header.firstVersion;
+  const used = [backup ?? [], saved].flat().filter(isOfTable);
+  // Epochs order the rows only within one table of one cluster. The files of earlier releases lack the
+  // revisions by which a backup could be compared with a replica.
+  const isComparable = (item: typeof first) => name !== undefined && item.header.firstVersion !== undefined;
+  const { origin, cluster } = saved[0]?.header ?? {};
+  const isOdd = (item: typeof first) =>
+    item.header.origin === undefined
+      ? (name === undefined || saved.length > 0) && !(isComparable(item) && saved.every(isComparable))
+      : item.header.origin !== origin;
+  const odd = copies.length > 1 && copies.some(isOdd);
+  const other = (odd ? copies.at(-1) : undefined) ?? unnamed.find((item) => item.header.cluster !== cluster);
   if (other !== undefined)
     throw invalidArgument(
       `Cannot restore from both ${first.file.path} and ${other.file.path}: they were not saved from the ` +
         'same table. Pass one backup, or the files that raftchart tables save has written for one table.',
     );
-  const shards = new Set(named.flatMap((item) => item.header.shards ?? []));
+  const shards = new Set(used.flatMap((item) => item.header.shards ?? []));
   const ranges = chooseSections([
-    ...(origin === undefined ? [first] : named).flatMap(({ sections }) => sections),
+    ...used.flatMap(({ sections }) => sections),
     ...unnamed.flatMap(({ sections }) => sections.filter(({ shard }) => shards.has(shard))),
   ]);
   const missing = ranges.filter(({ source }) => source === undefined).map((range) => describe(header, range));
@@ -153,6 +164,11 @@ export function sourcesOf(items: readonly StoredItem[], name: string | undefined
     header,
     ranges,
     missing,
+    ancestors: ancestorsAfter(
+      firstHeaders(items).flatMap((item) =>
+        used.some(({ file }) => file === item.file) ? (markOf(item.header) ?? []) : [],
+      ),
+    ),
     bytes: ranges.reduce((sum, { source }) => sum + (source?.bytes ?? 0), 0),
   };
 }
@@ -198,7 +214,7 @@ export async function fillTable(
       isPublished = isOurs(record) && record?.isDropped !== true;
       if (record === undefined || !isPublished) return record;
       const { restoring: _, ...published } = record;
-      return { ...published, version: record.version + 1 };
+      return { ...published, restoredFrom: sources.ancestors, version: record.version + 1 };
     });
     if (!isPublished) throw replaced(name);
     return filled.keys;

@@ -22,6 +22,7 @@ import {
   type ShardRange,
   type TableRecord,
 } from '../../tables/table-record.ts';
+import { historyIn, readHistory } from '../history/stored-history.ts';
 import { kindOfMachine } from '../machine-file.ts';
 import { makeDirectory } from '../storage/file-system.ts';
 import { readDirectory, type StoredData } from '../storage/read-directory.ts';
@@ -33,6 +34,7 @@ import { systemEnvironment } from '../system-environment.ts';
 import { zlibChecksum } from '../transport/zlib-checksum.ts';
 import { labelOf } from './backup-contents.ts';
 import { type BackupWriter, headerOf, type Section, writeBackup } from './backup-file.ts';
+import type { Mark } from './backup-headers.ts';
 import { isDamage, type Replica, replay, replayIfIntact, type StoppedReplicas } from './replay-replica.ts';
 
 export interface SavedTable {
@@ -76,20 +78,28 @@ export async function saveTables(options: SaveTablesOptions) {
     const host = { ...options, identity: { clusterId, nodeId }, log };
     log.load(data);
     makeDirectory(options.outputDir);
-    const tables = log.groups.has(DIRECTORY) ? await saveAllTables(host) : [];
-    return { tables, groups: await saveGroups(host, tables) };
+    const directory = log.groups.has(DIRECTORY) ? await replayIfIntact(host, DIRECTORY) : null;
+    const tables = directory === null ? [] : await saveAllTables(host, directory);
+    return { tables, groups: await saveGroups(host, tables, directory ? markOfReplica(directory) : null) };
   };
   // The shared log finds out which groups are affected by lost records.
   return await readDirectory(options.dataDir, withoutSizeLimit(codec), save, () => undefined);
 }
 
-async function saveAllTables(host: StoppedHost): Promise<readonly SavedTable[]> {
-  const directory = await replayIfIntact(host, DIRECTORY);
+function markOfReplica({ read, index }: Replica): Mark {
+  return { history: historyIn(read(readHistory)), term: 0, index, atMs: Date.now() };
+}
+
+/** `directory` is undefined if its replica is damaged. */
+async function saveAllTables(
+  host: StoppedHost,
+  directory: Replica | undefined,
+): Promise<readonly SavedTable[]> {
   if (directory === undefined) return [await saveWithoutDirectory(host)];
   const saved: SavedTable[] = [];
   for (const [name, record] of recordsIn(directory))
     if (record.isDropped !== true && record.restoring === undefined)
-      saved.push(await saveTable(host, name, record));
+      saved.push(await saveTable(host, name, record, markOfReplica(directory)));
   return saved;
 }
 
@@ -99,7 +109,11 @@ type ShardReplica = Pick<Replica, 'read' | 'term' | 'index'> & Pick<Section, 'sh
  * Saves the shared group and the application's groups in one file. It names the tables as missing, so that a
  * restore without their files is refused.
  */
-async function saveGroups(host: StoppedHost, tables: readonly SavedTable[]): Promise<SavedGroups | null> {
+async function saveGroups(
+  host: StoppedHost,
+  tables: readonly SavedTable[],
+  directory: Mark | null,
+): Promise<SavedGroups | null> {
   const { clusterId: cluster, nodeId: member } = host.identity;
   const names = [...host.log.groups.keys()].filter(
     (name) => name === SHARED_GROUP || !name.startsWith(OWN_GROUPS),
@@ -120,10 +134,11 @@ async function saveGroups(host: StoppedHost, tables: readonly SavedTable[]): Pro
   await writeBackup(
     systemEnvironment,
     file,
-    { member, cluster, createdMs: Date.now(), missing },
+    { member, cluster, createdMs: Date.now(), missing, directory, isSaved: true },
     async (writer) => {
-      for (const [group, { term, index, voters, snapshot }] of replicas) {
-        await writer.beginItem({ group, term, index, voters, machine: kindOfMachine(undefined) });
+      for (const [group, { term, index, voters, read, snapshot }] of replicas) {
+        const history = historyIn(read(readHistory));
+        await writer.beginItem({ group, term, index, voters, machine: kindOfMachine(undefined), history });
         await writer.addSnapshot(snapshot());
       }
     },
@@ -154,7 +169,12 @@ function recordsIn(directory: Replica): readonly (readonly [string, TableRecord]
   return pairs.map(({ key, value }) => [textOfKey(key.slice(prefix.length) as ByteString), decode(value)]);
 }
 
-async function saveTable(host: StoppedHost, name: string, record: TableRecord): Promise<SavedTable> {
+async function saveTable(
+  host: StoppedHost,
+  name: string,
+  record: TableRecord,
+  directory: Mark,
+): Promise<SavedTable> {
   const { clusterId: cluster, nodeId } = host.identity;
   const origin = JSON.stringify([cluster, name, record.firstVersion ?? 0]);
   const file = join(host.outputDir, `${fileNameOf(name)}.${fileNameOf(nodeId)}.table`);
@@ -162,7 +182,7 @@ async function saveTable(host: StoppedHost, name: string, record: TableRecord): 
   const counts = await writeBackup(
     systemEnvironment,
     file,
-    { ...headerOf(name, record), origin, cluster, shards },
+    { ...headerOf(name, record), origin, cluster, shards, directory },
     (writer) => saveShards(host, writer, { label: name, shards, migrations: record.underWay }),
   );
   return { name, file, ...counts, shards: record.parts.length };
@@ -239,6 +259,7 @@ interface SavedRange extends ShardRange {
 
 async function saveRange(writer: BackupWriter, { read, ...origin }: ShardReplica, saved: SavedRange) {
   const { start, end, epoch, revision } = saved;
+  const latest = (read(readState) as RangeResult).revision;
   let [keys, pages] = [0, 0];
   for (const rows of pagesOf({ read }, rowsOf(saved), revision)) {
     await writer.addRows(rows);
@@ -246,7 +267,7 @@ async function saveRange(writer: BackupWriter, { read, ...origin }: ShardReplica
     pages += 1;
   }
   // Without a page, the revision was compacted, and this replica cannot vouch for the range.
-  if (pages > 0) await writer.endSection({ start, end, epoch, ...origin });
+  if (pages > 0) await writer.endSection({ start, end, epoch, revision: latest, ...origin });
   return keys;
 }
 

@@ -14,11 +14,16 @@ import type { Storage } from '../../raft/storage/storage.ts';
 import { openMap } from '../../shared/maps/shared-map.ts';
 import { NodeSnapshotSource } from '../../shared/node-snapshot.ts';
 import { writeRestoredGroup } from '../../shared/restored-group.ts';
+import { TOKENS_PER_MS, tokenFloorAt } from '../../shared/token-floor.ts';
 import { HostTables } from '../../tables/host-tables.ts';
+import { initialVotersId } from '../cluster-id.ts';
+import { newHistory } from '../history/history.ts';
+import { toJson } from '../json.ts';
 import { kindOfMachine } from '../machine-file.ts';
 import { zlibChecksum } from '../transport/zlib-checksum.ts';
 import { isTransient, pause, RETRY_MS } from './back-up-table.ts';
 import { type Backup, labelOf } from './backup-contents.ts';
+import { ancestorsAfter, markOf } from './lineage.ts';
 import { fillTable } from './restore-table.ts';
 
 export interface NewMember {
@@ -26,10 +31,9 @@ export interface NewMember {
   readonly peers: Readonly<Record<string, string>>;
   /** The Unix time. */
   readonly nowMs: number;
+  readonly randomBytes: (count: number) => Buffer;
 }
 
-/** No cluster gives out fencing tokens this fast for long, so the time stays ahead of all earlier ones. */
-const TOKENS_PER_MS = 1000;
 /** How far this clock may be behind that of the member that wrote the backup. */
 const MAX_SKEW_MS = 60_000;
 /** Leaves as many tokens again below 2^53. The time reaches it in the year 2112. */
@@ -65,14 +69,24 @@ export async function restoreGroup(storage: Storage, name: string, backup: Backu
   const voters =
     old.length > 0 && old.every((voter) => Object.hasOwn(peers, voter)) ? old : Object.keys(peers);
   if (voters.toSorted()[0] !== id) return;
-  const tokenFloor = Math.floor(nowMs * TOKENS_PER_MS);
+  const tokenFloor = tokenFloorAt(nowMs);
   const isBehind = nowMs < (backup.createdMs ?? 0) - MAX_SKEW_MS || tokenFloor <= (item?.header.index ?? 0);
   if (isBehind || tokenFloor > MAX_TOKEN_FLOOR)
     throw invalidArgument(
       `Cannot restore the backup on ${id}: its clock shows ${new Date(nowMs).toISOString()}, which does not ` +
         'fit the time of the backup. Fencing tokens depend on it, so correct the clock, and start again.',
     );
+  const history = newHistory(member.randomBytes, {
+    origin: 'restored',
+    beganMs: nowMs,
+    founders: initialVotersId(initialVotersOf(backup, member)),
+    ancestors:
+      name === DIRECTORY
+        ? backup.directoryAncestors
+        : ancestorsAfter([item && markOf(item.header)].flatMap((mark) => mark ?? [])),
+  });
   await writeRestoredGroup(storage, {
+    history: toJson(history),
     chunks: item?.file.chunksOf(item) ?? emptySnapshot(name === DIRECTORY ? TABLE_VERSION : 1),
     voters: Object.fromEntries(voters.map((voter) => [voter, peers[voter] ?? ''])),
     tokenFloor,

@@ -1,10 +1,12 @@
 /** The client port of a member: admits clients, limits their number, and tells them about the leader. */
 
 import { createHash, timingSafeEqual } from 'node:crypto';
+import { membersOf } from '../../../generated/vocabulary.ts';
 import type { Clock, RunningTimer } from '../../raft/clock/clock.ts';
 import type { RaftNode } from '../../shared/raft-node.ts';
 import { AdminCalls } from '../admin/admin-calls.ts';
 import type { AdminTarget } from '../admin/admin-status.ts';
+import type { History } from '../history/history.ts';
 import { fromJson, toJson } from '../json.ts';
 import { ClientCalls, type ClientLimits } from './client-calls.ts';
 import type { HostedTables } from './hosted-tables.ts';
@@ -44,6 +46,7 @@ export interface ClientPortDependencies {
   /** Null if the member is not a host. */
   readonly tables: HostedTables | null;
   readonly cluster: string;
+  readonly history: () => History | null;
   readonly addresses: Pick<MemberAddresses, 'refresh'>;
   /** Null if no secret is required. */
   readonly secrets: readonly string[] | null;
@@ -248,11 +251,20 @@ export class ClientPort {
   }
 
   #greetingFor(leaderId: string | null): Uint8Array {
-    const { node, cluster, addresses } = this.#dependencies;
+    const { node, cluster, addresses, history } = this.#dependencies;
     const known = leaderId === node.id ? 'leader' : 'follower';
     const role = leaderId === null ? 'leaderless' : known;
     const members = addresses.refresh();
-    return toJson({ cluster, role, ...node.lockTiming, members, hasAdmin: true } satisfies Greeting);
+    const size = node.isRunning ? membersOf(node.status().configuration).length : 0;
+    return toJson({
+      cluster,
+      history: history(),
+      role,
+      ...node.lockTiming,
+      members,
+      size,
+      hasAdmin: true,
+    } satisfies Greeting);
   }
 }
 

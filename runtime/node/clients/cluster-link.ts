@@ -20,6 +20,7 @@ import { decodeCall } from '../../store/request-encoding.ts';
 import { fromJson, toJson } from '../json.ts';
 import { receivedError, type SentError } from '../thread/sent-errors.ts';
 import { AccessDeniedError } from './access-denied.ts';
+import { FollowedHistory } from './followed-history.ts';
 import { type Endpoints, KnownMembers } from './known-members.ts';
 import { type MemberLink, SUSPECT_TICKS, TICK_MS } from './member-link.ts';
 import {
@@ -40,7 +41,7 @@ export interface ClusterLinkDependencies extends Omit<Hello, 'protocol'>, Endpoi
   readonly onChange: () => void;
   /**
    * Called when the client has left a member. The next one may have another history, if the cluster was
-   * created again or restored: nothing tells that from a restart.
+   * created again or restored. Members without a history id cannot tell that from a restart.
    */
   readonly onLeft: () => void;
 }
@@ -72,6 +73,7 @@ const MAX_SEARCH_PAUSE_TICKS = { unserved: 5, served: 300 };
 export class ClusterLink {
   readonly #dependencies: ClusterLinkDependencies;
   readonly #members: KnownMembers;
+  readonly #history = new FollowedHistory();
   readonly #calls = new Map<number, Call>();
   #current: MemberLink | null = null;
   #greeting: Greeting | null = null;
@@ -211,6 +213,11 @@ export class ClusterLink {
   #checkGreeting(greeting: Greeting, member: MemberLink): string | null {
     if (this.#greeting !== null && this.#greeting.cluster !== greeting.cluster)
       return 'it belongs to another cluster than the member that responded first';
+    const reason = this.#history.consider(greeting, member.greeting);
+    if (reason !== null) return reason;
+    for (const other of this.#members.all)
+      if (other !== member && this.#history.isForeign(other.greeting))
+        other.stream?.close('it has another history');
     this.#greeting = greeting;
     const { members, role } = greeting;
     this.#members.learn(members, role === 'leader' || (role === 'follower' && member === this.#current));
@@ -277,6 +284,7 @@ export class ClusterLink {
     for (const { isSent, dueTick, payload } of this.#calls.values())
       if (isSent && Number.isFinite(dueTick)) dueBytes = Math.max(dueBytes ?? 0, payload.length);
     for (const member of this.#members.all) member.tick(member === this.#current ? dueBytes : null);
+    this.#history.tick(this.#members.all.flatMap(({ role }) => (role === 'unreachable' ? [] : role)));
     if (this.#since.rank !== this.#rank) this.#since = { tick: this.#tick, rank: this.#rank };
     if (this.#rank === RANKS.leader) return;
     const best = this.#members.all.reduce((one, other) =>

@@ -59,6 +59,11 @@ export class MemberLink {
     return this.#stream;
   }
 
+  /** The latest one on this connection. */
+  get greeting(): Greeting | null {
+    return this.#greeting;
+  }
+
   /** 'unreachable' unless the member has admitted the client and responds in time. */
   get role(): Greeting['role'] | 'unreachable' {
     return this.#greeting === null || this.#isSuspected ? 'unreachable' : this.#greeting.role;

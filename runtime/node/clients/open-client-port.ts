@@ -9,6 +9,7 @@ import { messageOf } from '../../raft/value-kinds.ts';
 import type { RaftNode } from '../../shared/raft-node.ts';
 import { REJECTIONS } from '../default-callbacks.ts';
 import { addressIn, addressOf, hostAndPort, isThisMachine } from '../endpoint.ts';
+import { historyKeepers } from '../history/history-keeper.ts';
 import { openFiles } from '../open-files.ts';
 import { environmentOf } from '../system-environment.ts';
 import { TlsCredentials } from '../tls/credentials.ts';
@@ -121,13 +122,15 @@ export class ClientListener {
       ...member,
       ...settings,
       addresses,
+      history: () => historyKeepers.get(owner)?.history ?? null,
       admin: admin == null ? undefined : { ...admin, member: owner, rejections: this.#rejections },
     });
     const server = network.createServer((socket) => this.#accept(port, socket));
     this.#port = port;
     this.#server = server;
     clientPorts.set(owner, () => port.status);
-    await once(server.listen({ ...this.#address, backlog: BACKLOG }), 'listening').catch((cause: unknown) => {
+    const listening = server.listen({ ...this.#address, backlog: BACKLOG, exclusive: true });
+    await once(listening, 'listening').catch((cause: unknown) => {
       throw new ClientPortError(
         `Cannot listen for clients on ${hostAndPort(this.#address)}: ${messageOf(cause)}. Choose another ` +
           'address in clients.listen, or stop the process that uses it.',

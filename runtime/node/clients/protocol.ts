@@ -8,6 +8,7 @@ import type { Clock } from '../../raft/clock/clock.ts';
 import { invalidArgument } from '../../raft/option-checks.ts';
 import { defaultRequestLimits } from '../../raft/requests/request-limits.ts';
 import { LENGTH_BYTES } from '../../raft/transport/message-frame.ts';
+import type { History } from '../history/history.ts';
 import { FrameAssembler } from '../transport/frame-assembler.ts';
 
 export const PROTOCOL_VERSION = 1;
@@ -56,6 +57,10 @@ export const ownerTagOf = (credential: string): string =>
 /** The response to `hello` and `ping`. A member also sends it when it learns of a new leader or member. */
 export interface Greeting {
   readonly cluster: string;
+  /** Null until the member knows it. Released members omit this, and `size`. */
+  readonly history?: History | null;
+  /** The number of members. */
+  readonly size?: number;
   readonly role: 'leader' | 'follower' | 'leaderless';
   readonly electionTimeoutMs: number;
   readonly clockDrift: number;

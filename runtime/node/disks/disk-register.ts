@@ -93,14 +93,14 @@ export class DiskRegister implements PeerScreening {
     this.#currentTerm = currentTerm;
   }
 
-  async introduce(peer: NodeId, send: SendPeerQuery): Promise<boolean> {
+  async introduce(peer: NodeId, send: SendPeerQuery, isBelieved = () => true): Promise<boolean> {
     // The disk was too full to store the directory's identity.
     if (this.#own === null) return true;
     const response = await this.#describe(peer, send, true);
     const loss = response === null ? null : (decodeDiskResponse(response)?.loss ?? null);
     if (loss === null) return true;
     const { id, dataDir } = this.#options;
-    this.#node?.stopWith(new LostDataError({ id, dataDir, peer, loss }));
+    if (isBelieved()) this.#node?.stopWith(new LostDataError({ id, dataDir, peer, loss }));
     return false;
   }
 

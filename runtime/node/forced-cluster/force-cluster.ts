@@ -17,9 +17,12 @@ import {
 import { InvalidOptionsError } from '../../raft/errors.ts';
 import { sealedEntryCodec } from '../../raft/storage/entry-codec.ts';
 import { isFullDisk } from '../../raft/storage/storage-errors.ts';
-import { clusterIdOf } from '../cluster-id.ts';
+import { clusterIdOf, initialVotersId } from '../cluster-id.ts';
+import { WITH_HISTORIES } from '../cluster-version.ts';
 import { addressIn } from '../endpoint.ts';
 import type { Environment } from '../environment.ts';
+import { leaving, newHistory } from '../history/history.ts';
+import { readHistoryRecord } from '../history/history-file.ts';
 import { FileStorage } from '../storage/file-storage.ts';
 import { VOTE_FILE } from '../storage/vote-file.ts';
 import { TlsCredentials } from '../tls/credentials.ts';
@@ -90,6 +93,8 @@ async function settle(
   // nothing would make this server reject the former members.
   if (begins) writeForcedCluster(files, dataDir, record);
   if (record.phase === 'begun') {
+    // A joiner must get the new id from its handshake, because the log still has the former one.
+    if (record.history?.ancestors[0]?.id) storage.raiseClusterVersion(WITH_HISTORIES);
     const { termAndVote, entry } = forcedCluster(disk, peers[id] ?? '');
     await storage.write({ termAndVote, logStart: null, entries: [[entry]] });
   }
@@ -109,7 +114,8 @@ async function newRecord(
   known: ForcedClusterRecord | null,
   options: ForcedClusterOptions,
 ): Promise<ForcedClusterRecord> {
-  const { environment, id, clusterToken, peers, tls } = options;
+  const { environment, id, dataDir, clusterToken, peers, tls } = options;
+  const former = known?.history ?? readHistoryRecord(environment.files, dataDir).history;
   const configuration = savedConfigurations(disk).at(-1);
   if (configuration === undefined) throw noData(options);
   const live = await liveQuorum({
@@ -118,11 +124,21 @@ async function newRecord(
     configuration,
     peers,
     clusterId: clusterIdOf(clusterToken),
+    historyId: former?.id,
     tls: tls ? new TlsCredentials(tls, () => {}) : null,
   });
   if (live.length > 0) throw majorityRuns(id, live);
+  const name = `forced-${environment.randomBytes(8).toString('hex')}`;
+  const { term = disk.snapshot?.lastIncludedTerm ?? 0, index = disk.snapshot?.lastIncludedIndex ?? 0 } =
+    disk.log.at(-1) ?? {};
   return {
-    name: `forced-${environment.randomBytes(8).toString('hex')}`,
+    name,
+    history: newHistory(environment.randomBytes, {
+      origin: 'forced',
+      beganMs: environment.clock.unixMs(),
+      founders: initialVotersId([id, name]),
+      ancestors: leaving(former, { term, index, atMs: 0 }),
+    }),
     formerMembers: [...new Set([...(known?.formerMembers ?? []), ...formerMembers(disk)])].sort(),
     phase: 'begun',
   };
@@ -157,6 +173,7 @@ interface Search {
   /** Addresses by server, in addition to those in the configuration. */
   readonly peers: Readonly<Record<string, string>>;
   readonly clusterId: string;
+  readonly historyId: string | undefined;
   readonly tls: TlsCredentials | null;
 }
 
@@ -182,7 +199,7 @@ async function liveQuorum(search: Search): Promise<readonly NodeId[]> {
  * Whether a server of this cluster responds at the address. One that is still waiting to bootstrap with an
  * empty directory does not count, because it cannot help to elect a leader.
  */
-async function isAlive(text: string, { environment, clusterId, tls }: Search): Promise<boolean> {
+async function isAlive(text: string, { environment, clusterId, historyId, tls }: Search): Promise<boolean> {
   const address = addressIn(text);
   if (address === undefined) return false;
   try {
@@ -190,12 +207,13 @@ async function isAlive(text: string, { environment, clusterId, tls }: Search): P
       environment,
       address,
       clusterId,
+      historyId,
       timeoutMs: QUERY_TIMEOUT_MS,
       tls,
     });
     return Buffer.from(response).toString() !== 'false';
   } catch (thrown) {
     const rejection = rejectionOf(thrown);
-    return rejection !== undefined && rejection !== 'wrongCluster';
+    return rejection !== undefined && rejection !== 'wrongCluster' && rejection !== 'otherHistory';
   }
 }

@@ -6,6 +6,7 @@
 import { join } from 'node:path';
 import { StorageFailedError } from '../../raft/storage/storage-errors.ts';
 import { codeOf, messageOf } from '../../raft/value-kinds.ts';
+import { asHistory, type History } from '../history/history.ts';
 import { type FileSystem, isMissing } from '../storage/file-system.ts';
 import { replaceFileSync } from '../storage/replace-file.ts';
 
@@ -25,6 +26,8 @@ export interface ForcedClusterRecord {
   readonly name: string;
   /** The other members of the former cluster, which are also rejected by id. */
   readonly formerMembers: readonly string[];
+  /** The history that has begun. Absent if an earlier release has forced the cluster. */
+  readonly history?: History;
   readonly phase: (typeof phases)[number];
 }
 
@@ -56,11 +59,12 @@ export function writeForcedCluster(files: FileSystem, dataDir: string, record: F
 
 function isRecord(content: unknown): content is ForcedClusterRecord {
   if (typeof content !== 'object' || content === null) return false;
-  const { name, formerMembers, phase } = content as Partial<ForcedClusterRecord>;
+  const { name, formerMembers, phase, history } = content as Partial<ForcedClusterRecord>;
   return (
     typeof name === 'string' &&
     Array.isArray(formerMembers) &&
     formerMembers.every((member) => typeof member === 'string') &&
+    (history === undefined || asHistory(history) !== null) &&
     phases.some((known) => known === phase)
   );
 }

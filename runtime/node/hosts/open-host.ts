@@ -19,17 +19,18 @@ import { HostTables } from '../../tables/host-tables.ts';
 import { InternalGroups } from '../../tables/internal-groups.ts';
 import { followDirectoryMembers } from '../../tables/shared-members.ts';
 import { hasStagedBackup, useStagedBackup } from '../backup/restore-backup.ts';
-import { restoreGroups, restoreTables } from '../backup/start-restored.ts';
+import { initialVotersOf, restoreGroups, restoreTables } from '../backup/start-restored.ts';
 import { HostedTables } from '../clients/hosted-tables.ts';
 import { ClientListener, clientPortOptions } from '../clients/open-client-port.ts';
-import { clusterIdOf } from '../cluster-id.ts';
+import { clusterIdOf, initialVotersId } from '../cluster-id.ts';
 import { ClusterVersion, LATEST_CLUSTER_VERSION, WITH_TYPED_MACHINES } from '../cluster-version.ts';
 import { progressOnStderr, warnOfFailure, warnOfProblem } from '../default-callbacks.ts';
 import { DiskRegister, type RegisteredProgress } from '../disks/disk-register.ts';
 import { addressOf } from '../endpoint.ts';
 import type { Environment } from '../environment.ts';
+import { HistoryKeeper, historyKeepers } from '../history/history-keeper.ts';
 import { readIdentity, settleIdentity } from '../identity-file.ts';
-import { checkDataDir, type OpenNodeOptions, peersOf, transportIn } from '../open-node.ts';
+import { checkDataDir, firstStartOf, type OpenNodeOptions, peersOf, transportIn } from '../open-node.ts';
 import type { StorageIdentity } from '../storage/log/segment-header.ts';
 import { SharedLog } from '../storage/shared-log/shared-log.ts';
 import { environments, systemEnvironment } from '../system-environment.ts';
@@ -129,6 +130,7 @@ export async function openHostIn(environment: Environment, options: OpenHostOpti
   const clients = options.clients == null ? null : new ClientListener(options.clients, onProblem);
   const { host, disk } = assemble(environment, options, onProblem, clients);
   environments.set(host, environment);
+  historyKeepers.set(host, disk.history);
   await start(host, disk, async () => {
     const internalGroups = new InternalGroups(host);
     await connect(host, options, disk);
@@ -158,14 +160,12 @@ function assemble(
     reached.add(peer);
     if (isFounder) versions.followBuilds();
   };
-  const linking = { environment, common, clusterId, register, clusterVersion, onRemoved, onReached };
-  const transport = createTransport(options, linking);
-  const isFounder = !joinExisting && readIdentity(environment.files, dataDir) === null;
-  const { log, storage } = createStorage(
-    { environment, dataDir, register },
-    { clusterId, nodeId: id },
-    clock,
-  );
+  const history = keeperOf(environment, options, clusterVersion);
+  const files = { environment, dataDir, register, clusterVersion, history };
+  const transport = createTransport(options, { ...files, common, clusterId, onRemoved, onReached });
+  const firstStart = firstStartOf(readIdentity(environment.files, dataDir), options);
+  const isFounder = firstStart === 'founder';
+  const { log, storage } = createStorage(files, { clusterId, nodeId: id }, clock);
   const versions = new NegotiatedVersions(options, transport, {
     delayMs: options.machineVersionDelayMs ?? 0,
     clusterVersion,
@@ -192,9 +192,19 @@ function assemble(
     onFailure: guardedCallback('onFailure', options.onFailure ?? warnOfFailure, onProblem),
     onGroupFailure: warnOfFailure,
     onSharedNode: (node) => void followDirectoryMembers(host, node),
-    onClose: () => clients?.close(),
+    onDirectory: (node) => history.follow(node),
+    onClose: () => {
+      history.close();
+      return clients?.close();
+    },
   });
-  return { host, disk: { environment, dataDir, log, storage, register, clusterVersion, versions } };
+  return { host, disk: { ...files, log, storage, versions, firstStart } satisfies HostDisk };
+}
+
+function keeperOf(environment: Environment, options: OpenHostOptions, clusterVersion: ClusterVersion) {
+  const { dataDir, joinExisting: hasJoined = false } = options;
+  const hosts = [...peersOf(options).keys()];
+  return new HistoryKeeper({ environment, dataDir, clusterVersion, founders: '', hasJoined, hosts });
 }
 
 function createStorage(
@@ -221,12 +231,14 @@ function createStorage(
 function connect(
   host: RaftHost,
   options: OpenHostOptions,
-  { environment, storage, clusterVersion }: HostDisk,
+  { environment, storage, clusterVersion, history }: HostDisk,
 ): Promise<void> {
   if (!hasStagedBackup(environment, options.dataDir)) return host.connect();
   return useStagedBackup(environment, options, async (backup) => {
     clusterVersion.raise(LATEST_CLUSTER_VERSION);
-    await restoreGroups(storage, backup, { ...options, nowMs: environment.clock.unixMs() });
+    const member = { ...options, nowMs: environment.clock.unixMs(), randomBytes: environment.randomBytes };
+    history.noteRestore(initialVotersId(initialVotersOf(backup, member)));
+    await restoreGroups(storage, backup, member);
     await host.connect();
     await restoreTables(host, backup, progressOnStderr(environment));
   });
@@ -244,7 +256,8 @@ async function openShared(host: RaftHost, { machines }: OpenHostOptions, clients
   });
 }
 
-interface TransportDependencies extends Pick<HostDisk, 'environment' | 'register' | 'clusterVersion'> {
+interface TransportDependencies
+  extends Pick<HostDisk, 'environment' | 'register' | 'clusterVersion' | 'history'> {
   readonly common: Pick<RaftHostDependencies, 'clock' | 'random'> & {
     readonly onProblem: NonNullable<OpenHostOptions['onProblem']>;
   };
@@ -255,7 +268,7 @@ interface TransportDependencies extends Pick<HostDisk, 'environment' | 'register
 }
 
 function createTransport(options: OpenHostOptions, dependencies: TransportDependencies): HostTransport {
-  const { common, clusterId, register, clusterVersion, onRemoved, onReached } = dependencies;
+  const { common, clusterId, register, clusterVersion, history, onRemoved, onReached } = dependencies;
   const id = options.id as NodeId;
   const peers = peersOf(options);
   const onReachable = guardedCallback('onReachable', options.onReachable, common.onProblem);
@@ -271,6 +284,7 @@ function createTransport(options: OpenHostOptions, dependencies: TransportDepend
     peers,
     screening: refusingRemovedHosts(register, refusedPeers, onRemoved),
     clusterVersion,
+    history,
     wrapCodec: (plain) => labels.wrap(plain),
   });
   return new HostTransport({
@@ -297,6 +311,8 @@ interface HostDisk {
   readonly register: DiskRegister;
   readonly clusterVersion: ClusterVersion;
   readonly versions: NegotiatedVersions;
+  readonly history: HistoryKeeper;
+  readonly firstStart: ReturnType<typeof firstStartOf>;
 }
 
 /**
@@ -304,7 +320,7 @@ interface HostDisk {
  * Closes the host on failure.
  */
 async function start(host: RaftHost, disk: HostDisk, onOpened: () => Promise<void>): Promise<void> {
-  const { dataDir, log, register, clusterVersion, versions } = disk;
+  const { dataDir, log, register, clusterVersion, versions, history, firstStart } = disk;
   const { files, random } = disk.environment;
   seedKeyIndexes(random);
   try {
@@ -313,6 +329,7 @@ async function start(host: RaftHost, disk: HostDisk, onOpened: () => Promise<voi
     register.open(0 as Term);
     register.follow({ status: () => progressOf(log), stopWith: (cause) => host.stopWith(cause) });
     versions.open();
+    history.open(firstStart);
     // Last, because a start that finds the identity no longer records that it is a founder.
     settleIdentity(files, dataDir, { id: host.id, initialVoters: [] });
     clusterVersion.raise(log.clusterVersion);

@@ -16,13 +16,15 @@ export function refusingRemovedHosts(
   removed: ReadonlySet<string>,
   onRemoved: () => void,
 ): PeerScreening {
-  const introduce = (peer: NodeId, send: SendPeerQuery) =>
-    screening.introduce(peer, async (query) => {
+  const introduce = (peer: NodeId, send: SendPeerQuery, isBelieved = () => true) => {
+    const sendOrStop: SendPeerQuery = async (query) => {
       const response = await send(query);
       if (response === null || !REMOVED.equals(response)) return response;
-      onRemoved();
+      if (isBelieved()) onRemoved();
       throw new Error(`${peer} refuses this host, because it was removed.`);
-    });
+    };
+    return screening.introduce(peer, sendOrStop, isBelieved);
+  };
   return {
     introduce,
     reportProgress: (peer, send) => screening.reportProgress(peer, send),

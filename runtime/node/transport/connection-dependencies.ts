@@ -5,19 +5,22 @@ import type { NodeId } from '../../../generated/vocabulary.ts';
 import type { TransportEvents } from '../../raft/transport/transport.ts';
 import type { ClusterVersion } from '../cluster-version.ts';
 import type { Network } from '../environment.ts';
+import type { HistoryKeeper } from '../history/history-keeper.ts';
+import type { Standing } from '../history/standing.ts';
 import type { TlsCredentials } from '../tls/credentials.ts';
 import type { Hello } from './handshake.ts';
 import type { HostLookup } from './host-lookup.ts';
 import type { MessageCodecs } from './message-codecs.ts';
 import type { SocketTraffic } from './socket-traffic.ts';
+import type { Strangers } from './strangers.ts';
 import type { PeerScreening, TcpTransportLimits, TcpTransportOptions } from './tcp-transport-options.ts';
 import type { ProblemReporter } from './transport-problem.ts';
-import type { VoterLists } from './voter-lists.ts';
 
 export interface ConnectionDependencies
   extends Pick<TcpTransportOptions, 'clusterId' | 'nodeId' | 'clock' | 'random'> {
-  /** See Hello. */
-  readonly initialVotersId: string;
+  readonly standing: (peer: NodeId | null) => Standing;
+  /** Null for a transport that a program has assembled itself. */
+  readonly history: HistoryKeeper | null;
   /** See TcpTransportOptions. */
   readonly refusedPeers: ReadonlySet<string>;
   readonly clusterVersion: ClusterVersion;
@@ -30,7 +33,7 @@ export interface ConnectionDependencies
   /** Computes the checksum of a frame. */
   readonly checksum: Checksum;
   readonly problems: ProblemReporter;
-  readonly voterLists: VoterLists;
+  readonly strangers: Strangers;
   readonly events: TransportEvents;
   /** Null if the application does not handle peer queries. */
   readonly onPeerQuery: ((query: Uint8Array) => Promise<Uint8Array>) | null;
@@ -39,5 +42,5 @@ export interface ConnectionDependencies
   /** Counts the bytes of the connections with a peer. */
   readonly trafficWith: (peer: NodeId) => SocketTraffic;
   /** The fields of a hello that are the same for every peer. */
-  readonly hello: () => Omit<Hello, 'to' | 'asMember' | 'clusterVersion'>;
+  readonly hello: () => Omit<Hello, 'to' | 'asMember' | 'clusterVersion' | 'standing'>;
 }

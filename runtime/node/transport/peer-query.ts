@@ -23,6 +23,8 @@ const MAGIC = 0x5148_4352;
 /** The version byte selects the handler: the application (`program`), or the transport itself. */
 const QUERY_VERSIONS = { program: 1, transport: 2 } as const;
 export type QueryKind = keyof typeof QUERY_VERSIONS;
+/** Added to the version byte if the id of the sender's history follows that of its cluster. */
+const WITH_HISTORY_ID = 2;
 export const MAX_QUERY_BYTES = 16 * 1024;
 const MAX_RESPONSE_BYTES = 1024 * 1024;
 const MAX_NAME_BYTES = 256;
@@ -36,6 +38,7 @@ const RESULTS = [
   'failed',
   'tlsRequired',
   'untrustedCertificate',
+  'otherHistory',
 ] as const;
 
 type Rejection = Exclude<(typeof RESULTS)[number], 'answered'>;
@@ -43,6 +46,7 @@ type Rejection = Exclude<(typeof RESULTS)[number], 'answered'>;
 const REJECTION_MESSAGES: Readonly<Record<Rejection, string>> = {
   wrongVersion: 'it uses another version of the protocol. Run the same version on all servers',
   wrongCluster: 'it belongs to another cluster. Correct the cluster token, or the address',
+  otherHistory: 'it has the data of another history. Correct the address',
   noHandler: 'it does not handle queries. Try another server',
   failed: 'it failed to handle the query. Check its log',
   tlsRequired: 'it requires TLS. Give this server a certificate, or none to any server of the cluster',
@@ -82,8 +86,9 @@ export async function servePeerQuery(
   frame: readonly [bytes: Uint8Array, start: number, end: number],
   clusterId: string,
   handlers: Readonly<Record<QueryKind, QueryHandler | null>>,
+  historyId?: string,
 ): Promise<Uint8Array> {
-  const decoded = decodeQueryFrame(frame, clusterId);
+  const decoded = decodeQueryFrame(frame, clusterId, historyId);
   if (typeof decoded === 'string') return encodeResponse(decoded, nothing);
   const handler = handlers[decoded.kind];
   if (handler === null) return encodeResponse('noHandler', nothing);
@@ -104,6 +109,8 @@ export interface PeerQueryOptions {
   readonly environment: { readonly clock: Clock; readonly network: Network };
   readonly address: PeerAddress;
   readonly clusterId: string;
+  /** A server of another history refuses the query. Default: any history may respond. */
+  readonly historyId?: string | undefined;
   /** The response timeout. The preceding name lookup has a separate timeout of the same length. */
   readonly timeoutMs: number;
   /** Default: the servers of the cluster use no TLS. */
@@ -118,9 +125,9 @@ export interface PeerQueryOptions {
  */
 export function sendPeerQuery(
   query: Uint8Array,
-  { clusterId, kind = 'program', ...destination }: PeerQueryOptions,
+  { clusterId, historyId, kind = 'program', ...destination }: PeerQueryOptions,
 ): Promise<Uint8Array> {
-  const frame = encodeQueryFrame(clusterId, query, kind);
+  const frame = encodeQueryFrame(clusterId, query, kind, historyId);
   if (frame.length > MAX_QUERY_BYTES) {
     const sizes = `the query has ${frame.length} bytes, and the limit is ${MAX_QUERY_BYTES}`;
     const reason = `${sizes}. Use shorter addresses`;
@@ -190,12 +197,14 @@ export function encodeQueryFrame(
   clusterId: string,
   query: Uint8Array,
   kind: QueryKind = 'program',
+  historyId?: string,
 ): Uint8Array {
   const writer = new ByteWriter(MAX_NAME_BYTES + query.length);
   writer.u32(0);
   writer.u32(MAGIC);
-  writer.u8(QUERY_VERSIONS[kind]);
+  writer.u8(QUERY_VERSIONS[kind] + (historyId === undefined ? 0 : WITH_HISTORY_ID));
   writer.text(clusterId);
+  if (historyId !== undefined) writer.text(historyId);
   writer.blob(query);
   writer.setU32(0, writer.length - 4);
   return writer.bytes();
@@ -204,18 +213,22 @@ export function encodeQueryFrame(
 function decodeQueryFrame(
   [bytes, start, end]: readonly [Uint8Array, number, number],
   clusterId: string,
+  historyId: string | undefined,
 ): { readonly kind: QueryKind; readonly query: Uint8Array } | Rejection {
   const reader = new ByteReader();
   reader.open(bytes, start, end);
   reader.u32('magic');
-  const version = reader.u8('version');
+  const byte = reader.u8('version');
+  const version = byte > WITH_HISTORY_ID ? byte - WITH_HISTORY_ID : byte;
   const kind = version === QUERY_VERSIONS.program ? 'program' : 'transport';
   if (version !== QUERY_VERSIONS[kind]) return 'wrongVersion';
   const cluster = reader.text('clusterId', 1, MAX_NAME_BYTES);
+  const history = version === byte ? historyId : reader.text('historyId', 1, MAX_NAME_BYTES);
   const query = reader.blob('query', MAX_QUERY_BYTES);
   reader.expectEnd();
   if (reader.refusal !== null) return 'failed';
-  return cluster === clusterId ? { kind, query } : 'wrongCluster';
+  if (cluster !== clusterId) return 'wrongCluster';
+  return historyId === undefined || history === historyId ? { kind, query } : 'otherHistory';
 }
 
 function encodeResponse(result: (typeof RESULTS)[number], response: Uint8Array): Uint8Array {

@@ -7,6 +7,7 @@ import { atLeast, numbersAs, type TypesOf } from '../../raft/option-checks.ts';
 import type { ClusterVersion } from '../cluster-version.ts';
 import { type DeprecatedTransportOptions, deprecatedTransportOptions } from '../deprecated-options.ts';
 import type { Network } from '../environment.ts';
+import type { HistoryKeeper } from '../history/history-keeper.ts';
 import { type TlsOptions, tlsOptions } from '../tls/tls-options.ts';
 import type { HostLookup } from './host-lookup.ts';
 import type { TransportProblem } from './transport-problem.ts';
@@ -93,6 +94,8 @@ export interface TcpTransportOptions extends DeprecatedTransportOptions {
   readonly limits?: Partial<TcpTransportLimits>;
   /** @internal Default: the sockets of the real machine. */
   readonly network?: Network;
+  /** @internal Default: peers are judged only by `initialVotersId`. */
+  readonly history?: HistoryKeeper;
   /** Looks up host names, for tests. Default: the system's lookup. */
   readonly lookup?: HostLookup;
   /** Wraps the codec on both ends of a connection, to add data to each message. Default: no wrapper. */
@@ -120,6 +123,7 @@ export const tcpTransportOptions: TypesOf<TcpTransportOptions> = {
   onProblem: 'function',
   limits: numbersAs(DEFAULT_LIMITS),
   network: 'unlisted',
+  history: 'unlisted',
   lookup: 'object',
   wrapCodec: 'function',
 };
@@ -135,9 +139,9 @@ export interface PeerScreening {
   /**
    * Called on each new connection, before its first message. Resolves with true if this server may send, and
    * rejects if the peer does not respond. Unless it resolves with true, the connection is closed and
-   * redialled.
+   * redialled. If `isBelieved` is false, the peer's response must not stop this server.
    */
-  introduce(peer: NodeId, send: SendPeerQuery): Promise<boolean>;
+  introduce(peer: NodeId, send: SendPeerQuery, isBelieved?: () => boolean): Promise<boolean>;
   /** Called periodically while the connection is open. */
   reportProgress(peer: NodeId, send: SendPeerQuery): Promise<void>;
   /** Handles a query from a peer. Rejects if the query is unknown. */

@@ -1,7 +1,9 @@
 /** Writes an output file of the snapshot commands. */
 import { existsSync, rmSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { linkTarget } from '../../node/backup/link-target.ts';
 import { createPrivateFile, nodeFileSystem as files, writeAllSync } from '../../node/storage/file-system.ts';
+import { systemEnvironment } from '../../node/system-environment.ts';
 import { messageOf } from '../../raft/value-kinds.ts';
 import { CommandRefusedError } from '../command-line/command-errors.ts';
 
@@ -13,8 +15,10 @@ export async function replaceFile(
   path: string,
   fill: (write: (position: number, bytes: Uint8Array) => void, file: number) => void | Promise<void>,
 ): Promise<void> {
-  const part = `${path}.part`;
+  let part = `${path}.part`;
   try {
+    const target = await linkTarget(systemEnvironment.backupFiles, path);
+    part = `${target}.part`;
     // Do not reuse a leftover file: it may be readable by other users.
     rmSync(part, { force: true });
     const file = createPrivateFile(part);
@@ -27,8 +31,8 @@ export async function replaceFile(
     } finally {
       files.close(file);
     }
-    files.rename(part, path);
-    files.flushDirectorySync(dirname(resolve(path)));
+    files.rename(part, target);
+    files.flushDirectorySync(dirname(resolve(target)));
   } catch (cause) {
     // If the path is out of reach, removing it would fail too, and hide the explanation.
     if (existsSync(part)) rmSync(part, { force: true });

@@ -1,6 +1,10 @@
 /** Runs the commands of `raftchart admin`. Results go to stdout, and progress to stderr. */
 
-import { type AdminOptions, askCluster } from '../../../runtime/node/admin/admin-client.ts';
+import {
+  type AdminOptions,
+  askCluster,
+  throwIfSeveralHistories,
+} from '../../../runtime/node/admin/admin-client.ts';
 import type { AdminOutput, AdminRequest } from '../../../runtime/node/admin/admin-commands.ts';
 import type { AdminStatus } from '../../../runtime/node/admin/admin-status.ts';
 import type { Collection, Entry } from '../../../runtime/node/admin/stored-keys.ts';
@@ -45,8 +49,11 @@ const show = (line: string) => progress.show(visibleText(line));
 const onProgress = ({ bytes, totalBytes }: RestoreProgress) =>
   show(`Checking the backup: ${Math.floor((100 * bytes) / totalBytes)}%`);
 
+const MOVE_AWAY = 'Once raftchart admin status shows no problems, move its dataDir away.';
+
 const actions = {
   async status(_: [], flags: Flags): Promise<Report> {
+    await throwIfSeveralHistories(optionsOf(flags));
     const atLeader = askCluster<AdminStatus>(optionsOf(flags), { command: 'status', atLeader: true }, {}, 0);
     const status = await atLeader.catch((cause: unknown) => {
       if (!(cause instanceof NoLeaderError)) throw cause;
@@ -88,7 +95,7 @@ const actions = {
     await ask(flags, { command: 'remove-member', id });
     return {
       json: { removed: id },
-      lines: [`Removed ${id}. Stop it if it is running, and delete its dataDir.`],
+      lines: [`Removed ${id}. Stop it if it is running. ${MOVE_AWAY}`],
     };
   },
 
@@ -97,9 +104,7 @@ const actions = {
     process.once('SIGINT', () => interruption.abort());
     const output = { signal: interruption.signal, progress: show };
     const { isRetired } = await ask<{ isRetired: boolean }>(flags, { command: 'retire-host', id }, output);
-    const line = isRetired
-      ? `Retired ${id}. Shut it down, and delete its dataDir.`
-      : `${id} is active again.`;
+    const line = isRetired ? `Retired ${id}. Shut it down. ${MOVE_AWAY}` : `${id} is active again.`;
     return { json: { retired: isRetired ? id : null }, lines: [line], hasFailed: !isRetired };
   },
 
@@ -153,8 +158,13 @@ export async function runAction(name: AdminAction, words: unknown[], flags: Flag
   return hasFailed === true ? 1 : 0;
 }
 
-function ask<Result>(flags: Flags, request: AdminRequest, output?: Partial<AdminOutput>): Promise<Result> {
-  return askCluster<Result>(optionsOf(flags), request, output).catch((cause: unknown) => {
+async function ask<Result>(
+  flags: Flags,
+  request: AdminRequest,
+  output?: Partial<AdminOutput>,
+): Promise<Result> {
+  await throwIfSeveralHistories(optionsOf(flags));
+  return await askCluster<Result>(optionsOf(flags), request, output).catch((cause: unknown) => {
     if (cause instanceof RaftError) cause.message = withCommandNames(cause.message);
     throw cause;
   });

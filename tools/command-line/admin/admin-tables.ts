@@ -2,6 +2,7 @@
 
 import type { AdminStatus } from '../../../runtime/node/admin/admin-status.ts';
 import type { BackupContents } from '../../../runtime/node/backup/backup-contents.ts';
+import { describeHistory, type History } from '../../../runtime/node/history/history.ts';
 import { visibleText } from '../../../runtime/raft/trace/visible-text.ts';
 import { padded, widthOf } from '../../lib/terminal/text-width.ts';
 import { bytesText } from '../top/table.ts';
@@ -53,6 +54,7 @@ export function statusLines(status: AdminStatus): string[] {
   return [
     `As ${member} sees it: term ${term}, ${leader === null ? 'no leader' : `${leader} leads`}, ` +
       `${bytesText(storeBytes)} in maps and machines`,
+    ...historyLines(status.history),
     '',
     ...columns(['MEMBER', 'ROLE', 'ADDRESS', 'CONNECTED', 'LAG'], memberRows),
     ...(hostRows
@@ -70,9 +72,14 @@ export function statusLines(status: AdminStatus): string[] {
 export const withCommandNames = (advice: string) =>
   advice.replace(/\b(retire|remove)Host\b/g, '$1-host').replace('allowDataLoss: true', '--allow-data-loss');
 
-export function contentsLines({ createdMs, items, missing }: BackupContents): string[] {
+const historyLines = (history: History | null | undefined) =>
+  history ? [`It has ${describeHistory(history)}.`] : [];
+
+export function contentsLines({ createdMs, history, items, missing }: BackupContents): string[] {
   return [
-    ...(createdMs === null ? [] : [`Backup of ${new Date(createdMs).toISOString()}`, '']),
+    ...(createdMs === null ? [] : [`Backup of ${new Date(createdMs).toISOString()}`]),
+    ...historyLines(history),
+    '',
     ...columns(
       ['CONTENTS', 'SIZE'],
       items.map(({ item, bytes }) => [item, bytesText(bytes)]),

@@ -5,6 +5,7 @@
 
 import { Code, ConnectError } from '@connectrpc/connect';
 import * as z from 'zod';
+import { asStanding, withoutHistory } from '../../../node/history/standing.ts';
 import { fromJson } from '../../../node/json.ts';
 import type { DataHash } from '../etcd/corruption/background-hash.ts';
 
@@ -19,6 +20,16 @@ const membersSchema = z.array(
 
 /** The members of the cluster. A joining server looks up its own node id here, by its peer URL. */
 export type PeerMembers = z.infer<typeof membersSchema>;
+
+const witnessSchema = z.object({
+  members: membersSchema,
+  standing: z.unknown().transform((value) => asStanding(value) ?? withoutHistory('')),
+  /** The index of the latest configuration, or of the snapshot that has it. */
+  configurationIndex: z.number(),
+});
+
+/** The members, and what a server that is not among them needs to decide whether it was removed. */
+export type Witness = z.infer<typeof witnessSchema>;
 
 /** JSON has no 64-bit integers. */
 const integer = (form: RegExp) => z.string().regex(form).transform(BigInt);
@@ -49,7 +60,7 @@ export type MemberChangeOutcome = z.infer<typeof outcomeSchema>;
 
 const querySchema = z.discriminatedUnion('ask', [
   /** Asks for the members. Rejected without a leader, because the list of a single server may be outdated. */
-  z.object({ ask: z.literal('members') }),
+  z.object({ ask: z.literal('members'), asWitness: z.boolean().optional() }),
   /** Asks whether the cluster has had a leader, as far as the other server knows. */
   z.object({ ask: z.literal('hasBegun') }),
   /** Asks the leader to change the members. */
@@ -72,12 +83,17 @@ export function decodePeerQuery(bytes: Uint8Array): PeerQuery | undefined {
   return querySchema.safeParse(fromJson(bytes)).data;
 }
 
-export function encodeMembers(members: PeerMembers): Uint8Array {
+export function encodeMembers(members: PeerMembers | Witness): Uint8Array {
   return bytesOf(members);
 }
 
 export function decodeMembers(bytes: Uint8Array): PeerMembers | undefined {
   return membersSchema.safeParse(fromJson(bytes)).data;
+}
+
+/** Earlier releases ignore `asWitness`, and send only the members. */
+export function decodeWitness(bytes: Uint8Array): Witness | undefined {
+  return witnessSchema.safeParse(fromJson(bytes)).data;
 }
 
 export function encodeHasBegun(hasBegun: boolean): Uint8Array {

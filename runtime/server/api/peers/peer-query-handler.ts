@@ -15,6 +15,7 @@ import {
   encodeLeaseTimes,
   encodeMembers,
   encodeOutcome,
+  type Witness,
 } from './peer-queries.ts';
 
 /** How long to wait for the leader. The sender then tries other members. */
@@ -24,11 +25,13 @@ export class PeerQueryHandler {
   #node: EtcdBackend | undefined;
   #changes: MemberChanges | undefined;
   #hash: BackgroundHash | undefined;
+  #witness: (() => Omit<Witness, 'members'>) | undefined;
 
   /** Starts serving queries. */
-  open(node: EtcdBackend, rules: MemberRules): void {
+  open(node: EtcdBackend, rules: MemberRules, witness?: () => Omit<Witness, 'members'>): void {
     const backend = new BackendClient({ node, maxRequestBytes: 0, onFailure: () => undefined });
     this.#node = node;
+    this.#witness = witness;
     this.#changes = new MemberChanges(backend, rules);
     this.#hash = new BackgroundHash(backend, backgroundClock);
   }
@@ -52,13 +55,11 @@ export class PeerQueryHandler {
     if (query.ask === 'hash') return encodeHash(await this.#hash?.at(query.revision));
     if (query.ask === 'hasBegun') return encodeHasBegun(node.status().lastLogIndex > 0);
     await healthRead(node, LEADER_MS);
-    const members = await changes.list();
-    return encodeMembers(
-      members.map(({ nodeId, peerUrls, isAnnounced }) => ({
-        nodeId,
-        peerUrls: [...peerUrls],
-        hasRun: isAnnounced,
-      })),
-    );
+    const members = (await changes.list()).map(({ nodeId, peerUrls, isAnnounced }) => ({
+      nodeId,
+      peerUrls: [...peerUrls],
+      hasRun: isAnnounced,
+    }));
+    return encodeMembers(query.asWitness && this.#witness ? { ...this.#witness(), members } : members);
   }
 }

@@ -8,10 +8,12 @@ import type { Logger } from 'pino';
 import { isMajority, type NodeId, simpleConfiguration } from '../../../../generated/vocabulary.ts';
 import { clusterIdOf } from '../../../node/cluster-id.ts';
 import { type Endpoint, urlOf } from '../../../node/endpoint.ts';
+import { firstRecord, writeHistoryRecord } from '../../../node/history/history-file.ts';
 import { systemEnvironment } from '../../../node/system-environment.ts';
 import type { TlsCredentials } from '../../../node/tls/credentials.ts';
 import { sendPeerQuery } from '../../../node/transport/peer-query.ts';
 import { openPeerQueryPort } from '../../../node/transport/peer-query-port.ts';
+import { isSuccessorAt } from '../../../node/transport/strangers.ts';
 import {
   decodeHasBegun,
   decodePeerQuery,
@@ -78,19 +80,35 @@ async function respondNotStarted(query: Uint8Array): Promise<Uint8Array> {
   return encodeHasBegun(false);
 }
 
+/**
+ * Returns the name of a peer that is of a restored or forced cluster, if one responds. It is recorded in the
+ * data directory, so that this server founds no empty cluster at a later start while that peer is down.
+ */
+export async function meetSuccessor(settings: QueryingSettings & ServeSettings): Promise<string | undefined> {
+  const { cluster, name, dataDir } = settings;
+  const others = [...cluster].filter(([other]) => other !== name);
+  const responses = await Promise.all(
+    others.map(([, address]) => isSuccessorAt(destinationOf(address, settings))),
+  );
+  const [metSuccessor] = others[responses.indexOf(true)] ?? [];
+  if (metSuccessor === undefined) return undefined;
+  systemEnvironment.files.makeDirectory(dataDir);
+  writeHistoryRecord(systemEnvironment.files, dataDir, { ...firstRecord('founder'), metSuccessor });
+  return metSuccessor;
+}
+
+function destinationOf(address: Endpoint, { token, queryTls: tls = null }: QueryingSettings) {
+  const clusterId = clusterIdOf(token);
+  return { environment: systemEnvironment, address, clusterId, timeoutMs: QUERY_TIMEOUT_MS, tls };
+}
+
 /** Null if the server does not respond. */
 async function hasBegunAt(
   address: Endpoint,
-  { token, queryTls = null }: QueryingSettings,
+  settings: QueryingSettings,
   onFailure: (thrown: unknown) => void,
 ): Promise<boolean | null> {
-  const to = {
-    environment: systemEnvironment,
-    address,
-    clusterId: clusterIdOf(token),
-    timeoutMs: QUERY_TIMEOUT_MS,
-    tls: queryTls,
-  };
+  const to = destinationOf(address, settings);
   try {
     return decodeHasBegun(await sendPeerQuery(encodePeerQuery({ ask: 'hasBegun' }), to));
   } catch (thrown) {

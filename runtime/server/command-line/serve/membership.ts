@@ -11,10 +11,15 @@ import { addressIn, type Endpoint, hostAndPort, sameEndpoint, urlOf } from '../.
 import { readIdentity } from '../../../node/identity-file.ts';
 import { systemEnvironment } from '../../../node/system-environment.ts';
 import { clusterIdAt, rejectionOf, sendPeerQuery } from '../../../node/transport/peer-query.ts';
-import { decodeMembers, encodePeerQuery, type PeerMembers } from '../../api/peers/peer-queries.ts';
+import {
+  decodeMembers,
+  encodePeerQuery,
+  type PeerMembers,
+  type PeerQuery,
+} from '../../api/peers/peer-queries.ts';
 import { CommandRefusedError } from '../command-errors.ts';
 import type { ServeSettings } from '../settings/serve-settings.ts';
-import { clusterHasBegun, type QueryingSettings } from './bootstrap.ts';
+import { clusterHasBegun, meetSuccessor, type QueryingSettings } from './bootstrap.ts';
 import { logQueryFailures } from './query-failures.ts';
 import { storedToken } from './stored-token.ts';
 
@@ -161,10 +166,16 @@ const othersIn = ({ cluster, name }: ServeSettings): readonly Endpoint[] =>
   [...cluster].filter(([other]) => other !== name).map(([, address]) => address);
 
 /** Rejects with TransportFailedError if the server does not respond or has no leader. */
-export async function membersAt(
+async function membersAt(address: Endpoint, settings: QueryingSettings): Promise<PeerMembers | null> {
+  return decodeMembers(await queryServer(address, { ask: 'members' }, settings)) ?? null;
+}
+
+/** A server of any history may respond. Rejects with TransportFailedError. */
+export function queryServer(
   address: Endpoint,
+  query: PeerQuery,
   { token, queryTls = null }: QueryingSettings,
-): Promise<PeerMembers | null> {
+): Promise<Uint8Array> {
   const to = {
     environment: systemEnvironment,
     address,
@@ -172,7 +183,7 @@ export async function membersAt(
     timeoutMs: QUERY_TIMEOUT_MS,
     tls: queryTls,
   };
-  return decodeMembers(await sendPeerQuery(encodePeerQuery({ ask: 'members' }), to)) ?? null;
+  return sendPeerQuery(encodePeerQuery(query), to);
 }
 
 /**
@@ -182,6 +193,7 @@ export async function membersAt(
  */
 async function throwIfDiskLost(settings: QueryingSettings & ServeSettings, log: Logger): Promise<void> {
   if (!(await clusterHasBegun(settings, log))) return;
+  const successor = await meetSuccessor(settings);
   log.info(
     { event: 'looking' },
     `The cluster exists already; asking its leader whether ${settings.name} has run in it before`,
@@ -194,12 +206,23 @@ async function throwIfDiskLost(settings: QueryingSettings & ServeSettings, log: 
     const member = response.members.find(({ nodeId }) => nodeId === settings.name);
     if (member === undefined) throw notMember(settings);
     if (member.hasRun) throw lostDisk(settings, member.nodeId);
-    return;
+    if (successor === undefined) return;
+    break;
   }
+  if (successor !== undefined) throw notRestored(settings, successor);
   throw new CommandRefusedError(
     `Cannot start ${settings.name} with the empty directory ${settings.dataDir}: ` +
       `its cluster already exists, and has no leader to confirm that ${settings.name} is new.\n` +
-      'Start the other servers first, or set --data-dir to the previous directory of this server.',
+      'Start the other servers first, or set --data-dir to the previous directory of this server. If a ' +
+      'majority has lost its data, see "Recover from the loss of a majority" in docs/server/backup.md.',
+  );
+}
+
+function notRestored({ name, dataDir }: ServeSettings, successor: string): CommandRefusedError {
+  return new CommandRefusedError(
+    `Cannot start ${name} without data in ${dataDir}: ${successor} was restored from a snapshot, or forced, ` +
+      `and ${name} was not.\nMove the directory away, and restore the same snapshot here. Or add this ` +
+      'server (etcdctl member add), and start it with --initial-cluster-state existing.',
   );
 }
 

@@ -3,13 +3,9 @@
 import { setDefaultResultOrder } from 'node:dns';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
-import { addressIn } from '../../../node/endpoint.ts';
-import { addressOfPeer, tlsOfNode } from '../../../node/open-node.ts';
 import { TlsCredentials } from '../../../node/tls/credentials.ts';
-import type { NodeStatus } from '../../../raft/node-status.ts';
 import { messageOf } from '../../../raft/value-kinds.ts';
 import type { RaftNode } from '../../../shared/raft-node.ts';
-import { ServerRemovedError } from '../command-errors.ts';
 import { onHangUp } from '../hang-up.ts';
 import { notifyServiceManager } from '../notify-systemd.ts';
 import { evenSizeWarning } from '../settings/cluster-list.ts';
@@ -17,9 +13,10 @@ import type { ServeSettings } from '../settings/serve-settings.ts';
 import { openPortsWarning } from '../settings/tls-settings.ts';
 import { throwIfEtcdData, throwIfReplacingEtcd } from './etcd-data.ts';
 import { serverLog } from './log-output.ts';
-import { membersAt, membershipOf } from './membership.ts';
+import { membershipOf } from './membership.ts';
 import { type OpenServer, openServer } from './open-server.ts';
 import { parentIsGone } from './parent-reports.ts';
+import { type Removal, removedError, untilRemoved } from './removal.ts';
 import { startFailure } from './start-failure.ts';
 
 /** Shutdown timeout, after which the process exits even if something is still open. */
@@ -55,9 +52,9 @@ export async function serve(settings: ServeSettings): Promise<void> {
   const removal = opening.then(({ node, ending }) =>
     untilRemoved(node, membership.clusterToken, ending.signal),
   );
-  let isMember = true;
-  const wasRemoved = removal.then(() => {
-    isMember = false;
+  let howRemoved: Removal | undefined;
+  const wasRemoved = removal.then((how) => {
+    howRemoved = how;
     return 'this server has been removed from the cluster';
   });
   const reason = await Promise.race([stopReason, wasRemoved]);
@@ -69,7 +66,7 @@ export async function serve(settings: ServeSettings): Promise<void> {
   }, STOP_MS).unref();
   await close(await opening, settings, log);
   log.info({ event: 'stopped' }, 'Stopped');
-  if (!isMember) throw removedError(settings.name, settings.dataDir);
+  if (howRemoved !== undefined) throw removedError(settings.name, settings.dataDir, howRemoved);
 }
 
 /** Validates all certificates and returns those for peer queries. Throws InvalidOptionsError. */
@@ -131,46 +128,4 @@ function stopReasonOf(log: Logger): Promise<string> {
     for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => resolve(signal));
     void parentIsGone().then(() => resolve('the parent process has ended'));
   });
-}
-
-/** How often a server without a leader asks whether it has been removed. */
-const CHECK_MS = 1000;
-
-/**
- * Resolves when this server is no longer a member; never if `signal` aborts first. A removed server gets no
- * more messages, perhaps not even the entry that removes it, so it polls the other members. The first poll is
- * immediate, before a group of removed servers could elect its own leader.
- */
-async function untilRemoved(node: RaftNode, token: string, signal: AbortSignal): Promise<void> {
-  while (!signal.aborted) {
-    const status = node.status();
-    if (status.leaderId === null && (await isRemoved(status, node, token))) return;
-    await delay(CHECK_MS, undefined, { signal, ref: false }).catch(() => undefined);
-  }
-  await new Promise<never>(() => undefined);
-}
-
-/** True if the other servers have a leader and a configuration without this server. */
-async function isRemoved({ id, configuration }: NodeStatus, node: RaftNode, token: string): Promise<boolean> {
-  const others = configuration.addresses.filter((member) => member.id !== id);
-  const addresses = others.flatMap(
-    (other) => addressOfPeer(node, other.id) ?? addressIn(other.address) ?? [],
-  );
-  const settings = { token, queryTls: tlsOfNode(node) };
-  const rejections = addresses.map(async (address) => {
-    const members = await membersAt(address, settings);
-    if (members === null || members.some(({ nodeId }) => nodeId === id)) throw new Error('It is a member.');
-  });
-  // The first confirmation is enough; the other queries may take long to fail.
-  return await Promise.any(rejections).then(
-    () => true,
-    () => false,
-  );
-}
-
-function removedError(name: string, dataDir: string): ServerRemovedError {
-  return new ServerRemovedError(
-    `${name} has been removed from the cluster and stops. Delete ${dataDir}. To use the server again, ` +
-      'add it (etcdctl member add) and start it with --initial-cluster-state existing.',
-  );
 }

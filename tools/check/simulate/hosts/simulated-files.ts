@@ -231,6 +231,8 @@ export function backupFilesOn(files: SimulatedFiles): BackupFiles {
         close: async () => files.close(file),
       };
     },
+    readlink: (path) => Promise.reject(failure('EINVAL', path)),
+    realpath: async (path) => path,
     rename: async (from, to) => files.rename(from, to),
     rm: async (path) => files.removeDirectory(path),
   };

@@ -1,0 +1,65 @@
+/** The headers in a backup file. They are stored as JSON, so the field names are fixed. */
+
+import type { TableRecord } from '../../tables/table-record.ts';
+import type { History, Point } from '../history/history.ts';
+
+/** Precedes the rows of a table. */
+export interface BackupHeader extends Pick<TableRecord, 'splitBy' | 'keepTogether' | 'partBytes'> {
+  readonly name: string;
+  readonly copies: number;
+  /** Tells the table from a dropped one of the same name. Earlier releases omit it. */
+  readonly firstVersion?: number;
+  /** Only in a file saved from a stopped host. Files can be combined if they have the same value. */
+  readonly origin?: string;
+  /** Only with `origin`: the id of the cluster, and the shards that the host knew to be the table's. */
+  readonly cluster?: string;
+  readonly shards?: readonly number[];
+  /** Only in the first header of a file. Earlier releases omit it. */
+  readonly directory?: Mark;
+}
+
+/** The header of a file with the shards of all tables, from a host that has lost its directory. */
+export interface ShardsHeader {
+  readonly cluster: string;
+  readonly directory?: never;
+}
+
+/** The first header of a file with everything that a node or host stores. Groups and tables follow. */
+export interface Manifest {
+  readonly member: string;
+  /** Only from a host. */
+  readonly cluster: string | undefined;
+  readonly createdMs: number;
+  /** What the cluster has, and this file leaves out. */
+  readonly missing: readonly ItemName[];
+  /** Null unless the member is a host with a directory. Earlier releases omit this, and `isSaved`. */
+  readonly directory?: Mark | null;
+  /** True if the file was saved from a stopped host, so that `createdMs` says nothing about its data. */
+  readonly isSaved?: boolean;
+}
+
+/** The name of a group or of a table. */
+export type ItemName = Pick<GroupHeader, 'group'> | Pick<BackupHeader, 'name'>;
+
+/** Precedes the snapshot of a Raft group. A node's has the name of the shared group of hosts. */
+export interface GroupHeader {
+  readonly group: string;
+  /** The position of the snapshot in the log. */
+  readonly term: number;
+  readonly index: number;
+  readonly voters: readonly string[];
+  /** The kind of the byte-level state machine, as in `state-machine.json`. */
+  readonly machine: string;
+  /** Null if the group had no id yet. Earlier releases omit it. */
+  readonly history?: History | null;
+}
+
+export type Header = BackupHeader | ShardsHeader | Manifest | GroupHeader;
+
+/** The point at which a group or the directory was read. */
+export interface Mark extends Omit<Point, 'id'> {
+  /** Null if the group had no id yet. */
+  readonly history: History | null;
+  /** That of the header, in the file of one table. */
+  readonly firstVersion?: number | undefined;
+}

@@ -1,0 +1,72 @@
+/** Where in which history a backup was taken, and so which files it may replace. See README.md. */
+
+import { DIRECTORY } from '../../groups/raft-host.ts';
+import { describeHistory, leaving, NO_ID, type Point } from '../history/history.ts';
+import type { Header, Mark } from './backup-headers.ts';
+
+/** Tables have the mark of the directory. A file of an earlier release tells at most its time. */
+export function markOf(header: Header): Mark | null {
+  if ('group' in header) return { ...header, history: header.history ?? null, atMs: 0 };
+  const atMs = 'member' in header ? header.createdMs : 0;
+  const { directory = { history: null, term: 0, index: 0, atMs } } = header;
+  if ('name' in header && directory !== null) return { ...directory, firstVersion: header.firstVersion };
+  return 'member' in header && header.cluster === undefined ? null : directory;
+}
+
+/** By the name of the group. The tables in a whole backup have the mark of its manifest. */
+export function marksOf([first, ...rest]: readonly Header[]): ReadonlyMap<string, Mark> {
+  const headers = first === undefined ? [] : [first, ...rest.filter((header) => 'group' in header)];
+  return new Map(
+    headers.flatMap((header) => {
+      const mark = markOf(header);
+      return mark === null ? [] : [['group' in header ? header.group : DIRECTORY, mark] as const];
+    }),
+  );
+}
+
+/** The ancestors of a history that is restored from these marks of one group. */
+export function ancestorsAfter(marks: readonly Mark[]): readonly Point[] {
+  const latest = (key: 'term' | 'index' | 'atMs') => Math.max(...marks.map((mark) => mark[key]));
+  const history = marks.find((mark) => mark.history !== null)?.history;
+  const point = { term: latest('term'), index: latest('index'), atMs: latest('atMs') };
+  return marks.length === 0 ? [] : leaving(history, { ...point, checksum: marks[0]?.checksum });
+}
+
+/** Why a file with the headers `next` must not replace one with the headers `old`; null if it may. */
+export function reasonToKeep(old: readonly Header[], next: readonly Header[]): string | null {
+  const [had, has] = [old, next].map(([first]) => subjectOf(first));
+  if (had !== has) return `it has ${had}, and the new backup has ${has}`;
+  const [before, now] = [marksOf(old), marksOf(next)];
+  const common = [...before].filter(([group]) => now.has(group));
+  if (common.length === 0 && before.size > 0) return 'it has only groups that the new backup lacks';
+  return common.flatMap(([group, mark]) => reasonOf(mark, now.get(group) as Mark) ?? [])[0] ?? null;
+}
+
+function subjectOf(header: Header | undefined): string {
+  if (header === undefined) return 'something that is no backup, or is damaged';
+  if ('name' in header) return `the table ${JSON.stringify(header.name)}`;
+  return 'member' in header ? 'a whole cluster' : 'the shards of a host';
+}
+
+function reasonOf(old: Mark, now: Mark): string | null {
+  const id = old.history?.id ?? NO_ID;
+  const isSameHistory = id === (now.history?.id ?? NO_ID);
+  // The clocks of the members differ, so within one history only the log counts.
+  if (isSameHistory && (old.firstVersion ?? now.firstVersion) === now.firstVersion)
+    return old.index <= now.index
+      ? null
+      : `it is from log index ${old.index}, and this cluster is only at ${now.index}`;
+  const departures = now.history?.ancestors.filter((ancestor) => ancestor.id === id) ?? [];
+  if (departures.some((departure) => isUpTo(old, departure))) return null;
+  if (isSameHistory) return 'it is from a table of that name which has been dropped since';
+  const [theirs, ours] = [describeHistory(old.history), describeHistory(now.history)];
+  return departures.length > 0
+    ? `it is from a later point of ${theirs} than that from which ${ours} of this cluster continues`
+    : `it is from ${theirs}, and this cluster has ${ours}`;
+}
+
+function isUpTo(old: Mark, { term, index, atMs, checksum }: Point): boolean {
+  // Such a file precedes the upgrade. Among the files of that release, it is known only not to follow itself.
+  if (old.checksum !== undefined) return index > 0 || old.checksum === checksum;
+  return old.term <= term && old.index <= index && old.atMs <= atMs;
+}

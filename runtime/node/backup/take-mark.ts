@@ -1,0 +1,30 @@
+/** Finds out at which point of which history a running cluster is backed up. */
+
+import { RaftError } from '../../raft/errors.ts';
+import type { RaftNode } from '../../shared/raft-node.ts';
+import type { HostTables } from '../../tables/host-tables.ts';
+import type { History } from '../history/history.ts';
+import { historyKeepers } from '../history/history-keeper.ts';
+import { historyIn, readHistory } from '../history/stored-history.ts';
+import type { Mark } from './backup-headers.ts';
+
+/**
+ * The history of a group of `member`. The groups of a host get their ids at their first backup, because
+ * nothing else needs them. Rejects like `read`.
+ */
+export async function historyOfGroup(member: object, node: RaftNode): Promise<History | null> {
+  const keeper = historyKeepers.get(member);
+  if (member === node && keeper?.history != null) return keeper.history;
+  await keeper?.settle(node).catch((cause: unknown) => {
+    // A full disk must not prevent a backup. Without an id, it replaces no file that has one.
+    if (!(cause instanceof RaftError && node.status().diskIsFull)) throw cause;
+  });
+  return historyIn(await node.sharedStore.read(readHistory));
+}
+
+/** `atMs` is the Unix time at which the backup has begun. */
+export async function markOfTables({ host, directory }: HostTables, atMs: number): Promise<Mark> {
+  const history = await historyOfGroup(host, directory.node);
+  await directory.refresh();
+  return { history, term: 0, index: directory.node.status().lastApplied, atMs };
+}

@@ -1,0 +1,94 @@
+/** Finds out whether this server has been removed from its cluster. */
+
+import { setTimeout as delay } from 'node:timers/promises';
+import { membersOf } from '../../../../generated/vocabulary.ts';
+import { addressIn } from '../../../node/endpoint.ts';
+import { descendsFrom, NO_ID } from '../../../node/history/history.ts';
+import { type HistoryKeeper, historyKeepers } from '../../../node/history/history-keeper.ts';
+import { conflictOf, mayStop } from '../../../node/history/standing.ts';
+import { addressOfPeer, tlsOfNode } from '../../../node/open-node.ts';
+import type { NodeStatus } from '../../../raft/node-status.ts';
+import type { RaftNode } from '../../../shared/raft-node.ts';
+import { decodeMembers, decodeWitness, type Witness } from '../../api/peers/peer-queries.ts';
+import { ServerRemovedError } from '../command-errors.ts';
+import { queryServer } from './membership.ts';
+
+/** `forced` means that one server has gone on alone, with the data that it had. */
+export type Removal = 'removed' | 'forced';
+
+/** How often a server without a leader asks whether it has been removed. */
+const CHECK_MS = 1000;
+
+/**
+ * Resolves when this server is no longer a member; never if `signal` aborts first. A removed server gets no
+ * more messages, perhaps not even the entry that removes it, so it polls the other members. The first poll is
+ * immediate, before a group of removed servers could elect its own leader.
+ */
+export async function untilRemoved(node: RaftNode, token: string, signal: AbortSignal): Promise<Removal> {
+  while (!signal.aborted) {
+    const status = node.status();
+    const removal = status.leaderId === null ? await removalOf(status, node, token) : null;
+    if (removal !== null) return removal;
+    await delay(CHECK_MS, undefined, { signal, ref: false }).catch(() => undefined);
+  }
+  return await new Promise<never>(() => undefined);
+}
+
+/** What this server tells another one that asks whether it was removed. */
+export function witnessOf(node: RaftNode): Omit<Witness, 'members'> {
+  const standing = (historyKeepers.get(node) as HistoryKeeper).standing();
+  return { standing, configurationIndex: node.configurationIndex };
+}
+
+/** Null unless the other servers have a leader and a configuration without this server. */
+async function removalOf(
+  { id, configuration }: NodeStatus,
+  node: RaftNode,
+  token: string,
+): Promise<Removal | null> {
+  const others = configuration.addresses.filter((member) => member.id !== id);
+  const addresses = others.flatMap(
+    (other) => addressOfPeer(node, other.id) ?? addressIn(other.address) ?? [],
+  );
+  const settings = { token, queryTls: tlsOfNode(node) };
+  const rejections = addresses.map(async (address) => {
+    const response = await queryServer(address, { ask: 'members', asWitness: true }, settings);
+    if (!provesRemoval(response, node)) throw new Error('It is a member.');
+    const { history } = decodeWitness(response)?.standing ?? {};
+    const isForced = history?.origin === 'forced' && history.id !== witnessOf(node).standing.history?.id;
+    return isForced ? 'forced' : 'removed';
+  });
+  // The first confirmation is enough; the other queries may take long to fail.
+  return await Promise.any(rejections).catch(() => null);
+}
+
+function provesRemoval(response: Uint8Array, node: RaftNode): boolean {
+  const witness = decodeWitness(response);
+  const members = witness?.members ?? decodeMembers(response);
+  if (members === undefined || members.some(({ nodeId }) => nodeId === node.id)) return false;
+  const own = witnessOf(node);
+  // An earlier release sends only its members. It cannot be a member once ids are exchanged.
+  if (witness === undefined) return historyKeepers.get(node)?.exchangesIds !== true;
+  const { history } = witness.standing;
+  // A restore may be a rehearsal, but a forced cluster has taken the place of the one that it continues.
+  // A restored server that waits for its id is no ancestor of anything.
+  const ownId = own.standing.history?.id ?? (own.standing.isSuccessor ? null : NO_ID);
+  if (history?.origin === 'forced' && ownId !== null && descendsFrom(history, ownId)) return true;
+  if (conflictOf(own.standing, witness.standing) !== null || !mayStop(witness.standing, own.standing))
+    return false;
+  // A founder with an empty disk or an old copy lists the members of a time before this server was added.
+  const isListed = membersOf(node.status().configuration).some((member) => member === node.id);
+  return !isListed || witness.configurationIndex > own.configurationIndex;
+}
+
+export function removedError(name: string, dataDir: string, removal: Removal): ServerRemovedError {
+  const check =
+    removal === 'forced'
+      ? 'Another server has gone on alone (--force-new-cluster), and may lack writes that this one has. ' +
+        'Save them (raftchart snapshot save --data-dir)'
+      : 'Check that the other servers have your data (etcdctl endpoint status --cluster)';
+  return new ServerRemovedError(
+    `${name} has been removed from the cluster and stops. ${check}, and then move ${dataDir} away. ` +
+      'To use the server again, add it (etcdctl member add) and start it with --initial-cluster-state existing.',
+  );
+}

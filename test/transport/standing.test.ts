@@ -1,0 +1,49 @@
+/** Which servers admit each other, and whose word can stop one. */
+
+import { expect, it } from 'vitest';
+import { type History, leaving } from '../../runtime/node/history/history.ts';
+import { conflictOf, mayStop, type Standing, withoutHistory } from '../../runtime/node/history/standing.ts';
+
+function member(id: string, origin: History['origin'], isUpgraded = false): Standing {
+  const ancestors = isUpgraded ? leaving(null, { term: 1, index: 9, atMs: 0 }) : [];
+  const history = { id, origin, beganMs: 0, founders: 'abc', ancestors };
+  return { ...withoutHistory('abc'), history, isSuccessor: origin !== 'founded' };
+}
+
+const servers = {
+  founded: member('1', 'founded'),
+  recreated: member('2', 'founded'),
+  upgraded: member('3', 'founded', true),
+  restored: member('4', 'restored'),
+  'empty founder': withoutHistory('abc'),
+  'waiting for its restore': { ...withoutHistory('abc'), isSuccessor: true },
+  'new joiner': { ...withoutHistory(''), isNewJoiner: true },
+  'joiner of an earlier release': { ...withoutHistory(''), isOldJoiner: true },
+} satisfies Record<string, Standing>;
+
+type Name = keyof typeof servers;
+
+it.each<[Name, Name, boolean]>([
+  ['founded', 'founded', true],
+  ['founded', 'recreated', false],
+  ['founded', 'empty founder', true],
+  ['restored', 'empty founder', false],
+  ['restored', 'waiting for its restore', true],
+  ['founded', 'waiting for its restore', false],
+  ['restored', 'new joiner', true],
+  ['upgraded', 'joiner of an earlier release', true],
+  ['founded', 'joiner of an earlier release', false],
+  ['restored', 'joiner of an earlier release', false],
+])('"%s" and "%s" admit each other: %s', (one, other, expected) => {
+  expect(conflictOf(servers[one], servers[other]) === null).toBe(expected);
+  expect(conflictOf(servers[other], servers[one]) === null).toBe(expected);
+});
+
+it.each<[Name, Name, boolean]>([
+  ['founded', 'founded', true],
+  ['founded', 'empty founder', true],
+  ['empty founder', 'founded', false],
+  ['restored', 'waiting for its restore', false],
+])('"%s" can stop "%s": %s', (peer, own, expected) => {
+  expect(mayStop(servers[peer], servers[own])).toBe(expected);
+});

@@ -4,6 +4,7 @@ import { candidacyBugs } from './candidacy-bugs.ts';
 import { clientBugs } from './client-bugs.ts';
 import { deployBugs } from './deploy-bugs.ts';
 import { electionBugs } from './election-bugs.ts';
+import { historyBugs } from './history-bugs.ts';
 import { hostBugs } from './host-bugs.ts';
 import type { KnownBug } from './known-bug.ts';
 import { leaseBugs } from './lease-bugs.ts';
@@ -50,11 +51,15 @@ export const injectableDeployBugs: ReadonlyMap<string, KnownBug> = new Map(
 /** The bugs that the simulator must detect with `--restore`, keyed by id. */
 export const injectableRestoreBugs = new Map(restoreBugs.map((bug) => [bug.id, bug]));
 
+/** The bugs that the simulator must detect with `--histories`, keyed by id. */
+export const injectableHistoryBugs = new Map(historyBugs.map((bug) => [bug.id, bug]));
+
 export const allInjectableBugs = new Map([
   ...injectableBugs,
   ...injectableHostBugs,
   ...injectableDeployBugs,
   ...injectableRestoreBugs,
+  ...injectableHistoryBugs,
 ]);
 
 /** Numbered bugs that cannot be injected into this implementation. */

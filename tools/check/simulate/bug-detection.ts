@@ -3,6 +3,7 @@
 import {
   injectableBugs,
   injectableDeployBugs,
+  injectableHistoryBugs,
   injectableHostBugs,
   injectableRestoreBugs,
 } from '../bugs/all-bugs.ts';
@@ -26,9 +27,9 @@ interface BugDetection {
 
 /** Runs every injected bug with every seed. */
 export async function measureInjectedBugs(settings: Settings): Promise<readonly BugDetection[]> {
-  const { hosts, deploys, restore } = settings.limits;
+  const { hosts, deploys, restore, histories } = settings.limits;
   const usual = deploys ? injectableDeployBugs : hosts === undefined ? injectableBugs : injectableHostBugs;
-  const bugs = restore ? injectableRestoreBugs : usual;
+  const bugs = restore ? injectableRestoreBugs : histories ? injectableHistoryBugs : usual;
   const chosen = settings.injectedBug === null ? [...bugs.keys()] : [settings.injectedBug];
   const tasks: Task[] = chosen.flatMap((injectedBug) =>
     Array.from({ length: settings.runs }, (_, offset) => ({ seed: settings.seed + offset, injectedBug })),

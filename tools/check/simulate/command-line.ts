@@ -7,6 +7,7 @@ import { checkShare, ONLY_SHARD, type Shard, shardOption } from '../../lib/shard
 import {
   allInjectableBugs,
   injectableDeployBugs,
+  injectableHistoryBugs,
   injectableHostBugs,
   injectableRestoreBugs,
 } from '../bugs/all-bugs.ts';
@@ -48,7 +49,7 @@ export function simulateCommand(): Command {
     .addOption(shardOption('the seeds').conflicts(['trace', 'measureInjectedBugs', 'measurePlants']))
     .option(
       '--ticks <N>',
-      'duration of fault injection, in simulated ms (10000; with --groups or --tables 30000)',
+      'duration of fault injection, in simulated ms (10000; with --groups, --tables or --histories 30000)',
       count,
     )
     .addOption(new Option('--groups', 'run hosts with many groups').conflicts(notWithHosts))
@@ -60,6 +61,12 @@ export function simulateCommand(): Command {
       ]),
     )
     .option('--restore', 'with --deploys or --tables: back up under load, and restore into a new cluster')
+    .addOption(
+      new Option(
+        '--histories',
+        'run nodes or hosts that are wiped, restored and revived by mistake',
+      ).conflicts([...notWithHosts, 'groups', 'tables', 'only', 'servers', 'clients']),
+    )
     .option('--json', 'print one JSON object instead of text')
     .option('--shrink', 'shrink the first failing run')
     .option('--trace <file>', 'write a trace of one seed')
@@ -104,7 +111,7 @@ export function readCommandLine(given: readonly string[], command = simulateComm
     seed: flags.seed ?? 1,
     runs,
     shard,
-    ticks: flags.ticks ?? (hosts === undefined ? 10_000 : 30_000),
+    ticks: flags.ticks ?? (hosts === undefined && !limits.histories ? 10_000 : 30_000),
     limits,
     injectedBug,
     json: flags.json ?? false,
@@ -118,7 +125,7 @@ export function readCommandLine(given: readonly string[], command = simulateComm
   };
 }
 
-function checkBug(name: string, { hosts, deploys, restore }: PlanLimits): void {
+function checkBug(name: string, { hosts, deploys, restore, histories }: PlanLimits): void {
   if (!bugNames.includes(name))
     throw new Error(`--inject-bug has no bug "${name}". Choose one from the list below.`);
   if (hosts === undefined && injectableHostBugs.has(name))
@@ -127,16 +134,28 @@ function checkBug(name: string, { hosts, deploys, restore }: PlanLimits): void {
     throw new Error(`${name} is a bug of typed machines. Add --deploys.`);
   if (restore !== true && injectableRestoreBugs.has(name))
     throw new Error(`${name} is a bug of backups. Add --deploys --restore.`);
+  if (histories !== true && injectableHistoryBugs.has(name))
+    throw new Error(`${name} is a bug of histories. Add --histories.`);
 }
 
 function limitsOf(flags: Flags): PlanLimits {
-  const { only, without, clients, servers, onlyHarm, deploys, restore } = flags;
+  const { only, without, clients, servers, onlyHarm, deploys, restore, histories } = flags;
   const hosts = (['tables', 'groups'] as const).find((name) => flags[name] === true);
   if (hosts !== undefined && servers !== undefined && servers < 3)
     throw new Error(`With --${hosts}, --servers takes a number from 3 to 31, not ${servers}.`);
   if (restore === true && deploys !== true && hosts !== 'tables')
     throw new Error('--restore needs --deploys or --tables.');
-  const limits = Object.entries({ only, without, clients, servers, onlyHarm, hosts, deploys, restore });
+  const limits = Object.entries({
+    only,
+    without,
+    clients,
+    servers,
+    onlyHarm,
+    hosts,
+    deploys,
+    restore,
+    histories,
+  });
   return Object.fromEntries(limits.filter(([, value]) => value !== undefined));
 }
 
@@ -151,6 +170,7 @@ export function replayLine(
   if (limits.hosts !== undefined) parts.push(`--${limits.hosts}`);
   if (limits.deploys === true) parts.push('--deploys');
   if (limits.restore === true) parts.push('--restore');
+  if (limits.histories === true) parts.push('--histories');
   if (limits.only !== undefined) parts.push(`--only '${limits.only.join(',')}'`);
   if (limits.without !== undefined && limits.without.length > 0)
     parts.push(`--without ${limits.without.join(',')}`);

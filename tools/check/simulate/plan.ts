@@ -166,6 +166,8 @@ export interface PlanLimits {
   readonly deploys?: boolean;
   /** With `deploys` or tables: backs up under load, and then runs a new cluster from that backup. */
   readonly restore?: boolean;
+  /** Runs nodes or hosts whose operator slips at founding, restoring and backing up. */
+  readonly histories?: boolean;
 }
 
 /** These classes have their own random streams, so they do not affect the rest of a seed's plan. */

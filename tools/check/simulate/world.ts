@@ -53,6 +53,17 @@ export class World<OwnPlan extends BasicPlan = Plan> {
     this.trace?.add({ kind: 'violation', server, id, text: seen });
   }
 
+  /** Runs the ticks, unless a check fails. */
+  async advance(ticks: number, eagerTurns: boolean): Promise<void> {
+    const { timeline } = this;
+    const hasFailed = () => this.failure !== null;
+    for (const endTick = timeline.tick + ticks; timeline.tick < endTick && !hasFailed(); ) {
+      const ends = timeline.isIdle || (await timeline.finishTick(eagerTurns, hasFailed));
+      if (!ends) this.fail('livelock', null, 'The tick does not end: its tasks keep scheduling new tasks.');
+      timeline.nextTick();
+    }
+  }
+
   /** Adds a note to the trace. `text` is human-readable; `details` are machine-readable. */
   note(what: string, details: Readonly<Record<string, unknown>> = {}, text?: string): void {
     this.trace?.add({ kind: 'note', what, details, ...(text === undefined ? {} : { text }) });

@@ -12,6 +12,7 @@ import { isLeader } from '../../../../spec/cluster-view.ts';
 import { ActorClients } from '../deploys/actor-clients.ts';
 import { DeployClients } from '../deploys/deploy-clients.ts';
 import { Programs } from '../deploys/programs.ts';
+import { HistoriesRun } from '../histories/histories-run.ts';
 import { joinOutcomes, type Outcome } from '../run-outcome.ts';
 import { type TraceSink, World } from '../world.ts';
 import { ClientProgram } from './client-program.ts';
@@ -70,7 +71,7 @@ async function simulateCluster(plan: HostsPlan, options: HostsOptions, backup: H
   world.timeline.settlesAllPromises = true;
   world.note('plan', { ...plan });
   const tracedGroup = options.tracedGroup ?? (plan.table === null ? plan.groups[0]?.name : DIRECTORY);
-  const run = new HostsRun(world, tracedGroup ?? SHARED_GROUP, backup);
+  const run = plan.slips ? new HistoriesRun(world) : new HostsRun(world, tracedGroup ?? SHARED_GROUP, backup);
   process.on('unhandledRejection', fail);
   await run.run().catch(fail);
   await nextTurn();
@@ -305,14 +306,7 @@ class HostsRun {
     }
   }
 
-  async #advance(ticks: number): Promise<void> {
-    const world = this.#world;
-    const { timeline, plan } = world;
-    const hasFailed = () => world.failure !== null;
-    for (const endTick = timeline.tick + ticks; timeline.tick < endTick && !hasFailed(); ) {
-      const ends = timeline.isIdle || (await timeline.finishTick(plan.eagerTurns, hasFailed));
-      if (!ends) world.fail('livelock', null, 'The tick does not end: its tasks keep scheduling new tasks.');
-      timeline.nextTick();
-    }
+  #advance(ticks: number): Promise<void> {
+    return this.#world.advance(ticks, this.#world.plan.eagerTurns);
   }
 }

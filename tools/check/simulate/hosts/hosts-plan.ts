@@ -142,6 +142,8 @@ export interface HostsPlan extends BasicPlan {
   readonly faultAtRest: HostFault;
   /** True if the run continues until all retired shards are removed. */
   readonly awaitsRemoval: boolean;
+  /** Only with `--histories`, whose operator draws its own steps. `hosts` are then the machines of two sites. */
+  readonly slips?: { readonly isOnNodes: boolean; readonly usesTable: boolean };
   /** Only with `--restore`: when the first backup is tried, and the run of the cluster that starts from it. */
   readonly restore?: { readonly backupTick: number; readonly plan: HostsPlan };
 }
@@ -151,6 +153,7 @@ const faultsAtRest = ['crash', 'powerLoss', 'pause', 'partition', 'closedGroups'
 
 export function drawHostsPlan(seed: number, ticks: number, limits: PlanLimits): HostsPlan {
   if (limits.restore === true) return withRestore(seed, ticks, { ...limits, restore: false });
+  if (limits.histories === true) return withSlips(seed, ticks);
   const random = new SeededRandom(seed, 'hosts');
   const cluster = drawCluster(random.fork('cluster'), ticks, limits);
   const { hosts, table, life, quotaBytes } = cluster;
@@ -249,6 +252,12 @@ function drawFounding(random: SeededRandom, founders: number, ticks: number) {
     atTick: startTick + random.below(3 * gapTicks),
   }));
   return { startTicks, turns: turns.filter(() => manner === 'in turns' && random.chance(0.5)) };
+}
+
+function withSlips(seed: number, ticks: number): HostsPlan {
+  const kind = new SeededRandom(seed, 'slips').pick(['nodes', 'nodes', 'hosts', 'table']);
+  const slips = { isOnNodes: kind === 'nodes', usesTable: kind === 'table' };
+  return { ...drawHostsPlan(seed, ticks, { hosts: 'groups', servers: 6 }), schedule: [], slips };
 }
 
 /** Adds the run of a new cluster with other members, limits and faults. */

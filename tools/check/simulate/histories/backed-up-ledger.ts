@@ -1,0 +1,94 @@
+/** Clients that append to a ledger under a lock, and the nightly job that backs it up. */
+
+import { RaftHost } from '../../../../runtime/groups/raft-host.ts';
+import { askCluster } from '../../../../runtime/node/admin/admin-client.ts';
+import type { AdminRequest } from '../../../../runtime/node/admin/admin-commands.ts';
+import { saveBackup } from '../../../../runtime/node/backup/backup-contents.ts';
+import type { BackupSink } from '../../../../runtime/node/backup/backup-file.ts';
+import { openMap } from '../../../../runtime/shared/maps/shared-map.ts';
+import { openTable } from '../../../../runtime/tables/table.ts';
+import { ADMIN_SECRET, type ClientProgram, PORTS } from '../hosts/client-program.ts';
+import { ignoreRaftError } from '../restore-check.ts';
+import type { SiteMachine } from './site-machine.ts';
+
+const LEDGER = 'ledger';
+const NIGHTLY = '/nightly.backup';
+const MAX_THINK_TICKS = 300;
+
+/** A file has values as JSON, whether they are of a map or of a table. */
+const entriesIn = (file: Buffer | undefined): string[] =>
+  file?.toString('latin1').match(/"entry \d+"/g) ?? [];
+
+export class Ledger {
+  /** What the nightly file has held, the latest last. */
+  readonly files: Buffer[] = [];
+  /** The highest fencing token of each client. */
+  readonly tokens: number[] = [];
+  entryCount = 0;
+  /** Why a client's call has last failed. */
+  lastError = '';
+  readonly #program: ClientProgram;
+  #lastJob: Promise<unknown> = Promise.resolve();
+
+  constructor(program: ClientProgram) {
+    this.#program = program;
+  }
+
+  /** Runs for ever. A client that moves to an earlier or an empty history sees its token fall. */
+  async runClient(number: number): Promise<never> {
+    const program = this.#program;
+    const { world } = program;
+    const random = world.random.fork(`ledger/${number}`);
+    const client = program.connect(`client ${number}`, 2000);
+    const append = async ({ token }: { readonly token: number }) => {
+      const highest = this.tokens[number] ?? 0;
+      if (token <= highest) world.fail('token', null, `A client has got ${token} after ${highest}.`);
+      this.tokens[number] = token;
+      const entry = `entry ${++this.entryCount}`;
+      await openMap(client, LEDGER).set(entry, entry);
+    };
+    const remember = (cause: unknown) => {
+      this.lastError = String(cause);
+      throw cause;
+    };
+    for (; ; await program.sleep(random.below(MAX_THINK_TICKS)))
+      await program.call('append', () =>
+        client.locks.request(`lock ${number}`, { ttlMs: 2000 }, append).catch(remember),
+      );
+  }
+
+  /** Lets the program of a host add an entry to a table. */
+  addRow({ member }: SiteMachine): void {
+    const entry = `entry ${++this.entryCount}`;
+    if (!(member instanceof RaftHost)) return;
+    openTable(member, LEDGER, { splitBy: 'range' })
+      .then((table) => table.set(entry, entry))
+      .catch(ignoreRaftError);
+  }
+
+  /** Resolves with whether the file was replaced. Entries are never deleted, so it must keep them all. */
+  backUp(machine: SiteMachine): Promise<boolean> {
+    const { world, environment } = this.#program;
+    const download = (chunk: BackupSink) =>
+      this.ask(machine, { command: 'backup', allowMissing: false }, chunk);
+    const job = this.#lastJob.then(async () => {
+      const outcome = await this.#program.call('back up', () => saveBackup(environment, NIGHTLY, download));
+      if (typeof outcome === 'string') return false;
+      const file = environment.files.readAll(NIGHTLY);
+      const kept = new Set(entriesIn(file));
+      const lost = entriesIn(this.files.at(-1)).find((entry) => !kept.has(entry));
+      if (lost !== undefined) world.fail('backup', machine.address, `The nightly file has lost ${lost}.`);
+      this.files.push(file);
+      return true;
+    });
+    this.#lastJob = job;
+    return job;
+  }
+
+  /** Runs a command of `raftchart admin` at one machine. */
+  ask<Result>({ address }: SiteMachine, request: AdminRequest, chunk?: BackupSink): Promise<Result> {
+    const { environment } = this.#program;
+    const options = { environment, endpoints: [`${address}:${PORTS.clients}`], secret: ADMIN_SECRET };
+    return askCluster(options, request, chunk && { chunk }, 0);
+  }
+}

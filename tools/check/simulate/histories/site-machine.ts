@@ -1,0 +1,97 @@
+/** A machine at one of two sites. Its supervisor starts whatever member the operator has last set up. */
+
+import type { RaftHost } from '../../../../runtime/groups/raft-host.ts';
+import { restoreBackupIn } from '../../../../runtime/node/backup/restore-backup.ts';
+import type { Environment } from '../../../../runtime/node/environment.ts';
+import { openHostIn } from '../../../../runtime/node/hosts/open-host.ts';
+import { openNodeIn } from '../../../../runtime/node/open-node.ts';
+import type { RaftNode } from '../../../../runtime/shared/raft-node.ts';
+import { ADMIN_SECRET, PORTS } from '../hosts/client-program.ts';
+import type { HostsPlan } from '../hosts/hosts-plan.ts';
+import { DATA_DIRECTORY } from '../hosts/simulated-files.ts';
+import { SimulatedMachine } from '../hosts/simulated-machine.ts';
+import type { SimulatedWires } from '../hosts/simulated-wires.ts';
+import type { World } from '../world.ts';
+
+export interface Setup {
+  readonly id: string;
+  readonly peers: Readonly<Record<string, string>>;
+  readonly joinExisting: boolean;
+}
+
+const BACKUP = '/restore.backup';
+const RESTART_TICKS = 500;
+
+export class SiteMachine extends SimulatedMachine {
+  /** Null until the machine is first used. */
+  setup: Setup | null = null;
+  /** Null until the process has opened it. */
+  member: RaftNode | RaftHost | null = null;
+  /** False while the machine is switched off. */
+  isWanted = false;
+  /** True if it has started with an empty directory by mistake. Only then may it stop. */
+  isWiped = false;
+  readonly #world: World<HostsPlan>;
+  #hasBackup = false;
+
+  constructor(number: number, world: World<HostsPlan>, wires: SimulatedWires) {
+    super(number, world, wires);
+    this.#world = world;
+  }
+
+  /** Moves the data directory away. The next start restores `backup`, if there is one. */
+  install(setup: Setup, backup: Buffer | null = null): void {
+    this.switchOff();
+    for (const files of [this.drive.names, this.drive.syncedNames, this.drive.unsynced]) files.clear();
+    if (backup !== null) this.drive.put(BACKUP, backup);
+    this.#hasBackup = backup !== null;
+    this.isWiped = false;
+    this.setup = setup;
+  }
+
+  switchOn(): void {
+    this.isWanted = true;
+    if (this.life !== null || this.setup === null) return;
+    const environment = this.boot();
+    const { life } = this;
+    const exit = (cause: unknown) => {
+      if (this.life !== life) return;
+      if (!this.isWiped) this.#world.fail('stopped', this.address, String(cause));
+      this.restart();
+    };
+    this.#open(environment, this.setup, exit).then((member) => {
+      if (this.life === life) this.member = member;
+    }, exit);
+  }
+
+  switchOff(): void {
+    this.isWanted = false;
+    this.crash();
+  }
+
+  restart(): void {
+    this.crash();
+    this.#world.timeline.after(RESTART_TICKS, null, () => this.isWanted && this.switchOn());
+  }
+
+  override crash(): void {
+    super.crash();
+    this.member = null;
+  }
+
+  async #open(environment: Environment, setup: Setup, onFailure: (cause: unknown) => void) {
+    const { life } = this;
+    if (this.#hasBackup && !environment.files.exists(`${DATA_DIRECTORY}/restore`))
+      await restoreBackupIn(environment, BACKUP, DATA_DIRECTORY, {});
+    if (this.life === life) this.#hasBackup = false;
+    const options = {
+      ...setup,
+      dataDir: DATA_DIRECTORY,
+      clusterToken: 'simulated',
+      clients: { listen: `${this.address}:${PORTS.clients}`, admin: { secrets: [ADMIN_SECRET] } },
+      onProblem: () => undefined,
+      onFailure,
+    };
+    return await (this.#world.plan.slips?.isOnNodes ? openNodeIn : openHostIn)(environment, options);
+  }
+}

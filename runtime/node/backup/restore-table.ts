@@ -136,23 +136,19 @@ export function sourcesOf(items: readonly StoredItem[], name: string | undefined
   const { header } = first;
   const saved = copies.filter((item) => item.header.origin !== undefined);
   const backup = copies.find((item) => item.header.origin === undefined);
-  const isOfTable = (item: typeof first) =>
-    item.header.origin === header.origin || item.header.firstVersion === header.firstVersion;
-  const used = [backup ?? [], saved].flat().filter(isOfTable);
-  // Epochs order the rows only within one table of one cluster. The files of earlier releases lack the
-  // revisions by which a backup could be compared with a replica.
-  const isComparable = (item: typeof first) => name !== undefined && item.header.firstVersion !== undefined;
-  const { origin, cluster } = saved[0]?.header ?? {};
-  const isOdd = (item: typeof first) =>
-    item.header.origin === undefined
-      ? (name === undefined || saved.length > 0) && !(isComparable(item) && saved.every(isComparable))
-      : item.header.origin !== origin;
-  const odd = copies.length > 1 && copies.some(isOdd);
-  const other = (odd ? copies.at(-1) : undefined) ?? unnamed.find((item) => item.header.cluster !== cluster);
+  const other =
+    (mayCombine(copies, name !== undefined) ? undefined : copies.at(-1)) ??
+    unnamed.find((item) => item.header.cluster !== saved[0]?.header.cluster);
   if (other !== undefined)
     throw invalidArgument(
       `Cannot restore from both ${first.file.path} and ${other.file.path}: they were not saved from the ` +
         'same table. Pass one backup, or the files that raftchart tables save has written for one table.',
+    );
+  // The others may be of a table of that name which was dropped.
+  const used = [backup ?? [], saved]
+    .flat()
+    .filter(
+      (item) => item.header.origin === header.origin || item.header.firstVersion === header.firstVersion,
     );
   const shards = new Set(used.flatMap((item) => item.header.shards ?? []));
   const ranges = chooseSections([
@@ -171,6 +167,16 @@ export function sourcesOf(items: readonly StoredItem[], name: string | undefined
     ),
     bytes: ranges.reduce((sum, { source }) => sum + (source?.bytes ?? 0), 0),
   };
+}
+
+/** Epochs order the rows only within one table of one cluster. Only saved files have an `origin`. */
+function mayCombine(copies: readonly StoredItem<BackupHeader>[], haveSameName: boolean): boolean {
+  const origins = new Set(copies.map(({ header }) => header.origin));
+  const hasBackup = origins.delete(undefined);
+  if (copies.length === 1 || !hasBackup) return origins.size <= 1;
+  // The files of earlier releases lack the revisions by which a backup could be compared with a replica.
+  const haveRevisions = copies.every(({ header }) => header.firstVersion !== undefined);
+  return haveSameName && (origins.size === 0 || (origins.size === 1 && haveRevisions));
 }
 
 function noTable(items: readonly StoredItem[], name: string | undefined) {

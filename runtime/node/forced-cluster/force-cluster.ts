@@ -21,7 +21,7 @@ import { clusterIdOf, initialVotersId } from '../cluster-id.ts';
 import { WITH_HISTORIES } from '../cluster-version.ts';
 import { addressIn } from '../endpoint.ts';
 import type { Environment } from '../environment.ts';
-import { leaving, newHistory } from '../history/history.ts';
+import { leaving, NO_ID, newHistory } from '../history/history.ts';
 import { readHistoryRecord } from '../history/history-file.ts';
 import { FileStorage } from '../storage/file-storage.ts';
 import { VOTE_FILE } from '../storage/vote-file.ts';
@@ -94,7 +94,8 @@ async function settle(
   if (begins) writeForcedCluster(files, dataDir, record);
   if (record.phase === 'begun') {
     // A joiner must get the new id from its handshake, because the log still has the former one.
-    if (record.history?.ancestors[0]?.id) storage.raiseClusterVersion(WITH_HISTORIES);
+    const formerId = record.history?.ancestors[0]?.id ?? NO_ID;
+    if (formerId !== NO_ID) storage.raiseClusterVersion(WITH_HISTORIES);
     const { termAndVote, entry } = forcedCluster(disk, peers[id] ?? '');
     await storage.write({ termAndVote, logStart: null, entries: [[entry]] });
   }

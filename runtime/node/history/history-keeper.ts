@@ -28,6 +28,21 @@ export interface HistoryKeeperOptions {
 
 const RETRY_MS = 1000;
 
+type MessageTypes = readonly PeerMessage['type'][];
+const VOTING: MessageTypes = [
+  'PreVoteRequest',
+  'PreVoteResponse',
+  'RequestVoteRequest',
+  'RequestVoteResponse',
+];
+/** These pass only between a leader and its followers. */
+const REPLICATION: MessageTypes = [
+  'AppendEntriesRequest',
+  'AppendEntriesResponse',
+  'InstallSnapshotRequest',
+  'InstallSnapshotResponse',
+];
+
 /** By the result of `openNode` or `openHost`. */
 export const historyKeepers = new WeakMap<object, HistoryKeeper>();
 
@@ -124,8 +139,8 @@ export class HistoryKeeper {
   admits({ type }: PeerMessage, sender: Standing): boolean {
     const { start, metSuccessor } = this.#record;
     // Without votes there is no first leader. A leader that others have elected is still followed.
-    if (type.includes('Vote')) return metSuccessor === null;
-    if (!type.startsWith('AppendEntries') && !type.startsWith('InstallSnapshot')) return true;
+    if (VOTING.includes(type)) return metSuccessor === null;
+    if (!REPLICATION.includes(type)) return true;
     // The sender's handshake may precede its own adoption. A later one tells the id.
     if (sender.history === null && (sender.isSuccessor || sender.isNewJoiner)) return true;
     // A founder can elect itself. If it took the id before the data, it could pass for that history. One that

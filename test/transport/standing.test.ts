@@ -1,8 +1,11 @@
 /** Which servers admit each other, and whose word can stop one. */
 
 import { expect, it } from 'vitest';
-import { type History, leaving } from '../../runtime/node/history/history.ts';
+import type { NodeId } from '../../generated/vocabulary.ts';
+import { WITH_HISTORIES } from '../../runtime/node/cluster-version.ts';
+import { type History, leaving, newHistory } from '../../runtime/node/history/history.ts';
 import { conflictOf, mayStop, type Standing, withoutHistory } from '../../runtime/node/history/standing.ts';
+import { decodeHello, encodeHello, MAX_HANDSHAKE_BYTES } from '../../runtime/node/transport/handshake.ts';
 
 function member(id: string, origin: History['origin'], isUpgraded = false): Standing {
   const ancestors = isUpgraded ? leaving(null, { term: 1, index: 9, atMs: 0 }) : [];
@@ -46,4 +49,26 @@ it.each<[Name, Name, boolean]>([
   ['restored', 'waiting for its restore', false],
 ])('"%s" can stop "%s": %s', (peer, own, expected) => {
   expect(mayStop(servers[peer], servers[own])).toBe(expected);
+});
+
+it('a handshake has room for the longest names, after any number of restores', () => {
+  const most = Number.MAX_SAFE_INTEGER;
+  const point = { id: 'f'.repeat(16), term: most, index: most, atMs: most, checksum: 2 ** 32 };
+  const founders = 'f'.repeat(16);
+  const ancestors = Array.from({ length: 100 }, () => point);
+  const history = newHistory(Buffer.alloc, { origin: 'restored', beganMs: 2 ** 50, founders, ancestors });
+  const id = 'n'.repeat(64) as NodeId;
+  const names = { clusterId: '€'.repeat(64), from: id, to: id, address: 'a'.repeat(255) };
+  const standing = { ...withoutHistory(founders), history };
+
+  const frame = encodeHello({
+    ...names,
+    asMember: true,
+    initialVotersId: founders,
+    clusterVersion: WITH_HISTORIES,
+    standing,
+  });
+
+  expect(frame.length).toBeLessThanOrEqual(MAX_HANDSHAKE_BYTES);
+  expect(decodeHello(frame, 4, frame.length)).toMatchObject({ standing });
 });

@@ -6,6 +6,8 @@ import { NoLeaderError, OutcomeUnknownError } from '../../runtime/raft/errors.ts
 import { Lease } from '../../runtime/server/api/protocol/lease_pb.ts';
 import { Lock } from '../../runtime/server/api/protocol/lock_pb.ts';
 import { KV } from '../../runtime/server/api/protocol/rpc_pb.ts';
+import { key as keyOf } from '../store/kv-driver.ts';
+import { FakeNode } from './fake-node.ts';
 import { base64, post, type Served, serve } from './served.ts';
 import { openWatch, type WatchClient } from './watch-client.ts';
 
@@ -30,6 +32,35 @@ beforeEach(async () => {
 
 const name = Buffer.from('job');
 const textOf = (bytes: Uint8Array) => Buffer.from(bytes).toString();
+
+/** Starts a call with lease 8, and waits until the node has that many watchers. Each call has two. */
+async function waitingCall(client: Client<typeof Lock>, watchers: number): Promise<() => Promise<void>> {
+  const cancelled = new AbortController();
+  const waiting = client.lock({ name, lease: 8n }, { signal: cancelled.signal });
+  await expect.poll(() => served.node.watchers.count, { interval: 1 }).toBe(watchers);
+  return async () => {
+    cancelled.abort();
+    await expect(waiting).rejects.toMatchObject({ code: 1 });
+  };
+}
+
+async function lockOfOtherServer(): Promise<Client<typeof Lock>> {
+  const { url } = await serve({ node: served.node });
+  return createClient(Lock, createGrpcTransport({ baseUrl: url }));
+}
+
+function delayNextProposal() {
+  const { node } = served;
+  const proposed = new Promise<() => Promise<void>>((onProposed) => {
+    vi.spyOn(node, 'propose').mockImplementationOnce(
+      (command) =>
+        new Promise((resolve) =>
+          onProposed(() => FakeNode.prototype.propose.call(node, command).then(resolve)),
+        ),
+    );
+  });
+  return { isProposed: proposed, apply: async () => (await proposed)() };
+}
 
 describe('a lock', () => {
   it('is held by one caller at a time, in the order of the calls', async () => {
@@ -167,6 +198,72 @@ describe('a call that waits for a lock', () => {
     await closed;
   });
 
+  it('leaves no key if the server stops, and its node right afterwards', async () => {
+    const waiting = lock.lock({ name, lease: 8n }).catch(() => undefined);
+    await keys.events(1);
+    await expect.poll(() => served.node.watchers.count).toBe(3);
+    vi.spyOn(served.node, 'propose').mockRejectedValueOnce(new NoLeaderError('n1'));
+
+    await served.server.close(60_000);
+
+    expect(served.node.store()?.latest(keyOf('job/8'))).toBeUndefined();
+    await waiting;
+  });
+
+  it('keeps its position if another call with its lease is cancelled', async () => {
+    const first = lock.lock({ name, lease: 8n });
+    await keys.events(1);
+    const cancel = await waitingCall(lock, 5);
+
+    await cancel();
+    await expect.poll(() => served.node.watchers.count).toBe(3);
+    await lock.unlock({ key: Buffer.from('job/7') });
+
+    expect((await kv.range({ key: (await first).key })).kvs).toMatchObject([{ createRevision: 3n }]);
+  });
+
+  it('leaves no key once all calls with its lease are cancelled', async () => {
+    const cancels = [await waitingCall(lock, 3), await waitingCall(lock, 5)];
+
+    for (const cancel of cancels.reverse()) await cancel();
+
+    expect(await keys.events(3)).toEqual(['put job/8= @3', 'put job/8= @4', 'delete job/8 @5']);
+  });
+
+  it('does not lose the lock to the late removal by a call with its lease on another server', async () => {
+    const first = lock.lock({ name, lease: 8n });
+    await keys.events(1);
+    const cancel = await waitingCall(await lockOfOtherServer(), 5);
+    const removal = delayNextProposal();
+    await cancel();
+    await removal.isProposed;
+    await lock.unlock({ key: Buffer.from('job/7') });
+    const { key } = await first;
+
+    await removal.apply();
+
+    expect((await kv.range({ key })).kvs).toMatchObject([{ createRevision: 3n }]);
+  });
+
+  it('leaves no key if it takes over that of a failed call, and that put has an unknown outcome', async () => {
+    const cancel = await waitingCall(await lockOfOtherServer(), 3);
+    const removal = delayNextProposal();
+    await cancel();
+    await removal.isProposed;
+    const propose = FakeNode.prototype.propose.bind(served.node);
+    vi.spyOn(served.node, 'propose')
+      .mockImplementationOnce(propose)
+      .mockImplementationOnce((command) =>
+        propose(command).then(() => Promise.reject(new OutcomeUnknownError('lost'))),
+      );
+
+    await expect(lock.lock({ name, lease: 8n })).rejects.toThrow('request timed out');
+    await removal.apply();
+    await served.server.close(60_000);
+
+    expect(served.node.store()?.latest(keyOf('job/8'))).toBeUndefined();
+  });
+
   it('fails immediately if its lease does not exist', async () => {
     await expect(lock.lock({ name, lease: 99n })).rejects.toMatchObject(error);
   });
@@ -204,6 +301,21 @@ describe('a call whose put has an unknown outcome', () => {
     await resume();
 
     expect(await keys.events(2)).toEqual(['put job/7= @2', 'delete job/7 @3']);
+  });
+
+  it('leaves no key if its retry is cancelled as it reaches the head', async () => {
+    const resume = await failedCall(true);
+    const cancelled = new AbortController();
+    const read = vi.spyOn(served.node, 'read').mockImplementationOnce(() => new Promise(() => {}));
+    const retry = lock.lock({ name, lease: 7n }, { signal: cancelled.signal });
+    await expect.poll(() => read.mock.calls.length, { interval: 1 }).toBe(1);
+
+    cancelled.abort();
+    await expect(retry).rejects.toMatchObject({ code: 1 });
+    await resume();
+    await served.server.close(60_000);
+
+    expect(served.node.store()?.latest(keyOf('job/7'))).toBeUndefined();
   });
 
   it.each([true, false])(

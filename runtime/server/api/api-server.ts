@@ -2,8 +2,10 @@
 
 import { Code } from '@connectrpc/connect';
 import type { ServedFaults } from '../../node/faults.ts';
+import { systemClock } from '../../node/system-clock.ts';
 import { TlsCredentials } from '../../node/tls/credentials.ts';
 import { type TlsOptions, tlsOptions } from '../../node/tls/tls-options.ts';
+import { settledWithin } from '../../raft/clock/clock.ts';
 import { atLeast, type TypesOf, validateOptions, withDefaults } from '../../raft/option-checks.ts';
 import { type Rule, root } from './etcd/auth/gate.ts';
 import { ADMINISTRATION } from './etcd/auth/method-rules.ts';
@@ -180,12 +182,17 @@ export class ApiServer {
     return this.#address;
   }
 
-  /** Stops accepting calls, gives open ones up to `graceMs` to finish, then closes all connections. */
+  /**
+   * Stops accepting calls, gives open ones up to `graceMs` to finish, then closes all connections. Then waits
+   * for up to `graceMs` again until the keys of failed Lock and Campaign calls are removed, so stop the node
+   * only afterwards.
+   */
   async close(graceMs = DEFAULT_GRACE_MS): Promise<void> {
     if (!this.#isClosed) this.#counters.closed();
     this.#isClosed = true;
     this.#services.watch.close();
     await this.#port.close(graceMs);
+    await settledWithin(systemClock, graceMs, this.#services.queue.untilIdle());
   }
 
   async #serve(request: CallRequest, response: CallResponse): Promise<void> {

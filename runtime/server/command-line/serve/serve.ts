@@ -21,7 +21,7 @@ import { startFailure } from './start-failure.ts';
 
 /** Shutdown timeout, after which the process exits even if something is still open. */
 const STOP_MS = 5000;
-/** The part of `STOP_MS` during which open calls may finish. */
+/** The part of `STOP_MS` during which open calls may finish. Removing their lock keys may take as long. */
 const FINISH_CALLS_MS = 2000;
 
 /**

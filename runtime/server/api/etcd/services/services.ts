@@ -68,6 +68,7 @@ export function servicesOn(
     maintenance: gated(Maintenance, new MaintenanceService(backend, options.node.convertSnapshot)),
     auth: gated(Auth, new AuthService(backend, tokens, options.node)),
     watch,
+    queue,
     lock: gated(Lock, new LockService(backend, queue)),
     election: gated(Election, new ElectionService(backend, queue, watch)),
     /**

@@ -382,6 +382,8 @@ export class KeyValueMachine implements StateMachine {
   }
 
   #applyNow(request: KvCommand): Uint8Array {
+    if (request.kind === 'compact')
+      this.watchers.retainHistory(request.revision, (store) => this.#sweepReleased(store));
     const executed = execute(this.#state, request, this.#maxOperations);
     const [tagged] = request.kind === 'txn' && this.awaitedTxns.size > 0 ? request.failure : [];
     if (tagged?.kind === 'range' && executed.kind === 'txn') this.awaitedTxns.get(tagged.limit)?.(executed);

@@ -241,12 +241,17 @@ export class KeyValueStore {
     this.#holds.release(hold);
   }
 
+  /** The compacted revision, or an earlier one that is pinned. All later changes can still be read. */
+  get freeableRevision(): number {
+    return this.#holds.freeableUpTo(this.#compactRevision);
+  }
+
   /**
    * Frees the versions that the next `limit` compacted changes replaced, unless they are pinned. Returns true
    * if nothing is left to do.
    */
   sweep(limit: number): boolean {
-    const upTo = this.#holds.freeableUpTo(this.#compactRevision);
+    const upTo = this.freeableRevision;
     for (let left = limit; left > 0; left--) {
       const change = this.#changes.firstUpTo(upTo);
       if (change === undefined) return this.#arena.evacuate(left);

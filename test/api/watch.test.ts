@@ -84,6 +84,17 @@ describe('a watcher', () => {
     expect(shown(await stream.next())).toMatchObject({ id: 0, canceled: true, compactRevision: 4 });
   });
 
+  it('that is up to date gets all events that are applied together with their compaction', async () => {
+    await apply(put('a', '0'));
+    const stream = watch({ key: 'a' });
+    await stream.next();
+
+    await apply(put('a', '1'), compact(3), del('a'), put('a', '2'), compact(5));
+
+    const { canceled, events } = await stream.next();
+    expect([canceled, events.map(shownEvent)]).toEqual([false, ['put a=1 @3', 'delete a @4', 'put a=2 @5']]);
+  });
+
   it('can start at the compacted revision', async () => {
     await apply(put('a', '1'), put('a', '2'), del('a'), compact(4), put('a', '3'));
     const stream = watch({ key: 'a', startRevision: 4n });

@@ -1,5 +1,6 @@
 /** A machine with watchers, and a simple list of all events to compare with. */
 import { expect } from 'vitest';
+import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import type { DeleteRangeRequest, KeyRange, PutRequest, TxnRequest } from '../../runtime/store/requests.ts';
@@ -16,6 +17,7 @@ export type HistoryStep =
   | { readonly do: 'watch'; readonly name: string; readonly rangeEnd: string; readonly back: number }
   | { readonly do: 'read'; readonly at: number; readonly slices: number }
   | { readonly do: 'resume'; readonly at: number }
+  | { readonly do: 'wait'; readonly ms: number }
   | { readonly do: 'restore' };
 
 interface Expected {
@@ -46,6 +48,7 @@ function includes({ key: first, rangeEnd }: KeyRange, name: ByteString): boolean
 
 export class WatchedHistory {
   readonly #machine = new KeyValueMachine();
+  readonly #clock = new VirtualClock();
   readonly #pairs = new Map<ByteString, string>();
   readonly #expected: Expected[] = [];
   readonly #clients: Client[] = [];
@@ -57,6 +60,7 @@ export class WatchedHistory {
 
   constructor({ resumesAfter = 1 } = {}) {
     this.#resumesAfter = resumesAfter;
+    this.#machine.watchers.clock = this.#clock;
   }
 
   take(step: HistoryStep): void {
@@ -64,6 +68,7 @@ export class WatchedHistory {
     if (step.do === 'apply') this.#apply(step.command);
     else if (step.do === 'compact') this.#compact(this.#revision - step.back);
     else if (step.do === 'watch') this.#watch(step.name, step.rangeEnd, this.#revision + 1 - step.back);
+    else if (step.do === 'wait') this.#clock.advance(step.ms);
     else if (step.do === 'restore') this.#restore();
     else if (client === undefined || client.isCompacted) return;
     else if (step.do === 'resume') this.#resume(client);

@@ -1,6 +1,7 @@
 /** Watchers of the store: every event of their range, once, in order, and whole revisions at a time. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import type { KvCommand } from '../../runtime/store/requests.ts';
 import type { WatchedRange } from '../../runtime/store/watch/change-reader.ts';
@@ -34,6 +35,7 @@ const step = fc.oneof(
   },
   { weight: 6, arbitrary: fc.record({ do: fc.constant('read'), at: fc.nat(5), slices: fc.nat(4) }) },
   { weight: 1, arbitrary: fc.record({ do: fc.constant('resume'), at: fc.nat(5) }) },
+  { weight: 1, arbitrary: fc.record({ do: fc.constant('wait'), ms: fc.constantFrom(100, 1000, 2000) }) },
   { weight: 1, arbitrary: fc.constant({ do: 'restore' }) },
 ) as fc.Arbitrary<Parameters<WatchedHistory['take']>[0]>;
 const steps = fc.array(step, { maxLength: 80, size: 'max' });
@@ -142,6 +144,61 @@ describe('a watcher that waits', () => {
     expect(eventsOf({})).toHaveLength(3);
     answerTo(machine, compact(4));
     expect(eventsOf({})).toBeUndefined();
+  });
+
+  describe('and is overtaken by a compaction', () => {
+    function overtaken() {
+      const [machine, clock] = [new KeyValueMachine(), new VirtualClock()];
+      machine.watchers.clock = clock;
+      const watcher = machine.watchers.open({ ...all, prevKv: true }, 2, () => undefined);
+      readAll(watcher);
+      for (const command of [put('a', '1'), put('a', '2'), del('a'), compact(4)]) answerTo(machine, command);
+      return { machine, clock, watcher };
+    }
+
+    function readOnce(watcher: Watcher) {
+      meter.refill();
+      const { done, value } = watcher.read(meter).next();
+      expect(done).toBe(true);
+      return value;
+    }
+
+    it('gets every event with its previous pair for two seconds', () => {
+      const { clock, watcher } = overtaken();
+
+      clock.advance(1999);
+
+      expect(readOnce(watcher)?.events.map(({ previous }) => previous?.modRevision)).toEqual([
+        undefined,
+        2,
+        3,
+      ]);
+    });
+
+    it('loses its events after two seconds, so that their memory is freed', () => {
+      const { machine, clock, watcher } = overtaken();
+
+      clock.advance(2000);
+
+      expect([machine.historyBytes, readOnce(watcher)]).toEqual([0, undefined]);
+    });
+
+    it('retains the history only until it has read it', () => {
+      const { machine, clock, watcher } = overtaken();
+
+      readOnce(watcher);
+      clock.advance(100);
+
+      expect(machine.historyBytes).toBe(0);
+    });
+
+    it('does not let a new watcher start in that history', () => {
+      const { machine } = overtaken();
+
+      const late = machine.watchers.open(all, 2, () => undefined);
+
+      expect(readOnce(late)).toBeUndefined();
+    });
   });
 
   it('costs nothing when it is closed', () => {

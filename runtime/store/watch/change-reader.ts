@@ -51,6 +51,8 @@ export interface NextEvents {
   readonly until: number;
   /** True if the watcher has not read anything yet. */
   readonly isStart: boolean;
+  /** False if `from` was compacted before the watcher was opened. It may not read retained history. */
+  readonly wasWatchable: boolean;
 }
 
 export interface EventBatch {
@@ -66,7 +68,7 @@ export interface EventBatch {
  */
 export function* readEvents(
   store: KeyValueStore,
-  { range, from, until, isStart }: NextEvents,
+  { range, from, until, isStart, wasWatchable }: NextEvents,
   meter: WorkMeter,
 ): Steps<EventBatch | undefined> {
   const { revision: latest, compactRevision } = store.readView;
@@ -75,6 +77,7 @@ export function* readEvents(
   const isAllowed = isStart && range.mayMissDeletions === true && store.mayStartAt(from);
   const isCompacted = (revision: number) =>
     revision < store.firstWatchable &&
+    !(wasWatchable && revision > store.freeableRevision) &&
     !(isAllowed && revision === from && store.compactRevision === compactRevision);
   if (isCompacted(from)) return undefined;
   const batch = new BatchBuilder(store, range, from);
@@ -171,7 +174,7 @@ class BatchBuilder {
   }
 
   #pairBefore(key: ByteString, revision: number, meter: WorkMeter): KeyValue | undefined {
-    if (!this.#range.prevKv || revision - 1 < this.#store.readView.compactRevision) return undefined;
+    if (!this.#range.prevKv || revision - 1 < this.#store.freeableRevision) return undefined;
     const version = this.#store.versionAt(key, revision - 1);
     return version === undefined ? undefined : this.#pair(key, version, meter);
   }

@@ -1,5 +1,6 @@
 /** Tracks the watchers of a store, and wakes those that have events to read. */
 
+import type { Clock } from '../../raft/clock/clock.ts';
 import type { ByteString } from '../byte-string.ts';
 import type { ChangeCursor } from '../change-history.ts';
 import type { KeyValueStore } from '../key-value-store.ts';
@@ -11,6 +12,13 @@ import { IntervalTree } from './interval-tree.ts';
 
 /** How many changes to dispatch per batch, which takes less than a millisecond. */
 const DISPATCH_BATCH = 1000;
+/**
+ * Compacted history is retained for two seconds at most: a client that does not read must not pin it, and a
+ * physical compaction must end within etcdctl's five seconds. Checks are counted instead of time, so that a
+ * pause of this process does not count against the watchers.
+ */
+const RETENTION_CHECKS = 20;
+const RETENTION_CHECK_MS = 100;
 
 interface WatchersOptions {
   /** Returns the current store, which a restore replaces. */
@@ -25,6 +33,8 @@ interface WatchersOptions {
  * Watchers that have caught up wait in an index by key and range.
  */
 export class Watchers {
+  /** @internal Limits the time of {@link retainHistory}. Without it, no history is retained. */
+  clock: Clock | undefined;
   readonly #options: WatchersOptions;
   readonly #index = new WatcherIndex<Watcher>();
   readonly #reader = new SharedReader();
@@ -69,7 +79,28 @@ export class Watchers {
     // Changes are not dispatched while there are no watchers. So when the first watcher opens, the `through`
     // getter skips ahead to the current revision.
     this.#through = this.through;
-    return new Watcher({ ...this.#options, index: this.#index, reader: this.#reader, range, from, onEvents });
+    const wasWatchable = from >= this.firstWatchable || from > this.#through;
+    const shared = { ...this.#options, index: this.#index, reader: this.#reader };
+    return new Watcher({ ...shared, range, from, wasWatchable, onEvents });
+  }
+
+  /**
+   * @internal Call this before a compaction. Pins the history until the open watchers have read it. A watcher
+   * reads its events a turn after they are applied, and a follower may apply them together with their
+   * compaction. In etcd such a watcher misses nothing, because it gets each event when that is applied.
+   */
+  retainHistory(revision: number, onReleased: (store: KeyValueStore) => void): void {
+    const { clock } = this;
+    const store = this.#options.store();
+    if (clock === undefined || revision <= store.compactRevision || revision > store.revision) return;
+    const hold = store.hold();
+    const check = (checksLeft: number): void => {
+      if (checksLeft > 0 && this.#hasUnread(revision))
+        return void clock.startTimer(RETENTION_CHECK_MS, () => check(checksLeft - 1));
+      store.release(hold);
+      onReleased(store);
+    };
+    check(RETENTION_CHECKS);
   }
 
   /** Call this after each command. */
@@ -89,6 +120,14 @@ export class Watchers {
     this.#changes = undefined;
     this.#through = this.#options.store().readView.revision;
     this.#index.takeAll((watcher) => watcher.wake(next));
+  }
+
+  /** Whether a watcher has yet to read up to `revision`. Ignores those whose next events are already lost. */
+  #hasUnread(revision: number): boolean {
+    const { freeableRevision } = this.#options.store();
+    for (const { isWaiting, next } of this.#index.watchers)
+      if (!isWaiting && next > freeableRevision && next <= revision) return true;
+    return this.through < revision;
   }
 
   #dispatch(): void {
@@ -152,6 +191,7 @@ function isSameRead(one: NextEvents, other: NextEvents): boolean {
     one.from === other.from &&
     one.until === other.until &&
     one.isStart === other.isStart &&
+    one.wasWatchable === other.wasWatchable &&
     range.key === other.range.key &&
     range.rangeEnd === other.range.rangeEnd &&
     range.prevKv === other.range.prevKv &&
@@ -167,6 +207,7 @@ interface WatcherOptions extends WatchersOptions {
   readonly reader: SharedReader;
   readonly range: WatchedRange;
   readonly from: number;
+  readonly wasWatchable: boolean;
   readonly onEvents: (watcher: Watcher) => void;
 }
 
@@ -182,7 +223,7 @@ export class Watcher {
   constructor(options: WatcherOptions) {
     this.#options = options;
     this.#next = options.from;
-    this.#group = options.index.open(options.range);
+    this.#group = options.index.open(options.range, this);
   }
 
   /** True if there is nothing to read until `onEvents` is called. */
@@ -203,8 +244,9 @@ export class Watcher {
    */
   *read(meter: WorkMeter, until = Number.POSITIVE_INFINITY): Steps<EventBatch | undefined> {
     const store = this.#options.store();
-    const next = { range: this.#options.range, from: this.#next, until, isStart: !this.#hasRead };
-    const { reader } = this.#options;
+    const { reader, range } = this.#options;
+    const wasWatchable = this.#options.wasWatchable || this.#hasRead;
+    const next = { range, from: this.#next, until, isStart: !this.#hasRead, wasWatchable };
     const batch = reader.find(next) ?? (yield* reader.read(store, next, meter));
     this.#hasRead = true;
     if (batch === undefined || this.#isClosed) return batch;
@@ -243,24 +285,25 @@ interface WatcherGroup<Watcher> {
  * is closed, so that a watcher can wait again without another insertion into the tree.
  */
 class WatcherIndex<Watcher> {
+  /** The open watchers, waiting or not. */
+  readonly watchers = new Set<Watcher>();
   readonly #byKey = new Map<ByteString, WatcherGroup<Watcher>>();
   /** The groups for multi-key ranges, keyed by both ends. */
   readonly #byRange = new Map<string, WatcherGroup<Watcher>>();
   readonly #ranges = new IntervalTree<WatcherGroup<Watcher>>();
-  #size = 0;
 
   /** The number of open watchers. */
   get size(): number {
-    return this.#size;
+    return this.watchers.size;
   }
 
   /** Registers a new watcher and returns its group. The watcher is not waiting yet. */
-  open(range: KeyRange): WatcherGroup<Watcher> {
+  open(range: KeyRange, watcher: Watcher): WatcherGroup<Watcher> {
     const isKey = range.rangeEnd === '';
     const known = isKey ? this.#byKey.get(range.key) : this.#byRange.get(nameOf(range));
     const group = known ?? { waiting: new Set(), open: 0 };
     group.open += 1;
-    this.#size += 1;
+    this.watchers.add(watcher);
     if (known !== undefined) return group;
     if (isKey) {
       this.#byKey.set(range.key, group);
@@ -275,7 +318,7 @@ class WatcherIndex<Watcher> {
   close(range: KeyRange, group: WatcherGroup<Watcher>, watcher: Watcher): void {
     group.waiting.delete(watcher);
     group.open -= 1;
-    this.#size -= 1;
+    this.watchers.delete(watcher);
     if (group.open > 0) return;
     if (range.rangeEnd === '') {
       this.#byKey.delete(range.key);

@@ -2,6 +2,7 @@
 
 import { setImmediate as turn } from 'node:timers/promises';
 import { Code, ConnectError } from '@connectrpc/connect';
+import { backgroundClock } from '../../../../node/system-clock.ts';
 import { MAX_TIMER_MS } from '../../../../raft/option-ranges.ts';
 import type { WatchedRange } from '../../../../store/watch/change-reader.ts';
 import type { Watchers } from '../../../../store/watch/watchers.ts';
@@ -49,6 +50,7 @@ export class WatchService {
   constructor(backend: BackendClient, options: WatchServiceOptions, openStreams: OpenStreams) {
     this.#backend = backend;
     this.#watchers = backend.watchers;
+    this.#watchers.clock ??= backgroundClock;
     this.#options = options;
     this.#openStreams = openStreams;
   }

@@ -30,6 +30,11 @@ export class FrameReader {
     return this.#end - this.#payloadStart;
   }
 
+  /** True if bytes were received that no `skip` has removed, such as the start of a frame. */
+  get hasBytes(): boolean {
+    return this.#at < this.#bytes.length || this.#waitingBytes > 0;
+  }
+
   add(chunk: Buffer): void {
     this.#waiting.push(chunk);
     this.#waitingBytes += chunk.length;

@@ -90,3 +90,6 @@ export function numberFrame(head: FrameHead, value: number): Buffer {
   payload.writeUInt32BE(value);
   return frame(head, payload);
 }
+
+/** The payload of the PINGs between response data, which tells them from keepalive PINGs. */
+export const MARKER = Buffer.from('progress');

@@ -14,6 +14,7 @@ import {
   FrameType,
   frame,
   LARGEST_INTEGER,
+  MARKER,
   numberFrame,
   Setting,
 } from './frames.ts';
@@ -76,6 +77,9 @@ export class ServerConnection implements PacedConnection, StreamOwner {
   #isClosing = false;
   #heardAtMs = performance.now();
   #onPong: (() => void) | undefined;
+  /** Whether the client has acknowledged a `MARKER` since the last `endStalled`. */
+  #isReading = false;
+  #silentChecks = 0;
   /**
    * True while this connection is queued in the pacer: from `offer` until all its received calls are handled.
    */
@@ -141,6 +145,22 @@ export class ServerConnection implements PacedConnection, StreamOwner {
     });
   }
 
+  /**
+   * Call it periodically. Cancels the calls that have waited for the client during more than `maxChecks`
+   * checks, and closes the connection if it has no others, or if it is stalled within a frame or header.
+   */
+  endStalled(maxChecks: number): void {
+    this.#silentChecks += 1;
+    if (this.#silentChecks > maxChecks && (this.#reader.hasBytes || this.#block !== undefined))
+      return this.destroy();
+    for (const stream of this.#streams.open) {
+      if (stream.checkStall(this.#isReading) <= maxChecks) continue;
+      stream.close(ErrorCode.cancel);
+      if (this.#streams.openCount === 0 && !this.#isClosing) void this.close();
+    }
+    this.#isReading = false;
+  }
+
   /** Aborts the connection and all calls. */
   destroy(): void {
     this.#isClosed = true;
@@ -183,6 +203,7 @@ export class ServerConnection implements PacedConnection, StreamOwner {
   #receive(chunk: Buffer): void {
     if (this.#isClosed) return;
     this.#heardAtMs = performance.now();
+    this.#silentChecks = 0;
     this.#reader.add(chunk);
     this.#offer();
   }
@@ -459,8 +480,10 @@ export class ServerConnection implements PacedConnection, StreamOwner {
 
   #handlePing(flags: number, payload: Buffer): void {
     if (payload.length !== 8) throw wrongLength('PING');
-    if ((flags & Flag.acknowledgement) !== 0) return this.#onPong?.();
-    this.#output.send(frame({ type: FrameType.ping, flags: Flag.acknowledgement }, payload));
+    if ((flags & Flag.acknowledgement) === 0)
+      this.#output.send(frame({ type: FrameType.ping, flags: Flag.acknowledgement }, payload));
+    else if (payload.equals(MARKER)) this.#isReading = true;
+    else this.#onPong?.();
   }
 
   /** Resets the stream if `code` is defined. */

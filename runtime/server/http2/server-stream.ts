@@ -8,8 +8,10 @@ import {
   Flag,
   FRAME_HEADER_BYTES,
   FrameType,
+  frame,
   frameHeader,
   LARGEST_INTEGER,
+  MARKER,
   writeFrameHeader,
 } from './frames.ts';
 import type { Output } from './output.ts';
@@ -54,6 +56,8 @@ export class ServerStream {
   readonly head: RequestHead;
   /** Must be set by the connection's `onRequest` callback. */
   receiver: StreamReceiver | undefined;
+  /** Set it if the request is a stream of messages, between which the client may pause indefinitely. */
+  mayPause = false;
   readonly #owner: StreamOwner;
   readonly #receiveWindow = new ReceiveWindow(STREAM_WINDOW_BYTES);
   #unreleasedBytes = 0;
@@ -66,6 +70,7 @@ export class ServerStream {
   /** Undefined until the response ends; null if it has no trailers. */
   #trailers: Buffer | null | undefined;
   #isClosed = false;
+  #stalledChecks = 0;
 
   constructor(id: number, head: RequestHead, owner: StreamOwner, sendWindow: number) {
     this.id = id;
@@ -157,6 +162,7 @@ export class ServerStream {
     this.#unreleasedBytes += chunk.length + paddingBytes;
     if (this.#hasRequest) return ErrorCode.streamClosed;
     if (!this.#receiveWindow.take(chunk.length + paddingBytes)) return ErrorCode.flowControlError;
+    if (chunk.length > 0 && !this.hasData) this.#stalledChecks = 0;
     this.#missingBytes -= chunk.length;
     if (this.#missingBytes < 0) return ErrorCode.protocolError;
     const error = isLast ? this.completeRequest() : undefined;
@@ -181,6 +187,18 @@ export class ServerStream {
   /** Notifies the receiver that the request is complete. */
   announceEnd(): void {
     if (!this.#isClosed) this.receiver?.onEnd();
+  }
+
+  /**
+   * Returns for how many consecutive checks the call has waited for its client.
+   *
+   * @param isReading Whether the client has read on this connection since the last check. It may then need
+   *   any time to reach this stream's data, and to open its window.
+   */
+  checkStall(isReading: boolean): number {
+    const isStalled = this.hasData ? !isReading : !this.#hasRequest && !this.mayPause;
+    this.#stalledChecks = isStalled ? this.#stalledChecks + 1 : 0;
+    return this.#stalledChecks;
   }
 
   /** Handles RST_STREAM from the client. */
@@ -210,6 +228,7 @@ export class ServerStream {
     const chunk = this.#chunks[0] as Chunk;
     const bytes = chunk.bytes.subarray(0, maxBytes);
     chunk.bytes = chunk.bytes.subarray(bytes.length);
+    this.#stalledChecks = 0;
     this.#sendWindow -= bytes.length;
     this.#owner.sender.countWaiting(-bytes.length);
     return bytes;
@@ -251,6 +270,13 @@ export class ServerStream {
 /** Changes the size of the dynamic table to 0 (RFC 7541 §6.3). */
 const EMPTY_TABLE = Buffer.of(0x20);
 
+/**
+ * A PING follows every so many bytes of response data. A client with a large window has nothing else to send
+ * while it reads, and a keepalive PING waits behind megabytes in the socket buffers. Its acknowledgements of
+ * these markers tell a slow reader from a dead one, down to about 3 kB/s by default.
+ */
+const MARKER_BYTES = 128 * 1024;
+
 /** A response whose message fits into one frame. */
 interface ShortResponse {
   /** Encoded header blocks, each shorter than a frame. */
@@ -275,6 +301,7 @@ export class ResponseSender {
   readonly #waiting = new Set<ServerStream>();
   #waitingBytes = 0;
   #window = DEFAULT_WINDOW_BYTES;
+  #unmarkedBytes = 0;
   /** Whether the table size update has been sent; undefined if none is needed. */
   #tableIsEmptied: boolean | undefined;
 
@@ -316,7 +343,7 @@ export class ResponseSender {
     writeFrameHeader(target, end, { type, flags, streamId, length: trailers.length });
     target.set(trailers, end + FRAME_HEADER_BYTES);
     output.position = end + FRAME_HEADER_BYTES + trailers.length;
-    this.#window -= length;
+    this.#countSent(length);
     return true;
   }
 
@@ -341,9 +368,9 @@ export class ResponseSender {
     while (stream.hasData && stream.sendWindow > 0) {
       if (!this.#canSend()) return void this.#waiting.add(stream);
       const bytes = stream.take(Math.min(stream.sendWindow, this.#window, DEFAULT_FRAME_BYTES));
-      this.#window -= bytes.length;
       this.#output.send(frameHeader({ type: FrameType.data, streamId: stream.id }, bytes.length));
       this.#output.send(bytes);
+      this.#countSent(bytes.length);
       stream.onTaken();
     }
   }
@@ -374,6 +401,14 @@ export class ResponseSender {
       this.#waiting.delete(stream);
       this.sendData(stream);
     }
+  }
+
+  #countSent(bytes: number): void {
+    this.#window -= bytes;
+    this.#unmarkedBytes += bytes;
+    if (this.#unmarkedBytes < MARKER_BYTES) return;
+    this.#unmarkedBytes = 0;
+    this.#output.send(frame({ type: FrameType.ping }, MARKER));
   }
 
   #canSend(): boolean {

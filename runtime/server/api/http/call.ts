@@ -12,3 +12,11 @@ export type CallResponse = ServerResponse | Http2Response;
 export function hold(call: CallRequest | CallResponse, bytes: number): boolean {
   return !('stream' in call) || call.stream.hold(bytes);
 }
+
+/**
+ * Exempts a request that is a stream of messages from the time limit for stalled requests. HTTP/1.1 does so
+ * once the response has begun, but gRPC clients may open a stream long before they send a message.
+ */
+export function allowPauses(request: CallRequest): void {
+  if ('stream' in request) request.stream.mayPause = true;
+}

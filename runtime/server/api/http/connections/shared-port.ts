@@ -29,6 +29,8 @@ import { DEFAULT_KEEP_ALIVE, type KeepAlive, keepAlive } from './keep-alive.ts';
 
 /** How long a client may pause in the middle of a request or a response. */
 const SILENCE_MS = 60_000;
+/** HTTP/2 calls are checked periodically, because a timer per call would cost more than a small call. */
+const STALL_CHECK_MS = 1000;
 
 type CallHandler = (request: CallRequest, response: CallResponse) => void;
 
@@ -81,6 +83,7 @@ export class SharedPort {
   readonly #http2 = new Set<ServerConnection>();
   /** The open calls of HTTP/1.1. */
   readonly #openCalls = new Set<CallResponse>();
+  #stallChecks: NodeJS.Timeout | undefined;
   #isClosing = false;
   #onIdle: (() => void) | undefined;
 
@@ -112,12 +115,16 @@ export class SharedPort {
    */
   async listen(host: string, port: number): Promise<AddressInfo> {
     await once(this.#tcp.listen({ host, port, exclusive: true }), 'listening');
+    this.#stallChecks = setInterval(() => {
+      for (const connection of this.#http2) connection.endStalled(SILENCE_MS / STALL_CHECK_MS);
+    }, STALL_CHECK_MS).unref();
     return this.#tcp.address() as AddressInfo;
   }
 
   /** Stops accepting connections and waits for open calls. Aborts those that remain after `graceMs`. */
   async close(graceMs: number): Promise<void> {
     this.#isClosing = true;
+    clearInterval(this.#stallChecks);
     const stopped = new Promise<void>((resolve) => this.#tcp.close(() => resolve()));
     const http2Closed = Array.from(this.#http2, (connection) => connection.close());
     await this.#untilIdle(graceMs, http2Closed);

@@ -8,7 +8,7 @@ import { connectErrorOf, etcdError } from '../../etcd/etcd-errors.ts';
 import type { KvResponse } from '../../etcd/kv-responses/kv-response.ts';
 import type { Services } from '../../etcd/services/services.ts';
 import type { CallCounters } from '../../pages/metrics/call-counters.ts';
-import { type CallRequest, type CallResponse, hold } from '../call.ts';
+import { allowPauses, type CallRequest, type CallResponse, hold } from '../call.ts';
 import { certificateOf } from '../certificate-user.ts';
 import { readBody } from '../request-body.ts';
 import { abortedOnLoss, MS_PER_UNIT } from '../rpc/connect-adapter.ts';
@@ -61,6 +61,7 @@ export class JsonGateway {
         ...certificateOf(request),
       });
       if (stream !== undefined) {
+        allowPauses(request);
         const signal = gatewaySignal(request, response);
         const objects = objectsIn(request, this.#maxBodyBytes);
         await sendLines(response, stream(objects, { signal, client, requiresLeader }));

@@ -19,6 +19,7 @@ import type { TlsFailure } from '../../../../node/tls/tls-failure.ts';
 import type { SocketTraffic } from '../../../../node/transport/socket-traffic.ts';
 import { settledWithin } from '../../../../raft/clock/clock.ts';
 import { CallPacer } from '../../../http2/call-pacer.ts';
+import { DEFAULT_LIMITS } from '../../../http2/connection-limits.ts';
 import { serveStream } from '../../../http2/serve-stream.ts';
 import { ServerConnection } from '../../../http2/server-connection.ts';
 import type { ServerStream } from '../../../http2/server-stream.ts';
@@ -242,7 +243,7 @@ type Handler = (request: IncomingMessage, response: ServerResponse) => void;
  */
 export function createHttp1Server(handle: Handler, idle: IdleConnections, silenceMs: number): Http1Server {
   const connections = new WeakMap<Socket, Connection>();
-  const server = createHttpServer((request, response) => {
+  const server = createHttpServer({ maxHeaderSize: DEFAULT_LIMITS.headerListBytes }, (request, response) => {
     const { socket } = request;
     const connection = connections.get(socket) ?? { openCalls: 0, request, response, bytesReadWhenIdle: 0 };
     connections.set(socket, connection);
@@ -255,7 +256,11 @@ export function createHttp1Server(handle: Handler, idle: IdleConnections, silenc
       connection.bytesReadWhenIdle = socket.bytesRead;
       idle.add(socket);
     });
-    handle(request, response);
+    // A pipelined request waits for its turn, as in etcd. Otherwise one connection could hold any number of
+    // responses in memory, and Node would not tell their calls when the client disconnects.
+    if (connection.openCalls > DEFAULT_LIMITS.openStreams) response.writeHead(503).end();
+    else if (response.socket === null) response.once('socket', () => handle(request, response));
+    else handle(request, response);
   });
   server.keepAliveTimeout = 0;
   server.timeout = silenceMs;

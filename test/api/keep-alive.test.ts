@@ -89,6 +89,16 @@ it('an HTTP/1.1 client may pause in the middle of a request once the response ha
   expect(String(await once(client, 'data'))).toContain('x');
 });
 
+it('an HTTP/1.1 client that does not read its response is disconnected', async () => {
+  const { client, accepted } = await http1Connection();
+  client.write('GET /large HTTP/1.1\r\nhost: a\r\n\r\n');
+  await once(client, 'readable');
+
+  (await accepted).setTimeout(30);
+
+  await once(await accepted, 'close');
+});
+
 /**
  * Both ends of a connection to a server that responds to `/stream` before the request is complete. By default
  * the server has no timeout, because on a busy machine it could expire before the first request is read.
@@ -97,6 +107,7 @@ async function http1Connection(silenceMs = 0): Promise<{ client: Socket; accepte
   const handle: Parameters<typeof createHttp1Server>[0] = (request, response) => {
     request.resume();
     if (request.url === '/stream') response.write('begun');
+    if (request.url === '/large') response.write(Buffer.alloc(32 * 1024 * 1024));
     request.once('end', () => response.end('x'));
   };
   const server = createHttp1Server(handle, new IdleConnections(), silenceMs);

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { systemEnvironment } from '../../runtime/node/system-environment.ts';
-import { encodeQueryFrame, sendPeerQuery } from '../../runtime/node/transport/peer-query.ts';
+import { encodeQueryFrame, QueryConnection, sendPeerQuery } from '../../runtime/node/transport/peer-query.ts';
 import { openPeerQueryPort } from '../../runtime/node/transport/peer-query-port.ts';
 import type { PeerAddress } from '../../runtime/node/transport/tcp-transport-options.ts';
 import { TransportFailedError } from '../../runtime/raft/transport/transport.ts';
@@ -41,6 +41,24 @@ describe('a peer query', () => {
     answer('x'.repeat(200_000));
 
     expect(await asked).toEqual(bytes('x'.repeat(200_000)));
+  });
+
+  it('can follow another on the same connection', async () => {
+    const address = await portWith({ onPeerQuery: echo });
+    const options = { environment: systemEnvironment, address, clusterId: 'test', timeoutMs: HUNG_MS };
+    const connection = new QueryConnection(options);
+    await connection.send(bytes('who?'), options);
+
+    expect(await connection.send(bytes('and?'), options)).toEqual(bytes('and? you!'));
+  });
+
+  it('leaves a connection that the server closes when it is idle, without reporting a problem', async () => {
+    const server = await serve({ id: n1, onPeerQuery: echo, limits: { handshakeMs: 100 } });
+
+    const response = await sendBytes(server.transport.address, encodeQueryFrame('test', bytes('who?')));
+
+    expect(response.toString()).toContain('who? you!');
+    expect(server.problems).toEqual([]);
   });
 
   it('is rejected, naming the limit, if it is too large for the server', async () => {

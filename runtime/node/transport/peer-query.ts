@@ -1,7 +1,7 @@
 /**
  * Queries outside the Raft protocol, for example for the member list. The sender, which need not be a member,
- * connects to the peer port, sends one frame and reads one. The magic number distinguishes a query from a
- * hello.
+ * connects to the peer port, sends one frame and reads one, and may then send the next. The magic number
+ * distinguishes a query from a hello.
  */
 
 import type { Socket } from 'node:net';
@@ -83,7 +83,7 @@ export type QueryHandler = (query: Uint8Array) => Promise<Uint8Array>;
 
 /** Returns the response frame for the query in `frame`. Never rejects. */
 export async function servePeerQuery(
-  frame: readonly [bytes: Uint8Array, start: number, end: number],
+  frame: Readonly<Frame>,
   clusterId: string,
   handlers: Readonly<Record<QueryKind, QueryHandler | null>>,
   historyId?: string,
@@ -100,6 +100,9 @@ export async function servePeerQuery(
     return encodeResponse('failed', nothing);
   }
 }
+
+/** False if the response frame rejects its query. */
+export const isAnswered = (response: Uint8Array) => RESULTS[response[4] as number] === 'answered';
 
 /** Returns the response frame that rejects a query for a TLS-level reason. */
 export const rejectPeerQuery = (rejection: 'tlsRequired' | 'untrustedCertificate') =>
@@ -120,75 +123,119 @@ export interface PeerQueryOptions {
 }
 
 /**
- * Sends a query to the server at the address. Rejects with TransportFailedError, which gives the reason; its
- * cause is a QueryRefusedError if the server has refused the query.
+ * Sends a query to the server at the address, on a connection of its own. Rejects with TransportFailedError,
+ * which gives the reason; its cause is a QueryRefusedError if the server has refused the query.
  */
-export function sendPeerQuery(
-  query: Uint8Array,
-  { clusterId, historyId, kind = 'program', ...destination }: PeerQueryOptions,
-): Promise<Uint8Array> {
-  const frame = encodeQueryFrame(clusterId, query, kind, historyId);
-  if (frame.length > MAX_QUERY_BYTES) {
-    const sizes = `the query has ${frame.length} bytes, and the limit is ${MAX_QUERY_BYTES}`;
-    const reason = `${sizes}. Use shorter addresses`;
-    return Promise.reject(
-      new TransportFailedError(`Cannot query the server at ${hostAndPort(destination.address)}: ${reason}.`),
-    );
-  }
-  return exchange(frame, destination, decodeResponse);
+export function sendPeerQuery(query: Uint8Array, options: PeerQueryOptions): Promise<Uint8Array> {
+  const connection = new QueryConnection(options);
+  return connection.send(query, options).finally(() => connection.close());
 }
 
-type Destination = Pick<PeerQueryOptions, 'environment' | 'address' | 'timeoutMs' | 'tls'>;
+type Destination = Pick<PeerQueryOptions, 'environment' | 'address' | 'tls'>;
 
 /**
  * Returns the cluster id of the server at the address. It sends a hello instead of a query, because every
  * release names its cluster when it rejects one. Rejects with TransportFailedError.
  */
-export function clusterIdAt(destination: Destination): Promise<string> {
+export function clusterIdAt(options: Destination & { readonly timeoutMs: number }): Promise<string> {
   const names = { clusterId: ANONYMOUS, from: ANONYMOUS, to: ANONYMOUS };
   const hello = encodeHello({ ...names, asMember: false, address: '', initialVotersId: '' });
-  return exchange(hello, destination, (...frame) => {
+  const connection = new QueryConnection(options);
+  const clusterId = connection.exchange(hello, options.timeoutMs, (...frame) => {
     const reply = decodeReply(...frame);
     return typeof reply === 'object' && 'clusterId' in reply ? reply.clusterId : new Error(NOT_RAFTCHART);
   });
+  return clusterId.finally(() => connection.close());
 }
 
-/** Sends one frame on a new connection, and decodes the first frame that comes back. */
-function exchange<Response>(
-  frame: Uint8Array,
-  { environment: { clock, network }, address, timeoutMs, tls = null }: Destination,
-  decode: (bytes: Uint8Array, start: number, end: number) => Response | Error,
-): Promise<Response> {
-  return new Promise((resolve, reject) => {
-    let timer: RunningTimer | undefined;
+type Frame = [bytes: Uint8Array, start: number, end: number];
+
+/**
+ * Carries one query at a time, and is dialled for the first. Any failure closes it. So may the server, after
+ * any response: earlier releases always do. Hence only a query that is safe to repeat should reuse one.
+ */
+export class QueryConnection {
+  /** While this is false, the server has certainly received nothing. */
+  hasSent = false;
+  readonly #destination: Destination;
+  #socket: Socket | undefined;
+  #timer: RunningTimer | undefined;
+  #pending: { onFrame(...frame: Frame): void; reject(error: Error): void } | undefined;
+  #failure: TransportFailedError | undefined;
+
+  constructor(destination: Destination) {
+    this.#destination = destination;
+  }
+
+  /** Settles like `sendPeerQuery`. */
+  send(query: Uint8Array, { clusterId, historyId, kind, timeoutMs }: PeerQueryOptions): Promise<Uint8Array> {
+    const frame = encodeQueryFrame(clusterId, query, kind, historyId);
+    if (frame.length > MAX_QUERY_BYTES) {
+      const sizes = `the query has ${frame.length} bytes, and the limit is ${MAX_QUERY_BYTES}`;
+      this.close(`${sizes}. Use shorter addresses`);
+    }
+    return this.exchange(frame, timeoutMs, decodeResponse);
+  }
+
+  /** Sends one frame, and decodes the first frame that comes back. */
+  exchange<Response>(frame: Uint8Array, timeoutMs: number, decode: (...frame: Frame) => Response | Error) {
+    return new Promise<Response>((resolve, reject) => {
+      if (this.#failure !== undefined) return reject(this.#failure);
+      const onFrame = (...received: Frame) => {
+        const response = decode(...received);
+        if (isError(response)) return this.close(response.message, response);
+        this.#timer?.cancel();
+        this.#pending = undefined;
+        resolve(response);
+      };
+      this.#pending = { onFrame, reject };
+      this.#write(frame, timeoutMs);
+    });
+  }
+
+  /** A pending query rejects with the reason, and so does every later one. */
+  close(reason = 'the connection was closed', cause?: unknown): void {
+    const server = `the server at ${hostAndPort(this.#destination.address)}`;
+    this.#failure ??= new TransportFailedError(`Cannot query ${server}: ${reason}.`, { cause });
+    this.#timer?.cancel();
+    this.#socket?.destroy();
+    this.#pending?.reject(this.#failure);
+  }
+
+  #write(frame: Uint8Array, timeoutMs: number): void {
+    const { environment, address, tls = null } = this.#destination;
+    const { clock, network } = environment;
     const onConnecting = () => {
-      timer = clock.startTimer(timeoutMs, () => fail(`it did not respond within ${timeoutMs} ms`));
-    };
-    const onConnected = (connected: Socket) => connected.write(frame);
-    const socket = dial(address, { network, timeoutMs, tls, failures: 0, onConnecting, onConnected });
-    const fail = (reason: string, cause?: unknown) => {
-      socket.destroy();
-      reject(
-        new TransportFailedError(`Cannot query the server at ${hostAndPort(address)}: ${reason}.`, { cause }),
+      this.#timer = clock.startTimer(timeoutMs, () =>
+        this.close(`it did not respond within ${timeoutMs} ms`),
       );
     };
+    const onConnected = (socket: Socket) => {
+      this.hasSent = true;
+      socket.write(frame);
+    };
+    if (this.#socket === undefined) {
+      this.#socket = dial(address, { network, timeoutMs, tls, failures: 0, onConnecting, onConnected });
+      this.#readFrom(this.#socket);
+    } else {
+      onConnecting();
+      onConnected(this.#socket);
+    }
+  }
+
+  #readFrom(socket: Socket): void {
     const assembler = new FrameAssembler(MAX_RESPONSE_BYTES);
-    socket.on('error', (error) => fail(dialFailure(error), error));
-    socket.on('close', () => {
-      timer?.cancel();
-      fail(NOT_RAFTCHART);
-    });
+    socket.on('error', (error) => this.close(dialFailure(error), error));
+    socket.on('close', () => this.close(NOT_RAFTCHART));
     socket.on('data', (chunk) => {
-      const tooLarge = assembler.push(chunk, (bytes, start, end) => {
-        const response = decode(bytes, start, end);
-        if (isError(response)) fail(response.message, response);
-        else resolve(response);
-        socket.destroy();
-        return false;
+      const tooLarge = assembler.push(chunk, (...frame) => {
+        if (this.#pending === undefined) this.close(NOT_RAFTCHART);
+        else this.#pending.onFrame(...frame);
+        return this.#failure === undefined;
       });
-      if (tooLarge !== null) fail(NOT_RAFTCHART);
+      if (tooLarge !== null) this.close(NOT_RAFTCHART);
     });
-  });
+  }
 }
 
 const nothing = new Uint8Array(0);

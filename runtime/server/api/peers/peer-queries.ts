@@ -65,9 +65,10 @@ const querySchema = z.discriminatedUnion('ask', [
   z.object({ ask: z.literal('hasBegun') }),
   /** Asks the leader to change the members. */
   z.object({ ask: z.literal('changeMembers'), request: requestSchema }),
-  /** Asks the leader to renew leases, or for the remaining time of one. */
+  /** Asks the leader to renew leases. */
   z.object({ ask: z.literal('renewLeases'), ids: z.array(leaseId) }),
-  z.object({ ask: z.literal('remainingTime'), id: leaseId }),
+  /** Asks the leader for the remaining time of leases. Earlier releases ignore `moreIds`. */
+  z.object({ ask: z.literal('remainingTime'), id: leaseId, moreIds: z.array(leaseId).optional() }),
   /** Asks for the hash of the store at a revision. */
   z.object({ ask: z.literal('hash'), revision: z.number() }),
 ]);

@@ -1,29 +1,76 @@
 /** Sends lease queries to the leader, which is either this server or a peer. */
 import { decodeLeaseTimes, encodePeerQuery, type LeaseQuery } from '../../peers/peer-queries.ts';
-import type { BackendClient } from '../backend-client.ts';
-import type { ServedLeases } from '../etcd-backend.ts';
+import { type BackendClient, unlessAborted } from '../backend-client.ts';
+import type { EtcdBackend, ServedLeases } from '../etcd-backend.ts';
 import { etcdError } from '../etcd-errors.ts';
 import { pause } from '../pause.ts';
+import { LeaseBatches } from './lease-batches.ts';
 
-/** Retry interval and timeout while waiting for a leader. The timeout is etcd's. */
+/** Retry interval and timeout while no leader can respond. The timeout is etcd's. */
 const RETRY_MS = 50;
 const WAIT_MS = 7000;
 
-/**
- * Returns one number per lease: the TTL in seconds for a renewal, or else the remaining time in milliseconds.
- * See {@link ServedLeases}. Rejects with a ConnectError.
- */
+/** How many queries are sent at a time to a leader of an earlier release, which takes one lease in each. */
+const MAX_SINGLE_QUERIES = 8;
+
+const leaseLeaders = new WeakMap<EtcdBackend, LeaseLeader>();
+
+/** All client ports of a server share its batches, and so its connections to the leader. */
+export function leaseLeaderOf(backend: BackendClient): LeaseLeader {
+  const leader = leaseLeaders.get(backend.node) ?? new LeaseLeader(backend);
+  leaseLeaders.set(backend.node, leader);
+  return leader;
+}
+
+/** Returns the remaining time of the lease in milliseconds. Rejects with a ConnectError. */
 export async function queryLeaseLeader(
   backend: BackendClient,
-  query: LeaseQuery,
+  { id }: { readonly ask: 'remainingTime'; readonly id: bigint },
   signal?: AbortSignal,
 ): Promise<readonly number[]> {
-  for (const deadlineMs = performance.now() + WAIT_MS; performance.now() < deadlineMs; ) {
-    const times = await queryOnce(backend, query);
-    if (times !== undefined) return times;
-    await pause(RETRY_MS, signal);
+  return [await unlessAborted(leaseLeaderOf(backend).remainingTimes.add(id), signal)];
+}
+
+/** See {@link ServedLeases}. Each kind of query has its own batches, so a renewal waits for no other kind. */
+class LeaseLeader {
+  readonly renewals = new LeaseBatches((ids) => this.#query({ ask: 'renewLeases', ids }));
+  readonly remainingTimes = new LeaseBatches((ids) => this.#queryRemainingTimes(ids));
+  readonly #backend: BackendClient;
+  /** Aborts at the next change of the leader. */
+  #leaderChange = new AbortController();
+
+  constructor(backend: BackendClient) {
+    this.#backend = backend;
+    void this.#followLeaders();
   }
-  throw etcdError(backend.status().leaderId === null ? 'noLeader' : 'timeout');
+
+  async #followLeaders(): Promise<void> {
+    for await (const _ of this.#backend.node.leaders?.() ?? []) {
+      this.#leaderChange.abort();
+      this.#leaderChange = new AbortController();
+    }
+  }
+
+  async #queryRemainingTimes(ids: readonly bigint[]): Promise<readonly number[]> {
+    const ask = 'remainingTime';
+    const times = [...(await this.#query({ ask, id: ids[0] as bigint, moreIds: ids.slice(1) }))];
+    for (let start = times.length; start < ids.length; start += MAX_SINGLE_QUERIES) {
+      const singles = ids.slice(start, start + MAX_SINGLE_QUERIES).map((id) => this.#query({ ask, id }));
+      times.push(...(await Promise.all(singles)).flat());
+    }
+    return times;
+  }
+
+  async #query(query: LeaseQuery): Promise<readonly number[]> {
+    for (const deadlineMs = performance.now() + WAIT_MS; performance.now() < deadlineMs; ) {
+      // Taken before the attempt, so that there is no pause if a new leader is what has ended it.
+      const { signal } = this.#leaderChange;
+      const times = await queryOnce(this.#backend, query);
+      if (times !== undefined) return times;
+      await pause(RETRY_MS, signal).catch(() => undefined);
+    }
+    throw etcdError(this.#backend.status().leaderId === null ? 'noLeader' : 'timeout');
+  }
 }
 
 async function queryOnce(backend: BackendClient, query: LeaseQuery): Promise<readonly number[] | undefined> {
@@ -40,8 +87,9 @@ export async function leaseTimes(
 ): Promise<readonly number[] | undefined> {
   try {
     if (query.ask === 'renewLeases') return await leases?.renew(query.ids);
-    const remainingMs = await leases?.remainingMs(query.id);
-    return remainingMs === undefined ? undefined : [remainingMs];
+    const ids = [query.id, ...(query.moreIds ?? [])];
+    const times = await Promise.all(ids.map((id) => leases?.remainingMs(id)));
+    return times.every((time) => time !== undefined) ? times : undefined;
   } catch {
     // The leader has no quorum at the moment. The query is safe to retry.
     return undefined;

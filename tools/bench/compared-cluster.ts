@@ -4,19 +4,15 @@ import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Endpoint, urlOf } from '../../runtime/node/endpoint.ts';
-import { KV, Maintenance } from '../../runtime/server/api/protocol/rpc_pb.ts';
+import { Cluster, KV, Maintenance } from '../../runtime/server/api/protocol/rpc_pb.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
-import {
-  memberFlags,
-  membersFrom,
-  serverNames,
-  toArguments,
-} from '../../runtime/server/command-line/start/members.ts';
+import { type Member, memberFlags, toArguments } from '../../runtime/server/command-line/start/members.ts';
 import { issueCertificates } from '../check/torture/certificates.ts';
 import { metricsIn, numberIn } from '../lib/members/metrics-text.ts';
 import { Subprocess } from '../lib/subprocess.ts';
 import type { ComparedProgram } from './compared-program.ts';
 import { type ClientTls, GrpcCaller } from './grpc-caller.ts';
+import type { Relay, StartRelay } from './peer-relays.ts';
 import { withServers } from './with-servers.ts';
 
 const POLL_INTERVAL_MS = 50;
@@ -41,22 +37,37 @@ interface Server {
   caller?: GrpcCaller | undefined;
 }
 
+/** `peer` is the advertised address. It differs from `listener` if a relay is in between. */
+type RelayedMember = Member & { readonly listener: Endpoint; readonly relay: Relay | undefined };
+
+export interface ClusterOptions {
+  /** Default: 3. */
+  readonly size?: number;
+  /** Whether the servers and their clients use mutual TLS. Default: true. */
+  readonly hasTls?: boolean;
+  readonly flags?: Readonly<Record<string, string>>;
+  /** Default: the members connect to each other directly. */
+  readonly startRelay?: StartRelay;
+}
+
 export class ComparedCluster {
   readonly program: ComparedProgram;
   readonly tls: ClientTls | undefined;
   readonly #folder: string;
-  readonly #size: number;
+  readonly #options: ClusterOptions;
+  readonly #members: RelayedMember[] = [];
   readonly #tlsFlags: Readonly<Record<string, string>>;
   /** The last known leader is the first. */
   #servers: readonly Server[] = [];
 
-  /** `folder` is for the data of the servers. With `hasTls`, they and their clients use mutual TLS. */
-  constructor(program: ComparedProgram, folder: string, size = 3, hasTls = true) {
+  /** `folder` is for the data of the servers. */
+  constructor(program: ComparedProgram, folder: string, options: ClusterOptions = {}) {
     this.program = program;
     this.#folder = folder;
-    this.#size = size;
+    this.#options = options;
     mkdirSync(folder, { recursive: true });
-    const { flags, tls } = hasTls ? issueCertificates(folder) : { flags: {}, tls: undefined };
+    const { flags, tls } =
+      options.hasTls === false ? { flags: {}, tls: undefined } : issueCertificates(folder);
     this.tls = tls;
     this.#tlsFlags = flags;
   }
@@ -65,25 +76,34 @@ export class ComparedCluster {
     return this.program.name;
   }
 
+  /** One for each server, the last known leader first. */
+  get callers(): GrpcCaller[] {
+    return this.#servers.map((server) => this.#callerOf(server));
+  }
+
   /** Resolves when the cluster has a leader. */
   async start(): Promise<void> {
-    const plain = membersFrom(await freePortRun(2 * this.#size), serverNames(this.#size));
-    const secured = (endpoint: Endpoint) => (this.tls ? { ...endpoint, isTls: true as const } : endpoint);
-    const members = plain.map(({ name, client, peer }) => ({
-      name,
-      client: secured(client),
-      peer: secured(peer),
-    }));
-    // etcd accepts the value of a switch only after an equals sign.
-    const tlsWords = Object.entries(this.#tlsFlags).map(
-      ([flag, value]) => `--${flag}=${value === 'yes' ? 'true' : value}`,
-    );
-    this.#servers = members.map((member) => {
-      const flags = toArguments({ ...memberFlags(member, members, this.#folder), 'log-level': 'error' });
-      const command = [...this.program.command, ...flags, ...tlsWords];
-      return { process: startServer(command), endpoint: urlOf(member.client) };
-    });
+    while (this.#members.length < (this.#options.size ?? 3)) await this.#planMember();
+    this.#servers = this.#members.map((member) => this.#startMember(member, 'new'));
     await this.leader();
+  }
+
+  /** Resolves when the process of the learner is spawned. It is the last of the servers. */
+  async addLearner(): Promise<void> {
+    const member = await this.#planMember();
+    const fields = { peerURLs: [urlOf(member.peer)], isLearner: true };
+    await this.callers[0]?.request(Cluster.method.memberAdd, fields);
+    this.#servers = [...this.#servers, this.#startMember(member, 'existing')];
+  }
+
+  /** Kills the last known leader. `leader` cannot be called afterwards. */
+  async killLeader(): Promise<void> {
+    await this.#servers[0]?.process.end('SIGKILL');
+  }
+
+  /** The status of each server, or undefined if it does not listen. */
+  statuses() {
+    return Promise.all(this.#servers.map((server) => this.#statusOf(server)));
   }
 
   /** Returns the leader with its term and revision, and waits until there is one. */
@@ -128,6 +148,35 @@ export class ComparedCluster {
       server.caller?.close();
       server.process.signal('SIGKILL');
     }
+    for (const { relay } of this.#members) relay?.close();
+  }
+
+  /** Chooses the ports of the next member, and starts its relay. */
+  async #planMember() {
+    const first = await freePortRun(3);
+    const at = (port: number) => ({ host: '127.0.0.1', port, ...(this.tls && { isTls: true as const }) });
+    const pids = () => this.#servers.flatMap(({ process }) => (process.isRunning && process.child.pid) || []);
+    const relay = await this.#options.startRelay?.(first + 2, first + 1, pids);
+    const [name, peer] = [`n${this.#members.length + 1}`, at(relay ? first + 2 : first + 1)];
+    const member = { name, client: at(first), peer, listener: at(first + 1), relay };
+    this.#members.push(member);
+    return member;
+  }
+
+  #startMember(member: RelayedMember, state: 'new' | 'existing'): Server {
+    const flags = toArguments({
+      ...memberFlags(member, this.#members, this.#folder),
+      'listen-peer-urls': urlOf(member.listener),
+      'initial-cluster-state': state,
+      'log-level': 'error',
+      ...this.#options.flags,
+    });
+    // etcd accepts the value of a switch only after an equals sign.
+    const tlsWords = Object.entries(this.#tlsFlags).map(
+      ([flag, value]) => `--${flag}=${value === 'yes' ? 'true' : value}`,
+    );
+    const command = [...this.program.command, ...flags, ...tlsWords];
+    return { process: startServer(command), endpoint: urlOf(member.client) };
   }
 
   #callerOf(server: Server): GrpcCaller {
@@ -164,10 +213,10 @@ export function scheduledMicroseconds(pid: number | undefined): number | undefin
 export function withClusters<Result>(
   programs: readonly ComparedProgram[],
   use: (clusters: readonly ComparedCluster[]) => Promise<Result>,
-  size?: number,
+  options?: ClusterOptions,
 ): Promise<Result> {
   return withServers(
-    (folder) => programs.map((program, at) => new ComparedCluster(program, join(folder, String(at)), size)),
+    (folder) => programs.map((program, at) => new ComparedCluster(program, join(folder, `${at}`), options)),
     use,
   );
 }

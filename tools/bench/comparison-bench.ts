@@ -6,6 +6,7 @@ import { type ComparedCluster, withClusters } from './compared-cluster.ts';
 import type { ComparedProgram } from './compared-program.ts';
 import { GrpcLoad } from './grpc-load.ts';
 import { median } from './load.ts';
+import { networkWorkloads } from './network-workloads.ts';
 import { inTurns, progress } from './progress.ts';
 import { withServers } from './with-servers.ts';
 import { type Measurement, measurementOf, type Timing, type Workload, workloadNamed } from './workloads.ts';
@@ -14,7 +15,7 @@ import { type Measurement, measurementOf, type Timing, type Workload, workloadNa
 export interface ProgramFigures extends Measurement {
   readonly name: string;
   /** This program's CPU time divided by that of the first program: the median over the rounds. */
-  readonly cpuRatio: number;
+  readonly cpuRatio?: number;
   /** The throughput of the first program divided by that of this one, likewise. */
   readonly throughputRatio?: number;
 }
@@ -56,7 +57,7 @@ export function programFigures(
   return {
     name,
     ...(Object.fromEntries(figures) as Measurement),
-    cpuRatio: ratioOf('cpuMicroseconds'),
+    ...(rounds[0]?.cpuMicroseconds === undefined ? {} : { cpuRatio: ratioOf('cpuMicroseconds') }),
     ...(rounds[0]?.perSecond === undefined ? {} : { throughputRatio: 1 / ratioOf('perSecond') }),
   };
 }
@@ -69,9 +70,9 @@ export async function compareClusters<Cluster>(
 ): Promise<ComparisonRow[]> {
   const rows: ComparisonRow[] = [];
   for (const workload of workloads) {
-    const { name, title } = workload;
+    const { name, title, rounds = options.rounds } = workload;
     const measure = (cluster: Cluster) => workload.measure(cluster, timingOf(options));
-    const results = await inTurns(name, options.rounds, [...clusters.values()], measure);
+    const results = await inTurns(name, rounds, [...clusters.values()], measure);
     const programs = [...clusters.keys()].map((program, at) =>
       programFigures(program, results[at] ?? [], results[0] ?? []),
     );
@@ -80,7 +81,7 @@ export async function compareClusters<Cluster>(
   return rows;
 }
 
-export const byName = (clusters: readonly ComparedCluster[]) =>
+export const byName = <Named extends { readonly name: string }>(clusters: readonly Named[]) =>
   new Map(clusters.map((cluster) => [cluster.name, cluster]));
 
 /** Writes every key of the small calls once, and runs the workload until V8 has optimized its code. */
@@ -115,7 +116,9 @@ async function comparePropose(
 
 /** Compares the first program with the others. Throws before it starts a server if a row is unknown. */
 export async function benchComparison(programs: readonly ComparedProgram[], options: ComparisonOptions) {
-  const workloads = options.rows.filter((name) => !PROPOSE_ROW.test(name)).map(workloadNamed);
+  const networks = networkWorkloads(options.isQuick).filter(({ name }) => options.rows.includes(name));
+  const isLoad = (row: string) => !PROPOSE_ROW.test(row) && !networks.some(({ name }) => name === row);
+  const workloads = options.rows.filter(isLoad).map(workloadNamed);
   const proposers = options.rows.flatMap((name) => PROPOSE_ROW.exec(name)?.[1] ?? []).map(Number);
   progress(`starting three servers each of ${programs.map(({ name }) => name).join(', ')}`);
   const { rows, memory } = await withClusters(programs, async (clusters) => {
@@ -129,5 +132,6 @@ export async function benchComparison(programs: readonly ComparedProgram[], opti
     };
   });
   if (proposers.length > 0) rows.push(...(await comparePropose(programs, proposers, options)));
+  rows.push(...(await compareClusters(byName(programs), networks, options)));
   return { rounds: options.rounds, rows, leaderMemoryBytes: Object.fromEntries(memory) };
 }

@@ -9,6 +9,7 @@ import {
   type ProgramFigures,
 } from './comparison-bench.ts';
 import { benchKeys, benchMemory } from './growth-bench.ts';
+import { NETWORK_METHOD, networkWorkloads } from './network-workloads.ts';
 
 export interface Report {
   readonly figures: object;
@@ -43,7 +44,8 @@ const rowsOf = (kinds: readonly string[], { clientCounts }: BenchSettings) =>
 function defaultRows(programs: readonly ComparedProgram[], settings: BenchSettings): string[] {
   const hasTwoCheckouts = programs.filter(({ checkout }) => checkout !== null).length > 1;
   const small = rowsOf(hasTwoCheckouts ? ['put', 'read', 'propose'] : ['put', 'read'], settings);
-  return settings.single?.name === 'etcd' ? [...KUBERNETES_ROWS, ...small] : small;
+  const networks = networkWorkloads(settings.isQuick).map(({ name }) => name);
+  return settings.single?.name === 'etcd' ? [...KUBERNETES_ROWS, ...small, ...networks] : small;
 }
 
 export async function reportComparison(rounds: number, settings: BenchSettings): Promise<Report> {
@@ -72,6 +74,7 @@ const columns: readonly (readonly [
   title: string,
   decimals: number,
 ])[] = [
+  ['timeMs', 'time ms', 0],
   ['perSecond', 'requests/s', 0],
   ['p99Ms', 'p99 ms', 1],
   ['lagMs', 'lag ms', 0],
@@ -98,6 +101,7 @@ function linesOfRows(rounds: number, rows: readonly ComparisonRow[]): string[] {
   return [
     `Three servers each, medians of ${rounds} rounds. CPU µs: the CPU time of all servers per operation.`,
     `×: how many times better ${first} is than the program of this line, within the same round.`,
+    ...(rows.some(({ programs }) => programs[0]?.timeMs !== undefined) ? NETWORK_METHOD : []),
     '',
     ' '.repeat(NAME_WIDTH) + columns.map(([, title]) => title.padStart(FIGURE_WIDTH)).join(''),
     ...rows.flatMap(({ name, title, programs }) => [`${title} (${name})`, ...programs.map(lineOf)]),

@@ -76,7 +76,7 @@ class EtcdLocks implements LockSystem {
   constructor(program: ComparedProgram, folder: string) {
     this.name = `etcd3 on ${program.name}`;
     // Without TLS, like the other systems here.
-    this.#cluster = new ComparedCluster(program, join(folder, 'etcd'), SERVERS.length, false);
+    this.#cluster = new ComparedCluster(program, join(folder, 'etcd'), { hasTls: false });
   }
 
   /** Connects to the leader, as `connect` does. */

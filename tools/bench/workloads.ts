@@ -11,7 +11,9 @@ import { type LoadOptions, type MeasuredLoad, measureLoad, runLoad, type Send } 
 /** The result of one round. A row has only the figures that make sense for it. */
 export interface Measurement {
   /** The CPU time of all servers per operation. */
-  readonly cpuMicroseconds: number;
+  readonly cpuMicroseconds?: number;
+  /** The duration that the title of the row describes. */
+  readonly timeMs?: number;
   readonly perSecond?: number;
   readonly p99Ms?: number;
   /** The time from the last response to a write until the last watch event. */
@@ -24,6 +26,8 @@ export interface Measurement {
 export interface Workload<Cluster = ComparedCluster> {
   readonly name: string;
   readonly title: string;
+  /** Default: the rounds of the comparison. */
+  readonly rounds?: number;
   measure(cluster: Cluster, timing: Timing): Promise<Measurement>;
 }
 
@@ -76,7 +80,7 @@ export function workloadNamed(name: string): Workload {
   if (kind === undefined)
     throw new Error(
       `--rows has no row "${name}". Write KIND, KIND:CLIENTS or KIND:CLIENTS@RATE, such as txn:8@200. ` +
-        `The kinds are ${Object.keys(kinds).join(', ')}.`,
+        `The kinds are ${Object.keys(kinds).join(', ')}. tools/bench/README.md lists all rows.`,
     );
   const clients = Number(count);
   if (kindName === 'txn' && clients > pods.size)
@@ -187,7 +191,7 @@ function measureStart({ program }: ComparedCluster): Promise<Measurement> {
   return withClusters(
     [program],
     async ([single]) => ({ cpuMicroseconds: await totalOf(single as ComparedCluster) }),
-    1,
+    { size: 1 },
   );
 }
 

@@ -2,7 +2,7 @@
 
 import { mkdirSync, readFileSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import type { LogIndex, NodeId, Term } from '../../generated/vocabulary.ts';
 import { DiskRegister } from '../../runtime/node/disks/disk-register.ts';
 import { systemEnvironment } from '../../runtime/node/system-environment.ts';
@@ -82,6 +82,27 @@ it('a write that has failed is repeated', async () => {
   receiver.clock.advance(REPORT_MS);
 
   await expect.poll(savedIndex).toBe(7);
+});
+
+it('introductions that wait for the same write share the next one', async () => {
+  const [receiver, sender] = [opened(n1), opened(n2)];
+  const introduce = () => sender.register.introduce(n1, (query) => receiver.register.answer(query));
+  const { flush } = systemEnvironment.files;
+  const waiting: Promise<boolean>[] = [];
+  const syncs = vi.spyOn(systemEnvironment.files, 'flush').mockImplementationOnce((file) => {
+    sender.reach(7);
+    waiting.push(introduce(), introduce(), introduce());
+    return flush(file);
+  });
+  onTestFinished(() => syncs.mockRestore());
+
+  await introduce();
+  await waiting[0];
+  const saved = JSON.parse(readFileSync(receiver.path, 'utf8'));
+  await Promise.all(waiting);
+
+  expect(saved.others.n2.heldIndex).toBe(7);
+  expect(syncs).toHaveBeenCalledTimes(2);
 });
 
 it('an introduction that arrives after a later one is no proof of lost data, unless it is repeated', async () => {

@@ -58,6 +58,8 @@ export class DiskRegister implements PeerScreening {
   /** Null until `follow` is called. */
   #node: RegisteredNode | null = null;
   #saving: Promise<void> = Promise.resolve();
+  /** True while a write waits for the previous one. */
+  #isQueued = false;
   #savedAtMs = Number.NEGATIVE_INFINITY;
   /** Set while the memory has something that the file lacks, and no write is queued. */
   #nextSave: RunningTimer | null = null;
@@ -205,7 +207,12 @@ export class DiskRegister implements PeerScreening {
     this.#savedAtMs = this.#clock.nowMs();
     this.#nextSave?.cancel();
     this.#nextSave = null;
+    // A queued write reads the memory when it starts, so it serves all who ask before that. With a write
+    // each, a slow disk would fall ever further behind the peers that repeat their introductions.
+    if (this.#isQueued) return this.#saving;
+    this.#isQueued = true;
     this.#saving = this.#saving.then(async () => {
+      this.#isQueued = false;
       if (own === null) return;
       await this.#file.write({ ...own, others: this.#memory.content }).catch(() => this.#saveSoon());
     });

@@ -143,7 +143,7 @@ describe('the term and the vote', () => {
     memory.beforeCall = (call, path) =>
       void calls.push(`${call} ${path.endsWith(VOTE_FILE) ? 'vote' : 'log'}`);
 
-    storage.write({ termAndVote: vote(1, 'n1'), logStart: null, entries: [entries(1, 1)] });
+    await storage.write({ termAndVote: vote(1, 'n1'), logStart: null, entries: [entries(1, 1)] });
 
     expect(calls.slice(0, 4)).toEqual(['write vote', 'flush vote', 'write vote', 'flush vote']);
     expect(calls.indexOf('write log')).toBeGreaterThan(3);

@@ -12,7 +12,7 @@ import type { EntryCodec } from '../../raft/storage/entry-codec.ts';
 import { netEntries } from '../../raft/storage/net-entries.ts';
 import { assertCoveredBySnapshot, continuesSnapshot } from '../../raft/storage/snapshot-continuity.ts';
 import { describeNeed, type SpaceNeed } from '../../raft/storage/space-need.ts';
-import type { DiskImage, LogStart, SaveBatch, SnapshotWriter, Storage } from '../../raft/storage/storage.ts';
+import type { DiskImage, SaveBatch, SnapshotWriter, Storage } from '../../raft/storage/storage.ts';
 import {
   DamagedStorageError,
   DiskFullError,
@@ -24,6 +24,7 @@ import type { Environment } from '../environment.ts';
 import { systemEnvironment } from '../system-environment.ts';
 import type { FileSystem } from './file-system.ts';
 import { formatsOf } from './format-version.ts';
+import type { BatchContent } from './log/batch-format.ts';
 import { type LogDirectory, type RecoveredLog, recoverLog } from './log/log-recovery.ts';
 import type { LogReplay } from './log/log-replay.ts';
 import { LogWriter } from './log/log-writer.ts';
@@ -123,7 +124,7 @@ export class FileStorage implements Storage {
       // Lock first: recovery rewrites files, which would corrupt the log of a server that is still running.
       lock = this.#environment.lockDirectory(this.#files, this.#location.directory);
       syncs = new SyncRecord(this.#files, this.#location.directory);
-      votes = this.#openVotes();
+      votes = await this.#openVotes();
       this.#snapshots.open();
       removeLeftovers(this.#location);
       const { image, writer } = await this.#openLog(votes, syncs);
@@ -145,11 +146,11 @@ export class FileStorage implements Storage {
       assertCoveredBySnapshot(batch.logStart, this.#snapshots.metadata);
       const { termAndVote, logStart } = batch;
       if (typeof termAndVote?.votedFor === 'string') checkId(termAndVote.votedFor);
-      // Persist the term first. Otherwise a crash between the two writes could leave an entry whose term
-      // exceeds the persisted `currentTerm`, which recovery reports as a lost vote.
-      if (termAndVote !== null) opened.votes.save(termAndVote);
-      if (logStart?.keepsRest === true) this.#releaseUpTo(opened, logStart.index);
-      const written = this.#writeLog(opened, logStart, netEntries(batch.entries));
+      const entries = netEntries(batch.entries);
+      const written =
+        termAndVote === null && logStart === null
+          ? this.#writeLog(opened, { resetsAfter: null, entries })
+          : this.#writeVoteFileAndLog(opened, batch, entries);
       if (written === undefined) return;
       this.#pendingWrite = written.then(
         () => {
@@ -212,13 +213,20 @@ export class FileStorage implements Storage {
     opened.lock.release();
   }
 
-  #writeLog(
-    opened: Opened,
-    logStart: LogStart | null,
-    entries: readonly LogEntry[],
-  ): Promise<void> | undefined {
-    const { votes, writer } = opened;
+  async #writeVoteFileAndLog(opened: Opened, batch: SaveBatch, entries: readonly LogEntry[]): Promise<void> {
+    const { termAndVote, logStart } = batch;
+    // Persist the term first. Otherwise a crash between the two writes could leave an entry whose term
+    // exceeds the persisted `currentTerm`, which recovery reports as a lost vote.
+    if (termAndVote !== null) await opened.votes.save(termAndVote, () => this.#healthy());
+    if (logStart?.keepsRest === true) await this.#releaseUpTo(opened, logStart.index);
     const resetsAfter = logStart?.keepsRest === false ? logStart : null;
+    await this.#writeLog(opened, { resetsAfter, entries });
+    // Release the old segments only once the reset is durable. A crash in between would otherwise leave
+    // neither the old log nor the record of its new start.
+    if (resetsAfter !== null) await this.#releaseUpTo(opened, resetsAfter.index);
+  }
+
+  #writeLog({ votes, writer }: Opened, { resetsAfter, entries }: BatchContent): Promise<void> | void {
     if (entries.length === 0 && resetsAfter === null) return;
     const lastTerm = entries.at(-1)?.term ?? resetsAfter?.term ?? 0;
     if (lastTerm > votes.record.currentTerm) {
@@ -226,26 +234,20 @@ export class FileStorage implements Storage {
         `Cannot save an entry of term ${lastTerm}: the saved term is ${votes.record.currentTerm}.`,
       );
     }
-    const written = writer.append({ resetsAfter, entries }) ?? undefined;
-    if (resetsAfter === null) return written;
-    // Release the old segments only once the reset is durable. A crash in between would otherwise leave
-    // neither the old log nor the record of its new start.
-    const release = () => this.#releaseUpTo(opened, resetsAfter.index);
-    if (written === undefined) release();
-    return written?.then(release);
+    return writer.append({ resetsAfter, entries });
   }
 
   /**
    * Releases for reuse the segments that contain only entries up to `index`. Only whole segments are
    * released, so the log that a later `open` finds may start before `index + 1`.
    */
-  #releaseUpTo({ votes, writer }: Opened, index: number): void {
+  async #releaseUpTo({ votes, writer }: Opened, index: number): Promise<void> {
     writer.startAfter(index);
     const firstSegment = writer.oldestNeeded(index + 1);
     if (firstSegment === null || firstSegment === votes.record.firstSegment) return;
     // Save the new first segment before removing older ones. After a crash in the opposite order, recovery
     // would find a required segment missing and refuse the directory.
-    votes.save({ firstSegment });
+    await votes.save({ firstSegment }, () => this.#healthy());
     writer.release(firstSegment);
   }
 
@@ -274,7 +276,7 @@ export class FileStorage implements Storage {
     this.#files.flushDirectorySync(dirname(directory));
   }
 
-  #openVotes(): VoteFile {
+  async #openVotes(): Promise<VoteFile> {
     const { directory } = this.#location;
     const names = this.#files.list(directory);
     if (!names.includes(VOTE_FILE)) {
@@ -288,7 +290,7 @@ export class FileStorage implements Storage {
           actual: 'no file',
         });
       }
-      VoteFile.create(this.#files, directory, this.#options);
+      await VoteFile.create(this.#files, directory, this.#options);
     }
     return VoteFile.open(this.#files, directory, (record) => checkOwner(directory, record, this.#options));
   }

@@ -17,10 +17,10 @@ export function replaceFileSync(files: FileSystem, path: string, text: string): 
 }
 
 /** Like replaceFileSync, without blocking the event loop. Do not call it concurrently for the same path. */
-export async function replaceFile(files: FileSystem, path: string, text: string): Promise<void> {
+export async function replaceFile(files: FileSystem, path: string, content: string | Buffer): Promise<void> {
   const file = files.open(`${path}.new`, 'create');
   try {
-    await writeAll(files, wholeFile(file, text));
+    await writeAll(files, wholeFile(file, content));
     await files.flush(file);
   } finally {
     files.close(file);
@@ -29,7 +29,7 @@ export async function replaceFile(files: FileSystem, path: string, text: string)
   await files.flushDirectory(dirname(path));
 }
 
-function wholeFile(file: number, text: string) {
-  const bytes = Buffer.from(text);
+function wholeFile(file: number, content: string | Buffer) {
+  const bytes = Buffer.from(content);
   return { file, bytes, from: 0, to: bytes.length, position: 0 };
 }

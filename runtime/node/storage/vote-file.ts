@@ -17,6 +17,7 @@ import {
   OLDEST_VOTE_FORMAT,
 } from './format-version.ts';
 import type { StorageIdentity } from './log/segment-header.ts';
+import { replaceFile } from './replace-file.ts';
 
 export { VOTE_FILE };
 
@@ -55,6 +56,8 @@ export class VoteFile {
   #record: VoteRecord;
   #version: number;
   readonly #slot = Buffer.alloc(SLOT_BYTES);
+  /** The slot that `save` has written, and whose sync has not succeeded yet. */
+  #unsyncedSlot: number | null = null;
 
   private constructor(files: FileSystem, file: number, { record, version }: Copy) {
     this.#files = files;
@@ -64,7 +67,7 @@ export class VoteFile {
   }
 
   /** Atomically creates the file for a new server. */
-  static create(files: FileSystem, directory: string, identity: StorageIdentity): void {
+  static create(files: FileSystem, directory: string, identity: StorageIdentity): Promise<void> {
     const initial: VoteRecord = {
       clusterId: identity.clusterId,
       nodeId: identity.nodeId,
@@ -73,19 +76,9 @@ export class VoteFile {
       votedFor: null,
       firstSegment: 1,
     };
-    const path = join(directory, VOTE_FILE);
-    const file = files.open(`${path}.new`, 'create');
-    try {
-      const bytes = Buffer.alloc(2 * SLOT_BYTES);
-      encodeSlot(bytes, { version: formatsOf(1).vote, record: initial });
-      bytes.copy(bytes, SLOT_BYTES, 0, SLOT_BYTES);
-      writeAllSync(files, { file, bytes, from: 0, to: bytes.length, position: 0 });
-      files.flushSync(file);
-    } finally {
-      files.close(file);
-    }
-    files.rename(`${path}.new`, path);
-    files.flushDirectorySync(directory);
+    const slot = Buffer.alloc(SLOT_BYTES);
+    encodeSlot(slot, { version: formatsOf(1).vote, record: initial });
+    return replaceFile(files, join(directory, VOTE_FILE), Buffer.concat([slot, slot]));
   }
 
   /**
@@ -143,20 +136,34 @@ export class VoteFile {
     return clusterVersionOf(this.#version);
   }
 
-  /** Both copies are durable when it returns. */
+  /** Both copies are durable when it returns. It may be called during a `save`. */
   raiseClusterVersion(clusterVersion: number): void {
     const { vote } = formatsOf(clusterVersion);
     if (vote <= this.#version) return;
+    // Until that slot is durable, the other one is the only good copy, and must not be overwritten.
+    if (this.#unsyncedSlot !== null) this.#writeSlot(this.#unsyncedSlot);
     this.#version = vote;
     this.#writeSlot(0);
     this.#writeSlot(1);
   }
 
-  /** Both copies are durable on return. They are synced one after the other, so a crash tears at most one. */
-  save(change: Change): void {
+  /**
+   * Resolves when both copies are durable. They are synced one after the other, so a crash tears at most one.
+   * Do not call `save` or `close` before it has settled.
+   *
+   * `throwIfFailed` is called after each sync. The kernel reports a lost write to only one of two concurrent
+   * syncs, so if `raiseClusterVersion` has failed meanwhile, the success of this one proves nothing.
+   */
+  async save(change: Change, throwIfFailed?: () => void): Promise<void> {
     this.#record = { ...this.#record, ...change, sequence: this.#record.sequence + 1 };
-    this.#writeSlot(0);
-    this.#writeSlot(1);
+    for (const slot of [0, 1]) {
+      this.#unsyncedSlot = slot;
+      // Not in the thread pool, where the write could land after a `raiseClusterVersion`, and undo it.
+      this.#copyToSlot(slot);
+      await this.#files.flush(this.#file);
+      throwIfFailed?.();
+    }
+    this.#unsyncedSlot = null;
   }
 
   close(): void {
@@ -164,6 +171,11 @@ export class VoteFile {
   }
 
   #writeSlot(slot: number): void {
+    this.#copyToSlot(slot);
+    this.#files.flushSync(this.#file);
+  }
+
+  #copyToSlot(slot: number): void {
     encodeSlot(this.#slot, { version: this.#version, record: this.#record });
     const request = {
       file: this.#file,
@@ -173,7 +185,6 @@ export class VoteFile {
       position: slot * SLOT_BYTES,
     };
     writeAllSync(this.#files, request);
-    this.#files.flushSync(this.#file);
   }
 }
 

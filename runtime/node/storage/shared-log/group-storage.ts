@@ -84,7 +84,7 @@ export class GroupStorage implements Storage {
     removeLeftovers({ files, directory });
     const entries = group.open();
     if (entries === undefined) throw missingEntries(directory, group);
-    this.#recoverVote(group, directory);
+    await this.#recoverVote(group, directory);
     const { metadata: snapshot } = snapshots;
     const kept = await this.#reconcileWithSnapshot(group, snapshot, entries);
     return { currentTerm: group.currentTerm, votedFor: group.votedFor, snapshot, log: kept };
@@ -95,19 +95,21 @@ export class GroupStorage implements Storage {
     if (this.#pendingWrite !== null)
       throw new BrokenInvariantError(`Cannot write to group ${log.name}: another write is in progress.`);
     assertCoveredBySnapshot(batch.logStart, snapshots.metadata);
-    this.#pendingWrite = this.#options.log.save(log, batch).then(
-      () => {
-        this.#pendingWrite = null;
-      },
-      (cause: unknown) => {
-        this.#pendingWrite = null;
-        if (!(cause instanceof DiskFullError)) throw this.#fail(cause);
-        // Elections must work on a full disk, so the write fails only if it needs space in the log.
-        this.#saveOnFullDisk(log, batch);
-        if (batch.entries.length > 0 || batch.logStart?.keepsRest === false) throw cause;
-      },
-    );
+    this.#pendingWrite = this.#finishWrite(this.#options.log.save(log, batch), log, batch);
     return this.#pendingWrite;
+  }
+
+  async #finishWrite(saved: Promise<unknown>, log: GroupLog, batch: SaveBatch): Promise<void> {
+    try {
+      await saved;
+    } catch (cause) {
+      if (!(cause instanceof DiskFullError)) throw this.#fail(cause);
+      // Elections must work on a full disk, so the write fails only if it needs space in the log.
+      await this.#saveOnFullDisk(log, batch);
+      if (batch.entries.length > 0 || batch.logStart?.keepsRest === false) throw cause;
+    } finally {
+      this.#pendingWrite = null;
+    }
   }
 
   evict(index: number): void {
@@ -143,7 +145,7 @@ export class GroupStorage implements Storage {
    * Adopts the term and vote from the vote file if they are newer: the disk may have been full when the
    * server last voted. Forgetting that vote would let it vote twice in one term.
    */
-  #recoverVote(log: GroupLog, directory: string): void {
+  async #recoverVote(log: GroupLog, directory: string): Promise<void> {
     const { files, identity } = this.#options;
     if (!files.list(directory).includes(VOTE_FILE)) return VoteFile.create(files, directory, identity);
     const { currentTerm, votedFor } = VoteFile.read(files, directory);
@@ -161,10 +163,10 @@ export class GroupStorage implements Storage {
    * Persists the term and vote in the vote file. If the write also compacts the log, that is applied only in
    * memory; if a crash loses it, the log merely starts earlier than necessary.
    */
-  #saveOnFullDisk(log: GroupLog, { termAndVote, logStart }: SaveBatch): void {
+  async #saveOnFullDisk(log: GroupLog, { termAndVote, logStart }: SaveBatch): Promise<void> {
     if (termAndVote !== null) {
       this.#votes ??= this.#openVotes(log);
-      this.#votes.save(termAndVote);
+      await this.#votes.save(termAndVote);
     }
     const keptStart = logStart?.keepsRest === true ? logStart : null;
     log.save({ kind: 'saved', group: log.group, termAndVote, logStart: keptStart }, null);

@@ -16,6 +16,7 @@ export interface NodeProblem {
    * - `clockSkew`: the time of typed commands is ahead of this server's clock.
    * - `callbackFailed`: a callback threw, or its promise rejected.
    * - `diskFull`: there is no disk space for entries or a snapshot. `diskHasRoom`: there is space again.
+   * - `slowDisk`: a sync of the data directory has taken a second or longer, or still hangs after that time.
    * - `damagedPart`: a host's replica of a shard is unreadable and will be replaced, or one of its internal
    *   groups has stopped or cannot be opened.
    */
@@ -29,6 +30,7 @@ export interface NodeProblem {
     | 'callbackFailed'
     | 'diskFull'
     | 'diskHasRoom'
+    | 'slowDisk'
     | 'damagedPart';
   /** Always null, because these problems do not concern a peer. */
   readonly peer: null;

@@ -31,6 +31,7 @@ import { LogWriter } from './log/log-writer.ts';
 import { checkOwner, ordinalOf, type StorageIdentity } from './log/segment-header.ts';
 import { removeLeftovers } from './log/segment-supply.ts';
 import { LARGEST_SEGMENT_BYTES, roundUpToDiskBlock, SMALLEST_SEGMENT_BYTES } from './sectors.ts';
+import { watchSyncs } from './slow-syncs.ts';
 import { SnapshotDirectory } from './snapshots/snapshot-directory.ts';
 import { snapshotPositionOf } from './snapshots/snapshot-format.ts';
 import { SyncRecord } from './sync-record.ts';
@@ -48,7 +49,8 @@ export interface FileStorageOptions extends StorageIdentity {
   /**
    * A batch of up to this size is written and synced before `write` returns. That blocks the event loop, but
    * saves a round trip through the thread pool. Default: 8 KiB; 0 disables it. As long as these small writes
-   * take more than 10 ms, they too go through the thread pool.
+   * take more than 10 ms, and for five minutes after any sync of more than 100 ms, they too go through the
+   * thread pool.
    */
   readonly synchronousBytes?: number;
   readonly files?: FileSystem;
@@ -100,7 +102,8 @@ export class FileStorage implements Storage {
 
   constructor(options: FileStorageOptions) {
     validateOptions('FileStorage', options, fileStorageOptions);
-    const { clusterId, nodeId, environment = systemEnvironment, files = environment.files } = options;
+    const { clusterId, nodeId, environment = systemEnvironment, files: given = environment.files } = options;
+    const files = given.syncTimes === undefined ? watchSyncs(given, environment.backgroundClock) : given;
     const { segmentBytes = DEFAULT_SEGMENT_BYTES } = { ...options, ...environment.limits?.log };
     for (const id of [clusterId, nodeId]) checkId(id);
     this.#options = options;

@@ -44,6 +44,11 @@ export interface FileSystem {
   truncate(path: string, byteLength: number): void;
   /** The space available to this user. Only used in error messages. */
   freeBytes?(directory: string): number;
+  /**
+   * @internal Added by `watchSyncs`: the duration of the sync that ended last, and the time until which the
+   * disk counts as slow, so that no sync should run on the event loop.
+   */
+  readonly syncTimes?: { readonly lastMs: number; readonly slowUntilMs: number };
 }
 
 const { O_CREAT, O_DIRECTORY, O_EXCL, O_NOFOLLOW, O_RDWR, O_TRUNC } = fs.constants;

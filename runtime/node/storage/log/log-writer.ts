@@ -250,8 +250,9 @@ export class LogWriter {
    */
   #write(pending: PendingWrite): Promise<void> | void {
     const { request } = pending;
-    if (!this.#isSmall(request) || this.#writeMs > SLOW_WRITE_MS) return this.#writeInBackground(pending);
     const beganAtMs = this.#settings.clock.nowMs();
+    const isSlow = this.#writeMs > SLOW_WRITE_MS || beganAtMs < (this.#files.syncTimes?.slowUntilMs ?? 0);
+    if (!this.#isSmall(request) || isSlow) return this.#writeInBackground(pending);
     try {
       writeAllSync(this.#files, request);
     } catch (cause) {

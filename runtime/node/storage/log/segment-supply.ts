@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { isFullDisk, isShortage } from '../../../raft/storage/storage-errors.ts';
 import { type FileSystem, unlessShortage, writeAll } from '../file-system.ts';
 import { DISK_BLOCK_BYTES } from '../sectors.ts';
+import { syncInSteps } from '../slow-syncs.ts';
 import type { LogDirectory } from './log-recovery.ts';
 import { segmentHeaderBlock, segmentName } from './segment-header.ts';
 
@@ -176,10 +177,12 @@ export class SegmentSupply {
   }
 
   async #fillWithZeros(file: number, from: number, to: number): Promise<void> {
+    const syncIfDue = syncInSteps(this.#files, file, zeros.length);
     for (let position = from; position < to; position += zeros.length) {
+      await syncIfDue(position - from);
       const count = Math.min(zeros.length, to - position);
       await writeAll(this.#files, { file, bytes: zeros, from: 0, to: count, position });
-      await this.#files.flush(file);
     }
+    await this.#files.flush(file);
   }
 }

@@ -16,6 +16,7 @@ import { messageOf } from '../../../raft/value-kinds.ts';
 import { type FileSystem, readFullySync, unlessShortage, writeAll } from '../file-system.ts';
 import { formatsOf } from '../format-version.ts';
 import { checkOwner, type StorageIdentity } from '../log/segment-header.ts';
+import { syncInSteps } from '../slow-syncs.ts';
 import {
   BLOCK_BYTES,
   blockChecksum,
@@ -167,9 +168,7 @@ export class SnapshotDirectory {
 
 /** Blocks are buffered until this many bytes can be written at once. */
 const WRITE_BUFFER_BYTES = 256 * 1024;
-/**
- * The file is synced after this many bytes, because one large fsync at the end would stall the log's fsyncs.
- */
+/** On a fast disk, the file is synced after this many bytes. */
 const SYNC_INTERVAL_BYTES = 2 * 1024 * 1024;
 
 interface SnapshotLocation {
@@ -221,7 +220,7 @@ class SnapshotFileWriter implements SnapshotWriter {
   /** The offset of the current block in `#buffer`. */
   #bufferedBytes = 0;
   #position: number;
-  #syncedUpTo = 0;
+  readonly #syncIfDue: (writtenBytes: number) => Promise<void>;
   #markClosed: () => void = () => undefined;
 
   /** Throws an I/O error if the file cannot be created. */
@@ -237,6 +236,7 @@ class SnapshotFileWriter implements SnapshotWriter {
       this.#markClosed = resolve;
     });
     this.#file = location.files.open(this.#temporary, 'create');
+    this.#syncIfDue = syncInSteps(location.files, this.#file, SYNC_INTERVAL_BYTES);
   }
 
   append(chunk: Uint8Array): Promise<void> | void {
@@ -344,9 +344,7 @@ class SnapshotFileWriter implements SnapshotWriter {
     this.#position += to;
     bytes.copyWithin(0, to, to + this.#blockUsed);
     this.#bufferedBytes = 0;
-    if (this.#position - this.#syncedUpTo < SYNC_INTERVAL_BYTES) return;
-    await files.flush(this.#file);
-    this.#syncedUpTo = this.#position;
+    await this.#syncIfDue(this.#position);
   }
 
   /** Call this when no operation is in progress. If the file cannot be removed, the next start removes it. */

@@ -8,6 +8,7 @@ it.each([
   ['snapshotRefused', 'warn', 'machineProblem'],
   ['acceptFailed', 'warn', 'peerProblem'],
   ['diskFull', 'warn', 'diskProblem'],
+  ['slowDisk', 'warn', 'diskProblem'],
   ['diskHasRoom', 'info', 'diskProblem'],
 ] as const)('%s is logged at the level %s', (kind, level, event) => {
   const log = { debug: vi.fn(), info: vi.fn(), warn: vi.fn() };

@@ -33,6 +33,7 @@ import { readIdentity, settleIdentity } from '../identity-file.ts';
 import { checkDataDir, firstStartOf, type OpenNodeOptions, peersOf, transportIn } from '../open-node.ts';
 import type { StorageIdentity } from '../storage/log/segment-header.ts';
 import { SharedLog } from '../storage/shared-log/shared-log.ts';
+import { watchSyncs } from '../storage/slow-syncs.ts';
 import { environments, systemEnvironment } from '../system-environment.ts';
 import { tlsOptions } from '../tls/tls-options.ts';
 import { TcpTransport } from '../transport/tcp-transport.ts';
@@ -128,7 +129,8 @@ export async function openHostIn(environment: Environment, options: OpenHostOpti
   checkDataDir(options.dataDir);
   const onProblem = guardedCallback('onProblem', options.onProblem ?? warnOfProblem);
   const clients = options.clients == null ? null : new ClientListener(options.clients, onProblem);
-  const { host, disk } = assemble(environment, options, onProblem, clients);
+  const files = watchSyncs(environment.files, environment.backgroundClock, onProblem);
+  const { host, disk } = assemble({ ...environment, files }, options, onProblem, clients);
   environments.set(host, environment);
   historyKeepers.set(host, disk.history);
   await start(host, disk, async () => {

@@ -11,6 +11,7 @@ const events: Partial<Readonly<Record<Kind, string>>> = {
   snapshotRefused: 'machineProblem',
   diskFull: 'diskProblem',
   diskHasRoom: 'diskProblem',
+  slowDisk: 'diskProblem',
 };
 const levels: Partial<Readonly<Record<Kind, 'debug' | 'info'>>> = {
   slowStateMachine: 'debug',

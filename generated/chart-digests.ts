@@ -8,5 +8,5 @@
 export const chartDigests = {
   lockRequest: '311a15d1',
   migration: '361978a7',
-  server: '2eeffadc',
+  server: 'a71b56c5',
 };

@@ -12,8 +12,9 @@ export { LogRecord } from '../spec/log-record.ts';
 export type * from '../spec/messages.ts';
 export { verifiedCommit } from '../spec/rules/append-entries.ts';
 export { committedConfiguration } from '../spec/rules/configurations.ts';
-export { claimedIndex } from '../spec/rules/durability.ts';
+export { awaitedIndex, claimedIndex } from '../spec/rules/durability.ts';
 export { mayEvaluateCommands } from '../spec/rules/evaluation.ts';
+export { travelsExpress } from '../spec/rules/express.ts';
 export type * from '../spec/rules/forced-cluster.ts';
 export { forcedCluster, formerMembers, savedConfigurations } from '../spec/rules/forced-cluster.ts';
 export { cannotBeReplaced, leadershipEndMs, ledTerm, roundIsConfirmed } from '../spec/rules/leadership.ts';
@@ -32,5 +33,5 @@ export { followerMayRest, isDroppedAtRest, leaderMayRest } from '../spec/rules/r
 export type * from '../spec/state.ts';
 export { copyServerState } from '../spec/state.ts';
 export type * from '../spec/timers.ts';
-export { timerLengthMs, timerStretch } from '../spec/timers.ts';
+export { electionStretch, timerLengthMs, timerStretch } from '../spec/timers.ts';
 export type * from '../spec/vocabulary.ts';

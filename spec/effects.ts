@@ -70,12 +70,12 @@ export interface Effects {
   saveTermAndVote(currentTerm: Term, votedFor: NodeId | null): void;
   /**
    * Writes entries. They replace everything in the log from the index of the first one onwards. Later
-   * messages wait until they are durable.
+   * messages that claim them wait until they are durable.
    */
   saveEntries(entries: readonly LogEntry[]): void;
   /**
    * Moves the start of the log to a position that a durable snapshot covers. If `keepsRest`, the entries
-   * after it stay; otherwise the whole log is removed. Later messages wait until this is durable.
+   * after it stay; otherwise the whole log is removed, and later messages that claim entries wait for that.
    */
   saveLogStart(start: LogPosition, keepsRest: boolean): void;
   /**
@@ -100,7 +100,9 @@ export interface Effects {
   sendPiece(to: NodeId, request: InstallSnapshotRequest, byteCount: number): void;
   /** Reports the members of the configuration that is now in force. @paper §6 */
   useConfiguration(configuration: Configuration): void;
-  /** Sends the message when every earlier write is durable. */
+  /**
+   * Sends the message when the term, the vote and the entries that it claims are durable: see awaitedIndex.
+   */
   send(to: NodeId, message: ServerMessage): void;
   /** Sends the message at once. It must not depend on a write that is not durable yet. @thesis §10.2.1 */
   sendAhead(to: NodeId, message: ServerMessage): void;

@@ -85,8 +85,10 @@ const committedNeverChanges: Check = ({ running, state }, before, _view, past) =
 
 const preVoteChangesNothing: Check = ({ role, state }, before, { step }) => {
   if (step.event !== 'PreVoteRequest') return null;
-  if (step.touchedTimers) return 'A pre-vote touched its timers.';
-  if (role !== before.role) return `A pre-vote made it ${role}.`;
+  // A pre-candidate may yield to the sender. A follower must not, or requests could put off its timeout.
+  const hasYielded = before.role === 'preCandidate' && role === 'follower.silent';
+  if (step.touchedTimers && !hasYielded) return 'A pre-vote touched its timers.';
+  if (role !== before.role && !hasYielded) return `A pre-vote made it ${role}.`;
   const changed = (['currentTerm', 'votedFor', 'leaderId', 'commitIndex', 'lastApplied'] as const).find(
     (field) => state[field] !== before[field],
   );
@@ -98,7 +100,7 @@ const properties: readonly Invariant[] = [
   {
     id: 'I18',
     name: 'a pre-vote changes nothing',
-    meaning: 'A pre-vote request does not change the server that receives it.',
+    meaning: 'A pre-vote request does not change the server that receives it, unless that one asks too.',
     paper: 'thesis §9.6',
     check: preVoteChangesNothing,
   },

@@ -5,6 +5,7 @@ import type { DeepReadonly } from '../../spec/children.ts';
 import type {
   CatchUpRoundBegan,
   EntriesAppended,
+  ExpressHeartbeatDue,
   FollowerEvent,
   HeartbeatDue,
   LogCompacted,
@@ -16,6 +17,7 @@ import type { ServerState } from '../../spec/state.ts';
 import {
   followerProgressOnCatchUpRoundBegan,
   followerProgressOnEntriesAppended,
+  followerProgressOnExpressHeartbeatDue,
   followerProgressOnInstallSnapshotResponse,
   followerProgressOnLogCompacted,
   followerProgressOnReadinessReported,
@@ -47,6 +49,7 @@ import {
   snapshotPausedWaitingAfterProbeRetry,
   snapshotTakingAfterSnapshotPatience,
   snapshotTakingLateOnAppendEntriesResponse,
+  snapshotTakingOnAppendEntriesResponse,
   snapshotTakingWaitingAfterProbeRetry,
 } from './snapshot.ts';
 
@@ -62,6 +65,8 @@ export function dispatch(
       return dispatchEntriesAppended(followerProgress, event, effects, server);
     case 'HeartbeatDue':
       return dispatchHeartbeatDue(followerProgress, event, effects, server);
+    case 'ExpressHeartbeatDue':
+      return dispatchExpressHeartbeatDue(followerProgress, event, effects, server);
     case 'RoundConfirmed':
       return dispatchRoundConfirmed(followerProgress, event, effects, server);
     case 'ReadinessReported':
@@ -132,6 +137,15 @@ function dispatchHeartbeatDue(
   }
 }
 
+function dispatchExpressHeartbeatDue(
+  followerProgress: FollowerProgress,
+  event: ExpressHeartbeatDue,
+  effects: StepEffects,
+  server: DeepReadonly<ServerState>,
+): boolean {
+  return followerProgressOnExpressHeartbeatDue(followerProgress, event, effects, server);
+}
+
 function dispatchRoundConfirmed(
   followerProgress: FollowerProgress,
   event: RoundConfirmed,
@@ -194,10 +208,11 @@ function dispatchAppendEntriesResponse(
     case 'replicate.late':
       return replicateOnAppendEntriesResponse(followerProgress, event, effects, server);
     case 'snapshot.taking.waiting':
-    case 'snapshot.paused.waiting':
-      return snapshotOnAppendEntriesResponse(followerProgress, event, effects, server);
+      return snapshotTakingOnAppendEntriesResponse(followerProgress, event, effects, server);
     case 'snapshot.taking.late':
       return snapshotTakingLateOnAppendEntriesResponse(followerProgress, event, effects, server);
+    case 'snapshot.paused.waiting':
+      return snapshotOnAppendEntriesResponse(followerProgress, event, effects, server);
     case 'snapshot.paused.late':
       return snapshotPausedLateOnAppendEntriesResponse(followerProgress, event, effects, server);
   }

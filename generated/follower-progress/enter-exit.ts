@@ -2,7 +2,7 @@
 // Do not edit: change the source and run `npm run generate`.
 
 import type { DeepReadonly } from '../../spec/children.ts';
-import { beginSnapshot, endSnapshot, sendPiece } from '../../spec/rules/progress/send-snapshot.ts';
+import { beginSnapshot, endSnapshot, sendFirstPiece } from '../../spec/rules/progress/send-snapshot.ts';
 import { clearInFlight } from '../../spec/rules/progress/window.ts';
 import type { ServerState } from '../../spec/state.ts';
 import type { FollowerProgress, StepEffects } from './role.ts';
@@ -74,8 +74,8 @@ export function exitReplicate(
 }
 
 /**
- * The follower needs entries that are no longer in the leader's log. The leader sends its snapshot, one
- * chunk at a time.
+ * The follower needs entries that are no longer in the leader's log. The leader sends its snapshot in
+ * chunks, several at a time.
  * @paper §7
  */
 export function enterSnapshot(
@@ -151,13 +151,13 @@ export function exitInsideSnapshotTaking(
   }
 }
 
-/** One chunk is in flight. */
+/** Chunks are in flight. */
 export function enterSnapshotTakingWaiting(
   followerProgress: FollowerProgress,
   effects: StepEffects,
   server: DeepReadonly<ServerState>,
 ): void {
-  sendPiece(followerProgress, undefined, effects, server);
+  sendFirstPiece(followerProgress, undefined, effects, server);
   effects.startTimer('probeRetry', followerProgress.id);
 }
 

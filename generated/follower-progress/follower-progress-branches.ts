@@ -39,6 +39,17 @@ export const followerProgressBranches: readonly Omit<Branch, 'number'>[] = [
   },
   {
     state: '',
+    on: 'ExpressHeartbeatDue',
+    guard: null,
+    target: null,
+    reenter: false,
+    actions: ['sendExpressHeartbeat'],
+    looksAgain: false,
+    why: 'The heartbeat overtakes the entries or chunks in flight.',
+    citation: '§5.6',
+  },
+  {
+    state: '',
     on: 'RoundConfirmed',
     guard: null,
     target: null,

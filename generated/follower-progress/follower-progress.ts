@@ -5,6 +5,7 @@ import type { DeepReadonly } from '../../spec/children.ts';
 import type {
   CatchUpRoundBegan,
   EntriesAppended,
+  ExpressHeartbeatDue,
   LogCompacted,
   ReadinessReported,
   RoundConfirmed,
@@ -12,6 +13,7 @@ import type {
 import type { AppendEntriesResponse, InstallSnapshotResponse } from '../../spec/messages.ts';
 import { endCatchUpRound, recordReadRound } from '../../spec/rules/progress/answers.ts';
 import { recordReadiness, requireReadiness } from '../../spec/rules/progress/readiness.ts';
+import { sendExpressHeartbeat } from '../../spec/rules/progress/sending.ts';
 import type { ServerState } from '../../spec/state.ts';
 import * as first from './numbers.ts';
 import type { FollowerProgress, StepEffects } from './role.ts';
@@ -49,6 +51,21 @@ export function followerProgressOnInstallSnapshotResponse(
 ): boolean {
   // No snapshot is being sent, or the piece that the follower asks for is in flight.
   effects.took('follower', followerProgress.id, first.followerProgressOnInstallSnapshotResponse);
+  return false;
+}
+
+/**
+ * The heartbeat overtakes the entries or chunks in flight.
+ * @paper §5.6
+ */
+export function followerProgressOnExpressHeartbeatDue(
+  followerProgress: FollowerProgress,
+  event: ExpressHeartbeatDue,
+  effects: StepEffects,
+  server: DeepReadonly<ServerState>,
+): boolean {
+  effects.took('follower', followerProgress.id, first.followerProgressOnExpressHeartbeatDue);
+  sendExpressHeartbeat(followerProgress, event, effects, server);
   return false;
 }
 

@@ -95,7 +95,7 @@ export const probeBranches: readonly Omit<Branch, 'number'>[] = [
   {
     state: 'probe.late',
     on: 'AppendEntriesResponse',
-    guard: 'entriesWereAccepted && !responseShowsProgress',
+    guard: 'entriesWereAccepted && !responseShowsProgress && !responseIsExpress',
     target: 'probe.asking',
     reenter: false,
     actions: [],

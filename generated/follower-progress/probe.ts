@@ -9,6 +9,7 @@ import {
   entriesWereAccepted,
   recordMatch,
   rejectionIsFresh,
+  responseIsExpress,
   responseShowsProgress,
   stepBackToMatch,
 } from '../../spec/rules/progress/answers.ts';
@@ -177,7 +178,8 @@ export function probeLateOnAppendEntriesResponse(
 ): boolean {
   if (
     entriesWereAccepted(followerProgress, event, server) &&
-    !responseShowsProgress(followerProgress, event, server)
+    !responseShowsProgress(followerProgress, event, server) &&
+    !responseIsExpress(followerProgress, event)
   ) {
     effects.took('follower', followerProgress.id, first.probeLateOnAppendEntriesResponse);
     followerProgress.role = 'probe.asking';

@@ -4,13 +4,22 @@
 import type { DeepReadonly } from '../../spec/children.ts';
 import type { HeartbeatDue, LogCompacted } from '../../spec/followers.ts';
 import type { AppendEntriesResponse, InstallSnapshotResponse } from '../../spec/messages.ts';
-import { entriesWereAccepted, recordMatch, responseReachesLog } from '../../spec/rules/progress/answers.ts';
+import {
+  entriesWereAccepted,
+  recordMatch,
+  responseIsExpress,
+  responseReachesLog,
+} from '../../spec/rules/progress/answers.ts';
 import {
   earlierPieceIsRequested,
+  fillWindow,
+  forgetPiecesInFlight,
+  heartbeatFollowedPieces,
   moveToPiece,
   pieceIsRequested,
   recordInstalled,
-  sendPiece,
+  sendFirstPiece,
+  severalPiecesAreInFlight,
   snapshotIsInstalled,
 } from '../../spec/rules/progress/send-snapshot.ts';
 import { sendBareHeartbeat } from '../../spec/rules/progress/sending.ts';
@@ -58,15 +67,17 @@ export function snapshotOnInstallSnapshotResponse(
     effects.took('follower', followerProgress.id, first.snapshotOnInstallSnapshotResponse + 1);
     exitInsideSnapshot(followerProgress, effects, server);
     moveToPiece(followerProgress, event);
+    forgetPiecesInFlight(followerProgress);
     enterSnapshotPausedWaiting(followerProgress, effects, server);
     followerProgress.role = 'snapshot.paused.waiting';
     return false;
   }
-  // The follower asks for the next chunk. (Figure 13)
+  // The follower has stored more chunks, which frees room in the window. (Figure 13)
   if (pieceIsRequested(followerProgress, event, server)) {
     effects.took('follower', followerProgress.id, first.snapshotOnInstallSnapshotResponse + 2);
     exitInsideSnapshot(followerProgress, effects, server);
     moveToPiece(followerProgress, event);
+    fillWindow(followerProgress, event, effects, server);
     enterSnapshotTaking(followerProgress, effects, server);
     enterSnapshotTakingWaiting(followerProgress, effects, server);
     followerProgress.role = 'snapshot.taking.waiting';
@@ -153,7 +164,32 @@ export function snapshotTakingAfterSnapshotPatience(
 }
 
 /**
- * The chunk is lost or slow.
+ * The follower is alive, and the chunks may wait behind other data. The leader's patience begins anew, or a
+ * newer snapshot would waste them.
+ * @paper §7
+ */
+export function snapshotTakingOnAppendEntriesResponse(
+  followerProgress: FollowerProgress,
+  event: AppendEntriesResponse,
+  effects: StepEffects,
+  server: DeepReadonly<ServerState>,
+): boolean {
+  if (
+    responseIsExpress(followerProgress, event) &&
+    severalPiecesAreInFlight(followerProgress, event, server)
+  ) {
+    effects.took('follower', followerProgress.id, first.snapshotTakingOnAppendEntriesResponse);
+    exitInsideSnapshotTaking(followerProgress, effects, server);
+    exitSnapshotTaking(followerProgress, effects, server);
+    enterSnapshotTaking(followerProgress, effects, server);
+    followerProgress.role = 'snapshot.taking.late';
+    return false;
+  }
+  return snapshotOnAppendEntriesResponse(followerProgress, event, effects, server);
+}
+
+/**
+ * A chunk is lost or slow.
  * @paper Figure 13
  */
 export function snapshotTakingWaitingAfterProbeRetry(
@@ -168,7 +204,7 @@ export function snapshotTakingWaitingAfterProbeRetry(
 }
 
 /**
- * The follower responded to a heartbeat and still lacks the chunk, so the chunk was lost.
+ * The follower responded to a heartbeat and still lacks the chunks, so they were lost.
  * @paper Figure 13
  */
 export function snapshotTakingLateOnAppendEntriesResponse(
@@ -179,14 +215,16 @@ export function snapshotTakingLateOnAppendEntriesResponse(
 ): boolean {
   if (
     entriesWereAccepted(followerProgress, event, server) &&
-    !responseReachesLog(followerProgress, event, server)
+    !responseReachesLog(followerProgress, event, server) &&
+    heartbeatFollowedPieces(followerProgress, event)
   ) {
     effects.took('follower', followerProgress.id, first.snapshotTakingLateOnAppendEntriesResponse);
+    forgetPiecesInFlight(followerProgress);
     enterSnapshotTakingWaiting(followerProgress, effects, server);
     followerProgress.role = 'snapshot.taking.waiting';
     return false;
   }
-  return snapshotOnAppendEntriesResponse(followerProgress, event, effects, server);
+  return snapshotTakingOnAppendEntriesResponse(followerProgress, event, effects, server);
 }
 
 /**
@@ -216,10 +254,12 @@ export function snapshotPausedLateOnAppendEntriesResponse(
 ): boolean {
   if (
     entriesWereAccepted(followerProgress, event, server) &&
-    !responseReachesLog(followerProgress, event, server)
+    !responseReachesLog(followerProgress, event, server) &&
+    heartbeatFollowedPieces(followerProgress, event)
   ) {
     effects.took('follower', followerProgress.id, first.snapshotPausedLateOnAppendEntriesResponse);
-    sendPiece(followerProgress, event, effects, server);
+    forgetPiecesInFlight(followerProgress);
+    sendFirstPiece(followerProgress, event, effects, server);
     enterSnapshotPausedWaiting(followerProgress, effects, server);
     followerProgress.role = 'snapshot.paused.waiting';
     return false;

@@ -12,6 +12,7 @@ import type {
   FollowerTimeout,
   HeartbeatRequested,
   MachineLagChanged,
+  PeerGone,
   PeerUnreachable,
   ReconfigurationRequested,
   SnapshotFailed,
@@ -29,13 +30,18 @@ import {
   followerAfterElectionTimeout,
   followerHearingAfterMinimumElectionTimeout,
   followerHearingOnElectionRequested,
+  followerHearingOnPeerGone,
   followerOnElectionRequested,
 } from './follower.ts';
-import { leaderOnDiskFilled, leaderOnFollowerTimeout, leaderOnPeerUnreachable } from './leader.ts';
+import {
+  leaderOnDiskFilled,
+  leaderOnFollowerTimeout,
+  leaderOnPeerUnreachable,
+  leaderOnReconfigurationRequested,
+} from './leader.ts';
 import {
   leaderOnClientRead,
   leaderOnElectionRequested,
-  leaderOnReconfigurationRequested,
   leaderSupportedAfterMinimumElectionTimeout,
   leaderSupportedHeartbeatAfterHeartbeatInterval,
   leaderSupportedHeartbeatOnHeartbeatRequested,
@@ -62,6 +68,7 @@ import {
   serverOnFollowerTimeout,
   serverOnHeartbeatRequested,
   serverOnMachineLagChanged,
+  serverOnPeerGone,
   serverOnPeerUnreachable,
   serverOnReconfigurationRequested,
   serverOnSnapshotFailed,
@@ -281,6 +288,17 @@ export function dispatchPeerUnreachable(
       return false;
     default:
       return serverOnPeerUnreachable(server, event, effects);
+  }
+}
+
+export function dispatchPeerGone(server: Server, event: PeerGone, effects: ConnectedEffects): boolean {
+  switch (server.role) {
+    case 'follower.hearing':
+      return followerHearingOnPeerGone(server, event, effects);
+    case 'halted':
+      return false;
+    default:
+      return serverOnPeerGone(server, event, effects);
   }
 }
 

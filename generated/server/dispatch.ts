@@ -34,6 +34,7 @@ import {
   dispatchFollowerTimeout,
   dispatchHeartbeatRequested,
   dispatchMachineLagChanged,
+  dispatchPeerGone,
   dispatchPeerUnreachable,
   dispatchReconfigurationRequested,
   dispatchSnapshotFailed,
@@ -131,6 +132,8 @@ export function dispatch(server: Server, event: ServerEvent | Timeout, effects: 
       return dispatchHeartbeatRequested(server, event, effects);
     case 'PeerUnreachable':
       return dispatchPeerUnreachable(server, event, effects);
+    case 'PeerGone':
+      return dispatchPeerGone(server, event, effects);
     case 'FollowerTimeout':
       return dispatchFollowerTimeout(server, event, effects);
     case 'Timeout':

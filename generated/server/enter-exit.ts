@@ -159,8 +159,7 @@ export function exitInsideLeader(server: Server, effects: ConnectedEffects): voi
 }
 
 /**
- * A majority and the leader's disk responded within the last election timeout. The state is re-entered for
- * each new period.
+ * A majority responded within the last election timeout. The state is re-entered for each new period.
  * @thesis §6.2
  */
 export function enterLeaderSupported(server: Server, effects: ConnectedEffects): void {

@@ -10,7 +10,13 @@ import type {
   TransferRequested,
 } from '../../spec/events.ts';
 import { forgetLeader } from '../../spec/rules/append-entries.ts';
-import { ownDiskKeepsUp, quorumIsActive } from '../../spec/rules/check-quorum.ts';
+import {
+  fasterServerIsReady,
+  ownDiskLags,
+  quorumIsActive,
+  yieldToFasterServer,
+} from '../../spec/rules/check-quorum.ts';
+import { announceCommit, onlyCommitIsAwaited } from '../../spec/rules/express.ts';
 import { renewLease } from '../../spec/rules/leadership.ts';
 import { revokeLease } from '../../spec/rules/leases.ts';
 import {
@@ -25,26 +31,18 @@ import {
   transferTargetIsBehind,
 } from '../../spec/rules/readiness.ts';
 import { acceptRead } from '../../spec/rules/reads.ts';
+import { changeIsUnderWay } from '../../spec/rules/reconfiguration.ts';
 import {
-  beginChange,
-  changeIsPossible,
-  changeIsUnderWay,
-  ownTermIsCommitted,
-  promotedLearnersAreCaughtUp,
-  refuseEarlyChange,
-  refuseImpossibleChange,
-  refuseLaggingLearner,
-  refuseSecondChange,
-} from '../../spec/rules/reconfiguration.ts';
-import { replicateChange } from '../../spec/rules/replication.ts';
-import {
+  askTargetAgain,
   beginTransfer,
+  extendTransfer,
   giveUpTransfer,
   refuseTarget,
   refuseWhileTransferring,
   sendTimeoutNow,
   targetHasWholeLog,
   targetIsEligible,
+  targetIsVoting,
   transferIsUnderWay,
 } from '../../spec/rules/transfer.ts';
 import {
@@ -61,43 +59,6 @@ import {
 import { leaderAlways } from './leader.ts';
 import * as first from './numbers.ts';
 import type { ConnectedEffects, Server, Settling } from './role.ts';
-
-/** @paper §5.3 */
-export function leaderOnReconfigurationRequested(
-  server: Server,
-  event: ReconfigurationRequested,
-  effects: ConnectedEffects,
-): boolean {
-  // An earlier change of members is not finished. (§6)
-  if (changeIsUnderWay(server)) {
-    effects.took(first.leaderOnReconfigurationRequested);
-    refuseSecondChange(server, event, effects);
-    return false;
-  }
-  // The leader has not committed an entry of its own term yet. (thesis §4.1)
-  if (!ownTermIsCommitted(server)) {
-    effects.took(first.leaderOnReconfigurationRequested + 1);
-    refuseEarlyChange(server, event, effects);
-    return false;
-  }
-  // The members do not allow the change. (§6)
-  if (!changeIsPossible(server, event)) {
-    effects.took(first.leaderOnReconfigurationRequested + 2);
-    refuseImpossibleChange(server, event, effects);
-    return false;
-  }
-  // The learner must catch up before it is promoted. (thesis §4.2.1)
-  if (!promotedLearnersAreCaughtUp(server, event)) {
-    effects.took(first.leaderOnReconfigurationRequested + 3);
-    refuseLaggingLearner(server, event, effects);
-    return false;
-  }
-  // The new configuration takes effect as soon as it is in the log. (§6)
-  effects.took(first.leaderOnReconfigurationRequested + 4);
-  beginChange(server, event, effects);
-  replicateChange(server, event, effects);
-  return false;
-}
 
 /**
  * The read waits until a majority confirms that this server still leads.
@@ -125,9 +86,9 @@ export function leaderSupportedAfterMinimumElectionTimeout(
   server: Server,
   effects: ConnectedEffects,
 ): boolean {
-  // A majority or the leader's own disk has not responded for an election timeout. Another server may be
-  // able to lead. (thesis §6.2)
-  if (!(quorumIsActive(server) && ownDiskKeepsUp(server))) {
+  // A majority has not responded for an election timeout. Another server may be able to lead. (thesis
+  // §6.2)
+  if (!quorumIsActive(server)) {
     effects.took(first.leaderSupportedAfterMinimumElectionTimeout);
     exitInsideLeaderSupported(server, effects);
     exitLeaderSupported(server, effects);
@@ -135,6 +96,28 @@ export function leaderSupportedAfterMinimumElectionTimeout(
     forgetLeader(server);
     server.role = 'follower.silent';
     enterFollower(server, effects);
+    return false;
+  }
+  // The target's disk is slow, so it gets another period. (thesis §3.10)
+  if (targetIsVoting(server)) {
+    effects.took(first.leaderSupportedAfterMinimumElectionTimeout + 1);
+    exitInsideLeaderSupported(server, effects);
+    exitLeaderSupported(server, effects);
+    extendTransfer(server);
+    server.role = 'leader.supported.transferring.heartbeat';
+    enterLeaderSupported(server, effects);
+    enterLeaderSupportedTransferringHeartbeat(server, effects);
+    return false;
+  }
+  // Another voter holds entries long before the leader's own disk does. (thesis §3.10)
+  if (ownDiskLags(server) && fasterServerIsReady(server)) {
+    effects.took(first.leaderSupportedAfterMinimumElectionTimeout + 2);
+    exitInsideLeaderSupported(server, effects);
+    exitLeaderSupported(server, effects);
+    yieldToFasterServer(server, undefined, effects);
+    server.role = 'leader.supported.transferring.heartbeat';
+    enterLeaderSupported(server, effects);
+    enterLeaderSupportedTransferringHeartbeat(server, effects);
     return false;
   }
   // A server of higher priority is ready to lead. It has an election timeout to take over. (thesis
@@ -145,7 +128,7 @@ export function leaderSupportedAfterMinimumElectionTimeout(
     !changeIsUnderWay(server) &&
     preferredServerIsReady(server)
   ) {
-    effects.took(first.leaderSupportedAfterMinimumElectionTimeout + 1);
+    effects.took(first.leaderSupportedAfterMinimumElectionTimeout + 3);
     exitInsideLeaderSupported(server, effects);
     exitLeaderSupported(server, effects);
     startPreferredTransfer(server);
@@ -155,7 +138,7 @@ export function leaderSupportedAfterMinimumElectionTimeout(
     return false;
   }
   // The next period begins. A transfer that took an election timeout is given up. (thesis §3.10, §6.2)
-  effects.took(first.leaderSupportedAfterMinimumElectionTimeout + 2);
+  effects.took(first.leaderSupportedAfterMinimumElectionTimeout + 4);
   exitInsideLeaderSupported(server, effects);
   exitLeaderSupported(server, effects);
   giveUpTransfer(server, undefined, effects);
@@ -209,17 +192,21 @@ export function leaderSupportedHeartbeatAfterHeartbeatInterval(
   return false;
 }
 
-/**
- * Other servers wait to learn what is committed, or this server needs its lease, or an operator requested a
- * heartbeat.
- * @paper §5.3 @thesis §6.4.1
- */
+/** @paper §5.2 */
 export function leaderSupportedHeartbeatOnHeartbeatRequested(
   server: Server,
   event: HeartbeatRequested,
   effects: ConnectedEffects,
 ): boolean {
-  effects.took(first.leaderSupportedHeartbeatOnHeartbeatRequested);
+  // The express heartbeats keep their own pace. (§5.3)
+  if (onlyCommitIsAwaited(server, event)) {
+    effects.took(first.leaderSupportedHeartbeatOnHeartbeatRequested);
+    announceCommit(server, event, effects);
+    return false;
+  }
+  // Other servers wait to learn what is committed, or this server needs its lease, or an operator
+  // requested a heartbeat. (§5.3, thesis §6.4.1)
+  effects.took(first.leaderSupportedHeartbeatOnHeartbeatRequested + 1);
   exitLeaderSupportedHeartbeat(server, effects);
   renewLease(server, event);
   enterLeaderSupportedHeartbeat(server, effects);
@@ -299,6 +286,7 @@ export function leaderSupportedTransferringHeartbeatAfterHeartbeatInterval(
 ): boolean {
   effects.took(first.leaderSupportedTransferringHeartbeatAfterHeartbeatInterval);
   exitLeaderSupportedTransferringHeartbeat(server, effects);
+  askTargetAgain(server);
   enterLeaderSupportedTransferringHeartbeat(server, effects);
   return false;
 }
@@ -316,6 +304,7 @@ export function leaderSupportedTransferringHeartbeatOnHeartbeatRequested(
   effects.took(first.leaderSupportedTransferringHeartbeatOnHeartbeatRequested);
   exitLeaderSupportedTransferringHeartbeat(server, effects);
   renewLease(server, event);
+  askTargetAgain(server);
   enterLeaderSupportedTransferringHeartbeat(server, effects);
   return false;
 }

@@ -473,6 +473,17 @@ export const serverBranches: readonly Omit<Branch, 'number'>[] = [
   },
   {
     state: '',
+    on: 'PeerGone',
+    guard: null,
+    target: null,
+    reenter: false,
+    actions: [],
+    looksAgain: false,
+    why: 'The server does not follow this peer, or may have promised it a lease.',
+    citation: '',
+  },
+  {
+    state: '',
     on: 'FollowerTimeout',
     guard: null,
     target: null,

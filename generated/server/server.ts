@@ -12,6 +12,7 @@ import type {
   FollowerTimeout,
   HeartbeatRequested,
   MachineLagChanged,
+  PeerGone,
   PeerUnreachable,
   ReconfigurationRequested,
   SnapshotFailed,
@@ -494,6 +495,13 @@ export function serverOnPeerUnreachable(
 ): boolean {
   // Only a leader has followers to reach.
   effects.took(first.serverOnPeerUnreachable);
+  return false;
+}
+
+/** @paper Figure 2 */
+export function serverOnPeerGone(_server: Server, _event: PeerGone, effects: ConnectedEffects): boolean {
+  // The server does not follow this peer, or may have promised it a lease.
+  effects.took(first.serverOnPeerGone);
   return false;
 }
 

@@ -80,6 +80,9 @@ export class HostTransport {
         if (!reachable) this.calls.onLost(peer);
         for (const group of [...this.#groups.values()]) group.events?.onReachable(peer, reachable);
       },
+      onGone: (peer) => {
+        for (const group of [...this.#groups.values()]) group.events?.onGone?.(peer);
+      },
     });
   }
 
@@ -206,6 +209,10 @@ class GroupTransport implements Transport {
 
   constructor(options: GroupTransportOptions) {
     this.#options = options;
+  }
+
+  get hasExpressConnection(): boolean | undefined {
+    return this.#options.link.hasExpressConnection;
   }
 
   async start(events: TransportEvents): Promise<void> {

@@ -7,7 +7,10 @@ import type { InstallSnapshotRequest } from '../../generated/vocabulary.ts';
 import type { Clock } from '../raft/clock/clock.ts';
 
 const MAX_CONCURRENT_SNAPSHOTS = 2;
-/** A group loses its slot if its snapshot stalls for this long, for example on the receiver's full disk. */
+/**
+ * The groups lose their slots if all their snapshots stall for this long, for example on the receiver's full
+ * disk. While one makes progress, the other may only be waiting behind its chunks.
+ */
 const STALL_TIMEOUT_MS = 1000;
 
 interface Slot {
@@ -30,8 +33,8 @@ export class SnapshotThrottle {
     const nowMs = this.#clock.nowMs();
     const own = this.#slots.get(group);
     const hasProgressed = own === undefined || offset > own.offset;
-    for (const [other, { sentMs }] of this.#slots)
-      if (nowMs - sentMs > STALL_TIMEOUT_MS && !(other === group && hasProgressed)) this.#slots.delete(other);
+    const areStalled = [...this.#slots.values()].every(({ sentMs }) => nowMs - sentMs > STALL_TIMEOUT_MS);
+    if (areStalled && !(own !== undefined && hasProgressed)) this.#slots.clear();
     // A group whose slot has just expired is refused once, so that others can take the slot.
     if (own === undefined ? this.#slots.size >= MAX_CONCURRENT_SNAPSHOTS : !this.#slots.has(group))
       return false;

@@ -37,7 +37,7 @@ const batchRanges: TypesOf<BatchLimits> = {
   maxBatchBytes: counted(0, MAX_BATCH_BYTES),
   maxBatchEntries: counted(1, MAX_BATCH_ENTRIES),
 };
-const flowRanges: TypesOf<FlowLimits> = {
+const flowRanges: TypesOf<Omit<FlowLimits, 'hasExpressConnection'>> = {
   // A chart may take at most 1000 transitions per event, and filling the in-flight window takes one
   // transition per message.
   maxInFlightMessages: counted(1, 512),

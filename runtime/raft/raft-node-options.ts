@@ -117,7 +117,7 @@ export interface RaftNodeOptions {
   /** Default: 256 KiB and 4096 entries in one message. */
   readonly batchLimits?: Partial<BatchLimits>;
   /** Default: 256 messages and 8 MiB in flight to each follower, and 64 MiB uncommitted. */
-  readonly flowLimits?: Partial<FlowLimits>;
+  readonly flowLimits?: Partial<Omit<FlowLimits, 'hasExpressConnection'>>;
   /**
    * When to take a snapshot and compact the log, if `stateMachine` supports snapshots. Unless `maxEntries` or
    * `maxBytes` is set, a snapshot is also taken when the log would be slow to replay.
@@ -182,8 +182,8 @@ export const defaultTimers: TimerLengths = {
   heartbeatIntervalMs: 50,
 };
 const defaultBatchLimits: BatchLimits = {
-  // At 1 MB/s, a batch takes well under an election timeout to send. A larger one would delay heartbeats for
-  // too long.
+  // At 1 MB/s, a batch takes well under an election timeout to send. Without an express connection, a larger
+  // one would delay heartbeats for too long.
   maxBatchBytes: MEBIBYTE / 4,
   maxBatchEntries: 4096,
 };
@@ -218,7 +218,10 @@ export function checkedOptions(options: RaftNodeOptions) {
     stateMachine: options.stateMachine as ExtendedMachine,
     timers,
     batchLimits: withDefaults(defaultBatchLimits, options.batchLimits),
-    flowLimits: withDefaults(defaultFlowLimits, options.flowLimits),
+    flowLimits: {
+      ...withDefaults(defaultFlowLimits, options.flowLimits),
+      hasExpressConnection: options.transport?.hasExpressConnection === true,
+    },
     compactionLimits: compactionLimitsOf(options),
     limitsReplay: limitsReplay(options),
     priorities: preferredServers(options.priorities ?? {}),

@@ -1,6 +1,7 @@
 /**
- * A server that responds to a leader promises to elect no other one for the minimum election timeout. Every
- * election needs a server of the quorum that has promised, unless the leader itself has sent TimeoutNow.
+ * A server that responds to a leader promises to elect no other one for the minimum election timeout, unless
+ * the request says that the leader wants no lease. Every election needs a server of the quorum that has
+ * promised, unless the leader itself has sent TimeoutNow.
  */
 
 import { type ClusterView, isLeader, type PreviousView, type ServerView, termIn } from '../cluster-view.ts';

@@ -164,8 +164,8 @@ describe('over gRPC', () => {
     ],
     ['etcdserver: too many requests', 2, new QueueFullError('…')],
     [
-      'raftchart: the request took effect, but its response is too large to forward; ' +
-        'do not retry it: read the keys, or send such requests to the leader',
+      'raftchart: the request was executed, but its response is too large to forward; ' +
+        'read the keys to see what it has changed, or send such requests to the leader',
       8,
       new AnswerTooLargeError('…'),
     ],

@@ -1,4 +1,6 @@
-/** A follower's queries to the leader, on real sockets. No timeout passes unless a test advances the clock. */
+/**
+ * A follower's queries to the leader, on real sockets. No timeout passes unless a test advances the clock.
+ */
 
 import { EventEmitter, once } from 'node:events';
 import type { Socket } from 'node:net';

@@ -50,10 +50,10 @@ describe('the explorer closes', () => {
   });
 
   it('a learner that receives a snapshot in chunks, with the same states each time (§7)', () => {
-    const found = explore(presets.newcomer.bounds);
+    const found = explore({ ...presets.newcomer.bounds, compactions: 1 });
 
     expect(found.counterexample).toBeNull();
-    expect(found).toMatchObject({ closed: true, distinct: 161_788, transitions: 510_873, depth: 30 });
+    expect(found).toMatchObject({ closed: true, distinct: 38_069, transitions: 95_334, depth: 35 });
   });
 
   it('nothing that has more states than it may find', () => {

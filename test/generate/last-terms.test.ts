@@ -32,8 +32,8 @@ const messages: readonly ServerMessage[] = [
   preVoteResponse({ voteGranted: false }),
   preVoteResponse({ voteGranted: true }),
   requestVoteResponse({ voteGranted: false }),
-  appendEntries({}),
-  accepted({ session: 1 }),
+  appendEntries({ leaseWish: 'no', isExpress: false, pieceNumber: 0 }),
+  accepted({ session: 1, isExpress: false, pieceNumber: 0 }),
 ];
 
 describe.each(messages)('$type', (message) => {

@@ -22,8 +22,11 @@ it('lets two groups at a time send snapshots, until they finish or stall', () =>
   nowMs = 900;
   expect([3, 1].map((group) => throttle.tryAcquire(group, nextPiece))).toEqual([true, false]);
   nowMs = 1100;
+  // The chunks of group 2 may be waiting behind those of group 3.
+  expect([1, 2, 3].map((group) => throttle.tryAcquire(group, piece))).toEqual([false, true, true]);
+  nowMs = 2000;
 
-  expect([1, 2, 3].map((group) => throttle.tryAcquire(group, piece))).toEqual([true, false, true]);
+  expect([2, 1].map((group) => throttle.tryAcquire(group, piece))).toEqual([false, true]);
 });
 
 it('gives the slot of a group to another one if its receiver cannot store the snapshot', () => {

@@ -14,7 +14,7 @@ const recorded = Object.fromEntries(
     tracesOf((playground) => {
       for (const command of ['cluster n1 n2 n3', 'elect n1', 'settle']) playground.perform(command);
       playground.advance(5_000);
-      playground.perform('crash n1');
+      for (const command of ['crash n1', 'elect n3']) playground.perform(command);
       playground.advance(10_000);
     }),
   ).map(([server, lines]) => [server, `${lines.join('\n')}\n`]),
@@ -95,7 +95,7 @@ describe('merged trace files', () => {
     const heard = history.contactsOf('n2')[0] ?? -1;
     expect([first, second]).toMatchObject([
       { leader: 'n1', term: 1, since: heard },
-      { leader: 'n3', term: 3, until: null },
+      { leader: 'n3', term: 2, until: null },
     ]);
     expect(more).toEqual([]);
     expect(first?.until).toBeLessThan(second?.since ?? 0);

@@ -159,7 +159,9 @@ describe('the outline of the roles', () => {
   });
 
   test('follows an edited specification', () => {
-    const edited = branches.filter(({ state, target }) => state !== 'follower' || target !== 'preCandidate');
+    const edited = branches.filter(
+      ({ state, target }) => !state.startsWith('follower') || target !== 'preCandidate',
+    );
 
     const { edges } = roleOutline(edited);
 

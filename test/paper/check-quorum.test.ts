@@ -3,7 +3,6 @@ import { quorumIsActive } from '../../spec/rules/check-quorum.ts';
 import {
   accepted,
   appendEntries,
-  entriesSaved,
   preVoteResponse,
   proposal,
   reconfiguration,
@@ -99,42 +98,6 @@ test('heartbeats do not extend the time in which a majority must answer (thesis 
   leading.timeout('heartbeatInterval');
 
   expect(leading.last.started).toEqual(['heartbeatInterval']);
-});
-
-test('a leader whose disk has stalled for an election timeout steps down (thesis §10.2.1)', () => {
-  const leading = settledLeader();
-  leading.step(proposal(1, 1));
-  leading.step(accepted({ from: 'n2', term: 2 })).step(accepted({ from: 'n3', term: 2 }));
-  leading.timeout('minimumElectionTimeout');
-  leading.step(accepted({ from: 'n2', term: 2 })).step(accepted({ from: 'n3', term: 2 }));
-
-  leading.timeout('minimumElectionTimeout');
-
-  expect(leading.server.role).toBe('follower.silent');
-});
-
-test('a leader whose disk is an election timeout behind keeps leadership (thesis §10.2.1)', () => {
-  const leading = settledLeader();
-  leading.step(proposal(1, 1));
-  leading.step(accepted({ from: 'n2', term: 2 })).step(accepted({ from: 'n3', term: 2 }));
-  leading.timeout('minimumElectionTimeout').saved().step(proposal(2, 1));
-  leading.step(accepted({ from: 'n2', term: 2 })).step(accepted({ from: 'n3', term: 2 }));
-
-  leading.timeout('minimumElectionTimeout');
-
-  expect(leading.server.role).toBe(role);
-});
-
-test('a leader whose disk is slow but not stalled keeps leadership (thesis §10.2.1)', () => {
-  const leading = settledLeader().step(proposal(1, 1, 2, 3));
-  leading.step(accepted({ from: 'n2', term: 2 })).step(accepted({ from: 'n3', term: 2 }));
-  leading.timeout('minimumElectionTimeout');
-  leading.step(accepted({ from: 'n2', term: 2 })).step(accepted({ from: 'n3', term: 2 }));
-
-  leading.step(entriesSaved({ index: 2, term: 2, currentTerm: 2 }));
-  leading.timeout('minimumElectionTimeout');
-
-  expect(leading.server).toMatchObject({ role, durableIndex: 2 });
 });
 
 test('a leader that steps down without a majority answers its proposals as unknown (§8)', () => {

@@ -180,7 +180,7 @@ describe('in a joint configuration', () => {
 
   test('check quorum and reads need a majority of both configurations (§6, thesis §6.2, §6.4)', () => {
     const server = leading();
-    for (const from of ['n2', 'n3', 'n4', 'n5']) server.step(accepted({ from, term: 2, matchIndex: 3 }));
+    for (const from of ['n2', 'n3', 'n4', 'n5']) server.step(accepted({ from, term: 2, matchIndex: 2 }));
     server.timeout('minimumElectionTimeout').step({ type: 'ClientRead', token: 5, count: 1 });
 
     server.step(accepted({ from: 'n4', term: 2, matchIndex: 3, readRound: 1 }));

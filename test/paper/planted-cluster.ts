@@ -199,6 +199,8 @@ function plantFollowers(state: ServerState, { match = {}, next = {}, confirmed =
       session: 1,
       snapshotIndex: 0 as LogIndex,
       snapshotOffset: 0,
+      nextOffset: 0,
+      pieceNumber: 1,
       catchUpTargetIndex: 0 as LogIndex,
       isCaughtUp: false,
       readiness: 'ready',

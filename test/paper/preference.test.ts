@@ -23,8 +23,9 @@ function leading(given: object = {}): ServerUnderTest {
 
 /** The followers have the leader's whole log. */
 function recentlyActive(server: ServerUnderTest, ...names: readonly string[]): ServerUnderTest {
-  const { currentTerm: term, log } = server.server;
-  for (const from of names) server.step(accepted({ from, term, matchIndex: log.length }));
+  if (server.server.transfer !== null) server.timeout('heartbeatInterval');
+  const { currentTerm: term, log, readRound } = server.server;
+  for (const from of names) server.step(accepted({ from, term, matchIndex: log.length, readRound }));
   return server;
 }
 

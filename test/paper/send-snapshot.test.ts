@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import type { AppendEntriesRequest } from '../../spec/messages.ts';
 import type { NodeId } from '../../spec/vocabulary.ts';
 import { accepted, proposal, rejected, snapshotMark } from './events.ts';
-import { leader } from './server-fixture.ts';
+import { leader, type ServerUnderTest } from './server-fixture.ts';
 import { asks, hears, installed, mark, pieces, role, sending } from './snapshot-sender.ts';
 
 describe('a leader without the entries that a follower needs', () => {
@@ -154,5 +155,66 @@ describe('a follower that has installed the snapshot', () => {
 
     expect(leading.progress('n3')?.matchIndex).toBe(0);
     expect(leading.last.orders).toEqual([]);
+  });
+});
+
+describe('the window of a snapshot (thesis §10.2.1)', () => {
+  const large = (given = {}) => sending({ snapshot: snapshotMark(3, 1, 200), ...given });
+  const offsets = (leading: ServerUnderTest) => pieces(leading).map(([offset]) => offset);
+  const stored = (offset: number) => asks(offset, { allowsWindow: true });
+  /** The response to a heartbeat that is sent now. */
+  const heartbeatOf = (leading: ServerUnderTest) => {
+    const [request] = leading.timeout('heartbeatInterval').last.to('n3') as AppendEntriesRequest[];
+    return { ...hears, pieceNumber: request?.pieceNumber ?? 0 };
+  };
+
+  test('starts with one piece, and grows by one with each response', () => {
+    const leading = large();
+    const first = offsets(leading);
+
+    const later = [10, 20, 30].map((offset) => offsets(leading.step(stored(offset))));
+
+    expect([first, ...later]).toEqual([[0], [10, 20], [30, 40], [50, 60]]);
+  });
+
+  test.each([{ maxInFlightMessages: 3 }, { maxInFlightBytes: 60 }])('ends at the limit %j', (limit) => {
+    const leading = large(limit);
+
+    expect(offsets(leading.step(stored(100)))).toEqual([100, 110, 120]);
+    expect(offsets(leading.step(stored(110)))).toEqual([130]);
+  });
+
+  test('holds one piece for a follower that does not allow more', () => {
+    expect(offsets(large().step(asks(100)))).toEqual([100]);
+  });
+
+  test.each(['probeRetry', 'snapshotPatience'] as const)(
+    'is lost only if the follower responds to a later heartbeat, after %s',
+    (timer) => {
+      const leading = large();
+      const earlier = heartbeatOf(leading);
+      const later = heartbeatOf(leading.step(stored(10)));
+      leading.followerTimeout('n3', timer).followerTimeout('n3', 'probeRetry');
+
+      expect(offsets(leading.step(earlier))).toEqual([]);
+      expect(offsets(leading.step(later))).toEqual([10]);
+      expect(offsets(leading.step(stored(20)))).toEqual([20, 30, 40]);
+    },
+  );
+
+  test('keeps the leader from taking a newer snapshot for as long as the follower is heard', () => {
+    const leading = large().step(stored(10));
+
+    leading.step({ ...hears, isExpress: true });
+
+    expect(leading.last.started).toEqual(['snapshotPatience/n3']);
+  });
+
+  test('starts again with one piece if the follower has lost the others', () => {
+    const leading = large().step(stored(100)).step(stored(0)).step(stored(0));
+
+    leading.followerTimeout('n3', 'probeRetry').step(hears);
+
+    expect(offsets(leading)).toEqual([0]);
   });
 });

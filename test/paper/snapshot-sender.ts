@@ -3,21 +3,21 @@
 import type { InstallSnapshotRequest } from '../../spec/messages.ts';
 import type { NodeId } from '../../spec/vocabulary.ts';
 import { accepted, rejected, snapshotAnswer, snapshotMark } from './events.ts';
-import { leader, type ServerUnderTest } from './server-fixture.ts';
+import { type Given, leader, type ServerUnderTest } from './server-fixture.ts';
 
 /** Covers index 3, and has 25 bytes: pieces of 10, 10 and 5. */
 export const mark = snapshotMark(3, 1);
 
 /** A leader of term 2 whose log begins after index 3. Its noop has index 4 and is committed. */
-export function compacted(): ServerUnderTest {
-  return leader({ term: 2, snapshot: mark })
+export function compacted(given: Given = {}): ServerUnderTest {
+  return leader({ term: 2, snapshot: mark, ...given })
     .saved()
     .step(accepted({ term: 2, matchIndex: 4 }));
 }
 
 /** n3 has no entries, and receives the snapshot. */
-export function sending(): ServerUnderTest {
-  const leading = compacted();
+export function sending(given: Given = {}): ServerUnderTest {
+  const leading = compacted(given);
   return leading.step(rejected({ from: 'n3', term: 2, prevLogIndex: 3, conflictIndex: 1 }));
 }
 

@@ -153,11 +153,27 @@ test('the response to a query at a follower may be larger than a message (thesis
   expect(answer?.length).toBe('all: '.length + 3 * part.length + 2);
 });
 
+test('the answer to a forwarded command may be larger than any request', async () => {
+  const stateMachine: StateMachine = {
+    apply: () => new Uint8Array(11 * mebibyte),
+    query: () => new Uint8Array(0),
+  };
+  cluster = await electedCluster(3, { stateMachine });
+
+  const length = cluster
+    .node('n2')
+    .propose(bytesOf('a'))
+    .then((answer) => answer.length);
+  await cluster.settle();
+
+  expect(await length).toBe(11 * mebibyte);
+});
+
 test('a command whose answer is larger than a message is not refused: it took effect', async () => {
   let applied = 0;
   const apply = () => {
     applied += 1;
-    return new Uint8Array(8 * mebibyte + 1);
+    return new Uint8Array(64 * mebibyte + 1);
   };
   const stateMachine: StateMachine = { apply, query: () => new Uint8Array(0) };
   cluster = await electedCluster(3, { stateMachine });

@@ -56,6 +56,8 @@ export class NodeCluster {
   isLost: (packet: MemoryPacket) => boolean = () => false;
   /** The speed of each connection, which keeps the order of messages; null: unlimited. */
   bytesPerMs: number | null = null;
+  /** Added to the time of each message, if `bytesPerMs` is set. */
+  delayMs = 0;
   /** For the nodes that are started from now on. */
   environment: NodeEnvironment = {};
   readonly nodes = new Map<string, RaftNode>();
@@ -95,7 +97,7 @@ export class NodeCluster {
     const now = this.clock.nowMs();
     const arrivesMs = Math.max(now, this.#busyUntilMs.get(line) ?? 0) + bytes.byteLength / bytesPerMs;
     this.#busyUntilMs.set(line, arrivesMs);
-    this.clock.startTimer(Math.ceil(arrivesMs - now), deliver);
+    this.clock.startTimer(Math.ceil(arrivesMs - now) + this.delayMs, deliver);
   }
 
   async start(): Promise<void> {

@@ -58,17 +58,21 @@ it('commits a proposal whose write ends after several election timeouts (thesis 
   expect([cluster.node('n1').currentTerm, runs.length]).toEqual([term, 1]);
 });
 
-it('gives up leadership when its disk has stalled for longer, until the disk continues (thesis §10.2.1)', async () => {
+it('keeps leadership and its job however long its disk stalls, because no other server could do better', async () => {
   const runs = await begin(['n1']);
 
   const proposal = cluster.node('n1').propose(bytesOf('unknown'));
   const outcome = proposal.catch((error: { readonly outcome: string }) => error.outcome);
-  await cluster.pass(12 * ELECTION_TIMEOUT_MS);
+  await cluster.pass(60_000);
   const { leaderId } = cluster.node('n1').status();
-  const aborted = runs[0]?.signal.aborted;
   await cluster.passWithDisk(3 * ELECTION_TIMEOUT_MS);
 
-  expect([await outcome, leaderId, aborted, runs.length]).toEqual(['unknown', null, true, 2]);
+  expect([await outcome, leaderId, runs[0]?.signal.aborted, runs.length]).toEqual([
+    'unknown',
+    'n1',
+    false,
+    1,
+  ]);
 });
 
 it('answers a proposal that was open while the process was blocked for longer than requests may take', async () => {

@@ -49,7 +49,7 @@ function paced(refuse: (message: PeerMessage) => void = () => undefined) {
 
 it('a slow follower gets its messages in order and in slices, and the others do not wait', () => {
   const { sends, sent, nextTurn, isIdle } = paced();
-  const late = [...[1, 2, 3, 4, 5, 6, 7].map(old), vote(n2, 8)];
+  const late = [...[1, 2, 3, 4, 5, 6, 7].map(old), appendEntries({})];
   const quick = vote(n3, 9);
 
   for (const message of late) sends.send(n2, message);
@@ -62,6 +62,15 @@ it('a slow follower gets its messages in order and in slices, and the others do 
   nextTurn();
   expect(sent.filter(([to]) => to === n2).map(([, message]) => message)).toEqual(late);
   expect(isIdle()).toBe(true);
+});
+
+it('an express message does not wait for old entries', () => {
+  const { sends, sent } = paced();
+  const heartbeat = appendEntries({ isExpress: true });
+
+  for (const message of [...[1, 2, 3, 4, 5].map(old), heartbeat]) sends.send(n2, message);
+
+  expect(sent.slice(3)).toEqual([[n2, heartbeat]]);
 });
 
 it('new entries are sent at once, however long it takes', () => {

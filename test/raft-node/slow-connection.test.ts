@@ -49,3 +49,18 @@ describe('over a slow connection', () => {
     expect(await caughtUpAfterMs()).toBeLessThan(2500);
   });
 });
+
+it('a job keeps its lease at a round trip of more than half of it (thesis §6.4.1)', async () => {
+  const distant = await electedCluster(3);
+  distant.bytesPerMs = 1e6;
+  distant.delayMs = 110;
+  const signals: AbortSignal[] = [];
+
+  void distant.node('n1').whileLeading(({ signal }) => {
+    signals.push(signal);
+    return new Promise((resolve) => signal.addEventListener('abort', resolve));
+  });
+  await distant.pass(3000);
+
+  expect(signals.map(({ aborted }) => aborted)).toEqual([false]);
+});

@@ -54,8 +54,13 @@ it('a learner that a deposed leader has promoted can block elections until a vot
   const [n1, n2, n3, n4] = [0, 1, 2, 3] as const;
   const { settings } = drawRound(new SeededRandom(1));
   const members = { size: 4, voters: 3, firstVoter: n1, hasLearners: true, learnersBecomeVoters: false };
+  const flowLimits = { ...settings.limits.flowLimits, hasExpressConnection: false };
   const run = Run.start(
-    { ...settings, ...members, limits: { ...settings.limits, leaseLimits: null, priorities: [] } },
+    {
+      ...settings,
+      ...members,
+      limits: { ...settings.limits, flowLimits, leaseLimits: null, priorities: [] },
+    },
     { core: generatedCore, effects: new RunEffects() },
   );
   const exchange = (type: string, from: number, to: number) => {

@@ -163,7 +163,7 @@ class Server {
         return this.#toBoth((effects) => effects.send(peer, message({ type: 'RequestVoteResponse' })));
       case 'acknowledge':
         return this.#toBoth((one) =>
-          one.send(peer, message({ type: 'AppendEntriesResponse', matchIndex: index })),
+          one.send(peer, message({ type: 'AppendEntriesResponse', matchIndex: index, isExpress: back > 0 })),
         );
       case 'request':
         return this.#toBoth((effects) => effects.send(peer, message({ type: 'RequestVoteRequest' })));

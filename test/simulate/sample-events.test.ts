@@ -16,7 +16,7 @@ it.each(types)('%s has samples with each of its fields', (type) => {
   const events = sampleEvents(type, { state: follower(), servers });
 
   expect(events.length).toBeGreaterThan(0);
-  expect(events.length).toBeLessThan(150);
+  expect(events.length).toBeLessThan(200);
   for (const event of events) expect(event).toMatchObject({ type });
   for (const name of Object.keys(eventFields[type] ?? {}))
     expect(events.some((event) => name in event)).toBe(true);
@@ -72,7 +72,7 @@ it('new fields leave no log position out, and occur with each of their values at
     expect(new Set(there.map(({ isLast }) => isLast))).toEqual(new Set([true, false]));
     expect(new Set(there.map(({ hops }) => hops))).toEqual(new Set([0, 1, 2]));
   }
-  expect(samples.length).toBeLessThan(150);
+  expect(samples.length).toBeLessThan(200);
 });
 
 it('every two values of different lists occur together, though there are few combinations', () => {

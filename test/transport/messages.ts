@@ -20,7 +20,7 @@ export function append(from: NodeId, count: number, byteLength: number): AppendE
   const entries = Array.from({ length: count }, (_, place) => {
     return entry(place + 1, 1, new Uint8Array(byteLength).fill(place + 1));
   });
-  return appendEntries({ from, entries });
+  return appendEntries({ from, entries, leaseWish: 'unknown', isExpress: false, pieceNumber: 0 });
 }
 
 /** Records the events of a transport, and lets a test wait for them. */

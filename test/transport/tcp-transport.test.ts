@@ -4,10 +4,10 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { describe, expect, it } from 'vitest';
 import { ByteWriter } from '../../generated/messages/byte-writer.ts';
-import { createPeerCodec } from '../../generated/messages/peer-codec.ts';
 import { encodeReply } from '../../runtime/node/transport/handshake.ts';
+import { MessageCodecs } from '../../runtime/node/transport/message-codecs.ts';
 import { zlibChecksum } from '../../runtime/node/transport/zlib-checksum.ts';
-import { FrameBuilder, MessageEncoder } from '../../runtime/raft/transport/message-frame.ts';
+import { FrameBuilder } from '../../runtime/raft/transport/message-frame.ts';
 import { TransportFailedError } from '../../runtime/raft/transport/transport.ts';
 import type { PeerMessage } from '../../spec/messages.ts';
 import { append, Listener, n1, n2, n3, vote } from './messages.ts';
@@ -25,7 +25,7 @@ import {
 const welcome = encodeReply({ refusal: null, clusterId: 'test', from: n2 });
 
 function frameOf(...messages: readonly PeerMessage[]): Uint8Array {
-  const encoder = new MessageEncoder(createPeerCodec(zlibChecksum));
+  const encoder = new MessageCodecs(undefined).encoderFor(1);
   const frames = new FrameBuilder(new ByteWriter(), { encoder, checksum: zlibChecksum }, 1 << 26);
   for (const message of messages) frames.add(message);
   return frames.bytes().slice();

@@ -5,7 +5,7 @@ import type { Clock, RunningTimer } from '../../runtime/raft/clock/clock.ts';
 
 export class TestClock implements Clock {
   /** The timers that are running. */
-  readonly running = new Set<RunningTimer>();
+  readonly running = new Map<RunningTimer, { readonly delayMs: number; readonly fire: () => void }>();
 
   nowMs(): number {
     return systemClock.nowMs();
@@ -22,8 +22,17 @@ export class TestClock implements Clock {
         this.running.delete(timer);
       },
     };
-    this.running.add(timer);
+    this.running.set(timer, { delayMs, fire });
     return timer;
+  }
+
+  /** Fires the running timers that were started with at most this delay. */
+  expire(maxDelayMs: number): void {
+    for (const [timer, { delayMs, fire }] of [...this.running]) {
+      if (delayMs > maxDelayMs || !this.running.has(timer)) continue;
+      timer.cancel();
+      fire();
+    }
   }
 
   defer(task: () => void): void {

@@ -133,9 +133,9 @@ it.each([
     expected: 'follower.hearing, RequestVoteRequest, if termIsNewer && !mayDisruptLeader',
   },
   {
-    what: 'a guard inside not(and())',
+    what: 'a guard inside and()',
     change: ['rules/check-quorum.ts', 'durableIndex >= diskCheckIndex', 'durableIndex > diskCheckIndex'],
-    expected: expect.stringMatching(/^leader.*ownDiskKeepsUp/),
+    expected: expect.stringMatching(/^leader.*ownDiskLags/),
   },
   {
     what: 'a helper that two charts share',

@@ -118,8 +118,8 @@ export class Puts {
   }
 
   /**
-   * Sends small puts to the callers in rotation while `work` runs. The load is open-loop: a client that waited
-   * for a lost put would measure its own timeout.
+   * Sends small puts to the callers in rotation while `work` runs. The load is open-loop: a client that
+   * waited for a lost put would measure its own timeout.
    */
   async steadily(callers: readonly GrpcCaller[], intervalMs: number, work: () => Promise<number>) {
     const sent: Promise<number>[] = [];

@@ -1,8 +1,9 @@
 /** Runs the timers of the server's chart, and those of the leader's progress chart for each follower. */
 
 import { delays } from '../../../generated/delays.ts';
-import type { Timeout, TimerName } from '../../../generated/server/role.ts';
+import type { Server, Timeout, TimerName } from '../../../generated/server/role.ts';
 import {
+  electionStretch,
   type FollowerTimeout,
   type FollowerTimer,
   type NodeId,
@@ -25,6 +26,12 @@ export class ChartTimers {
   readonly #expire: (event: TimerEvent) => void;
   readonly #own: TimersOfChart<TimerName>;
   readonly #followers = new Map<NodeId, TimersOfChart<FollowerTimer>>();
+  /** The server whose elections may need longer timeouts; null until it has started. */
+  server: Server | null = null;
+  /** When the latest write of the term and the vote began and ended. The end is null while it lasts. */
+  #voteWrite: { readonly beganMs: number; endMs: number | null } = { beganMs: 0, endMs: 0 };
+  /** How long the latest vote of another server took to arrive, and the term after that election. */
+  #lateVote = { ms: 0, nextTerm: 0 };
 
   constructor(clock: Clock, random: Random, lengths: TimerLengths, expire: (event: TimerEvent) => void) {
     this.#clock = clock;
@@ -32,7 +39,20 @@ export class ChartTimers {
     this.#random = random;
     this.#expire = expire;
     this.#own = this.#timersOf(delays.server, (timer) => ({ type: 'Timeout', timer }));
-    this.#own.stretchOf = (timer) => timerStretch(timer, lengths, clock.recentDelayMs?.() ?? 0);
+    this.#own.stretchOf = (timer) => this.#stretchOf(timer);
+  }
+
+  noteVoteWrite(isDone: boolean): void {
+    if (isDone) this.#voteWrite.endMs = this.#clock.nowMs();
+    else this.#voteWrite = { beganMs: this.#clock.nowMs(), endMs: null };
+  }
+
+  /**
+   * Call this for each response to a request for votes. One that came too late shows how slow the voter is.
+   */
+  noteVoteResponse(term: number): void {
+    if (this.server?.leaderId === null && this.server.currentTerm === term)
+      this.#lateVote = { ms: this.#clock.nowMs() - this.#voteWrite.beganMs, nextTerm: term + 1 };
   }
 
   start(timer: TimerName): void;
@@ -59,6 +79,15 @@ export class ChartTimers {
 
   close(): void {
     for (const timers of [this.#own, ...this.#followers.values()]) timers.close();
+  }
+
+  #stretchOf(timer: TimerName): number {
+    const forDelay = timerStretch(timer, this.#lengths, this.#clock.recentDelayMs?.() ?? 0);
+    if (timer !== 'electionTimeout' || this.server === null) return forDelay;
+    const { beganMs, endMs } = this.#voteWrite;
+    const othersMs = this.#lateVote.nextTerm === this.server.currentTerm ? this.#lateVote.ms : 0;
+    const voteWriteMs = Math.max((endMs ?? this.#clock.nowMs()) - beganMs, othersMs);
+    return Math.max(forDelay, electionStretch(this.server, this.#lengths, voteWriteMs));
   }
 
   #of(follower: NodeId): TimersOfChart<FollowerTimer> {

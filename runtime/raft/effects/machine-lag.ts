@@ -35,6 +35,8 @@ export class MachineLag {
   observe(event: ServerEvent | Timeout): void {
     const { server, recovery, onEvent } = this.#dependencies;
     if (event.type === 'AppendEntriesRequest') this.#leaderCommit = event.leaderCommit;
+    // Without a leader there is nothing to fetch. A candidate that waited for it would give up its election.
+    if (server.leaderId === null) this.#leaderCommit = 0;
     // A replay that outlasts a slice counts at once. Otherwise the server would look fit to lead for the
     // first election timeout after each restart.
     const isReplaying = !recovery.isDone && server.lastApplied < server.applyingIndex;

@@ -1,6 +1,6 @@
 /**
- * Executes the effects of a step in order. `send` waits until all earlier writes are durable; `sendAhead` and
- * `sendPiece` do not.
+ * Executes the effects of a step in order. `send` waits for the earlier writes that the message claims;
+ * `sendAhead` and `sendPiece` do not.
  */
 
 import type { StepEffects } from '../../../generated/server/role.ts';
@@ -17,11 +17,12 @@ import type {
   SnapshotMetadata,
   Term,
 } from '../../../generated/vocabulary.ts';
-import type { DiskImage, Storage } from '../storage/storage.ts';
+import { awaitedIndex } from '../../../generated/vocabulary.ts';
+import type { DiskImage, SaveBatch, Storage } from '../storage/storage.ts';
 import { DiskFullError, ShortageError } from '../storage/storage-errors.ts';
 import type { Transport } from '../transport/transport.ts';
 import type { EntryApplier } from './entry-applier.ts';
-import { type HeldSend, hasWrites, type OrderedBatch, OrderedSaves } from './ordered-saves.ts';
+import { type HeldSend, hasWrites, isNeededFor, type OrderedBatch, OrderedSaves } from './ordered-saves.ts';
 import type { PacedSends } from './paced-sends.ts';
 import type { SnapshotCoordinator } from './snapshot-coordinator.ts';
 
@@ -37,6 +38,8 @@ export interface EffectHandlers {
   readonly cancelTimer: StepEffects['cancelTimer'];
   /** The message was sent without waiting for earlier writes. */
   onSentAhead(to: NodeId, message: ServerMessage): void;
+  /** A term and a vote are queued for the disk (false), or all that were queued are durable (true). */
+  onVoteWrite?(isDone: boolean): void;
   /** A write is durable; `saved` is the event for the core. */
   onSaved(saved: EntriesSaved): void;
   /** The disk has failed: no more messages may be sent. */
@@ -67,7 +70,8 @@ export class OrderedEffects implements StepEffects {
   readonly #applier: EntryApplier;
   /** Messages that wait for the write in progress. */
   #held: HeldSend[] = [];
-  #writing = false;
+  /** The write in progress. */
+  #writing: SaveBatch | null = null;
   #stopped = false;
   /** Whether the core has been notified that the disk is full. */
   #isFull = false;
@@ -87,6 +91,7 @@ export class OrderedEffects implements StepEffects {
 
   saveTermAndVote(currentTerm: Term, votedFor: NodeId | null): void {
     this.#saves.saveTermAndVote(currentTerm, votedFor);
+    this.#handlers.onVoteWrite?.(false);
   }
 
   saveEntries(entries: readonly LogEntry[]): void {
@@ -125,12 +130,13 @@ export class OrderedEffects implements StepEffects {
   }
 
   /**
-   * Holds the message until all earlier writes are durable. Otherwise a server could grant a vote or
+   * Holds the message until what it claims is durable. Otherwise a server could grant a vote or
    * acknowledge entries, crash, and forget them: it could vote twice in a term, or lose a committed entry.
    */
   send(to: NodeId, message: ServerMessage): void {
-    if (!this.#saves.isEmpty) this.#saves.hold(to, message);
-    else if (this.#writing) this.#held.push({ to, message });
+    const index = awaitedIndex(message);
+    if (this.#saves.areNeededFor(index)) this.#saves.hold(to, message);
+    else if (this.#writing && isNeededFor(this.#writing, index)) this.#held.push({ to, message });
     else this.#transport.send(to, message);
   }
 
@@ -190,7 +196,7 @@ export class OrderedEffects implements StepEffects {
   #beginWrite(ordered: OrderedBatch): void {
     const { saved } = ordered;
     this.#held = ordered.held.slice();
-    this.#writing = true;
+    this.#writing = ordered.batch;
     const written = this.#write(ordered);
     if (written === 'failed') return;
     if (written === undefined) return this.#endWrite(saved);
@@ -220,7 +226,7 @@ export class OrderedEffects implements StepEffects {
       return this.#handlers.retryLater(() => this.#repeatWrite(ordered));
     const needsRoom = ordered.batch.entries.length > 0 || ordered.batch.logStart?.keepsRest === false;
     if (this.#stopped || !needsRoom || !(cause instanceof DiskFullError)) return this.#fail(cause);
-    this.#writing = false;
+    this.#writing = null;
     this.#saves.putBack({ ...ordered, held: this.#held });
     this.#held = [];
     this.#isWaitingForSpace = true;
@@ -271,7 +277,8 @@ export class OrderedEffects implements StepEffects {
   }
 
   #endWrite(saved: EntriesSaved): void {
-    this.#writing = false;
+    if (this.#writing?.termAndVote && !this.#saves.areNeededFor(0)) this.#handlers.onVoteWrite?.(true);
+    this.#writing = null;
     const released = this.#held;
     this.#held = [];
     this.#release(released);

@@ -36,6 +36,12 @@ interface Draft {
 export const hasWrites = ({ termAndVote, logStart, entries }: SaveBatch): boolean =>
   termAndVote !== null || logStart !== null || entries.length > 0;
 
+/** True if a message that claims the log up to `index` must wait for this write. */
+export function isNeededFor({ termAndVote, logStart, entries }: SaveBatch, index: number): boolean {
+  if (termAndVote !== null || (logStart?.keepsRest === false && index > 0)) return true;
+  return entries.some((request) => (request[0] as LogEntry).index <= index);
+}
+
 const emptyDraft = (): Draft => ({ termAndVote: null, logStart: null, entries: [], held: [] });
 
 export class OrderedSaves {
@@ -88,6 +94,11 @@ export class OrderedSaves {
   hold(to: NodeId, message: ServerMessage): void {
     const last = hasWrites(this.#draft) ? this.#draft : (this.#sealed.at(-1) ?? this.#draft);
     last.held.push({ to, message });
+  }
+
+  /** True if a message that claims the log up to `index` must wait for one of the queued writes. */
+  areNeededFor(index: number): boolean {
+    return isNeededFor(this.#draft, index) || this.#sealed.some(({ batch }) => isNeededFor(batch, index));
   }
 
   /** Returns the oldest batch; at least one must be pending. */

@@ -3,7 +3,7 @@
  * slices, so that the reads do not block the event loop.
  */
 
-import { LogRecord, type NodeId, type PeerMessage } from '../../../generated/vocabulary.ts';
+import { LogRecord, type NodeId, type PeerMessage, travelsExpress } from '../../../generated/vocabulary.ts';
 import type { Clock } from '../clock/clock.ts';
 import { ShortageError } from '../storage/storage-errors.ts';
 import type { Transport } from '../transport/transport.ts';
@@ -19,7 +19,7 @@ export interface PacedSendsDependencies {
 export class PacedSends implements Pick<Transport, 'send' | 'flush'> {
   readonly #dependencies: PacedSendsDependencies;
   readonly #budget: TurnBudget;
-  /** A queue per peer. Once one message is queued, later ones queue behind it to preserve the order. */
+  /** A queue per peer. Once one message is queued, later ones queue behind it, except express ones. */
   readonly #waiting = new Map<NodeId, PeerMessage[]>();
 
   constructor(dependencies: PacedSendsDependencies) {
@@ -29,7 +29,7 @@ export class PacedSends implements Pick<Transport, 'send' | 'flush'> {
 
   send(to: NodeId, message: PeerMessage): void {
     const waiting = this.#waiting.get(to);
-    if (waiting !== undefined) waiting.push(message);
+    if (waiting !== undefined && !travelsExpress(message)) waiting.push(message);
     else if (!needsDisk(message) || !this.#budget.isSpent()) this.#sendNow(to, message);
     else {
       if (this.#waiting.size === 0) this.#schedule();

@@ -321,8 +321,11 @@ interface LeaderLeaseDependencies {
 /** Renews the leader lease while jobs need it, and computes when it expires. */
 class LeaderLease {
   readonly #dependencies: LeaderLeaseDependencies;
-  /** The oldest heartbeat round that a majority has not acknowledged, or null. */
-  #pending: LeaseRound | null = null;
+  /**
+   * The heartbeat rounds that a majority has not acknowledged, oldest first. If only one counted at a time,
+   * the lease would have to outlast two round trips.
+   */
+  readonly #pending: LeaseRound[] = [];
   /** The latest heartbeat round that a majority has acknowledged, or null. */
   #confirmed: LeaseRound | null = null;
 
@@ -353,19 +356,18 @@ class LeaderLease {
     const beganMs = clock.nowMs();
     handle({ type: 'HeartbeatRequested', atMs: beganMs });
     const leader = server();
-    if (leader !== null && this.#pending === null)
-      this.#pending = { term: leader.currentTerm, round: leader.readRound, beganMs };
+    if (leader !== null) this.#pending.push({ term: leader.currentTerm, round: leader.readRound, beganMs });
     this.observe();
   }
 
   /** Call this after each step of the core. */
   observe(): void {
     const server = this.#dependencies.server();
-    const pending = this.#pending;
-    if (server === null || pending === null) return;
-    if (roundIsConfirmed(server, pending)) this.#confirmed = pending;
-    else if (pending.term === server.currentTerm) return;
-    this.#pending = null;
+    for (let oldest = this.#pending[0]; server !== null && oldest !== undefined; oldest = this.#pending[0]) {
+      if (roundIsConfirmed(server, oldest)) this.#confirmed = oldest;
+      else if (oldest.term === server.currentTerm) return;
+      this.#pending.shift();
+    }
   }
 
   /**

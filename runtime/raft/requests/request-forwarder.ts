@@ -38,9 +38,9 @@ interface RequestForwarderDependencies {
 }
 
 /**
- * Commands are forwarded only after the leader has responded to a ping. The connections of a process that was
- * just killed stay open for a moment. A command sent then would have an unknown outcome, whereas one that
- * waits for the ping can safely go to the next leader.
+ * If the leader has been quiet, commands are forwarded only after it has responded to a ping. It may have
+ * hung, or have been killed: its connections then stay open for a moment. A command sent then would have an
+ * unknown outcome, whereas one that waits for the ping can safely go to the next leader.
  */
 interface Ping {
   readonly leaderId: NodeId;
@@ -54,10 +54,19 @@ const noPayload = new Uint8Array(0);
 
 /** A ping counts as lost after this many retry intervals (`retryMs`). */
 const PING_RETRIES = 20;
+/**
+ * A leader is near if a round trip takes less than this share of a retry interval. A ping then costs little,
+ * and a killed process takes longer to close its connections. So a near leader counts as quiet after one
+ * round trip, and a distant one only when it has missed a heartbeat.
+ */
+const NEAR_SHARE = 1 / 5;
+/** A leader that was quiet for this many retry intervals when it was replaced will not respond in time. */
+const SILENT_AFTER_RETRIES = 4;
 
 interface Forwarded {
   readonly request: ClientRequest;
   readonly leaderId: NodeId;
+  readonly sentMs: number;
 }
 
 /** Forwards client requests to the leader, and holds them while there is none. */
@@ -72,6 +81,12 @@ export class RequestForwarder {
   readonly #forwarded = new Map<number, Forwarded>();
   readonly #applyWaiters = new ApplyWaiters();
   #ping: Ping | null = null;
+  /** The leader that was heard last, and when. */
+  #heardFrom: NodeId | null = null;
+  #heardMs = 0;
+  /** The faster of the last two pings, because one may have met a busy process, or a faster request since. */
+  #roundTripMs = 0;
+  #lastPingMs = 0;
   /** Requests that wait for a reachable leader. */
   #waiting: ClientRequest[] = [];
   #nextRequestId = 1;
@@ -88,9 +103,24 @@ export class RequestForwarder {
     if (request.kind === 'query') return this.#forward(request, leaderId);
     const ping = this.#ping;
     const { clock, retryMs } = this.#dependencies;
+    const quietAfterMs = this.#roundTripMs < NEAR_SHARE * retryMs ? this.#roundTripMs : 2 * retryMs;
+    // A command must not overtake those that wait for a ping.
+    if (ping === null && this.#quietMs(leaderId) < quietAfterMs) return this.#forward(request, leaderId);
     const isFresh = ping !== null && clock.nowMs() - ping.sentMs < PING_RETRIES * retryMs;
     if (isFresh && ping.leaderId === leaderId) ping.commands.push(request);
     else this.#sendPing(leaderId, [...(ping?.commands ?? []), request]);
+  }
+
+  /** Call this after each message from the known leader. */
+  onHeard(leaderId: NodeId): void {
+    this.#heardFrom = leaderId;
+    this.#heardMs = this.#dependencies.clock.nowMs();
+  }
+
+  #quietMs(leaderId: NodeId): number {
+    return leaderId === this.#heardFrom
+      ? this.#dependencies.clock.nowMs() - this.#heardMs
+      : Number.POSITIVE_INFINITY;
   }
 
   #sendPing(leaderId: NodeId, commands: ClientRequest[]): void {
@@ -104,7 +134,7 @@ export class RequestForwarder {
         ? this.#send(leaderId, 'command', request.payload)
         : this.#send(leaderId, 'readIndex', noPayload);
     request.forward(() => this.#forwarded.delete(requestId));
-    this.#forwarded.set(requestId, { request, leaderId });
+    this.#forwarded.set(requestId, { request, leaderId, sentMs: this.#dependencies.clock.nowMs() });
   }
 
   #send(leaderId: NodeId, kind: ForwardRequest['kind'], payload: Uint8Array): number {
@@ -123,7 +153,8 @@ export class RequestForwarder {
     const forwarded = this.#forwarded.get(requestId);
     if (incarnation !== this.#incarnation || forwarded?.leaderId !== from) return;
     this.#forwarded.delete(requestId);
-    const { request } = forwarded;
+    const { request, sentMs } = forwarded;
+    this.#roundTripMs = Math.min(this.#roundTripMs, this.#dependencies.clock.nowMs() - sentMs);
     if (outcome === 'done' || outcome === 'answerTooLarge') this.#respondWhenApplied(request, response);
     else if (outcome === 'unknown' && index > 0) this.#respondWhenApplied(request, response);
     else if (outcome === 'notLeader') this.#waitAgain(request);
@@ -151,6 +182,9 @@ export class RequestForwarder {
     const ping = this.#ping;
     if (ping?.leaderId !== from || incarnation !== this.#incarnation) return;
     this.#ping = null;
+    const pingMs = this.#dependencies.clock.nowMs() - ping.sentMs;
+    this.#roundTripMs = Math.min(pingMs, this.#lastPingMs);
+    this.#lastPingMs = pingMs;
     for (const command of ping.commands) if (!command.isSettled) this.#forward(command, from);
     this.#dependencies.scheduleTurn();
   }
@@ -168,14 +202,17 @@ export class RequestForwarder {
 
   /**
    * Redirects unsent commands and pending queries to a new leader. Commands that were already forwarded are
-   * not resent, because the old leader may have replicated them.
+   * not resent, because the old leader may have replicated them. If it has handed over, it still tells what
+   * has become of them. If it has gone silent, they fail now, so that their callers can go on.
    */
-  onLeader(): void {
+  onLeader(leaderId: NodeId): void {
     this.#abandonPing();
-    for (const [requestId, { request }] of this.#forwarded) {
-      if (request.kind !== 'query') continue;
+    const silentMs = SILENT_AFTER_RETRIES * this.#dependencies.retryMs;
+    for (const [requestId, forwarded] of this.#forwarded) {
+      const isSilent = forwarded.leaderId !== leaderId && this.#quietMs(forwarded.leaderId) >= silentMs;
+      if (forwarded.request.kind !== 'query' && !isSilent) continue;
       this.#forwarded.delete(requestId);
-      this.#waitAgain(request);
+      this.#handleLostResponse(forwarded);
     }
     this.retry();
   }
@@ -304,8 +341,8 @@ interface ForwardHandlerDependencies {
  */
 const MAX_INCARNATIONS = 256;
 
-/** The size limit of a response. A larger one would delay heartbeats on the same connection. */
-const MAX_RESPONSE_BYTES = 8 * 1024 * 1024;
+/** The limit of ForwardResponse.payload. A larger response would make the receiver close the connection. */
+export const MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
 
 const noIndex = 0 as LogIndex;
 
@@ -315,8 +352,9 @@ type Result = Pick<ForwardResponse, 'outcome' | 'index' | 'payload'>;
 export class ForwardHandler {
   readonly #dependencies: ForwardHandlerDependencies;
   /**
-   * The highest `requestId` received from each peer incarnation. A request at or below it is dropped: if the
-   * network duplicated a command, proposing it again would apply it twice.
+   * The highest `requestId` of a command from each peer incarnation. A command at or below it is dropped: if
+   * the network duplicated it, proposing it again would apply it twice. Other requests may be repeated, and
+   * may overtake commands.
    */
   readonly #lastRequestIds = new Map<string, number>();
   /** Buffered until the end of the turn. */
@@ -329,7 +367,7 @@ export class ForwardHandler {
   }
 
   receive(request: ForwardRequest): void {
-    if (!this.#isNew(request)) return;
+    if (request.kind === 'command' && !this.#isNew(request)) return;
     if (request.kind === 'ping')
       return this.#respond(request, { outcome: 'done', index: noIndex, payload: noPayload });
     const { requests, enqueue } = this.#dependencies;

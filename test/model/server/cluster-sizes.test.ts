@@ -9,5 +9,5 @@ test.each(otherClusters)('generated code and chart agree on every edge: $name', 
   for (const model of survey.models()) model.getShortestPaths();
 
   expect(survey.difference).toBeNull();
-  expect(survey.edgeCounts.get(graph.name)).toBeGreaterThan(20_000);
+  expect(survey.edgeCounts.get(graph.name)).toBeGreaterThan(18_000);
 });

@@ -4,7 +4,7 @@ import type { EventObject } from 'xstate';
 import type { ServerEvent } from '../../../spec/events.ts';
 import { contradictsCommitted } from '../../../spec/rules/append-entries.ts';
 import { backlogIsFull } from '../../../spec/rules/backlog.ts';
-import { ownDiskKeepsUp, quorumIsActive } from '../../../spec/rules/check-quorum.ts';
+import { ownDiskLags, quorumIsActive } from '../../../spec/rules/check-quorum.ts';
 import { termAt } from '../../../spec/rules/log.ts';
 import { sessionIsCurrent } from '../../../spec/rules/replication.ts';
 import type { ServerState } from '../../../spec/state.ts';
@@ -61,5 +61,5 @@ function timerIsRoutine(role: string, state: ServerState, timeout: string): bool
   const [, owner = ''] = timeout.split('.server.');
   if (role !== owner && !role.startsWith(`${owner}.`)) return false;
   const isReview = role.startsWith('leader') && timerOf(timeout) === 'minimumElectionTimeout';
-  return !isReview || (quorumIsActive(state) && ownDiskKeepsUp(state));
+  return !isReview || (quorumIsActive(state) && !ownDiskLags(state));
 }

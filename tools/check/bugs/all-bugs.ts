@@ -12,6 +12,7 @@ import { membershipBugs } from './membership-bugs.ts';
 import { promiseBugs } from './promise-bugs.ts';
 import { replicationBugs } from './replication-bugs.ts';
 import { restoreBugs } from './restore-bugs.ts';
+import { slowBugs } from './slow-bugs.ts';
 import { snapshotBugs } from './snapshot-bugs.ts';
 import { storageBugs } from './storage-bugs.ts';
 import { unlistedBugs } from './unlisted-bugs.ts';
@@ -54,12 +55,16 @@ export const injectableRestoreBugs = new Map(restoreBugs.map((bug) => [bug.id, b
 /** The bugs that the simulator must detect with `--histories`, keyed by id. */
 export const injectableHistoryBugs = new Map(historyBugs.map((bug) => [bug.id, bug]));
 
+/** The bugs that the simulator must detect with `--slow`, keyed by id. */
+export const injectableSlowBugs = new Map(slowBugs.map((bug) => [bug.id, bug]));
+
 export const allInjectableBugs = new Map([
   ...injectableBugs,
   ...injectableHostBugs,
   ...injectableDeployBugs,
   ...injectableRestoreBugs,
   ...injectableHistoryBugs,
+  ...injectableSlowBugs,
 ]);
 
 /** Numbered bugs that cannot be injected into this implementation. */

@@ -216,8 +216,8 @@ export const electionBugs: readonly KnownBug[] = [
     name: 'a leader without a majority does not step down',
     why: 'Its heartbeats keep the servers that it reaches from electing another leader.',
     path: leader,
-    from: "guard: not(and(['quorumIsActive', 'ownDiskKeepsUp'])),",
-    to: "guard: not('ownDiskKeepsUp'),",
+    from: "guard: not('quorumIsActive'),",
+    to: "guard: and([not('quorumIsActive'), 'ownDiskLags']),",
   },
   {
     id: 'B27',

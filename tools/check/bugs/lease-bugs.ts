@@ -51,6 +51,22 @@ export const leaseBugs: readonly KnownBug[] = [
     to: '',
   },
   {
+    id: 'B89f',
+    name: 'a refused connection ends a promise',
+    why: 'The leader may be alive behind a firewall, and rely on its lease.',
+    path: 'spec/rules/takeover.ts',
+    from: "(leaseWish !== 'no' || uptimeMs",
+    to: "(leaseWish === 'unknown' || uptimeMs",
+  },
+  {
+    id: 'B89g',
+    name: 'a server that has just restarted believes that it owes no lease',
+    why: 'The message that says so may be older than a promise that the server has forgotten.',
+    path: 'spec/rules/takeover.ts',
+    from: 'uptimeMs < leaseLimits.minimumElectionTimeoutMs',
+    to: 'uptimeMs < 0',
+  },
+  {
     id: 'B90',
     injectAs: 'lease-outlives-a-transfer',
     name: 'a lease stays valid during a leadership transfer',

@@ -21,9 +21,9 @@ export const replicationBugs: readonly KnownBug[] = [
     name: 'heartbeats wait until the state machine is idle',
     why: 'While the state machine is busy, the followers get no heartbeats and elect another leader.',
     path: replication,
-    from: "  for (const id of state.followers.keys()) effects.followers.tell(id, { type: 'HeartbeatDue' });",
+    from: '  const { hasExpressConnection = false } = state.flowLimits;',
     to: `  if (state.lastApplied < state.applyingIndex) return;
-  for (const id of state.followers.keys()) effects.followers.tell(id, { type: 'HeartbeatDue' });`,
+  const { hasExpressConnection = false } = state.flowLimits;`,
   },
   {
     id: 'B32',

@@ -8,11 +8,11 @@ export const storageBugs: readonly KnownBug[] = [
   {
     id: 'B29',
     injectAs: 'leads-without-disk',
-    name: 'a leader does not step down although its disk has stalled',
+    name: 'a leader keeps leadership although its disk has stalled',
     why: 'It sends heartbeats, but it cannot commit any request.',
     path: 'spec/machines/leader.ts',
-    from: "guard: not(and(['quorumIsActive', 'ownDiskKeepsUp'])),",
-    to: "guard: not('quorumIsActive'),",
+    from: "and(['ownDiskLags', 'fasterServerIsReady'])",
+    to: "and(['ownDiskLags', 'fasterServerIsReady', 'transferIsUnderWay'])",
   },
   {
     id: 'B99',
@@ -43,26 +43,17 @@ export const storageBugs: readonly KnownBug[] = [
   {
     id: 'B103a',
     name: 'messages do not wait if only term and vote are written',
-    why: 'A vote is sent before it is durable, unless entries are written with it.',
-    changes: [
-      {
-        path: effects,
-        from: '    if (!this.#saves.isEmpty) this.#saves.hold(to, message);\n',
-        to: '    if (this.#saves.holdsEntries) this.#saves.hold(to, message);\n',
-      },
-      {
-        path: 'runtime/raft/effects/ordered-saves.ts',
-        from: '  saveTermAndVote(currentTerm',
-        to: '  get holdsEntries(): boolean {\n    return this.#draft.entries.length > 0;\n  }\n\n  saveTermAndVote(currentTerm',
-      },
-    ],
+    why: 'A vote is sent before it is durable.',
+    path: 'runtime/raft/effects/ordered-saves.ts',
+    from: 'if (termAndVote !== null || (logStart?.keepsRest === false && index > 0)) return true;',
+    to: 'if (logStart?.keepsRest === false && index > 0) return true;',
   },
   {
     id: 'B103b',
     name: 'messages do not wait for a write that is already in progress',
     why: 'Data saved before the message is durable only after this write.',
     path: effects,
-    from: '    else if (this.#writing) this.#held.push({ to, message });\n',
+    from: '    else if (this.#writing && isNeededFor(this.#writing, index)) this.#held.push({ to, message });\n',
     to: '',
   },
 ];

@@ -11,15 +11,7 @@ import { distinct, type Mutant } from './mutant.ts';
 import { ruleMutants } from './rules/rule-mutants.ts';
 
 /** The named bugs that the protocol tests cannot see: they are in the runtime, or concern timing. */
-export const bugsForSimulator: ReadonlySet<string> = new Set([
-  'B03',
-  'B20',
-  'B52',
-  'B99',
-  'B100',
-  'B103a',
-  'B103b',
-]);
+export const bugsForSimulator: ReadonlySet<string> = new Set(['B03', 'B52', 'B99', 'B100', 'B103a', 'B103b']);
 
 /** `root` is the folder that contains spec/. */
 export function allMutants(root: string): readonly Mutant[] {

@@ -277,6 +277,7 @@ export class Run {
     const timers = serverTimers.map(() => -1);
     const server = new SearchedServer(this, { live: state as Server, disk, timers });
     server.machineIndex = snapshot?.lastIncludedIndex ?? 0;
+    server.startedMs = this.clockOf(server);
     this.#step(server, null);
     if (disk.isFull) this.#step(server, { type: 'DiskFilled' });
     return server;
@@ -339,11 +340,12 @@ export class Run {
 
   /**
    * Assigns a token to a request, and registers it with the safety checker. With leases, also adds the
-   * server's time to reads and heartbeat requests.
+   * server's time to reads, heartbeat requests and hints.
    */
   #withToken(server: SearchedServer, event: ServerEvent): ServerEvent {
     const { leaseLimits } = this.settings.limits;
     if (event.type === 'ElectionRequested' && leaseLimits?.yieldsToOperator) this.#isLeaseOverruled = true;
+    if (event.type === 'PeerGone') return { ...event, uptimeMs: this.clockOf(server) - server.startedMs };
     // As in the runtime, reads do not rely on a lease that an operator can overrule.
     const hasTime =
       event.type === 'HeartbeatRequested' || (event.type === 'ClientRead' && !leaseLimits?.yieldsToOperator);

@@ -105,6 +105,14 @@ function electionFor(drawing: Drawing): ServerAction {
   return eventFor(drawing, { type: 'ElectionRequested' });
 }
 
+/** The transport takes a peer for dead, whether or not it is. `Run` fills in the time. */
+function hintFor(drawing: Drawing): ServerAction {
+  const { leaderId } = serverOf(drawing).live;
+  const peer =
+    leaderId !== null && drawing.random.chance(0.9) ? leaderId : drawing.random.pick(idsOf(drawing));
+  return eventFor(drawing, { type: 'PeerGone', peer, uptimeMs: 0 });
+}
+
 const snapshotFor = (drawing: Drawing) => eventFor(drawing, { type: 'CompactionRequested' });
 
 const drawTimer: Draw = (drawing) => {
@@ -249,6 +257,7 @@ const drawers: Readonly<Record<string, Draw>> = {
   },
   read: readFor,
   retry: drawRetry,
+  hint: (drawing) => (isAtMaxTerm(serverOf(drawing)) ? null : hintFor(drawing)),
   applied: (drawing) => (drawing.random.chance(0.4) ? lagFor(drawing) : drawApplied(drawing)),
   disk: (drawing) => {
     const { isFull } = serverOf(drawing).disk;

@@ -104,6 +104,7 @@ export function drawLimits(
         maxInFlightMessages: random.pick([1, 2, 8]),
         maxInFlightBytes: random.pick([2, 1024]),
         maxUncommittedBytes: random.pick([2, 1024]),
+        hasExpressConnection: random.chance(0.4),
       },
       compactionLimits: {
         maxEntries: random.chance(0.2) ? 3 : 1000,

@@ -102,9 +102,7 @@ export class RunEffects implements StepEffects {
   useConfiguration(): void {}
 
   send(...[to, message]: Parameters<StepEffects['send']>): void {
-    const { orders } = this.#current.disk;
-    if (orders.length === 0) this.#run?.send(to, message);
-    else orders.push({ kind: 'message', to, message });
+    if (!this.#current.disk.hold(to, message)) this.#run?.send(to, message);
   }
 
   sendAhead(...[to, message]: Parameters<StepEffects['sendAhead']>): void {

@@ -4,6 +4,7 @@
  */
 
 import {
+  awaitedIndex,
   bootBallot,
   claimedIndex,
   type EntriesSaved,
@@ -50,6 +51,17 @@ export class SearchedDisk {
 
   get hasWork(): boolean {
     return this.orders.length > (this.isFull ? this.#waitingForSpace(this.orders).length : 0);
+  }
+
+  /** Queues the message behind the writes that it waits for. Returns false if there are none. */
+  hold(to: NodeId, message: ServerMessage): boolean {
+    const areAwaited = (orders: readonly QueuedEffect[]) =>
+      orders.some(({ kind }) => kind === 'ballot') || awaitedIndex(message) > settledIndex(orders);
+    if (!areAwaited(this.orders)) return false;
+    let position = areAwaited(this.orders.slice(this.underWay)) ? this.orders.length : this.underWay;
+    while (this.orders[position]?.kind === 'message') position += 1;
+    this.orders.splice(position, 0, { kind: 'message', to, message });
+    return true;
   }
 
   /** The writes that a full disk cannot complete: entries, and moves of the log start that depend on them. */

@@ -24,6 +24,8 @@ export class SearchedServer {
   slowParts: Slowness = 0;
   /** The last entry that the state machine was given, or that its snapshot contains. */
   machineIndex = 0;
+  /** When it was started, on its own clock. */
+  startedMs = 0;
   /** Immutable. */
   rounds: LeaseRounds = noRounds;
   /** The tokens of the pending client requests. Immutable. */
@@ -48,6 +50,7 @@ export class SearchedServer {
     });
     copy.slowParts = this.slowParts;
     copy.machineIndex = this.machineIndex;
+    copy.startedMs = this.startedMs;
     copy.rounds = this.rounds;
     copy.openRequests = this.openRequests;
     return copy;

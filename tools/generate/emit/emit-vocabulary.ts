@@ -24,6 +24,7 @@ export { LogRecord } from '../spec/log-record.ts';
 export type * from '../spec/messages.ts';
 export { committedConfiguration } from '../spec/rules/configurations.ts';
 export { mayEvaluateCommands } from '../spec/rules/evaluation.ts';
+export { travelsExpress } from '../spec/rules/express.ts';
 export type * from '../spec/rules/forced-cluster.ts';
 export { forcedCluster, formerMembers, savedConfigurations } from '../spec/rules/forced-cluster.ts';
 export { cannotBeReplaced, leadershipEndMs, ledTerm, roundIsConfirmed } from '../spec/rules/leadership.ts';
@@ -34,7 +35,7 @@ export {
   jointConfiguration,
 } from '../spec/rules/member-changes.ts';
 export { verifiedCommit } from '../spec/rules/append-entries.ts';
-export { claimedIndex } from '../spec/rules/durability.ts';
+export { awaitedIndex, claimedIndex } from '../spec/rules/durability.ts';
 export { becomesVoter, countsAsLearner, membersOf, simpleConfiguration } from '../spec/rules/membership.ts';
 export { isMajority, majorityIndex } from '../spec/rules/quorum.ts';
 export type * from '../spec/rules/recovery.ts';
@@ -45,7 +46,7 @@ export type * from '../spec/children.ts';
 export type * from '../spec/state.ts';
 export { copyServerState } from '../spec/state.ts';
 export type * from '../spec/timers.ts';
-export { timerLengthMs, timerStretch } from '../spec/timers.ts';
+export { electionStretch, timerLengthMs, timerStretch } from '../spec/timers.ts';
 export type * from '../spec/vocabulary.ts';`);
   return printer.file();
 }

@@ -35,7 +35,13 @@ interface ServerHistory {
 type Fields = Readonly<Record<string, unknown>>;
 type TracedEffect = StepLine['orders'][number];
 
-const environmentEvents = new Set(['DiskFilled', 'DiskFreed', 'MachineLagChanged', 'PeerUnreachable']);
+const environmentEvents = new Set([
+  'DiskFilled',
+  'DiskFreed',
+  'MachineLagChanged',
+  'PeerUnreachable',
+  'PeerGone',
+]);
 /**
  * The events that report the end of a disk write. The last two occur only in traces of the explorer, which do
  * not record what was written.

@@ -112,6 +112,8 @@ export function appendResponse(state: ServerState, from: NodeId, matchIndex: num
     readRound: 0,
     session: state.followers.get(from)?.session ?? 1,
     readiness: 'ready',
+    isExpress: false,
+    pieceNumber: 0,
   } satisfies Draft<AppendEntriesResponse>;
 }
 
@@ -129,5 +131,5 @@ export function chunkResponse(state: ServerState, from: NodeId, lastIncludedInde
   const type = 'InstallSnapshotResponse' as const;
   const session = state.followers.get(from)?.session ?? 1;
   const position = { lastIncludedIndex: lastIncludedIndex as LogIndex, offset, installed: false };
-  return { type, from, term: state.currentTerm, ...position, readRound: 0, session };
+  return { type, from, term: state.currentTerm, ...position, readRound: 0, session, allowsWindow: true };
 }

@@ -93,6 +93,8 @@ const progressFields: ReadonlySet<string> = new Set<keyof Progress>([
   'inFlightBytes',
   'snapshotIndex',
   'snapshotOffset',
+  // It only grows, and no response in these graphs carries it.
+  'pieceNumber',
   'catchUpTargetIndex',
   'isCaughtUp',
 ]);

@@ -15,8 +15,8 @@ const [own, other, third, learner] = voters(4) as [NodeId, NodeId, NodeId, NodeI
 const configuration = simpleConfiguration([own, other]);
 const ofThree = simpleConfiguration([own, other, third]);
 
-/** A snapshot of two chunks. */
-const mark = { lastIncludedIndex: 2 as LogIndex, lastIncludedTerm: 1 as Term, configuration, bytes: 3 };
+/** A snapshot of three chunks. */
+const mark = { lastIncludedIndex: 2 as LogIndex, lastIncludedTerm: 1 as Term, configuration, bytes: 5 };
 
 const common = {
   id: own,
@@ -100,6 +100,7 @@ function responses(state: ServerState): readonly Draft[] {
   const { nextIndex, matchIndex } = progress;
   return [
     ...Array.from({ length: lastLogIndex(state) + 2 }, (_, index) => successAt(state, other, index)),
+    { ...successAt(state, other, matchIndex), isExpress: true },
     ...[matchIndex, nextIndex - 1, nextIndex].flatMap((prevLogIndex) =>
       [0, 1, nextIndex - 1].map((conflictIndex) => rejectionAt(state, other, prevLogIndex, conflictIndex)),
     ),
@@ -109,9 +110,9 @@ function responses(state: ServerState): readonly Draft[] {
 function chunkResponses(state: ServerState): readonly Draft[] {
   const index = state.snapshot?.lastIncludedIndex ?? 2;
   return [
-    ...[0, 2, 3].map((offset) => chunkResponse(state, other, index, offset)),
+    ...[0, 2, 5].map((offset) => chunkResponse(state, other, index, offset)),
     chunkResponse(state, other, 1, 2),
-    { ...chunkResponse(state, other, index, 3), installed: true },
-    { ...chunkResponse(state, other, lastLogIndex(state) + 9, 3), installed: true },
+    { ...chunkResponse(state, other, index, 5), installed: true },
+    { ...chunkResponse(state, other, lastLogIndex(state) + 9, 5), installed: true },
   ];
 }

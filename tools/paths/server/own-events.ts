@@ -67,6 +67,7 @@ function aboutFollowers({ followers }: ServerState): readonly Draft[] {
   const [known = nonMember] = followers.keys();
   return [...new Set([known, nonMember])].flatMap((peer): readonly Draft[] => [
     { type: 'PeerUnreachable', peer },
+    { type: 'PeerGone', peer, uptimeMs: 0 },
     { type: 'FollowerTimeout', id: peer, timer: 'probeRetry' },
   ]);
 }

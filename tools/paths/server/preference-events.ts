@@ -40,11 +40,11 @@ function leaderEvents(state: ServerState): readonly Draft[] {
   // One entry is enough to make the follower lag. With more, the graph would not get deep enough.
   const proposal: Draft = { type: 'ClientProposal', token, commands: [new Uint8Array([7])] };
   return [
-    appendResponse(state, n2, lastLogIndex(state)),
+    { ...appendResponse(state, n2, lastLogIndex(state)), readRound: state.readRound },
     appendResponse(state, n2, matchIndex),
     ...(state.log.length > 2 ? [] : [proposal]),
     { type: 'DiskFilled' },
-    { type: 'HeartbeatRequested' },
+    ...(state.transfer?.timeoutNowSent ? [{ type: 'HeartbeatRequested' } as const] : []),
     { type: 'TransferRequested', token, target: n2 },
     { type: 'ReconfigurationRequested', token, changes: [{ kind: 'addLearner', id: n3, address: '' }] },
   ];

@@ -41,6 +41,7 @@ const listedTypes: ReadonlySet<EventType> = new Set<EventType>([
   'ElectionRequested',
   'HeartbeatRequested',
   'PeerUnreachable',
+  'PeerGone',
   'FollowerTimeout',
 ]);
 

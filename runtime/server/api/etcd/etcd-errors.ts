@@ -83,8 +83,8 @@ const ETCD_ERRORS = {
    */
   answerTooLarge: [
     Code.ResourceExhausted,
-    'raftchart: the request took effect, but its response is too large to forward; ' +
-      'do not retry it: read the keys, or send such requests to the leader',
+    'raftchart: the request was executed, but its response is too large to forward; ' +
+      'read the keys to see what it has changed, or send such requests to the leader',
   ],
   /** raftchart only: etcd accepts unknown enum values in a comparison, and treats the comparison as true. */
   invalidComparison: [Code.InvalidArgument, 'raftchart: a comparison has an unknown result or target'],

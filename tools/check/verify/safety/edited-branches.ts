@@ -20,6 +20,7 @@ const MAX_AFFECTED_FRACTION = 0.4;
 
 /** Functions of the spec that the search calls directly, outside the core, as the runtime does. */
 const calledBySearch = [
+  'awaitedIndex',
   'bootBallot',
   'bootServerState',
   'cannotBeReplaced',

@@ -73,6 +73,8 @@ function eventWords({ id, before, after }: Step, { type, peer }: BriefEvent): Wo
       return [`the disk of ${id} has free space again`, 'step'];
     case 'PeerUnreachable':
       return [`${id} loses its connection to ${peer}`, 'step'];
+    case 'PeerGone':
+      return [`${id} finds that ${peer} accepts no connection`, 'step'];
     case 'Gap':
       return [`${id} reports its whole state`, 'step'];
     default:

@@ -217,7 +217,9 @@ export class KeyQueue {
       if (isCanceled || events.length > 0) return;
   }
 
-  /** The last user removes the key. Another call may come and fail meanwhile, and leaves that to this loop. */
+  /**
+   * The last user removes the key. Another call may come and fail meanwhile, and leaves that to this loop.
+   */
   async #leave(shared: SharedKey): Promise<void> {
     for (let revision = 0; shared.users === 1 && shared.removableRevision > revision; ) {
       revision = shared.removableRevision;

@@ -1,0 +1,40 @@
+/**
+ * Each removes a rule for slow links or disks. Random seeds of `npm run simulate -- --slow` must detect it.
+ */
+
+import type { KnownBug } from './known-bug.ts';
+
+export const slowBugs: readonly KnownBug[] = [
+  {
+    id: 'heartbeats-wait-behind-data',
+    name: 'no message uses the express connection',
+    why: 'On a narrow link, a heartbeat behind a large entry arrives after the election timeout.',
+    path: 'spec/rules/express.ts',
+    from: 'switch (message.type) {',
+    to: 'if (message.from) return false;\n  switch (message.type) {',
+  },
+  {
+    id: 'responses-wait-for-all-writes',
+    name: 'a response waits for writes that it does not claim',
+    why: 'Followers with slow disks seem dead to their leader.',
+    path: 'runtime/raft/effects/ordered-effects.ts',
+    from: 'const index = awaitedIndex(message);',
+    to: 'const index = Number.POSITIVE_INFINITY;',
+  },
+  {
+    id: 'yields-to-equally-slow',
+    name: 'a leader yields whenever its disk is late',
+    why: 'If all disks are slow, so does each successor.',
+    path: 'spec/rules/check-quorum.ts',
+    from: 'state.stalledPeriods > state.excusedPeriods',
+    to: 'true',
+  },
+  {
+    id: 'elections-ignore-syncs',
+    name: 'the election timeout does not allow for writing the votes',
+    why: 'With slow disks, each candidate gives up before its votes arrive.',
+    path: 'spec/timers.ts',
+    from: 'if (termsWithoutEntry === 0 ||',
+    to: 'if (termsWithoutEntry >= 0 ||',
+  },
+];

@@ -6,6 +6,7 @@ import {
   injectableHistoryBugs,
   injectableHostBugs,
   injectableRestoreBugs,
+  injectableSlowBugs,
 } from '../bugs/all-bugs.ts';
 import { runBatch, type SeedResult, type Task } from './batch.ts';
 import type { Settings } from './command-line.ts';
@@ -27,9 +28,10 @@ interface BugDetection {
 
 /** Runs every injected bug with every seed. */
 export async function measureInjectedBugs(settings: Settings): Promise<readonly BugDetection[]> {
-  const { hosts, deploys, restore, histories } = settings.limits;
+  const { hosts, deploys, restore, histories, slow } = settings.limits;
   const usual = deploys ? injectableDeployBugs : hosts === undefined ? injectableBugs : injectableHostBugs;
-  const bugs = restore ? injectableRestoreBugs : histories ? injectableHistoryBugs : usual;
+  const special = restore ? injectableRestoreBugs : histories ? injectableHistoryBugs : null;
+  const bugs = slow ? injectableSlowBugs : (special ?? usual);
   const chosen = settings.injectedBug === null ? [...bugs.keys()] : [settings.injectedBug];
   const tasks: Task[] = chosen.flatMap((injectedBug) =>
     Array.from({ length: settings.runs }, (_, offset) => ({ seed: settings.seed + offset, injectedBug })),

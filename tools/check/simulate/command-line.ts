@@ -10,6 +10,7 @@ import {
   injectableHistoryBugs,
   injectableHostBugs,
   injectableRestoreBugs,
+  injectableSlowBugs,
 } from '../bugs/all-bugs.ts';
 import { faultClasses } from './faults.ts';
 import type { PlanLimits } from './plan.ts';
@@ -39,6 +40,7 @@ export interface Settings {
 
 const bugNames = [...allInjectableBugs.keys()];
 const notWithHosts = ['shrink', 'without', 'deploys'];
+const notWithOwnPlan = [...notWithHosts, 'groups', 'tables', 'only', 'servers', 'clients'];
 const count = wholeNumber(0);
 
 export function simulateCommand(): Command {
@@ -49,7 +51,7 @@ export function simulateCommand(): Command {
     .addOption(shardOption('the seeds').conflicts(['trace', 'measureInjectedBugs', 'measurePlants']))
     .option(
       '--ticks <N>',
-      'duration of fault injection, in simulated ms (10000; with --groups, --tables or --histories 30000)',
+      'duration of fault injection, in simulated ms (10000; with --groups, --tables, --histories or --slow 30000)',
       count,
     )
     .addOption(new Option('--groups', 'run hosts with many groups').conflicts(notWithHosts))
@@ -65,8 +67,9 @@ export function simulateCommand(): Command {
       new Option(
         '--histories',
         'run nodes or hosts that are wiped, restored and revived by mistake',
-      ).conflicts([...notWithHosts, 'groups', 'tables', 'only', 'servers', 'clients']),
+      ).conflicts([...notWithOwnPlan, 'slow']),
     )
+    .addOption(new Option('--slow', 'run nodes or hosts with slow links and disks').conflicts(notWithOwnPlan))
     .option('--json', 'print one JSON object instead of text')
     .option('--shrink', 'shrink the first failing run')
     .option('--trace <file>', 'write a trace of one seed')
@@ -111,7 +114,7 @@ export function readCommandLine(given: readonly string[], command = simulateComm
     seed: flags.seed ?? 1,
     runs,
     shard,
-    ticks: flags.ticks ?? (hosts === undefined && !limits.histories ? 10_000 : 30_000),
+    ticks: flags.ticks ?? (hosts === undefined && !limits.histories && !limits.slow ? 10_000 : 30_000),
     limits,
     injectedBug,
     json: flags.json ?? false,
@@ -125,7 +128,7 @@ export function readCommandLine(given: readonly string[], command = simulateComm
   };
 }
 
-function checkBug(name: string, { hosts, deploys, restore, histories }: PlanLimits): void {
+function checkBug(name: string, { hosts, deploys, restore, histories, slow }: PlanLimits): void {
   if (!bugNames.includes(name))
     throw new Error(`--inject-bug has no bug "${name}". Choose one from the list below.`);
   if (hosts === undefined && injectableHostBugs.has(name))
@@ -136,10 +139,11 @@ function checkBug(name: string, { hosts, deploys, restore, histories }: PlanLimi
     throw new Error(`${name} is a bug of backups. Add --deploys --restore.`);
   if (histories !== true && injectableHistoryBugs.has(name))
     throw new Error(`${name} is a bug of histories. Add --histories.`);
+  if (slow !== true && injectableSlowBugs.has(name)) throw new Error(`${name} needs slowness. Add --slow.`);
 }
 
 function limitsOf(flags: Flags): PlanLimits {
-  const { only, without, clients, servers, onlyHarm, deploys, restore, histories } = flags;
+  const { only, without, clients, servers, onlyHarm, deploys, restore, histories, slow } = flags;
   const hosts = (['tables', 'groups'] as const).find((name) => flags[name] === true);
   if (hosts !== undefined && servers !== undefined && servers < 3)
     throw new Error(`With --${hosts}, --servers takes a number from 3 to 31, not ${servers}.`);
@@ -155,6 +159,7 @@ function limitsOf(flags: Flags): PlanLimits {
     deploys,
     restore,
     histories,
+    slow,
   });
   return Object.fromEntries(limits.filter(([, value]) => value !== undefined));
 }
@@ -171,6 +176,7 @@ export function replayLine(
   if (limits.deploys === true) parts.push('--deploys');
   if (limits.restore === true) parts.push('--restore');
   if (limits.histories === true) parts.push('--histories');
+  if (limits.slow === true) parts.push('--slow');
   if (limits.only !== undefined) parts.push(`--only '${limits.only.join(',')}'`);
   if (limits.without !== undefined && limits.without.length > 0)
     parts.push(`--without ${limits.without.join(',')}`);

@@ -2,6 +2,7 @@
 
 import { lastIndexOf, termIn } from '../../../spec/cluster-view.ts';
 import { otherLocalEvents } from '../../lib/chart/sample-events.ts';
+import type { SeededRandom } from '../../lib/seeded-random.ts';
 import type { Fault } from './faults.ts';
 import type { Membership } from './membership.ts';
 import type { Operator } from './operator.ts';
@@ -53,6 +54,7 @@ export class Nemesis {
         else this.#pendingFaults[aim].push(fault);
       });
     }
+    if (world.plan.transport.hints) this.#giveWrongHints(world.random.fork('hints'));
   }
 
   /** A process has ended. It is started again later, unless its server is broken. */
@@ -103,6 +105,18 @@ export class Nemesis {
       else if (!this.#isGone(server)) server.start();
     }
     this.#network.refresh();
+  }
+
+  /** Again and again, most servers are told at once that their leader is gone, which must do no harm. */
+  #giveWrongHints(random: SeededRandom): void {
+    const { timeline, plan, healed } = this.#world;
+    for (const server of this.#servers) {
+      const { life, state } = server;
+      const { leaderId } = state;
+      if (healed || life === null || leaderId === null || leaderId === server.id) continue;
+      if (random.chance(0.8)) timeline.after(0, life, () => server.reportGone(leaderId));
+    }
+    timeline.after(random.between(1, 10 * plan.electionTimeoutMs), null, () => this.#giveWrongHints(random));
   }
 
   #break(server: SimulatedServer): void {

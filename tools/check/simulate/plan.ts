@@ -92,6 +92,11 @@ export interface Plan {
   readonly priorities: readonly Priorities[];
   /** Null if every read uses ReadIndex. Otherwise clocks stay within the given drift and never jump. */
   readonly leaseReads: LeaseReads | null;
+  /**
+   * With `isExpress`, express messages overtake the others. With `hints`, peers are reported as gone: those
+   * that have crashed, and at random those that are alive.
+   */
+  readonly transport: { readonly isExpress: boolean; readonly hints: boolean };
   /** The probability that a call compacts the store. Otherwise snapshots would grow without bound. */
   readonly compactionChance: number;
   /** Absent in most seeds: then no client has a session. */
@@ -168,6 +173,8 @@ export interface PlanLimits {
   readonly restore?: boolean;
   /** Runs nodes or hosts whose operator slips at founding, restoring and backing up. */
   readonly histories?: boolean;
+  /** Runs nodes or hosts whose links and disks are slow, but work. */
+  readonly slow?: boolean;
 }
 
 /** These classes have their own random streams, so they do not affect the rest of a seed's plan. */
@@ -231,6 +238,7 @@ function drawUsualPlan(random: SeededRandom, ticks: number, limits: PlanLimits):
     encoded: random.chance(0.2),
     eagerTurns: random.chance(0.5),
     faultRates: { ...faultRates, mostDrift },
+    transport: { isExpress: random.fork('express').chance(0.3), hints: random.fork('hints').chance(0.3) },
     leaseReads: leases && { clockDrift: mostDrift },
     schedule: schedule.map((fault) => ({ ...fault, server: fault.server % all, other: fault.other % all })),
     faultFreeEveryTicks: electionTimeoutMs * random.between(20, 140),

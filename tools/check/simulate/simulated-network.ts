@@ -1,6 +1,6 @@
 /** The network between the servers. It loses, delays, duplicates and reorders packets. */
 
-import type { NodeId, PeerMessage } from '../../../generated/vocabulary.ts';
+import { type NodeId, type PeerMessage, travelsExpress } from '../../../generated/vocabulary.ts';
 import type { SeededRandom } from '../../lib/seeded-random.ts';
 import { EncodedMessages, type MessageInTransit } from './encoded-messages.ts';
 import type { Life } from './life.ts';
@@ -17,6 +17,7 @@ export interface Port extends TaskOwner {
   /** Called only while `listening` is not null. */
   deliver(message: PeerMessage): void;
   reach(peer: NodeId, reachable: boolean): void;
+  reportGone(peer: NodeId): void;
   /** Called before the first message on a new connection. Returns false if the server may not send. */
   introduceDisk(peer: NodeId): boolean;
 }
@@ -35,6 +36,7 @@ export class SimulatedNetwork {
   readonly cuts: Cuts;
   /** For each link (from × servers + to): until this tick, packets take ten times as long. */
   readonly cloggedUntilTick: Int32Array;
+  readonly hasExpressConnection: boolean;
   readonly #servers: number;
   readonly #world: World;
   readonly #random: SeededRandom;
@@ -49,6 +51,7 @@ export class SimulatedNetwork {
   constructor(world: World) {
     this.#servers = world.plan.servers + world.plan.spares;
     const servers = this.#servers;
+    this.hasExpressConnection = world.plan.transport.isExpress;
     this.#world = world;
     this.#random = world.random.fork('network');
     this.#encoded = new EncodedMessages(world);
@@ -97,7 +100,7 @@ export class SimulatedNetwork {
     for (let copy = 0; copy < copies; copy += 1) {
       const isStale = !isFaultFree && !isForwarded && this.#random.chance(faultRates.stale);
       const echoTicks = copy === 0 ? 0 : this.#random.between(0, faultRates.mostEchoTicks);
-      const atTick = this.#arrivalTick(from, target) + echoTicks;
+      const atTick = this.#arrivalTick(from, target, message) + echoTicks;
       const inTransit = this.#encoded.encode(message);
       const owner = isStale ? target : (target.listening ?? target);
       const sender = isForwarded ? life : null;
@@ -131,13 +134,14 @@ export class SimulatedNetwork {
     this.#world.trace?.add({ kind: 'lost', from, to, message });
   }
 
-  #arrivalTick(from: Port, to: Port): number {
+  #arrivalTick(from: Port, to: Port, message: PeerMessage): number {
     const { timeline, plan, healed } = this.#world;
     const link = this.#link(from, to);
     let ticks = healed ? 1 : this.#random.between(1, plan.faultRates.mostDelayTicks);
     if ((this.cloggedUntilTick[link] as number) > timeline.tick) ticks *= 10;
     const overtakes = !healed && this.#random.chance(plan.faultRates.reorder);
     if (overtakes) return timeline.tick + this.#random.between(1, 4 * ticks);
+    if (this.hasExpressConnection && travelsExpress(message)) return timeline.tick + ticks;
     const atTick = Math.max(timeline.tick + ticks, this.#lastTick[link] as number);
     this.#lastTick[link] = atTick;
     return atTick;
@@ -163,6 +167,7 @@ export class SimulatedNetwork {
       if (reachable && !from.introduceDisk(id)) return;
       this.#isConnected[link] = reachable ? 1 : 0;
       from.reach(id, reachable);
+      if (this.#world.plan.transport.hints && to.listening === null) from.reportGone(id);
     });
   }
 }

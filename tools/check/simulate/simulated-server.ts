@@ -209,6 +209,10 @@ export class SimulatedServer extends PausableProcess implements Port {
     this.#transport?.events?.onReachable(peer, reachable);
   }
 
+  reportGone(peer: NodeId): void {
+    this.#transport?.events?.onGone?.(peer);
+  }
+
   #stateOf({ currentTerm, votedFor, snapshot, log }: DiskImage): ServerState {
     const { plan } = this.#dependencies.world;
     return bootServerState({

@@ -11,6 +11,7 @@ type OnSend = (to: NodeId, message: PeerMessage) => void;
 export class SimulatedTransport implements Transport {
   /** Null before the start, and after the stop. */
   events: TransportEvents | null = null;
+  readonly hasExpressConnection: boolean;
   readonly #network: SimulatedNetwork;
   readonly #port: Port;
   readonly #life: Life;
@@ -18,6 +19,7 @@ export class SimulatedTransport implements Transport {
   #taken: { readonly to: NodeId; readonly message: PeerMessage }[] = [];
 
   constructor(network: SimulatedNetwork, port: Port, life: Life, onSend: OnSend) {
+    this.hasExpressConnection = network.hasExpressConnection;
     this.#network = network;
     this.#port = port;
     this.#life = life;

@@ -14,6 +14,7 @@ import { DeployClients } from '../deploys/deploy-clients.ts';
 import { Programs } from '../deploys/programs.ts';
 import { HistoriesRun } from '../histories/histories-run.ts';
 import { joinOutcomes, type Outcome } from '../run-outcome.ts';
+import { SlowRun } from '../slow/slow-run.ts';
 import { type TraceSink, World } from '../world.ts';
 import { ClientProgram } from './client-program.ts';
 import { DesiredState } from './desired-state.ts';
@@ -102,6 +103,8 @@ class HostsRun {
   readonly #sharedClients: SharedClients;
   readonly #actors: ActorClients | null;
   readonly #promises: Promises;
+  /** With `--slow`, it replaces the clients, the faults and the phases of this class. */
+  readonly #slow: SlowRun | undefined;
 
   constructor(world: World<HostsPlan>, tracedGroup: string, restored: HostsBackup | null) {
     const { plan } = world;
@@ -109,7 +112,7 @@ class HostsRun {
     const owners = new ShardOwners(world, (id) => tableOf(hosts, id));
     const groups = new WatchedGroups({ world, hosts, tracedGroup, onGroup: (group) => owners.follow(group) });
     const wires = new SimulatedWires(world);
-    const programs = plan.deploys && new Programs(world, groups);
+    const programs = plan.deploys && !plan.slow ? new Programs(world, groups) : null;
     const backup = restored?.check.files ?? [];
     const dependencies: HostDependencies = { world, wires, hosts, groups, owners, programs, backup };
     for (const number of plan.hosts.keys()) hosts.push(new SimulatedHost(number, dependencies));
@@ -130,6 +133,7 @@ class HostsRun {
     this.#actors = programs && new ActorClients(workload);
     if (programs !== null) new DeployClients(workload, programs, client);
     this.#promises = new Promises(dependencies);
+    this.#slow = plan.slow && new SlowRun(dependencies, plan.slow);
     workload.repeat(
       'status',
       MAX_STATUS_TICKS,
@@ -141,6 +145,7 @@ class HostsRun {
 
   async run(): Promise<void> {
     const { plan, timeline } = this.#world;
+    if (this.#slow !== undefined) return await this.#slow.run();
     if (plan.isRestored) await this.backup?.continueRuns();
     for (const host of this.#hosts) {
       timeline.at(plan.startTicks[host.number] ?? 0, null, () => host.start());

@@ -10,6 +10,7 @@ import { type DeployPlan, drawDeploys } from '../deploys/deploy-plan.ts';
 import { partitionShapes } from '../faults.ts';
 import type { Cut } from '../partition.ts';
 import type { FaultRates, PlanLimits } from '../plan.ts';
+import { drawSlowness, type SlowPlan } from '../slow/slow-plan.ts';
 import type { BasicPlan } from '../world.ts';
 import {
   drawLife,
@@ -24,8 +25,8 @@ import {
 /**
  * `crash`: the operating system closes the process's connections. `powerLoss`: the other hosts get no signal.
  * `closedGroups`: the application closes its groups while the host keeps running. `damage`: a crash, after
- * which one replica of a shard is unreadable. `shutdown`: a graceful stop, often a long one. `cutFile`: a crash,
- * after which a file of the log is too short. `noFiles`: the process is out of file descriptors.
+ * which one replica of a shard is unreadable. `shutdown`: a graceful stop, often a long one. `cutFile`: a
+ * crash, after which a file of the log is too short. `noFiles`: the process is out of file descriptors.
  */
 const faultKinds = [
   'crash',
@@ -120,8 +121,8 @@ export interface HostsPlan extends BasicPlan {
   /** Options of the shared log. */
   readonly logLimits: {
     readonly segmentBytes: number;
-    readonly spareBytes: number;
-    readonly recordBytes: number;
+    readonly spareBytes?: number;
+    readonly recordBytes?: number;
   };
   /** The bandwidth of each connection until the faults are healed. */
   readonly bytesPerTick: number;
@@ -142,9 +143,15 @@ export interface HostsPlan extends BasicPlan {
   readonly faultAtRest: HostFault;
   /** True if the run continues until all retired shards are removed. */
   readonly awaitsRemoval: boolean;
-  /** Only with `--histories`, whose operator draws its own steps. `hosts` are then the machines of two sites. */
+  /**
+   * Only with `--histories`, whose operator draws its own steps. `hosts` are then the machines of two sites.
+   */
   readonly slips?: { readonly isOnNodes: boolean; readonly usesTable: boolean };
-  /** Only with `--restore`: when the first backup is tried, and the run of the cluster that starts from it. */
+  /** Only with `--slow`. `bytesPerTick` is then the rate of each link, and the faults are not used. */
+  readonly slow?: SlowPlan;
+  /**
+   * Only with `--restore`: when the first backup is tried, and the run of the cluster that starts from it.
+   */
   readonly restore?: { readonly backupTick: number; readonly plan: HostsPlan };
 }
 
@@ -154,6 +161,14 @@ const faultsAtRest = ['crash', 'powerLoss', 'pause', 'partition', 'closedGroups'
 export function drawHostsPlan(seed: number, ticks: number, limits: PlanLimits): HostsPlan {
   if (limits.restore === true) return withRestore(seed, ticks, { ...limits, restore: false });
   if (limits.histories === true) return withSlips(seed, ticks);
+  if (limits.slow === true) {
+    const plan = drawHostsPlan(seed, ticks, { hosts: 'groups', servers: 5 });
+    return {
+      ...plan,
+      ...drawSlowness(seed, plan.hosts),
+      faultRates: { ...plan.faultRates, mostWriteTicks: 1 },
+    };
+  }
   const random = new SeededRandom(seed, 'hosts');
   const cluster = drawCluster(random.fork('cluster'), ticks, limits);
   const { hosts, table, life, quotaBytes } = cluster;

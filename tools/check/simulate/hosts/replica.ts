@@ -90,6 +90,7 @@ export class Replica implements WatchedServer {
   #watched(transport: Transport, isAlive: () => boolean): Transport {
     const { watch, original } = this.#dependencies;
     return {
+      hasExpressConnection: transport.hasExpressConnection,
       start: (events) =>
         transport.start({
           ...events,

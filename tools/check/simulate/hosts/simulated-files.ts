@@ -24,6 +24,8 @@ interface Unsynced {
 export class SimulatedDrive {
   /** No sync completes before this tick. */
   stalledUntilTick = 0;
+  /** Each sync takes this much longer than usual. */
+  syncTicks = 0;
   /** The errors that calls get at present. Faults overlap, so one may be listed twice. */
   readonly errors: DiskError[] = [];
   /** The tick at which a call last got each error. */
@@ -155,7 +157,7 @@ export class SimulatedFiles extends MemoryFiles {
     const { world, random } = this.#dependencies;
     const nowTick = Math.max(world.timeline.tick, this.#life.busyUntilTick);
     const usual = world.healed ? 0 : random.between(0, world.plan.faultRates.mostWriteTicks);
-    return Math.max(0, this.#drive.stalledUntilTick - nowTick) + usual;
+    return Math.max(0, this.#drive.stalledUntilTick - nowTick) + this.#drive.syncTicks + usual;
   }
 
   #syncFile(descriptor: number): void {
@@ -196,7 +198,9 @@ export class SimulatedFiles extends MemoryFiles {
     return syncedNames;
   }
 
-  /** Undoes each write to a sector with the probability `loss`. A sector that survives has all earlier ones. */
+  /**
+   * Undoes each write to a sector with the probability `loss`. A sector that survives has all earlier ones.
+   */
   #tear(file: MemoryFile, loss: number): void {
     const { syncedBytes = file.bytes.length, replaced = [] } = this.#drive.unsynced.get(file) ?? {};
     const survivors = new Set<number>();

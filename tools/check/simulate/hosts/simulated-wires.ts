@@ -29,6 +29,8 @@ export class SimulatedWires {
   );
   readonly #world: World<HostsPlan>;
   readonly #random: SeededRandom;
+  /** For each link, the connections that have used it, and when their last byte so far has left. */
+  readonly #senders = new Map<string, Map<object, number>>();
 
   constructor(world: World<HostsPlan>) {
     this.#world = world;
@@ -47,6 +49,11 @@ export class SimulatedWires {
     const packets: { readonly atTick: number; readonly arrive: () => void }[] = [];
     /** When the last byte so far has left. */
     let leftTick = 0;
+    const link = `${from.number} ${to.number}`;
+    // With `--slow`, the connections that are still sending get equal shares of their link, as with TCP.
+    const rivalCount = () =>
+      [...(this.#senders.get(link) ?? [])].filter(([own, tick]) => own !== packets && tick > timeline.tick)
+        .length;
     const deliver = (resends: number) => {
       if (!this.isOpen(from, to)) {
         const ticks = Math.min(MAX_RESEND_TICKS, RESEND_TICKS * 2 ** resends);
@@ -62,7 +69,8 @@ export class SimulatedWires {
     return (byteCount, arrive) => {
       // A process that blocks runs to the end of its task in this tick, but its packets leave afterwards.
       leftTick = Math.max(leftTick, timeline.tick, from.life?.busyUntilTick ?? 0);
-      if (!this.#world.healed) leftTick += byteCount / plan.bytesPerTick;
+      if (!this.#world.healed) leftTick += (byteCount * (1 + rivalCount())) / plan.bytesPerTick;
+      if (plan.slow) this.#senders.set(link, (this.#senders.get(link) ?? new Map()).set(packets, leftTick));
       const atTick = Math.floor(leftTick) + this.#delay();
       if (packets.push({ atTick, arrive }) === 1) timeline.at(atTick, null, () => deliver(0));
     };
@@ -71,6 +79,7 @@ export class SimulatedWires {
   #delay(): number {
     const { healed, plan } = this.#world;
     if (healed) return plan.usualDelayTicks;
+    if (plan.slow) return plan.slow.roundTripTicks / 2;
     const { drop, mostDelayTicks } = plan.faultRates;
     return this.#random.between(1, mostDelayTicks) + (this.#random.chance(drop) ? RESEND_TICKS : 0);
   }

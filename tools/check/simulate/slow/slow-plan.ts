@@ -1,0 +1,82 @@
+/** The bounds of `--slow`: how slow links and disks may be, and how soon the cluster must respond. */
+
+import { defaultCompactionLimits, defaultTimers } from '../../../../runtime/raft/raft-node-options.ts';
+import { SeededRandom } from '../../../lib/seeded-random.ts';
+import { drawDeploys } from '../deploys/deploy-plan.ts';
+
+const { electionTimeoutMs } = defaultTimers;
+
+const ROUND_TRIP_TICKS = [2, 2, 40, 150, electionTimeoutMs / 2];
+/** 5 Mbit/s, 20 Mbit/s and 1 Gbit/s. */
+const BYTES_PER_TICK = [625, 2500, 125_000];
+export const MAX_SYNC_TICKS = 2000;
+export const LARGE_BYTES = 1_000_000;
+
+/**
+ * A disk that becomes slow first has syncs of `syncTicks`, for `ticks`. The log syncs small batches on the
+ * event loop until it has seen a slow sync, so a longer first one would be a pause of the whole process.
+ */
+export const ONSET = { syncTicks: 150, ticks: 2000 };
+
+export interface SlowPlan {
+  readonly roundTripTicks: number;
+  /** A host counts as a follower if it leads no group. */
+  readonly slowDisks: 'none' | 'all' | 'followers' | 'one';
+  /** The duration of each sync on a slow disk; 0 if there is none. */
+  readonly syncTicks: number;
+  /** What happens at the end to the member that leads the first group. */
+  readonly ending: 'nothing' | 'kill' | 'slowDisk' | 'hungDisk';
+}
+
+export const deadlinesOf = ({ roundTripTicks, syncTicks, slowDisks }: SlowPlan) => ({
+  // A read may wait for the round before its own, for a first slow sync, and for the leader's own log.
+  read:
+    50 +
+    2 * roundTripTicks +
+    Math.min(syncTicks, ONSET.syncTicks) +
+    (slowDisks === 'all' ? 3 * syncTicks : 0),
+  // The hint, both rounds of votes, the first entry and the write take a round trip or two each. The votes
+  // take four syncs, and the two entries up to two each, behind a compaction that takes two more.
+  takeover: electionTimeoutMs / 4 + 8 * roundTripTicks + 10 * syncTicks,
+  // A leader excuses its disk for up to 16 periods if commits were slow, even because of the link.
+  transfer: ONSET.ticks + 20 * electionTimeoutMs + 8 * roundTripTicks + 12 * syncTicks,
+});
+
+/**
+ * The faults, the groups and the limits that replace those of a plan. Half of the seeds keep the default
+ * limits.
+ */
+export function drawSlowness<Id>(seed: number, hosts: readonly Id[]) {
+  const random = new SeededRandom(seed, 'slow');
+  const members = hosts.slice(0, random.pick([3, 3, 5]));
+  const isOnNodes = random.chance(0.5);
+  const ending = random.pick(['nothing', 'kill', 'kill', 'slowDisk', 'hungDisk'] as const);
+  // A leader with a slow disk must yield only to members with faster ones.
+  const slowDisks =
+    ending === 'slowDisk' ? 'none' : random.pick(['none', 'all', 'all', 'followers', 'one'] as const);
+  const syncTicks = slowDisks === 'none' ? 0 : random.pick([150, 600, 900, MAX_SYNC_TICKS]);
+  // With fewer groups than hosts, some host leads none.
+  const groups = members
+    .slice(1, 4)
+    .map((_, at) => ({ name: `map-${at + 1}`, members, use: 'map' as const }));
+  const isLogShort = random.chance(0.5);
+  const compactionLimits = {
+    ...defaultCompactionLimits,
+    ...(isLogShort && { maxEntries: 20, keptEntries: 5 }),
+  };
+  // A follower needs a snapshot only if it lags by more than the window.
+  const flowLimits = isLogShort ? { maxInFlightMessages: 4 } : {};
+  return {
+    slow: { roundTripTicks: random.pick(ROUND_TRIP_TICKS), slowDisks, syncTicks, ending },
+    bytesPerTick: random.pick(BYTES_PER_TICK),
+    hosts: members,
+    groups: isOnNodes ? [] : groups,
+    deploys: isOnNodes ? { ...drawDeploys(random), isOnNodes } : null,
+    release: { usesTable: false, usesShared: false },
+    groupLimits: { compactionLimits, batchLimits: {}, flowLimits },
+    logLimits: { segmentBytes: isOnNodes ? 2 ** 24 : 2 ** 23 },
+    usualDelayTicks: 1,
+    firstCallTick: 0,
+    schedule: [],
+  };
+}

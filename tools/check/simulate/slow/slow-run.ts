@@ -1,0 +1,126 @@
+/** Runs one seed in which all members and links work, but slowly. See README.md. */
+
+import { openMap } from '../../../../runtime/shared/maps/shared-map.ts';
+import type { RaftNode } from '../../../../runtime/shared/raft-node.ts';
+import { isLeader } from '../../../../spec/cluster-view.ts';
+import type { SeededRandom } from '../../../lib/seeded-random.ts';
+import type { HostProgram } from '../hosts/host-program.ts';
+import { Recovery } from '../hosts/recovery.ts';
+import type { HostDependencies, SimulatedHost } from '../hosts/simulated-host.ts';
+import type { WatchedGroup } from '../hosts/watched-groups.ts';
+import { Workload } from '../hosts/workload.ts';
+import { deadlinesOf, LARGE_BYTES, MAX_SYNC_TICKS, ONSET, type SlowPlan } from './slow-plan.ts';
+
+const CALM_TICKS = 5000;
+/**
+ * Clients give up before the request times out. A map would then send the value again, up to 100 times, and
+ * the copies alone would keep a narrow link full.
+ */
+const WRITE_TIMEOUT_TICKS = 4900;
+
+export class SlowRun {
+  readonly #dependencies: HostDependencies;
+  readonly #plan: SlowPlan;
+  /** The term that each group must keep. */
+  readonly #terms = new Map<WatchedGroup, number>();
+  /** The member whose process or disk fails at the end. */
+  #leaving: SimulatedHost | undefined;
+
+  constructor(dependencies: HostDependencies, plan: SlowPlan) {
+    this.#dependencies = dependencies;
+    this.#plan = plan;
+  }
+
+  async run(): Promise<void> {
+    const { world, hosts, groups } = this.#dependencies;
+    const recovery = new Recovery(this.#dependencies);
+    const workAfter = (tick: number) => () => (world.timeline.tick < tick ? '' : recovery.missingWork());
+    world.healed = true;
+    for (const host of hosts) host.start();
+    await this.#await('L1', 2 * CALM_TICKS, workAfter(CALM_TICKS));
+    for (const group of groups.byName.values()) this.#terms.set(group, termOf(group));
+    // The slowness lasts to the end of the run.
+    world.healed = false;
+    const followers = hosts.filter(({ number }) => !groups.replicasOn(number).some(isLeader));
+    const slow = { none: [], all: hosts, followers, one: followers.slice(0, 1) }[this.#plan.slowDisks];
+    for (const host of slow) this.#slowDown(host, this.#plan.syncTicks);
+    this.#startClients();
+    const { ticks, workTicks } = world.plan;
+    await this.#await('L2', ticks + workTicks, workAfter(world.timeline.tick + ticks));
+    if (world.failure === null && this.#plan.ending !== 'nothing') await this.#replaceLeader();
+  }
+
+  #slowDown({ drive }: SimulatedHost, syncTicks: number): void {
+    drive.syncTicks = Math.min(syncTicks, ONSET.syncTicks);
+    this.#dependencies.world.timeline.after(ONSET.ticks, null, () => Object.assign(drive, { syncTicks }));
+  }
+
+  /** Calls may time out: a slow cluster promises only that its leaders stay, and respond to reads. */
+  #startClients(): void {
+    const { world, hosts } = this.#dependencies;
+    const workload = new Workload(world, hosts);
+    const set = (key: string, bytes: number) => (program: HostProgram, random: SeededRandom) => {
+      const [map, caller] = [openMap(nodeOf(program, random), 'map'), new AbortController()];
+      world.timeline.after(WRITE_TIMEOUT_TICKS, program.life, () => caller.abort());
+      return program.call('set', () => map.set(key, 'x'.repeat(bytes), { signal: caller.signal }));
+    };
+    for (const key of ['a', 'b', 'c']) workload.repeat(key, 200, set(key, 10));
+    // A burst fills the narrowest link for up to 8 s.
+    workload.repeat('large', 15_000, async (program, random) => {
+      for (let left = random.pick([1, 2, 5]); left > 0; left -= 1)
+        void set('z', LARGE_BYTES)(program, random);
+    });
+    workload.repeat('reads', 100, async (program, random) => {
+      const node = nodeOf(program, random);
+      const [beganTick, isAtLeader] = [world.timeline.tick, node.status().leaderId === program.id];
+      await program.call('get', () => openMap(node, 'map').get('a'));
+      const ticks = world.timeline.tick - beganTick;
+      if (isAtLeader && ticks > deadlinesOf(this.#plan).read)
+        world.fail('read', program.id, `A read at the leader took ${ticks} ms.`);
+    });
+    workload.start(world.plan.ticks);
+  }
+
+  /** Each group that the member leads must get a successor, and the others must keep their leaders. */
+  async #replaceLeader(): Promise<void> {
+    const { world, hosts } = this.#dependencies;
+    const groups = [...this.#terms.keys()];
+    const old = hosts.find(({ id }) => id === leaderOf(groups[0] as WatchedGroup)?.id) as SimulatedHost;
+    const program = hosts.find((host) => host !== old)?.program as HostProgram;
+    const pending = new Set(groups.filter((group) => leaderOf(group)?.id === old.id));
+    const check = this.#plan.ending === 'kill' ? 'takeover' : 'transfer';
+    this.#leaving = old;
+    if (check === 'takeover') for (const group of pending) this.#terms.delete(group);
+    if (check === 'takeover') old.crash();
+    else this.#slowDown(old, this.#plan.ending === 'slowDisk' ? MAX_SYNC_TICKS : 1_000_000);
+    await this.#await(check, deadlinesOf(this.#plan)[check], () => {
+      // The writes go on all the time, because a leader notices a slow disk only by them.
+      for (const group of world.timeline.tick % 20 === 0 ? pending : []) {
+        const map = openMap(program.openNodes.get(group.name) as RaftNode, 'map');
+        const isForSuccessor = !this.#terms.has(group);
+        void program.call('set', () => map.set('a', '').then(() => isForSuccessor && pending.delete(group)));
+      }
+      return pending.size === 0 ? null : `No successor of ${old.id} has taken a write.`;
+    });
+  }
+
+  /** Advances the simulation until `missing` returns null, and checks the leaders after each tick. */
+  async #await(id: string, maxTicks: number, missing: () => string | null): Promise<void> {
+    const { world } = this.#dependencies;
+    for (let ticks = 0; world.failure === null && missing() !== null; ticks += 1) {
+      if (ticks >= maxTicks) world.fail(id, null, `After ${maxTicks} ms: ${missing()}`);
+      await world.advance(1, world.plan.eagerTurns);
+      for (const [group, term] of this.#terms) {
+        const leader = leaderOf(group);
+        if (leader !== undefined && termOf(group) === term) continue;
+        // The target of a transfer raises its term before the leader learns of it.
+        if (leader?.state.transfer && leader.id === this.#leaving?.id) this.#terms.delete(group);
+        else world.fail('deposed', null, `${group.name} has lost its leader of term ${term}.`);
+      }
+    }
+  }
+}
+
+const nodeOf = ({ openNodes }: HostProgram, random: SeededRandom) => random.pick([...openNodes.values()]);
+const leaderOf = ({ replicas }: WatchedGroup) => replicas.find(isLeader);
+const termOf = ({ replicas }: WatchedGroup) => Math.max(...replicas.map(({ state }) => state.currentTerm));

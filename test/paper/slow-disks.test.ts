@@ -104,7 +104,11 @@ describe('a leader whose disk does not respond (thesis §10.2.1)', () => {
 
 describe('a transfer whose target has got TimeoutNow (thesis §3.10)', () => {
   const n2 = 'n2' as NodeId;
-  const told = () => settled(members('n1 n2 n3')).step({ type: 'TransferRequested', token: 1, target: n2 });
+  const told = (diskIsSlow = true) => {
+    const leading = settled(members('n1 n2 n3'));
+    Object.assign(leading.server, { diskIsSlow });
+    return leading.step({ type: 'TransferRequested', token: 1, target: n2 });
+  };
   const heard = (leading: ServerUnderTest, fields = {}) => leading.step(accepted({ term: 2, ...fields }));
 
   /** In these periods only n3 responds. */
@@ -117,6 +121,10 @@ describe('a transfer whose target has got TimeoutNow (thesis §3.10)', () => {
 
   test('goes on while the target is writing its vote, but not for ever', () => {
     expect(periodsUntilGivenUp(heard(told().timeout('heartbeatInterval')))).toBe(13);
+  });
+
+  test("is given up after an election timeout if the leader's disk is fast", () => {
+    expect(periodsUntilGivenUp(heard(told(false).timeout('heartbeatInterval')))).toBe(1);
   });
 
   test('is given up after an election timeout if the target has ignored it', () => {

@@ -66,6 +66,8 @@ it('a candidate whose vote came too late waits long enough in its next election 
 
 it('a transfer succeeds although the vote of its target takes several election timeouts', async () => {
   const cluster = await slowCluster(() => 1200);
+  void cluster.node('n1').propose(bytesOf('first'));
+  await cluster.pass(1500);
 
   const transfer = cluster.node('n1').transferLeadership('n3');
   await cluster.pass(600);
@@ -77,6 +79,22 @@ it('a transfer succeeds although the vote of its target takes several election t
 
   await transfer;
   expect(cluster.node('n2').status()).toMatchObject({ leaderId: 'n3', currentTerm: 2 });
+});
+
+it('a transfer to a member whose disk alone hangs holds up commands for two timeouts at most', async () => {
+  const cluster = await slowCluster((id) => (id === 'n3' ? 9000 : 1));
+  const answers: string[] = [];
+
+  const transfer = cluster.node('n1').transferLeadership('n3');
+  transfer.catch((error) => answers.push(error.name));
+  await cluster.pass(100);
+  void cluster
+    .node('n1')
+    .propose(bytesOf('a'))
+    .then(() => answers.push('done'));
+  await cluster.pass(2000);
+
+  expect(answers).toEqual(['TransferRefusedError', 'done']);
 });
 
 it('a leader whose disk alone is slow transfers leadership (thesis §3.10)', async () => {

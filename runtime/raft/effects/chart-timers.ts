@@ -32,6 +32,7 @@ export class ChartTimers {
   #voteWrite: { readonly beganMs: number; endMs: number | null } = { beganMs: 0, endMs: 0 };
   /** How long the latest vote of another server took to arrive, and the term after that election. */
   #lateVote = { ms: 0, nextTerm: 0 };
+  #writeBeganMs = 0;
 
   constructor(clock: Clock, random: Random, lengths: TimerLengths, expire: (event: TimerEvent) => void) {
     this.#clock = clock;
@@ -40,6 +41,15 @@ export class ChartTimers {
     this.#expire = expire;
     this.#own = this.#timersOf(delays.server, (timer) => ({ type: 'Timeout', timer }));
     this.#own.stretchOf = (timer) => this.#stretchOf(timer);
+  }
+
+  noteWriteBegun(): void {
+    this.#writeBeganMs = this.#clock.nowMs();
+  }
+
+  /** Call this at the end of a write. A vote takes two syncs, and its request must then reach the leader. */
+  get wasWriteSlow(): boolean {
+    return this.#clock.nowMs() - this.#writeBeganMs >= this.#lengths.electionTimeoutMs / 4;
   }
 
   noteVoteWrite(isDone: boolean): void {

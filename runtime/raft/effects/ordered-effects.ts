@@ -40,6 +40,7 @@ export interface EffectHandlers {
   onSentAhead(to: NodeId, message: ServerMessage): void;
   /** A term and a vote are queued for the disk (false), or all that were queued are durable (true). */
   onVoteWrite?(isDone: boolean): void;
+  onWriteBegun?(): void;
   /** A write is durable; `saved` is the event for the core. */
   onSaved(saved: EntriesSaved): void;
   /** The disk has failed: no more messages may be sent. */
@@ -197,6 +198,7 @@ export class OrderedEffects implements StepEffects {
     const { saved } = ordered;
     this.#held = ordered.held.slice();
     this.#writing = ordered.batch;
+    this.#handlers.onWriteBegun?.();
     const written = this.#write(ordered);
     if (written === 'failed') return;
     if (written === undefined) return this.#endWrite(saved);

@@ -404,7 +404,8 @@ export class Run {
     server.disk.beginWrite();
     const saved = server.disk.endWrite((to, message) => this.send(to, message));
     if (typeof saved === 'string') this.fail(server, saved);
-    else this.#step(server, saved, { sentBefore });
+    // Only a leader with a slow disk extends a transfer.
+    else this.#step(server, { ...saved, wasSlow: true }, { sentBefore });
   }
 
   #endSnapshot(server: SearchedServer): void {

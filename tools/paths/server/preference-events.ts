@@ -22,7 +22,8 @@ export const preferenceImages: readonly BootImage[] = bootImages(2).map((image) 
 }));
 
 export function preferenceEvents(role: string, state: ServerState): readonly Draft[] {
-  const saved = allSaved(state);
+  // Only a leader with a slow disk extends a transfer.
+  const saved = { ...allSaved(state), wasSlow: true };
   if (role.startsWith('leader')) return [saved, ...leaderEvents(state)];
   if (role.startsWith('candidate')) return [saved, ...grants(state, n2)];
   const requests =

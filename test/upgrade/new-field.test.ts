@@ -50,7 +50,10 @@ function noteHints(transport: Transport, hints: Set<unknown>): Transport {
       onReachable: (peer, reachable) => events.onReachable(peer, reachable),
     });
   return new Proxy(transport, {
-    get: (target, name) => (name === 'start' ? start : Reflect.get(target, name).bind(target)),
+    get(target, name) {
+      const value = Reflect.get(target, name);
+      return name === 'start' ? start : (value?.bind?.(target) ?? value);
+    },
   });
 }
 

@@ -42,8 +42,7 @@ const handlers = `SnapshotHint: [
     ],
     PeerUnreachable:`;
 
-const heartbeats =
-  "for (const id of state.followers.keys()) effects.followers.tell(id, { type: 'HeartbeatDue' });";
+const heartbeats = 'const { hasExpressConnection = false } = state.flowLimits;';
 const hints = `const hint = { type: 'SnapshotHint', from: state.id, term: state.currentTerm } as const;
   for (const id of state.followers.keys()) effects.send(id, hint);`;
 

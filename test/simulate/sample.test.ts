@@ -3,7 +3,7 @@ import { branches } from '../../generated/server/branches.ts';
 import type { Outcome } from '../../tools/check/simulate/run-outcome.ts';
 import { failuresOf, runSeeds, type SeedRange } from './seeds.ts';
 
-const sample: SeedRange = { from: 1, count: 80, ticks: 2000 };
+const sample: SeedRange = { from: 1, count: 120, ticks: 2000 };
 /** Branches that only a broken protocol takes. */
 const halting = branches.filter(({ target }) => target === 'halted');
 

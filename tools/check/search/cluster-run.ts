@@ -404,8 +404,8 @@ export class Run {
     server.disk.beginWrite();
     const saved = server.disk.endWrite((to, message) => this.send(to, message));
     if (typeof saved === 'string') this.fail(server, saved);
-    // Only a leader with a slow disk extends a transfer.
-    else this.#step(server, { ...saved, wasSlow: true }, { sentBefore });
+    // Only a leader with a slow disk extends a transfer. The term decides, so that a replay is the same.
+    else this.#step(server, { ...saved, wasSlow: saved.currentTerm % 3 !== 0 }, { sentBefore });
   }
 
   #endSnapshot(server: SearchedServer): void {

@@ -38,12 +38,18 @@ export class Abort {
     for (const listener of this.listeners) listener();
   }
 
+  /** Calls `reject` with the error that unwinds the call: after the abort, or now if that has passed. */
+  whenAborted(reject: (error: Error) => void): void {
+    if (this.aborted) reject(unwinding);
+    else this.listeners.push(() => reject(unwinding));
+  }
+
   /** Settles like `request`, but rejects once the call is aborted, and then sends nothing more. */
   send<Result>(kind: 'command' | 'query', request: () => Promise<Result>): Promise<Result> {
     return new Promise((resolve, reject) => {
-      if (this.aborted) return reject(unwinding);
+      this.whenAborted(reject);
+      if (this.aborted) return;
       if (kind === 'command') this.commandCount += 1;
-      this.listeners.push(() => reject(unwinding));
       request().then(resolve, reject);
     });
   }

@@ -9,6 +9,7 @@ import {
   RequestTimeoutError,
   StoreFullError,
 } from '../raft/errors.ts';
+import type { RequestLimits } from '../raft/requests/request-limits.ts';
 import {
   type ClientSession,
   openSession,
@@ -26,6 +27,7 @@ import { decodeResult } from '../store/result-encoding.ts';
 import type { KvResult, Rejection } from '../store/results.ts';
 import type { Watcher } from '../store/watch/watchers.ts';
 import type { Abort } from './abort.ts';
+import { CallWindows } from './call-window.ts';
 import { attemptIn, comparedKey, KeyTurns, OwnAttempts } from './key-turns.ts';
 import type { NodeMachine } from './node-machine.ts';
 import { RangeFollower, type RangeReader, readBatch } from './range-follower.ts';
@@ -46,11 +48,15 @@ interface SharedStoreDependencies {
   readonly leads?: () => boolean;
   /** The end of each `uniqueName`. Default: none. */
   readonly nameSuffix?: string;
+  /** The limits that the program has set. */
+  readonly limits?: Partial<RequestLimits> | undefined;
 }
 
 export class SharedStore {
   /** @internal Called after this server has applied a command, from any process of the cluster. */
   onCommand: () => void = () => undefined;
+  /** @internal Where the application's calls wait. Locks and the node's own requests pass them. */
+  windows: CallWindows;
   readonly #dependencies: SharedStoreDependencies;
   readonly #node: ProposingNode;
   readonly #turns: KeyTurns;
@@ -64,6 +70,7 @@ export class SharedStore {
   constructor(dependencies: SharedStoreDependencies) {
     this.#dependencies = dependencies;
     this.#node = { propose: (command) => dependencies.propose(forStore(command)) };
+    this.windows = new CallWindows(dependencies.clock, dependencies.limits);
     this.#turns = new KeyTurns(dependencies.clock);
     this.#ownAttempts = new OwnAttempts(dependencies.clock);
     const { clock, machine, leads = () => true } = dependencies;

@@ -1,0 +1,323 @@
+/**
+ * Limits the calls that one process has in flight. The others wait here, in order, and have had no effect.
+ * Without a limit, the tail of a burst would time out in the members' queues and be sent again, until the
+ * members do nothing but process duplicates.
+ */
+
+import type { Clock } from '../raft/clock/clock.ts';
+import { QueueFullError, RaftError, RequestTimeoutError } from '../raft/errors.ts';
+import { defaultRequestLimits, type RequestLimits } from '../raft/requests/request-limits.ts';
+import type { Abort } from './abort.ts';
+
+const MAX_IN_FLIGHT = 256;
+/** No further call is sent while this many bytes are in flight. */
+const MAX_IN_FLIGHT_BYTES = 4 * 1024 * 1024;
+/** Later calls wait for a batch to return, so only a batch that saves much work is worth it. */
+const MIN_BATCH_CALLS = 8;
+export const MAX_BATCH_CALLS = 256;
+const MAX_BATCH_BYTES = 256 * 1024;
+/** If a batch is cut shorter than this, its calls take longer than an entry each would. */
+const MIN_FAST_CALLS = 64;
+/** For each call that such a batch has run, this many are then sent alone, which lets them overlap. */
+const ALONE_PER_SLOW_CALL = 16;
+
+/** The limit on the memory of all calls, unless the program has set `maxOpenBytes`. */
+const MAX_OPEN_BYTES = 256 * 1024 * 1024;
+/** The approximate memory of a waiting call, without its argument. */
+const OVERHEAD_BYTES = 256;
+
+/** After these errors, the next call would fail in the same way. Others concern only their own call. */
+const OUTAGES: ReadonlySet<string> = new Set([
+  'NoLeaderError',
+  'RequestTimeoutError',
+  'OutcomeUnknownError',
+  'NodeStoppedError',
+  'AccessDeniedError',
+]);
+
+/** What the cluster has responded to one call. */
+export type CallOutcome<Result> = { readonly result: Result } | { readonly error: unknown };
+
+export interface CallSender<Item, Result> {
+  /** Reads need not end before a lock is released or a client is closed. */
+  readonly isRead?: boolean;
+  /** Rejects only if there is no response. */
+  send(item: Item, abort?: Abort): Promise<CallOutcome<Result>>;
+  /** Default: every call is sent alone. */
+  readonly batches?: {
+    admits(item: Item): boolean;
+    /** Resolves with the outcomes of the first calls. The others have had no effect, and wait again. */
+    send(items: readonly Item[]): Promise<readonly CallOutcome<Result>[]>;
+  };
+}
+
+interface Call<Item, Result> {
+  /** Null for the place that `drained` takes in the queue. */
+  readonly item: Item | null;
+  readonly bytes: number;
+  readonly abort: Abort | undefined;
+  readonly resolve: (result: Result) => void;
+  readonly reject: (error: unknown) => void;
+  /** Counts the calls of the window. */
+  readonly number: number;
+  next: Call<Item, Result> | null;
+  hasEnded: boolean;
+}
+
+/** The windows in front of one store. Each has a queue of its own, and all share the limits. */
+export class CallWindows {
+  readonly clock: Pick<Clock, 'defer'>;
+  readonly #limits: Partial<RequestLimits>;
+  readonly #windows = new Map<string, CallWindow<never, unknown>>();
+  #count = 0;
+  #bytes = 0;
+  #full: QueueFullError | undefined;
+
+  /** `limits` are those that the program has set. Waiting calls count against them. */
+  constructor(clock: Pick<Clock, 'defer'>, limits: Partial<RequestLimits> = {}) {
+    this.clock = clock;
+    this.#limits = limits;
+  }
+
+  /** Returns the window with this name. Only the first call creates a sender. */
+  open<Item, Result>(name: string, create: () => CallSender<Item, Result>): CallWindow<Item, Result> {
+    const window = this.#windows.get(name) ?? new CallWindow(this, create());
+    this.#windows.set(name, window as CallWindow<never, unknown>);
+    return window as CallWindow<Item, Result>;
+  }
+
+  /** Resolves when the writes that are waiting now have ended, and those before them. Never rejects. */
+  drained(): Promise<unknown> {
+    return Promise.all([...this.#windows.values()].map((window) => window.drained()));
+  }
+
+  /** Delays the end of a lock's job, or else the release would overtake the writes that it did not await. */
+  draining<Lock>(job: (lock: Lock) => unknown): (lock: Lock) => Promise<unknown> {
+    return async (lock) => {
+      try {
+        return await job(lock);
+      } finally {
+        await this.drained();
+      }
+    };
+  }
+
+  /** @internal Such a call skips the queue, so that it is rejected at once, with the name of the limit. */
+  isTooLarge(bytes: number): boolean {
+    return bytes > (this.#limits.maxRequestBytes ?? defaultRequestLimits.maxRequestBytes);
+  }
+
+  /** @internal Counts a call, or returns the reason to reject it. */
+  admit(bytes: number): QueueFullError | null {
+    const { maxOpenRequests = Number.POSITIVE_INFINITY, maxOpenBytes } = this.#limits;
+    const maxBytes = maxOpenBytes ?? MAX_OPEN_BYTES - this.#count * OVERHEAD_BYTES;
+    if (this.#count < maxOpenRequests && this.#bytes + bytes <= maxBytes) {
+      this.#count += 1;
+      this.#bytes += bytes;
+      return null;
+    }
+    // One error for all calls of a burst, because capturing a stack trace costs more than a call.
+    this.#full ??= new QueueFullError(
+      `Cannot accept another call: ${this.#count} are pending with ${this.#bytes} bytes, which is the limit. ` +
+        'Wait for pending calls, then try again.',
+    );
+    return this.#full;
+  }
+
+  /** @internal */
+  release(bytes: number): void {
+    this.#count -= 1;
+    this.#bytes -= bytes;
+    this.#full = undefined;
+  }
+}
+
+export class CallWindow<Item, Result> {
+  readonly #windows: CallWindows;
+  readonly #sender: CallSender<Item, Result>;
+  /** The queue. It includes the calls of a batch in flight, and cancelled calls until they are first. */
+  #first: Call<Item, Result> | null = null;
+  #last: Call<Item, Result> | null = null;
+  readonly #inFlight = new Set<Promise<void>>();
+  #inFlightBytes = 0;
+  /** Nothing is sent behind a batch, because it could overtake calls that the batch brings back. */
+  #awaitsBatch = false;
+  #batchCalls = MAX_BATCH_CALLS;
+  /** This many calls are sent alone before the next batch. */
+  #aloneCount = 0;
+  #callCount = 0;
+  #responseCount = 0;
+  #willSend = false;
+
+  constructor(windows: CallWindows, sender: CallSender<Item, Result>) {
+    this.#windows = windows;
+    this.#sender = sender;
+  }
+
+  /** The item must not change afterwards. Rejects with the outcome 'refused' if the call was never sent. */
+  run(item: Item, bytes: number, abort?: Abort): Promise<Result> {
+    if (this.#windows.isTooLarge(bytes))
+      return this.#sender
+        .send(item, abort)
+        .then((it) => ('error' in it ? Promise.reject(it.error) : it.result));
+    const full = this.#windows.admit(bytes);
+    return full === null ? this.#append(item, bytes, abort) : Promise.reject(full);
+  }
+
+  /** See `CallWindows.drained`. Calls in flight alone need no wait: they are ahead of later requests. */
+  drained(): Promise<unknown> | undefined {
+    if (this.#sender.isRead === true || this.#head() === null) return undefined;
+    return this.#append(null, 0, undefined).catch(() => undefined);
+  }
+
+  #append(item: Item | null, bytes: number, abort: Abort | undefined): Promise<Result> {
+    return new Promise((resolve, reject) => {
+      this.#callCount += 1;
+      const call = {
+        item,
+        bytes,
+        abort,
+        resolve,
+        reject,
+        number: this.#callCount,
+        next: null,
+        hasEnded: false,
+      };
+      if (this.#last === null) this.#first = call;
+      else this.#last.next = call;
+      this.#last = call;
+      abort?.whenAborted((error) => this.#end(call, { error }));
+      // The calls that the program makes before it next waits are sent together.
+      if (!this.#willSend) void Promise.resolve().then(this.#sendWaiting);
+      this.#willSend = true;
+    });
+  }
+
+  /** Drops the calls that have ended from the front of the queue, and returns the first of the others. */
+  #head(): Call<Item, Result> | null {
+    while (this.#first?.hasEnded === true) this.#shift(this.#first);
+    return this.#first;
+  }
+
+  #shift(first: Call<Item, Result>): void {
+    this.#first = first.next;
+    first.next = null;
+    if (this.#first === null) this.#last = null;
+  }
+
+  readonly #sendWaiting = (): void => {
+    this.#willSend = false;
+    for (let first = this.#head(); first !== null && !this.#awaitsBatch; first = this.#head()) {
+      if (this.#inFlight.size >= MAX_IN_FLIGHT || this.#inFlightBytes >= MAX_IN_FLIGHT_BYTES) return;
+      const batch = this.#batchFrom(first);
+      if (batch === null) this.#sendAlone(first);
+      else void this.#sendBatch(batch);
+    }
+  };
+
+  #batchFrom(first: Call<Item, Result>): Call<Item, Result>[] | null {
+    const { batches } = this.#sender;
+    const isWorthIt = this.#aloneCount === 0 && this.#callCount - first.number + 1 >= MIN_BATCH_CALLS;
+    if (batches === undefined || !isWorthIt) return null;
+    const batch: Call<Item, Result>[] = [];
+    let bytes = 0;
+    for (let call: typeof first | null = first; call && batch.length < this.#batchCalls; call = call.next) {
+      if (call.hasEnded) continue;
+      bytes += call.bytes;
+      if (call.item === null || bytes > MAX_BATCH_BYTES || !batches.admits(call.item)) break;
+      batch.push(call);
+    }
+    return batch.length < MIN_BATCH_CALLS ? null : batch;
+  }
+
+  #sendAlone(call: Call<Item, Result>): void {
+    const { item, bytes, abort } = call;
+    this.#shift(call);
+    if (item === null) return void Promise.all(this.#inFlight).then(() => call.resolve(undefined as Result));
+    const onFailure = this.#failureHandler();
+    const end = (outcome: CallOutcome<Result>) => {
+      this.#inFlight.delete(sending);
+      this.#inFlightBytes -= bytes;
+      this.#end(call, outcome);
+      this.#continue();
+    };
+    const sending: Promise<void> = this.#sender.send(item, abort).then(
+      (outcome) => {
+        this.#responseCount += 1;
+        end(outcome);
+      },
+      (error) => {
+        end({ error });
+        onFailure(error);
+      },
+    );
+    this.#inFlight.add(sending);
+    this.#inFlightBytes += bytes;
+    this.#aloneCount = Math.max(0, this.#aloneCount - 1);
+  }
+
+  async #sendBatch(batch: readonly Call<Item, Result>[]): Promise<void> {
+    const onFailure = this.#failureHandler();
+    const writes = Number(this.#sender.isRead !== true);
+    this.#awaitsBatch = true;
+    for (const { abort } of batch) if (abort !== undefined) abort.commandCount += writes;
+    try {
+      const outcomes = (await this.#sender.batches?.send(batch.map(({ item }) => item as Item))) ?? [];
+      const { length } = outcomes;
+      this.#responseCount += 1;
+      for (const [position, call] of batch.entries()) {
+        if (position < length) this.#end(call, outcomes[position] as CallOutcome<Result>);
+        else if (call.abort !== undefined) call.abort.commandCount -= writes;
+      }
+      const size = length === batch.length ? 2 * this.#batchCalls : 2 * length;
+      this.#batchCalls = Math.min(Math.max(size, MIN_BATCH_CALLS), MAX_BATCH_CALLS);
+      if (length < Math.min(batch.length, MIN_FAST_CALLS))
+        this.#aloneCount = Math.min(ALONE_PER_SLOW_CALL * Math.max(1, length), MAX_IN_FLIGHT);
+    } catch (error) {
+      for (const call of batch) this.#end(call, { error });
+      this.#awaitsBatch = false;
+      onFailure(error);
+    }
+    this.#awaitsBatch = false;
+    this.#continue();
+  }
+
+  /** In a later turn, so that calls that fail at once cannot block the event loop. */
+  #continue(): void {
+    if (this.#willSend || this.#head() === null) return;
+    this.#willSend = true;
+    this.#windows.clock.defer(this.#sendWaiting);
+  }
+
+  /**
+   * A call that fails while nothing gets a response has used up its timeout. So have the calls that waited
+   * for all of that time, which would otherwise each wait for a timeout of their own.
+   */
+  #failureHandler(): (cause: unknown) => void {
+    const [callCount, responseCount] = [this.#callCount, this.#responseCount];
+    return (cause) => {
+      const isOutage = cause instanceof RaftError && OUTAGES.has(cause.name);
+      // The calls of a batch in flight are still in the queue, and may yet take effect.
+      if (!isOutage || this.#responseCount > responseCount || this.#awaitsBatch) return;
+      let error: RaftError | undefined;
+      for (let call = this.#head(); call !== null && call.number <= callCount; call = this.#head()) {
+        error ??= refusalAfter(cause);
+        this.#end(call, { error });
+      }
+    };
+  }
+
+  #end(call: Call<Item, Result>, outcome: CallOutcome<Result>): void {
+    if (call.hasEnded) return;
+    call.hasEnded = true;
+    if (call.item !== null) this.#windows.release(call.bytes);
+    if ('error' in outcome) call.reject(outcome.error);
+    else call.resolve(outcome.result);
+  }
+}
+
+function refusalAfter(cause: RaftError): RaftError {
+  if (cause.outcome === 'refused') return cause;
+  const message = `Nothing was changed: the call waited for an earlier one, which failed with ${cause.name}. Try again.`;
+  return new RequestTimeoutError(message, 'refused');
+}

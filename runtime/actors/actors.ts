@@ -60,7 +60,10 @@ export function openActorsIn<Machine extends AnyStateMachine>(
   machine: Machine,
   options: ActorsOptions,
 ): Actors<Machine> {
-  return new Actors(new Committer(openMachine(cluster, actorStore), chartOf(environment, machine, options)));
+  // A worker would lose its tasks if its renewals waited behind a backlog of steps.
+  const { renew } = openMachine(cluster, actorStore, 'renewals').commands;
+  const store = { ...openMachine(cluster, actorStore), renew };
+  return new Actors(new Committer(store, chartOf(environment, machine, options)));
 }
 
 /**

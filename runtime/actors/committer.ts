@@ -11,7 +11,8 @@ import { Draft } from './draft.ts';
 import { pause } from './environment.ts';
 import type { ActorRecord, actorStore, Change, ClaimedTask, Committed, View } from './store.ts';
 
-export type Store = OpenedMachine<typeof actorStore>;
+type Opened = OpenedMachine<typeof actorStore>;
+export type Store = Opened & Pick<Opened['commands'], 'renew'>;
 
 /** What a worker in this process offers, so that it needs no command to learn of a step. */
 export interface LocalWorker {

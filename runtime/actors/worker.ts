@@ -179,7 +179,7 @@ export class Worker implements ActorWorker, LocalWorker {
   async #renew(): Promise<void> {
     if (this.#isRenewing) return;
     this.#isRenewing = true;
-    const { renew } = this.#committer.store.commands;
+    const { renew } = this.#committer.store;
     for (const all = [...this.#runs.keys()]; all.length > 0; ) {
       const runs = all.splice(0, PAGE_ITEMS);
       const keys = runs.map(({ key }) => key);

@@ -10,6 +10,7 @@ import type { NodeStatus } from '../raft/node-status.ts';
 import {
   type ClusterVersion,
   LATEST_CLUSTER_VERSION,
+  WITH_BATCHES,
   WITH_CHANGES,
   WITH_TOKEN_FLOOR,
   WITH_TYPED_MACHINES,
@@ -145,6 +146,11 @@ export class MachineVersions {
   /** @see VersionNegotiation */
   allowsTokenFloor(): boolean {
     return this.#options.clusterVersion.current >= WITH_TOKEN_FLOOR;
+  }
+
+  /** @see VersionNegotiation */
+  allowsBatches(): boolean {
+    return this.#options.clusterVersion.current >= WITH_BATCHES;
   }
 
   /** Handles a version query from a peer. Returns null for any other query. */

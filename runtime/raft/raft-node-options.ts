@@ -27,9 +27,9 @@ import {
   validateTimers,
   versionRange,
 } from './option-ranges.ts';
-import type { CallEvaluator } from './requests/client-requests.ts';
 import { type LeaseReads, leaseLimitsOf } from './requests/lease-reads.ts';
 import { type RequestLimits, requestLimitsOf } from './requests/request-limits.ts';
+import type { CallEvaluator } from './requests/waiting-calls.ts';
 import { generatedCore, type ServerCore } from './server-core.ts';
 import type { StateMachine } from './state-machine.ts';
 import { configurationProblem } from './storage/snapshot-metadata-bytes.ts';

@@ -49,6 +49,8 @@ const WAIT_CYCLES = 4;
 const WAIT_RANGE_MS = [20, 1000] as const;
 /** The maximum number of contended keys to track. */
 const MAX_KEYS = 1024;
+/** The maximum number of winners, and of losers, of one key. Clients come and go without notice. */
+const MAX_SESSIONS = 128;
 
 export class KeyTurns {
   readonly #clock: Clock;
@@ -74,6 +76,16 @@ export class KeyTurns {
       if (untilMs === null) return;
       await this.#changed(known, untilMs);
     }
+  }
+
+  /** Like `turn`, for an encoded command of a SessionMachine. Undefined if the command need not wait. */
+  turnFor(command: Uint8Array): Promise<void> | undefined {
+    const call = this.#keys.size > 0 ? decodeSessionCommand(command) : undefined;
+    if (call?.kind !== 'call') return undefined;
+    const key = comparedKey(comparisonsIn(call.payload));
+    const known = key === undefined ? undefined : this.#keys.get(key);
+    const mustWait = known !== undefined && this.#endOfWait(known, call.session) !== null;
+    return mustWait ? this.turn(key as ByteString, call.session) : undefined;
   }
 
   /** True while a call of `turn` is waiting. */
@@ -108,6 +120,7 @@ export class KeyTurns {
     known.losers.delete(session);
     known.winners.delete(session);
     known.winners.add(session);
+    forgetOldest(known.winners);
     known.changedAtMs = this.#clock.nowMs();
     wakeAll(known);
   }
@@ -121,7 +134,9 @@ export class KeyTurns {
     if (before?.expected === expected) return;
     const cycleMs = before === undefined ? 0 : lostAtMs - before.lostAtMs;
     const lossCount = before === undefined || cycleMs > MAX_CYCLE_MS ? 1 : before.lossCount + 1;
+    losers.delete(session);
     losers.set(session, { expected, lossCount, lostAtMs, cycleMs });
+    forgetOldest(losers);
   }
 
   /**
@@ -154,6 +169,10 @@ export class KeyTurns {
       waiting.add(wake);
     });
   }
+}
+
+function forgetOldest(sessions: Set<number> | Map<number, Loser>): void {
+  if (sessions.size > MAX_SESSIONS) sessions.delete(sessions.keys().next().value as number);
 }
 
 function wakeAll({ waiting }: ContendedKey): void {

@@ -1,12 +1,11 @@
 /** A Raft server with locks, maps and typed machines, whose store it replicates beside `stateMachine`. */
 
 import type { Checksum } from '../../generated/messages/byte-reader.ts';
-import { ledTerm, type ServerState } from '../../generated/vocabulary.ts';
+import { ledTerm, type ServerState, transferIsUnderWay } from '../../generated/vocabulary.ts';
 import { absentMachine } from '../raft/absent-machine.ts';
-import type { Clock, Random } from '../raft/clock/clock.ts';
-import { closestName } from '../raft/closest-name.ts';
+import type { Clock } from '../raft/clock/clock.ts';
 import { takeSnapshot } from '../raft/effects/guarded-snapshots.ts';
-import { CommandRefusedError, type NodeStoppedError, StoreFullError } from '../raft/errors.ts';
+import type { NodeStoppedError } from '../raft/errors.ts';
 import { validateJob } from '../raft/leadership/job-arguments.ts';
 import type { LeaderJob, WhileLeadingOptions } from '../raft/leadership/leader-jobs.ts';
 import type { NodeStatus } from '../raft/node-status.ts';
@@ -14,29 +13,20 @@ import { invalidArgument, validateNumber } from '../raft/option-checks.ts';
 import type { RaftNodeOptions } from '../raft/raft-node-options.ts';
 import { RaftServer } from '../raft/raft-server.ts';
 import type { Cancellation, ResponseCallbacks } from '../raft/requests/client-requests.ts';
-import { decodeCommand as decodeEnvelope, encodeCommand } from '../raft/sessions/envelope.ts';
-import { SALTED_IDS } from '../raft/sessions/session-table.ts';
 import type { StateMachine } from '../raft/state-machine.ts';
-import { call as callOf } from '../store/build-requests.ts';
-import type { ByteString } from '../store/byte-string.ts';
 import type { SpaceLimits } from '../store/key-value-machine.ts';
-import { decodeCall, decodeCommand, encodeRequest } from '../store/request-encoding.ts';
-import { type CallRequest, type KvRequest, lostRunsOf, type PutRequest } from '../store/requests.ts';
-import type { Abort } from './abort.ts';
 import type { HealthProblem } from './health.ts';
 import { MemberLocks } from './locks/member-locks.ts';
 import { handlersOf } from './machines/define-machine.ts';
 import { KeptChanges } from './machines/kept-changes.ts';
 import { LoggedCalls } from './machines/logged-calls.ts';
-import { type Handler, validArgument } from './machines/machine-handler.ts';
 import { MachineSupport, type VersionNegotiation } from './machines/machine-support.ts';
-import type { StoredState } from './machines/state-draft.ts';
 import { isNamedJob, type NamedJobOptions, RETRY_MS, runNamedJob } from './named-job.ts';
 import { type CommandSizeCheck, NodeMachine } from './node-machine.ts';
 import { SharedStore } from './shared-store.ts';
-import { afterPrefix, keyOfText, keysWith, textOfKey } from './store-keys.ts';
-import { forMachine, forStore, withoutMark } from './store-prefix.ts';
-import { growthOf, quotaBytesRange } from './store-quota.ts';
+import { StoreAdmission } from './store-admission.ts';
+import { forMachine } from './store-prefix.ts';
+import { quotaBytesRange } from './store-quota.ts';
 
 const NO_LIMIT = Number.POSITIVE_INFINITY;
 
@@ -65,6 +55,10 @@ export class RaftNode extends RaftServer {
   readonly hasTypedMachines: boolean;
   /** @internal True if this server did not know the voters at its first start. */
   readonly hasJoined: boolean;
+  /** @internal True while this leader transfers its leadership. `onHandingOver` is called after each change. */
+  isHandingOver = false;
+  /** @internal */
+  onHandingOver: () => void = () => undefined;
   private readonly versions: VersionNegotiation | undefined;
   private readonly support: MachineSupport;
   private readonly loggedCalls: LoggedCalls;
@@ -93,6 +87,7 @@ export class RaftNode extends RaftServer {
     this.sharedStore = new SharedStore({
       clock,
       machine,
+      limits: options.requestLimits ?? {},
       propose: (command, abort) => admission.propose(command, abort),
       read: (query, abort) => admission.read(query, abort),
       leads: () => this.running !== null && ledTerm(this.running.server) !== null,
@@ -254,6 +249,10 @@ export class RaftNode extends RaftServer {
     this.locks.observe();
     if (this.running === null || !this.hasTypedMachines) return;
     const { server } = this.running;
+    if (transferIsUnderWay(server) !== this.isHandingOver) {
+      this.isHandingOver = !this.isHandingOver;
+      this.onHandingOver();
+    }
     this.loggedCalls.observe(server);
     const dropThrough = this.keptChanges.excessIn(server);
     if (dropThrough !== null) this.trigger({ type: 'CompactionRequested', dropThrough });
@@ -323,118 +322,4 @@ function withStateMachine(options: RaftNodeOptions | TypedNodeOptions): RaftNode
   return machines && !stateMachine
     ? { ...options, stateMachine: absentMachine }
     : (options as RaftNodeOptions);
-}
-
-/** Takes the place of a call that has not been validated. */
-const callOfNothing = callOf(keyOfText(''), new Uint8Array(0));
-
-interface StoreAdmissionDependencies {
-  readonly machine: NodeMachine;
-  readonly support: () => MachineSupport;
-  readonly versions: VersionNegotiation | undefined;
-  readonly random: Random;
-  readonly submit: (kind: Handler['kind'], request: Uint8Array, abort?: Abort) => Promise<Uint8Array>;
-}
-
-/**
- * What the member that receives a request does before it proposes it. Whatever may differ between servers is
- * decided here and written into the request: the time, the quota and the output of a schema.
- */
-class StoreAdmission {
-  readonly #dependencies: StoreAdmissionDependencies;
-
-  constructor(dependencies: StoreAdmissionDependencies) {
-    this.#dependencies = dependencies;
-  }
-
-  /** `command` has the store's prefix and a session envelope. */
-  propose(command: Uint8Array, abort?: Abort): Promise<Uint8Array> {
-    const { submit, versions, random } = this.#dependencies;
-    const envelope = decodeEnvelope(withoutMark(command));
-    if (envelope?.kind === 'open' && versions?.allowsChanges() === true) {
-      const salt = Math.floor(random() * SALTED_IDS);
-      return submit('command', forStore(encodeCommand({ kind: 'open', salt })));
-    }
-    if (envelope === null || !('payload' in envelope)) return submit('command', command);
-    const call = decodeCall(envelope.payload);
-    if (call !== undefined)
-      return this.#admitCall('command', call).then((payload) =>
-        submit('command', forStore(encodeCommand({ ...envelope, payload })), abort),
-      );
-    const request = decodeCommand(envelope.payload);
-    const write = mapPutIn(request);
-    if (write === undefined) return submit('command', command, abort);
-    return this.#proposeMapPut(write, request?.kind === 'txn', () => submit('command', command, abort));
-  }
-
-  /** `query` has the store's prefix. */
-  read(query: Uint8Array, abort?: Abort): Promise<Uint8Array> {
-    const { submit } = this.#dependencies;
-    const call = decodeCall(withoutMark(query));
-    if (call === undefined) return submit('query', query, abort);
-    return this.#admitCall('query', call).then((admitted) => submit('query', forStore(admitted), abort));
-  }
-
-  #proposeMapPut({ key, value }: PutRequest, isConditional: boolean, submit: () => Promise<Uint8Array>) {
-    const { localStore } = this.#dependencies.machine;
-    const { quota } = localStore;
-    const resizes = [{ key, before: localStore.readable?.latest(key)?.length, after: value.length }];
-    // A claim that creates a key is conditional, or two workers could both win it.
-    const isClaim = () => isConditional && localStore.read((state) => hasMinorityOfKeys(state, key));
-    if (!quota.admits(resizes, quota.isFull, isClaim)) return Promise.reject(new StoreFullError());
-    // A write that shrinks a value may fail, so it makes no room in advance.
-    const growthBytes = Math.max(0, growthOf(resizes));
-    quota.pendingBytes += growthBytes;
-    if (growthBytes === 0) return submit();
-    return submit().finally(() => {
-      quota.pendingBytes -= growthBytes;
-    });
-  }
-
-  /** Overwrites every field that a client must not choose. */
-  async #admitCall(kind: Handler['kind'], call: CallRequest): Promise<Uint8Array> {
-    const { machine, versions } = this.#dependencies;
-    const { localStore } = machine;
-    const support = this.#dependencies.support();
-    // The leader will not run such a call again. It responds with the cached result, or gives the call up.
-    if (kind === 'command' && lostRunsOf(call) > 1 && versions?.allowsChanges() === true)
-      return encodeRequest({ ...callOfNothing, seenCount: call.seenCount, nowMs: localStore.time.ownMs });
-    const fullName = textOfKey(call.name);
-    // During an upgrade, other members may already have a command that this one lacks.
-    if (kind === 'command' && !machine.handlers.has(fullName)) support.throwIfOthersHave(fullName);
-    const handler = this.#handlerOf(kind, fullName);
-    const argument = await localStore.runner.time(handler, () => validArgument(handler, call.argument));
-    if (kind === 'command' && !support.isSettled) await support.require(fullName);
-    if (handler.since > machine.version) await versions?.require?.(handler.since);
-    const { progress, time, quota } = localStore;
-    const seen = {
-      seenCount: lostRunsOf(call) > 0 ? call.seenCount : progress.count,
-      seenDigest: progress.digest,
-    };
-    return encodeRequest({ ...call, ...seen, argument, nowMs: time.ownMs, isStoreFull: quota.isFull });
-  }
-
-  #handlerOf(kind: Handler['kind'], fullName: string): Handler {
-    const { handlers } = this.#dependencies.machine;
-    const handler = handlers.get(fullName);
-    if (handler?.kind === kind) return handler;
-    const name = fullName.slice(0, 200);
-    const closest = handler === undefined ? closestName(name, [...handlers.keys()]) : undefined;
-    const advice = closest
-      ? `Did you mean ${closest}?`
-      : 'Check its name, and the option machines of the members.';
-    throw new CommandRefusedError(name, { reason: `The member has no such ${kind}. ${advice}` });
-  }
-}
-
-/** Locks are exempt from the quota, because a full store must not take them from their holders. */
-function mapPutIn(request: KvRequest | undefined): PutRequest | undefined {
-  const write = request?.kind === 'txn' ? request.success[0] : request;
-  return write?.kind === 'put' && write.key.startsWith('map/') ? write : undefined;
-}
-
-/** Whether the map of the key has less than half of the entries of all maps. */
-function hasMinorityOfKeys(state: StoredState, key: ByteString): boolean {
-  const prefix = key.slice(0, key.length - (afterPrefix('map', key)?.length ?? 0));
-  return 2 * state.count(keysWith(prefix)) < state.count(keysWith('map/'));
 }

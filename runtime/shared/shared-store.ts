@@ -22,7 +22,13 @@ import type { ByteString } from '../store/byte-string.ts';
 import type { KeyValueMachine } from '../store/key-value-machine.ts';
 import { encodePage } from '../store/page-query.ts';
 import { encodeRequest } from '../store/request-encoding.ts';
-import type { CallRequest, KeyRange, KvCommand, KvQuery } from '../store/requests.ts';
+import {
+  type CallRequest,
+  type KeyRange,
+  type KvCommand,
+  type KvQuery,
+  lostRunsOf,
+} from '../store/requests.ts';
 import { decodeResult } from '../store/result-encoding.ts';
 import type { KvResult, Rejection } from '../store/results.ts';
 import type { Watcher } from '../store/watch/watchers.ts';
@@ -31,11 +37,14 @@ import { CallWindows } from './call-window.ts';
 import { attemptIn, comparedKey, KeyTurns, OwnAttempts } from './key-turns.ts';
 import type { NodeMachine } from './node-machine.ts';
 import { RangeFollower, type RangeReader, readBatch } from './range-follower.ts';
-import { forStore } from './store-prefix.ts';
+import { forStore, withoutMark } from './store-prefix.ts';
 import { encodeTokenFloor } from './token-floor.ts';
 
 /** Opening a session is retried, because the leader may fail before it responds. */
 const OPEN_SESSION_ATTEMPTS = 3;
+/** A failover costs a command one or two attempts. Further ones only add to the load that makes them fail. */
+const PROMPT_ATTEMPTS = 3;
+const MAX_PAUSE_MS = 200;
 
 interface SharedStoreDependencies {
   readonly clock: Clock;
@@ -105,7 +114,7 @@ export class SharedStore {
     const payload = encodeRequest(command);
     const key = command.kind === 'txn' ? comparedKey(command.comparisons) : undefined;
     const asRetry = command.kind === 'call' ? retriesOf(command) : undefined;
-    const node = { propose: (bytes: Uint8Array) => this.#send('command', forStore(bytes), abort) };
+    const node = this.#withBackoff((bytes) => this.#send('command', forStore(bytes), abort));
     for (;;) {
       const opening = this.#openSession();
       const session = await opening;
@@ -179,7 +188,10 @@ export class SharedStore {
   /** Executes an encoded command or query that another process has forwarded. */
   relay(kind: 'command' | 'query', bytes: Uint8Array, abort?: Abort): Promise<Uint8Array> {
     const { propose, read } = this.#dependencies;
-    return kind === 'command' ? propose(bytes, abort) : read(bytes, abort);
+    if (kind === 'query') return read(bytes, abort);
+    // A client sees no log, so its member makes it take turns.
+    const turn = this.#turns.turnFor(withoutMark(bytes));
+    return turn === undefined ? propose(bytes, abort) : turn.then(() => propose(bytes, abort));
   }
 
   /** True while a change is yielding to other processes that contend for its key. */
@@ -280,9 +292,23 @@ export class SharedStore {
     return machine.localStore;
   }
 
+  /** The pauses have no jitter, so that calls that have failed together keep their order. */
+  #withBackoff(send: ProposingNode['propose']): ProposingNode {
+    const { clock } = this.#dependencies;
+    let attempts = 0;
+    const propose = (bytes: Uint8Array) => {
+      attempts += 1;
+      if (attempts <= PROMPT_ATTEMPTS) return send(bytes);
+      const pauseMs = Math.min(2 ** attempts, MAX_PAUSE_MS);
+      return new Promise<void>((resolve) => clock.startTimer(pauseMs, resolve)).then(() => send(bytes));
+    };
+    return { propose };
+  }
+
   /** Unlike `relay`, it does not wait for the node after an abort, so that the session can move on. */
   #send(kind: 'command' | 'query', bytes: Uint8Array, abort: Abort | undefined): Promise<Uint8Array> {
-    return abort?.send(kind, () => this.relay(kind, bytes, abort)) ?? this.relay(kind, bytes);
+    const send = kind === 'command' ? this.#dependencies.propose : this.#dependencies.read;
+    return abort?.send(kind, () => send(bytes, abort)) ?? send(bytes);
   }
 
   #openSession(): Promise<ClientSession> {
@@ -309,7 +335,7 @@ export class SharedStore {
  * further runs itself. It cannot count those of the schema, so each member that was left counts.
  */
 function retriesOf(call: CallRequest): (unknown: RaftError) => Uint8Array {
-  let leftCount = 0;
+  let leftCount = lostRunsOf(call);
   return (unknown) => {
     if (unknown instanceof MemberLeftError) leftCount += 1;
     return encodeRequest({ ...call, seenCount: -Math.max(1, leftCount) });

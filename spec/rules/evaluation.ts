@@ -12,3 +12,8 @@ import { transferIsUnderWay } from './transfer.ts';
 export function mayEvaluateCommands(state: ServerState): boolean {
   return !transferIsUnderWay(state) && ledTerm(state) === termAt(state, state.lastApplied);
 }
+
+/** The leader of the previous term handed over to this server, so no command had stalled it. @thesis §3.10 */
+export function tookOverFromLastLeader({ receivedTransfer, currentTerm }: ServerState): boolean {
+  return receivedTransfer?.term === currentTerm;
+}

@@ -3,6 +3,8 @@ import { HostedJobs } from '../../runtime/node/thread/hosted-jobs.ts';
 import { HostedLocks } from '../../runtime/node/thread/hosted-locks.ts';
 import { JobTimes } from '../../runtime/node/thread/job-times.ts';
 import type { SentLock } from '../../runtime/node/thread/thread-calls.ts';
+import { systemClock } from '../../runtime/node/system-clock.ts';
+import { CallWindows } from '../../runtime/shared/call-window.ts';
 
 it.each(['granted', 'taken'])(
   'a job does not start after an abort that crossed the response "%s"',
@@ -16,7 +18,7 @@ it.each(['granted', 'taken'])(
       return (await jobs.start({ id, token: 1, memory: times.memory })).hasFailed ? 'failed' : 'returned';
     };
 
-    const request = new HostedLocks(jobs, nodeThread as never).request(
+    const request = new HostedLocks(jobs, nodeThread as never, new CallWindows(systemClock)).request(
       'a',
       { signal: stop.signal },
       () => 'ran',

@@ -108,6 +108,8 @@ export class ClientPort {
     this.#dependencies = dependencies;
     this.#greeting = this.#greetingFor(null);
     this.#sweep = dependencies.clock.startTimer(SWEEP_MS, () => this.#closeSilent());
+    // Clients must hear of it before the member stops, after which nothing more is written.
+    dependencies.node.onHandingOver = () => this.#announce(this.#leaderId);
     void this.#announceLeaders();
     this.#announceMembers();
   }
@@ -264,6 +266,7 @@ export class ClientPort {
       members,
       size,
       hasAdmin: true,
+      isHandingOver: node.isHandingOver,
     } satisfies Greeting);
   }
 }

@@ -37,6 +37,8 @@ export interface MemberLinkDependencies {
 
 export class MemberLink {
   readonly endpoint: string;
+  /** True if the member was transferring its leadership when it last led. It outlasts the connection. */
+  hasHandedOver = false;
   readonly #dependencies: MemberLinkDependencies;
   #stream: FrameStream | null = null;
   #greeting: Greeting | null = null;
@@ -91,6 +93,7 @@ export class MemberLink {
     const { open, clock, hello } = this.#dependencies;
     this.#silentTicks = 0;
     this.#ageTicks = 0;
+    this.hasHandedOver = false;
     this.#awaitsGreeting = true;
     this.#stream = new FrameStream(open, clock, {
       onOpen: () => this.#stream?.send('hello', NO_CALL, hello),
@@ -146,6 +149,7 @@ export class MemberLink {
     if (rejection !== null) return this.#stream?.close(rejection);
     this.#stream?.limitPayloads(MAX_RESPONSE_BYTES);
     this.#greeting = greeting;
+    if (greeting.role === 'leader') this.hasHandedOver = greeting.isHandingOver === true;
     this.#awaitsGreeting = false;
     this.#isSuspected = false;
     this.#isDenied = false;

@@ -68,6 +68,8 @@ export interface Greeting {
   readonly members?: readonly string[];
   /** Earlier releases ignore `isAdmin`, and omit this. */
   readonly hasAdmin?: boolean;
+  /** True while the leader transfers its leadership. */
+  readonly isHandingOver?: boolean;
 }
 
 export interface TableRequest {

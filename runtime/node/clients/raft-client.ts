@@ -70,6 +70,7 @@ export class RaftClient {
     this.#locks = locksOn(link, store, dependencies);
     this.locks = this.#locks;
     this.sharedStore = {
+      windows: store.windows,
       read: (query, abort) => store.read(query, abort),
       change: (command, abort) => store.change(command, abort),
       follow: (keys, reader) => {
@@ -128,6 +129,7 @@ export class RaftClient {
   /** A store keeps a limited number of sessions, and an abandoned one could evict one that is in use. */
   async #closeSessions(): Promise<void> {
     if (!this.#link.reachesLeader) return;
+    await Promise.all(this.#stores.map(({ windows }) => windows.drained()));
     await Promise.allSettled(this.#stores.map((store) => store.close()));
   }
 

@@ -90,6 +90,10 @@ export class NegotiatedVersions implements HostVersions {
     return this.#versions.allowsChanges();
   }
 
+  allowsBatches(): boolean {
+    return this.#versions.allowsBatches();
+  }
+
   allowsTokenFloor(): boolean {
     return this.#versions.allowsTokenFloor();
   }

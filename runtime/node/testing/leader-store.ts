@@ -2,6 +2,7 @@
 
 import type { Clock } from '../../raft/clock/clock.ts';
 import { RaftError } from '../../raft/errors.ts';
+import type { CallWindows } from '../../shared/call-window.ts';
 import type { MapStore } from '../../shared/maps/shared-map.ts';
 import type { RaftNode } from '../../shared/raft-node.ts';
 import type { RangeFollower, RangeReader } from '../../shared/range-follower.ts';
@@ -17,6 +18,7 @@ interface Watch {
 export class LeaderStore implements MapStore {
   readonly change: MapStore['change'];
   readonly read: MapStore['read'];
+  readonly windows: CallWindows;
   readonly #leader: () => Promise<RaftNode>;
   readonly #watches = new Set<Watch>();
   #hasStopped = false;
@@ -30,6 +32,7 @@ export class LeaderStore implements MapStore {
     });
     this.change = store.change.bind(store);
     this.read = store.read.bind(store);
+    this.windows = store.windows;
   }
 
   follow(range: KeyRange, reader: RangeReader): { close(): void } {

@@ -3,6 +3,7 @@
 import { LockLostError } from '../../raft/errors.ts';
 import type { Leadership } from '../../raft/leadership/job-run.ts';
 import { abortable, type CallOptions } from '../../shared/abort.ts';
+import type { CallWindows } from '../../shared/call-window.ts';
 import type { LockSnapshot } from '../../shared/locks/lock-queues.ts';
 import { checkedRequest, type Lock, type Locks } from '../../shared/locks/locks.ts';
 import { type HostedJobs, resultOf } from './hosted-jobs.ts';
@@ -13,13 +14,15 @@ type Call = CallNode<'requestLock' | 'withdrawLock' | 'queryLocks'>;
 export class HostedLocks implements Pick<Locks, 'request' | 'query'> {
   readonly #jobs: HostedJobs;
   readonly #call: Call;
+  readonly #windows: CallWindows;
 
   /**
    * See `Locks.request`. The job runs in the calling thread, and keeps its lock while that thread is blocked.
    */
   readonly request = ((name: string, ...rest: unknown[]) => this.#request(name, rest)) as Locks['request'];
 
-  constructor(jobs: HostedJobs, call: Call) {
+  constructor(jobs: HostedJobs, call: Call, windows: CallWindows) {
+    this.#windows = windows;
     this.#jobs = jobs;
     this.#call = call;
   }
@@ -40,7 +43,7 @@ export class HostedLocks implements Pick<Locks, 'request' | 'query'> {
       if (signal?.aborted) throw signal.reason;
       return job(lock);
     };
-    const run = (leadership: Leadership) => start({ name, mode, ...leadership });
+    const run = this.#windows.draining((leadership: Leadership) => start({ name, mode, ...leadership }));
     let withdraw = () => {};
     const request = (id: number) => {
       // This fails after stop(), when there is nothing left to withdraw.

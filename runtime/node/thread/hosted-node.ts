@@ -12,6 +12,7 @@ import { invalidArgument, validateOptions, withDefaults } from '../../raft/optio
 import { type CloseOptions, closeOptions, type NodeTrigger } from '../../raft/raft-node-options.ts';
 import { checkLimits, defaultRequestLimits, type RequestLimits } from '../../raft/requests/request-limits.ts';
 import type { RequestedChange } from '../../raft/requests/requested-changes.ts';
+import { CallWindows } from '../../shared/call-window.ts';
 import { isNamedJob, type NamedJobOptions, runNamedJob } from '../../shared/named-job.ts';
 import type { BackUpOptions } from '../backup/back-up.ts';
 import type { BackupContents } from '../backup/backup-contents.ts';
@@ -33,10 +34,7 @@ export class HostedNode implements OpenedNode {
   /** Distributed locks, shared by all processes of the cluster. */
   readonly locks: HostedLocks;
   /** The store in which `openMap` keeps its data. */
-  readonly sharedStore = new HostedStore(
-    (name, argument) => this.#call(name, argument),
-    (name, payload, id) => this.#request(name, payload, id),
-  );
+  readonly sharedStore: HostedStore;
   readonly #id: string;
   readonly #limits: RequestLimits;
   readonly #callbacks: ApplicationCallbacks;
@@ -60,7 +58,13 @@ export class HostedNode implements OpenedNode {
     this.#limits = withDefaults(defaultRequestLimits, options.requestLimits);
     this.#callbacks = callbacks;
     this.#worker = worker;
-    this.locks = new HostedLocks(this.#jobs, (name, argument) => this.#call(name, argument));
+    const windows = new CallWindows(systemClock, options.requestLimits ?? {});
+    this.sharedStore = new HostedStore(
+      (name, argument) => this.#call(name, argument),
+      (name, payload, id) => this.#request(name, payload, id),
+      windows,
+    );
+    this.locks = new HostedLocks(this.#jobs, (name, argument) => this.#call(name, argument), windows);
     this.#thread = new ThreadChannel(worker as unknown as ThreadPort, this.#functions());
     if (options.clients != null) clientPorts.set(this, () => this.#call('clientPortStatus', undefined));
     worker.on('error', (cause) => this.#failThread(formatThrown(cause), cause));

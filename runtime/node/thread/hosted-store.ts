@@ -1,6 +1,7 @@
 /** Application thread: the proxy for the store behind the maps of a node that runs in a worker thread. */
 
 import type { Abort } from '../../shared/abort.ts';
+import type { CallWindows } from '../../shared/call-window.ts';
 import type { UnreadChange } from '../../shared/maps/map-changes.ts';
 import type { MapStore } from '../../shared/maps/shared-map.ts';
 import type { RangeReader } from '../../shared/range-follower.ts';
@@ -21,12 +22,14 @@ const nothing = new Uint8Array(0);
 const noVersions = { createRevision: 0, modRevision: 0, version: 0, lease: 0n };
 
 export class HostedStore implements MapStore {
+  readonly windows: CallWindows;
   readonly #call: Call;
   readonly #request: Request;
   #followerCount = 0;
   #abortableCount = 0;
 
-  constructor(call: Call, request: Request) {
+  constructor(call: Call, request: Request, windows: CallWindows) {
+    this.windows = windows;
     this.#request = request;
     this.#call = call;
   }

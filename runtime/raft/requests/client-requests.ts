@@ -1,21 +1,17 @@
 /** The life of a client's request: it is admitted, batched into an event for the core, and completed. */
 
-import {
-  type Answer,
-  type ClientProposal,
-  type ClientRead,
-  type LogIndex,
-  ledTerm,
-  mayEvaluateCommands,
-  type NodeId,
-  type ServerState,
-  type Term,
+import type {
+  Answer,
+  ClientProposal,
+  ClientRead,
+  LogIndex,
+  NodeId,
+  ServerState,
 } from '../../../generated/vocabulary.ts';
 import type { Clock, RunningTimer } from '../clock/clock.ts';
 import type { EntryApplier } from '../effects/entry-applier.ts';
 import type { MachineResult } from '../effects/machine-result.ts';
 import type { QueryRunner } from '../effects/query-runner.ts';
-import { TurnBudget } from '../effects/turn-budget.ts';
 import {
   NodeStoppedError,
   NoLeaderError,
@@ -29,6 +25,7 @@ import {
 } from '../errors.ts';
 import { type LeaseSettings, leaseClockOf } from './lease-reads.ts';
 import { checkLimits, type RequestKind, type RequestLimits } from './request-limits.ts';
+import { type CallEvaluator, type EvaluatedCall, type Evaluation, WaitingCalls } from './waiting-calls.ts';
 
 /** An AbortSignal, or a cheaper stand-in. It is polled. */
 export interface Cancellation {
@@ -414,7 +411,7 @@ interface BatcherSettings extends LeaseSettings {
 
 /** Batches requests into events for the core, and routes the core's responses back to them. */
 export class RequestBatcher {
-  readonly #calls: WaitingCalls;
+  readonly #calls: WaitingCalls<ClientRequest>;
   readonly #forward: Forward;
   readonly #applier: EntryApplier;
   readonly #queries: QueryRunner;
@@ -465,7 +462,7 @@ export class RequestBatcher {
     return events;
   }
 
-  #proposalFor(calls: readonly EvaluatedCall[]): ClientProposal {
+  #proposalFor(calls: readonly EvaluatedCall<ClientRequest>[]): ClientProposal {
     const commands: Uint8Array[] = [];
     const requests: (ClientRequest | null)[] = [];
     const evaluations: Evaluation[] = [];
@@ -529,7 +526,7 @@ export class RequestBatcher {
     return token;
   }
 
-  #completeCall({ request, evaluation }: EvaluatedCall, answer: Answer, offset: number): void {
+  #completeCall({ request, evaluation }: EvaluatedCall<ClientRequest>, answer: Answer, offset: number): void {
     const result = answer.outcome === 'done' ? this.#applier.resultAt(answer.index + offset) : null;
     const next = evaluation.end(result);
     if (next === 'respond') this.#completeCommand(request, answer, offset);
@@ -588,92 +585,4 @@ function tooMuchUncommitted(): QueueFullError {
   return new QueueFullError(
     'Cannot accept another command: the leader has too many uncommitted bytes. Wait for pending requests, then try again.',
   );
-}
-
-export interface CallEvaluator {
-  /** Whether the leader must evaluate this command, instead of appending it as it is. */
-  isCall(command: Uint8Array): boolean;
-  /** False while too many evaluations have not ended. */
-  readonly hasRoom: boolean;
-  /** Runs the call on the applied state and the effects of the evaluations that have not ended. */
-  evaluate(call: Uint8Array, term: Term): Evaluation;
-}
-
-export interface Evaluation {
-  /** The commands to append, in one proposal. The result of the last one is the caller's. */
-  readonly commands: readonly Uint8Array[];
-  /**
-   * Call this once the core has responded, with the result if the command was applied. Says whether the
-   * caller gets that response or an unknown outcome, or the call must be evaluated again.
-   */
-  end(result: MachineResult | null): 'respond' | 'repeat' | 'lost';
-}
-
-interface EvaluatedCall {
-  readonly request: ClientRequest;
-  readonly evaluation: Evaluation;
-}
-
-/**
- * Holds the commands that the leader runs before it proposes them. Their entries carry the effects, so no
- * replica runs them again.
- */
-class WaitingCalls {
-  readonly #evaluator: CallEvaluator | undefined;
-  readonly #budget: TurnBudget;
-  /** Two FIFO queues. Calls that must be evaluated again go first, because they were made earlier. */
-  readonly #repeated = new Set<ClientRequest>();
-  readonly #new = new Set<ClientRequest>();
-
-  constructor(evaluator: CallEvaluator | undefined, clock: Clock) {
-    this.#evaluator = evaluator;
-    this.#budget = new TurnBudget(clock);
-  }
-
-  get isEmpty(): boolean {
-    return this.#new.size === 0 && this.#repeated.size === 0;
-  }
-
-  /** Returns false if the command is not one that this server must evaluate. */
-  hold(request: ClientRequest, server: ServerState): boolean {
-    if (ledTerm(server) === null || this.#evaluator?.isCall(request.payload) !== true) return false;
-    request.waitToRun(() => this.#new.delete(request));
-    this.#new.add(request);
-    return true;
-  }
-
-  repeat(request: ClientRequest): void {
-    request.waitToRun(() => this.#repeated.delete(request));
-    this.#repeated.add(request);
-  }
-
-  /** Removes and returns all calls if this server no longer leads. The core then names the leader. */
-  release(server: ServerState): ClientRequest[] {
-    if (this.isEmpty || ledTerm(server) !== null) return [];
-    const all = [...this.#repeated, ...this.#new];
-    this.#repeated.clear();
-    this.#new.clear();
-    return all;
-  }
-
-  /**
-   * Evaluates calls for one time slice, so that heartbeats are sent in between. It leaves half of the limit
-   * on uncommitted bytes free, because a small call can have large effects, which the core would refuse.
-   */
-  evaluate(server: ServerState): readonly EvaluatedCall[] {
-    const evaluator = this.#evaluator;
-    if (this.isEmpty || evaluator === undefined || !mayEvaluateCommands(server)) return none;
-    const evaluated: EvaluatedCall[] = [];
-    let freeBytes = server.flowLimits.maxUncommittedBytes / 2 - server.uncommittedBytes;
-    this.#budget.begin();
-    for (const queue of [this.#repeated, this.#new])
-      for (const request of queue) {
-        if (freeBytes <= 0 || !evaluator.hasRoom || this.#budget.isSpent()) return evaluated;
-        queue.delete(request);
-        const evaluation = evaluator.evaluate(request.payload, server.currentTerm);
-        for (const { length } of evaluation.commands) freeBytes -= length;
-        evaluated.push({ request, evaluation });
-      }
-    return evaluated;
-  }
 }

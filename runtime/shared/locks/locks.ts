@@ -81,7 +81,7 @@ const lockOptions = (minTtlMs: number): TypesOf<LockOptions> => ({
 export type LockJob<Result> = (lock: Lock) => Result | PromiseLike<Result>;
 
 export interface LocksDependencies extends LockRequestDependencies {
-  readonly store: LockRequestDependencies['store'] & Pick<SharedStore, 'readPage'>;
+  readonly store: LockRequestDependencies['store'] & Pick<SharedStore, 'readPage' | 'windows'>;
   readonly electionTimeoutMs: number;
   /** True for a client, whose `electionTimeoutMs` and `clockDrift` are guesses until it has a session. */
   readonly learnsTiming?: boolean;
@@ -138,7 +138,7 @@ export class Locks {
       );
     const alignsRenewals = this.#requests.size >= MAX_UNALIGNED_REQUESTS;
     const request = new LockRequest(
-      { name, mode, ttlMs, ifAvailable, alignsRenewals, job },
+      { name, mode, ttlMs, ifAvailable, alignsRenewals, job: this.#dependencies.store.windows.draining(job) },
       this.#dependencies,
     );
     const onAbort = () => request.withdraw(signal?.reason);

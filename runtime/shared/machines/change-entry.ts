@@ -25,7 +25,7 @@ export interface Progress {
 }
 
 /** The outcomes are stored as their index. */
-const OUTCOMES = ['done', 'refused', 'noSpace'] as const;
+export const OUTCOMES = ['done', 'refused', 'noSpace'] as const;
 
 export interface Effect {
   readonly outcome: (typeof OUTCOMES)[number];

@@ -5,7 +5,7 @@
  */
 
 import type { MachineResult } from '../../raft/effects/machine-result.ts';
-import type { CallEvaluator, Evaluation } from '../../raft/requests/client-requests.ts';
+import type { CallEvaluator, Evaluation } from '../../raft/requests/waiting-calls.ts';
 import { decodeSessionResponse, encodeCommand } from '../../raft/sessions/envelope.ts';
 import type { Call } from '../../raft/sessions/session-table.ts';
 import { isBytes } from '../../raft/value-kinds.ts';
@@ -13,9 +13,10 @@ import { put } from '../../store/build-requests.ts';
 import type { ByteString } from '../../store/byte-string.ts';
 import { encodeRequest } from '../../store/request-encoding.ts';
 import { type CallRequest, lostRunsOf } from '../../store/requests.ts';
-import { keysWith, statePrefix, textOfKey } from '../store-keys.ts';
+import { bytesOfText, keysWith, statePrefix, textOfKey } from '../store-keys.ts';
 import { forStore } from '../store-prefix.ts';
 import { growthOf, type Resize } from '../store-quota.ts';
+import { BATCH_BUDGET_MS, BATCH_NAME, decodeBatch, encodeResults } from './call-batch.ts';
 import {
   type Change,
   callIn,
@@ -29,14 +30,17 @@ import {
   type ReceivedCall,
 } from './change-entry.ts';
 import type { Handler } from './machine-handler.ts';
-import { type MachineStore, NO_SPACE, refusedWith } from './machine-store.ts';
-import { encodePlain } from './plain-json.ts';
+import { type CommandInput, type MachineStore, NO_SPACE, refusedWith } from './machine-store.ts';
+import { decodePlain, encodePlain } from './plain-json.ts';
 import { ChangedState, type StoredState } from './state-draft.ts';
 
 /** An entry has at most 4 MiB, and a command may write 16 MiB. */
 const PART_BYTES = 3 * 1024 * 1024;
 /** If this leader fails too, each call whose retry it recorded is given up, whether it has run or not. */
 const MAX_UNCOMMITTED_RETRIES = 16;
+
+/** A batch ends after the command with which its results and writes reach this size. */
+const MAX_BATCH_EFFECT_BYTES = 1024 * 1024;
 
 /** For a duplicate of a call. It follows no command, so it gets the cached result or is a no-op. */
 const DUPLICATE: Change = {
@@ -71,6 +75,7 @@ export class LeaderEvaluator implements CallEvaluator {
   /** The calls whose retry this leader has recorded in `#term`, until they have a result or a slow run. */
   readonly #mayRetry = new Set<string | undefined>();
   #term = 0;
+  #followsTransfer = false;
   /** The `count` of the latest change. If it were reused, an entry could follow the wrong predecessor. */
   #count = 0;
   #uncommittedRetries = 0;
@@ -79,19 +84,24 @@ export class LeaderEvaluator implements CallEvaluator {
     this.#dependencies = dependencies;
   }
 
-  get hasRoom(): boolean {
-    return this.#pending.hasRoom && this.#uncommittedRetries < MAX_UNCOMMITTED_RETRIES;
+  isReadyFor(command: Uint8Array): boolean {
+    const retries = this.#uncommittedRetries;
+    if (!this.#pending.hasRoom || retries >= MAX_UNCOMMITTED_RETRIES) return false;
+    // A call that needs no record would overtake those that wait for theirs.
+    return retries === 0 || lostRunsOf((callIn(command) as ReceivedCall).call) > 0;
   }
 
-  isCall(command: Uint8Array): boolean {
-    return callIn(command) !== undefined;
+  callerOf(command: Uint8Array): number | undefined {
+    const received = callIn(command);
+    return received && (received.inSession?.session ?? 0);
   }
 
-  evaluate(command: Uint8Array, term: number): Evaluation {
+  evaluate(command: Uint8Array, term: number, followsTransfer: boolean): Evaluation {
     const { store, logsChanges } = this.#dependencies;
     if (!logsChanges()) return { commands: [command], end: () => 'respond' };
     if (term !== this.#term) this.#mayRetry.clear();
     this.#term = term;
+    this.#followsTransfer = followsTransfer;
     return store.read((applied) => this.#evaluate(callIn(command) as ReceivedCall, applied));
   }
 
@@ -111,7 +121,7 @@ export class LeaderEvaluator implements CallEvaluator {
     else {
       // The function may have cost the last leader its leadership, or its process. Record the second run
       // before it starts, so that the call cannot go on from leader to leader.
-      if (state.get(retryKey(callId)) === undefined) return this.#recordRetry(callId);
+      if (!this.#hasUsedRetry(state.get(retryKey(callId)))) return this.#recordRetry(callId);
       const second = lostRuns === 1 && this.#mayRetry.has(callId) ? this.#run(call, state, nowMs) : ABANDONED;
       effect = { ...second, writes: [[retryKey(callId), undefined], ...second.writes] };
     }
@@ -141,6 +151,11 @@ export class LeaderEvaluator implements CallEvaluator {
     return { commands, end };
   }
 
+  /** A record holds the term of its leader. If that one has handed over, the call has not stalled it. */
+  #hasUsedRetry(record: Uint8Array | undefined): boolean {
+    return record !== undefined && !(this.#followsTransfer && decodePlain(record) === this.#term - 1);
+  }
+
   #recordRetry(callId: string): Evaluation {
     this.#mayRetry.add(callId);
     this.#uncommittedRetries += 1;
@@ -148,16 +163,45 @@ export class LeaderEvaluator implements CallEvaluator {
       this.#uncommittedRetries -= 1;
       return result === null ? 'respond' : 'repeat';
     };
-    return { commands: [plainPut(retryKey(callId), encodePlain(true, 'The record'))], end };
+    return { commands: [plainPut(retryKey(callId), encodePlain(this.#term, 'The record'))], end };
   }
 
   #run(call: CallRequest, state: StoredState, nowMs: number): Effect {
+    if (call.name === BATCH_NAME) return this.#runBatch(call, state, nowMs);
+    return this.#runCommand(textOfKey(call.name), call, state, nowMs);
+  }
+
+  /** Each command sees the writes of those before it, and is refused on its own. */
+  #runBatch({ argument, isStoreFull }: CallRequest, before: StoredState, nowMs: number): Effect {
+    const { runner, quota } = this.#dependencies.store;
+    const state = new ChangedState(before, new Map());
+    const [endMs, { pendingBytes }] = [runner.spentMs + BATCH_BUDGET_MS, quota];
+    const effects: Effect[] = [];
+    let bytes = 0;
+    for (const call of decodeBatch(argument)) {
+      if (runner.spentMs >= endMs || bytes >= MAX_BATCH_EFFECT_BYTES) break;
+      const request = { argument: bytesOfText(call.argument), isStoreFull };
+      const effect = this.#runCommand(call.fullName, request, state, nowMs);
+      effects.push(effect);
+      quota.pendingBytes += growthOf(resizesOf(effect, state));
+      bytes += effect.value.length;
+      for (const [key, value] of effect.writes) {
+        state.changes.set(key, value);
+        bytes += key.length + (value?.length ?? 0);
+      }
+    }
+    // The growth is added again for the whole change.
+    quota.pendingBytes = pendingBytes;
+    return { outcome: 'done', value: encodeResults(effects), writes: state.sortedChanges };
+  }
+
+  #runCommand(fullName: string, call: CommandInput, state: StoredState, nowMs: number): Effect {
     const { id, store, handlers, version } = this.#dependencies;
-    const handler = handlers.get(textOfKey(call.name));
+    const handler = handlers.get(fullName);
     if (handler?.kind !== 'command')
       return refusedWith({ reason: `The leader, ${id}, has no such command.`, lacking: id });
     const context = { nowMs, version: version() };
-    const effect = store.runner.run(handler, state, { ...call, isStoreFull: false }, context);
+    const effect = store.runner.run(handler, state, { argument: call.argument, isStoreFull: false }, context);
     // Small calls with large effects may all have been admitted before the first one has filled the store.
     const isFull = call.isStoreFull || store.quota.isFull;
     const fits = store.quota.admits(resizesOf(effect, state), isFull, (key) =>

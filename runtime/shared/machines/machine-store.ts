@@ -240,6 +240,8 @@ export interface Refusal extends RefusalDetails {
   readonly isAbandoned?: boolean;
 }
 
+export type CommandInput = Pick<CallRequest, 'argument' | 'isStoreFull'>;
+
 export const NO_SPACE: Effect = { outcome: 'noSpace', value: new Uint8Array(0), writes: [] };
 
 export function refusedWith(refusal: Refusal): Effect {
@@ -250,6 +252,8 @@ export function refusedWith(refusal: Refusal): Effect {
 class CallRunner {
   /** How many functions have been slow so far. */
   slowCalls = 0;
+  /** The time of all functions so far. */
+  spentMs = 0;
   readonly #clock: Pick<Clock, 'nowMs'>;
   readonly #onProblem: ReportProblem;
   /** The latest report about each function. */
@@ -261,14 +265,13 @@ class CallRunner {
   }
 
   /** Changes nothing. */
-  run(handler: Handler, state: StoredState, call: CallRequest, context: CallContext): Effect {
+  run(handler: Handler, state: StoredState, call: CommandInput, context: CallContext): Effect {
     const draft = new StateDraft(state, handler.kind === 'command' ? 'write' : 'read');
     try {
       const value = this.time(handler, () => runHandler(handler, draft, call.argument, context));
       // Logged calls are replayed by this rule, so it must not change. A leader asks `StoreQuota` instead.
       if (call.isStoreFull && draft.growthBytes > 0) return NO_SPACE;
-      const writes = [...draft.changes].sort(([one], [other]) => (one < other ? -1 : 1));
-      return { outcome: 'done', value, writes };
+      return { outcome: 'done', value, writes: draft.sortedChanges };
     } catch (cause) {
       if (!(cause instanceof CommandRefusedError)) throw cause;
       return refusedWith({ reason: cause.reason, code: cause.code });
@@ -282,6 +285,7 @@ class CallRunner {
       return run();
     } finally {
       const tookMs = this.#clock.nowMs() - beganMs;
+      this.spentMs += tookMs;
       if (tookMs >= SLOW_CALL_MS) this.#noteSlowCall(handler, beganMs, tookMs);
     }
   }

@@ -30,6 +30,8 @@ export interface VersionNegotiation {
   allowsChanges(): boolean;
   /** True once it has locked out the builds that would skip a token floor, and diverge. Default: false. */
   allowsTokenFloor?(): boolean;
+  /** True once it has locked out the builds that cannot run a batch of commands. Default: false. */
+  allowsBatches?(): boolean;
   /**
    * Call it before the first typed command. Locks out builds without typed machines, and if possible those
    * without changes. A peer that `hasAnnounced` typed machines need not be reachable.

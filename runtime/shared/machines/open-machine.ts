@@ -1,20 +1,16 @@
 /** The caller's side of a typed machine. It needs only the machine's type, and a node or a client. */
 
-import { CommandRefusedError, type RaftError, RequestTimeoutError } from '../../raft/errors.ts';
 import { formatValue } from '../../raft/format-value.ts';
 import { invalidArgument } from '../../raft/option-checks.ts';
 import { kindOf, messageOf } from '../../raft/value-kinds.ts';
-import { call } from '../../store/build-requests.ts';
-import type { CallResult } from '../../store/results.ts';
 import { abortable, type CallOptions } from '../abort.ts';
-import { type MapStore, type NodeWithStore, SharedMap } from '../maps/shared-map.ts';
-import { throwIfRejected } from '../shared-store.ts';
-import { isName, keyOfText, statePrefix } from '../store-keys.ts';
+import type { CallWindow } from '../call-window.ts';
+import { type NodeWithStore, SharedMap, windowsOf } from '../maps/shared-map.ts';
+import { isName, statePrefix } from '../store-keys.ts';
+import { type TypedCall, TypedSender } from './call-sender.ts';
 import { isReservedName } from './machine-handler.ts';
 import type { MachineDefinition, RemoteCalls, ValueIn } from './machine-signatures.ts';
-import type { Refusal } from './machine-store.ts';
-import { missingCommand } from './machine-support.ts';
-import { decodePlain, encodePlain } from './plain-json.ts';
+import { plainText } from './plain-json.ts';
 
 export interface OpenedMachine<Definition extends MachineDefinition> {
   /**
@@ -42,6 +38,17 @@ export interface OpenedMachine<Definition extends MachineDefinition> {
 export function openMachine<Definition extends MachineDefinition>(
   node: NodeWithStore,
   machine: Definition | Definition['name'],
+): OpenedMachine<Definition>;
+/** @internal The calls of each `lane` wait in a queue of their own. */
+export function openMachine<Definition extends MachineDefinition>(
+  node: NodeWithStore,
+  machine: Definition,
+  lane: string,
+): OpenedMachine<Definition>;
+export function openMachine<Definition extends MachineDefinition>(
+  node: NodeWithStore,
+  machine: Definition | Definition['name'],
+  lane = '',
 ): OpenedMachine<Definition> {
   const name = typeof machine === 'string' ? machine : machine?.name;
   if (!isName(name))
@@ -53,11 +60,10 @@ export function openMachine<Definition extends MachineDefinition>(
     throw invalidArgument(
       `Cannot open the machine "${name}" on ${kindOf(node)}. Pass the result of await openNode() or connect().`,
     );
-  const callsOf = (send: 'change' | 'read') =>
-    byName(
-      (member) => (argument: unknown, options?: unknown) =>
-        callMachine(store, send, `${name}.${member}`, { argument, options }),
-    );
+  const callsOf = (kind: 'command' | 'query') => {
+    const window = windowsOf(store).open(`${kind} ${name} ${lane}`, () => new TypedSender(store, kind));
+    return byName((member) => callerOf(window, `${name}.${member}`));
+  };
   const openStateMap = (member: string) => {
     checkMapName(
       name,
@@ -73,7 +79,7 @@ export function openMachine<Definition extends MachineDefinition>(
       watch: (options) => openStateMap(member).watch(options),
     }),
   );
-  return { commands: callsOf('change'), queries: callsOf('read'), state } as OpenedMachine<Definition>;
+  return { commands: callsOf('command'), queries: callsOf('query'), state } as OpenedMachine<Definition>;
 }
 
 /** An object with a property for every name, except that it is an ordinary object for reserved names. */
@@ -95,33 +101,26 @@ function checkMapName(machine: string, name: string, known: readonly string[] | 
   );
 }
 
-async function callMachine(
-  store: MapStore,
-  send: 'change' | 'read',
-  fullName: string,
-  { argument, options }: Record<'argument' | 'options', unknown>,
-) {
-  const request = call(keyOfText(fullName), encodeArgument(fullName, argument));
-  // A function that is used as a callback, as in `ids.map(commands.finish)`, gets other arguments too.
-  const hasSignal = 'signal' in Object(options) || 'aborted' in Object(options);
-  const response = await abortable(fullName, hasSignal ? (options as CallOptions) : undefined, (abort) =>
-    store[send](request, abort),
-  );
-  throwIfRejected(response);
-  const { isRefused, value } = response as CallResult;
-  if (isRefused) throw errorFor(fullName, decodePlain(value) as Refusal);
-  return decodePlain(value);
+/** It is not asynchronous, because a program may make a hundred thousand calls in one turn. */
+function callerOf(window: CallWindow<TypedCall, unknown>, fullName: string) {
+  return (argument: unknown, options?: unknown): Promise<unknown> => {
+    try {
+      const call = { fullName, argument: encodeArgument(fullName, argument), wasLost: false };
+      const { length } = call.argument;
+      // A function that is used as a callback, as in `ids.map(commands.finish)`, gets other arguments too.
+      const hasSignal =
+        typeof options === 'object' && options && ('signal' in options || 'aborted' in options);
+      if (!hasSignal) return window.run(call, length);
+      return abortable(fullName, options as CallOptions, (abort) => window.run(call, length, abort));
+    } catch (error) {
+      return Promise.reject(error);
+    }
+  };
 }
 
-function errorFor(fullName: string, refusal: Refusal): RaftError {
-  if (refusal.lacking !== undefined) return missingCommand(fullName, [refusal.lacking]);
-  if (refusal.isAbandoned !== true) return new CommandRefusedError(fullName, refusal);
-  return new RequestTimeoutError(`${fullName} was given up. ${refusal.reason}`, 'refused');
-}
-
-function encodeArgument(fullName: string, argument: unknown): Uint8Array {
+function encodeArgument(fullName: string, argument: unknown): string {
   try {
-    return encodePlain(argument, 'the argument');
+    return plainText(argument, 'the argument');
   } catch (cause) {
     throw invalidArgument(`Cannot call ${fullName}: ${messageOf(cause)}`);
   }

@@ -40,8 +40,13 @@ const MAX_DEPTH = 100;
 
 /** Undefined is encoded as no bytes. Throws TypeError, whose message calls the value `what`. */
 export function encodePlain(value: unknown, what: string): Uint8Array {
+  return bytesOfText(plainText(value, what));
+}
+
+/** Like `encodePlain`. Undefined is the empty string. */
+export function plainText(value: unknown, what: string): string {
   const loss = lossIn(value, 0);
-  if (loss === null) return bytesOfText(JSON.stringify(value) ?? '');
+  if (loss === null) return JSON.stringify(value) ?? '';
   throw new TypeError(
     `${what}${loss.path.slice(0, 200)} is ${loss.found}. Use only plain objects, arrays, strings, finite numbers, booleans and null.`,
   );
@@ -66,7 +71,7 @@ const here = (found: string): Loss => ({ path: '', found });
 
 /** The first part of a value that JSON would drop or change. An undefined field reads back as undefined. */
 function lossIn(value: unknown, depth: number): Loss | null {
-  if (value === null || ['undefined', 'string', 'boolean'].includes(typeof value)) return null;
+  if (value == null || typeof value === 'string' || typeof value === 'boolean') return null;
   if (typeof value === 'number') return Number.isFinite(value) ? null : here(String(value));
   if (typeof value !== 'object') return here(`a ${typeof value}`);
   if (depth === MAX_DEPTH) return here(`circular, or nested more than ${MAX_DEPTH} levels deep`);
@@ -78,7 +83,8 @@ function lossInObject(value: object, depth: number): Loss | null {
   // The prototype of a plain object has no prototype, in any realm.
   if (!isArray && Object.getPrototypeOf(Object.getPrototypeOf(value) ?? Object.prototype) !== null)
     return here(`an instance of ${value.constructor?.name || kindOf(value)}`);
-  for (const [key, child] of isArray ? value.entries() : Object.entries(value)) {
+  for (const key of isArray ? value.keys() : Object.keys(value)) {
+    const child: unknown = Reflect.get(value, key);
     const loss = isArray && child === undefined ? here('undefined') : lossIn(child, depth + 1);
     if (loss !== null) return { ...loss, path: `[${formatValue(key)}]${loss.path}` };
   }

@@ -43,6 +43,10 @@ export class ChangedState implements StoredState {
     this.changes = changes;
   }
 
+  get sortedChanges(): [ByteString, Uint8Array | undefined][] {
+    return [...this.changes].sort(([one], [other]) => (one < other ? -1 : 1));
+  }
+
   get(key: ByteString): Uint8Array | undefined {
     return this.changes.has(key) ? this.changes.get(key) : this.stored.get(key);
   }

@@ -8,9 +8,10 @@ import { invalidArgument, type TypesOf, validateOptions } from '../../raft/optio
 import { kindOf } from '../../raft/value-kinds.ts';
 import { deletion, ifAbsent, ifEqual, ifUnchanged, onlyKey, put, range } from '../../store/build-requests.ts';
 import type { ByteString } from '../../store/byte-string.ts';
-import type { KeyRange, KvCommand } from '../../store/requests.ts';
+import type { Comparison, KeyRange, KvCommand, KvQuery, Operation } from '../../store/requests.ts';
 import type { KvResult } from '../../store/results.ts';
 import { type Abort, abortable, type CallOptions } from '../abort.ts';
+import { CallWindows } from '../call-window.ts';
 import type { RangeReader } from '../range-follower.ts';
 import { type SharedStore, throwIfRejected } from '../shared-store.ts';
 import {
@@ -27,7 +28,39 @@ import { decode, encode, isSame, updatedValue } from './map-values.ts';
 
 /** The subset of SharedStore that maps use. A node in a worker thread provides it, too. */
 export interface MapStore extends Pick<SharedStore, 'read' | 'change'>, Partial<Pick<SharedStore, 'mapsOf'>> {
+  /** @internal */
+  readonly windows?: CallWindows;
   follow(range: KeyRange, reader: RangeReader): { close(): void };
+}
+
+/** A stand-in for a store, as in a test, may have no windows. */
+export const windowsOf = ({ windows }: MapStore): CallWindows =>
+  windows ?? new CallWindows({ defer: (task) => void Promise.resolve().then(task) });
+
+type Requests = Pick<MapStore, 'read' | 'change'>;
+
+/** The reads of all maps of a process wait in one window, and their writes in another. */
+function throughWindows(store: MapStore): Requests {
+  const windows = windowsOf(store);
+  const reads = windows.open<KvQuery, KvResult>('map reads', () => ({
+    isRead: true,
+    send: async (query, abort) => ({ result: await store.read(query, abort) }),
+  }));
+  const writes = windows.open<KvCommand, KvResult>('map writes', () => ({
+    send: async (command, abort) => ({ result: await store.change(command, abort) }),
+  }));
+  return {
+    read: (query, abort) => reads.run(query, sizeOf(query), abort),
+    change: (command, abort) => writes.run(command, sizeOf(command), abort),
+  };
+}
+
+/** The bytes of the keys and values. */
+function sizeOf(request: KvCommand | KvQuery | Operation | Comparison): number {
+  if ('success' in request)
+    return [...request.comparisons, ...request.success].reduce((sum, part) => sum + sizeOf(part), 0);
+  const value = 'value' in request && typeof request.value === 'object' ? request.value.length : 0;
+  return value + ('key' in request ? request.key.length : 0);
 }
 
 /** The subset of a node that maps use. */
@@ -79,12 +112,14 @@ export function openMap<Value>(node: NodeWithStore, name: string): SharedMap<Val
 export class SharedMap<Value> {
   readonly name: string;
   readonly #store: MapStore;
+  readonly #requests: Requests;
   readonly #prefix: ByteString;
   readonly #updates: MapUpdates;
 
   constructor(store: MapStore, name: string, prefix = prefixOf('map', name)) {
     this.name = name;
     this.#store = store;
+    this.#requests = throughWindows(store);
     this.#prefix = prefix;
     this.#updates = MapUpdates.of(store);
   }
@@ -92,7 +127,7 @@ export class SharedMap<Value> {
   /** Resolves with the key's value, or undefined. Reflects every change acknowledged before this call. */
   async get(key: string, options?: CallOptions): Promise<Value | undefined> {
     const request = range(onlyKey(this.#keyOf(key)));
-    const response = await abortable('get', options, (abort) => this.#store.read(request, abort));
+    const response = await abortable('get', options, (abort) => this.#requests.read(request, abort));
     return this.#entriesIn(response).get(key);
   }
 
@@ -101,7 +136,7 @@ export class SharedMap<Value> {
     const request = range(keyRangeOf(this.#prefix, options), { limit: options.limit ?? 0 });
     const { signal } = options;
     return this.#entriesIn(
-      await abortable('entries', { signal }, (abort) => this.#store.read(request, abort)),
+      await abortable('entries', { signal }, (abort) => this.#requests.read(request, abort)),
     );
   }
 
@@ -186,7 +221,7 @@ export class SharedMap<Value> {
   }
 
   #change(call: string, command: KvCommand, options: CallOptions | undefined): Promise<KvResult> {
-    return abortable(call, options, (abort) => this.#store.change(command, abort));
+    return abortable(call, options, (abort) => this.#requests.change(command, abort));
   }
 
   #watchedKeys({ key, prefix = '' }: MapWatchOptions): KeyRange {
@@ -247,12 +282,12 @@ const updatesByStore = new WeakMap<MapStore, MapUpdates>();
  * batched: each function gets the result of the previous one, and one command writes the final value.
  */
 class MapUpdates {
-  readonly #store: MapStore;
+  readonly #store: Requests;
   /** The queued updates by key. A key has an entry while its updates are being processed. */
   readonly #waiting = new Map<ByteString, Update[]>();
 
   private constructor(store: MapStore) {
-    this.#store = store;
+    this.#store = throughWindows(store);
   }
 
   /** All maps of a node share one instance. */

@@ -18,7 +18,7 @@ const earlyResponses: readonly Replacement[] = [
         ({ response: Uint8Array.from([0, ...responseOf(effect, 1)]), commands: [] });`,
   },
   {
-    path: 'runtime/raft/requests/client-requests.ts',
+    path: 'runtime/raft/requests/waiting-calls.ts',
     from: 'evaluated.push({ request, evaluation });',
     to: `if (evaluation.response) request.succeed(evaluation.response, server.lastApplied);
       else evaluated.push({ request, evaluation });`,

@@ -23,7 +23,7 @@ export type { StoredEntries } from '../spec/log-record.ts';
 export { LogRecord } from '../spec/log-record.ts';
 export type * from '../spec/messages.ts';
 export { committedConfiguration } from '../spec/rules/configurations.ts';
-export { mayEvaluateCommands } from '../spec/rules/evaluation.ts';
+export { mayEvaluateCommands, tookOverFromLastLeader } from '../spec/rules/evaluation.ts';
 export { travelsExpress } from '../spec/rules/express.ts';
 export type * from '../spec/rules/forced-cluster.ts';
 export { forcedCluster, formerMembers, savedConfigurations } from '../spec/rules/forced-cluster.ts';
@@ -40,6 +40,7 @@ export { becomesVoter, countsAsLearner, membersOf, simpleConfiguration } from '.
 export { isMajority, majorityIndex } from '../spec/rules/quorum.ts';
 export type * from '../spec/rules/recovery.ts';
 export type * from '../spec/rules/rest.ts';
+export { transferIsUnderWay } from '../spec/rules/transfer.ts';
 export { followerMayRest, isDroppedAtRest, leaderMayRest } from '../spec/rules/rest.ts';
 export { goalAfterRequest, hasRecovered, recoveryGoal } from '../spec/rules/recovery.ts';
 export type * from '../spec/children.ts';

@@ -15,6 +15,8 @@ import type { DeployPlan } from './deploy-plan.ts';
 import { type Argument, COMMANDS, type Programs } from './programs.ts';
 
 const MAX_OPEN_CALLS = 32;
+/** More than a window has in flight. */
+const MAX_IMPORT_CALLS = 400;
 /** A client that gives up this early sends duplicates, through other members. */
 const IMPATIENT_MS = 150;
 
@@ -51,8 +53,10 @@ export class DeployClients {
     if (random.chance(0.1)) void program.call('close the session', () => node.sharedStore.close());
     const remote = healed ? this.#client.member : random.pick([this.#client.member, this.#impatient]);
     const [caller, store] = random.chance(0.3) ? [this.#client, remote] : [program, program.member];
-    for (let left = random.between(1, 4); left > 0 && this.#openCount < MAX_OPEN_CALLS; left -= 1)
-      void this.#call(caller, store, random);
+    const room = MAX_OPEN_CALLS - this.#openCount;
+    const isImport = this.#plan.hasImports && !healed && room > 0 && random.chance(0.05);
+    const count = isImport ? random.between(8, MAX_IMPORT_CALLS) : Math.min(random.between(1, 4), room);
+    for (let left = count; left > 0; left -= 1) void this.#call(caller, store, random, isImport ? 0.002 : 0.03);
   }
 
   /** What an operator does on the leader, while calls are in flight. */
@@ -67,12 +71,12 @@ export class DeployClients {
       void program.call('raise the version', async () => versions.require(node.status().machineVersion + 1));
   }
 
-  async #call(caller: Program<unknown>, store: NodeWithStore, random: SeededRandom): Promise<void> {
+  async #call(caller: Program<unknown>, store: NodeWithStore, random: SeededRandom, traitChance: number) {
     const { check, mayChange } = this.#programs;
     const call = ++this.#callCount;
     const known = check.path.length;
     // Every member runs a logged call, so nothing limits how often that stalls.
-    const hasTrait = mayChange && !this.#workload.world.healed && random.chance(0.03);
+    const hasTrait = mayChange && !this.#workload.world.healed && random.chance(traitChance);
     const argument: Argument = { call, trait: hasTrait ? this.#plan.trait : 'none' };
     const { commands } = openMachine(store, 'app');
     const send: (argument: Argument) => Promise<string> = Reflect.get(commands, random.pick(COMMANDS));

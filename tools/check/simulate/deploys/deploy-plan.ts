@@ -13,6 +13,8 @@ export interface DeployPlan {
   readonly leastPieceBytes: number;
   /** The maximum time between two bursts of calls. */
   readonly mostThinkTicks: number;
+  /** Whether some bursts are so large that their calls wait in the caller, and share entries. */
+  readonly hasImports: boolean;
 }
 
 export function drawDeploys(random: SeededRandom): DeployPlan {
@@ -24,5 +26,6 @@ export function drawDeploys(random: SeededRandom): DeployPlan {
     mostThinkTicks: random.pick([20, 100]),
     trait,
     leastPieceBytes: trait === 'large' ? 1 << 20 : 4096,
+    hasImports: trait !== 'large' && random.fork('imports').chance(0.4),
   };
 }

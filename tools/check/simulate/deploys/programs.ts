@@ -57,6 +57,7 @@ export class Programs {
 
   constructor(world: World<HostsPlan>, groups: WatchedGroups) {
     this.check = new RunCheck(world);
+    this.check.hasBatches = world.plan.deploys?.hasImports === true;
     this.mayChange = world.plan.deploys?.loggedCalls === 0;
     this.#world = world;
     this.#groups = groups;

@@ -29,6 +29,8 @@ export class RunCheck {
   ]);
   /** The ids of the applied runs, by depth. */
   readonly path = [ROOT];
+  /** A replica applies the runs of a batch together, so the check sees only the last one. */
+  hasBatches = false;
   readonly #world: Pick<World, 'fail'>;
   /** The calls that must not take effect, because they already have, or were refused. */
   readonly #ended = new Map<number, 'applied' | 'refused'>();
@@ -58,6 +60,7 @@ export class RunCheck {
   onApplied(server: string, id: string, activeVersion: number): void {
     const { call, parent, depth, version } = this.runs.get(id) as Run;
     if (this.path[depth] === id) return;
+    if (depth > this.path.length && this.hasBatches) this.onApplied(server, parent, activeVersion);
     if (parent !== this.path.at(-1) || version !== activeVersion)
       this.#world.fail(
         'wrong predecessor',

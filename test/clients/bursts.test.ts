@@ -1,0 +1,237 @@
+/** Many calls at once, from clients and members, while leaders hand over, stall and fail. */
+
+import { expect, it } from 'vitest';
+import { z } from 'zod';
+import type { RaftNodeOptions } from '../../runtime/raft/raft-node-options.ts';
+import { defineMachine, map } from '../../runtime/shared/machines/define-machine.ts';
+import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
+import { type NodeWithStore, openMap } from '../../runtime/shared/maps/shared-map.ts';
+import { ClientCluster } from './client-cluster.ts';
+
+const IDS = ['n1', 'n2', 'n3'];
+
+/** Each command returns its position among those that took effect. `onRun` sees every run. */
+async function open({
+  hasBatches = true,
+  ...options
+}: { hasBatches?: boolean } & Partial<RaftNodeOptions> = {}) {
+  const hooks = { onRun: (_item: number) => {}, blockedMs: 0, runs: [] as number[] };
+  const record = (
+    { counts }: { counts: Pick<Map<string, number>, 'get'> & { set(key: string, value: number): void } },
+    item: number,
+  ) => {
+    hooks.runs.push(item);
+    hooks.onRun(item);
+    const position = counts.get('count') ?? 0;
+    counts.set('count', position + 1);
+    if (item < 0) throw new Error('negative');
+    return position;
+  };
+  const ledger = defineMachine({
+    name: 'ledger',
+    state: { counts: map<number>() },
+    schemas: { checked: z.number().int() },
+    commands: {
+      record,
+      checked: record,
+      fill: ({ counts }, key: string) => counts.set(key, 1),
+    },
+    queries: { count: ({ counts }) => counts.get('count') ?? 0 },
+  });
+  const cluster = await ClientCluster.open({}, { machines: [ledger], ...options });
+  const { clock } = cluster;
+  const versions = { allowsChanges: () => true, allowsBatches: () => hasBatches };
+  cluster.environment = { versions: { ...versions, requireTypedMachines: async () => {} } };
+  for (const id of IDS) {
+    await cluster.kill(id);
+    await cluster.startNode(id, {
+      clock: {
+        nowMs: () => clock.nowMs() + hooks.blockedMs,
+        startTimer: (delayMs, fire) => clock.startTimer(delayMs, fire),
+        defer: (task) => clock.defer(task),
+      },
+    });
+    cluster.openPort(id, {});
+  }
+  await cluster.elect('n1');
+  /** The first burst of a caller finds out that the cluster has batches. */
+  const callsOf = async (caller: NodeWithStore) => {
+    const opened = openMachine(caller, ledger);
+    await cluster.until(Promise.all(upTo(8).map(() => opened.commands.fill('first'))));
+    return opened;
+  };
+  const leader = () =>
+    IDS.map((id) => cluster.node(id)).find((node) => node.isRunning && node.status().leaderId === node.id);
+  return { cluster, hooks, callsOf, leader };
+}
+
+const upTo = (count: number) => [...Array(count).keys()];
+const nameOf = ({ name, outcome }: { name: string; outcome: string }) => `${name} ${outcome}`;
+
+it.each([
+  [true, 8, 20],
+  [false, 2000, 2020],
+])('2,000 commands take effect in order (batches: %s)', async (hasBatches, least, most) => {
+  const { cluster, callsOf } = await open({ hasBatches });
+  const { commands } = await callsOf(cluster.connect());
+  const before = cluster.node('n1').status().lastLogIndex;
+
+  const positions = await cluster.until(Promise.all(upTo(2000).map((item) => commands.record(item))));
+
+  const entries = cluster.node('n1').status().lastLogIndex - before;
+  expect(positions).toEqual(upTo(2000));
+  expect(entries).toBeGreaterThanOrEqual(least);
+  expect(entries).toBeLessThan(most);
+});
+
+it('each command of a batch has its own result, refusal or invalid argument', async () => {
+  const { cluster, callsOf } = await open();
+  const { commands } = await callsOf(cluster.connect());
+  const items = upTo(40).map((item) => (item === 12 ? -1 : item === 30 ? 0.5 : item));
+
+  const ends = await cluster.until(
+    Promise.all(items.map((item) => commands.checked(item).catch((error) => error))),
+  );
+
+  expect(ends[12]).toMatchObject({ name: 'CommandRefusedError', reason: 'negative' });
+  expect(ends[30]).toMatchObject({ name: 'CommandRefusedError', issues: [{ path: [] }] });
+  expect(ends.filter((end) => typeof end === 'number')).toEqual(upTo(38));
+});
+
+it('a batch stops at the quota with the same command as single calls', async () => {
+  const stored = async (hasBatches: boolean) => {
+    const { cluster, callsOf } = await open({ hasBatches, quotaBytes: 50_000 });
+    const { commands } = await callsOf(cluster.connect());
+    const ends = await cluster.until(
+      Promise.all(upTo(256).map((item) => commands.fill(`${item}`.padEnd(300)).catch(nameOf))),
+    );
+    return ends.indexOf('StoreFullError refused');
+  };
+
+  const alone = await stored(false);
+
+  expect(alone).toBeGreaterThan(0);
+  expect(await stored(true)).toBe(alone);
+});
+
+it("slow commands keep their order, and another client's call waits for few of them", async () => {
+  const { cluster, hooks, callsOf } = await open();
+  const [importer, other] = [await callsOf(cluster.connect('a')), await callsOf(cluster.connect('b'))];
+  let late: Promise<number> | undefined;
+  hooks.onRun = (item) => {
+    hooks.blockedMs += 4;
+    if (item === 20) late = other.commands.record(1000);
+  };
+
+  const positions = await cluster.until(Promise.all(upTo(300).map((item) => importer.commands.record(item))));
+
+  const position = (await late) as number;
+  expect(position).toBeLessThan(70);
+  expect(positions).toEqual(upTo(301).filter((each) => each !== position));
+  expect(hooks.runs).toHaveLength(301);
+});
+
+it('callers take turns at the leader', async () => {
+  const { cluster, callsOf } = await open({ hasBatches: false });
+  const [importer, other] = [await callsOf(cluster.connect('a')), await callsOf(cluster.connect('b'))];
+
+  const calls = [...upTo(200).map((item) => importer.commands.record(item)), other.commands.record(0)];
+
+  expect((await cluster.until(Promise.all(calls))).at(-1)).toBe(1);
+});
+
+it.each([
+  ['client', 'record'],
+  ['client', 'checked'],
+  ['n3', 'record'],
+] as const)('no call of %s to %s fails or is reordered in four handovers', async (caller, name) => {
+  const { cluster, hooks, callsOf, leader } = await open();
+  const { commands } = await callsOf(caller === 'client' ? cluster.connect() : cluster.node(caller));
+  const handovers: unknown[] = [];
+  const handOver = () =>
+    leader()
+      ?.transferLeadership(leader()?.id === 'n1' ? 'n2' : 'n1')
+      .catch(nameOf);
+  hooks.onRun = () => {
+    if ([300, 530, 560, 1500].includes(hooks.runs.length)) queueMicrotask(() => handovers.push(handOver()));
+  };
+
+  const positions = await cluster.until(Promise.all(upTo(2000).map((item) => commands[name](item))));
+
+  expect(positions).toEqual(upTo(2000));
+  expect(handovers).toHaveLength(4);
+});
+
+it('a command that kills each leader runs twice, and most of its batch is stored', async () => {
+  const { cluster, hooks, callsOf, leader } = await open();
+  const { commands, queries } = await callsOf(cluster.connect());
+  hooks.onRun = (item) => {
+    const id = leader()?.id;
+    if (item !== 100 || id === undefined) return;
+    for (const other of IDS) cluster.network.cut(id, other);
+    queueMicrotask(async () => {
+      await cluster.kill(id);
+      for (const other of IDS) cluster.network.heal(id, other);
+      await cluster.startMember(id);
+    });
+  };
+
+  const ends = await cluster.until(
+    Promise.all(upTo(1000).map((item) => commands.record(item).catch(nameOf))),
+  );
+
+  const givenUp = ends.filter((end) => typeof end !== 'number');
+  expect(hooks.runs.filter((item) => item === 100)).toHaveLength(2);
+  expect([ends[100], ...new Set(givenUp)]).toEqual(Array(2).fill('RequestTimeoutError refused'));
+  expect(givenUp.length).toBeLessThanOrEqual(32);
+  expect(await cluster.until(queries.count())).toBe(1000 - givenUp.length);
+});
+
+it('the next holder of a lock sees the writes that the last one did not await', async () => {
+  const { cluster } = await open();
+  const [one, other] = [cluster.connect('a'), cluster.connect('b')];
+  let seen: Promise<number> | undefined;
+
+  await cluster.until(
+    one.locks.request('import', () => {
+      for (const item of upTo(1500)) void openMap(one, 'rows').set(`${item}`, item);
+      seen = other.locks.request('import', async () => (await openMap(other, 'rows').entries()).size);
+    }),
+  );
+
+  expect(await cluster.until(seen as Promise<number>)).toBe(1500);
+});
+
+it('a client that is closed first stores the writes that wait', async () => {
+  const { cluster, callsOf } = await open();
+  const client = cluster.connect();
+  const { commands } = await callsOf(client);
+
+  const writes = upTo(600).flatMap((item) => [
+    openMap(client, 'rows').set(`${item}`, item),
+    commands.record(item),
+  ]);
+  await cluster.until(client.close());
+
+  expect(await Promise.all(writes)).toHaveLength(1200);
+});
+
+it("a client's slow update gets its turn beside a busy client", async () => {
+  const { cluster } = await open();
+  const [busy, slow] = ['a', 'b'].map((id) => openMap<number>(cluster.connect(id), 'counts'));
+  const pause = (ms: number) => new Promise<void>((resolve) => cluster.clock.startTimer(ms, resolve));
+  let [attempts, isDone] = [0, false];
+  const loop = async () => {
+    while (!isDone) await busy?.update('key', (count = 0) => count + 1).then(() => pause(20));
+  };
+  const looping = loop();
+
+  const updating = slow?.update('key', async (count = 0) => {
+    attempts += 1;
+    await pause(100);
+    return attempts > 20 ? Promise.reject(new Error('starved')) : count + 1;
+  });
+  await cluster.until(Promise.all([updating?.finally(() => (isDone = true)), looping]));
+
+  expect(attempts).toBeLessThan(6);
+});

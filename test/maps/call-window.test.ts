@@ -1,0 +1,176 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { expect, it } from 'vitest';
+import { NoLeaderError, OutcomeUnknownError, StoreFullError } from '../../runtime/raft/errors.ts';
+import type { RequestLimits } from '../../runtime/raft/requests/request-limits.ts';
+import { abortable } from '../../runtime/shared/abort.ts';
+import { type CallOutcome, CallWindows } from '../../runtime/shared/call-window.ts';
+import { SeededRandom } from '../../tools/lib/seeded-random.ts';
+
+interface Sent {
+  readonly items: readonly number[];
+  /** Responds to the first `count` items. */
+  respond(count?: number): void;
+  fail(error: unknown): void;
+}
+
+/** A window whose sends the test completes. */
+function open({ hasBatches = false, limits = {} as Partial<RequestLimits> } = {}) {
+  const sent: Sent[] = [];
+  const send = (items: readonly number[]) =>
+    new Promise<CallOutcome<number>[]>((resolve, fail) => {
+      const respond = (count?: number) => resolve(items.slice(0, count).map((result) => ({ result })));
+      sent.push({ items, respond, fail });
+    });
+  const windows = new CallWindows({ defer: (task) => void setImmediate(task) }, limits);
+  const window = windows.open<number, number>('test', () => ({
+    send: async (item, abort) =>
+      (await (abort?.send('command', () => send([item])) ?? send([item])))[0] as CallOutcome<number>,
+    ...(hasBatches && { batches: { admits: () => true, send } }),
+  }));
+  const ends = new Map<number, string>();
+  let next = 0;
+  const call = (count: number, { bytes = 1, signal = undefined as AbortSignal | undefined } = {}) => {
+    for (const item of Array.from({ length: count }, () => next++))
+      abortable('test', { signal }, (abort) => window.run(item, bytes, abort)).then(
+        (result) => ends.set(item, result === item ? 'done' : 'wrong result'),
+        ({ name, outcome }) => ends.set(item, `${name} ${outcome}`),
+      );
+  };
+  const counted = () => {
+    const counts: Record<string, number> = {};
+    for (const end of ends.values()) counts[end] = (counts[end] ?? 0) + 1;
+    return counts;
+  };
+  return { windows, sent, ends, call, counted };
+}
+
+const settle = () => nextTurn().then(() => nextTurn());
+
+it('has 256 calls or 4 MiB in flight, and sends the next one after a response', async () => {
+  const [small, large] = [open(), open()];
+
+  small.call(1000);
+  large.call(1000, { bytes: 2 ** 20 });
+  await settle();
+  small.sent[7]?.respond();
+  await settle();
+
+  expect(small.sent.flatMap(({ items }) => items)).toEqual([...Array(257).keys()]);
+  expect(large.sent).toHaveLength(4);
+  expect(large.counted()).toEqual({ 'QueueFullError refused': 745 });
+});
+
+it('sends a lone call without waiting for a turn, and calls that are made together as one batch', async () => {
+  const { sent, call } = open({ hasBatches: true });
+
+  call(1);
+  await Promise.resolve();
+  expect(sent).toHaveLength(1);
+  call(20);
+  await Promise.resolve();
+
+  expect(sent.map(({ items }) => items.length)).toEqual([1, 20]);
+});
+
+it('an aborted call is refused while it waits, and unknown while its batch is in flight', async () => {
+  const { sent, call, counted } = open({ hasBatches: true });
+  const stop = new AbortController();
+  call(1000, { signal: stop.signal });
+  await settle();
+
+  stop.abort();
+  sent[0]?.respond(3);
+  await settle();
+
+  expect(counted()).toEqual({ 'AbortError unknown': 256, 'AbortError refused': 744 });
+  expect(sent).toHaveLength(1);
+});
+
+it('an outage refuses the calls that have waited for all of it, and no later one', async () => {
+  const { sent, call, counted } = open();
+  call(300);
+  await settle();
+  call(1);
+
+  for (const { fail } of sent) fail(new OutcomeUnknownError('lost'));
+  await settle();
+
+  expect(counted()).toEqual({ 'OutcomeUnknownError unknown': 256, 'RequestTimeoutError refused': 44 });
+  expect(sent.at(-1)?.items).toEqual([300]);
+});
+
+it.each([
+  ['its error is its own', new StoreFullError(), 0],
+  ['another call got a response meanwhile', new NoLeaderError('none'), 1],
+])('a failed call refuses no other if %s', async (_, error, responses) => {
+  const { sent, call, ends } = open();
+  call(600);
+  await settle();
+  for (const { respond } of sent.slice(1, 1 + responses)) respond();
+  await settle();
+
+  sent[0]?.fail(error);
+  await settle();
+
+  expect(ends.size).toBe(1 + responses);
+});
+
+it('counts waiting calls against the limit that the program has set', async () => {
+  const { sent, call, counted } = open({ hasBatches: true, limits: { maxOpenRequests: 1000 } });
+
+  call(1010);
+  await settle();
+  sent[0]?.respond();
+  await settle();
+  call(257);
+  await settle();
+
+  expect(counted()).toEqual({ done: 256, 'QueueFullError refused': 11 });
+});
+
+it('is drained when the calls that were waiting have ended, whatever follows them', async () => {
+  const { windows, sent, call } = open();
+  let isDrained = false;
+  call(300);
+  void windows.drained().then(() => (isDrained = true));
+  call(1000);
+
+  for (let position = 0; position < 300; position += 1) {
+    if (sent[position] === undefined || position === 299) await settle();
+    expect(isDrained).toBe(false);
+    sent[position]?.respond();
+  }
+  await settle();
+
+  expect(isDrained).toBe(true);
+});
+
+it.each([1, 2, 3, 4, 5])(
+  'runs each call once and in order, wherever batches are cut (seed %i)',
+  async (seed) => {
+    const random = new SeededRandom(seed, 'window');
+    const { sent, call, ends, counted } = open({ hasBatches: true });
+    const stop = new AbortController();
+    const ran: number[] = [];
+    let count = 0;
+
+    for (let round = 0; round < 40 || sent.length > 0; round += 1) {
+      const burst = round < 40 ? random.pick([0, 1, 9, 300]) : 0;
+      call(burst, { signal: round < 20 && random.chance(0.3) ? stop.signal : undefined });
+      count += burst;
+      if (round === 20) stop.abort();
+      await settle();
+      for (const { items, respond } of sent.splice(0, random.between(1, 300))) {
+        const length = items.length === 1 ? 1 : random.pick([0, 1, 100, 256]);
+        ran.push(...items.slice(0, length));
+        respond(length);
+      }
+      await settle();
+    }
+
+    const mayHaveRun = (item: number) => ['done', 'AbortError unknown'].includes(ends.get(item) as string);
+    expect(ends.size).toBe(count);
+    expect(ran).toEqual([...new Set(ran)].sort((one, other) => one - other).filter(mayHaveRun));
+    expect(ran.filter((item) => ends.get(item) === 'done')).toHaveLength(counted().done as number);
+  },
+);

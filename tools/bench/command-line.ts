@@ -49,8 +49,11 @@ export function benchCommand(): Command {
       '100 clients write to a table with N keys (10000) while it is split; then the cost of its size',
     )
     .option('--locks', 'locks of raftchart/client, etcd3 and redlock side by side, in N rounds (5)')
-    .option('--redlock <folder>', 'for --locks: a folder in which ioredis and redlock are installed')
-    .option('--machines', 'typed commands of 64 callers on one key, in N rounds (5)')
+    .option(
+      '--redlock <folder>',
+      'for --locks and --machines: a folder in which ioredis and redlock are installed',
+    )
+    .option('--machines', 'typed commands from a client, also beside Redis, in N rounds (5)')
     .option(
       '--actors',
       'workflows of durable actors and of Restate side by side; then N sleeping actors (100000)',

@@ -100,12 +100,14 @@ class EtcdLocks implements LockSystem {
 }
 
 /** What the benchmark uses of the packages `ioredis` and `redlock`, on which this project does not depend. */
-interface RedlockPackages {
+export interface RedlockPackages {
   readonly Redis: new (port: number, host: string) => RedisClient;
   readonly Redlock: new (clients: readonly RedisClient[]) => Redlock;
 }
 
-interface RedisClient {
+export interface RedisClient {
+  call(...words: string[]): Promise<unknown>;
+  pipeline(commands: string[][]): { exec(): Promise<[error: Error | null][]> };
   on(event: 'error', listener: () => void): unknown;
   ping(): Promise<unknown>;
   disconnect(): void;
@@ -113,6 +115,13 @@ interface RedisClient {
 
 interface Redlock {
   acquire(names: readonly string[], ttlMs: number): Promise<{ release(): Promise<unknown> }>;
+}
+
+export function startRedis(dir: string, port: number, otherWords: readonly string[] = []): Subprocess {
+  mkdirSync(dir, { recursive: true });
+  const flags = { bind: '127.0.0.1', port, dir, appendonly: 'yes', appendfsync: 'always', save: '' };
+  const words = Object.entries(flags).flatMap(([flag, value]) => [`--${flag}`, String(value)]);
+  return startServer(['redis-server', ...words, ...otherWords]);
 }
 
 class RedisLocks implements LockSystem {
@@ -131,20 +140,7 @@ class RedisLocks implements LockSystem {
   async start(): Promise<void> {
     const { Redis, Redlock } = this.#packages;
     const firstPort = await freePortRun(SERVERS.length);
-    this.#servers = SERVERS.map((at) => {
-      const dir = join(this.#folder, `redis${at}`);
-      mkdirSync(dir);
-      const flags = {
-        bind: '127.0.0.1',
-        port: firstPort + at,
-        dir,
-        appendonly: 'yes',
-        appendfsync: 'always',
-        save: '',
-      };
-      const words = Object.entries(flags).flatMap(([flag, value]) => [`--${flag}`, String(value)]);
-      return startServer(['redis-server', ...words]);
-    });
+    this.#servers = SERVERS.map((at) => startRedis(join(this.#folder, `redis${at}`), firstPort + at));
     this.#clients = SERVERS.map((at) => new Redis(firstPort + at, '127.0.0.1'));
     // A client connects again until its server listens.
     for (const client of this.#clients) client.on('error', () => {});
@@ -182,7 +178,7 @@ export function rivalsOf(redlockFolder: string | null) {
   return { create, missing };
 }
 
-function installedRedlock(folder: string | null): RedlockPackages {
+export function installedRedlock(folder: string | null): RedlockPackages {
   const advice =
     'Install Redis, run `npm install --prefix FOLDER ioredis@5 redlock@5.0.0-beta.2`, and pass --redlock FOLDER.';
   if (folder === null) throw new Error(`Not compared with redlock. ${advice}`);

@@ -1,40 +1,79 @@
-/** The throughput of typed commands on one key, side by side with that of an earlier commit. */
+/** The rate and the CPU time of typed commands from a client, beside an earlier commit and Redis. */
 
 import { join } from 'node:path';
 import { buildWithLibrary } from '../check/torture/released-program.ts';
-import type { WorkerProcess } from '../check/torture/worker-process.ts';
 import type { BenchSettings } from './command-line.ts';
 import type { Report } from './comparison-reports.ts';
-import { type LoadOptions, median } from './load.ts';
-import type { MachinesCalls } from './machines-member.ts';
-import { scramble } from './measured-machine.ts';
+import { type CounterSystem, raftchartCounter, redisCounter } from './counter-systems.ts';
+import { median } from './load.ts';
+import { installedRedlock } from './lock-systems.ts';
+import { type CallLoad, scramble } from './measured-machine.ts';
 import { inTurns } from './progress.ts';
-import { temporaryFolder, withMembers } from './with-servers.ts';
+import { temporaryFolder, withServers } from './with-servers.ts';
 
 const MEMBER = 'tools/bench/machines-member.ts';
-const NAMES = ['n1', 'n2', 'n3'];
 
-type Member = WorkerProcess<object, MachinesCalls>;
-
-export async function reportMachines(rounds: number, { isQuick, against }: BenchSettings): Promise<Report> {
-  const folder = temporaryFolder();
-  const own = await buildWithLibrary(null, join(folder, 'own'), MEMBER);
-  const other = against && (await buildWithLibrary(against, join(folder, 'other'), MEMBER));
-  const load = { clients: 64, warmupMs: isQuick ? 500 : 2000, durationMs: isQuick ? 500 : 3000 };
-  const figures = [];
-  for (const [workload, iterations] of Object.entries({ counter: 0, '50 µs command': iterationsFor(50) })) {
-    const measure = (path: string) => commandsPerSecond(path, load, iterations);
-    const [ofOwn = [], ofOther = []] = await inTurns(workload, rounds, other ? [own, other] : [own], measure);
-    const rates = { own: ofOwn, other: ofOther };
-    // Ratios compare within one round.
-    const ratios = rates.other.map((rate, round) => (rates.own[round] as number) / rate);
-    figures.push({ workload, iterations, rates, ratio: other ? median(ratios) : null });
-  }
-  const lines = figures.map(({ workload, rates, ratio }) => {
-    const comparison = ratio ? `, ${against}: ${median(rates.other)}, ratio ${ratio.toFixed(2)}` : '';
-    return `${workload.padEnd(16)}this checkout: ${median(rates.own)}${comparison}`;
+export async function reportMachines(rounds: number, settings: BenchSettings): Promise<Report> {
+  const { isQuick, against, redlock } = settings;
+  const bundles = temporaryFolder();
+  const own = await buildWithLibrary(null, join(bundles, 'own'), MEMBER);
+  const other = against && (await buildWithLibrary(against, join(bundles, 'other'), MEMBER));
+  const create = (folder: string) => [
+    raftchartCounter('this checkout', own, join(folder, 'own')),
+    ...(other ? [raftchartCounter(against, other, join(folder, 'other'))] : []),
+    ...(redlock ? [redisCounter(installedRedlock(redlock), folder)] : []),
+  ];
+  const figures = await withServers(create, async (systems) => {
+    const rows = [];
+    for (const [workload, load, count] of workloadsOf(isQuick ? 0.1 : 1))
+      rows.push(...(await compare(workload, load, systems.slice(0, count(Boolean(other))), rounds)));
+    return rows;
   });
-  return { figures, lines: [`Commands/s of 64 callers on one key, median of ${rounds} rounds`, ...lines] };
+  const lines = figures.map(({ workload, system, perSecond, cpuMicroseconds, cpuRatio }) => {
+    const numbers = [perSecond.toFixed(0), cpuMicroseconds.toFixed(1), cpuRatio.toFixed(2)];
+    return `${workload.padEnd(30)}${system.padEnd(16)}${numbers.map((each) => each.padStart(10)).join('')}`;
+  });
+  const head = `${''.padEnd(46)}   calls/s    CPU µs     CPU ×`;
+  const legend = `Medians of ${rounds} rounds. CPU ×: the CPU time of this checkout, divided by that of this line.`;
+  return { figures, lines: [legend, head, ...lines] };
+}
+
+/** Each workload says how many of the systems run it. An earlier commit may collapse under a burst. */
+function workloadsOf(scale: number): [string, CallLoad, (hasOther: boolean) => number][] {
+  const counter = { calls: 30_000 * scale, callers: 64, keys: 1, iterations: 0 };
+  const calls = 200_000 * scale;
+  const [all, withoutRedis, own] = [() => 3, (hasOther: boolean) => 1 + Number(hasOther), () => 1];
+  return [
+    ['64 callers, one key', counter, all],
+    ['64 callers, 10,000 keys', { ...counter, keys: 10_000 }, all],
+    [
+      '64 callers, 50 µs each',
+      { ...counter, calls: 10_000 * scale, iterations: iterationsFor(50) },
+      withoutRedis,
+    ],
+    ['one caller', { ...counter, calls: 2000 * scale, callers: 1 }, all],
+    [`${calls} calls, 256 in flight`, { ...counter, calls, callers: 256 }, own],
+    [`${calls} calls at once`, { ...counter, calls, callers: calls }, own],
+  ];
+}
+
+async function compare(workload: string, load: CallLoad, systems: readonly CounterSystem[], rounds: number) {
+  const measure = async (system: CounterSystem) => {
+    const [before, beganMs] = [await system.cpuMicroseconds(), performance.now()];
+    await system.run(load);
+    const perSecond = (1000 * load.calls) / (performance.now() - beganMs);
+    return { perSecond, cpu: ((await system.cpuMicroseconds()) - before) / load.calls };
+  };
+  await inTurns(`${workload}, warming up`, 1, systems, measure);
+  const results = await inTurns(workload, rounds, systems, measure);
+  return results.map((each, at) => ({
+    workload,
+    system: systems[at]?.name ?? '',
+    perSecond: median(each.map(({ perSecond }) => perSecond)),
+    cpuMicroseconds: median(each.map(({ cpu }) => cpu)),
+    // Ratios compare within one round.
+    cpuRatio: median(each.map(({ cpu }, round) => (results[0]?.[round]?.cpu ?? Number.NaN) / cpu)),
+  }));
 }
 
 /** Uses the fastest of many samples, because the others include compilation or waiting for a CPU. */
@@ -46,16 +85,4 @@ function iterationsFor(microseconds: number): number {
     return performance.now() - beganMs;
   });
   return Math.round((sampleIterations * microseconds) / (1000 * Math.min(...samplesMs)));
-}
-
-/** Starts a new cluster, so that no measurement inherits the log or the heap of another. */
-function commandsPerSecond(path: string, load: LoadOptions, iterations: number): Promise<number> {
-  return withMembers(NAMES, { path, options: {} }, async (members: readonly Member[]) => {
-    const leader = await Promise.any(
-      members.map((member) => member.ask('awaitLeadership').then(() => member)),
-    );
-    const { figures, leads } = await leader.ask('run', load, iterations);
-    if (leads && figures.failed === 0) return figures.putsPerSecond;
-    throw new Error('The leader changed or a command failed during a round. Run again on an idle machine.');
-  });
 }

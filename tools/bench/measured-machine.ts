@@ -1,4 +1,4 @@
-/** The typed machine of `npm run bench -- --machines`. All its commands update one key. */
+/** The typed machine of `npm run bench -- --machines`, and its callers. */
 
 import { defineMachine, map } from '../../runtime/shared/machines/define-machine.ts';
 
@@ -14,10 +14,27 @@ export const measured = defineMachine({
   state: { values: map<number>() },
   commands: {
     /** Without iterations, this is a counter. */
-    advance({ values }, iterations: number) {
-      const next = scramble((values.get('key') ?? 0) + 1, iterations);
-      values.set('key', next);
+    advance({ values }, { key, iterations }: { key: string; iterations: number }) {
+      const next = scramble((values.get(key) ?? 0) + 1, iterations);
+      values.set(key, next);
       return next;
     },
   },
 });
+
+export interface CallLoad {
+  readonly calls: number;
+  /** Each has one call in flight. */
+  readonly callers: number;
+  readonly keys: number;
+  readonly iterations: number;
+}
+
+/** Rejects if a call fails. */
+export async function makeCalls(load: CallLoad, call: (key: string) => Promise<unknown>): Promise<void> {
+  let count = 0;
+  const caller = async () => {
+    while (count < load.calls) await call(`key ${count++ % load.keys}`);
+  };
+  await Promise.all(Array.from({ length: load.callers }, caller));
+}

@@ -92,6 +92,7 @@ export class RaftNode extends RaftServer {
       read: (query, abort) => admission.read(query, abort),
       leads: () => this.running !== null && ledTerm(this.running.server) !== null,
     });
+    this.sharedStore.isReplaying = true;
     this.support = new MachineSupport({
       id,
       clock,
@@ -247,6 +248,7 @@ export class RaftNode extends RaftServer {
   protected override observeJobs(): void {
     super.observeJobs();
     this.locks.observe();
+    if (this.sharedStore.isReplaying && this.running?.recovery.isDone) this.sharedStore.endReplay();
     if (this.running === null || !this.hasTypedMachines) return;
     const { server } = this.running;
     if (transferIsUnderWay(server) !== this.isHandingOver) {

@@ -66,6 +66,8 @@ export class SharedStore {
   onCommand: () => void = () => undefined;
   /** @internal Where the application's calls wait. Locks and the node's own requests pass them. */
   windows: CallWindows;
+  /** @internal True while the local store may be older than it was before a restart. See `endReplay`. */
+  isReplaying = false;
   readonly #dependencies: SharedStoreDependencies;
   readonly #node: ProposingNode;
   readonly #turns: KeyTurns;
@@ -87,8 +89,7 @@ export class SharedStore {
     this.#history = new HistoryCompactor({
       clock,
       localStore: machine.localStore,
-      // A compaction restarts the listing of a RangeFollower, which might then never finish.
-      mayCompact: () => leads() && [...this.#followers].every(({ hasReadPairs }) => hasReadPairs),
+      mayCompact: leads,
       compact: (revision) => this.attempt({ kind: 'compact', revision }),
     });
     machine.watchStore((command, response) => {
@@ -242,11 +243,18 @@ export class SharedStore {
   follow(range: KeyRange, reader: RangeReader): RangeFollower {
     const { clock } = this.#dependencies;
     const localStore = this.#localStore;
-    const onClosed = (closed: RangeFollower) => void this.#followers.delete(closed);
+    const onClosed = (): void => void this.#followers.delete(follower);
     const follower = new RangeFollower({ localStore, clock, range, reader, onClosed });
     this.#followers.add(follower);
+    if (!(this.isReplaying && reader.waitsForReplay)) follower.start();
     if (this.#hasStopped) follower.stop();
     return follower;
+  }
+
+  /** @internal Starts the followers that have waited for the replay of the log. */
+  endReplay(): void {
+    this.isReplaying = false;
+    for (const follower of this.#followers) follower.start();
   }
 
   /** @internal Watches the local store from a revision on: see `Watchers.open`. */

@@ -92,8 +92,8 @@ it('watches a map that is larger than the queue of its reader', async () => {
 
 it('requests no more changes from the node’s thread than the reader can buffer', async () => {
   let count = 0;
-  const nextChange = async () => (count++ < 100 ? { key: `${count}` as ByteString, value: large } : null);
-  const store = new HostedStore(nextChange as never, nextChange as never, undefined as never);
+  const nextChanges = async () => (count++ < 100 ? [{ key: `${count}` as ByteString, value: large }] : null);
+  const store = new HostedStore(nextChanges as never, nextChanges as never, undefined as never);
 
   store.follow({ key: '' as ByteString, rangeEnd: '' as ByteString }, new MapChanges());
   await new Promise((resolve) => setImmediate(resolve));

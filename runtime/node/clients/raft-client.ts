@@ -63,7 +63,6 @@ export class RaftClient {
       propose: (command, abort) => link.call('command', command, SHARED_STORE, abort),
       read: (query, abort) => link.call('query', query, SHARED_STORE, abort),
     });
-    const onClosed = (follower: RemoteFollower) => void this.#followers.delete(follower);
     this.#clock = clock;
     this.#link = link;
     this.#store = store;
@@ -73,9 +72,11 @@ export class RaftClient {
       windows: store.windows,
       read: (query, abort) => store.read(query, abort),
       change: (command, abort) => store.change(command, abort),
-      follow: (keys, reader) => {
-        const follower = new RemoteFollower(keys, reader, { clock, link, store, onClosed });
+      follow: (range, reader) => {
+        const onClosed = (): void => void this.#followers.delete(follower);
+        const follower = new RemoteFollower({ clock, range, reader, link, store, onClosed });
         this.#followers.add(follower);
+        follower.start();
         return follower;
       },
     };

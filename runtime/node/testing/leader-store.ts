@@ -79,7 +79,7 @@ export class LeaderStore implements MapStore {
     if (!(await leader?.sharedStore.isUpToDate()) || !this.#watches.has(watch)) return;
     watch.follower?.close();
     watch.follower = (leader as RaftNode).sharedStore.follow(range, {
-      begin: () => reader.begin(),
+      begin: (_, clock) => reader.begin(undefined, clock),
       pairs: (pairs) => reader.pairs(pairs),
       end: () => reader.end(),
       changes: (events) => reader.changes(events),

@@ -9,9 +9,10 @@ import { encodeRequest } from '../../store/request-encoding.ts';
 import type { KeyRange, KvCommand, KvQuery } from '../../store/requests.ts';
 import { decodeResult } from '../../store/result-encoding.ts';
 import type { KvResult } from '../../store/results.ts';
+import { systemClock } from '../system-clock.ts';
 import type { CallNode } from './thread-calls.ts';
 
-type Call = CallNode<'nextChange' | 'endChanges' | 'abortRequest'>;
+type Call = CallNode<'nextChanges' | 'endChanges' | 'abortRequest'>;
 /**
  * Sends a request to the node's thread. Unlike a `Call`, it counts towards the limits on pending requests.
  */
@@ -48,9 +49,9 @@ export class HostedStore implements MapStore {
     let isClosed = false;
     const pass = async () => {
       while (!isClosed) {
-        const change = await this.#call('nextChange', followed).catch(() => null);
-        if (change === null) return reader.stopped?.();
-        reader.changes([eventOf(change)]);
+        const changes = await this.#call('nextChanges', followed).catch(() => null);
+        if (changes === null) return reader.stopped?.();
+        reader.changes(changes.map(eventOf));
         await reader.room?.();
       }
     };
@@ -59,6 +60,7 @@ export class HostedStore implements MapStore {
       // This fails after stop(), when the watch has ended anyway.
       this.#call('endChanges', followed.id).catch(() => undefined);
     };
+    reader.begin(undefined, systemClock);
     void pass();
     return { close };
   }

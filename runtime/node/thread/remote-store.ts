@@ -1,7 +1,7 @@
 /** Node thread: serves the store behind maps to the application thread. */
 
 import { Abort } from '../../shared/abort.ts';
-import { MapChanges, type UnreadChange } from '../../shared/maps/map-changes.ts';
+import { MapChanges, sizeOf, type UnreadChange } from '../../shared/maps/map-changes.ts';
 import type { SharedStore } from '../../shared/shared-store.ts';
 import { decodeCommand, decodeQuery } from '../../store/request-encoding.ts';
 import type { KvCommand, KvQuery } from '../../store/requests.ts';
@@ -33,22 +33,31 @@ export class StoreRequests {
   }
 }
 
+/** A batch ends with the change that reaches this size. */
+const BATCH_BYTES = 256 * 1024;
+
 interface Watch {
-  readonly changes: AsyncIterator<UnreadChange>;
+  readonly changes: MapChanges;
   readonly end: () => void;
 }
 
 /**
- * The key ranges that the application watches. The application pulls one change at a time, and only the
+ * The key ranges that the application watches. The application pulls one batch at a time, and only the
  * latest change of each key is buffered, so a busy application thread does not exhaust memory.
  */
 export class RangeWatches {
   readonly #watches = new Map<number, Watch>();
 
-  async next(store: SharedStore, { id, range }: FollowedRange): Promise<UnreadChange | null> {
-    const watch = this.#watches.get(id) ?? this.#open(store, { id, range });
-    const { done, value } = await watch.changes.next();
-    return done === true ? null : value;
+  async next(store: SharedStore, { id, range }: FollowedRange): Promise<readonly UnreadChange[] | null> {
+    const changes = this.#watches.get(id)?.changes ?? this.#open(store, { id, range });
+    const batch: UnreadChange[] = [];
+    let bytes = 0;
+    for await (const change of changes) {
+      batch.push(change);
+      bytes += sizeOf(change);
+      if (changes.count === 0 || bytes >= BATCH_BYTES) return batch;
+    }
+    return null;
   }
 
   close(id: number): void {
@@ -56,15 +65,14 @@ export class RangeWatches {
     this.#watches.delete(id);
   }
 
-  #open(store: SharedStore, { id, range }: FollowedRange): Watch {
+  #open(store: SharedStore, { id, range }: FollowedRange): MapChanges {
     const changes = new MapChanges();
     const source = store.follow(range, changes);
     const end = () => {
       source.close();
       changes.stopped();
     };
-    const watch = { changes: changes[Symbol.asyncIterator](), end };
-    this.#watches.set(id, watch);
-    return watch;
+    this.#watches.set(id, { changes, end });
+    return changes;
   }
 }

@@ -102,8 +102,8 @@ export interface NodeThread {
   readStore(query: StoreRequest): Promise<Uint8Array>;
   changeStore(command: StoreRequest): Promise<Uint8Array>;
   abortRequest(id: number): void;
-  /** Waits for the next unread change. Returns null when the node has stopped. */
-  nextChange(range: FollowedRange): Promise<UnreadChange | null>;
+  /** Waits for the next unread changes. Returns null when the node has stopped. */
+  nextChanges(range: FollowedRange): Promise<readonly UnreadChange[] | null>;
   endChanges(id: number): void;
   backUp(backup: { readonly id: number; readonly file: string }): Promise<BackupContents>;
   abortBackUp(id: number): void;

@@ -1,6 +1,7 @@
 /** Buffers the changes that a reader has not consumed yet, keeping only the latest one for each key. */
 
 import { crc32 } from '../../raft/checksum.ts';
+import type { Clock } from '../../raft/clock/clock.ts';
 import type { ByteString } from '../../store/byte-string.ts';
 import type { KeyValue } from '../../store/results.ts';
 import type { KeyEvent } from '../../store/watch/change-reader.ts';
@@ -24,13 +25,25 @@ interface Unread {
 const MAX_UNREAD_BYTES = 4 * 1024 * 1024;
 /** The approximate memory usage of a change without its key and value. */
 const CHANGE_OVERHEAD_BYTES = 128;
+/** How long the loop of a reader may run before the event loop gets a turn. */
+const SLICE_MS = 5;
 
-const sizeOf = ({ key, value }: Unread) => CHANGE_OVERHEAD_BYTES + key.length + (value?.length ?? 0);
+export const sizeOf = ({ key, value }: Unread | UnreadChange) =>
+  CHANGE_OVERHEAD_BYTES + key.length + (value?.length ?? 0);
 
 export class MapChanges implements RangeReader, AsyncIterable<UnreadChange> {
+  readonly waitsForReplay = true;
+  #clock: Clock | undefined;
+  /** When the first change of this turn of the event loop was yielded. */
+  #sliceStartMs: number | undefined;
   /** Without it all values are buffered, so the source must be bounded or wait for `room()`. */
   #readValue: ReadValue | undefined;
   readonly #unread = new Map<ByteString, Unread>();
+  /**
+   * The keys that are taken next, in reverse order. A new iterator of `#unread` for each change would take
+   * quadratic time, because it first skips the slots of all deleted keys.
+   */
+  #order: ByteString[] = [];
   #unreadBytes = 0;
   /** The `#versionOf` each key that the reader has seen, or will see. */
   readonly #revisions = new Map<ByteString, number>();
@@ -44,7 +57,8 @@ export class MapChanges implements RangeReader, AsyncIterable<UnreadChange> {
   #wake: () => void = () => {};
   #onRoom: () => void = () => {};
 
-  begin(readValue?: ReadValue): void {
+  begin(readValue?: ReadValue, clock?: Clock): void {
+    this.#clock = clock;
     this.#readValue = readValue;
     this.#missing = new Set(this.#revisions.keys());
   }
@@ -98,24 +112,27 @@ export class MapChanges implements RangeReader, AsyncIterable<UnreadChange> {
     return change;
   }
 
-  /**
-   * Removes and yields changes as long as they fit. That is much faster than repeated calls of `take`,
-   * because each new iterator of a Map first skips the slots of the deleted keys.
-   */
+  /** Removes and yields changes as long as they fit. */
   *takeWhile(fits: (change: UnreadChange) => boolean): Generator<UnreadChange, void, undefined> {
-    for (const { key, value } of this.#unread.values()) {
-      const found = value === undefined ? this.#readValue?.(key, this.#revisions.get(key) ?? 0) : value;
+    while (this.#unread.size > 0) {
+      if (this.#order.length === 0) this.#order = [...this.#unread.keys()].reverse();
+      const key = this.#order.at(-1) as ByteString;
+      // The key may have been dropped since `#order` was filled.
+      const unread = this.#unread.get(key);
+      const isReadNow = unread !== undefined && unread.value === undefined;
+      const value = isReadNow ? this.#readValue?.(key, this.#revisions.get(key) ?? 0) : unread?.value;
       // Without a value, the key has changed again, and that change is reported next.
-      const change = found === undefined ? undefined : { key, value: found };
+      const change = value === undefined ? undefined : { key, value };
       if (change !== undefined && !fits(change)) return;
-      this.#forget(key);
+      this.#order.pop();
+      if (unread !== undefined) this.#forget(key);
       if (change !== undefined) yield change;
     }
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<UnreadChange, void, undefined> {
     while (!this.#hasStopped) {
-      const change = this.take();
+      const change = this.count > 0 && this.#hasTime() ? this.take() : undefined;
       if (change !== undefined) yield change;
       else
         await new Promise<void>((resolve) => {
@@ -123,6 +140,21 @@ export class MapChanges implements RangeReader, AsyncIterable<UnreadChange> {
         });
     }
     if (this.#error !== undefined) throw this.#error;
+  }
+
+  /**
+   * False once the reader has used its slice of this turn; the next turn wakes it. Promises alone never let
+   * timers run, so a backlog would otherwise delay heartbeats and the renewals of locks.
+   */
+  #hasTime(): boolean {
+    if (this.#clock === undefined) return true;
+    if (this.#sliceStartMs !== undefined) return this.#clock.nowMs() - this.#sliceStartMs < SLICE_MS;
+    this.#sliceStartMs = this.#clock.nowMs();
+    this.#clock.defer(() => {
+      this.#sliceStartMs = undefined;
+      this.#wake();
+    });
+    return true;
   }
 
   get #isFull(): boolean {

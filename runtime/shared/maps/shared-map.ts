@@ -193,8 +193,9 @@ export class SharedMap<Value> {
   }
 
   /**
-   * Yields the entries of the local replica, and then each change. A slow reader may miss intermediate values
-   * of a key, but never the latest one. Ends when `signal` is aborted or the node is stopped.
+   * Yields the entries of the local replica, once that has reapplied its log, and then each change. A slow
+   * reader may miss intermediate values of a key, but never the latest one. Ends when `signal` is aborted or
+   * the node is stopped.
    */
   async *watch(options: MapWatchOptions = {}): AsyncGenerator<MapChange<Value>, void, undefined> {
     validateOptions('watch', options, watchOptions);

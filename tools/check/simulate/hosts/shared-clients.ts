@@ -14,6 +14,8 @@ const MAX_THINK_TICKS = 1000;
 const BALLAST_SHARE = 0.7;
 const BALLAST_VALUE = 'x'.repeat(2000);
 const BALLAST_WRITES = 20;
+/** More than a page of a listing. */
+const MANY_ENTRIES = 1100;
 
 type User = HostProgram | ClientProgram;
 
@@ -23,6 +25,8 @@ export class SharedClients {
   readonly #check: LockCheck;
   /** The keys whose writes were acknowledged. Each is written once. */
   readonly #acknowledged: string[] = [];
+  /** The keys whose deletions were acknowledged, and the process that deleted each. */
+  readonly #deleted = new Map<string, User>();
   /** The keys that the watch of each process has yielded. */
   readonly #watched = new Map<User, Set<string>>();
   #ballastWrites = 0;
@@ -60,11 +64,17 @@ export class SharedClients {
 
   async #use(program: User, random: SeededRandom): Promise<void> {
     const { member } = program;
-    const key = `${this.#workload.world.timeline.tick}`;
-    const outcome = await program.call('set', () => openMap(member, 'map').set(key, key));
-    if (typeof outcome === 'string') return;
-    this.#acknowledged.push(key);
+    // Before any write, so that a restarted member may still be replaying its log.
     if (!this.#watched.has(program)) void this.#watch(program);
+    const { timeline, plan } = this.#workload.world;
+    const isMany = plan.quotaBytes === null && this.#acknowledged.length < MANY_ENTRIES && random.chance(0.1);
+    const keys = Array.from({ length: isMany ? MANY_ENTRIES : 2 }, (_, at) => `${timeline.tick}.${at}`);
+    const write = () => Promise.all(keys.map((key) => openMap(member, 'map').set(key, key)));
+    if (typeof (await program.call('set', write)) === 'string') return;
+    const [gone = '', ...kept] = keys;
+    this.#acknowledged.push(...kept);
+    const outcome = await program.call('delete', () => openMap(member, 'map').delete(gone));
+    if (typeof outcome !== 'string') this.#deleted.set(gone, program);
     const job = { program, node: member, check: this.#check, ticks: random.between(1, 300) };
     await holdLock(job, random.pick(LOCK_TTLS_MS));
   }
@@ -73,7 +83,12 @@ export class SharedClients {
     const keys = new Set<string>();
     this.#watched.set(program, keys);
     await program.sleep(1);
-    for await (const { key } of openMap(program.member, 'map').watch()) keys.add(key);
+    for await (const { key, value } of openMap(program.member, 'map').watch()) {
+      const deleter = this.#deleted.get(key) ?? program;
+      if (value !== undefined && deleter !== program && deleter.id === program.id)
+        this.#workload.world.fail('shared', program.id, `The watch yields ${key}, deleted before a restart.`);
+      keys.add(key);
+    }
   }
 
   /** Fills a map, or in a run with a table another table, and then overwrites random keys. */

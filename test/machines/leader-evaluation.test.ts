@@ -167,7 +167,8 @@ describe('a slow function', () => {
 
     cluster.isLost = ({ to }) => to === 'n1';
     const added = on('n1').commands.add('a');
-    void cluster.node('n1').sharedStore.close();
+    // By now the call has left its window, and has its session.
+    queueMicrotask(() => void cluster.node('n1').sharedStore.close());
     await cluster.wait(20);
     cluster.isLost = () => false;
 

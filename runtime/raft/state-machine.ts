@@ -21,7 +21,7 @@ export interface StateMachine {
    * If true, the node copies neither commands nor results, which is faster for many small ones. A command is
    * then a view into the log itself: the replicas diverge if the state machine modifies it, keeps a reference
    * to it after returning, or reads other parts of its buffer. The state machine must never modify a result
-   * that it has returned. Default: false.
+   * that it has returned, and the chunks of a restore share one buffer. Default: false.
    */
   readonly sharesBuffers?: boolean;
 

@@ -200,8 +200,8 @@ export class FileStorage implements Storage {
     return this.#snapshots.create(metadata, this.clusterVersion);
   }
 
-  readSnapshot(offset: number, maxBytes: number): Uint8Array {
-    return this.#snapshots.read(offset, maxBytes);
+  readSnapshot(offset: number, maxBytes: number, buffer?: Uint8Array): Uint8Array {
+    return this.#snapshots.read(offset, maxBytes, buffer);
   }
 
   async close(): Promise<void> {

@@ -144,12 +144,16 @@ export async function restoreStateMachine(
 
 async function writeChunks(
   sink: SnapshotSink,
-  { storage, clock }: RestoreDependencies,
+  { storage, clock, stateMachine }: RestoreDependencies,
   { bytes }: SnapshotMetadata,
 ) {
   const budget = new TurnBudget(clock);
+  // V8 starts a full garbage collection after every 64 MiB of new buffers, so one buffer serves all chunks.
+  // A state machine that relies on the node's copies may keep its chunks, and still gets new ones.
+  const buffer =
+    stateMachine.sharesBuffers === true ? new Uint8Array(Math.min(bytes, CHUNK_BYTES)) : undefined;
   for (let offset = 0; offset < bytes; ) {
-    const chunk = storage.readSnapshot(offset, CHUNK_BYTES);
+    const chunk = storage.readSnapshot(offset, Math.min(bytes, CHUNK_BYTES), buffer);
     sink.write(chunk);
     offset += chunk.byteLength;
     if (!budget.isSpent()) continue;

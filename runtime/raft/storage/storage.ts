@@ -89,8 +89,10 @@ export interface Storage {
    * empty at the end of the snapshot. Synchronous, and allowed during writes. The caller owns the bytes.
    * Throws DamagedStorageError if they are corrupt, BrokenInvariantError if there is no snapshot or the
    * offset is past its end, and StorageFailedError if they cannot be read.
+   *
+   * @param buffer Has at least `maxBytes`. The storage may return a view of it instead of a new array.
    */
-  readSnapshot(offset: number, maxBytes: number): Uint8Array;
+  readSnapshot(offset: number, maxBytes: number, buffer?: Uint8Array): Uint8Array;
   /**
    * Waits for the write in progress, discards an uncommitted snapshot, and unlocks the directory. Makes no
    * other data durable.

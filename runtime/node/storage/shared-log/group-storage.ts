@@ -128,8 +128,8 @@ export class GroupStorage implements Storage {
     return this.#usable().snapshots.create(metadata);
   }
 
-  readSnapshot(offset: number, maxBytes: number): Uint8Array {
-    return this.#usable().snapshots.read(offset, maxBytes);
+  readSnapshot(offset: number, maxBytes: number, buffer?: Uint8Array): Uint8Array {
+    return this.#usable().snapshots.read(offset, maxBytes, buffer);
   }
 
   async close(): Promise<void> {

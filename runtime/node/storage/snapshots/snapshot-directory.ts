@@ -109,9 +109,9 @@ export class SnapshotDirectory {
     return writer;
   }
 
-  read(offset: number, maxBytes: number): Uint8Array {
+  read(offset: number, maxBytes: number, buffer?: Uint8Array): Uint8Array {
     this.#owner.throwIfUnusable();
-    if (this.#current !== null) return this.#current.read(offset, maxBytes);
+    if (this.#current !== null) return this.#current.read(offset, maxBytes, buffer);
     throw new BrokenInvariantError(
       `Cannot read a snapshot in ${this.#location.directory}: there is none. Send the log instead.`,
     );
@@ -418,8 +418,8 @@ class SnapshotReader {
     for (let block = 0; block * BLOCK_BYTES < header.metadata.bytes; block += 1) this.#block(block);
   }
 
-  /** Returns at most 1 MiB. */
-  read(offset: number, maxBytes: number): Uint8Array {
+  /** Returns at most 1 MiB, in `buffer` if there is one. */
+  read(offset: number, maxBytes: number, buffer?: Uint8Array): Uint8Array {
     const { bytes } = this.metadata;
     if (!Number.isSafeInteger(offset) || offset < 0 || offset > bytes) {
       throw new BrokenInvariantError(
@@ -427,7 +427,8 @@ class SnapshotReader {
       );
     }
     const end = Math.min(bytes, offset + Math.min(maxBytes, MAX_SNAPSHOT_READ_BYTES));
-    const result = new Uint8Array(Math.max(0, end - offset));
+    const length = Math.max(0, end - offset);
+    const result = buffer?.subarray(0, length) ?? new Uint8Array(length);
     for (let at = offset; at < end; ) {
       const block = Math.floor(at / BLOCK_BYTES);
       const start = block * BLOCK_BYTES;

@@ -3,14 +3,21 @@
 import type { CompactionLimits } from '../../generated/vocabulary.ts';
 import type { Clock } from '../raft/clock/clock.ts';
 import type { NodeStatus } from '../raft/node-status.ts';
+import { defaultCompactionLimits } from '../raft/raft-node-options.ts';
 import type { RaftNode } from '../shared/raft-node.ts';
 import { ScanHolds } from './scan-holds.ts';
 
 /**
  * The limits of a shard's group. It keeps no entries that a snapshot covers, because a number of entries does
  * not bound their size. Instead, the leader postpones its snapshot while a follower lags.
+ *
+ * An explicit `maxBytes` exempts the shard from the host's ReplayBudget. That budget is a fixed time, so it
+ * would write a growing table again and again. ReplicaSpace decides instead, and `maxBytes` is the last resort.
  */
-export const shardCompactionLimits: Partial<CompactionLimits> = { keptEntries: 0 };
+export const shardCompactionLimits: Partial<CompactionLimits> = {
+  keptEntries: 0,
+  maxBytes: defaultCompactionLimits.maxBytes,
+};
 
 /** The approximate heap usage of a log entry. Its command is read from the disk when it is needed. */
 const ENTRY_BYTES = 400;
@@ -27,6 +34,10 @@ const MIN_LOG_BYTES = 256 * 1024;
  * than loading a snapshot, so a replica that has gone idle, and has time to spare, keeps less.
  */
 const LOG_SHARE = { busy: 1, idle: 1 / 8 };
+/** Replaying an entry, however small, takes about as long as loading this many bytes of a snapshot. */
+const REPLAYED_ENTRY_BYTES = 4096;
+/** Fewer entries are replayed in a fraction of a second. */
+const MIN_LOG_ENTRIES = 4096;
 /** For a lagging follower, the leader lets its log grow to this multiple of the usual size. */
 const LAG_FACTOR = 2;
 /** The number of calls of `freeGarbage` without a command after which the replica counts as idle. */
@@ -70,7 +81,8 @@ export class ReplicaSpace {
     const store = node.sharedStore;
     this.#node = node;
     this.#holds = new ScanHolds(store, clock);
-    this.#snapshot = this.#markAt(node.status().snapshotIndex);
+    // What has been replayed by now is part of the log, or it would grow with every restart.
+    this.#snapshot = { ...this.#markAt(node.status().snapshotIndex), appliedBytes: 0 };
     store.limitHistory({
       maxBytes: (liveBytes) => Math.max(MIN_HISTORY_BYTES, liveBytes * HISTORY_SHARE),
       heldRevision: () => this.#holds.lowestRevision(),
@@ -134,7 +146,10 @@ export class ReplicaSpace {
     const logBytes = local.appliedBytes - this.#snapshot.appliedBytes;
     // Deletions add little to the log, but leave their rows in the last snapshot.
     const hasShrunk = this.#snapshot.storeBytes > MIN_LOG_BYTES + 2 * bytes;
-    return logBytes > limit || hasShrunk;
+    // This caps the replay after a restart if the entries are many and small.
+    const maxEntries = Math.max(MIN_LOG_ENTRIES, liveBytes / REPLAYED_ENTRY_BYTES);
+    const isSlowToReplay = !hasLaggard && status.lastApplied - status.snapshotIndex > maxEntries;
+    return logBytes > limit || hasShrunk || isSlowToReplay;
   }
 
   #followSnapshots({ snapshotIndex }: NodeStatus): void {

@@ -3,6 +3,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { openMap } from '../../runtime/shared/maps/shared-map.ts';
 import { put } from '../../runtime/store/build-requests.ts';
+import type { ByteString } from '../../runtime/store/byte-string.ts';
 import { HostTables } from '../../runtime/tables/host-tables.ts';
 import { ReplicaSpace, shardCompactionLimits } from '../../runtime/tables/replica-space.ts';
 import { holdKey } from '../../runtime/tables/scan-holds.ts';
@@ -17,10 +18,11 @@ async function tableWith(quota: { bytes: number; indexBytes: number }) {
   onTestFinished(() => Promise.all(['h1', 'h2', 'h3'].map((id) => hosts.host(id).close())).then(() => {}));
   const table = await hosts.table<number>('visits', { splitBy: 'range', keepTogether: '/' });
   const writeAll = async (value: number) => {
-    await hosts.settle(Promise.all(keys.map((key) => table.set(key, value))));
+    // Unlike `set`, each of these takes a log entry of its own.
+    await hosts.settle(Promise.all(keys.map((key) => table.changeAll([{ key, value }]))));
     await hosts.pass(50);
   };
-  return { hosts, writeAll, space: (await HostTables.of(hosts.host('h1'))).space };
+  return { hosts, table, writeAll, space: (await HostTables.of(hosts.host('h1'))).space };
 }
 
 it('a half full table accepts overwrites while its log is kept for a host that is down', async () => {
@@ -34,13 +36,12 @@ it('a half full table accepts overwrites while its log is kept for a host that i
 });
 
 it('writes are refused while the logs would overfill the heap, until a snapshot has replaced them', async () => {
-  const { hosts, writeAll } = await tableWith({ bytes: Infinity, indexBytes: QUOTA_BYTES });
-  await writeAll(0);
+  const { hosts, table, writeAll } = await tableWith({ bytes: Infinity, indexBytes: QUOTA_BYTES });
 
-  await expect(writeAll(1)).rejects.toMatchObject({ name: 'NoSpaceError' });
+  await expect(writeAll(0).then(() => writeAll(1))).rejects.toMatchObject({ name: 'NoSpaceError' });
 
   await hosts.pass(3000);
-  await writeAll(2);
+  await hosts.settle(table.set('page0/0', 2));
 });
 
 /** The leader's replica of a shard. */
@@ -77,6 +78,31 @@ it('the log is kept for a follower that receives a snapshot, unless memory is ti
 
   expect(kept).toBe(0);
   expect(node.status().snapshotIndex).toBeGreaterThan(snapshotIndex);
+});
+
+it('many small entries get a snapshot before their size calls for one', async () => {
+  const { cluster, node, freeGarbage } = await replica();
+  const store = node.sharedStore;
+  const write = (key: string, bytes: number) => store.attempt(put(key as ByteString, new Uint8Array(bytes)));
+  await cluster.until(write('large', 2_000_000));
+  node.trigger({ type: 'CompactionRequested' });
+  await cluster.wait(300);
+  await freeGarbage(false);
+  await cluster.until(Promise.all(Array.from({ length: 4200 }, () => write('small', 1))));
+
+  await freeGarbage(false);
+
+  expect(node.status().snapshotIndex).toBeGreaterThan(4200);
+});
+
+it('the log that a restart has replayed counts towards the next snapshot', async () => {
+  const { cluster, node, writeAll } = await replica();
+  for (const _ of [1, 2]) await writeAll();
+  const space = new ReplicaSpace(node, cluster.clock, () => {});
+
+  space.freeGarbage(true, false);
+
+  expect(space.snapshotBytes).toBeGreaterThan(0);
 });
 
 it('old values are kept for a scan, unless memory is tight', async () => {

@@ -5,6 +5,7 @@ import type { NodeProblem } from '../../runtime/raft/node-problem.ts';
 import type { RaftNodeOptions } from '../../runtime/raft/raft-node-options.ts';
 import type { StateMachine } from '../../runtime/raft/state-machine.ts';
 import { MemoryStorage } from '../../runtime/raft/storage/memory-storage.ts';
+import { shardCompactionLimits } from '../../runtime/tables/replica-space.ts';
 import { bytesOf, NodeCluster, textOf } from './node-cluster.ts';
 
 const CHUNK_BYTES = 64 * 1024;
@@ -86,6 +87,14 @@ function begin(options: Partial<RaftNodeOptions> = {}) {
 function groupOn(sharedLog: object) {
   return begin({ storage: Object.assign(new MemoryStorage(), { sharedLog }) });
 }
+
+it('the shard of a table is exempt, because it has a policy of its own', async () => {
+  const { machine, work } = await begin({ compactionLimits: shardCompactionLimits });
+
+  await work(2000);
+
+  expect(machine.snapshots).toEqual([]);
+});
 
 it('a slow state machine gets a snapshot after a few entries, and a restart replays only the rest', async () => {
   const { cluster, node, machine, work } = await begin();

@@ -224,6 +224,7 @@ export class KeyValueMachine implements StateMachine {
   restore(): SnapshotSink {
     const onRestored = (state: MachineState) => {
       this.#unfinished = undefined;
+      state.store.writeCount = this.writeCount;
       this.#state = state;
       this.#useStore();
       this.leases.observer = this.#leaseObserver;
@@ -241,6 +242,11 @@ export class KeyValueMachine implements StateMachine {
   /** The approximate total memory that the applied commands have occupied as log entries. */
   get appliedBytes(): number {
     return this.#appliedBytes;
+  }
+
+  /** @internal The number of puts and deletions that this server has applied since its start. */
+  get writeCount(): number {
+    return this.#state.store.writeCount;
   }
 
   /** The approximate memory of the store. */

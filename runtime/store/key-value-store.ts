@@ -30,6 +30,8 @@ export class KeyValueStore {
   /** The leases. The store itself attaches and detaches keys as they are put and deleted. */
   readonly leases: LeaseTable;
   readonly listed: ListedRevisions;
+  /** The number of puts and deletions so far. Unlike the revision, it counts each one in a transaction. */
+  writeCount = 0;
   #revision: number;
   #compactRevision: number;
   /** Whether the current command has already allocated its revision. */
@@ -351,6 +353,7 @@ export class KeyValueStore {
   #writeRevision(): number {
     if (!this.#hasChanged) this.#revision += 1;
     this.#hasChanged = true;
+    this.writeCount += 1;
     return this.#revision;
   }
 

@@ -3,6 +3,7 @@
 import type { SharedStore } from '../shared/shared-store.ts';
 import { range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
+import type { KeyValueMachine } from '../store/key-value-machine.ts';
 import type { ShardAdvice } from './planner/cluster-view.ts';
 import { keyAfterPrefix, splitKeyFor } from './shard-keys.ts';
 import { ShardLoad } from './shard-load.ts';
@@ -35,8 +36,9 @@ export class ShardAdvisor {
   /** Call about once a second on every replica. All collect statistics, but only the leader gives advice. */
   async observe(record: TableRecord, isLeading: boolean, atMs: number): Promise<void> {
     const load = this.#load;
-    const { liveBytes: bytes, revision } = this.#store;
-    const hasMinuteEnded = load.observe({ atMs, bytes, revision }, record);
+    // Without the gaps that a split leaves between the values, which would make the shard split again.
+    const { dataBytes: bytes, writeCount } = this.#store.local as KeyValueMachine;
+    const hasMinuteEnded = load.observe({ atMs, bytes, writeCount }, record);
     this.#writes.set(this.#id, isLeading ? load.writes : 0);
     const keyRange = keyRangeOf(record, this.#id);
     if (!isLeading || keyRange === null || isBusy(record, this.#id)) {

@@ -9,8 +9,8 @@ import type { TableRecord } from './table-record.ts';
 export interface ShardStats {
   readonly atMs: number;
   readonly bytes: number;
-  /** The store's revision, which counts the writes. */
-  readonly revision: number;
+  /** The number of rows written so far. The revision would not do, because rows share an entry. */
+  readonly writeCount: number;
 }
 
 const MINUTE_MS = 60_000;
@@ -43,7 +43,7 @@ export class ShardLoad {
     const hasMinuteEnded = now.atMs - this.#minuteStart.atMs >= MINUTE_MS;
     this.isLarge = now.bytes > partBytes && now.atMs >= this.#noSplitUntilMs;
     if (hasMinuteEnded) {
-      this.writes = now.revision - this.#minuteStart.revision;
+      this.writes = now.writeCount - this.#minuteStart.writeCount;
       this.#minuteStart = now;
     }
     const isSmall = now.bytes < partBytes * SMALL_SHARE && this.writes < HOT_WRITES * SMALL_SHARE;

@@ -21,7 +21,7 @@ const HOSTS = ['h1', 'h2', 'h3'];
 /** The store of a shard's leader, as far as its advisor uses it. */
 interface Leader {
   readonly advisor: ShardAdvisor;
-  readonly store: { liveBytes: number; revision: number };
+  readonly store: { readonly local: { dataBytes: number; writeCount: number } };
   latest: ByteString[];
 }
 
@@ -59,7 +59,7 @@ export class PlannedTable {
 
   #write(key: ByteString): void {
     const leader = this.#leaderOf(shardAt(this.#cluster.record, key));
-    leader.store.revision += 1;
+    leader.store.local.writeCount += 1;
     leader.latest.push(key);
     if (leader.latest.length > 2000) leader.latest = leader.latest.slice(-1000);
   }
@@ -72,7 +72,7 @@ export class PlannedTable {
         .slice(-count)
         .filter((key) => includes(keyRangeOf(this.#cluster.record, id), key))
         .map(rowKey);
-    const store = { liveBytes: 0, revision: 0, latestKeys };
+    const store = { local: { dataBytes: 0, writeCount: 0 }, latestKeys };
     const writes = this.#writes.get(members[0] as string) as Map<number, number>;
     const advisor = new ShardAdvisor(id, store as unknown as SharedStore, writes);
     const leader: Leader = { advisor, store, latest: [] };
@@ -82,7 +82,7 @@ export class PlannedTable {
 
   async #advise(shard: ShardRecord): Promise<void> {
     const { advisor, store } = this.#leaderOf(shard);
-    store.liveBytes = (this.sizes.get(shard.start) ?? 1) * MIB;
+    store.local.dataBytes = (this.sizes.get(shard.start) ?? 1) * MIB;
     await advisor.observe(this.#cluster.record, true, this.#nowMs);
     this.#cluster.advice.set(shard.id, advisor.advice);
   }

@@ -45,6 +45,8 @@ export interface CallSender<Item, Result> {
   send(item: Item, abort?: Abort): Promise<CallOutcome<Result>>;
   /** Default: every call is sent alone. */
   readonly batches?: {
+    /** Fewer calls are sent alone. Default: 8. */
+    readonly minCalls?: number;
     admits(item: Item): boolean;
     /** Resolves with the outcomes of the first calls. The others have had no effect, and wait again. */
     send(items: readonly Item[]): Promise<readonly CallOutcome<Result>[]>;
@@ -217,7 +219,8 @@ export class CallWindow<Item, Result> {
 
   #batchFrom(first: Call<Item, Result>): Call<Item, Result>[] | null {
     const { batches } = this.#sender;
-    const isWorthIt = this.#aloneCount === 0 && this.#callCount - first.number + 1 >= MIN_BATCH_CALLS;
+    const minCalls = batches?.minCalls ?? MIN_BATCH_CALLS;
+    const isWorthIt = this.#aloneCount === 0 && this.#callCount - first.number + 1 >= minCalls;
     if (batches === undefined || !isWorthIt) return null;
     const batch: Call<Item, Result>[] = [];
     let bytes = 0;
@@ -227,7 +230,7 @@ export class CallWindow<Item, Result> {
       if (call.item === null || bytes > MAX_BATCH_BYTES || !batches.admits(call.item)) break;
       batch.push(call);
     }
-    return batch.length < MIN_BATCH_CALLS ? null : batch;
+    return batch.length < minCalls ? null : batch;
   }
 
   #sendAlone(call: Call<Item, Result>): void {

@@ -2,13 +2,29 @@
 
 import { isBytes } from '../raft/value-kinds.ts';
 import type { Abort } from '../shared/abort.ts';
+import type { CallOutcome, CallWindow } from '../shared/call-window.ts';
 import { type SharedStore, throwIfRejected } from '../shared/shared-store.ts';
 import type { ByteString } from '../store/byte-string.ts';
-import type { Comparison, Operation, RangeRequest } from '../store/requests.ts';
-import type { KvResult, OperationResult } from '../store/results.ts';
+import { MAX_OPERATIONS } from '../store/request-checks.ts';
+import type { Comparison, Operation, RangeRequest, TxnRequest } from '../store/requests.ts';
+import type { KvResult, OperationResult, TxnResult } from '../store/results.ts';
 import { changeIf, isState, readState, type StoredState, shardKeyOfRow, stateIn } from './shard-state.ts';
+import { NoSpaceError } from './table-errors.ts';
 import { includes, type ShardRange } from './table-record.ts';
-import { WriteWindow } from './write-window.ts';
+
+/**
+ * The changes are nested in an outer transaction that checks the shard's key range. That transaction uses up
+ * one of the allowed operations.
+ */
+export const MAX_CHANGES = MAX_OPERATIONS - 1;
+
+interface Change {
+  readonly shardKey: string;
+  readonly operation: Operation;
+}
+
+/** The result is undefined if the shard does not own the key. */
+type ChangeOutcome = CallOutcome<ShardResponse | undefined>;
 
 export interface ShardResponse {
   readonly response: OperationResult;
@@ -37,7 +53,7 @@ export class ShardClient {
   readonly id: number;
   readonly store: SharedStore;
   readonly #checkSpace: () => void;
-  readonly #window = new WriteWindow();
+  readonly #window: CallWindow<Change, ShardResponse | undefined>;
   #state: StoredState | undefined;
   #refreshing: Promise<void> | undefined;
   #onState = () => {};
@@ -46,6 +62,16 @@ export class ShardClient {
     this.id = id;
     this.store = store;
     this.#checkSpace = checkSpace;
+    this.#window = store.windows.open('rows', () => ({
+      send: (change, abort) => this.#changeAlone(change, abort),
+      batches: {
+        // A hash table spreads even a hundred writers so thinly that few meet at one shard.
+        minCalls: 2,
+        // A client's host refuses a transaction that is nested any deeper.
+        admits: ({ operation }) => operation.kind !== 'txn',
+        send: (changes) => this.#changeTogether(changes).catch(sendAloneIfFull),
+      },
+    }));
   }
 
   /** Caches the shard's state. States may arrive out of order, so the one with the highest epoch wins. */
@@ -72,8 +98,7 @@ export class ShardClient {
     abort?: Abort,
   ): Promise<ShardResponse | undefined> {
     return this.#send(shardKey, (isCurrent, owned) => {
-      const success = [request(owned)];
-      const query = { kind: 'txn', comparisons: [isCurrent], success, failure: [readState] } as const;
+      const query = guarded(isCurrent, [request(owned)]);
       return pageBytes === undefined
         ? this.store.read(query, abort)
         : this.store.readPage(query, pageBytes, abort);
@@ -94,18 +119,7 @@ export class ShardClient {
       (sum, { key, value }) => sum + key.length + (isBytes(value) ? value.length : 0),
       0,
     );
-    const change = async (isCurrent: Comparison, owned: ShardRange) => {
-      // Check when the change is sent, because a host may have filled up while it waited in the window.
-      if (hasPut(operation)) this.#checkSpace();
-      const check = { kind: 'txn', comparisons: [isCurrent], success: [], failure: [readState] } as const;
-      const outside = rows.map(({ key }) => shardKeyOfRow(key)).find((each) => !includes(owned, each));
-      if (outside === undefined) return await this.store.change({ ...check, success: [operation] }, abort);
-      // The cached range may be stale: a merge may have extended it. Check before rejecting the change.
-      const response = await this.store.read(check, abort);
-      if (response.kind === 'txn' && response.succeeded) throw new SeparatedKeys(outside);
-      return response;
-    };
-    return this.#window.run(bytes, () => this.#send(shardKey, change));
+    return this.#window.run({ shardKey, operation }, bytes, abort);
   }
 
   /** Resolves with the revision of the change, or with undefined if the shard has left this epoch. */
@@ -114,6 +128,53 @@ export class ShardClient {
     if (state?.handover !== epoch) return undefined;
     const { succeeded, revision } = await changeIf(this.store, [isState(state)], [operation]);
     return succeeded ? revision : undefined;
+  }
+
+  async #changeAlone({ shardKey, operation }: Change, abort: Abort | undefined): Promise<ChangeOutcome> {
+    const shardKeys = rowsIn(operation).map(({ key }) => shardKeyOfRow(key));
+    const result = await this.#send(shardKey, async (isCurrent, owned) => {
+      const outside = shardKeys.find((each) => !includes(owned, each));
+      if (outside === undefined) return await this.#changeIf(isCurrent, operation, abort);
+      // The cached range may be stale: a merge may have extended it. Check before rejecting the change.
+      const response = await this.store.read(guarded(isCurrent, []), abort);
+      if (response.kind === 'txn' && response.succeeded) throw new SeparatedKeys(outside);
+      return response;
+    });
+    return { result };
+  }
+
+  /**
+   * Applies the first of these puts and deletions in one entry, and resolves with their outcomes. The entry
+   * has the form of a `changeAll`, which hosts of all releases accept.
+   */
+  async #changeTogether(changes: readonly Change[]): Promise<readonly ChangeOutcome[]> {
+    const batch = withDistinctKeys(changes);
+    const { shardKey } = batch.find((change) => this.owns(change.shardKey)) ?? (batch[0] as Change);
+    let sent: readonly Change[] = [];
+    const applied = await this.#send(shardKey, (isCurrent, owned) => {
+      sent = batch.filter((change) => includes(owned, change.shardKey));
+      const success = sent.map(({ operation }) => operation);
+      return this.#changeIf(isCurrent, { kind: 'txn', comparisons: [], success, failure: [] }, undefined);
+    });
+    if (applied === undefined) {
+      // The shard has lost that key. The changes from the first key that it has kept wait again.
+      const kept = batch.findIndex((change) => this.owns(change.shardKey));
+      return batch.slice(0, kept === -1 ? undefined : kept).map(() => ({ result: undefined }));
+    }
+    // The guard has confirmed the range, so the changes outside it belong to another shard.
+    const { owned, epoch } = applied;
+    const { answers } = applied.response as TxnResult;
+    const responses = new Map(sent.map((change, at) => [change, answers[at]]));
+    return batch.map((change) => {
+      const response = responses.get(change);
+      return { result: response && { response, owned, epoch } };
+    });
+  }
+
+  #changeIf(isCurrent: Comparison, operation: Operation, abort: Abort | undefined): Promise<KvResult> {
+    // Check when the change is sent, because a host may have filled up while it waited in the window.
+    if (hasPut(operation)) this.#checkSpace();
+    return this.store.change(guarded(isCurrent, [operation]), abort);
   }
 
   /**
@@ -154,6 +215,27 @@ export class ShardClient {
     });
     return this.#refreshing;
   }
+}
+
+/** If the shard's state is not the cached one, the response carries the current state. */
+function guarded(isCurrent: Comparison, success: readonly Operation[]): TxnRequest {
+  return { kind: 'txn', comparisons: [isCurrent], success, failure: [readState] };
+}
+
+/** The first changes, as many as one transaction can hold. It cannot change a key twice. */
+function withDistinctKeys(changes: readonly Change[]): readonly Change[] {
+  const shardKeys = new Set<string>();
+  for (const { shardKey } of changes) {
+    if (shardKeys.has(shardKey) || shardKeys.size === MAX_CHANGES) break;
+    shardKeys.add(shardKey);
+  }
+  return changes.slice(0, shardKeys.size);
+}
+
+/** A full host still accepts the deletions among the changes. Without outcomes, the window sends each alone. */
+function sendAloneIfFull(cause: unknown): readonly ChangeOutcome[] {
+  if (cause instanceof NoSpaceError) return [];
+  throw cause;
 }
 
 function hasPut(operation: Operation): boolean {

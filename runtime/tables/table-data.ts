@@ -9,10 +9,9 @@ import { decode, encode } from '../shared/maps/map-values.ts';
 import { isName, keyOfText, MAX_NAME_BYTES } from '../shared/store-keys.ts';
 import { deletion, onlyKey, put, range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
-import { MAX_OPERATIONS } from '../store/request-checks.ts';
 import type { Comparison, Operation } from '../store/requests.ts';
 import type { TxnResult } from '../store/results.ts';
-import { SeparatedKeys, type ShardClient, type ShardResponse } from './shard-client.ts';
+import { MAX_CHANGES, SeparatedKeys, type ShardClient, type ShardResponse } from './shard-client.ts';
 import { keyAt, keyPrefix, shardKeyOf } from './shard-keys.ts';
 import { rowKey, shardKeyOfRow } from './shard-state.ts';
 import { DifferentPartsError, TableDroppedError } from './table-errors.ts';
@@ -54,13 +53,14 @@ export interface TableChange<Value> {
 
 const changeOptions: TypesOf<TableChange<unknown>> = { key: 'any', value: 'any', expected: 'any' };
 
+interface OpenChange {
+  /** The shard to which it was last sent. */
+  shard: ShardClient | undefined;
+  hasEnded: boolean;
+}
+
 /** How long a call waits for a connection to a host, which may have just started or joined. */
 export const CONNECT_WAIT_MS = 2000;
-/**
- * The changes are nested in an outer transaction that checks the shard's key range. That transaction uses up
- * one of the allowed operations.
- */
-const MAX_CHANGES = MAX_OPERATIONS - 1;
 /** The retry interval for a request whose key is being migrated. */
 const RETRY_MS = 5;
 
@@ -74,6 +74,8 @@ export class TableData<Value> {
   readonly name: string;
   readonly #tables: TableRouting;
   readonly #firstVersion: number | undefined;
+  /** By shard key, the latest change that has not ended. */
+  readonly #latestChanges = new Map<ByteString, OpenChange>();
 
   /** @internal Use `openTable`. */
   constructor(tables: TableRouting, name: string) {
@@ -200,9 +202,24 @@ export class TableData<Value> {
   }
 
   #change(shardKey: ByteString, operation: Operation, options?: CallOptions): Promise<ShardResponse> {
-    return abortable('a change of a table', options, (abort) =>
-      this.#route(shardKey, (shard) => shard.change(shardKey, operation, abort)),
-    );
+    return abortable('a change of a table', options, async (abort) => {
+      const earlier = this.#latestChanges.get(shardKey);
+      const own: OpenChange = { shard: undefined, hasEnded: false };
+      this.#latestChanges.set(shardKey, own);
+      try {
+        return await this.#route(shardKey, async (candidate) => {
+          // During a migration, an earlier change of the key may still wait for the old shard, or be looking
+          // for the new one. This one follows it, or it would arrive first and be overwritten.
+          while (earlier?.hasEnded === false && !earlier.shard?.owns(shardKey))
+            await this.#tables.changed(RETRY_MS);
+          own.shard = (earlier?.hasEnded === false && earlier.shard) || candidate;
+          return await own.shard.change(shardKey, operation, abort);
+        });
+      } finally {
+        own.hasEnded = true;
+        if (this.#latestChanges.get(shardKey) === own) this.#latestChanges.delete(shardKey);
+      }
+    });
   }
 
   /** Routes a request to the shard that owns the key, and retries while a migration leaves it unowned. */

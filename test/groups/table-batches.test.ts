@@ -1,0 +1,125 @@
+/** Rows that are written at the same time share a log entry, and each keeps its own outcome. */
+
+import { expect, it, onTestFinished, vi } from 'vitest';
+import type { SharedStore } from '../../runtime/shared/shared-store.ts';
+import type { ByteString } from '../../runtime/store/byte-string.ts';
+import { HostTables } from '../../runtime/tables/host-tables.ts';
+import { ShardLoad } from '../../runtime/tables/shard-load.ts';
+import { VirtualHosts } from './virtual-hosts.ts';
+
+const NAMES = ['h1', 'h2', 'h3'];
+const keysUpTo = (count: number) => Array.from({ length: count }, (_, at) => `${1000 + at}`);
+
+async function openedTable() {
+  const hosts = new VirtualHosts(NAMES);
+  onTestFinished(async () => void (await Promise.all(NAMES.map((id) => hosts.host(id).close()))));
+  const table = await hosts.table<number>('rows', { splitBy: 'range' });
+  await hosts.settle(table.set('first', 0));
+  const shard = await hosts.settle(table.access.route('' as ByteString, async (each) => each));
+  const all = <Result>(calls: readonly Promise<Result>[]) => hosts.settle(Promise.all(calls));
+  const valuesOf = (keys: readonly string[]) => all(keys.map((key) => table.get(key)));
+  return { hosts, table, shard, all, valuesOf };
+}
+
+it.each([
+  [2, 1],
+  [300, 3],
+])('%i rows that are set at once take %i entries', async (count, entries) => {
+  const { table, shard, all, valuesOf } = await openedTable();
+  const keys = keysUpTo(count);
+  const before = shard.store.revision;
+
+  await all(keys.map((key, at) => table.set(key, at)));
+
+  expect(shard.store.revision - before).toBe(entries);
+  expect(await valuesOf(keys)).toEqual(keys.map((_, at) => at));
+});
+
+it('each change of a burst has its own result, and those of one key keep their order', async () => {
+  const { table, all, valuesOf } = await openedTable();
+
+  const results = await all<unknown>([
+    table.delete('missing'),
+    table.set('a', 1),
+    table.delete('first'),
+    table.set('a', 2),
+    table.compareAndSet('a', 2, 3),
+    table.compareAndSet('b', 1, 2),
+    table.delete('first'),
+  ]);
+
+  expect(results).toEqual([false, undefined, true, undefined, true, false, false]);
+  expect(await valuesOf(['a', 'b', 'first'])).toEqual([3, undefined, undefined]);
+});
+
+it('a full host refuses the puts of a burst, and applies its deletions', async () => {
+  const { hosts, table, all } = await openedTable();
+  vi.spyOn((await HostTables.of(hosts.host('h1'))).space, 'isFull').mockReturnValue(true);
+
+  const results = await all([table.set('a', 1).catch(({ name }) => name), table.delete('first')]);
+
+  expect(results).toEqual(['NoSpaceError', true]);
+});
+
+it('a row that is aborted while it waits is not written, unlike its neighbours', async () => {
+  const { table, all, valuesOf } = await openedTable();
+  const controller = new AbortController();
+  const { signal } = controller;
+  const writes = ['a', 'b', 'c'].map((key) => table.set(key, 1, key === 'b' ? { signal } : {}));
+
+  controller.abort();
+
+  const outcomes = await all(writes.map((write) => write.catch(({ outcome }) => outcome)));
+  expect(outcomes).toEqual([undefined, 'refused', undefined]);
+  expect(await valuesOf(['a', 'b', 'c'])).toEqual([1, undefined, 1]);
+});
+
+it('the rows of one entry reach their own shards if a split has separated them', async () => {
+  const { hosts, table, shard, all } = await openedTable();
+  await all(['a', 'z'].map((key) => table.set(key, 1)));
+  const release = holdNextChange(shard.store);
+  const deletions = ['z', 'a', 'y', 'b'].map((key) => table.delete(key));
+
+  await hosts.settle(table.split('m'));
+  release();
+
+  expect(await all(deletions)).toEqual([true, true, false, false]);
+});
+
+it('a write to the new shard does not overtake one of the same key that waits for the old shard', async () => {
+  const { hosts, table, shard, all, valuesOf } = await openedTable();
+  const release = holdNextChange(shard.store);
+  const earlier = ['y', 'z'].map((key) => table.set(key, 1));
+  await hosts.settle(table.split('m'));
+
+  const later = table.set('z', 2);
+  await hosts.pass(100);
+  release();
+
+  await all([...earlier, later]);
+  expect(await valuesOf(['y', 'z'])).toEqual([1, 2]);
+});
+
+it('the load of a shard counts rows, not entries', async () => {
+  const { hosts, table, all } = await openedTable();
+  const observe = vi.spyOn(ShardLoad.prototype, 'observe');
+  onTestFinished(() => observe.mockRestore());
+  const writeCount = () => hosts.pass(1100).then(() => observe.mock.lastCall?.[0].writeCount ?? 0);
+  const before = await writeCount();
+
+  await all(keysUpTo(300).map((key) => table.set(key, 1)));
+
+  expect((await writeCount()) - before).toBe(300);
+});
+
+/** Delays the next change of a store until the returned function is called. */
+function holdNextChange(store: SharedStore): () => void {
+  let release = () => {};
+  vi.spyOn(store, 'change').mockImplementationOnce(async (...call) => {
+    await new Promise<void>((resolve) => {
+      release = resolve;
+    });
+    return await store.change(...call);
+  });
+  return () => release();
+}

@@ -21,9 +21,13 @@ export const MAX_CHANGES = MAX_OPERATIONS - 1;
 interface Change {
   readonly shardKey: string;
   readonly operation: Operation;
+  /** See `OpenChange`. */
+  readonly order: { maySendIn(epoch: number): boolean };
 }
 
-/** The result is undefined if the shard does not own the key. */
+const unordered = { maySendIn: () => true };
+
+/** The result is undefined if the change must be routed again. */
 type ChangeOutcome = CallOutcome<ShardResponse | undefined>;
 
 export interface ShardResponse {
@@ -107,19 +111,24 @@ export class ShardClient {
 
   /**
    * Applies the operation exactly once, if this shard owns all its keys. Resolves with undefined if it does
-   * not own `shardKey`. Rejects with SeparatedKeys if it owns that key but not all the others, and with
-   * NoSpaceError if the operation may store a value and a host of the shard is full.
+   * not own `shardKey`, or if `order` holds the change back. Rejects with SeparatedKeys if it owns that key
+   * but not all the others, and with NoSpaceError if the operation may store a value and a host is full.
    *
    * The same transaction checks that the shard's key range still equals the cached one. So no row is written
    * outside the range, even if the shard is split concurrently.
    */
-  change(shardKey: string, operation: Operation, abort?: Abort): Promise<ShardResponse | undefined> {
+  change(
+    shardKey: string,
+    operation: Operation,
+    abort?: Abort,
+    order: Change['order'] = unordered,
+  ): Promise<ShardResponse | undefined> {
     const rows = rowsIn(operation);
     const bytes = rows.reduce(
       (sum, { key, value }) => sum + key.length + (isBytes(value) ? value.length : 0),
       0,
     );
-    return this.#window.run({ shardKey, operation }, bytes, abort);
+    return this.#window.run({ shardKey, operation, order }, bytes, abort);
   }
 
   /** Resolves with the revision of the change, or with undefined if the shard has left this epoch. */
@@ -130,9 +139,10 @@ export class ShardClient {
     return succeeded ? revision : undefined;
   }
 
-  async #changeAlone({ shardKey, operation }: Change, abort: Abort | undefined): Promise<ChangeOutcome> {
+  async #changeAlone({ shardKey, operation, order }: Change, abort?: Abort): Promise<ChangeOutcome> {
     const shardKeys = rowsIn(operation).map(({ key }) => shardKeyOfRow(key));
-    const result = await this.#send(shardKey, async (isCurrent, owned) => {
+    const result = await this.#send(shardKey, async (isCurrent, owned, epoch) => {
+      if (!order.maySendIn(epoch)) return undefined;
       const outside = shardKeys.find((each) => !includes(owned, each));
       if (outside === undefined) return await this.#changeIf(isCurrent, operation, abort);
       // The cached range may be stale: a merge may have extended it. Check before rejecting the change.
@@ -151,8 +161,8 @@ export class ShardClient {
     const batch = withDistinctKeys(changes);
     const { shardKey } = batch.find((change) => this.owns(change.shardKey)) ?? (batch[0] as Change);
     let sent: readonly Change[] = [];
-    const applied = await this.#send(shardKey, (isCurrent, owned) => {
-      sent = batch.filter((change) => includes(owned, change.shardKey));
+    const applied = await this.#send(shardKey, (isCurrent, owned, epoch) => {
+      sent = batch.filter((change) => includes(owned, change.shardKey) && change.order.maySendIn(epoch));
       const success = sent.map(({ operation }) => operation);
       return this.#changeIf(isCurrent, { kind: 'txn', comparisons: [], success, failure: [] }, undefined);
     });
@@ -161,7 +171,7 @@ export class ShardClient {
       const kept = batch.findIndex((change) => this.owns(change.shardKey));
       return batch.slice(0, kept === -1 ? undefined : kept).map(() => ({ result: undefined }));
     }
-    // The guard has confirmed the range, so the changes outside it belong to another shard.
+    // The guard has confirmed the range, so the changes that were left out must be routed again.
     const { owned, epoch } = applied;
     const { answers } = applied.response as TxnResult;
     const responses = new Map(sent.map((change, at) => [change, answers[at]]));
@@ -180,17 +190,18 @@ export class ShardClient {
   /**
    * Sends a request guarded by the cached state. If the guard fails, the response carries the current state,
    * and the request is retried with it. Resolves with undefined if the shard's current range does not include
-   * `shardKey`.
+   * `shardKey`, or if `send` does so.
    */
   async #send(
     shardKey: string,
-    send: (isCurrent: Comparison, owned: ShardRange) => Promise<KvResult>,
+    send: (isCurrent: Comparison, owned: ShardRange, epoch: number) => Promise<KvResult | undefined>,
   ): Promise<ShardResponse | undefined> {
     let isFresh = false;
     for (;;) {
       const state = this.#state;
       if (state?.places != null && includes(state.places, shardKey)) {
-        const response = await send(isState(state), state.places);
+        const response = await send(isState(state), state.places, state.handover);
+        if (response === undefined) return undefined;
         throwIfRejected(response);
         const [first] = response.kind === 'txn' ? response.answers : [];
         if (response.kind === 'txn' && response.succeeded)

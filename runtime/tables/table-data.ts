@@ -11,6 +11,7 @@ import { deletion, onlyKey, put, range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import type { Comparison, Operation } from '../store/requests.ts';
 import type { TxnResult } from '../store/results.ts';
+import { OpenChange } from './open-change.ts';
 import { MAX_CHANGES, SeparatedKeys, type ShardClient, type ShardResponse } from './shard-client.ts';
 import { keyAt, keyPrefix, shardKeyOf } from './shard-keys.ts';
 import { rowKey, shardKeyOfRow } from './shard-state.ts';
@@ -52,12 +53,6 @@ export interface TableChange<Value> {
 }
 
 const changeOptions: TypesOf<TableChange<unknown>> = { key: 'any', value: 'any', expected: 'any' };
-
-interface OpenChange {
-  /** The shard to which it was last sent. */
-  shard: ShardClient | undefined;
-  hasEnded: boolean;
-}
 
 /** How long a call waits for a connection to a host, which may have just started or joined. */
 export const CONNECT_WAIT_MS = 2000;
@@ -203,20 +198,13 @@ export class TableData<Value> {
 
   #change(shardKey: ByteString, operation: Operation, options?: CallOptions): Promise<ShardResponse> {
     return abortable('a change of a table', options, async (abort) => {
-      const earlier = this.#latestChanges.get(shardKey);
-      const own: OpenChange = { shard: undefined, hasEnded: false };
+      const own = new OpenChange(this.#latestChanges.get(shardKey));
+      const send = (shard: ShardClient) => shard.change(shardKey, operation, abort, own);
       this.#latestChanges.set(shardKey, own);
       try {
-        return await this.#route(shardKey, async (candidate) => {
-          // During a migration, an earlier change of the key may still wait for the old shard, or be looking
-          // for the new one. This one follows it, or it would arrive first and be overwritten.
-          while (earlier?.hasEnded === false && !earlier.shard?.owns(shardKey))
-            await this.#tables.changed(RETRY_MS);
-          own.shard = (earlier?.hasEnded === false && earlier.shard) || candidate;
-          return await own.shard.change(shardKey, operation, abort);
-        });
+        return await this.#route(shardKey, (candidate) => own.follow(candidate, send));
       } finally {
-        own.hasEnded = true;
+        own.end();
         if (this.#latestChanges.get(shardKey) === own) this.#latestChanges.delete(shardKey);
       }
     });

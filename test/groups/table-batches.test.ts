@@ -100,6 +100,20 @@ it('a write to the new shard does not overtake one of the same key that waits fo
   expect(await valuesOf(['y', 'z'])).toEqual([1, 2]);
 });
 
+it('a write that stays in a split shard is not overtaken while it is sent again', async () => {
+  const { hosts, table, shard, all, valuesOf } = await openedTable();
+  const release = holdNextChange(shard.store);
+  const earlier = table.set('a', 1);
+  await hosts.settle(table.split('m'));
+
+  const later = table.set('a', 2);
+  await hosts.pass(100);
+  release();
+
+  await all([earlier, later]);
+  expect(await valuesOf(['a'])).toEqual([2]);
+});
+
 it('the load of a shard counts rows, not entries', async () => {
   const { hosts, table, all } = await openedTable();
   const observe = vi.spyOn(ShardLoad.prototype, 'observe');

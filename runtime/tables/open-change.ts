@@ -1,0 +1,58 @@
+/**
+ * Keeps the changes that one process makes to a key in order during a migration. Otherwise a change that the
+ * old shard has turned down would be sent again behind a later one, and overwrite it.
+ */
+
+import type { ShardClient } from './shard-client.ts';
+
+export class OpenChange {
+  /** The previous change of the key, if it had not ended when this one began. */
+  #earlier: OpenChange | undefined;
+  /** The shard for which the change is waiting or in flight. Undefined while it is being routed. */
+  #shard: ShardClient | undefined;
+  /** The epoch that guarded its latest attempt. */
+  #epoch: number | undefined;
+  #hasEnded = false;
+  #wakeNext = () => {};
+
+  constructor(earlier: OpenChange | undefined) {
+    this.#earlier = earlier;
+  }
+
+  /** Calls `send` with the shard of the earlier change, to queue behind it, or else with `candidate`. */
+  async follow<Result>(
+    candidate: ShardClient,
+    send: (shard: ShardClient) => Promise<Result>,
+  ): Promise<Result> {
+    const earlier = this.#earlier;
+    while (earlier !== undefined && !earlier.#hasEnded && earlier.#shard === undefined)
+      await new Promise<void>((resolve) => {
+        earlier.#wakeNext = resolve;
+      });
+    this.#shard = earlier === undefined ? candidate : (earlier.#shard ?? candidate);
+    this.#wakeNext();
+    try {
+      return await send(this.#shard);
+    } finally {
+      this.#shard = undefined;
+    }
+  }
+
+  /**
+   * Call this before each attempt. If the earlier change is in flight with the same epoch, this one fails its
+   * guard whenever that one does. With another epoch it could overtake, so it must be routed again.
+   */
+  maySendIn(epoch: number): boolean {
+    const earlier = this.#earlier;
+    const isInOrder = earlier === undefined || earlier.#hasEnded || earlier.#epoch === epoch;
+    this.#epoch = isInOrder ? epoch : undefined;
+    return isInOrder;
+  }
+
+  end(): void {
+    this.#hasEnded = true;
+    // The changes of a key that is always busy would otherwise form a list that is never collected.
+    this.#earlier = undefined;
+    this.#wakeNext();
+  }
+}

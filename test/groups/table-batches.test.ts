@@ -74,11 +74,11 @@ it('a row that is aborted while it waits is not written, unlike its neighbours',
   expect(await valuesOf(['a', 'b', 'c'])).toEqual([1, undefined, 1]);
 });
 
-it('the rows of one entry reach their own shards if a split has separated them', async () => {
+it.each(['azyb', 'zayb'])('the rows %s of one entry reach their shards after a split', async (keys) => {
   const { hosts, table, shard, all } = await openedTable();
   await all(['a', 'z'].map((key) => table.set(key, 1)));
   const release = holdNextChange(shard.store);
-  const deletions = ['z', 'a', 'y', 'b'].map((key) => table.delete(key));
+  const deletions = [...keys].map((key) => table.delete(key));
 
   await hosts.settle(table.split('m'));
   release();

@@ -17,6 +17,8 @@ import { includes, type ShardRange } from './table-record.ts';
  * one of the allowed operations.
  */
 export const MAX_CHANGES = MAX_OPERATIONS - 1;
+/** Larger values gain little from sharing an entry, and more of their bytes can be in flight without it. */
+const MAX_SHARED_BYTES = 4096;
 
 interface Change {
   readonly shardKey: string;
@@ -71,8 +73,9 @@ export class ShardClient {
       batches: {
         // A hash table spreads even a hundred writers so thinly that few meet at one shard.
         minCalls: 2,
-        // A client's host refuses a transaction that is nested any deeper.
-        admits: ({ operation }) => operation.kind !== 'txn',
+        // Not transactions, because a client's host refuses those that are nested any deeper.
+        admits: ({ operation }) =>
+          operation.kind === 'put' ? operation.value.length <= MAX_SHARED_BYTES : operation.kind !== 'txn',
         send: (changes) => this.#changeTogether(changes).catch(sendAloneIfFull),
       },
     }));

@@ -13,7 +13,7 @@ const keysUpTo = (count: number) => Array.from({ length: count }, (_, at) => `${
 async function openedTable() {
   const hosts = new VirtualHosts(NAMES);
   onTestFinished(async () => void (await Promise.all(NAMES.map((id) => hosts.host(id).close()))));
-  const table = await hosts.table<number>('rows', { splitBy: 'range' });
+  const table = await hosts.table<number | string>('rows', { splitBy: 'range' });
   await hosts.settle(table.set('first', 0));
   const shard = await hosts.settle(table.access.route('' as ByteString, async (each) => each));
   const all = <Result>(calls: readonly Promise<Result>[]) => hosts.settle(Promise.all(calls));
@@ -33,6 +33,15 @@ it.each([
 
   expect(shard.store.revision - before).toBe(entries);
   expect(await valuesOf(keys)).toEqual(keys.map((_, at) => at));
+});
+
+it('large rows take an entry each', async () => {
+  const { table, shard, all } = await openedTable();
+  const before = shard.store.revision;
+
+  await all(keysUpTo(3).map((key) => table.set(key, 'x'.repeat(5000))));
+
+  expect(shard.store.revision - before).toBe(3);
 });
 
 it('each change of a burst has its own result, and those of one key keep their order', async () => {

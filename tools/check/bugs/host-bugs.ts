@@ -193,7 +193,7 @@ const dataBugs: readonly KnownBug[] = [
     name: 'changeAll checks only its first key against the key range of the shard',
     why: 'If a split has separated user1 from user1:cart, one of the two writes is lost.',
     path: 'runtime/tables/shard-client.ts',
-    from: 'rows.map(({ key }) => shardKeyOfRow(key)).find((each) => !includes(owned, each))',
+    from: 'shardKeys.find((each) => !includes(owned, each))',
     to: 'undefined',
   },
   {

@@ -12,7 +12,7 @@ import { ScanHolds } from './scan-holds.ts';
  * not bound their size. Instead, the leader postpones its snapshot while a follower lags.
  *
  * An explicit `maxBytes` exempts the shard from the host's ReplayBudget. That budget is a fixed time, so it
- * would write a growing table again and again. ReplicaSpace decides instead, and `maxBytes` is the last resort.
+ * would write a growing table again and again. ReplicaSpace decides instead, with `maxBytes` as a cap.
  */
 export const shardCompactionLimits: Partial<CompactionLimits> = {
   keptEntries: 0,

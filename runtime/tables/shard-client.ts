@@ -246,7 +246,7 @@ function withDistinctKeys(changes: readonly Change[]): readonly Change[] {
   return changes.slice(0, shardKeys.size);
 }
 
-/** A full host still accepts the deletions among the changes. Without outcomes, the window sends each alone. */
+/** A full host still accepts deletions. Without outcomes, the window sends each change alone. */
 function sendAloneIfFull(cause: unknown): readonly ChangeOutcome[] {
   if (cause instanceof NoSpaceError) return [];
   throw cause;

@@ -95,7 +95,7 @@ it.each(['azyb', 'zayb'])('the rows %s of one entry reach their shards after a s
   expect(await all(deletions)).toEqual([true, true, false, false]);
 });
 
-it('a write to the new shard does not overtake one of the same key that waits for the old shard', async () => {
+it('a write to the new shard does not overtake one of its key that waits for the old shard', async () => {
   const { hosts, table, shard, all, valuesOf } = await openedTable();
   const release = holdNextChange(shard.store);
   const earlier = ['y', 'z'].map((key) => table.set(key, 1));

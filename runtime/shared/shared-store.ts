@@ -176,7 +176,7 @@ export class SharedStore {
   /** @internal The sizes of the local store. */
   get local(): Pick<
     KeyValueMachine,
-    'appliedBytes' | 'storeBytes' | 'indexBytes' | 'dataBytes' | 'limitGaps'
+    'appliedBytes' | 'storeBytes' | 'indexBytes' | 'dataBytes' | 'limitGaps' | 'writeCount'
   > {
     return this.#localStore;
   }

@@ -3,7 +3,6 @@
 import type { SharedStore } from '../shared/shared-store.ts';
 import { range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
-import type { KeyValueMachine } from '../store/key-value-machine.ts';
 import type { ShardAdvice } from './planner/cluster-view.ts';
 import { keyAfterPrefix, splitKeyFor } from './shard-keys.ts';
 import { ShardLoad } from './shard-load.ts';
@@ -37,7 +36,7 @@ export class ShardAdvisor {
   async observe(record: TableRecord, isLeading: boolean, atMs: number): Promise<void> {
     const load = this.#load;
     // Without the gaps that a split leaves between the values, which would make the shard split again.
-    const { dataBytes: bytes, writeCount } = this.#store.local as KeyValueMachine;
+    const { dataBytes: bytes, writeCount } = this.#store.local;
     const hasMinuteEnded = load.observe({ atMs, bytes, writeCount }, record);
     this.#writes.set(this.#id, isLeading ? load.writes : 0);
     const keyRange = keyRangeOf(record, this.#id);

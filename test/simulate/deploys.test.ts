@@ -12,7 +12,7 @@ const SEEDS = 200;
 
 /** Each bug, the check that finds it, and the seed at which the search begins, to save time. */
 const stories = [
-  ['predecessor-not-checked', 'wrong state', 3],
+  ['predecessor-not-checked', 'wrong state', 7],
   ['count-rewinds', 'wrong state', 88],
   ['refusal-skips-log', 'I15', 1],
   ['duplicate-gets-pending-result', 'I15', 1],

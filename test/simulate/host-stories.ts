@@ -123,7 +123,7 @@ export const stories: readonly Story[] = [
   },
   {
     promise: 'the job of a paused leader knows that another one may run (thesis §6.4.1)',
-    ...{ bug: 'job-trusts-its-timer', check: 'lock', firstSeed: 4 },
+    ...{ bug: 'job-trusts-its-timer', check: 'lock', firstSeed: 8 },
     planOf: (seed) =>
       story(seed, {
         ...group('rivals'),
@@ -133,7 +133,7 @@ export const stories: readonly Story[] = [
   },
   {
     promise: 'a handover loses no write',
-    ...{ bug: 'serves-before-last-changes', check: 'I15' },
+    ...{ bug: 'serves-before-last-changes', check: 'I15', firstSeed: 2 },
     planOf: (seed) => story(seed, table(1500)),
   },
   {
@@ -154,7 +154,7 @@ export const stories: readonly Story[] = [
   },
   {
     promise: 'the next leader ends a handover after the old part has given up its places',
-    ...{ bug: 'sealed-handover-not-continued', check: 'L2', firstSeed: 6 },
+    ...{ bug: 'sealed-handover-not-continued', check: 'L2', firstSeed: 11 },
     planOf: (seed) =>
       story(seed, {
         ...table(1500, { clients: 0 }),
@@ -222,7 +222,7 @@ export const stories: readonly Story[] = [
     promise: 'a host reads every record that it has written',
     bug: 'record-too-large-to-read',
     check: 'stopped',
-    firstSeed: 11,
+    firstSeed: 27,
     planOf: (seed) => {
       const large = { valueBytes: 100_000, burstWrites: 60, mostOperatorTicks: 1e6 };
       // A stalled disk saves several bursts at once.
@@ -280,7 +280,7 @@ export const stories: readonly Story[] = [
     promise: 'all data is there after an orderly restart',
     bug: 'snapshot-omits-rows',
     check: 'restart',
-    firstSeed: 90,
+    firstSeed: 95,
     planOf: (seed) => story(seed, table(1000, { mostOperatorTicks: 1e6 })),
   },
   {
@@ -344,7 +344,7 @@ export const stories: readonly Story[] = [
   },
   {
     promise: 'a store is full only if its live data fills it',
-    ...{ bug: 'gaps-fill-quota', check: 'space', firstSeed: 6 },
+    ...{ bug: 'gaps-fill-quota', check: 'space', firstSeed: 31 },
     planOf: (seed) => drawHostsPlan(seed, 10_000, { deploys: true }),
   },
 ];

@@ -23,7 +23,9 @@ export type ListedActor = StoredPosition & {
 
 export interface ActorProblem {
   readonly id: string;
-  /** `event` is a timer, message or result, and blocks the actor. `task` is a promise, or a step's actions. */
+  /**
+   * `event` is a timer, message or result, and blocks the actor. `task` is a promise, or a step's actions.
+   */
   readonly kind: 'event' | 'task';
   readonly message: string;
 }
@@ -43,8 +45,8 @@ type Input<Machine extends AnyStateMachine> =
   undefined extends InputFrom<Machine> ? [input?: InputFrom<Machine>] : [input: InputFrom<Machine>];
 
 /**
- * Opens the actors of a machine, whose `id` names them in the store. `cluster` is a node, host, client or test
- * cluster whose members have `actorStore` in `machines`. Throws NotDurableError or InvalidOptionsError.
+ * Opens the actors of a machine, whose `id` names them in the store. `cluster` is a node, host, client or
+ * test cluster whose members have `actorStore` in `machines`. Throws NotDurableError or InvalidOptionsError.
  */
 export function openActors<Machine extends AnyStateMachine>(
   cluster: Parameters<typeof openMachine>[0],
@@ -126,7 +128,9 @@ export class Actors<Machine extends AnyStateMachine, Snapshot = SnapshotFrom<Mac
     throw new ActorFinishedError('wait for another state of', this.#addressOf(id));
   }
 
-  /** Yields the actors in the order of their ids: all, or those that match `state`. It reads all, in pages. */
+  /**
+   * Yields the actors in the order of their ids: all, or those that match `state`. It reads all, in pages.
+   */
   async *list(options: { state?: StateValueFrom<Machine> } = {}): AsyncGenerator<ListedActor> {
     checkOptions('list', options, { state: 'string or object' });
     for await (const { key, text } of this.#pages('actors', `${this.#committer.name}/`)) {

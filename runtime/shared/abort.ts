@@ -32,8 +32,36 @@ export class Abort {
   commandCount = 0;
   /** Each releases what a request holds. */
   readonly listeners: (() => void)[] = [];
+  /** Calls with the same source are aborted together. */
+  readonly source: object;
+
+  constructor(signal?: AbortSignal) {
+    this.source = signal ?? this;
+  }
+
+  /**
+   * Returns an Abort for one request that carries several calls with the same source. Call `end` when it
+   * has settled, with the number of the first calls on which it may have had an effect.
+   */
+  static sharedBy(calls: readonly Abort[]): { abort: Abort; end(count: number): void } {
+    const abort = new Abort();
+    let carried = calls;
+    const end = (count: number) => {
+      for (const call of carried.slice(0, count)) call.commandCount += abort.commandCount;
+      carried = [];
+    };
+    for (const call of calls)
+      call.listeners.push(() => {
+        if (carried.length === 0) return;
+        // First, because a request that has not left the process is withdrawn, and then does not count.
+        abort.abort();
+        end(calls.length);
+      });
+    return { abort, end };
+  }
 
   abort(): void {
+    if (this.aborted) return;
     this.aborted = true;
     for (const listener of this.listeners) listener();
   }
@@ -74,7 +102,7 @@ export function abortable<Result>(
   if (signal === undefined) return run();
   if (signal.aborted) return Promise.reject(new AbortError(signal.reason, 'refused'));
   return new Promise((resolve, reject) => {
-    const abort = new Abort();
+    const abort = new Abort(signal);
     const running = run(abort);
     const stopListening = onAbort(signal, () => {
       abort.abort();

@@ -7,7 +7,7 @@
 import type { Clock } from '../raft/clock/clock.ts';
 import { QueueFullError, RaftError, RequestTimeoutError } from '../raft/errors.ts';
 import { defaultRequestLimits, type RequestLimits } from '../raft/requests/request-limits.ts';
-import type { Abort } from './abort.ts';
+import { Abort } from './abort.ts';
 
 const MAX_IN_FLIGHT = 256;
 /** No further call is sent while this many bytes are in flight. */
@@ -49,7 +49,7 @@ export interface CallSender<Item, Result> {
     readonly minCalls?: number;
     admits(item: Item): boolean;
     /** Resolves with the outcomes of the first calls. The others have had no effect, and wait again. */
-    send(items: readonly Item[]): Promise<readonly CallOutcome<Result>[]>;
+    send(items: readonly Item[], abort?: Abort): Promise<readonly CallOutcome<Result>[]>;
   };
 }
 
@@ -88,20 +88,30 @@ export class CallWindows {
     return window as CallWindow<Item, Result>;
   }
 
-  /** Resolves when the writes that are waiting now have ended, and those before them. Never rejects. */
+  /** Resolves when the writes that are pending now have ended. Never rejects. */
   drained(): Promise<unknown> {
     return Promise.all([...this.#windows.values()].map((window) => window.drained()));
   }
 
-  /** Delays the end of a lock's job, or else the release would overtake the writes that it did not await. */
+  /**
+   * Delays the end of a lock's job, or else the release would overtake the writes that it did not await. It
+   * skips windows that got no call while the job ran, so that an unrelated import does not hold the lock.
+   */
   draining<Lock>(job: (lock: Lock) => unknown): (lock: Lock) => Promise<unknown> {
     return async (lock) => {
+      const before = new Map([...this.#windows.values()].map((window) => [window, window.callCount]));
       try {
         return await job(lock);
       } finally {
-        await this.drained();
+        const used = [...this.#windows.values()].filter((it) => it.callCount > (before.get(it) ?? 0));
+        await Promise.all(used.map((window) => window.drained()));
       }
     };
+  }
+
+  /** Whether a request that passes the windows leaves each pending call its place in `maxOpenRequests`. */
+  get hasRoom(): boolean {
+    return this.#count < (this.#limits.maxOpenRequests ?? MAX_OPEN_BYTES / OVERHEAD_BYTES);
   }
 
   /** @internal Such a call skips the queue, so that it is rejected at once, with the name of the limit. */
@@ -111,9 +121,8 @@ export class CallWindows {
 
   /** @internal Counts a call, or returns the reason to reject it. */
   admit(bytes: number): QueueFullError | null {
-    const { maxOpenRequests = Number.POSITIVE_INFINITY, maxOpenBytes } = this.#limits;
-    const maxBytes = maxOpenBytes ?? MAX_OPEN_BYTES - this.#count * OVERHEAD_BYTES;
-    if (this.#count < maxOpenRequests && this.#bytes + bytes <= maxBytes) {
+    const maxBytes = this.#limits.maxOpenBytes ?? MAX_OPEN_BYTES - this.#count * OVERHEAD_BYTES;
+    if (this.hasRoom && this.#bytes + bytes <= maxBytes) {
       this.#count += 1;
       this.#bytes += bytes;
       return null;
@@ -166,15 +175,21 @@ export class CallWindow<Item, Result> {
     return full === null ? this.#append(item, bytes, abort) : Promise.reject(full);
   }
 
-  /** See `CallWindows.drained`. Calls in flight alone need no wait: they are ahead of later requests. */
+  /** How many calls have been made so far. */
+  get callCount(): number {
+    return this.#callCount;
+  }
+
+  /** See `CallWindows.drained`. Calls in flight count too, because commands wait again at the leader. */
   drained(): Promise<unknown> | undefined {
-    if (this.#sender.isRead === true || this.#head() === null) return undefined;
+    if (this.#sender.isRead === true) return undefined;
+    if (this.#head() === null) return Promise.all(this.#inFlight);
     return this.#append(null, 0, undefined).catch(() => undefined);
   }
 
   #append(item: Item | null, bytes: number, abort: Abort | undefined): Promise<Result> {
     return new Promise((resolve, reject) => {
-      this.#callCount += 1;
+      if (item !== null) this.#callCount += 1;
       const call = {
         item,
         bytes,
@@ -227,7 +242,9 @@ export class CallWindow<Item, Result> {
     for (let call: typeof first | null = first; call && batch.length < this.#batchCalls; call = call.next) {
       if (call.hasEnded) continue;
       bytes += call.bytes;
-      if (call.item === null || bytes > MAX_BATCH_BYTES || !batches.admits(call.item)) break;
+      // A single call cannot be taken out of a batch, so all must have the same signal, or none.
+      if (call.item === null || call.abort?.source !== first.abort?.source) break;
+      if (bytes > MAX_BATCH_BYTES || !batches.admits(call.item)) break;
       batch.push(call);
     }
     return batch.length < minCalls ? null : batch;
@@ -261,22 +278,22 @@ export class CallWindow<Item, Result> {
 
   async #sendBatch(batch: readonly Call<Item, Result>[]): Promise<void> {
     const onFailure = this.#failureHandler();
-    const writes = Number(this.#sender.isRead !== true);
+    const shared = batch[0]?.abort && Abort.sharedBy(batch.map(({ abort }) => abort as Abort));
+    const items = batch.map(({ item }) => item as Item);
     this.#awaitsBatch = true;
-    for (const { abort } of batch) if (abort !== undefined) abort.commandCount += writes;
     try {
-      const outcomes = (await this.#sender.batches?.send(batch.map(({ item }) => item as Item))) ?? [];
+      const outcomes = (await this.#sender.batches?.send(items, shared?.abort)) ?? [];
       const { length } = outcomes;
       this.#responseCount += 1;
-      for (const [position, call] of batch.entries()) {
-        if (position < length) this.#end(call, outcomes[position] as CallOutcome<Result>);
-        else if (call.abort !== undefined) call.abort.commandCount -= writes;
-      }
+      shared?.end(length);
+      for (const [position, outcome] of outcomes.entries())
+        this.#end(batch[position] as Call<Item, Result>, outcome);
       const size = length === batch.length ? 2 * this.#batchCalls : 2 * length;
       this.#batchCalls = Math.min(Math.max(size, MIN_BATCH_CALLS), MAX_BATCH_CALLS);
       if (length < Math.min(batch.length, MIN_FAST_CALLS))
         this.#aloneCount = Math.min(ALONE_PER_SLOW_CALL * Math.max(1, length), MAX_IN_FLIGHT);
     } catch (error) {
+      shared?.end(batch.length);
       for (const call of batch) this.#end(call, { error });
       this.#awaitsBatch = false;
       onFailure(error);

@@ -55,7 +55,9 @@ export class RaftNode extends RaftServer {
   readonly hasTypedMachines: boolean;
   /** @internal True if this server did not know the voters at its first start. */
   readonly hasJoined: boolean;
-  /** @internal True while this leader transfers its leadership. `onHandingOver` is called after each change. */
+  /**
+   * @internal True while this leader transfers its leadership. `onHandingOver` is called after each change.
+   */
   isHandingOver = false;
   /** @internal */
   onHandingOver: () => void = () => undefined;
@@ -81,9 +83,11 @@ export class RaftNode extends RaftServer {
       machine,
       versions,
       support: () => this.support,
+      clock,
       random,
       submit: (kind, request, abort) => this.submit(kind, request, abort),
     });
+    this.writesEnded = () => this.sharedStore.windows.drained();
     this.sharedStore = new SharedStore({
       clock,
       machine,

@@ -3,7 +3,7 @@
  * decided here and written into the request: the time, the quota and the output of a schema.
  */
 
-import type { Random } from '../raft/clock/clock.ts';
+import { type Clock, type Random, settledWithin } from '../raft/clock/clock.ts';
 import { closestName } from '../raft/closest-name.ts';
 import { CommandRefusedError, StoreFullError } from '../raft/errors.ts';
 import { decodeCommand as decodeEnvelope, encodeCommand } from '../raft/sessions/envelope.ts';
@@ -20,7 +20,7 @@ import {
   decodeBatch,
   encodeBatch,
 } from './machines/call-batch.ts';
-import { type Handler, isPromise, validArgument } from './machines/machine-handler.ts';
+import { type Handler, validArgument } from './machines/machine-handler.ts';
 import type { MachineSupport, VersionNegotiation } from './machines/machine-support.ts';
 import type { StoredState } from './machines/state-draft.ts';
 import type { NodeMachine } from './node-machine.ts';
@@ -35,6 +35,7 @@ interface StoreAdmissionDependencies {
   readonly machine: NodeMachine;
   readonly support: () => MachineSupport;
   readonly versions: VersionNegotiation | undefined;
+  readonly clock: Clock;
   readonly random: Random;
   readonly submit: (kind: Handler['kind'], request: Uint8Array, abort?: Abort) => Promise<Uint8Array>;
 }
@@ -129,20 +130,24 @@ export class StoreAdmission {
 
   /** Ends the batch before the first call that must wait or be rejected. Its caller then sends that alone. */
   async #validBatch(bytes: Uint8Array): Promise<Uint8Array> {
-    const { machine, support } = this.#dependencies;
+    const { clock, machine, support } = this.#dependencies;
     const { runner } = machine.localStore;
     const endMs = runner.spentMs + BATCH_BUDGET_MS;
-    const calls: (BatchedCall | Promise<BatchedCall | null>)[] = [];
+    const calls: (BatchedCall | null)[] = [];
+    const validations: Promise<unknown>[] = [];
     for (const call of support().isSettled ? decodeBatch(bytes) : []) {
       const handler = machine.handlers.get(call.fullName);
       if (handler?.kind !== 'command' || handler.since > machine.version || runner.spentMs >= endMs) break;
+      const position = calls.push(handler.schema === undefined ? call : null) - 1;
       const validate = async () => {
         const output = await runner.time(handler, () => validArgument(handler, bytesOfText(call.argument)));
-        return { fullName: call.fullName, argument: textOfBytes(output) };
+        calls[position] = { fullName: call.fullName, argument: textOfBytes(output) };
       };
-      calls.push(handler.schema === undefined ? call : validate().catch(() => null));
+      if (handler.schema !== undefined) validations.push(validate().catch(() => undefined));
     }
-    const valid = [...(calls.some(isPromise) ? await Promise.all(calls) : calls), null];
+    // The caller sends nothing behind a batch, so one asynchronous schema must not hold it up.
+    if (validations.length > 0) await settledWithin(clock, BATCH_BUDGET_MS, Promise.all(validations));
+    const valid = [...calls, null];
     return encodeBatch(valid.slice(0, valid.indexOf(null)) as BatchedCall[]);
   }
 

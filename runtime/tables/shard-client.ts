@@ -76,7 +76,7 @@ export class ShardClient {
         // Not transactions, because a client's host refuses those that are nested any deeper.
         admits: ({ operation }) =>
           operation.kind === 'put' ? operation.value.length <= MAX_SHARED_BYTES : operation.kind !== 'txn',
-        send: (changes) => this.#changeTogether(changes).catch(sendAloneIfFull),
+        send: (changes, abort) => this.#changeTogether(changes, abort).catch(sendAloneIfFull),
       },
     }));
   }
@@ -160,14 +160,14 @@ export class ShardClient {
    * Applies the first of these puts and deletions in one entry, and resolves with their outcomes. The entry
    * has the form of a `changeAll`, which hosts of all releases accept.
    */
-  async #changeTogether(changes: readonly Change[]): Promise<readonly ChangeOutcome[]> {
+  async #changeTogether(changes: readonly Change[], abort?: Abort): Promise<readonly ChangeOutcome[]> {
     const batch = withDistinctKeys(changes);
     const { shardKey } = batch.find((change) => this.owns(change.shardKey)) ?? (batch[0] as Change);
     let sent: readonly Change[] = [];
     const applied = await this.#send(shardKey, (isCurrent, owned, epoch) => {
       sent = batch.filter((change) => includes(owned, change.shardKey) && change.order.maySendIn(epoch));
       const success = sent.map(({ operation }) => operation);
-      return this.#changeIf(isCurrent, { kind: 'txn', comparisons: [], success, failure: [] }, undefined);
+      return this.#changeIf(isCurrent, { kind: 'txn', comparisons: [], success, failure: [] }, abort);
     });
     if (applied === undefined) {
       // The shard has lost that key. The changes from the first key that it has kept wait again.

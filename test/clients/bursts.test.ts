@@ -30,10 +30,11 @@ async function open({
   const ledger = defineMachine({
     name: 'ledger',
     state: { counts: map<number>() },
-    schemas: { checked: z.number().int() },
+    schemas: { checked: z.number().int(), stuck: z.number().refine(() => new Promise(() => {})) },
     commands: {
       record,
       checked: record,
+      stuck: record,
       fill: ({ counts }, key: string) => counts.set(key, 1),
     },
     queries: { count: ({ counts }) => counts.get('count') ?? 0 },
@@ -62,7 +63,7 @@ async function open({
   };
   const leader = () =>
     IDS.map((id) => cluster.node(id)).find((node) => node.isRunning && node.status().leaderId === node.id);
-  return { cluster, hooks, callsOf, leader };
+  return { cluster, hooks, ledger, callsOf, leader };
 }
 
 const upTo = (count: number) => [...Array(count).keys()];
@@ -202,18 +203,59 @@ it('the next holder of a lock sees the writes that the last one did not await', 
   expect(await cluster.until(seen as Promise<number>)).toBe(1500);
 });
 
-it('a client that is closed first stores the writes that wait', async () => {
+it.each([
+  ['client', 1],
+  ['client', 600],
+  ['n1', 600],
+  ['n2', 600],
+])('%s, when it is closed, first stores %i pending writes of each kind', async (id, count) => {
   const { cluster, callsOf } = await open();
-  const client = cluster.connect();
-  const { commands } = await callsOf(client);
+  const caller = id === 'client' ? cluster.connect() : cluster.node(id);
+  const { commands } = await callsOf(caller);
 
-  const writes = upTo(600).flatMap((item) => [
-    openMap(client, 'rows').set(`${item}`, item),
+  const writes = upTo(count).flatMap((item) => [
+    openMap(caller, 'rows').set(`${item}`, item),
     commands.record(item),
   ]);
-  await cluster.until(client.close());
+  await cluster.until(caller.close());
 
-  expect(await Promise.all(writes)).toHaveLength(1200);
+  expect(await Promise.all(writes)).toHaveLength(2 * count);
+});
+
+it('a schema that never settles holds up only its own call', async () => {
+  const { cluster, callsOf } = await open();
+  const { commands } = await callsOf(cluster.node('n1'));
+
+  const before = upTo(10).map((item) => commands.checked(item));
+  void commands.stuck(0);
+  const after = upTo(10).map((item) => commands.checked(item));
+
+  expect(await cluster.until(Promise.all([...before, ...after]))).toEqual(upTo(20));
+});
+
+it('a batch that is aborted during an outage is refused, and is not sent afterwards', async () => {
+  const { cluster, callsOf } = await open();
+  const { commands, queries } = await callsOf(cluster.connect());
+  const stop = new AbortController();
+  for (const id of IDS) await cluster.kill(id);
+  await cluster.wait(100);
+
+  const ends = upTo(20).map((item) => commands.record(item, { signal: stop.signal }).catch(nameOf));
+  await cluster.wait(100);
+  stop.abort();
+  for (const id of IDS) await cluster.startMember(id);
+
+  expect(new Set(await Promise.all(ends))).toEqual(new Set(['AbortError refused']));
+  expect(await cluster.until(queries.count())).toBe(0);
+});
+
+it('a first burst may use all of maxOpenRequests', async () => {
+  const { cluster, ledger } = await open({ requestLimits: { maxOpenRequests: 100 } });
+  const { commands } = openMachine(cluster.node('n1'), ledger);
+
+  const positions = await cluster.until(Promise.all(upTo(100).map((item) => commands.record(item))));
+
+  expect(positions).toEqual(upTo(100));
 });
 
 it("a client's slow update gets its turn beside a busy client", async () => {

@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { NoLeaderError, OutcomeUnknownError, StoreFullError } from '../../runtime/raft/errors.ts';
 import type { RequestLimits } from '../../runtime/raft/requests/request-limits.ts';
-import { abortable } from '../../runtime/shared/abort.ts';
+import { type Abort, abortable } from '../../runtime/shared/abort.ts';
 import { type CallOutcome, CallWindows } from '../../runtime/shared/call-window.ts';
 import { SeededRandom } from '../../tools/lib/seeded-random.ts';
 
@@ -21,11 +21,12 @@ function open({ hasBatches = false, limits = {} as Partial<RequestLimits> } = {}
       const respond = (count?: number) => resolve(items.slice(0, count).map((result) => ({ result })));
       sent.push({ items, respond, fail });
     });
+  const sendUntil = (items: readonly number[], abort?: Abort) =>
+    abort?.send('command', () => send(items)) ?? send(items);
   const windows = new CallWindows({ defer: (task) => void setImmediate(task) }, limits);
   const window = windows.open<number, number>('test', () => ({
-    send: async (item, abort) =>
-      (await (abort?.send('command', () => send([item])) ?? send([item])))[0] as CallOutcome<number>,
-    ...(hasBatches && { batches: { admits: () => true, send } }),
+    send: async (item, abort) => (await sendUntil([item], abort))[0] as CallOutcome<number>,
+    ...(hasBatches && { batches: { admits: () => true, send: sendUntil } }),
   }));
   const ends = new Map<number, string>();
   let next = 0;
@@ -86,6 +87,20 @@ it('an aborted call is refused while it waits, and unknown while its batch is in
   expect(sent).toHaveLength(1);
 });
 
+it('calls with different signals do not share a batch', async () => {
+  const { sent, call, counted } = open({ hasBatches: true });
+  const [one, other] = [new AbortController(), new AbortController()];
+  for (const signal of [one.signal, other.signal, undefined]) call(10, { signal });
+
+  await settle();
+  one.abort();
+  for (const position of [1, 2]) await settle().then(() => sent[position]?.respond());
+  await settle();
+
+  expect(sent.map(({ items }) => items.length)).toEqual([10, 10, 10]);
+  expect(counted()).toEqual({ 'AbortError unknown': 10, done: 20 });
+});
+
 it('an outage refuses the calls that have waited for all of it, and no later one', async () => {
   const { sent, call, counted } = open();
   call(300);
@@ -143,6 +158,31 @@ it('is drained when the calls that were waiting have ended, whatever follows the
   await settle();
 
   expect(isDrained).toBe(true);
+});
+
+it('ends a job after the writes in flight that it made, but not after an earlier import', async () => {
+  const { windows, sent, call } = open();
+  const ended: string[] = [];
+  call(300);
+
+  void windows
+    .draining(() => undefined)(null)
+    .then(() => ended.push('idle job'));
+  await settle();
+  expect(ended).toEqual(['idle job']);
+  while (sent.length > 0) {
+    for (const { respond } of sent.splice(0)) respond();
+    await settle();
+  }
+  void windows
+    .draining(async () => [call(1), await settle()])(null)
+    .then(() => ended.push('writer'));
+  await settle().then(settle);
+  expect(ended).toEqual(['idle job']);
+  sent[0]?.respond();
+  await settle();
+
+  expect(ended).toEqual(['idle job', 'writer']);
 });
 
 it.each([1, 2, 3, 4, 5])(

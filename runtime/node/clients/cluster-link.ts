@@ -264,7 +264,8 @@ export class ClusterLink {
     onLeft();
     const electionMs = LEADER_ONLY_ELECTION_TIMEOUTS * (this.#greeting?.electionTimeoutMs ?? 0);
     this.#leaderOnlyUntil = this.#tick + Math.min(electionMs, requestTimeoutMs / 2) / TICK_MS;
-    // A member that responds, and knows no leader, has only held its calls. One that hands over has not stalled.
+    // A member that responds, and knows no leader, has only held its calls. One that hands over has not
+    // stalled.
     const mayHaveRun = left.role !== 'leaderless' && !left.hasHandedOver;
     for (const [id, call] of this.#calls) {
       if (!call.isSent) continue;

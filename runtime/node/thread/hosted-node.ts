@@ -200,6 +200,7 @@ export class HostedNode implements OpenedNode {
     return {
       runJob: (start) => this.#jobs.start(start),
       abortJob: ({ id, reason }) => this.#jobs.abort(id, receivedError(reason) as NodeStoppedError),
+      writesEnded: async () => void (await this.sharedStore.windows?.drained()),
       onBackUpProgress: ({ id, progress }) => this.#backups[id]?.(progress),
       leaderChanged: ({ leaderId, term }) => this.#leaderChanges.observe({ leaderId, currentTerm: term }),
       onLeader,

@@ -34,6 +34,7 @@ async function open({ options, stateMachine, machines, handlesPeerQueries }: Thr
     onProblem: (problem) => application.notify('onProblem', problem),
     onFailure: (reason) => application.notify('onFailure', errorToSend(reason)),
   });
+  openedNode.writesEnded = () => application.call('writesEnded', undefined).catch(() => undefined);
   void reportLeaders(openedNode);
 }
 

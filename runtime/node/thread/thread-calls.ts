@@ -127,6 +127,8 @@ export interface ApplicationThread {
   runJob(start: JobStart): Promise<JobEnd>;
   /** Aborts the job's signal: the node is closing, or the leadership or lock is lost. */
   abortJob(abort: { readonly id: number; readonly reason: SentError }): void;
+  /** See `RaftServer.writesEnded`. The writes wait on the application's thread. */
+  writesEnded(): Promise<void>;
   onBackUpProgress(report: { readonly id: number; readonly progress: BackUpProgress }): void;
   leaderChanged(leader: KnownLeader): void;
   onLeader(leaderId: string | null): void;

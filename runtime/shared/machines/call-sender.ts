@@ -10,7 +10,7 @@ import { call } from '../../store/build-requests.ts';
 import type { CallResult } from '../../store/results.ts';
 import type { Abort } from '../abort.ts';
 import type { CallOutcome, CallSender } from '../call-window.ts';
-import type { MapStore } from '../maps/shared-map.ts';
+import { type MapStore, windowsOf } from '../maps/shared-map.ts';
 import { throwIfRejected } from '../shared-store.ts';
 import { bytesOfText, keyOfText, textOfBytes } from '../store-keys.ts';
 import { BATCH_NAME, type BatchedCall, decodeResults, encodeBatch, fitsInBatch } from './call-batch.ts';
@@ -34,7 +34,7 @@ export class TypedSender implements CallSender<TypedCall, unknown> {
   readonly isRead: boolean;
   readonly batches = {
     admits: ({ fullName, wasLost }: TypedCall) => !wasLost && fitsInBatch(fullName) && this.#hasBatches(),
-    send: (calls: readonly TypedCall[]) => this.#sendBatch(calls),
+    send: (calls: readonly TypedCall[], abort?: Abort) => this.#sendBatch(calls, abort),
   };
   readonly #store: MapStore;
   /** Null once the cluster has accepted a batch. */
@@ -62,7 +62,7 @@ export class TypedSender implements CallSender<TypedCall, unknown> {
    */
   #hasBatches(): boolean {
     if (this.#callsUntilProbe === null) return true;
-    if (this.#callsUntilProbe === 0) {
+    if (this.#callsUntilProbe <= 0 && windowsOf(this.#store).hasRoom) {
       this.#callsUntilProbe = CALLS_BETWEEN_PROBES;
       this.#store.change(call(BATCH_NAME, encodeBatch([]))).then(
         () => (this.#callsUntilProbe = null),
@@ -73,8 +73,8 @@ export class TypedSender implements CallSender<TypedCall, unknown> {
     return false;
   }
 
-  async #sendBatch(calls: readonly TypedCall[]): Promise<readonly CallOutcome<unknown>[]> {
-    const response = await this.#store.change(call(BATCH_NAME, encodeBatch(calls))).catch((cause) => {
+  async #sendBatch(calls: readonly TypedCall[], abort?: Abort): Promise<readonly CallOutcome<unknown>[]> {
+    const response = await this.#store.change(call(BATCH_NAME, encodeBatch(calls)), abort).catch((cause) => {
       if (!BATCH_REFUSALS.includes(cause?.name)) throw cause;
       if (cause.name === 'CommandRefusedError') this.#callsUntilProbe = CALLS_BETWEEN_PROBES;
       return null;

@@ -56,7 +56,8 @@ export class DeployClients {
     const room = MAX_OPEN_CALLS - this.#openCount;
     const isImport = this.#plan.hasImports && !healed && room > 0 && random.chance(0.05);
     const count = isImport ? random.between(8, MAX_IMPORT_CALLS) : Math.min(random.between(1, 4), room);
-    for (let left = count; left > 0; left -= 1) void this.#call(caller, store, random, isImport ? 0.002 : 0.03);
+    for (let left = count; left > 0; left -= 1)
+      void this.#call(caller, store, random, isImport ? 0.002 : 0.03);
   }
 
   /** What an operator does on the leader, while calls are in flight. */

@@ -16,6 +16,8 @@ const MAX_IN_FLIGHT_BYTES = 4 * 1024 * 1024;
 const MIN_BATCH_CALLS = 8;
 export const MAX_BATCH_CALLS = 256;
 const MAX_BATCH_BYTES = 256 * 1024;
+/** A call in a batch counts as this many bytes in flight, which allows 1,024 of them. */
+const BATCHED_CALL_BYTES = 4096;
 /** If a batch is cut shorter than this, its calls take longer than an entry each would. */
 const MIN_FAST_CALLS = 64;
 /** For each call that such a batch has run, this many are then sent alone, which lets them overlap. */
@@ -47,7 +49,10 @@ export interface CallSender<Item, Result> {
   readonly batches?: {
     /** Fewer calls are sent alone. Default: 8. */
     readonly minCalls?: number;
-    admits(item: Item): boolean;
+    /** True if `send` resolves with the outcomes of all calls. Later calls then need not wait for it. */
+    readonly isNeverCut?: boolean;
+    /** Whether the item may follow those that are already in a batch. */
+    admits(item: Item, batch: readonly Item[]): boolean;
     /** Resolves with the outcomes of the first calls. The others have had no effect, and wait again. */
     send(items: readonly Item[], abort?: Abort): Promise<readonly CallOutcome<Result>[]>;
   };
@@ -146,12 +151,12 @@ export class CallWindows {
 export class CallWindow<Item, Result> {
   readonly #windows: CallWindows;
   readonly #sender: CallSender<Item, Result>;
-  /** The queue. It includes the calls of a batch in flight, and cancelled calls until they are first. */
+  /** The queue. It includes a batch in flight that may be cut, and cancelled calls until they are first. */
   #first: Call<Item, Result> | null = null;
   #last: Call<Item, Result> | null = null;
   readonly #inFlight = new Set<Promise<void>>();
   #inFlightBytes = 0;
-  /** Nothing is sent behind a batch, because it could overtake calls that the batch brings back. */
+  /** Nothing is sent behind such a batch, because it could overtake calls that the batch brings back. */
   #awaitsBatch = false;
   #batchCalls = MAX_BATCH_CALLS;
   /** This many calls are sent alone before the next batch. */
@@ -228,7 +233,11 @@ export class CallWindow<Item, Result> {
       if (this.#inFlight.size >= MAX_IN_FLIGHT || this.#inFlightBytes >= MAX_IN_FLIGHT_BYTES) return;
       const batch = this.#batchFrom(first);
       if (batch === null) this.#sendAlone(first);
-      else void this.#sendBatch(batch);
+      else if (this.#sender.batches?.isNeverCut === true) this.#sendWhole(batch);
+      else {
+        this.#awaitsBatch = true;
+        void this.#sendBatch(batch);
+      }
     }
   };
 
@@ -238,14 +247,16 @@ export class CallWindow<Item, Result> {
     const isWorthIt = this.#aloneCount === 0 && this.#callCount - first.number + 1 >= minCalls;
     if (batches === undefined || !isWorthIt) return null;
     const batch: Call<Item, Result>[] = [];
+    const items: Item[] = [];
     let bytes = 0;
     for (let call: typeof first | null = first; call && batch.length < this.#batchCalls; call = call.next) {
       if (call.hasEnded) continue;
       bytes += call.bytes;
       // A single call cannot be taken out of a batch, so all must have the same signal, or none.
       if (call.item === null || call.abort?.source !== first.abort?.source) break;
-      if (bytes > MAX_BATCH_BYTES || !batches.admits(call.item)) break;
+      if (bytes > MAX_BATCH_BYTES || !batches.admits(call.item, items)) break;
       batch.push(call);
+      items.push(call.item);
     }
     return batch.length < minCalls ? null : batch;
   }
@@ -276,11 +287,22 @@ export class CallWindow<Item, Result> {
     this.#aloneCount = Math.max(0, this.#aloneCount - 1);
   }
 
+  #sendWhole(batch: readonly Call<Item, Result>[]): void {
+    const bytes = batch.length * BATCHED_CALL_BYTES;
+    for (const _ of batch) this.#shift(this.#head() as Call<Item, Result>);
+    const sending: Promise<void> = this.#sendBatch(batch).then(() => {
+      this.#inFlight.delete(sending);
+      this.#inFlightBytes -= bytes;
+      this.#continue();
+    });
+    this.#inFlight.add(sending);
+    this.#inFlightBytes += bytes;
+  }
+
   async #sendBatch(batch: readonly Call<Item, Result>[]): Promise<void> {
     const onFailure = this.#failureHandler();
     const shared = batch[0]?.abort && Abort.sharedBy(batch.map(({ abort }) => abort as Abort));
     const items = batch.map(({ item }) => item as Item);
-    this.#awaitsBatch = true;
     try {
       const outcomes = (await this.#sender.batches?.send(items, shared?.abort)) ?? [];
       const { length } = outcomes;

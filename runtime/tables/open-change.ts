@@ -19,17 +19,23 @@ export class OpenChange {
     this.#earlier = earlier;
   }
 
+  /** The nearest earlier change that has not ended. An aborted change can end before those ahead of it. */
+  get earlier(): OpenChange | undefined {
+    let earlier = this.#earlier;
+    for (; earlier !== undefined; earlier = earlier.#earlier) if (!earlier.#hasEnded) break;
+    this.#earlier = earlier;
+    return earlier;
+  }
+
   /** Calls `send` with the shard of the earlier change, to queue behind it, or else with `candidate`. */
   async follow<Result>(
     candidate: ShardClient,
     send: (shard: ShardClient) => Promise<Result>,
   ): Promise<Result> {
-    const earlier = this.#earlier;
-    while (earlier !== undefined && !earlier.#hasEnded && earlier.#shard === undefined)
-      await new Promise<void>((resolve) => {
-        earlier.#wakeNext = resolve;
-      });
-    this.#shard = earlier === undefined ? candidate : (earlier.#shard ?? candidate);
+    let { earlier } = this;
+    for (; earlier !== undefined && earlier.#shard === undefined; earlier = this.earlier)
+      await earlier.#nextStep();
+    this.#shard = earlier === undefined ? candidate : (earlier.#shard as ShardClient);
     this.#wakeNext();
     try {
       return await send(this.#shard);
@@ -43,8 +49,8 @@ export class OpenChange {
    * guard whenever that one does. With another epoch it could overtake, so it must be routed again.
    */
   maySendIn(epoch: number): boolean {
-    const earlier = this.#earlier;
-    const isInOrder = earlier === undefined || earlier.#hasEnded || earlier.#epoch === epoch;
+    const { earlier } = this;
+    const isInOrder = earlier === undefined || earlier.#epoch === epoch;
     this.#epoch = isInOrder ? epoch : undefined;
     return isInOrder;
   }
@@ -52,7 +58,14 @@ export class OpenChange {
   end(): void {
     this.#hasEnded = true;
     // The changes of a key that is always busy would otherwise form a list that is never collected.
-    this.#earlier = undefined;
+    this.#earlier = this.earlier;
     this.#wakeNext();
+  }
+
+  /** Resolves when this change has found a shard, or has ended. */
+  #nextStep(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#wakeNext = resolve;
+    });
   }
 }

@@ -73,10 +73,10 @@ export class ShardClient {
       batches: {
         // A hash table spreads even a hundred writers so thinly that few meet at one shard.
         minCalls: 2,
-        // Not transactions, because a client's host refuses those that are nested any deeper.
-        admits: ({ operation }) =>
-          operation.kind === 'put' ? operation.value.length <= MAX_SHARED_BYTES : operation.kind !== 'txn',
-        send: (changes, abort) => this.#changeTogether(changes, abort).catch(sendAloneIfFull),
+        isNeverCut: true,
+        admits: fitsInEntry,
+        send: (changes, abort) =>
+          this.#changeTogether(changes, abort).catch((cause) => this.#changeEach(changes, cause, abort)),
       },
     }));
   }
@@ -157,11 +157,10 @@ export class ShardClient {
   }
 
   /**
-   * Applies the first of these puts and deletions in one entry, and resolves with their outcomes. The entry
+   * Applies these puts and deletions in one entry, and resolves with their outcomes. The entry
    * has the form of a `changeAll`, which hosts of all releases accept.
    */
-  async #changeTogether(changes: readonly Change[], abort?: Abort): Promise<readonly ChangeOutcome[]> {
-    const batch = withDistinctKeys(changes);
+  async #changeTogether(batch: readonly Change[], abort?: Abort): Promise<readonly ChangeOutcome[]> {
     const { shardKey } = batch.find((change) => this.owns(change.shardKey)) ?? (batch[0] as Change);
     let sent: readonly Change[] = [];
     const applied = await this.#send(shardKey, (isCurrent, owned, epoch) => {
@@ -169,11 +168,7 @@ export class ShardClient {
       const success = sent.map(({ operation }) => operation);
       return this.#changeIf(isCurrent, { kind: 'txn', comparisons: [], success, failure: [] }, abort);
     });
-    if (applied === undefined) {
-      // The shard has lost that key. The changes from the first key that it has kept wait again.
-      const kept = batch.findIndex((change) => this.owns(change.shardKey));
-      return batch.slice(0, kept === -1 ? undefined : kept).map(() => ({ result: undefined }));
-    }
+    if (applied === undefined) return batch.map(() => ({ result: undefined }));
     // The guard has confirmed the range, so the changes that were left out must be routed again.
     const { owned, epoch } = applied;
     const { answers } = applied.response as TxnResult;
@@ -182,6 +177,14 @@ export class ShardClient {
       const response = responses.get(change);
       return { result: response && { response, owned, epoch } };
     });
+  }
+
+  /** A full host refuses an entry with a put, but still accepts the deletions in it. */
+  #changeEach(changes: readonly Change[], cause: unknown, abort?: Abort): Promise<readonly ChangeOutcome[]> {
+    if (!(cause instanceof NoSpaceError)) throw cause;
+    return Promise.all(
+      changes.map((change) => this.#changeAlone(change, abort).catch((error) => ({ error }))),
+    );
   }
 
   #changeIf(isCurrent: Comparison, operation: Operation, abort: Abort | undefined): Promise<KvResult> {
@@ -236,20 +239,12 @@ function guarded(isCurrent: Comparison, success: readonly Operation[]): TxnReque
   return { kind: 'txn', comparisons: [isCurrent], success, failure: [readState] };
 }
 
-/** The first changes, as many as one transaction can hold. It cannot change a key twice. */
-function withDistinctKeys(changes: readonly Change[]): readonly Change[] {
-  const shardKeys = new Set<string>();
-  for (const { shardKey } of changes) {
-    if (shardKeys.has(shardKey) || shardKeys.size === MAX_CHANGES) break;
-    shardKeys.add(shardKey);
-  }
-  return changes.slice(0, shardKeys.size);
-}
-
-/** A full host still accepts deletions. Without outcomes, the window sends each change alone. */
-function sendAloneIfFull(cause: unknown): readonly ChangeOutcome[] {
-  if (cause instanceof NoSpaceError) return [];
-  throw cause;
+/** The entry is a transaction, which cannot change a key twice. */
+function fitsInEntry({ shardKey, operation }: Change, batch: readonly Change[]): boolean {
+  // A client's host refuses transactions that are nested any deeper.
+  if (operation.kind === 'txn' || (operation.kind === 'put' && operation.value.length > MAX_SHARED_BYTES))
+    return false;
+  return batch.length < MAX_CHANGES && !batch.some((change) => change.shardKey === shardKey);
 }
 
 function hasPut(operation: Operation): boolean {

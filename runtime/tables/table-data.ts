@@ -58,6 +58,8 @@ const changeOptions: TypesOf<TableChange<unknown>> = { key: 'any', value: 'any',
 export const CONNECT_WAIT_MS = 2000;
 /** The retry interval for a request whose key is being migrated. */
 const RETRY_MS = 5;
+/** A longer attempt has waited behind other calls, which says nothing about the migration. */
+const MAX_ATTEMPT_MS = 250;
 
 /**
  * Operations on single keys are linearizable, and each change is applied exactly once. A key has 1 to 1,024
@@ -202,10 +204,14 @@ export class TableData<Value> {
       const send = (shard: ShardClient) => shard.change(shardKey, operation, abort, own);
       this.#latestChanges.set(shardKey, own);
       try {
-        return await this.#route(shardKey, (candidate) => own.follow(candidate, send));
+        return await this.#route(shardKey, send, own);
       } finally {
         own.end();
-        if (this.#latestChanges.get(shardKey) === own) this.#latestChanges.delete(shardKey);
+        if (this.#latestChanges.get(shardKey) === own) {
+          const { earlier } = own;
+          if (earlier === undefined) this.#latestChanges.delete(shardKey);
+          else this.#latestChanges.set(shardKey, earlier);
+        }
       }
     });
   }
@@ -214,20 +220,23 @@ export class TableData<Value> {
   async #route<Result>(
     shardKey: ByteString,
     send: (shard: ShardClient) => Promise<Result | undefined>,
+    order?: OpenChange,
   ): Promise<Result> {
     const { requestTimeoutMs } = defaultRequestLimits;
     const startMs = this.#tables.nowMs();
-    let deadlineMs: number | undefined;
+    const attempt = (shard: ShardClient) =>
+      send(shard).catch((cause: unknown) => this.#ignoreIfTransient(shard, cause, startMs));
+    let unownedMs = 0;
+    let missedMs: number | undefined;
     for (;;) {
       for (const shard of await this.#candidateShards(shardKey)) {
-        const response = await send(shard).catch((cause: unknown) =>
-          this.#ignoreIfTransient(shard, cause, startMs),
-        );
+        const response = await (order === undefined ? attempt(shard) : order.follow(shard, attempt));
         if (response !== undefined) return response;
       }
-      // The deadline starts at the first miss, so time spent queued by flow control does not count.
-      deadlineMs ??= this.#tables.nowMs() + requestTimeoutMs;
-      if (this.#tables.nowMs() > deadlineMs) throw noOwner(this.name, requestTimeoutMs);
+      const nowMs = this.#tables.nowMs();
+      unownedMs += Math.min(nowMs - (missedMs ?? nowMs), MAX_ATTEMPT_MS);
+      missedMs = nowMs;
+      if (unownedMs > requestTimeoutMs) throw noOwner(this.name, requestTimeoutMs);
       await this.#tables.changed(RETRY_MS);
     }
   }

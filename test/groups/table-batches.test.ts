@@ -109,6 +109,52 @@ it('a write to the new shard does not overtake one of its key that waits for the
   expect(await valuesOf(['y', 'z'])).toEqual([1, 2]);
 });
 
+it('an aborted write between two others of its key does not let the last one overtake', async () => {
+  const { hosts, table, shard, all, valuesOf } = await openedTable();
+  const release = holdNextChange(shard.store);
+  const stop = new AbortController();
+  const earlier = table.set('z', 1);
+  const aborted = table.set('z', 2, { signal: stop.signal }).catch(({ name }) => name);
+  stop.abort();
+  await hosts.settle(table.split('m'));
+
+  const later = table.set('z', 3);
+  await hosts.pass(100);
+  release();
+
+  expect(await all<unknown>([earlier, aborted, later])).toEqual([undefined, 'AbortError', undefined]);
+  expect(await valuesOf(['z'])).toEqual([3]);
+});
+
+it('later entries are sent while an earlier one is in flight, also if keys repeat', async () => {
+  const { hosts, table, shard, all } = await openedTable();
+  const release = holdNextChange(shard.store);
+  const writes = keysUpTo(300).flatMap((key, at) =>
+    (at < 200 ? [key] : [key, key]).map((each) => table.set(each, 1)),
+  );
+
+  await hosts.settle(writes.at(-1) as Promise<void>);
+
+  release();
+  expect(await all(writes)).toHaveLength(400);
+});
+
+it('time in a queue does not count as time without an owner', async () => {
+  const { hosts, table } = await openedTable();
+  const { clock } = hosts.host('h1');
+  let attempts = 0;
+  const queued = async () => {
+    await new Promise<void>((resolve) => clock.startTimer(3000, resolve));
+    attempts += 1;
+    return attempts > 3 ? 'stored' : undefined;
+  };
+
+  const routed = table.access.route('a' as ByteString, queued);
+  await hosts.pass(13_000);
+
+  expect(await routed).toBe('stored');
+});
+
 it('a write that stays in a split shard is not overtaken while it is sent again', async () => {
   const { hosts, table, shard, all, valuesOf } = await openedTable();
   const release = holdNextChange(shard.store);

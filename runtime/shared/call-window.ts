@@ -5,9 +5,10 @@
  */
 
 import type { Clock } from '../raft/clock/clock.ts';
-import { QueueFullError, RaftError, RequestTimeoutError } from '../raft/errors.ts';
+import { NodeStoppedError, QueueFullError, RaftError, RequestTimeoutError } from '../raft/errors.ts';
 import { defaultRequestLimits, type RequestLimits } from '../raft/requests/request-limits.ts';
 import { Abort } from './abort.ts';
+import { PendingWrites } from './pending-writes.ts';
 
 const MAX_IN_FLIGHT = 256;
 /** No further call is sent while this many bytes are in flight. */
@@ -76,6 +77,7 @@ export class CallWindows {
   readonly clock: Pick<Clock, 'defer'>;
   readonly #limits: Partial<RequestLimits>;
   readonly #windows = new Map<string, CallWindow<never, unknown>>();
+  readonly writes = new PendingWrites(this.#windows);
   #count = 0;
   #bytes = 0;
   #full: QueueFullError | undefined;
@@ -91,27 +93,6 @@ export class CallWindows {
     const window = this.#windows.get(name) ?? new CallWindow(this, create());
     this.#windows.set(name, window as CallWindow<never, unknown>);
     return window as CallWindow<Item, Result>;
-  }
-
-  /** Resolves when the writes that are pending now have ended. Never rejects. */
-  drained(): Promise<unknown> {
-    return Promise.all([...this.#windows.values()].map((window) => window.drained()));
-  }
-
-  /**
-   * Delays the end of a lock's job, or else the release would overtake the writes that it did not await. It
-   * skips windows that got no call while the job ran, so that an unrelated import does not hold the lock.
-   */
-  draining<Lock>(job: (lock: Lock) => unknown): (lock: Lock) => Promise<unknown> {
-    return async (lock) => {
-      const before = new Map([...this.#windows.values()].map((window) => [window, window.callCount]));
-      try {
-        return await job(lock);
-      } finally {
-        const used = [...this.#windows.values()].filter((it) => it.callCount > (before.get(it) ?? 0));
-        await Promise.all(used.map((window) => window.drained()));
-      }
-    };
   }
 
   /** Whether a request that passes the windows leaves each pending call its place in `maxOpenRequests`. */
@@ -145,6 +126,7 @@ export class CallWindows {
     this.#count -= 1;
     this.#bytes -= bytes;
     this.#full = undefined;
+    this.writes.endCount += 1;
   }
 }
 
@@ -156,8 +138,11 @@ export class CallWindow<Item, Result> {
   #last: Call<Item, Result> | null = null;
   readonly #inFlight = new Set<Promise<void>>();
   #inFlightBytes = 0;
-  /** Nothing is sent behind such a batch, because it could overtake calls that the batch brings back. */
-  #awaitsBatch = false;
+  /**
+   * The number of the last call of such a batch, or 0. Nothing is sent behind it, because that could overtake
+   * calls that the batch brings back.
+   */
+  #awaitedNumber = 0;
   #batchCalls = MAX_BATCH_CALLS;
   /** This many calls are sent alone before the next batch. */
   #aloneCount = 0;
@@ -185,11 +170,18 @@ export class CallWindow<Item, Result> {
     return this.#callCount;
   }
 
-  /** See `CallWindows.drained`. Calls in flight count too, because commands wait again at the leader. */
+  /** See `PendingWrites`. Calls in flight count too, because commands wait again at the leader. */
   drained(): Promise<unknown> | undefined {
     if (this.#sender.isRead === true) return undefined;
     if (this.#head() === null) return Promise.all(this.#inFlight);
     return this.#append(null, 0, undefined).catch(() => undefined);
+  }
+
+  /** Ends the calls that have not been sent. */
+  refuseWaiting(error: Error): void {
+    for (let call = this.#first; call !== null; call = call.next)
+      if (call.item !== null && call.number > this.#awaitedNumber) this.#end(call, { error });
+    this.#continue();
   }
 
   #append(item: Item | null, bytes: number, abort: Abort | undefined): Promise<Result> {
@@ -229,13 +221,13 @@ export class CallWindow<Item, Result> {
 
   readonly #sendWaiting = (): void => {
     this.#willSend = false;
-    for (let first = this.#head(); first !== null && !this.#awaitsBatch; first = this.#head()) {
+    for (let first = this.#head(); first !== null && this.#awaitedNumber === 0; first = this.#head()) {
       if (this.#inFlight.size >= MAX_IN_FLIGHT || this.#inFlightBytes >= MAX_IN_FLIGHT_BYTES) return;
       const batch = this.#batchFrom(first);
       if (batch === null) this.#sendAlone(first);
       else if (this.#sender.batches?.isNeverCut === true) this.#sendWhole(batch);
       else {
-        this.#awaitsBatch = true;
+        this.#awaitedNumber = (batch.at(-1) as typeof first).number;
         void this.#sendBatch(batch);
       }
     }
@@ -317,10 +309,10 @@ export class CallWindow<Item, Result> {
     } catch (error) {
       shared?.end(batch.length);
       for (const call of batch) this.#end(call, { error });
-      this.#awaitsBatch = false;
+      this.#awaitedNumber = 0;
       onFailure(error);
     }
-    this.#awaitsBatch = false;
+    this.#awaitedNumber = 0;
     this.#continue();
   }
 
@@ -340,7 +332,7 @@ export class CallWindow<Item, Result> {
     return (cause) => {
       const isOutage = cause instanceof RaftError && OUTAGES.has(cause.name);
       // The calls of a batch in flight are still in the queue, and may yet take effect.
-      if (!isOutage || this.#responseCount > responseCount || this.#awaitsBatch) return;
+      if (!isOutage || this.#responseCount > responseCount || this.#awaitedNumber > 0) return;
       let error: RaftError | undefined;
       for (let call = this.#head(); call !== null && call.number <= callCount; call = this.#head()) {
         error ??= refusalAfter(cause);
@@ -360,6 +352,7 @@ export class CallWindow<Item, Result> {
 
 function refusalAfter(cause: RaftError): RaftError {
   if (cause.outcome === 'refused') return cause;
+  if (cause instanceof NodeStoppedError) return new NodeStoppedError(cause.message, { outcome: 'refused' });
   const message = `Nothing was changed: the call waited for an earlier one, which failed with ${cause.name}. Try again.`;
   return new RequestTimeoutError(message, 'refused');
 }

@@ -11,6 +11,7 @@ import type { LeaderJob, WhileLeadingOptions } from '../raft/leadership/leader-j
 import type { NodeStatus } from '../raft/node-status.ts';
 import { invalidArgument, validateNumber } from '../raft/option-checks.ts';
 import type { RaftNodeOptions } from '../raft/raft-node-options.ts';
+import { CLOSE_MS, type CloseOptions } from '../raft/raft-node-options.ts';
 import { RaftServer } from '../raft/raft-server.ts';
 import type { Cancellation, ResponseCallbacks } from '../raft/requests/client-requests.ts';
 import type { StateMachine } from '../raft/state-machine.ts';
@@ -87,7 +88,7 @@ export class RaftNode extends RaftServer {
       random,
       submit: (kind, request, abort) => this.submit(kind, request, abort),
     });
-    this.writesEnded = () => this.sharedStore.windows.drained();
+    this.writesEnded = () => this.sharedStore.windows.writes.ended();
     this.sharedStore = new SharedStore({
       clock,
       machine,
@@ -235,6 +236,11 @@ export class RaftNode extends RaftServer {
 
   override readLocal(query: Uint8Array, signal?: Cancellation): Promise<Uint8Array> {
     return super.readLocal(forMachine(query), signal);
+  }
+
+  override async close(options: CloseOptions = {}): Promise<void> {
+    const { writes } = this.sharedStore.windows;
+    await writes.during(this.settings.clock, options?.timeoutMs ?? CLOSE_MS, super.close(options));
   }
 
   protected override closeJobs(reason: NodeStoppedError): Promise<unknown> {

@@ -222,6 +222,41 @@ it.each([
   expect(await Promise.all(writes)).toHaveLength(2 * count);
 });
 
+it('a job that has ended keeps its result if the lock is lost while its writes are pending', async () => {
+  const { cluster } = await open();
+  const client = cluster.connect();
+
+  const result = client.locks.request('job', { ttlMs: 2000 }, async () => {
+    for (const id of IDS) await cluster.kill(id);
+    openMap(client, 'rows').set('a', 1).catch(nameOf);
+    return 'done';
+  });
+
+  expect(await cluster.until(result)).toBe('done');
+});
+
+it('a close refuses the rest of a backlog in time to release its lock', async () => {
+  const { cluster, hooks, callsOf } = await open();
+  const [client, other] = [cluster.connect('a'), cluster.connect('b')];
+  const { commands } = await callsOf(client);
+  let ends: Promise<unknown>[] = [];
+  const started = new Promise<void>((resolve) => {
+    void client.locks.request('job', { ttlMs: 600_000 }, ({ signal }) => {
+      ends = upTo(20_000).map((item) => commands.record(item).then(() => 'done', nameOf));
+      resolve();
+      return new Promise((end) => signal.addEventListener('abort', end));
+    });
+  });
+  hooks.onRun = (item) => item % 10 === 0 && cluster.clock.advance(1);
+
+  await cluster.until(started.then(() => client.close({ timeoutMs: 1000 })));
+
+  expect(new Set(await Promise.all(ends))).toEqual(new Set(['done', 'NodeStoppedError refused']));
+  expect(
+    await cluster.until(other.locks.request('job', { ifAvailable: true }, (lock) => lock)),
+  ).not.toBeNull();
+});
+
 it('a schema that never settles holds up only its own call', async () => {
   const { cluster, callsOf } = await open();
   const { commands } = await callsOf(cluster.node('n1'));

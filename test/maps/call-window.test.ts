@@ -147,7 +147,7 @@ it('is drained when the calls that were waiting have ended, whatever follows the
   const { windows, sent, call } = open();
   let isDrained = false;
   call(300);
-  void windows.drained().then(() => (isDrained = true));
+  void windows.writes.ended().then(() => (isDrained = true));
   call(1000);
 
   for (let position = 0; position < 300; position += 1) {
@@ -163,20 +163,20 @@ it('is drained when the calls that were waiting have ended, whatever follows the
 it('ends a job after the writes in flight that it made, but not after an earlier import', async () => {
   const { windows, sent, call } = open();
   const ended: string[] = [];
+  const run = (name: string, job: () => unknown) =>
+    void windows.writes
+      .underLock(job, async (longer) => longer({ isHeld: () => true }))
+      .then(() => ended.push(name));
   call(300);
 
-  void windows
-    .draining(() => undefined)(null)
-    .then(() => ended.push('idle job'));
+  run('idle job', () => undefined);
   await settle();
   expect(ended).toEqual(['idle job']);
   while (sent.length > 0) {
     for (const { respond } of sent.splice(0)) respond();
     await settle();
   }
-  void windows
-    .draining(async () => [call(1), await settle()])(null)
-    .then(() => ended.push('writer'));
+  run('writer', async () => [call(1), await settle()]);
   await settle().then(settle);
   expect(ended).toEqual(['idle job']);
   sent[0]?.respond();

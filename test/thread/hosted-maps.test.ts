@@ -12,6 +12,16 @@ interface Cart {
 const pear: Cart = { items: ['pear'] };
 const plum: Cart = { items: ['plum'] };
 
+it('keeps the order of writes with and without a signal', async () => {
+  const node = await (await HostedNodes.prepare('n1')).open('n1');
+  const carts = openMap<Cart>(node, 'carts');
+  const { signal } = new AbortController();
+
+  await Promise.all([carts.set('ann', pear, { signal }), carts.set('ann', plum)]);
+
+  expect(await carts.get('ann')).toEqual(plum);
+});
+
 it('delivers the entries and their changes until the loop or the node ends', async () => {
   const cluster = await HostedNodes.prepare('n1');
   const node = await cluster.open('n1');

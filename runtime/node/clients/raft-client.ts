@@ -121,7 +121,10 @@ export class RaftClient {
       outcome: 'refused',
     });
     for (const follower of this.#followers) follower.stop();
-    const left = this.#locks.close(reason).then(() => this.#closeSessions());
+    const left = this.#stores.reduce(
+      (closing, { windows }) => windows.writes.during(this.#clock, timeoutMs, closing),
+      this.#locks.close(reason).then(() => this.#closeSessions()),
+    );
     await settledWithin(this.#clock, timeoutMs, left);
     this.#locks.stop(reason);
     this.#link.close(reason);
@@ -130,7 +133,7 @@ export class RaftClient {
   /** A store keeps a limited number of sessions, and an abandoned one could evict one that is in use. */
   async #closeSessions(): Promise<void> {
     if (!this.#link.reachesLeader) return;
-    await Promise.all(this.#stores.map(({ windows }) => windows.drained()));
+    await Promise.all(this.#stores.map(({ windows }) => windows.writes.ended()));
     await Promise.allSettled(this.#stores.map((store) => store.close()));
   }
 

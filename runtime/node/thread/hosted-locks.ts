@@ -5,7 +5,7 @@ import type { Leadership } from '../../raft/leadership/job-run.ts';
 import { abortable, type CallOptions } from '../../shared/abort.ts';
 import type { CallWindows } from '../../shared/call-window.ts';
 import type { LockSnapshot } from '../../shared/locks/lock-queues.ts';
-import { checkedRequest, type Lock, type Locks } from '../../shared/locks/locks.ts';
+import { checkedRequest, type Lock, type LockOptions, type Locks } from '../../shared/locks/locks.ts';
 import { type HostedJobs, resultOf } from './hosted-jobs.ts';
 import type { CallNode } from './thread-calls.ts';
 
@@ -34,7 +34,11 @@ export class HostedLocks implements Pick<Locks, 'request' | 'query'> {
 
   async #request(name: string, rest: readonly unknown[]): Promise<unknown> {
     // Only the node's thread knows the shortest TTL.
-    const { options: given, job } = checkedRequest([name, ...rest]);
+    const { options, job } = checkedRequest([name, ...rest]);
+    return await this.#windows.writes.underLock(job, (longer) => this.#run(name, options, longer));
+  }
+
+  async #run(name: string, given: LockOptions, job: (lock: Lock | null) => unknown): Promise<unknown> {
     const { mode = 'exclusive', signal, ttlMs, ifAvailable = false } = given;
     const options = { mode, ifAvailable, ...(ttlMs === undefined ? {} : { ttlMs }) };
     const lostError = (cause?: unknown) => new LockLostError(name, cause);
@@ -43,7 +47,7 @@ export class HostedLocks implements Pick<Locks, 'request' | 'query'> {
       if (signal?.aborted) throw signal.reason;
       return job(lock);
     };
-    const run = this.#windows.draining((leadership: Leadership) => start({ name, mode, ...leadership }));
+    const run = (leadership: Leadership) => start({ name, mode, ...leadership });
     let withdraw = () => {};
     const request = (id: number) => {
       // This fails after stop(), when there is nothing left to withdraw.

@@ -9,7 +9,7 @@ import { type KnownLeader, LeaderChanges } from '../../raft/leadership/leader-ch
 import { jobOptions, type LeaderJob, type WhileLeadingOptions } from '../../raft/leadership/leader-jobs.ts';
 import type { NodeStatus } from '../../raft/node-status.ts';
 import { invalidArgument, validateOptions, withDefaults } from '../../raft/option-checks.ts';
-import { type CloseOptions, closeOptions, type NodeTrigger } from '../../raft/raft-node-options.ts';
+import { CLOSE_MS, type CloseOptions, closeOptions, type NodeTrigger } from '../../raft/raft-node-options.ts';
 import { checkLimits, defaultRequestLimits, type RequestLimits } from '../../raft/requests/request-limits.ts';
 import type { RequestedChange } from '../../raft/requests/requested-changes.ts';
 import { CallWindows } from '../../shared/call-window.ts';
@@ -49,6 +49,7 @@ export class HostedNode implements OpenedNode {
   #byteCount = 0;
   #isOpen = false;
   #threadHasEnded = false;
+  readonly #writes: CallWindows['writes'];
   #stopReason: NodeStoppedError | null = null;
   #stopping: Promise<void> | null = null;
 
@@ -59,6 +60,7 @@ export class HostedNode implements OpenedNode {
     this.#callbacks = callbacks;
     this.#worker = worker;
     const windows = new CallWindows(systemClock, options.requestLimits ?? {});
+    this.#writes = windows.writes;
     this.sharedStore = new HostedStore(
       (name, argument) => this.#call(name, argument),
       (name, payload, id) => this.#request(name, payload, id),
@@ -183,7 +185,8 @@ export class HostedNode implements OpenedNode {
   async close(options: CloseOptions = {}): Promise<void> {
     validateOptions('close', options, closeOptions);
     try {
-      if (this.#stopReason === null) await this.#call('close', options);
+      if (this.#stopReason === null)
+        await this.#writes.during(systemClock, options.timeoutMs ?? CLOSE_MS, this.#call('close', options));
     } finally {
       await this.stop();
     }
@@ -200,7 +203,7 @@ export class HostedNode implements OpenedNode {
     return {
       runJob: (start) => this.#jobs.start(start),
       abortJob: ({ id, reason }) => this.#jobs.abort(id, receivedError(reason) as NodeStoppedError),
-      writesEnded: async () => void (await this.sharedStore.windows?.drained()),
+      writesEnded: () => this.#writes.ended(),
       onBackUpProgress: ({ id, progress }) => this.#backups[id]?.(progress),
       leaderChanged: ({ leaderId, term }) => this.#leaderChanges.observe({ leaderId, currentTerm: term }),
       onLeader,

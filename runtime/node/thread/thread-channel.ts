@@ -112,12 +112,19 @@ export class ThreadChannel<Remote extends Functions<Remote>> {
   }
 
   #receive({ packed, calls, responses, failures }: Message): void {
+    let next = 0;
+    // Calls run in the order in which they were made. A notification is always the last of its message.
+    const executeBefore = (end: number) => {
+      for (let call = calls[next]; call && (call[0] || Number.MAX_VALUE) < end; call = calls[++next])
+        void this.#execute(...call);
+    };
     if (packed !== null)
       unpackBytes(packed, (call, name, bytes) => {
-        if (name === RESPONSE) this.#close(call)?.resolve(withOwnBuffer(bytes) as never);
-        else void this.#execute(call, name, bytes);
+        if (name === RESPONSE) return this.#close(call)?.resolve(withOwnBuffer(bytes) as never);
+        executeBefore(call);
+        void this.#execute(call, name, bytes);
       });
-    for (const [call, name, argument] of calls) void this.#execute(call, name, argument);
+    executeBefore(Number.POSITIVE_INFINITY);
     for (const [call, value] of responses) this.#close(call)?.resolve(value as never);
     for (const [call, error] of failures) this.#close(call)?.reject(receivedError(error));
   }

@@ -137,15 +137,19 @@ export class Locks {
           'limit. Wait until some have finished, then try again.',
       );
     const alignsRenewals = this.#requests.size >= MAX_UNALIGNED_REQUESTS;
-    const request = new LockRequest(
-      { name, mode, ttlMs, ifAvailable, alignsRenewals, job: this.#dependencies.store.windows.draining(job) },
-      this.#dependencies,
-    );
+    const { writes } = this.#dependencies.store.windows;
+    return (await writes.underLock(job, (longer) =>
+      this.#run({ name, mode, ttlMs, ifAvailable, alignsRenewals, job: longer }, signal),
+    )) as Result;
+  }
+
+  async #run(options: LockRequestOptions, signal: AbortSignal | undefined): Promise<unknown> {
+    const request = new LockRequest(options, this.#dependencies);
     const onAbort = () => request.withdraw(signal?.reason);
     signal?.addEventListener('abort', onAbort);
     this.#requests.add(request);
     try {
-      return (await request.result) as Result;
+      return await request.result;
     } finally {
       signal?.removeEventListener('abort', onAbort);
       void request.hasLeft.then(() => this.#requests.delete(request));

@@ -104,22 +104,28 @@ export function abortable<Result>(
   return new Promise((resolve, reject) => {
     const abort = new Abort(signal);
     const running = run(abort);
-    const stopListening = onAbort(signal, () => {
+    const stopListening = onAbort(signal, (errors) => {
       abort.abort();
-      reject(new AbortError(signal.reason, abort.commandCount > 0 ? 'unknown' : 'refused'));
+      const outcome = abort.commandCount > 0 ? 'unknown' : 'refused';
+      errors[outcome] ??= new AbortError(signal.reason, outcome);
+      reject(errors[outcome]);
     });
     running.finally(stopListening).then(resolve, reject);
   });
 }
 
-const listenersBySignal = new WeakMap<AbortSignal, { all: Set<() => void>; callAll: () => void }>();
+/** The calls of a signal share their errors, because capturing a stack trace costs more than a call. */
+type Listener = (errors: Partial<Record<Outcome, AbortError>>) => void;
+
+const listenersBySignal = new WeakMap<AbortSignal, { all: Set<Listener>; callAll: () => void }>();
 
 /**
  * Returns a function that removes the listener. All calls share one listener of the signal, because Node
  * warns of a leak at the eleventh, and searches them all to add another.
  */
-function onAbort(signal: AbortSignal, listener: () => void): () => void {
-  const { all = new Set<() => void>(), callAll = () => all.forEach((each) => void each()) } =
+function onAbort(signal: AbortSignal, listener: Listener): () => void {
+  const errors = {};
+  const { all = new Set<Listener>(), callAll = () => all.forEach((each) => void each(errors)) } =
     listenersBySignal.get(signal) ?? {};
   listenersBySignal.set(signal, { all, callAll });
   signal.addEventListener('abort', callAll);

@@ -13,6 +13,9 @@ import { PendingWrites } from './pending-writes.ts';
 const MAX_IN_FLIGHT = 256;
 /** No further call is sent while this many bytes are in flight. */
 const MAX_IN_FLIGHT_BYTES = 4 * 1024 * 1024;
+/** Half of what a member accepts from a client. Each request counts as at least 1 KiB. */
+const MAX_SHARED_BYTES = 16 * 1024 * 1024;
+const REQUEST_BYTES = 1024;
 /** Later calls wait for a batch to return, so only a batch that saves much work is worth it. */
 const MIN_BATCH_CALLS = 8;
 export const MAX_BATCH_CALLS = 256;
@@ -41,7 +44,14 @@ const OUTAGES: ReadonlySet<string> = new Set([
 /** What the cluster has responded to one call. */
 export type CallOutcome<Result> = { readonly result: Result } | { readonly error: unknown };
 
+/** Counts what several windows have in flight on one connection, in bytes. */
+export class SharedLoad {
+  bytes = 0;
+}
+
 export interface CallSender<Item, Result> {
+  /** While it is high, each window has only one request in flight. */
+  readonly load?: SharedLoad;
   /** Reads need not end before a lock is released or a client is closed. */
   readonly isRead?: boolean;
   /** Rejects only if there is no response. */
@@ -223,6 +233,7 @@ export class CallWindow<Item, Result> {
     this.#willSend = false;
     for (let first = this.#head(); first !== null && this.#awaitedNumber === 0; first = this.#head()) {
       if (this.#inFlight.size >= MAX_IN_FLIGHT || this.#inFlightBytes >= MAX_IN_FLIGHT_BYTES) return;
+      if (this.#inFlight.size > 0 && (this.#sender.load?.bytes ?? 0) >= MAX_SHARED_BYTES) return;
       const batch = this.#batchFrom(first);
       if (batch === null) this.#sendAlone(first);
       else if (this.#sender.batches?.isNeverCut === true) this.#sendWhole(batch);
@@ -259,8 +270,7 @@ export class CallWindow<Item, Result> {
     if (item === null) return void Promise.all(this.#inFlight).then(() => call.resolve(undefined as Result));
     const onFailure = this.#failureHandler();
     const end = (outcome: CallOutcome<Result>) => {
-      this.#inFlight.delete(sending);
-      this.#inFlightBytes -= bytes;
+      this.#count(sending, -1, bytes);
       this.#end(call, outcome);
       this.#continue();
     };
@@ -274,21 +284,27 @@ export class CallWindow<Item, Result> {
         onFailure(error);
       },
     );
-    this.#inFlight.add(sending);
-    this.#inFlightBytes += bytes;
+    this.#count(sending, 1, bytes);
     this.#aloneCount = Math.max(0, this.#aloneCount - 1);
+  }
+
+  /** Adds a request to those in flight, or removes it. */
+  #count(request: Promise<void>, sign: 1 | -1, bytes: number): void {
+    if (sign > 0) this.#inFlight.add(request);
+    else this.#inFlight.delete(request);
+    this.#inFlightBytes += sign * bytes;
+    const { load } = this.#sender;
+    if (load !== undefined) load.bytes += sign * Math.max(bytes, REQUEST_BYTES);
   }
 
   #sendWhole(batch: readonly Call<Item, Result>[]): void {
     const bytes = batch.length * BATCHED_CALL_BYTES;
     for (const _ of batch) this.#shift(this.#head() as Call<Item, Result>);
     const sending: Promise<void> = this.#sendBatch(batch).then(() => {
-      this.#inFlight.delete(sending);
-      this.#inFlightBytes -= bytes;
+      this.#count(sending, -1, bytes);
       this.#continue();
     });
-    this.#inFlight.add(sending);
-    this.#inFlightBytes += bytes;
+    this.#count(sending, 1, bytes);
   }
 
   async #sendBatch(batch: readonly Call<Item, Result>[]): Promise<void> {

@@ -2,13 +2,22 @@
 
 import { isBytes } from '../raft/value-kinds.ts';
 import type { Abort } from '../shared/abort.ts';
-import type { CallOutcome, CallWindow } from '../shared/call-window.ts';
+import { type CallOutcome, type CallWindow, SharedLoad } from '../shared/call-window.ts';
 import { type SharedStore, throwIfRejected } from '../shared/shared-store.ts';
+import { onlyKey, range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import { MAX_OPERATIONS } from '../store/request-checks.ts';
 import type { Comparison, Operation, RangeRequest, TxnRequest } from '../store/requests.ts';
 import type { KvResult, OperationResult, TxnResult } from '../store/results.ts';
-import { changeIf, isState, readState, type StoredState, shardKeyOfRow, stateIn } from './shard-state.ts';
+import {
+  changeIf,
+  isState,
+  readState,
+  rowKey,
+  type StoredState,
+  shardKeyOfRow,
+  stateIn,
+} from './shard-state.ts';
 import { NoSpaceError } from './table-errors.ts';
 import { includes, type ShardRange } from './table-record.ts';
 
@@ -43,6 +52,8 @@ export interface ShardClientOptions {
   readonly id: number;
   /** Throws NoSpaceError if a host of the shard is full. */
   readonly checkSpace: () => void;
+  /** Shared by all shards that this process uses. */
+  readonly load?: SharedLoad;
 }
 
 /** Thrown if a shard owns the first key of a multi-key change, but not another of its keys, `shardKey`. */
@@ -60,15 +71,25 @@ export class ShardClient {
   readonly store: SharedStore;
   readonly #checkSpace: () => void;
   readonly #window: CallWindow<Change, ShardResponse | undefined>;
+  readonly #reads: CallWindow<ByteString, ShardResponse | undefined>;
   #state: StoredState | undefined;
   #refreshing: Promise<void> | undefined;
   #onState = () => {};
 
-  constructor(store: SharedStore, { id, checkSpace }: ShardClientOptions = { id: 0, checkSpace: () => {} }) {
+  constructor(store: SharedStore, options: ShardClientOptions = { id: 0, checkSpace: () => {} }) {
+    const { id, checkSpace, load = new SharedLoad() } = options;
     this.id = id;
     this.store = store;
     this.#checkSpace = checkSpace;
+    this.#reads = store.windows.open('row reads', () => ({
+      isRead: true,
+      load,
+      send: async (shardKey, abort) => ({
+        result: await this.read(shardKey, () => range(onlyKey(rowKey(shardKey))), undefined, abort),
+      }),
+    }));
     this.#window = store.windows.open('rows', () => ({
+      load,
       send: (change, abort) => this.#changeAlone(change, abort),
       batches: {
         // A hash table spreads even a hundred writers so thinly that few meet at one shard.
@@ -95,6 +116,11 @@ export class ShardClient {
   /** Whether the cached state reflects the migration with this number, or a later one. */
   isAfter(epoch: number): boolean {
     return (this.#state?.handover ?? 0) >= epoch;
+  }
+
+  /** Reads one row like `read`, after the rows that are waiting to be read. */
+  get(shardKey: ByteString, abort?: Abort): Promise<ShardResponse | undefined> {
+    return this.#reads.run(shardKey, shardKey.length, abort);
   }
 
   /** Resolves with undefined if the shard does not own `shardKey`. `pageBytes` limits the response size. */

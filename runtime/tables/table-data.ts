@@ -7,7 +7,7 @@ import { defaultRequestLimits } from '../raft/requests/request-limits.ts';
 import { abortable, type CallOptions } from '../shared/abort.ts';
 import { decode, encode } from '../shared/maps/map-values.ts';
 import { isName, keyOfText, MAX_NAME_BYTES } from '../shared/store-keys.ts';
-import { deletion, onlyKey, put, range } from '../store/build-requests.ts';
+import { deletion, onlyKey, put } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import type { Comparison, Operation } from '../store/requests.ts';
 import type { TxnResult } from '../store/results.ts';
@@ -85,9 +85,7 @@ export class TableData<Value> {
   async get(key: string, options?: CallOptions): Promise<Value | undefined> {
     const shardKey = this.shardKeyOf(key);
     const { response } = await abortable('get', options, (abort) =>
-      this.#route(shardKey, (shard) =>
-        shard.read(shardKey, () => range(onlyKey(rowKey(shardKey))), undefined, abort),
-      ),
+      this.#route(shardKey, (shard) => shard.get(shardKey, abort)),
     );
     const [pair] = response.kind === 'range' ? response.kvs : [];
     return pair && decode<Value>(pair.value);

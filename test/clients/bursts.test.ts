@@ -247,7 +247,7 @@ it('a close refuses the rest of a backlog in time to release its lock', async ()
       return new Promise((end) => signal.addEventListener('abort', end));
     });
   });
-  hooks.onRun = (item) => item % 10 === 0 && cluster.clock.advance(1);
+  hooks.onRun = (item) => item % 10 === 0 && cluster.clock.defer(() => cluster.clock.advance(1));
 
   await cluster.until(started.then(() => client.close({ timeoutMs: 1000 })));
 
@@ -255,6 +255,20 @@ it('a close refuses the rest of a backlog in time to release its lock', async ()
   expect(
     await cluster.until(other.locks.request('job', { ifAvailable: true }, (lock) => lock)),
   ).not.toBeNull();
+});
+
+it('without a majority, the reads of a client time out together', async () => {
+  const { cluster, callsOf } = await open();
+  const client = cluster.connect('a', { members: ['n1'] });
+  const { queries } = await callsOf(client);
+  for (const id of ['n2', 'n3']) await cluster.kill(id);
+  const startMs = cluster.clock.nowMs();
+
+  const reads = upTo(1000).flatMap(() => [queries.count(), openMap(client, 'rows').get('a')]);
+  const ends = await cluster.until(Promise.allSettled(reads));
+
+  expect(ends.filter(({ status }) => status === 'fulfilled')).toEqual([]);
+  expect(cluster.clock.nowMs() - startMs).toBeLessThan(10_000);
 });
 
 it('a schema that never settles holds up only its own call', async () => {

@@ -35,6 +35,20 @@ it.each([
   expect(await valuesOf(keys)).toEqual(keys.map((_, at) => at));
 });
 
+it('reads wait in their process too', async () => {
+  const { shard, valuesOf } = await openedTable();
+  const { read } = shard.store;
+  let [running, most] = [0, 0];
+  vi.spyOn(shard.store, 'read').mockImplementation((...call) => {
+    most = Math.max(most, ++running);
+    return read.apply(shard.store, call).finally(() => running--);
+  });
+
+  await valuesOf(keysUpTo(1000));
+
+  expect(most).toBe(256);
+});
+
 it('large rows take an entry each', async () => {
   const { table, shard, all } = await openedTable();
   const before = shard.store.revision;

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { NoLeaderError, OutcomeUnknownError, StoreFullError } from '../../runtime/raft/errors.ts';
 import type { RequestLimits } from '../../runtime/raft/requests/request-limits.ts';
 import { type Abort, abortable } from '../../runtime/shared/abort.ts';
-import { type CallOutcome, CallWindows } from '../../runtime/shared/call-window.ts';
+import { type CallOutcome, CallWindows, SharedLoad } from '../../runtime/shared/call-window.ts';
 import { SeededRandom } from '../../tools/lib/seeded-random.ts';
 
 interface Sent {
@@ -14,7 +14,7 @@ interface Sent {
 }
 
 /** A window whose sends the test completes. */
-function open({ hasBatches = false, limits = {} as Partial<RequestLimits> } = {}) {
+function open({ hasBatches = false, load = new SharedLoad(), limits = {} as Partial<RequestLimits> } = {}) {
   const sent: Sent[] = [];
   const send = (items: readonly number[]) =>
     new Promise<CallOutcome<number>[]>((resolve, fail) => {
@@ -25,6 +25,7 @@ function open({ hasBatches = false, limits = {} as Partial<RequestLimits> } = {}
     abort?.send('command', () => send(items)) ?? send(items);
   const windows = new CallWindows({ defer: (task) => void setImmediate(task) }, limits);
   const window = windows.open<number, number>('test', () => ({
+    load,
     send: async (item, abort) => (await sendUntil([item], abort))[0] as CallOutcome<number>,
     ...(hasBatches && { batches: { admits: () => true, send: sendUntil } }),
   }));
@@ -59,6 +60,16 @@ it('has 256 calls or 4 MiB in flight, and sends the next one after a response', 
   expect(small.sent.flatMap(({ items }) => items)).toEqual([...Array(257).keys()]);
   expect(large.sent).toHaveLength(4);
   expect(large.counted()).toEqual({ 'QueueFullError refused': 745 });
+});
+
+it('windows that share a load have 16 MiB in flight, and beyond that one request each', async () => {
+  const load = new SharedLoad();
+  const windows = Array.from({ length: 6 }, () => open({ load }));
+
+  for (const { call } of windows) call(10, { bytes: 2 ** 20 });
+  await settle();
+
+  expect(windows.map(({ sent }) => sent.length)).toEqual([4, 4, 4, 4, 1, 1]);
 });
 
 it('sends a lone call without waiting for a turn, and calls that are made together as one batch', async () => {

@@ -1,7 +1,7 @@
 /** The calls of one admitted client. The member keeps nothing else for it, so any member can take over. */
 
 import type { Clock } from '../../raft/clock/clock.ts';
-import { QueueFullError, type RaftError } from '../../raft/errors.ts';
+import { NoLeaderError, QueueFullError, type RaftError, RequestTimeoutError } from '../../raft/errors.ts';
 import { invalidArgument } from '../../raft/option-checks.ts';
 import { checkLimits, defaultRequestLimits, type RequestLimits } from '../../raft/requests/request-limits.ts';
 import { Abort } from '../../shared/abort.ts';
@@ -80,6 +80,8 @@ export class ClientCalls {
   /** A FIFO queue. */
   readonly #waitingReads = new Set<() => Promise<void> | void>();
   #runningReads = 0;
+  /** The latest query that has found no leader or has timed out. */
+  #outage: { shard: number; error: RaftError } | undefined;
   #isBackedUp = false;
 
   constructor(stream: FrameStream, dependencies: ClientCallsDependencies) {
@@ -119,7 +121,7 @@ export class ClientCalls {
     else if (kind === 'turn') this.#waitForTurn(id, call, payload);
     else if (kind === 'changes') this.#waitForChanges(id, call, payload);
     else if (kind === 'command') void this.#execute(frame);
-    else this.#queueRead(() => this.#execute(frame));
+    else this.#queueQuery(frame);
     return true;
   }
 
@@ -158,6 +160,8 @@ export class ClientCalls {
     try {
       this.#respond(frame.id, await this.#relay(frame));
     } catch (error) {
+      const isOutage = error instanceof RequestTimeoutError || error instanceof NoLeaderError;
+      if (isOutage && frame.kind === 'query') this.#outage = { shard: frame.shard, error };
       this.#fail(frame.id, error);
     }
   }
@@ -200,6 +204,16 @@ export class ClientCalls {
       this.#waitingReads.delete(read);
     };
     this.#queueRead(read);
+  }
+
+  /** If a query ahead of it times out, it fails too, instead of waiting for a timeout of its own. */
+  #queueQuery(frame: Frame): void {
+    const before = this.#outage;
+    this.#queueRead(() => {
+      const outage = this.#outage;
+      const isCertain = outage !== before && outage?.shard === frame.shard && frame.kind === 'query';
+      return isCertain ? this.#fail(frame.id, outage.error) : this.#execute(frame);
+    });
   }
 
   #queueRead(read: () => Promise<void> | void): void {

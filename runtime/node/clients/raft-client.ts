@@ -8,6 +8,7 @@ import { invalidArgument, type TypesOf, validateOptions } from '../../raft/optio
 import { MAX_TIMER_MS } from '../../raft/option-ranges.ts';
 import { kindOf } from '../../raft/value-kinds.ts';
 import { abortable, type CallOptions } from '../../shared/abort.ts';
+import { SharedLoad } from '../../shared/call-window.ts';
 import { Locks, type LockTurns } from '../../shared/locks/locks.ts';
 import type { MapStore } from '../../shared/maps/shared-map.ts';
 import { type NamedJobOptions, runNamedJob } from '../../shared/named-job.ts';
@@ -42,6 +43,7 @@ export class RaftClient {
   /** The store in which `openMap` and `openMachine` keep their data. */
   readonly sharedStore: MapStore;
   readonly #clock: Clock;
+  readonly #tableLoad = new SharedLoad();
   readonly #link: ClusterLink;
   readonly #store: SharedStore;
   readonly #locks: Locks;
@@ -111,7 +113,7 @@ export class RaftClient {
   async openTable<Value>(name: string): Promise<TableData<Value>> {
     // Loaded on demand, because short-lived clients pay for every module, and most use no tables.
     const { RemoteTable } = await import('./remote-table.ts');
-    const table = this.#tables.get(name) ?? new RemoteTable(name, this.#link, this.#clock);
+    const table = this.#tables.get(name) ?? new RemoteTable(name, this.#link, this.#clock, this.#tableLoad);
     this.#tables.set(name, table);
     return await table.open();
   }

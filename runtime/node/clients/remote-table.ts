@@ -4,6 +4,7 @@ import type { Clock } from '../../raft/clock/clock.ts';
 import { NoLeaderError } from '../../raft/errors.ts';
 import { invalidArgument } from '../../raft/option-checks.ts';
 import type { Abort } from '../../shared/abort.ts';
+import { SharedLoad } from '../../shared/call-window.ts';
 import { SharedStore } from '../../shared/shared-store.ts';
 import { ShardClient } from '../../tables/shard-client.ts';
 import { checkTableName, TableData, type TableRouting } from '../../tables/table-data.ts';
@@ -22,12 +23,14 @@ export class RemoteTable implements TableRouting {
   #record: TableRecord | undefined;
   #refreshing: Promise<void> | undefined;
   /** How often the client has left a member, and how often it had when it last received the record. */
+  readonly #load: SharedLoad;
   #leftCount = 0;
   #recordLeftCount = 0;
   #confirming: Promise<void> | undefined;
 
-  constructor(name: string, link: ClusterLink, clock: Clock) {
+  constructor(name: string, link: ClusterLink, clock: Clock, load = new SharedLoad()) {
     checkTableName(name);
+    this.#load = load;
     this.#name = name;
     this.#link = link;
     this.#clock = clock;
@@ -99,7 +102,7 @@ export class RemoteTable implements TableRouting {
       });
     const store = new SharedStore({ clock: this.#clock, propose: send('command'), read: send('query') });
     // The host that relays a write checks the quota.
-    return new ShardClient(store, { id, checkSpace: () => {} });
+    return new ShardClient(store, { id, checkSpace: () => {}, load: this.#load });
   }
 
   /** Concurrent callers share one request. If it fails, the record stays as it is. */

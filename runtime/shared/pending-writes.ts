@@ -4,8 +4,11 @@ import type { Clock, RunningTimer } from '../raft/clock/clock.ts';
 import { NodeStoppedError } from '../raft/errors.ts';
 import { type JobOutcome, outcomeOf } from '../raft/leadership/job-run.ts';
 
-/** A close stops waiting if no call has ended for this long. */
-const STALL_MS = 500;
+/**
+ * A close gives up if no call has ended for two checks. One would not do: after the event loop was blocked,
+ * timers run before the responses are read.
+ */
+const CHECK_MS = 250;
 
 interface Queue {
   readonly callCount: number;
@@ -20,21 +23,21 @@ export class PendingWrites {
   /** How many calls have ended. */
   endCount = 0;
   readonly #queues: ReadonlyMap<string, Queue>;
-  /** Each ends a wait. */
-  readonly #waits = new Set<() => void>();
+  /** The function that ends each wait, and whether a close may call it. */
+  readonly #waits = new Map<() => void, boolean>();
 
   constructor(queues: ReadonlyMap<string, Queue>) {
     this.#queues = queues;
   }
 
   /** Resolves when the writes that are pending now have ended, or when a close gives up. Never rejects. */
-  ended(queues = [...this.#queues.values()]): Promise<void> {
+  ended(queues = [...this.#queues.values()], { mayGiveUp = true } = {}): Promise<void> {
     return new Promise((resolve) => {
       const end = () => {
         this.#waits.delete(end);
         resolve();
       };
-      this.#waits.add(end);
+      this.#waits.set(end, mayGiveUp);
       void Promise.all(queues.map((queue) => queue.drained())).then(end);
     });
   }
@@ -54,7 +57,8 @@ export class PendingWrites {
       const used = [...this.#queues.values()].filter((queue) => queue.callCount > (before.get(queue) ?? 0));
       if (used.length > 0 && lock?.isHeld() === true) {
         done = outcome;
-        await this.ended(used);
+        // If a close runs out of time, the lock expires, instead of being released ahead of these writes.
+        await this.ended(used, { mayGiveUp: false });
       }
       return settle(outcome);
     };
@@ -73,15 +77,15 @@ export class PendingWrites {
   async during<Result>(clock: Clock, timeoutMs: number, closing: Promise<Result>): Promise<Result> {
     const startMs = clock.nowMs();
     let timer: RunningTimer | undefined;
-    const checkLater = () => {
+    const checkLater = (stalledChecks: number) => {
       const [endCount, hadWaits] = [this.endCount, this.#waits.size > 0];
-      timer = clock.startTimer(Math.min(STALL_MS, timeoutMs > 4 ? timeoutMs / 4 : 1), () => {
-        const isStalled = hadWaits && this.endCount === endCount;
-        this.#giveUp(isStalled ? 1 : (clock.nowMs() - startMs) / timeoutMs);
-        checkLater();
+      timer = clock.startTimer(Math.min(CHECK_MS, timeoutMs > 4 ? timeoutMs / 4 : 1), () => {
+        const stalled = hadWaits && this.endCount === endCount ? stalledChecks + 1 : 0;
+        this.#giveUp(stalled >= 2 ? 1 : (clock.nowMs() - startMs) / timeoutMs);
+        checkLater(stalled);
       });
     };
-    checkLater();
+    checkLater(0);
     try {
       return await closing;
     } finally {
@@ -95,6 +99,6 @@ export class PendingWrites {
     const message = 'Nothing was changed: the node or client was closed while the call waited to be sent.';
     const error = new NodeStoppedError(message, { outcome: 'refused' });
     for (const queue of this.#queues.values()) queue.refuseWaiting(error);
-    if (usedShare >= 3 / 4) for (const end of this.#waits) end();
+    if (usedShare >= 3 / 4) for (const [end, mayGiveUp] of this.#waits) if (mayGiveUp) end();
   }
 }

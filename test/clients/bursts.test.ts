@@ -1,7 +1,8 @@
 /** Many calls at once, from clients and members, while leaders hand over, stall and fail. */
 
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { z } from 'zod';
+import { RequestTimeoutError } from '../../runtime/raft/errors.ts';
 import type { RaftNodeOptions } from '../../runtime/raft/raft-node-options.ts';
 import { defineMachine, map } from '../../runtime/shared/machines/define-machine.ts';
 import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
@@ -269,6 +270,48 @@ it('without a majority, the reads of a client time out together', async () => {
 
   expect(ends.filter(({ status }) => status === 'fulfilled')).toEqual([]);
   expect(cluster.clock.nowMs() - startMs).toBeLessThan(10_000);
+});
+
+it('a read that is cancelled at its member fails no other', async () => {
+  const { cluster } = await open();
+  const rows = openMap(cluster.connect(), 'rows');
+  await cluster.until(rows.set('a', 1));
+  const stop = new AbortController();
+  const { sharedStore } = cluster.node('n1');
+  const cancelled = new RequestTimeoutError('Its caller has cancelled it.', 'refused');
+  vi.spyOn(sharedStore, 'relay').mockImplementationOnce((_kind, _bytes, abort) => {
+    stop.abort();
+    return new Promise((_, reject) => abort?.listeners.push(() => reject(cancelled)));
+  });
+  vi.spyOn(sharedStore, 'relay').mockImplementation(async (...call) => {
+    await new Promise<void>((resolve) => cluster.clock.startTimer(100, resolve));
+    return await Object.getPrototypeOf(sharedStore).relay.apply(sharedStore, call);
+  });
+
+  const aborted = rows.get('a', { signal: stop.signal }).catch(nameOf);
+  const values = await cluster.until(Promise.all(upTo(200).map(() => rows.get('a'))));
+
+  expect([await aborted, new Set(values)]).toEqual(['AbortError refused', new Set([1])]);
+});
+
+it('a close leaves no timer behind, even if a job never returns', async () => {
+  const { cluster } = await open();
+  let timerCount = 0;
+  const { clock } = cluster;
+  const startTimer = (delayMs: number, fire: () => void) => {
+    timerCount += 1;
+    return clock.startTimer(delayMs, fire);
+  };
+  const client = cluster.connect('a', {
+    clock: { nowMs: () => clock.nowMs(), defer: (task) => clock.defer(task), startTimer },
+  });
+  await cluster.until(new Promise((resolve) => client.locks.request('job', () => new Promise(resolve))));
+  await cluster.until(client.close({ timeoutMs: 100 }));
+  const atClose = timerCount;
+
+  await cluster.wait(1000);
+
+  expect(timerCount).toBe(atClose);
 });
 
 it('a schema that never settles holds up only its own call', async () => {

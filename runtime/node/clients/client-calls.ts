@@ -157,11 +157,15 @@ export class ClientCalls {
   }
 
   async #execute(frame: Frame): Promise<void> {
+    const abort = this.#open.get(frame.id)?.abort;
     try {
       this.#respond(frame.id, await this.#relay(frame));
+      if (this.#outage?.shard === frame.shard) this.#outage = undefined;
     } catch (error) {
       const isOutage = error instanceof RequestTimeoutError || error instanceof NoLeaderError;
-      if (isOutage && frame.kind === 'query') this.#outage = { shard: frame.shard, error };
+      // A query that its caller has cancelled ends with a RequestTimeoutError too.
+      if (isOutage && frame.kind === 'query' && abort?.aborted === false)
+        this.#outage = { shard: frame.shard, error };
       this.#fail(frame.id, error);
     }
   }

@@ -123,11 +123,11 @@ export class RaftClient {
       outcome: 'refused',
     });
     for (const follower of this.#followers) follower.stop();
-    const left = this.#stores.reduce(
+    const left = this.#locks.close(reason).then(() => this.#closeSessions());
+    await this.#stores.reduce(
       (closing, { windows }) => windows.writes.during(this.#clock, timeoutMs, closing),
-      this.#locks.close(reason).then(() => this.#closeSessions()),
+      settledWithin(this.#clock, timeoutMs, left),
     );
-    await settledWithin(this.#clock, timeoutMs, left);
     this.#locks.stop(reason);
     this.#link.close(reason);
   }

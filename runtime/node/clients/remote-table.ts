@@ -18,12 +18,12 @@ export class RemoteTable implements TableRouting {
   readonly #name: string;
   readonly #link: ClusterLink;
   readonly #clock: Clock;
+  readonly #load: SharedLoad;
   /** Each has its own session, because a session belongs to one Raft group. */
   readonly #shards = new Map<number, ShardClient>();
   #record: TableRecord | undefined;
   #refreshing: Promise<void> | undefined;
   /** How often the client has left a member, and how often it had when it last received the record. */
-  readonly #load: SharedLoad;
   #leftCount = 0;
   #recordLeftCount = 0;
   #confirming: Promise<void> | undefined;

@@ -13,15 +13,15 @@ const SEEDS = 200;
 /** Each bug, the check that finds it, and the seed at which the search begins, to save time. */
 const stories = [
   ['predecessor-not-checked', 'wrong state', 7],
-  ['count-rewinds', 'wrong state', 88],
+  ['count-rewinds', 'wrong state', 128],
   ['refusal-skips-log', 'I15', 1],
-  ['duplicate-gets-pending-result', 'I15', 1],
+  ['duplicate-gets-pending-result', 'I15', 10],
   ['no-op-is-cached', 'L2', 1],
   ['dropped-change-advances', 'wrong state', 3],
   ['logged-call-keeps-id', 'wrong state', 7],
   ['version-not-compared', 'wrong predecessor', 1],
   ['retry-not-recorded', 'stalls', 12],
-  ['new-cluster-logs-calls', 'replay', 2],
+  ['new-cluster-logs-calls', 'replay', 30],
 ] as const;
 
 const planOf = (seed: number) => drawHostsPlan(seed, TICKS, { deploys: true });

@@ -41,3 +41,26 @@ it('a message is invented without a new field that is optional', () => {
 
   expect(inventMessage(run, n1, rejection)?.message).toMatchObject({ type, from: n2 });
 });
+
+it('a snapshot with the round of a later heartbeat has its wish for a lease too', () => {
+  const configuration = { voters: [], oldVoters: [], learners: [], futureVoters: [], addresses: [] };
+  const entry = { index: 1, term: 1, configuration };
+  const live = {
+    id: n2,
+    role: 'leader',
+    currentTerm: 1,
+    commitIndex: 1,
+    logStart: { index: 0 },
+    log: [entry],
+  };
+  const request = { from: n2, term: 1, leaderId: n2, session: 1 };
+  const sent = [
+    { ...request, type: 'InstallSnapshotRequest', readRound: 0, leaseWish: 'no' },
+    { ...request, type: 'AppendEntriesRequest', readRound: 1, leaseWish: 'yes' },
+  ].map((message) => ({ to: n1, message }));
+  const run = { servers: [undefined, { live }], sent, safety: { committed: [] } };
+
+  const invented = inventMessage(run as never, n1, { ...rejection, type: 'snapshot' });
+
+  expect(invented?.message).toMatchObject({ readRound: 1, leaseWish: 'yes' });
+});

@@ -82,7 +82,10 @@ export function inventMessage(run: RunSoFar, to: NodeId, invention: Invention): 
   const real = run.sent.findLast(
     (one) => one.message.type === type && one.message.from === from && !one.original,
   );
-  const message = withAllFields(draft.message, real?.message, eventFields[type] ?? {});
+  const fields = eventFields[type] ?? {};
+  // Fields that belong together, like a round and its wish for a lease, must come from the same moment.
+  const shared = Object.entries(draft.original ?? {}).filter(([name]) => name in fields);
+  const message = withAllFields(draft.message, { ...real?.message, ...Object.fromEntries(shared) }, fields);
   return message && { ...draft, message: message as ServerMessage };
 }
 

@@ -13,7 +13,10 @@ export function mayEvaluateCommands(state: ServerState): boolean {
   return !transferIsUnderWay(state) && ledTerm(state) === termAt(state, state.lastApplied);
 }
 
-/** The leader of the previous term handed over to this server, so no command had stalled it. @thesis §3.10 */
+/**
+ * The leader of the previous term handed over to this server, so no command had stalled it. Only the count of
+ * a call's lost runs depends on this, and no lemma does. @thesis §3.10
+ */
 export function tookOverFromLastLeader({ receivedTransfer, currentTerm }: ServerState): boolean {
   return receivedTransfer?.term === currentTerm;
 }

@@ -18,6 +18,7 @@ import type { StateMachine } from '../raft/state-machine.ts';
 import type { SpaceLimits } from '../store/key-value-machine.ts';
 import type { HealthProblem } from './health.ts';
 import { MemberLocks } from './locks/member-locks.ts';
+import { ClockPolls } from './machines/clock-polls.ts';
 import { handlersOf } from './machines/define-machine.ts';
 import { KeptChanges } from './machines/kept-changes.ts';
 import { LoggedCalls } from './machines/logged-calls.ts';
@@ -65,6 +66,7 @@ export class RaftNode extends RaftServer {
   private readonly versions: VersionNegotiation | undefined;
   private readonly support: MachineSupport;
   private readonly loggedCalls: LoggedCalls;
+  private readonly clockPolls: ClockPolls;
   private readonly keptChanges = new KeptChanges();
 
   /**
@@ -96,6 +98,7 @@ export class RaftNode extends RaftServer {
       propose: (command, abort) => admission.propose(command, abort),
       read: (query, abort) => admission.read(query, abort),
       leads: () => this.running !== null && ledTerm(this.running.server) !== null,
+      onCommand: () => this.clockPolls.observe(),
     });
     this.sharedStore.isReplaying = true;
     this.support = new MachineSupport({
@@ -110,6 +113,7 @@ export class RaftNode extends RaftServer {
       stopWith: (cause) => this.stopWith(cause),
     });
     this.loggedCalls = this.watchLoggedCalls(machine);
+    this.clockPolls = this.watchClocks(machine, environment);
     this.locks = new MemberLocks({
       clock,
       id,
@@ -241,6 +245,30 @@ export class RaftNode extends RaftServer {
   override async close(options: CloseOptions = {}): Promise<void> {
     const { writes } = this.sharedStore.windows;
     await writes.during(this.settings.clock, options?.timeoutMs ?? CLOSE_MS, super.close(options));
+  }
+
+  private watchClocks(
+    { localStore }: NodeMachine,
+    { wallClock = this.settings.clock }: NodeEnvironment,
+  ): ClockPolls {
+    const { id, clock } = this.settings;
+    const configuration = () => (this.running?.server ?? this.status()).configuration;
+    const isReachable = (peer: string) => this.isReachable(peer);
+    const polls = new ClockPolls({
+      id,
+      clock,
+      store: this.sharedStore,
+      localStore,
+      configuration,
+      isReachable,
+    });
+    // Members of earlier releases would not respond, and a clock without Unix time has nothing to compare.
+    const mayAsk = () =>
+      this.running !== null && this.versions?.allowsBatches?.() !== false && wallClock.unixMs !== undefined;
+    localStore.time.poll = () => (mayAsk() ? polls.poll() : undefined);
+    localStore.time.ledTerm = () => this.running && ledTerm(this.running.server);
+    localStore.time.onSettled = () => this.running !== null && this.scheduleTurn();
+    return polls;
   }
 
   protected override closeJobs(reason: NodeStoppedError): Promise<unknown> {

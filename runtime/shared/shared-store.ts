@@ -55,6 +55,8 @@ interface SharedStoreDependencies {
   readonly read: (query: Uint8Array, abort?: Abort) => Promise<Uint8Array>;
   /** Whether this server is the leader, which compacts the history. Default: always true. */
   readonly leads?: () => boolean;
+  /** Called after this server has applied a command, like the property of that name. */
+  readonly onCommand?: () => void;
   /** The end of each `uniqueName`. Default: none. */
   readonly nameSuffix?: string;
   /** The limits that the program has set. */
@@ -95,6 +97,7 @@ export class SharedStore {
     machine.watchStore((command, response) => {
       this.#history?.observe();
       this.onCommand();
+      dependencies.onCommand?.();
       const attempt = attemptIn(command, response);
       if (attempt !== undefined) this.#turns.observe(attempt);
     });

@@ -110,6 +110,8 @@ export class StoreAdmission {
     const handler = this.#handlerOf(kind, fullName);
     const argument = await localStore.runner.time(handler, () => validArgument(handler, call.argument));
     if (kind === 'command' && !support.isSettled) await support.require(fullName);
+    // Before its first command, a machine has no deadlines that a wrong clock could pass.
+    if (kind === 'query' && localStore.progress.count > 0) await localStore.time.check();
     if (handler.since > machine.version) await versions?.require?.(handler.since);
     return this.#stamped(call, argument);
   }

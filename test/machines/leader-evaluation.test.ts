@@ -14,7 +14,6 @@ import { bytesOf } from '../raft-node/node-cluster.ts';
 import { MachineCluster } from './machine-cluster.ts';
 
 const MEBIBYTE = 2 ** 20;
-const YEAR_MS = 365 * 86_400_000;
 
 async function start(options: Partial<RaftNodeOptions> = {}) {
   const hooks = { onRun: () => {} };
@@ -37,7 +36,6 @@ async function start(options: Partial<RaftNodeOptions> = {}) {
         for (let at = 0; at < count; at += 1) jobs.set(`large ${at}`, String(at % 10).repeat(bytes));
       },
       store: ({ jobs }, [id, bytes]: readonly [string, number]) => jobs.set(id, 'x'.repeat(bytes)),
-      time: (_state, _argument, { nowMs }) => nowMs,
     },
     queries: {
       digest({ jobs }) {
@@ -275,48 +273,4 @@ it('a second change of the leader gives up only a few of many retried calls', as
   const refused = (await cluster.until(settled)).filter(({ status }) => status === 'rejected');
   expect(refused.length).toSatisfy((count: number) => count > 0 && count <= 32);
   expect((await cluster.until(on('n1').state.jobs.entries())).size).toBe(200 - refused.length);
-});
-
-describe('a clock that is a year ahead', () => {
-  it('is reported, and does not move nowMs if it belongs to a follower', async () => {
-    const { cluster, on } = await start();
-    await cluster.restart('n2', {}, () => YEAR_MS);
-
-    expect(await cluster.until(on('n2').commands.time())).toBeLessThanOrEqual(cluster.clock.nowMs());
-
-    expect(cluster.problems).toMatchObject([
-      { kind: 'clockSkew', detail: expect.stringContaining('is 31536000 s ahead') },
-    ]);
-  });
-
-  it('is reported, and does not stop nowMs for the calls of followers while the leader has it', async () => {
-    const { cluster, on } = await start();
-    await cluster.restart('n1', {}, () => YEAR_MS);
-    await cluster.elect('n1');
-    const beforeMs = await cluster.until(on('n1').commands.time());
-    await cluster.wait(1000);
-
-    expect(await cluster.until(on('n2').commands.time())).toBeGreaterThanOrEqual(beforeMs + 1000);
-
-    expect(cluster.problems).toMatchObject([{ detail: expect.stringContaining('is 31536000 s behind') }]);
-  });
-
-  it('is reported, and does not stop nowMs after the leader has corrected it', async () => {
-    const { cluster, on } = await start();
-    let offsetMs = YEAR_MS;
-    await cluster.restart('n1', {}, () => offsetMs);
-    await cluster.elect('n1');
-    const time = () => cluster.until(on('n1').commands.time());
-    const wrongMs = await time();
-    offsetMs = 0;
-
-    const beforeMs = await time();
-    await cluster.wait(1000);
-    const afterMs = await time();
-
-    expect(wrongMs).toBeGreaterThan(YEAR_MS);
-    expect(beforeMs).toBeGreaterThanOrEqual(wrongMs);
-    expect(afterMs - beforeMs).toSatisfy((ms: number) => ms >= 900 && ms < 1000);
-    expect(cluster.problems.map(({ kind }) => kind)).toEqual(['clockSkew']);
-  });
 });

@@ -86,6 +86,7 @@ export class LeaderEvaluator implements CallEvaluator {
 
   isReadyFor(command: Uint8Array): boolean {
     const retries = this.#uncommittedRetries;
+    if (this.#dependencies.store.time.check() !== undefined) return false;
     if (!this.#pending.hasRoom || retries >= MAX_UNCOMMITTED_RETRIES) return false;
     // A call that needs no record would overtake those that wait for theirs.
     return retries === 0 || lostRunsOf((callIn(command) as ReceivedCall).call) > 0;

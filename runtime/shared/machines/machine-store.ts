@@ -30,6 +30,7 @@ import {
   type Progress,
   partKey,
 } from './change-entry.ts';
+import { ClusterTime } from './cluster-time.ts';
 import { type CallContext, type Handler, runHandler } from './machine-handler.ts';
 import { decodePlain, encodePlain } from './plain-json.ts';
 import { StateDraft, type StoredState } from './state-draft.ts';
@@ -52,7 +53,7 @@ interface MachineStoreDependencies {
 
 export class MachineStore extends KeyValueMachine {
   readonly runner: CallRunner;
-  readonly time: CommandTime;
+  readonly time: ClusterTime;
   readonly quota: StoreQuota;
   /** How many calls this replica has run from the log. Cluster version 4 logs calls instead of changes. */
   replayedCalls = 0;
@@ -69,7 +70,7 @@ export class MachineStore extends KeyValueMachine {
     this.#dependencies = dependencies;
     this.runner = new CallRunner(clock, onProblem);
     this.quota = new StoreQuota(this, dependencies.quota);
-    this.time = new CommandTime(dependencies);
+    this.time = new ClusterTime({ ...dependencies, lastMs: () => this.progress.nowMs });
   }
 
   /** The progress of the last command that this replica has applied. */
@@ -124,6 +125,7 @@ export class MachineStore extends KeyValueMachine {
     if (!isSameCommand(previous, this.progress) || version !== this.#dependencies.version()) return NO_OP;
     const whole = partCount === 0 ? effect : joinBytes([...partsIn(store).slice(0, partCount), effect]);
     const response = this.#write(store, decodeEffect(whole), progress);
+    this.time.observe(progress.nowMs);
     // This also frees the parts of an earlier change whose last entry was lost, or did not apply.
     if (store.exists(FIRST_PART))
       for (const position of partsIn(store).keys()) store.deleteRange(deletion(partKey(position)));
@@ -167,7 +169,7 @@ export class MachineStore extends KeyValueMachine {
     const handler = handlers.get(textOfKey(call.name));
     if (handler?.kind !== 'query') return undefined;
     return this.withStore(null, (store) => {
-      const context = { nowMs: this.time.next(this.progress.nowMs, call.nowMs), version: version() };
+      const context = { nowMs: this.time.forQuery(this.progress.nowMs), version: version() };
       return responseOf(this.runner.run(handler, stateOf(store), call, context), store.revision);
     });
   }
@@ -301,65 +303,5 @@ class CallRunner {
       'clients wait meanwhile, and a leader that is silent for too long is replaced. Let it do less at a time, for ' +
       'example with entries({ limit }). If it is already fast, the process had to wait for a CPU.';
     this.#onProblem({ kind: 'slowStateMachine', peer: null, detail });
-  }
-}
-
-/** Clocks that differ by more than this are reported. */
-const MAX_SKEW_MS = 10_000;
-/** A call may have waited, while later ones were run. */
-const MAX_AGE_MS = 60_000;
-/** While `nowMs` is ahead it runs this much slower, as NTP slews a clock: durations stay nearly right. */
-const SLEW_RATE = 0.9;
-
-interface CommandTimeDependencies {
-  readonly clock: Pick<Clock, 'nowMs'>;
-  readonly unixMs: () => number;
-  readonly onProblem: ReportProblem;
-}
-
-/** Chooses the `nowMs` of a call. It never decreases, so one wrong clock could otherwise stop it for good. */
-class CommandTime {
-  readonly #dependencies: CommandTimeDependencies;
-  /** Null unless `nowMs` is ahead: its latest value, and when that was on the monotonic clock. */
-  #ahead: { readonly nowMs: number; readonly atMs: number } | null = null;
-  #reportedMs = Number.NEGATIVE_INFINITY;
-
-  constructor(dependencies: CommandTimeDependencies) {
-    this.#dependencies = dependencies;
-  }
-
-  /** The Unix time on the clock of this member. */
-  get ownMs(): number {
-    return Math.floor(this.#dependencies.unixMs());
-  }
-
-  /** `lastMs` is the time of the previous command, and `receivedMs` that of the member that got the call. */
-  next(lastMs: number, receivedMs: number): number {
-    const { ownMs } = this;
-    if (lastMs > ownMs + MAX_SKEW_MS) return this.#slew(lastMs, ownMs);
-    this.#ahead = null;
-    const isPlausible = receivedMs <= ownMs + MAX_SKEW_MS && receivedMs >= lastMs - MAX_AGE_MS;
-    if (isPlausible) return Math.max(lastMs, receivedMs);
-    this.#report('The member that received a call', receivedMs - ownMs, "The call got this member's time.");
-    return Math.max(lastMs, ownMs);
-  }
-
-  #slew(lastMs: number, ownMs: number): number {
-    const atMs = this.#dependencies.clock.nowMs();
-    const before = this.#ahead ?? { nowMs: lastMs, atMs };
-    this.#ahead = { nowMs: Math.max(lastMs, before.nowMs + SLEW_RATE * (atMs - before.atMs)), atMs };
-    const remedy = 'It cannot go back, so it runs 10 % slower until the clock has caught up.';
-    this.#report('The nowMs of typed commands', lastMs - ownMs, remedy);
-    return Math.floor(this.#ahead.nowMs);
-  }
-
-  #report(subject: string, aheadMs: number, remedy: string): void {
-    const { clock, onProblem } = this.#dependencies;
-    if (clock.nowMs() - this.#reportedMs < REPORT_INTERVAL_MS) return;
-    this.#reportedMs = clock.nowMs();
-    const detail =
-      `${subject} is ${Math.round(Math.abs(aheadMs) / 1000)} s ${aheadMs > 0 ? 'ahead of' : 'behind'} the clock of ` +
-      `this member. ${remedy} Synchronize the clocks of all members.`;
-    onProblem({ kind: 'clockSkew', peer: null, detail });
   }
 }

@@ -1,0 +1,128 @@
+/** The time of commands and queries, while some clocks are wrong. */
+
+import { describe, expect, it } from 'vitest';
+import { defineMachine, map } from '../../runtime/shared/machines/define-machine.ts';
+import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
+import { MachineCluster } from './machine-cluster.ts';
+
+const YEAR_MS = 365 * 86_400_000;
+/** Unix time is far from 0, so that a clock can be behind. */
+const EPOCH_MS = 50 * YEAR_MS;
+const IDS = ['n1', 'n2', 'n3'] as const;
+type Offsets = Partial<Record<(typeof IDS)[number], number>>;
+
+const timer = defineMachine({
+  name: 'timer',
+  state: { unused: map() },
+  commands: { time: (_state, _argument, { nowMs }) => nowMs },
+  queries: { read: (_state, _argument, { nowMs }) => nowMs },
+});
+
+/** n1 leads. `offsets` may be changed later. */
+async function start(offsets: Offsets = {}) {
+  const cluster = await MachineCluster.open({ machines: [timer] });
+  const restart = (id: (typeof IDS)[number]) => cluster.restart(id, {}, () => EPOCH_MS + (offsets[id] ?? 0));
+  for (const id of IDS) await restart(id);
+  await cluster.elect('n1');
+  const errorOf = async (call: Promise<number>) =>
+    (await cluster.until(call)) - EPOCH_MS - cluster.clock.nowMs();
+  /** How far a command and a query through each member are from the true time, in whole seconds. */
+  const errors = async (ids: readonly string[] = IDS) => {
+    const found = new Set<number>();
+    for (const { commands, queries } of ids.map((id) => openMachine(cluster.node(id), timer)))
+      for (const call of [commands.time, queries.read])
+        found.add(Math.round((await errorOf(call())) / 1000) + 0);
+    return [...found];
+  };
+  return { cluster, offsets, restart, errors };
+}
+
+describe.each(IDS.slice(0, 2).flatMap((id) => [YEAR_MS, -YEAR_MS, 5000].map((ms) => [id, ms] as const)))(
+  'if only the clock of %s is off by %i ms',
+  (id, ms) => {
+    it('from the start, no command or query notices', async () => {
+      const { errors } = await start({ [id]: ms });
+
+      expect(await errors()).toEqual([0]);
+    });
+
+    it('for a while, none does either, and the time goes on', async () => {
+      const { cluster, offsets, errors } = await start();
+      await errors();
+
+      offsets[id] = ms;
+      expect(await errors()).toEqual([0]);
+      await cluster.wait(3000);
+      expect(await errors()).toEqual([0]);
+      offsets[id] = 0;
+
+      expect(await errors()).toEqual([0]);
+      expect(cluster.problems.some(({ kind }) => kind === 'clockSkew')).toBe(Math.abs(ms) === YEAR_MS);
+    });
+
+    it('after a restart in a quiet cluster, none does either', async () => {
+      const { cluster, offsets, restart, errors } = await start();
+      await errors();
+      await cluster.wait(5000);
+
+      offsets[id] = ms;
+      await restart(id);
+      await cluster.elect('n1');
+
+      expect(await errors([id])).toEqual([0]);
+    });
+  },
+);
+
+it('does not follow a jump of the leader that the only other member contradicts', async () => {
+  const { cluster, offsets, errors } = await start();
+  await errors();
+  await cluster.node('n3').stop();
+
+  offsets.n1 = YEAR_MS;
+
+  expect(await errors(['n1', 'n2'])).toEqual([0]);
+});
+
+it('follows the jump of a majority, and runs slower after that has gone back', async () => {
+  const { cluster, offsets, errors } = await start();
+  await errors();
+
+  Object.assign(offsets, { n1: 100_000, n2: 100_000 });
+  expect(await errors(['n1'])).toEqual([100]);
+  Object.assign(offsets, { n1: 0, n2: 0 });
+  await errors(['n1']);
+  await cluster.wait(20_000);
+
+  expect(await errors(['n1'])).toEqual([98]);
+});
+
+it('a command that a member replays does not confirm its clock', async () => {
+  const { cluster, offsets, restart, errors } = await start();
+  await errors();
+  await cluster.wait(20_000);
+
+  offsets.n2 = -20_000;
+  await restart('n2');
+  await cluster.wait(5000);
+  await cluster.elect('n2');
+
+  expect(await errors(['n2'])).toEqual([0]);
+});
+
+it('while the clocks agree, only a new leader compares them', async () => {
+  const { cluster, errors } = await start();
+  await errors();
+  await cluster.wait(5000);
+  const addedEntries = async () => {
+    const before = cluster.node('n2').status().lastLogIndex;
+    await errors();
+    await cluster.wait(100);
+    return cluster.node('n2').status().lastLogIndex - before;
+  };
+
+  expect(await addedEntries()).toBe(IDS.length);
+  await cluster.elect('n2');
+  expect(await addedEntries()).toBeGreaterThan(IDS.length);
+  expect(await addedEntries()).toBe(IDS.length);
+});

@@ -1,34 +1,29 @@
 /** Durable actors: many instances of one XState machine, by id. See docs/library/actors.md. */
 
 import type { AnyStateMachine, EventFromLogic, InputFrom, SnapshotFrom, StateValueFrom } from 'xstate';
-import { matchesState } from 'xstate';
+import { createMachine, matchesState } from 'xstate';
 import { AbortError, type CallOptions, openMachine } from '../index.ts';
 import { ActorFinishedError } from './actor-errors.ts';
-import { addressIn, addressOf, idIn, isWakeKey, taskIdIn, wakeKey } from './addresses.ts';
-import { type ActorsOptions, chartOf, type StoredPosition } from './chart.ts';
+import { addressOf, idIn, isWakeKey, taskIdIn, wakeKey } from './addresses.ts';
+import { type ActorsOptions, chartOf, checkNameIsFree, type StoredPosition } from './chart.ts';
 import { checkOptions, invalid } from './check-options.ts';
-import { Committer } from './committer.ts';
-import { type ActorState, Draft } from './draft.ts';
+import { Committer, type Store, unlessUnsupported } from './committer.ts';
+import { Draft } from './draft.ts';
 import { type ActorEnvironment, systemEnvironment } from './environment.ts';
 import { follow } from './follow.ts';
-import { type ActorRecord, actorStore, type View } from './store.ts';
-import { decode, encode } from './values.ts';
-import { type ActorWorker, encodeRejection, Worker, type WorkerOptions } from './worker.ts';
+import { type ActorProblem, problemOf } from './problems.ts';
+import { actorStore, type Listed, type View } from './store.ts';
+import { type ActorRecord, PAGE_ITEMS } from './store-maps.ts';
+import type { ActorState } from './stored-actor.ts';
+import { encodeRejection } from './task-runner.ts';
+import { decode, encodeEvent } from './values.ts';
+import { type ActorWorker, Worker, type WorkerOptions } from './worker.ts';
 
 /** The state and context are as they are stored, before `migrate`. */
 export type ListedActor = StoredPosition & {
   readonly id: string;
   readonly status: 'active' | 'done' | 'error' | 'stopped';
 };
-
-export interface ActorProblem {
-  readonly id: string;
-  /**
-   * `event` is a timer, message or result, and blocks the actor. `task` is a promise, or a step's actions.
-   */
-  readonly kind: 'event' | 'task';
-  readonly message: string;
-}
 
 export interface ActorMetrics {
   /** What the store holds, for all charts together. */
@@ -40,9 +35,11 @@ export interface ActorMetrics {
   readonly conflicts: number;
 }
 
-type SendOptions = { readonly key?: string | undefined };
+type SendOptions = CallOptions & { readonly key?: string | undefined };
 type Input<Machine extends AnyStateMachine> =
-  undefined extends InputFrom<Machine> ? [input?: InputFrom<Machine>] : [input: InputFrom<Machine>];
+  undefined extends InputFrom<Machine>
+    ? [input?: InputFrom<Machine>, options?: CallOptions]
+    : [input: InputFrom<Machine>, options?: CallOptions];
 
 /**
  * Opens the actors of a machine, whose `id` names them in the store. `cluster` is a node, host, client or
@@ -65,12 +62,32 @@ export function openActorsIn<Machine extends AnyStateMachine>(
   // A worker would lose its tasks if its renewals waited behind a backlog of steps.
   const { renew } = openMachine(cluster, actorStore, 'renewals').commands;
   const store = { ...openMachine(cluster, actorStore), renew };
-  return new Actors(new Committer(store, chartOf(environment, machine, options)));
+  const chart = chartOf(environment, machine, options);
+  checkNameIsFree(cluster, chart);
+  return new Actors(new Committer(store, chart));
+}
+
+/** Ignores the index that `ids.map(actors.stop)` would pass in the place of options. */
+function signalIn(call: string, options: unknown, others = {}): AbortSignal | undefined {
+  if (options === undefined || typeof options === 'number') return undefined;
+  checkOptions(call, options, { signal: 'object', ...others });
+  const { signal } = options as CallOptions;
+  if (signal === undefined || typeof signal.addEventListener === 'function') return signal;
+  throw invalid(`Cannot use this signal in ${call}. Pass an AbortSignal.`);
+}
+
+/** For an operator. These methods never restore an actor, so any chart with the right name will do. */
+export function openWithoutChart(
+  store: Store,
+  id: string,
+): Pick<Actors<AnyStateMachine>, 'resume' | 'skip' | 'stop'> {
+  return new Actors(new Committer(store, chartOf(systemEnvironment, createMachine({ id }), {})));
 }
 
 /**
- * An id has 1 to 512 bytes. The methods reject with the errors of a typed machine, whose `outcome` says
- * whether the call may have taken effect, and with ChartChangedError if the actor does not fit the chart.
+ * An id has 1 to 512 bytes. Each method takes `{ signal }` as its last argument. They reject with the errors
+ * of a typed machine, whose `outcome` says whether the call may have taken effect, and with ChartChangedError
+ * if the actor does not fit the chart.
  */
 export class Actors<Machine extends AnyStateMachine, Snapshot = SnapshotFrom<Machine>> {
   readonly #committer: Committer;
@@ -81,8 +98,9 @@ export class Actors<Machine extends AnyStateMachine, Snapshot = SnapshotFrom<Mac
   }
 
   /** Creates the actor, unless the id is taken, and resolves with its snapshot. It is safe to retry. */
-  async start(id: string, ...[input]: Input<Machine>): Promise<Snapshot> {
-    return (await this.#committer.start(this.#addressOf(id), input)).finalSnapshot() as Snapshot;
+  async start(id: string, ...[input, options]: Input<Machine>): Promise<Snapshot> {
+    const signal = signalIn('start', options);
+    return (await this.#committer.start(this.#addressOf(id), input, signal)).finalSnapshot() as Snapshot;
   }
 
   /**
@@ -91,19 +109,21 @@ export class Actors<Machine extends AnyStateMachine, Snapshot = SnapshotFrom<Mac
    * safe to retry. Rejects with NoSuchActorError, ActorFinishedError, ActorStuckError or NotDurableError.
    */
   async send(id: string, event: EventFromLogic<Machine>, options: SendOptions = {}): Promise<Snapshot> {
-    checkOptions('send', options, { key: 'string' });
+    const signal = signalIn('send', options, { key: 'string' });
     // A missing header or field would otherwise make all later events look like retries.
     if (options.key === '') throw invalid('Cannot use an empty key in send. Pass a unique one, or none.');
     // Such an event could pose as a timer or as the result of a promise.
     if (typeof event?.type !== 'string' || /^xstate\.(?!route$)/.test(event.type))
       throw invalid('Cannot send the event. Give it a string as its type, without the prefix "xstate.".');
-    const draft = await this.#committer.deliver(this.#addressOf(id), encode('event', { event }), options.key);
-    return draft.finalSnapshot() as Snapshot;
+    const delivery = { ...encodeEvent(event), key: options.key };
+    const { draft, snapshot } = await this.#committer.deliver(this.#addressOf(id), delivery, signal);
+    const last = draft.finalSnapshot();
+    return (snapshot ?? last) as Snapshot;
   }
 
   /** A linearizable read. Resolves with undefined if there is no such actor. */
-  async getSnapshot(id: string): Promise<Snapshot | undefined> {
-    const { record } = await this.#committer.load(this.#addressOf(id));
+  async getSnapshot(id: string, options?: CallOptions): Promise<Snapshot | undefined> {
+    const { record } = await this.#committer.load(this.#addressOf(id), signalIn('getSnapshot', options));
     return record && this.#snapshotOf(id, record);
   }
 
@@ -131,18 +151,27 @@ export class Actors<Machine extends AnyStateMachine, Snapshot = SnapshotFrom<Mac
   /**
    * Yields the actors in the order of their ids: all, or those that match `state`. It reads all, in pages.
    */
-  async *list(options: { state?: StateValueFrom<Machine> } = {}): AsyncGenerator<ListedActor> {
-    checkOptions('list', options, { state: 'string or object' });
-    for await (const { key, text } of this.#pages('actors', `${this.#committer.name}/`)) {
-      const { value, context, status } = decode<ActorState>(text).actor;
+  async *list(options: CallOptions & { state?: StateValueFrom<Machine> } = {}): AsyncGenerator<ListedActor> {
+    const signal = signalIn('list', options, { state: 'string or object' });
+    for await (const { key, text } of this.#pages('actors', `${this.#committer.name}/`, signal)) {
+      const { value, context, status } = decode<ActorState>(text as string).actor;
       if (options.state === undefined || matchesState(options.state, value))
         yield { id: idIn(key), value, context, status };
     }
   }
 
-  /** Ends the actor with its children, promises and timers. It works even if the chart no longer fits. */
-  async stop(id: string): Promise<void> {
-    await this.#committer.change(this.#addressOf(id), (draft) => draft.stop());
+  /**
+   * Ends the actor with its children, promises and timers, and discards its actions that have not ended. It
+   * works even if the chart no longer fits.
+   */
+  async stop(id: string, options?: CallOptions): Promise<void> {
+    const [address, signal] = [this.#addressOf(id), signalIn('stop', options)];
+    await this.#committer.change(address, (draft) => draft.stop(), signal);
+    const { discardTasks } = this.#committer.store.commands;
+    for (let keys: readonly string[] | undefined; keys === undefined || keys.length === PAGE_ITEMS; ) {
+      keys = (await discardTasks(address, { signal }).catch(unlessUnsupported)) ?? [];
+      this.#committer.cancel(keys);
+    }
   }
 
   /** Fires timers, delivers messages, and runs promises and actions in this process, until it is closed. */
@@ -150,41 +179,67 @@ export class Actors<Machine extends AnyStateMachine, Snapshot = SnapshotFrom<Mac
     return new Worker(this.#committer, options);
   }
 
-  /** Yields the events and tasks whose last attempt has failed. */
-  async *problems(): AsyncGenerator<ActorProblem> {
-    for await (const { key, text } of this.#pages('problems', `${this.#committer.name}/`))
-      yield { id: idIn(addressIn(key)), kind: isWakeKey(key) ? 'event' : 'task', message: text };
+  /** Yields what has failed, or cannot be delivered. */
+  async *problems(options?: CallOptions): AsyncGenerator<ActorProblem> {
+    for await (const item of this.#pages(
+      'problems',
+      `${this.#committer.name}/`,
+      signalIn('problems', options),
+    ))
+      yield problemOf(item);
   }
 
   /** Has a worker retry the actor's problems now, and apply new and edited delays. */
-  async resume(id: string): Promise<void> {
+  async resume(id: string, options?: CallOptions): Promise<void> {
+    const [address, signal] = [this.#addressOf(id), signalIn('resume', options)];
     const { resume } = this.#committer.store.commands;
-    await resume(wakeKey(this.#addressOf(id)));
-    for await (const { key } of this.#pages('problems', `${this.#addressOf(id)}\0`)) await resume(key);
+    await resume(wakeKey(address), { signal });
+    for await (const { key } of this.#pages('problems', `${address}\0`, signal))
+      await resume(key, { signal });
   }
 
-  /** Gives up the actor's problems: it discards such an event or actions, and rejects such a promise. */
-  async skip(id: string): Promise<void> {
+  /**
+   * Gives up the actor's problems, or only those with this `name`: it discards such an event, action or mail,
+   * and rejects such a promise.
+   */
+  async skip(id: string, options?: CallOptions & { readonly name?: string | undefined }): Promise<void> {
+    const [address, signal] = [this.#addressOf(id), signalIn('skip', options, { name: 'string' })];
+    const { discardMail, skipAction, finish, resume } = this.#committer.store.commands;
     const discard = (draft: Draft, { problem, nowMs }: View) =>
-      problem !== undefined && draft.pending(nowMs, { isDiscarded: true })?.();
-    for await (const { key, text } of this.#pages('problems', `${this.#addressOf(id)}\0`)) {
-      const message = encodeRejection(taskIdIn(key), new Error(`The task was skipped. ${text}`));
-      if (isWakeKey(key)) await this.#committer.change(addressIn(key), discard);
-      else await this.#committer.store.commands.finish({ key, message });
+      problem !== undefined && draft.discardPending(nowMs);
+    for await (const item of this.#pages('problems', `${address}\0`, signal)) {
+      const { key, text, name, lacksReceiver, isBlocked } = item;
+      if (name !== (options?.name ?? name)) continue;
+      if (lacksReceiver) while (await discardMail(address, { signal }));
+      else if (isWakeKey(key)) await this.#committer.change(address, discard, signal);
+      else if (isBlocked) await resume(key, { signal });
+      else {
+        const message = encodeRejection(taskIdIn(key), new Error(`The task was skipped. ${text}`));
+        if (!(await skipAction(key, { signal }).catch(unlessUnsupported)))
+          await finish({ key, message }, { signal });
+        this.#committer.cancel([key]);
+      }
     }
   }
 
-  async metrics(): Promise<ActorMetrics> {
+  async metrics(options?: CallOptions): Promise<ActorMetrics> {
     const { store, name, counts } = this.#committer;
-    const [stored, { wake, work }] = await Promise.all([store.queries.count(), store.queries.dueInMs(name)]);
+    const call = { signal: signalIn('metrics', options) };
+    const [stored, { wake, work }] = await Promise.all([
+      store.queries.count(undefined, call),
+      store.queries.dueInMs(name, call),
+    ]);
     return { stored, overdueMs: Math.max(0, -wake, -work), ...counts };
   }
 
-  async *#pages(map: 'actors' | 'problems', prefix: string) {
+  async *#pages(map: 'actors' | 'problems', prefix: string, signal: AbortSignal | undefined) {
     let after: string | undefined;
     do {
-      const items = await this.#committer.store.queries.list({ map, prefix, after });
-      yield* items as readonly { key: string; text: string }[];
+      const items: readonly Listed[] = await this.#committer.store.queries.list(
+        { map, prefix, after },
+        { signal },
+      );
+      yield* items;
       after = items.at(-1)?.key;
     } while (after !== undefined);
   }

@@ -28,3 +28,6 @@ export const taskIdIn = (key: string): string => key.slice(key.indexOf('\0') + 1
 /** The task that delivers an actor's messages and due timers. */
 export const wakeKey = (address: string): string => taskKey(address, '');
 export const isWakeKey = (key: string): boolean => key.endsWith('\0');
+
+/** The problem of an actor that has ended in an error. The id of a real task is hexadecimal. */
+export const errorKey = (address: string): string => taskKey(address, 'error');

@@ -3,14 +3,24 @@
 import type { AnyStateMachine, InspectionEvent, Observer, StateValue } from 'xstate';
 import { NotDurableError } from './actor-errors.ts';
 import { isChartName } from './addresses.ts';
+import { actorNames, eventsKnownTo, isMachine, obstaclesIn, statesOf } from './chart-parts.ts';
 import { checkOptions, invalid } from './check-options.ts';
 import type { ActorEnvironment } from './environment.ts';
-import { actorNames, isMachine, obstaclesIn } from './interpreter.ts';
 
 export interface StoredPosition {
   readonly value: StateValue;
   // biome-ignore lint/suspicious/noExplicitAny: an earlier version of the chart has defined this type.
   readonly context: any;
+}
+
+/** What `migrateData` gets to convert. */
+export interface DataOrigin {
+  /** The version of the chart that has stored it. */
+  readonly version: number;
+  /** The `input` or `output` of a promise, the `params` of an action, or an event. */
+  readonly kind: 'input' | 'output' | 'params' | 'event';
+  /** The name of the promise or action, or the type of the event. */
+  readonly name: string;
 }
 
 export interface RetryPolicy {
@@ -29,6 +39,9 @@ export interface ActorsOptions {
   readonly version?: number;
   /** Converts what a lower version has stored. It is called for the actor, and for each child machine. */
   readonly migrate?: (stored: StoredPosition, from: { version: number; machineId: string }) => StoredPosition;
+  /** Converts the data in the tasks, messages and timers that a lower version has stored. */
+  // biome-ignore lint/suspicious/noExplicitAny: an earlier version of the chart has defined this type.
+  readonly migrateData?: (data: any, from: DataOrigin) => unknown;
   /** As in XState's `createActor`. It gets the steps that this process commits. */
   readonly inspect?: Observer<InspectionEvent> | ((event: InspectionEvent) => void);
 }
@@ -38,6 +51,8 @@ export interface Chart extends ActorsOptions {
   readonly machine: AnyStateMachine;
   readonly retainMs: number;
   readonly version: number;
+  /** Whether any of its states has a transition for this type of event. */
+  readonly knows: (type: string) => boolean;
 }
 
 const DAY_MS = 86_400_000;
@@ -51,16 +66,45 @@ export function chartOf(
   if (!isMachine(machine))
     throw invalid('Cannot open actors without a machine. Pass what createMachine returns.');
   const obstacles = new Set(obstaclesIn(machine));
-  if (machine.config.id === undefined || !isChartName(machine.id))
+  if (!isChartName(machine.id))
     obstacles.add('The machine needs an id of 1 to 64 bytes without "/", which names its stored actors.');
   if (obstacles.size > 0)
     throw new NotDurableError([`Cannot make "${machine.id}" durable:`, ...obstacles].join('\n- '));
 
-  const types = { retries: 'object', migrate: 'function', inspect: 'function or object' };
+  const types = {
+    retries: 'object',
+    migrate: 'function',
+    migrateData: 'function',
+    inspect: 'function or object',
+  };
   checkOptions('openActors', options, { ...types, retainMs: [60_000], version: [1] });
   const { retries = {}, retainMs = DAY_MS, version = 1 } = options;
   checkOptions('retries', retries, Object.fromEntries(actorNames(machine).map((name) => [name, 'object'])));
   for (const [name, policy] of Object.entries(retries))
     checkOptions(`retries.${name}`, policy, { attempts: [1, Number.POSITIVE_INFINITY], delayMs: [0] });
-  return { ...options, environment, machine, retainMs, version };
+  return { ...options, environment, machine, retainMs, version, knows: eventsKnownTo(machine) };
+}
+
+const unnamedCharts = new WeakMap<object, Chart>();
+
+/**
+ * XState gives all machines without an id the same one, so two of them would take each other's actors. Throws
+ * NotDurableError, unless the second looks like an edit of the first.
+ */
+export function checkNameIsFree(cluster: object, chart: Chart): void {
+  if (chart.machine.config.id !== undefined) return;
+  const other = unnamedCharts.get(cluster) ?? chart;
+  const [own, others] = [chart, other].map(({ machine }) => statesOf(machine.root).map(({ id }) => id)) as [
+    string[],
+    string[],
+  ];
+  const isEdit =
+    chart.version !== other.version ||
+    others.every((id) => own.includes(id)) ||
+    own.every((id) => others.includes(id));
+  if (!isEdit)
+    throw new NotDurableError(
+      'Cannot open a second machine without an id: the id names its stored actors. Give this one an id.',
+    );
+  unnamedCharts.set(cluster, chart);
 }

@@ -1,15 +1,28 @@
-/** The one way to change an actor: compute a step here, and commit it unless another process was first. */
+/** The one way to change an actor: compute steps here, and commit them unless another process was first. */
 
 import { EventEmitter } from 'node:events';
 import { toObserver } from 'xstate';
 import type { OpenedMachine } from '../index.ts';
-import { ActorFinishedError, ActorStuckError, NoSuchActorError } from './actor-errors.ts';
-import { taskKey } from './addresses.ts';
+import { NoSuchActorError } from './actor-errors.ts';
+import { errorKey, taskKey } from './addresses.ts';
 import { Batcher } from './batcher.ts';
+import { Call, CallQueues } from './call-queues.ts';
 import type { Chart } from './chart.ts';
-import { Draft } from './draft.ts';
+import type { Draft } from './draft.ts';
 import { pause } from './environment.ts';
-import type { ActorRecord, actorStore, Change, ClaimedTask, Committed, View } from './store.ts';
+import {
+  type ActorCall,
+  type Delivery,
+  type Done,
+  type Edit,
+  MAX_SHARED_EVENTS,
+  type Plan,
+  planFor,
+  type Request,
+} from './planner.ts';
+import type { actorStore, Change, Committed, View } from './store.ts';
+import type { ActorRecord } from './store-maps.ts';
+import type { ClaimedTask } from './task-queue.ts';
 
 type Opened = OpenedMachine<typeof actorStore>;
 export type Store = Opened & Pick<Opened['commands'], 'renew'>;
@@ -22,6 +35,7 @@ export interface LocalWorker {
   accept(reserved: number, tasks: readonly ClaimedTask[]): void;
   cancel(key: string): void;
   isRunning(address: string): boolean;
+  report(error: unknown, key: string): void;
   /** Makes it look at the queue now. */
   poll(): void;
 }
@@ -29,13 +43,10 @@ export interface LocalWorker {
 /** `draft` has the snapshot, if this process has taken the step. */
 export type Step = { readonly record: ActorRecord; readonly draft?: Draft };
 
-/** May be called several times, each time with a new draft. Returns undefined to commit nothing. */
-type Edit = (draft: Draft, view: View) => Change | undefined;
-type Updated = { readonly draft: Draft; readonly committed?: Committed };
-
 /** The cache is emptied whenever this much has been added. A record counts as at least 1 KiB. */
 const MAX_CACHED_CHARACTERS = 8 * 1024 * 1024;
-const MAX_CONFLICT_PAUSE_MS = 100;
+const ATTEMPTS_BEFORE_TURN = 2;
+const MAX_CONFLICT_PAUSE_MS = 32;
 
 export class Committer {
   readonly store: Store;
@@ -51,8 +62,7 @@ export class Committer {
   /** What this process has last committed for each actor. It may be outdated. */
   readonly #cache = new Map<string, ActorRecord>();
   #cachedCharacters = 0;
-  /** The last call for each actor that has one under way. */
-  readonly #turns = new Map<string, Promise<unknown>>();
+  readonly #queues = new CallQueues<ActorCall>((address, queue) => this.#serve(address, queue));
 
   constructor(store: Store, chart: Chart) {
     const { commit } = store.commands;
@@ -65,8 +75,8 @@ export class Committer {
     };
   }
 
-  async load(address: string): Promise<View> {
-    const view = await this.store.queries.load(address);
+  async load(address: string, signal?: AbortSignal): Promise<View> {
+    const view = await this.store.queries.load(address, { signal });
     // A test has moved the clock, and should not have to wait for the next poll.
     if ((view.record?.dueMs ?? Number.POSITIVE_INFINITY) <= view.nowMs)
       for (const worker of this.workers) worker.poll();
@@ -74,81 +84,121 @@ export class Committer {
   }
 
   /** Does nothing if the actor exists. */
-  async start(address: string, input: unknown): Promise<Draft> {
-    const edit: Edit = (draft, { record }) => (record ? undefined : draft.toChange(() => draft.start(input)));
-    const guess = { nowMs: 0, isGuess: true };
-    return (await this.#inTurn(address, () => this.#update(address, edit, guess))).draft;
+  async start(address: string, input: unknown, signal?: AbortSignal): Promise<Draft> {
+    const edit: Edit = (draft, { record }) => {
+      if (record === undefined) draft.start(input);
+      return record === undefined;
+    };
+    return (await this.#call(address, { edit, guess: { nowMs: 0, isGuess: true } }, signal)).draft;
   }
 
   /** Changes an actor, unless it has finished. Resolves with true if it then has a message or timer due. */
-  async change(address: string, step: (draft: Draft, view: View) => void): Promise<boolean> {
+  async change(
+    address: string,
+    step: (draft: Draft, view: View) => void,
+    signal?: AbortSignal,
+  ): Promise<boolean> {
     const edit: Edit = (draft, view) => {
       if (view.record === undefined) throw new NoSuchActorError(address);
-      return view.record.isFinished ? undefined : draft.toChange(() => step(draft, view));
+      if (!view.record.isFinished) step(draft, view);
+      return !view.record.isFinished;
     };
-    return (await this.#inTurn(address, () => this.#update(address, edit))).committed?.isDue === true;
+    return (await this.#call(address, { edit }, signal)).isDue;
   }
 
   /** Delivers the message after those that were pending, unless an earlier one had the same `key`. */
-  deliver(address: string, message: string, key?: string): Promise<Draft> {
-    /** What becomes due after the first read may wait, or a busy mailbox would starve this call. */
-    let untilMs: number | undefined;
-    let pending: ReturnType<Draft['pending']>;
-    const edit: Edit = (draft, { record, nowMs, problem, isParked, isGuess }) => {
-      pending = undefined;
-      if (record === undefined) throw new NoSuchActorError(address);
-      if (key !== undefined && draft.hasKey(key)) return undefined;
-      if (record.isFinished) throw new ActorFinishedError('send to', address);
-      // The event that has killed the workers would kill this process too.
-      if (isParked) throw new ActorStuckError(address, problem);
-      if (!isGuess) untilMs ??= nowMs;
-      pending = draft.pending(untilMs ?? nowMs);
-      if (pending === undefined) return draft.toChange(() => draft.deliver(message, key));
-      try {
-        return draft.toChange(pending);
-      } catch (error) {
-        throw new ActorStuckError(address, error);
-      }
-    };
-    return this.#inTurn(address, async () => {
-      for (let record = this.#cache.get(address); ; record = undefined) {
-        const guess = record && { record, nowMs: record.atMs, isGuess: true };
-        const { draft } = await this.#update(address, edit, guess);
-        if (pending === undefined) return draft;
-      }
-    });
+  deliver(address: string, delivery: Delivery, signal?: AbortSignal): Promise<Done> {
+    return this.#call(address, delivery, signal);
   }
 
-  /** The calls of this process for one actor run in order, so they do not conflict with each other. */
-  #inTurn<Result>(address: string, run: () => Promise<Result>): Promise<Result> {
-    const result = this.#turns.get(address)?.then(run, run) ?? run();
-    const forget = () => this.#turns.get(address) === result && this.#turns.delete(address);
-    this.#turns.set(address, result);
-    result.then(forget, forget);
-    return result;
+  /** Aborts the tasks that workers of this process are running. */
+  cancel(keys: readonly string[]): void {
+    for (const worker of this.workers) for (const key of keys) worker.cancel(key);
   }
 
-  /** A `guess` saves the read. Only a commit confirms it, so any other outcome is computed again. */
-  async #update(address: string, edit: Edit, guess?: View): Promise<Updated> {
-    for (let conflicts = 0, view = guess ?? (await this.load(address)); ; view = await this.load(address)) {
-      const draft = new Draft(this.chart, address, view);
-      let change: Change | undefined;
-      try {
-        change = edit(draft, view);
-        if (change === undefined && !view.isGuess) return { draft };
-      } catch (error) {
-        if (!view.isGuess) throw error;
+  #call(address: string, request: Request, signal: AbortSignal | undefined): Promise<Done> {
+    const call: ActorCall = new Call(request, signal);
+    this.#queues.add(address, call);
+    return call.result;
+  }
+
+  /** Makes one commit for the first calls. */
+  async #serve(address: string, queue: readonly ActorCall[]): Promise<void> {
+    const { environment } = this.chart;
+    const guessed = this.#guess(address, queue);
+    if (guessed !== undefined && (await this.#carryOut(guessed, undefined))) return;
+    let turnId: string | undefined;
+    for (let conflicts = 1; ; conflicts += 1) {
+      // A call that is made during the read may come after a timer or message that the read does not show.
+      const calls = queue.slice(0, MAX_SHARED_EVENTS);
+      const view = await this.#loadFor(address, queue);
+      if (queue[0]?.hasEnded) return;
+      if (view.line !== undefined || conflicts >= ATTEMPTS_BEFORE_TURN) turnId ??= environment.randomUUID();
+      const place = view.line?.indexOf(turnId as string) ?? -1;
+      // All others wait for the one whose turn it is, so it must not be asleep then.
+      if (place > 0) {
+        await pause(environment, place);
+        continue;
       }
-      const committed = change && (await this.#commit(change, draft));
-      if (committed) return { draft, committed };
-      const { environment } = this.chart;
-      if (++conflicts > 2)
+      const turn = turnId === undefined ? undefined : { id: turnId, readMs: view.nowMs };
+      if (await this.#carryOut(planFor(this.chart, address, view, calls), turn)) return;
+      // A leader of an earlier release keeps no line.
+      if (view.isIdle === undefined)
         await pause(environment, environment.random() * Math.min(2 ** conflicts, MAX_CONFLICT_PAUSE_MS));
     }
   }
 
+  /** A guess saves the read. Only a commit confirms it, so any other outcome is computed again. */
+  #guess(address: string, queue: readonly ActorCall[]): Plan | undefined {
+    const { request, readMs } = queue[0] as ActorCall;
+    // A call that has read before has found messages or timers, and there may be more.
+    const record = readMs === undefined ? this.#cache.get(address) : undefined;
+    const view = 'edit' in request ? request.guess : record && { record, nowMs: record.atMs, isGuess: true };
+    try {
+      const plan = view && planFor(this.chart, address, view, queue);
+      return plan?.change === undefined ? undefined : plan;
+    } catch {
+      return undefined;
+    }
+  }
+
+  /**
+   * If the read fails, so do all calls that waited for it. Otherwise they would time out one after the other.
+   */
+  async #loadFor(address: string, queue: readonly ActorCall[]): Promise<View> {
+    const { length } = queue;
+    try {
+      return await this.load(address);
+    } catch (error) {
+      for (const call of queue.slice(0, length)) call.reject(error);
+      throw error;
+    }
+  }
+
+  /** Returns false after a conflict. */
+  async #carryOut({ draft, change, calls }: Plan, turn: Change['turn']): Promise<boolean> {
+    for (const [call] of calls) call.isSent = change !== undefined;
+    try {
+      const committed = change && (await this.#commit({ turn, ...change }, draft));
+      for (const [call, snapshot] of calls) {
+        if (committed === null) call.isSent = false;
+        else call.resolve({ draft, snapshot, isDue: committed?.isDue === true });
+      }
+      return committed !== null;
+    } catch (error) {
+      // The reserve of a full store admits only small commands, so each event gets a chance of its own.
+      const isSplit = calls.length > 1 && (error as Error).name === 'StoreFullError';
+      for (const [call] of calls) {
+        if (isSplit) Object.assign(call, { isSent: false, isAlone: true });
+        else call.reject(error);
+      }
+      if (isSplit) return true;
+      throw error;
+    }
+  }
+
   async #commit(change: Change, draft: Draft): Promise<Committed | null> {
-    const { address, added } = change;
+    const { address, added, problem } = change;
     const [worker] = this.workers;
     const claim = worker?.reserve(added.length);
     const isKnown = this.#cache.delete(address);
@@ -157,8 +207,16 @@ export class Committer {
       const batcher = this.#batchers[change.expected === undefined ? 'starts' : 'steps'];
       committed = await batcher.commit({ claim, ...change });
     } finally {
-      const claimed = committed === null ? [] : added.slice(0, claim?.count ?? 0);
-      const tasks = claimed.map(({ id, work }) => ({ key: taskKey(address, id), work, failures: 0 }));
+      const { waiting = [], isDue } = committed ?? {};
+      const claimed = added
+        .slice(0, committed === null ? 0 : (claim?.count ?? 0))
+        .filter(({ id }) => !waiting.includes(id));
+      const tasks = claimed.map(({ id, work }) => ({
+        key: taskKey(address, id),
+        work,
+        failures: 0,
+        isCurrent: !isDue,
+      }));
       if (claim !== undefined) worker?.accept(claim.count, tasks);
     }
     this.counts[committed === null ? 'conflicts' : 'steps'] += 1;
@@ -167,7 +225,8 @@ export class Committer {
     const record = { etag: change.etag, state: change.state, atMs: committed.atMs, isFinished } as const;
     if (!isFinished) this.#remember(address, record);
     this.steps.emit(address, { record, draft } satisfies Step);
-    for (const id of change.removed) for (const each of this.workers) each.cancel(taskKey(address, id));
+    this.cancel(change.removed.map((id) => taskKey(address, id)));
+    if (problem !== undefined) worker?.report(draft.snapshot.error, errorKey(address));
     const { inspect } = this.chart;
     // In a microtask, so that an inspector that throws cannot make a committed call fail.
     for (const event of inspect ? draft.inspected(isKnown) : [])
@@ -183,4 +242,9 @@ export class Committer {
     }
     this.#cache.set(address, record);
   }
+}
+
+/** While raftchart is being upgraded, a member may lack a command of this release. */
+export function unlessUnsupported(error: Error): undefined {
+  if (error.name !== 'UnsupportedVersionError' && error.name !== 'CommandRefusedError') throw error;
 }

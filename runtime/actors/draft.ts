@@ -1,32 +1,25 @@
-/** Computes one step of one actor from what the store has, as a `Change`. It does no I/O. */
+/** Computes the steps of one actor from what the store has, as one `Change`. It does no I/O. */
 
 import { createHash } from 'node:crypto';
-import type { AnyEventObject, AnyMachineSnapshot, InspectionEvent } from 'xstate';
+import type { AnyMachineSnapshot, InspectionEvent } from 'xstate';
 import { ChartChangedError, NotDurableError } from './actor-errors.ts';
-import type { Chart } from './chart.ts';
-import type { ActionCall, Convert, Outcome, PromiseCall, StoredActor, Timer } from './interpreter.ts';
-import { ActorTree } from './interpreter.ts';
-import { type Change, NEVER, type View } from './store.ts';
-import { decode, encode } from './values.ts';
-
-/** The `state` of an actor's record. */
-export interface ActorState {
-  /** The option `version` of the process that has written it. */
-  version: number;
-  /** Random. With `taskCount`, it makes the ids of tasks unique. */
-  seed: string;
-  taskCount: number;
-  /** Digests of the latest keys of `send`. */
-  keys?: string[] | undefined;
-  actor: StoredActor;
-  timers: Timer[];
-}
-
-/** An event for the actor or the descendant at `path`, or the result of a promise. */
-export type Message =
-  | { event: AnyEventObject; path?: readonly string[] }
-  | { task: string; outcome: Outcome };
-export type Work = { promise: PromiseCall } | { actions: ActionCall[] };
+import { chartIn } from './addresses.ts';
+import type { Chart, DataOrigin } from './chart.ts';
+import { ActorTree, type Convert } from './interpreter.ts';
+import type { Letter } from './mailboxes.ts';
+import { checkVersion, migrateData, migratePosition } from './migration.ts';
+import type { Change, NewTask, View } from './store.ts';
+import { NEVER } from './store-maps.ts';
+import {
+  type ActorState,
+  AFTER,
+  type Message,
+  type StoredActor,
+  type Timer,
+  type Work,
+} from './stored-actor.ts';
+import { describeError } from './stored-errors.ts';
+import { decode, encode, Reference } from './values.ts';
 
 const REMEMBERED_KEYS = 100;
 /** These keep the command of a step short, and within the limit of an argument. */
@@ -39,6 +32,9 @@ const digestOf = (text: string, length: number) =>
 const dueMsOf = ({ isSpent, sinceMs, delayMs }: Timer) =>
   isSpent || sinceMs === undefined ? NEVER : sinceMs + delayMs;
 
+const delaysOf = (timers: readonly Timer[]) =>
+  timers.map(({ id, delayMs, isSpent }) => `${id} ${delayMs} ${isSpent}`).join();
+
 const tasksIn = ({ task, children = {} }: StoredActor): string[] =>
   task === undefined ? Object.values(children).flatMap(tasksIn) : [task];
 
@@ -47,9 +43,13 @@ export class Draft {
   readonly #address: string;
   readonly #view: View;
   readonly #state: ActorState;
-  readonly #tasksBefore: readonly string[];
+  readonly #tasksBefore: ReadonlySet<string>;
+  readonly #added: NewTask[] = [];
+  readonly #messages: Letter[] = [];
   #tree: ActorTree | undefined;
   #takesMail = false;
+  /** True if an edit of the chart has changed the stored timers. */
+  #hasOtherTimers = false;
 
   constructor(chart: Chart, address: string, view: View) {
     const { record } = view;
@@ -65,44 +65,91 @@ export class Draft {
     this.#state = record ? decode(record.state) : { actor: { status: 'active' }, ...empty() };
     // Only the store knows the time of a commit, at which the step's timers start.
     for (const timer of this.#state.timers) timer.sinceMs ??= record?.atMs;
-    this.#tasksBefore = tasksIn(this.#state.actor);
+    this.#tasksBefore = new Set(tasksIn(this.#state.actor));
   }
 
-  /** Call it after the step. Throws ChartChangedError. */
+  /** The snapshot after the steps so far. Throws ChartChangedError. */
+  get snapshot(): AnyMachineSnapshot {
+    return this.#restored().snapshot;
+  }
+
+  /** Call it after the last step. Throws ChartChangedError. */
   finalSnapshot(): AnyMachineSnapshot {
     return this.#restored().finalSnapshot();
   }
 
   start(input: unknown): void {
+    this.#state.baseVersion = this.#chart.version;
+    // Older actors may send it messages, and it has no context to show whether `migrate` changes their shape.
+    if (this.#chart.migrate !== undefined) this.#state.reshapedIn = this.#chart.version;
     this.#tree = new ActorTree(this.#chart.environment, this.#address, this.#chart.machine, { input });
   }
 
-  /** Throws what the chart throws. */
-  deliver(text: string, key?: string): void {
+  /**
+   * Ends a step, so that another event can follow in the same change. Returns false if none may: the actor
+   * has finished, or the step has started a timer or sent a message that must come first.
+   */
+  prepareNext(): boolean {
+    const tree = this.#restored();
+    // So the ids of the tasks, which are idempotency keys, do not depend on which events share a change.
+    this.#collectEffects(tree, { savesState: tree.hasNewPromise });
+    const hasDueTimer = tree.timers.some(({ sinceMs, delayMs }) => sinceMs === undefined && delayMs === 0);
+    const hasOwnMail = this.#messages.some(({ address }) => address === this.#address);
+    return tree.snapshot.status === 'active' && !hasDueTimer && !hasOwnMail;
+  }
+
+  /** Delivers an event of `send`, or a result. Throws what the chart throws. */
+  deliver(text: string, key?: string, lent?: object): void {
     const state = this.#state;
     if (key !== undefined) state.keys = [...(state.keys ?? []), digestOf(key, 24)].slice(-REMEMBERED_KEYS);
     const message = decode<Message>(text);
-    if ('task' in message) this.#restored().settle(message.task, message.outcome);
-    else this.#restored().send(message.event, message.path);
+    if ('task' in message) this.#settle(message);
+    else this.#restored().send(message.event, message.path, lent);
   }
 
-  /** If a message or timer was due by `untilMs`, returns the step that delivers or discards the first. */
-  pending(untilMs: number, { isDiscarded = false } = {}): (() => void) | undefined {
+  /** If a message or timer was due by `untilMs`, returns the step that delivers the first. */
+  pending(untilMs: number): (() => void) | undefined {
     const tree = this.#restored();
-    const { mail } = this.#view;
-    const firstMs = Math.min(...tree.timers.map(dueMsOf));
-    const timer = tree.timers.find((one) => dueMsOf(one) === firstMs);
-    if (timer !== undefined && firstMs <= Math.min(untilMs, mail?.atMs ?? NEVER))
-      return () => tree.endTimer(timer, { isDiscarded });
-    if (mail === undefined || mail.atMs > untilMs) return undefined;
-    return () => {
-      this.#takesMail = true;
-      if (!isDiscarded) this.deliver(mail.message);
-    };
+    const first = this.#firstDue(tree.timers, untilMs);
+    if (first === undefined) return undefined;
+    // Edited timers are stored first. If the step then throws, `discardPending` finds the same first one.
+    if (this.#hasOtherTimers) return () => {};
+    return typeof first === 'string' ? () => this.#receive(first) : () => tree.endTimer(first);
   }
 
-  hasKey(key: string): boolean {
-    return this.#state.keys?.includes(digestOf(key, 24)) === true;
+  /** Discards the first message or timer that was due by `untilMs`. This needs no chart. */
+  discardPending(untilMs: number): void {
+    const { timers } = this.#state;
+    const first = this.#firstDue(timers, untilMs);
+    if (typeof first !== 'object') this.#takesMail = first !== undefined;
+    else if (first.id?.startsWith(AFTER)) first.isSpent = true;
+    else timers.splice(timers.indexOf(first), 1);
+  }
+
+  hasKey(key: string | undefined): boolean {
+    return key !== undefined && this.#state.keys?.includes(digestOf(key, 24)) === true;
+  }
+
+  /** Whether the actor awaits the promise with this task. Throws ChartChangedError. */
+  awaits(task: string): boolean {
+    return this.#restored().awaits(task);
+  }
+
+  /** Whether the stored actor awaits the promise, and this chart has dropped it. Throws ChartChangedError. */
+  hasDropped(task: string): boolean {
+    return this.#tasksBefore.has(task) && !this.awaits(task);
+  }
+
+  /** Converts data that was stored for this actor. Throws ChartChangedError. */
+  converted<Data>(data: Data, from: Omit<DataOrigin, 'version'> & { version: number | undefined }): Data {
+    // This runs `migrate`, which shows whether the shape of the data has changed.
+    this.#restored();
+    const { baseVersion = 1, reshapedIn } = this.#state;
+    return migrateData(this.#chart, this.#address, data, {
+      ...from,
+      version: from.version ?? baseVersion,
+      reshapedIn,
+    });
   }
 
   /** This needs no chart, so it works for an actor that no longer fits its own. */
@@ -112,13 +159,16 @@ export class Draft {
     this.#state.timers = [];
   }
 
-  /** Takes the step, and returns its change. Call it once. Throws NotDurableError or the chart's error. */
-  toChange(step: () => void): Change {
-    step();
+  /** Returns the change of all steps. Call it once. Throws NotDurableError. */
+  toChange(): Change {
     const state = this.#state;
-    const { added = [], messages = [] } = this.#tree ? this.#save(this.#tree) : {};
+    if (this.#tree !== undefined) this.#collectEffects(this.#tree, { savesState: true });
+    const { status, error } = state.actor;
     const tasks = new Set(tasksIn(state.actor));
     const starting = state.timers.filter(({ sinceMs, isSpent }) => sinceMs === undefined && !isSpent);
+    // A later event may have left the state that an earlier one had entered.
+    const added = this.#added.filter(({ id, isPromise }) => isPromise !== true || tasks.has(id));
+    this.#checkSize([...added.map(({ work }) => work), ...this.#messages.map(({ message }) => message)]);
     return {
       address: this.#address,
       expected: this.#view.record?.etag,
@@ -127,11 +177,16 @@ export class Draft {
       state: encode('state', state, this.#tree?.locate),
       dueMs: Math.min(NEVER, ...state.timers.map(dueMsOf)),
       delayMs: Math.min(NEVER, ...starting.map(({ delayMs }) => delayMs)),
-      retainMs: state.actor.status === 'active' ? undefined : this.#chart.retainMs,
+      retainMs: status === 'active' ? undefined : this.#chart.retainMs,
+      problem:
+        status === 'error'
+          ? `It has ended in an error that its chart does not handle: ${describeError(error)}`
+          : undefined,
+      version: state.version,
       takesMail: this.#takesMail,
-      messages,
+      messages: this.#messages,
       added,
-      removed: this.#tasksBefore.filter((task) => !tasks.has(task)),
+      removed: [...this.#tasksBefore].filter((task) => !tasks.has(task)),
     };
   }
 
@@ -141,29 +196,77 @@ export class Draft {
     return [...(isKnown ? [] : restored), ...step].map((event) => ({ ...event, rootId: this.#address }));
   }
 
-  #save(tree: ActorTree): Pick<Change, 'added' | 'messages'> {
+  /** A string is a message. */
+  #firstDue(timers: readonly Timer[], untilMs: number): Timer | string | undefined {
+    const { mail } = this.#view;
+    const firstMs = Math.min(...timers.map(dueMsOf));
+    if (firstMs <= Math.min(untilMs, mail?.atMs ?? NEVER))
+      return timers.find((one) => dueMsOf(one) === firstMs);
+    return mail !== undefined && mail.atMs <= untilMs ? mail.message : undefined;
+  }
+
+  #settle({ task, outcome, version }: Extract<Message, { task: string }>): void {
+    this.#restored().settle(task, (name) =>
+      outcome.status === 'error'
+        ? outcome
+        : { ...outcome, output: this.converted(outcome.output, { version, kind: 'output', name }) },
+    );
+  }
+
+  /** XState would ignore an event that the chart does not know. But a newer chart may, so it is kept. */
+  #receive(text: string): void {
+    this.#takesMail = true;
+    const message = decode<Message>(text);
+    if ('task' in message) return this.#settle(message);
+    const { path, version, isKnown } = message;
+    const from = { version, kind: 'event', name: message.event.type } as const;
+    // The events of other charts are an interface, like those of `send`, which no version describes.
+    const event = version === undefined ? message.event : this.converted(message.event, from);
+    if (this.#restored().send(event, path) || this.#chart.knows(event.type)) return;
+    // The sender's version of this chart knows the event, so a process that has it must deliver it in order.
+    if (isKnown === true && (version ?? this.#chart.version) === this.#chart.version)
+      throw new ChartChangedError(
+        `Cannot deliver "${event.type}" to ${this.#address}: this process's chart has no transition for it, unlike that of its sender. Deploy the newer chart here, or call skip().`,
+      );
+    this.#addTask({ unknown: { event, path, version: version && this.#chart.version } });
+  }
+
+  #addTask(task: Work, options?: Omit<NewTask, 'id' | 'work'>): string {
     const state = this.#state;
-    const added: { id: string; work: string }[] = [];
-    const addTask = (task: Work) => {
-      const work = encode('task', task, tree.locate);
-      // The id is the idempotency key. It is not random, so a step that is repeated after the restore of a
-      // backup has the same keys as before, unless its effects differ.
-      const id = digestOf(`${state.seed} ${state.taskCount++} ${work}`, 32);
-      added.push({ id, work });
-      return id;
-    };
-    if (tree.calls.length > 0) addTask({ actions: tree.calls });
-    state.actor = tree.save((promise) => addTask({ promise }));
+    const work = encode('task', { ...task, version: state.version }, this.#tree?.locate);
+    // The id is the idempotency key. It is not random, so a step that is repeated after the restore of a
+    // backup has the same keys as before, unless its effects differ.
+    const id = digestOf(`${state.seed} ${state.taskCount++} ${work}`, 32);
+    this.#added.push({ id, work, ...options });
+    return id;
+  }
+
+  #collectEffects(tree: ActorTree, { savesState }: { savesState: boolean }): void {
+    const state = this.#state;
+    const actions = tree.takeCalls();
+    if (actions.length > 0) state.outbox = this.#addTask({ actions }, { previous: state.outbox, cursor: 0 });
+    if (savesState) state.actor = tree.save((promise) => this.#addTask({ promise }, { isPromise: true }));
     state.timers = tree.timers;
-    const messages = tree.messages
-      .filter(({ to }) => to.address !== '')
-      .map(({ to: { address, path }, event }) => ({
-        address,
-        message: encode('event', { event, path } satisfies Message, tree.locate),
-      }));
-    const texts = [...added.map(({ work }) => work), ...messages.map(({ message }) => message)];
+    for (const { to, event } of tree.messages.splice(0)) {
+      const { address, path } = to;
+      const version = this.#isOwn(address) ? state.version : undefined;
+      const isKnown = (version !== undefined && this.#chart.knows(event.type)) || undefined;
+      if (address !== '')
+        this.#messages.push({
+          address,
+          version,
+          message: encode('event', { event, path, version, isKnown } satisfies Message, tree.locate),
+        });
+    }
+  }
+
+  #isOwn(address: string): boolean {
+    return chartIn(address) === this.#chart.machine.id;
+  }
+
+  #checkSize(texts: readonly string[]): void {
     const bytes = texts.reduce((sum, text) => sum + Buffer.byteLength(text), 0);
-    if (texts.length <= MAX_EFFECTS && bytes <= MAX_EFFECT_BYTES) return { added, messages };
+    if (texts.length <= MAX_EFFECTS && bytes <= MAX_EFFECT_BYTES) return;
     throw new NotDurableError(
       `Cannot store a step of ${this.#address}: it has ${texts.length} tasks and messages of ${bytes} bytes, and the limits are ${MAX_EFFECTS} and ${MAX_EFFECT_BYTES}. Spread them over several steps, for example with after.`,
     );
@@ -171,23 +274,43 @@ export class Draft {
 
   #restored(): ActorTree {
     if (this.#tree !== undefined) return this.#tree;
-    const { machine, version, migrate = (position) => position } = this.#chart;
-    const { version: stored, actor, timers } = this.#state;
-    if (stored > version)
-      throw new ChartChangedError(
-        `Cannot restore ${this.#address}: version ${stored} of the chart has written it, and this process has version ${version}. Deploy the newer version here.`,
-      );
+    const [chart, state] = [this.#chart, this.#state];
+    const { version, actor, timers } = state;
+    checkVersion(chart, version, `restore ${this.#address}`);
     const convert: Convert = (before, machineId) => {
       const position = { value: before.value ?? {}, context: before.context };
-      const { value, context } = Object(migrate(position, { version: stored, machineId }));
-      if (value !== undefined && context !== undefined) return { ...before, value, context };
-      throw new ChartChangedError(
-        `Cannot restore ${this.#address}: migrate has returned no value or no context for "${machineId}". Return { value, context }, and not a promise.`,
-      );
+      const { value, context, isReshaped } = migratePosition(chart, this.#address, position, {
+        version,
+        machineId,
+      });
+      if (isReshaped) state.reshapedIn = chart.version;
+      return { ...before, value, context };
     };
-    const from = { actor, timers, convert: stored < version ? convert : undefined };
-    this.#tree = new ActorTree(this.#chart.environment, this.#address, machine, from);
-    this.#state.version = version;
-    return this.#tree;
+    const isNewVersion = version < chart.version;
+    // Earlier releases needed no new version to remove a timer or a child.
+    const mayDrop = isNewVersion || state.baseVersion === undefined;
+    // If it has nothing pending, work without a version can only come from the processes that run now.
+    state.baseVersion ??= this.#view.isIdle ? chart.version : version;
+    const from = { actor, timers, mayDrop, convert: isNewVersion ? convert : undefined };
+    const delays = delaysOf(timers);
+    const tree = new ActorTree(chart.environment, this.#address, chart.machine, from);
+    this.#hasOtherTimers = delaysOf(tree.timers) !== delays;
+    if (isNewVersion) this.#convertData(tree, version);
+    this.#tree = tree;
+    state.version = chart.version;
+    return tree;
+  }
+
+  /** Converts what the actor holds beside its contexts. */
+  #convertData(tree: ActorTree, version: number): void {
+    const { reshapedIn } = this.#state;
+    const convert = <Data>(data: Data, kind: DataOrigin['kind'], name: string) =>
+      migrateData(this.#chart, this.#address, data, { version, kind, name, reshapedIn });
+    for (const timer of tree.timers) {
+      const { id, to, event } = timer;
+      if (id?.startsWith(AFTER) || (to instanceof Reference && !this.#isOwn(to.address))) continue;
+      timer.event = convert(event, 'event', event.type);
+    }
+    tree.convertOutputs((output, name) => convert(output, 'output', name));
   }
 }

@@ -3,7 +3,7 @@
 import { NodeStoppedError } from '../index.ts';
 import { NoSuchActorError } from './actor-errors.ts';
 import type { Committer, Step } from './committer.ts';
-import { NEVER } from './store.ts';
+import { NEVER } from './store-maps.ts';
 
 /** A watch costs as much as several steps, and is rarely needed while this process runs the actor's tasks. */
 const WATCH_DELAY_MS = 1000;

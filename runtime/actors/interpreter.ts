@@ -3,53 +3,28 @@
  * instead of executing them. This is the only file that relies on internals of XState 5.
  */
 
+import { types } from 'node:util';
 import type { AnyActor, AnyActorLogic, AnyActorScope, AnyEventObject, AnyMachineSnapshot } from 'xstate';
 import { type AnyStateMachine, type AnyStateNode, createActor, type InspectionEvent } from 'xstate';
 import { ChartChangedError, NotDurableError } from './actor-errors.ts';
 import { addressOf, chartIn, idIn } from './addresses.ts';
+import { checkMayDrop, fitChildren, fitTimers, purposeOf, type Restoring } from './chart-edits.ts';
+import { inlineActionsOf, invokesOf, isMachine, statesOf, whyNotDurable } from './chart-parts.ts';
 import type { ActorEnvironment } from './environment.ts';
-import { isPlain, Reference } from './values.ts';
-
-export type Outcome = { status: 'done'; output?: unknown } | { status: 'error'; error?: unknown };
-
-/** A machine or a promise. This format is ours, so that it outlasts XState's persisted snapshots. */
-export interface StoredActor {
-  status: 'active' | 'done' | 'error' | 'stopped';
-  output?: unknown;
-  error?: unknown;
-  value?: AnyMachineSnapshot['value'];
-  context?: unknown;
-  /** By the id of a history state, the ids of the states that it remembers. */
-  history?: Record<string, string[]> | undefined;
-  /** With parallel states: the ids of the active states. XState takes `always` transitions in this order. */
-  order?: string[] | undefined;
-  children?: Record<string, StoredActor> | undefined;
-  /** For a child: its name in the parent's `actors`. */
-  src?: string | undefined;
-  systemId?: string | undefined;
-  /** A state has invoked this child. Otherwise it was spawned. */
-  isInvoked?: true;
-  /** For a running promise: the id of its task. */
-  task?: string | undefined;
-}
-
-export interface Timer {
-  id?: string | undefined;
-  delayMs: number;
-  /** Undefined until the step that has started the timer is committed. */
-  sinceMs?: number | undefined;
-  event: AnyEventObject;
-  /** The actor that has started it, which also gets the event unless `to` is set. */
-  from: AnyActor;
-  to?: AnyActor | Reference | undefined;
-  /** An `after` that has fired while its state stays active. It is kept so that it is not started again. */
-  isSpent?: true | undefined;
-}
-
-/** `source` has the names in `actors` that lead from the root machine to the logic of `self`. */
-type Origin = { readonly self: Reference; readonly source: readonly string[] };
-export type PromiseCall = Origin & { input: unknown };
-export type ActionCall = Origin & { type: string; params: unknown; context: unknown; event: unknown };
+import { finishedChildren, withFinishedChildren } from './finished-children.ts';
+import {
+  type ActionCall,
+  AFTER,
+  type FinishedChild,
+  type Origin,
+  type Outcome,
+  type PromiseCall,
+  type StoredActor,
+  type Timer,
+  wholeMs,
+} from './stored-actor.ts';
+import { isRecord, withStoredClasses } from './stored-classes.ts';
+import { Reference, replaceIn } from './values.ts';
 
 /** Converts what an earlier version has stored for one machine. */
 export type Convert = (stored: StoredActor, machineId: string) => StoredActor;
@@ -57,16 +32,18 @@ export type Convert = (stored: StoredActor, machineId: string) => StoredActor;
 type Member = Origin & { readonly logic: AnyActorLogic };
 type Action = Parameters<AnyActorScope['actionExecutor']>[0];
 
-const AFTER = 'xstate.after.';
 const SETTLE = 'raftchart.settle';
 /** XState's `ProcessingStatus` of an actor that was started and not stopped. */
 const RUNNING = 1;
-const USES_SNAPSHOTS = 'uses onSnapshot or syncSnapshot. Let the child send an event instead.';
+/**
+ * An endless loop would block the process, which may be a member. XState's `maxIterations` can raise this.
+ */
+const MAX_MICROSTEPS = 10_000;
 
 /** An actor with its descendants, for one step. After a method has thrown, it must be discarded. */
 export class ActorTree {
   timers: Timer[] = [];
-  readonly calls: ActionCall[] = [];
+  readonly #calls: [AnyActor, ActionCall][] = [];
   readonly messages: { to: Reference; event: AnyEventObject }[] = [];
   /** What an inspector may see once the step is committed: the restored actors, and the step itself. */
   readonly inspected = { restored: [] as InspectionEvent[], step: [] as InspectionEvent[] };
@@ -74,9 +51,19 @@ export class ActorTree {
   readonly #address: string;
   readonly #members = new Map<AnyActor, Member>();
   readonly #root: AnyActor;
-  readonly #convert: Convert | undefined;
+  readonly #restored: Restored | undefined;
+  /** By a machine, its children that have finished and are no longer stored. */
+  readonly #finished = new Map<unknown, FinishedChild[]>();
   /** XState turns a throw into the status `error`, which would end the actor for good. */
   #failure: { error: unknown } | undefined;
+  /** The machines that have got the error of a child, and have no transition for it. That is no throw. */
+  readonly #ended = new Set<unknown>();
+  /** The actors that have started or taken a transition since the last check. */
+  readonly #touched = new Set<AnyActor>();
+  #microsteps = 0;
+  #isRestoring: boolean;
+  /** True if a promise has started since the last `save`. */
+  hasNewPromise = false;
 
   /** Starts or restores the actor. Takes ownership of `from`. Throws what the chart throws. */
   constructor(
@@ -87,7 +74,8 @@ export class ActorTree {
   ) {
     this.#environment = environment;
     this.#address = address;
-    this.#convert = 'input' in from ? undefined : from.convert;
+    this.#restored = 'input' in from ? undefined : from;
+    this.#isRestoring = !('input' in from);
     const options = 'input' in from ? from : { snapshot: from.actor };
     this.#root = createActor(machine, { id: idIn(address), inspect: this.#inspect, ...options } as never);
     // Without this observer, XState throws the error of a failed actor from a timer.
@@ -95,11 +83,16 @@ export class ActorTree {
     this.#root.start();
     this.#throwIfFailed();
     if ('input' in from) return;
+    this.#isRestoring = false;
     this.inspected.restored = this.inspected.step.splice(0).filter(({ type }) => type === '@xstate.actor');
     this.timers = this.#link(from.timers);
     for (const actor of this.#members.keys()) this.#link(actor.getSnapshot().context);
     for (const [actor, { logic }] of this.#members)
       if (isMachine(logic) && actor.getSnapshot().status === 'active') this.#fitTimers(actor, logic);
+  }
+
+  get snapshot(): AnyMachineSnapshot {
+    return this.#root.getSnapshot();
   }
 
   /** Ends the step. The children in the snapshot are for reading, since nothing would store their events. */
@@ -108,22 +101,48 @@ export class ActorTree {
     return this.#root.getSnapshot();
   }
 
-  /** An event for a child that no longer exists is dropped, as in XState. */
-  send(event: AnyEventObject, path: readonly string[] = []): void {
-    this.#deliver(this.#find(path), this.#link(event));
+  /**
+   * Returns false if the receiver has ignored the event. One for a child that has ended is dropped, as in
+   * XState.
+   */
+  send(event: AnyEventObject, path: readonly string[] = [], lent?: object): boolean {
+    const receiver = this.#find(path);
+    const before = receiver?.getSnapshot();
+    this.#deliver(receiver, Object.assign(this.#link(event), lent));
+    return before?.status !== 'active' || receiver?.getSnapshot() !== before;
   }
 
-  /** Does nothing if the promise is no longer awaited. */
-  settle(task: string, outcome: Outcome): void {
-    const promise = [...this.#members.keys()].find((actor) => actor.getSnapshot().task === task);
-    this.#deliver(promise, { type: SETTLE, outcome: this.#link(outcome) });
+  awaits(task: string): boolean {
+    return [...this.#members.keys()].some((actor) => actor.getSnapshot().task === task);
   }
 
-  endTimer(timer: Timer, { isDiscarded = false }): void {
+  /** `outcomeFor` gets the name of the promise. Does nothing if that is no longer awaited. */
+  settle(task: string, outcomeFor: (name: string) => Outcome): void {
+    for (const [actor, { source }] of this.#members)
+      if (actor.getSnapshot().task === task) {
+        const outcome = this.#link(outcomeFor(source.at(-1) as string));
+        return this.#deliver(actor, { type: SETTLE, outcome });
+      }
+  }
+
+  /** Replaces the outputs of the finished children that a context refers to. `convert` gets their names. */
+  convertOutputs(convert: (output: unknown, name: string) => unknown): void {
+    for (const actor of this.#referencedActors() as Set<AnyActor>) {
+      const name = this.#members.get(actor)?.source.at(-1);
+      const snapshot = name === undefined ? undefined : actor.getSnapshot();
+      if (snapshot?.status === 'done') snapshot.output = convert(snapshot.output, name as string);
+    }
+  }
+
+  /** Returns the actions that were recorded since the last call. */
+  takeCalls(): ActionCall[] {
+    return this.#calls.splice(0).map(([actor, call]) => ({ ...call, value: actor.getSnapshot().value }));
+  }
+
+  endTimer(timer: Timer): void {
     const { id, event, from, to = from } = timer;
-    if (id?.startsWith(AFTER)) timer.isSpent = true;
+    if (id?.startsWith(AFTER)) Object.assign(timer, { isSpent: true, firedAs: purposeOf(timer) });
     else this.#removeTimers((other) => other === timer);
-    if (isDiscarded) return;
     if (to instanceof Reference) this.messages.push({ to, event });
     else this.#deliver(to, event);
   }
@@ -136,7 +155,13 @@ export class ActorTree {
           `spawns "${source.at(-1)}" without an id, or with that of a running child. Change the id.`,
         );
     this.#throwIfFailed();
-    return this.#save(this.#root, addTask);
+    this.hasNewPromise = false;
+    let referenced: Set<unknown> | undefined;
+    const isReferenced = (child: AnyActor) => {
+      referenced ??= this.#referencedActors();
+      return referenced.has(child);
+    };
+    return this.#save(this.#root, addTask, isReferenced);
   }
 
   /** A child that was stopped has no address, or a later child with its id would get its events. */
@@ -145,22 +170,46 @@ export class ActorTree {
     return self === undefined || this.#find(self.path) === value ? self : new Reference('', self.path);
   };
 
-  #save(actor: AnyActor, addTask: (call: PromiseCall) => string): StoredActor {
+  #save(
+    actor: AnyActor,
+    addTask: (call: PromiseCall) => string,
+    isReferenced: (child: AnyActor) => boolean,
+  ): StoredActor {
     const { logic, source, self } = this.#members.get(actor) as Member;
     const snapshot = actor.getSnapshot();
-    const { status, output, error, value, context, task, input } = snapshot;
-    const stored = { status, output, error, value, context, src: source.at(-1), systemId: actor.systemId };
+    const { status, output, error, value, context, input } = snapshot;
+    const syncSnapshot = Reflect.get(actor, '_syncSnapshot') === true || undefined;
+    const src = source.at(-1);
+    const stored = { status, output, error, value, context, src, systemId: actor.systemId, syncSnapshot };
     if (status !== 'active') return stored;
-    if (!isMachine(logic)) return Object.assign(stored, { task: task ?? addTask({ source, self, input }) });
+    if (!isMachine(logic)) {
+      snapshot.task ??= addTask({ source, self, input });
+      return Object.assign(stored, { task: snapshot.task });
+    }
     const idsOf = (nodes: AnyStateNode[]) => nodes.map(({ id }) => id);
     const isParallel = snapshot._nodes.some(({ type }: AnyStateNode) => type === 'parallel');
     const order = isParallel ? idsOf(snapshot._nodes) : undefined;
-    const children = mapValues(snapshot.children, (child: AnyActor) => this.#save(child, addTask));
-    for (const { id } of invokesOf(snapshot._nodes)) if (children?.[id]) children[id].isInvoked = true;
-    return Object.assign(stored, { history: mapValues(snapshot.historyValue, idsOf), order, children });
+    const invoked = new Set(invokesOf(snapshot._nodes).map(({ id }) => id));
+    // A spawned child that has finished would otherwise take room until its parent ends.
+    const kept = Object.entries<AnyActor>(snapshot.children).filter(
+      ([id, child]) => child.getSnapshot().status === 'active' || invoked.has(id) || isReferenced(child),
+    );
+    const children = mapValues(Object.fromEntries(kept), (child) => this.#save(child, addTask, isReferenced));
+    for (const id of invoked) if (children?.[id]) children[id].isInvoked = true;
+    const history = mapValues(snapshot.historyValue, idsOf);
+    const finished = finishedChildren(snapshot, this.#finished.get(actor), children);
+    return Object.assign(stored, { history, order, children, finished });
+  }
+
+  /** The actors that a context holds, and whose output the chart can therefore still read. */
+  #referencedActors(): Set<unknown> {
+    const found = new Set<unknown>();
+    for (const actor of this.#members.keys()) collectObjects(actor.getSnapshot().context, found);
+    return found;
   }
 
   #deliver(actor: AnyActor | undefined, event: AnyEventObject): void {
+    this.#microsteps = 0;
     if (actor?.getSnapshot().status === 'active') actor.send(event);
     this.#throwIfFailed();
   }
@@ -170,6 +219,12 @@ export class ActorTree {
   }
 
   #throwIfFailed(): void {
+    // XState also catches what is thrown after a transition, as when a `sendTo` is carried out.
+    for (const actor of this.#touched) {
+      const { status, error } = actor.getSnapshot();
+      if (status === 'error' && !this.#ended.has(actor)) this.#failure ??= { error };
+    }
+    this.#touched.clear();
     if (this.#failure !== undefined) throw this.#failure.error;
   }
 
@@ -179,8 +234,18 @@ export class ActorTree {
 
   readonly #inspect = (event: InspectionEvent): void => {
     if (event.type === '@xstate.actor') this.#adopt(event.actorRef as AnyActor);
+    if (event.type === '@xstate.microstep') this.#countMicrostep(event.snapshot as AnyMachineSnapshot);
     this.inspected.step.push(event);
   };
+
+  /** It counts for the whole tree, because a parent and a child can also answer each other without end. */
+  #countMicrostep({ machine }: AnyMachineSnapshot): void {
+    this.#microsteps += 1;
+    if (this.#microsteps <= MAX_MICROSTEPS + (machine.config.options?.maxIterations ?? 0)) return;
+    throw new NotDurableError(
+      `Cannot run ${this.#address}: one event has caused more than ${MAX_MICROSTEPS} transitions. Look for an endless loop of always, raise or sendTo, or set the option maxIterations of the machine.`,
+    );
+  }
 
   /** XState announces each actor before it first uses the logic, so this reaches inline `invoke`s too. */
   #adopt(actor: AnyActor): void {
@@ -192,11 +257,11 @@ export class ActorTree {
     const member = { self, source, logic: actor.logic };
     this.#members.set(actor, member);
     actor.sessionId = [this.#address, ...self.path].join('/');
-    actor.logic = isMachine(member.logic) ? this.#machineLogic(member.logic, member) : promiseLogic;
+    actor.logic = isMachine(member.logic) ? this.#machineLogic(member.logic) : promiseLogic;
+    this.hasNewPromise ||= !this.#isRestoring && !isMachine(member.logic);
     if (parent === undefined) this.#adoptSystem(actor.system);
     else if (typeof actor.src !== 'string')
       this.#refuse('spawns inline logic, which another process cannot find. Name it in setup({ actors }).');
-    else if (Reflect.get(actor.options, 'syncSnapshot')) this.#refuse(USES_SNAPSHOTS);
   }
 
   #adoptSystem(system: AnyActor['system']): void {
@@ -204,12 +269,19 @@ export class ActorTree {
     Object.assign(system, {
       // XState's own function copies each event, which takes a twentieth of a step's time.
       _sendInspectionEvent: this.#inspect,
-      get: (id: string) => get(id) ?? referenceTo(id),
-      _relay: (from: unknown, to: unknown, event: AnyEventObject) =>
-        to instanceof Reference ? this.messages.push({ to, event }) : _relay(from, to, event),
+      get: (id: string) =>
+        get(id) ?? (id === chartIn(this.#address) ? this.#members.keys().next().value : referenceTo(id)),
+      _relay: (from: unknown, to: unknown, event: AnyEventObject) => {
+        if (to instanceof Reference) this.messages.push({ to, event });
+        // A child that is restored tells its parent again of its snapshot, or of its end.
+        else if (!this.#isRestoring) _relay(from, to, event);
+      },
       scheduler: {
-        schedule: (...[from, to, event, delay, id]: Scheduled) =>
-          this.timers.push({ id, delayMs: wholeMs(delay), event, from, to: to === from ? undefined : to }),
+        schedule: (...[from, to, event, delay, id]: Scheduled) => {
+          // As in XState, `cancel` reaches only the latest timer with an id.
+          for (const timer of this.timers) if (timer.from === from && timer.id === id) timer.id = undefined;
+          this.timers.push({ id, delayMs: wholeMs(delay), event, from, to: to === from ? undefined : to });
+        },
         cancel: (from: unknown, id: string) =>
           this.#removeTimers((one) => one.from === from && one.id === id),
         cancelAll: (from: unknown) => this.#removeTimers((one) => one.from === from),
@@ -217,10 +289,10 @@ export class ActorTree {
     });
   }
 
-  #machineLogic(machine: AnyStateMachine, member: Member): AnyActorLogic {
-    const guarded = (compute: () => AnyMachineSnapshot) => {
+  #machineLogic(machine: AnyStateMachine): AnyActorLogic {
+    const guarded = (compute: () => AnyMachineSnapshot, isStrict = true) => {
       try {
-        return compute();
+        return withStoredClasses(compute, { isStrict });
       } catch (error) {
         this.#failure ??= { error };
         throw error;
@@ -230,42 +302,58 @@ export class ActorTree {
     const recording = (scope: AnyActorScope): AnyActorScope => ({
       ...scope,
       actionExecutor: (action) =>
-        scope.actionExecutor({ ...action, exec: () => this.#record(action, member) }),
+        scope.actionExecutor({ ...action, exec: () => this.#record(action, scope.self as AnyActor) }),
     });
     return {
       config: machine.config,
       getInitialSnapshot: (scope, input) => {
+        this.#touched.add(scope.self as AnyActor);
         const snapshot = guarded(() => machine.getInitialSnapshot(recording(scope), input));
         if (snapshot.status === 'error') this.#failure ??= { error: snapshot.error };
         return snapshot;
       },
-      restoreSnapshot: (stored, scope) => guarded(() => this.#restore(machine, stored, scope)),
-      transition: (before, event, scope) =>
-        guarded(() => machine.transition(before, event, recording(scope))),
+      restoreSnapshot: (stored, scope) => guarded(() => this.#restore(machine, stored, scope), false),
+      transition: (before, event, scope) => {
+        this.#touched.add(scope.self as AnyActor);
+        const after = withFinishedChildren(before, this.#finished.get(scope.self), () =>
+          guarded(() => machine.transition(before, event, recording(scope))),
+        );
+        if (after.status === 'error') this.#ended.add(scope.self);
+        return after;
+      },
       start: machine.start,
       getPersistedSnapshot: machine.getPersistedSnapshot,
     };
   }
 
-  #record({ type, params, info, exec }: Action, { logic, source, self }: Member): void {
+  #record({ type, params, info, exec }: Action, actor: AnyActor): void {
+    const { logic, source, self } = this.#members.get(actor) as Member & { logic: AnyStateMachine };
     // The child has already stopped.
     if (type === 'xstate.stopChild' && params instanceof Reference) return;
     if (type.startsWith('xstate.') && type !== 'xstate.emit') return exec?.(info, params);
-    const reason = whyNotDurable(logic as AnyStateMachine, type, exec);
+    const reason = whyNotDurable(logic, type, exec);
     if (reason !== undefined) this.#refuse(reason);
-    this.calls.push({ source, self, type, params, context: info.context, event: info.event });
+    const inline =
+      exec === logic.implementations.actions[type] ? undefined : inlineActionsOf(logic).get(exec);
+    const { context, event } = info;
+    this.#calls.push([actor, { source, self, type: inline?.name ?? type, inline, params, context, event }]);
   }
 
   #restore(machine: AnyStateMachine, before: StoredActor, scope: AnyActorScope): AnyMachineSnapshot {
     const { status, output, error, context, order, ...stored } =
-      this.#convert?.(before, machine.id) ?? before;
+      this.#restored?.convert?.(before, machine.id) ?? before;
+    if (stored.finished !== undefined) this.#finished.set(scope.self, stored.finished);
     try {
       // This also completes a value that lacks the initial states of new regions and new substates.
       const { value, _nodes, status: resolved } = machine.resolveState({ value: stored.value, context });
       if (status === 'active' && resolved === 'done')
         throw new Error('only a transition can finish an actor');
-      const fitted = status === 'active' ? this.#fitChildren(machine, _nodes, stored.children ?? {}) : {};
+      const fitted =
+        status === 'active' ? fitChildren(this.#restoring(machine), _nodes, stored.children ?? {}) : {};
       const children = mapValues(fitted, (child) => ({ snapshot: child, ...child })) ?? {};
+      for (const id of Object.values(stored.history ?? {}).flat())
+        if (!statesOf(machine.root).some((node) => node.id === id))
+          checkMayDrop(this.#restoring(machine), `a history of the state "${id}"`);
       const historyValue = mapValues(stored.history, (ids) => ids.map((id) => ({ id })));
       const persisted = { status, output, error, value, context: {}, historyValue, children };
       const snapshot: AnyMachineSnapshot = machine.restoreSnapshot(persisted as never, scope);
@@ -281,56 +369,16 @@ export class ActorTree {
     }
   }
 
-  /** The event of an `after` contains its delay, so after an edit the stored timer would match nothing. */
   #fitTimers(from: AnyActor, machine: AnyStateMachine): void {
-    const { _nodes, context } = from.getSnapshot() as AnyMachineSnapshot;
-    const afters = new Map(_nodes.flatMap(({ after }) => after).map((after) => [after.eventType, after]));
     const own = this.timers.filter((timer) => timer.from === from && timer.id?.startsWith(AFTER));
-    const obsolete = own.filter(({ id }) => !afters.has(id as string));
-    this.#removeTimers((timer) => obsolete.includes(timer));
-    for (const [id, { delay, source }] of afters) {
-      const declared = typeof delay === 'string' ? machine.implementations.delays[delay] : delay;
-      const timer = own.find((one) => one.id === id);
-      if (timer !== undefined && typeof declared === 'number') timer.delayMs = wholeMs(declared);
-      if (timer !== undefined || declared === undefined) continue;
-      const event = { type: id };
-      const ms = typeof declared === 'number' ? declared : declared({ context, event } as never, undefined);
-      // Either the delay was edited, or the state was renamed.
-      const at = obsolete.findIndex((old) => old.id?.endsWith(`.${source.id}`) || old.delayMs === ms);
-      const [replaced] = at < 0 ? [] : obsolete.splice(at, 1);
-      this.timers.push({ ...replaced, id, event, from, delayMs: wholeMs(ms) });
-    }
-    for (const { id } of obsolete) this.#checkMayDrop(`the timer "${id}"`);
+    const fitted = fitTimers(this.#restoring(machine), from, own);
+    this.#removeTimers((timer) => own.includes(timer) && !fitted.includes(timer));
+    this.timers.push(...fitted.filter((timer) => !own.includes(timer)));
   }
 
-  /** XState names an `invoke` after its state and position, so after an edit an id may mean another child. */
-  #fitChildren(machine: AnyStateMachine, nodes: AnyStateNode[], stored: Record<string, StoredActor>) {
-    const invokes = invokesOf(nodes);
-    const isOrphan = ([name, child]: [string, StoredActor]) =>
-      child.isInvoked && !invokes.some(({ id, src }) => id === name && src === child.src);
-    const orphans = Object.entries(stored).filter(isOrphan);
-    const children = Object.fromEntries(Object.entries(stored).filter((entry) => !isOrphan(entry)));
-    for (const { id, src } of invokes.filter((invoke) => !Object.hasOwn(children, invoke.id))) {
-      const at = orphans.findIndex(([, child]) => child.src === src);
-      const [moved] = at < 0 ? [] : orphans.splice(at, 1);
-      if (moved === undefined) throw new Error(`that now invokes "${src}", which the actor has not started`);
-      children[id] = moved[1];
-    }
-    for (const [, { src }] of orphans) this.#checkMayDrop(`an invoke of "${src}"`);
-    for (const { src, value } of Object.values(children)) {
-      const logic = childLogic(machine, src as string);
-      if (logic === undefined || isMachine(logic) !== (value !== undefined))
-        throw new Error(`its child "${src}" was removed, or is of another kind`);
-    }
-    return children;
-  }
-
-  /** Only a higher version tells a chart that has removed it from an older one, during a rolling deploy. */
-  #checkMayDrop(what: string): void {
-    if (this.#convert === undefined)
-      throw new ChartChangedError(
-        `Cannot restore ${this.#address}: it has ${what}, which this process's chart lacks. Deploy the newer chart here or, to drop it, raise the option version.`,
-      );
+  #restoring(machine: AnyStateMachine): Restoring {
+    const { convert, mayDrop } = this.#restored as Restored;
+    return { address: this.#address, machine, isNewVersion: convert !== undefined, mayDrop };
   }
 
   #find(path: readonly string[]): AnyActor | undefined {
@@ -339,15 +387,13 @@ export class ActorTree {
 
   /** Replaces the references to actors of this tree by the actors, in place. */
   #link<Value>(value: Value): Value {
-    if (value instanceof Reference)
-      return ((value.address === this.#address && this.#find(value.path)) || value) as Value;
-    if (typeof value === 'object' && value !== null && isPlain(value))
-      for (const [key, child] of Object.entries(value)) Reflect.set(value, key, this.#link(child));
-    return value;
+    const isOwn = (each: object): each is Reference =>
+      each instanceof Reference && each.address === this.#address;
+    return replaceIn(value, (each) => (isOwn(each) && this.#find(each.path)) || each);
   }
 }
 
-type Restored = { actor: StoredActor; timers: Timer[]; convert: Convert | undefined };
+type Restored = { actor: StoredActor; timers: Timer[]; mayDrop: boolean; convert: Convert | undefined };
 type Scheduled = [from: AnyActor, to: AnyActor, event: AnyEventObject, delay: number, id?: string];
 
 /** Stands in for a promise, which a worker runs. */
@@ -360,9 +406,18 @@ const promiseLogic: AnyActorLogic = {
   getPersistedSnapshot: (snapshot) => snapshot,
 };
 
-const invokesOf = (nodes: AnyStateNode[]) => nodes.flatMap(({ invoke }) => invoke);
-
-const wholeMs = (ms: number) => Math.min(Math.max(Math.ceil(ms) || 0, 0), Number.MAX_SAFE_INTEGER);
+/** Unlike `replaceIn`, it is safe for what a chart has made, which may be frozen or circular. */
+function collectObjects(value: unknown, found: Set<unknown>): void {
+  if (typeof value !== 'object' || value === null || found.has(value)) return;
+  found.add(value);
+  const children =
+    types.isSet(value) || types.isMap(value)
+      ? [...value]
+      : Array.isArray(value) || isRecord(value)
+        ? Object.values(value)
+        : [];
+  for (const child of children) collectObjects(child, found);
+}
 
 /** Returns undefined instead of an empty object, which keeps the stored state small. */
 function mapValues<From, To>(record: Record<string, From> | undefined, convert: (value: From) => To) {
@@ -371,97 +426,5 @@ function mapValues<From, To>(record: Record<string, From> | undefined, convert: 
 }
 
 /** Another durable actor is `system.get('chart/id')`. */
-const referenceTo = (id: string) =>
+export const referenceTo = (id: string): Reference | undefined =>
   id.includes('/') ? new Reference(addressOf(chartIn(id), idIn(id))) : undefined;
-
-/** The chart may come from another copy of XState, so `instanceof` would not do. */
-export const isMachine = (logic: unknown): logic is AnyStateMachine => '__xstatenode' in Object(logic);
-
-/** XState 5 does not mark the kinds of logic, so this tries whether it resolves like a promise. */
-function isPromise(logic: AnyActorLogic): boolean {
-  if (typeof logic.config !== 'function' || logic.start === undefined) return false;
-  try {
-    const resolved = logic.transition({ status: 'active' }, { type: 'xstate.promise.resolve' }, {} as never);
-    return resolved.status === 'done';
-  } catch {
-    return false;
-  }
-}
-
-/** `src` is a name in `actors`, or XState's name for the inline source of an `invoke`. */
-function childLogic(machine: AnyStateMachine, src: string): AnyActorLogic | undefined {
-  const [, index, stateId] = /^xstate\.invoke\.(\d+)\.(.*)/.exec(src) ?? [];
-  if (stateId === undefined) return machine.implementations.actors[src] as AnyActorLogic | undefined;
-  const node = statesOf(machine.root).find(({ id }) => id === stateId);
-  return [node?.config.invoke].flat()[Number(index)]?.src as AnyActorLogic | undefined;
-}
-
-function statesOf(node: AnyStateNode): AnyStateNode[] {
-  return [node, ...Object.values(node.states).flatMap(statesOf)];
-}
-
-/** Returns a function that runs the promise or action. `key` becomes `self.sessionId`. */
-export function functionFor(root: AnyStateMachine, call: PromiseCall | ActionCall, key: string) {
-  let logic: AnyActorLogic | undefined = root;
-  for (const src of call.source) logic = isMachine(logic) ? childLogic(logic, src) : undefined;
-  const [name, run, params] =
-    'type' in call
-      ? [call.type, isMachine(logic) && logic.implementations.actions[call.type], call.params]
-      : [call.source.at(-1), logic?.config];
-  if (typeof run !== 'function')
-    throw new ChartChangedError(`Cannot run "${name}": the chart no longer has it. Add it, or call skip().`);
-  Object.assign(call.self, { sessionId: key });
-  return (signal: AbortSignal): unknown =>
-    run({ signal, system: { get: referenceTo }, emit: () => {}, ...call }, params);
-}
-
-/** `exec` is the function that XState would call for an action that it does not interpret itself. */
-function whyNotDurable(machine: AnyStateMachine, type: string, exec: unknown): string | undefined {
-  if (type === 'xstate.emit') return 'uses emit, which has no durable listener. Use a named action instead.';
-  if (exec === undefined) return `uses the action "${type}", which has no implementation. Provide one.`;
-  if (exec === machine.implementations.actions[type]) return undefined;
-  return 'has an inline action, which another process cannot find. Name it in setup({ actions }).';
-}
-
-function actionObstacles(machine: AnyStateMachine, node: AnyStateNode, isRoot: boolean): string[] {
-  const transitions = [...node.transitions.values(), node.always ?? [], node.initial].flat();
-  return [...node.entry, ...node.exit, ...transitions.flatMap(({ actions }) => actions)].flatMap((action) => {
-    const name = typeof action === 'string' ? action : ((action as { type?: string }).type ?? '');
-    const exec = typeof action === 'function' ? action : machine.implementations.actions[name];
-    // XState's own actions are functions with these properties.
-    const { type = name, to, resolve } = Object(exec);
-    if (isRoot && to === '#_parent') return 'uses sendParent, but has no parent. Open the parent instead.';
-    return resolve !== undefined && type !== 'xstate.emit' ? [] : (whyNotDurable(machine, type, exec) ?? []);
-  });
-}
-
-/** Says what is not durable, as far as that can be seen without running the chart. */
-export function obstaclesIn(machine: AnyStateMachine, seen = new Set<unknown>()): string[] {
-  if (seen.has(machine)) return [];
-  const isRoot = seen.add(machine).size === 1;
-  const inChild = (src: string) => {
-    const logic = childLogic(machine, src);
-    const child = `The actor "${src}" of "${machine.id}"`;
-    if (logic === undefined) return `${child} has no implementation. Provide one.`;
-    if (isMachine(logic)) return obstaclesIn(logic, seen);
-    if (isPromise(logic)) return [];
-    return `${child} is a callback, an observable or other logic that lives in one process. Use fromPromise or a machine, or send its events from outside.`;
-  };
-  const inState = (node: AnyStateNode) => {
-    const reasons = actionObstacles(machine, node, isRoot);
-    if (node.invoke.some(({ onSnapshot }) => onSnapshot !== undefined)) reasons.push(USES_SNAPSHOTS);
-    return reasons.map((reason) => `The state "${node.id}" ${reason}`);
-  };
-  const states = statesOf(machine.root);
-  const invoked = invokesOf(states).map(({ src }) => src as string);
-  const children = [...Object.keys(machine.implementations.actors), ...invoked];
-  return [...states.flatMap(inState), ...children.flatMap(inChild)];
-}
-
-/** The names in `actors` of the machine and its descendants. */
-export function actorNames(root: AnyStateMachine): string[] {
-  const machines = new Set([root]);
-  for (const { implementations } of machines)
-    for (const logic of Object.values(implementations.actors)) if (isMachine(logic)) machines.add(logic);
-  return [...machines].flatMap(({ implementations }) => Object.keys(implementations.actors));
-}

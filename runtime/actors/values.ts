@@ -1,10 +1,25 @@
 /** Encodes states, events and tasks as versioned JSON, with the common values that JSON lacks. */
 
 import { types } from 'node:util';
+import { matchesState, type StateValue } from 'xstate';
 import { ChartChangedError, NotDurableError } from './actor-errors.ts';
 import { idIn } from './addresses.ts';
+import { classesOf, isRecord, prototypeFor } from './stored-classes.ts';
+import {
+  isError,
+  isPlain,
+  isScalar,
+  type PackedError,
+  type PackedObject,
+  packInPart,
+  storedInPart,
+  unpackError,
+  unpackObject,
+} from './stored-errors.ts';
 
-const FORMAT = 1;
+/** Format 2 is written only for the values that format 1 refused, so earlier releases read all others. */
+const FORMAT = 2;
+const NEEDS_FORMAT_2 = /"\$":"(?:set|map|snapshot|record)"/;
 const MAX_DEPTH = 100;
 /** Escaping can double these sizes. A state with one message, or one task, must fit a result of 1 MiB. */
 const MAX_BYTES = { state: 128 * 1024, event: 128 * 1024, task: 384 * 1024 };
@@ -41,7 +56,8 @@ export type Locate = (value: object) => Reference | undefined;
 
 /** Throws NotDurableError. `kind` selects the limit. */
 export function encode(kind: keyof typeof MAX_BYTES, value: object, locate?: Locate): string {
-  const text = JSON.stringify([FORMAT, pack(value, [], locate)]);
+  const json = JSON.stringify(pack(value, [], locate));
+  const text = `[${NEEDS_FORMAT_2.test(json) ? 2 : 1},${json}]`;
   const bytes = Buffer.byteLength(text);
   if (bytes <= MAX_BYTES[kind]) return text;
   throw new NotDurableError(
@@ -49,25 +65,51 @@ export function encode(kind: keyof typeof MAX_BYTES, value: object, locate?: Loc
   );
 }
 
+/**
+ * The process that sends an event also runs its step. So a field that is an instance of a class with methods,
+ * such as an entity, can be lent to the step. It is refused only if the step tries to store it.
+ */
+export function encodeEvent(event: object): { message: string; lent?: object } {
+  const [copied, lent] = [false, true].map((isLent) =>
+    Object.entries(event).filter(([, value]) => isLent === hasMethods(value)),
+  ) as [[string, unknown][], [string, unknown][]];
+  if (lent.length === 0) return { message: encode('event', { event }) };
+  return { message: encode('event', { event: Object.fromEntries(copied) }), lent: Object.fromEntries(lent) };
+}
+
+function hasMethods(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null || isCopiedWhole(value) || isRecord(value)) return false;
+  const isStorable = [types.isDate, types.isSet, types.isMap, isError].some((isKind) => isKind(value));
+  // A reference is stored. An actor of this process would get events from steps that are never committed.
+  const isActor = 'getSnapshot' in value;
+  return !(isStorable || isActor || storedInPart.has(value) || types.isArrayBufferView(value));
+}
+
 /** Throws ChartChangedError. */
 export function decode<Value>(text: string): Value {
   const [format, value] = JSON.parse(text);
-  if (format === FORMAT) return (text.includes('"$":') ? unpack(value) : value) as Value;
+  if (format <= FORMAT) return (text.includes('"$":') ? unpack(value) : value) as Value;
   throw new ChartChangedError(
     `Cannot read an actor's data: it has format ${format}, and this process knows ${FORMAT}. Upgrade raftchart here.`,
   );
 }
 
-/** The prototype of a plain object has no prototype, in any realm. */
-export const isPlain = (value: object): boolean =>
-  Array.isArray(value) || Object.getPrototypeOf(Object.getPrototypeOf(value) ?? Object.prototype) === null;
+/** What is stored of the snapshot of a child, as in the event of `onSnapshot`. */
+class StoredSnapshot {
+  declare readonly value: StateValue;
+  declare readonly tags: Set<string>;
 
-const isScalar = (value: unknown) =>
-  value === null || typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value);
+  matches(state: StateValue): boolean {
+    return matchesState(state, this.value);
+  }
 
-/** The second test finds a DOMException, such as the error of a `fetch` that has timed out. */
-const isError = (value: object): value is Error =>
-  types.isNativeError(value) || ('stack' in value && 'message' in value && !isPlain(value));
+  hasTag(tag: string): boolean {
+    return this.tags.has(tag);
+  }
+}
+
+const isSnapshot = (value: object): value is Record<string, unknown> =>
+  typeof (value as StoredSnapshot).hasTag === 'function' && 'status' in value && 'value' in value;
 
 /** The keys that lead to a value, for error messages. */
 type Path = (string | number)[];
@@ -80,8 +122,9 @@ function pack(value: unknown, path: Path, locate: Locate | undefined): unknown {
   if (isScalar(value)) return value;
   if (value === undefined || typeof value === 'number') return { $: 'literal', text: String(value) };
   if (typeof value !== 'object' || value === null) return refuse(path, `a ${typeof value}`);
-  if (!isPlain(value)) return packInstance(value, path, locate);
   if (path.length > MAX_DEPTH) return refuse(path, `circular, or nested more than ${MAX_DEPTH} levels deep`);
+  if (isSnapshot(value)) return packSnapshot(value, path, locate);
+  if (!isCopiedWhole(value)) return packInstance(value, path, locate);
   const isArray = Array.isArray(value);
   // Data from outside must not be able to pose as a reference, or to set a prototype.
   if (!isArray && (Object.hasOwn(value, '$') || Object.hasOwn(value, '__proto__'))) {
@@ -99,18 +142,31 @@ function pack(value: unknown, path: Path, locate: Locate | undefined): unknown {
   return packed;
 }
 
+const isCopiedWhole = (value: object) => isPlain(value) && !storedInPart.has(value);
+
+function packSnapshot(snapshot: Record<string, unknown>, path: Path, locate: Locate | undefined): unknown {
+  const { status, value, context, output, error, tags } = snapshot;
+  return { $: 'snapshot', fields: pack({ status, value, context, output, error, tags }, path, locate) };
+}
+
 function packInstance(value: object, path: Path, locate: Locate | undefined): unknown {
   const reference = value instanceof Reference ? value : locate?.(value);
   if (reference !== undefined) return { $: 'actor', address: reference.address, path: reference.path };
   if (types.isDate(value)) return { $: 'date', unixMs: pack(value.getTime(), path, locate) };
-  if (!isError(value)) return refuse(path, `an instance of ${value.constructor?.name}`);
-  const entries = Object.entries(value).filter(([key, child]) => key !== 'stack' && isScalar(child));
-  return { $: 'error', name: String(value.name), message: String(value.message), entries };
+  if (isError(value) || storedInPart.has(value))
+    return packInPart(value, (field) => pack(field, [...path, 'error'], locate));
+  if (isRecord(value))
+    return { $: 'record', classes: classesOf(value), fields: pack({ ...value }, path, locate) };
+  // A subclass would lose its methods.
+  const kind = types.isSet(value) ? 'Set' : types.isMap(value) ? 'Map' : undefined;
+  if (kind === undefined || value.constructor?.name !== kind)
+    return refuse(path, `an instance of ${value.constructor?.name}`);
+  return { $: kind.toLowerCase(), items: pack([...(value as Iterable<unknown>)], path, locate) };
 }
 
 function refuse(path: Path, found: string): never {
   throw new NotDurableError(
-    `Cannot store ${path.join('.').slice(0, 200)}: it is ${found}. Use JSON values, dates, errors and references to actors, and keep functions and clients in setup({ actions, actors }).`,
+    `Cannot store ${path.join('.').slice(0, 200)}: it is ${found}. Use JSON values, dates, sets, maps, errors, classes without methods and references to actors, and keep functions and clients in setup({ actions, actors }).`,
   );
 }
 
@@ -118,8 +174,11 @@ type Packed =
   | { $: 'actor'; address: string; path: string[] }
   | { $: 'literal'; text: 'undefined' | 'NaN' | 'Infinity' | '-Infinity' }
   | { $: 'date'; unixMs: number }
-  | { $: 'error'; name: string; message: string; entries: [string, unknown][] }
-  | { $: 'object'; entries: [string, unknown][] };
+  | PackedError
+  | PackedObject
+  | { $: 'set' | 'map'; items: [unknown, unknown][] }
+  | { $: 'snapshot'; fields: object }
+  | { $: 'record'; fields: object; classes: string[] };
 
 /** Works in place. A reviver for `JSON.parse` would take several times as long. */
 function unpack(value: Packed | null): unknown {
@@ -133,10 +192,37 @@ function unpack(value: Packed | null): unknown {
     case 'date':
       return new Date(value.unixMs);
     case 'error':
-      return Object.assign(new Error(value.message), { name: value.name }, Object.fromEntries(value.entries));
+      return unpackError(value);
     case 'object':
-      return Object.fromEntries(value.entries);
+      return unpackObject(value);
+    case 'set':
+      return new Set(value.items);
+    case 'map':
+      return new Map(value.items);
+    case 'record':
+      return Object.setPrototypeOf(value.fields, prototypeFor(value.classes));
+    case 'snapshot':
+      return Object.assign(new StoredSnapshot(), value.fields);
     default:
       return value;
   }
+}
+
+/** In a decoded value, replaces each object that is no container by what `replace` returns, in place. */
+export function replaceIn<Value>(value: Value, replace: (object: object) => unknown): Value {
+  if (typeof value !== 'object' || value === null) return value;
+  const inner = (child: unknown) => replaceIn(child, replace);
+  const container: object = value;
+  if (types.isSet(container)) {
+    const items = [...container].map(inner);
+    container.clear();
+    for (const item of items) container.add(item);
+  } else if (types.isMap(container)) {
+    const entries = [...container].map(inner) as [unknown, unknown][];
+    container.clear();
+    for (const [key, item] of entries) container.set(key, item);
+  } else if (Array.isArray(value) || isRecord(value))
+    for (const [key, child] of Object.entries(value)) Reflect.set(value, key, inner(child));
+  else return replace(value) as Value;
+  return value;
 }

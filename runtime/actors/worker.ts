@@ -1,16 +1,16 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 /** Claims the due tasks of one chart, and runs them. Any number of workers can run, on members or clients. */
 
-import { inspect, types } from 'node:util';
 import { NodeStoppedError, type RunningTimer } from '../index.ts';
-import { addressIn, idIn, taskIdIn } from './addresses.ts';
+import { ChartChangedError } from './actor-errors.ts';
+import { addressIn, idIn, isWakeKey } from './addresses.ts';
 import { checkOptions } from './check-options.ts';
 import type { Committer, LocalWorker } from './committer.ts';
-import type { Message, Work } from './draft.ts';
 import { type ActorEnvironment, pause } from './environment.ts';
-import { functionFor, type Outcome } from './interpreter.ts';
-import { type ClaimedTask, type Lease, NEVER, PAGE_ITEMS, POLL_MS } from './store.ts';
-import { decode, encode } from './values.ts';
+import { NEVER, PAGE_ITEMS, POLL_MS } from './store-maps.ts';
+import { describeError } from './stored-errors.ts';
+import type { ClaimedTask, Lease } from './task-queue.ts';
+import { type Ending, TaskRun, untilAborted } from './task-runner.ts';
 
 export interface WorkerOptions {
   /** The most promises and actions that this worker runs at once: 1 to 1,000. Default: 100. */
@@ -19,6 +19,8 @@ export interface WorkerOptions {
   readonly leaseMs?: number;
   /** A task whose lease has expired this often waits for `resume` or `skip`. Default: 5. */
   readonly maxCrashes?: number;
+  /** An action that takes longer is aborted and retried, with twice the time. Default: 60,000. */
+  readonly actionTimeoutMs?: number;
   /** Called for each failure that the chart does not get, with the actor's id, if any. Default: a warning. */
   readonly onError?: (error: unknown, id?: string) => void;
 }
@@ -26,24 +28,17 @@ export interface WorkerOptions {
 export interface ActorWorker {
   /**
    * Stops claiming tasks, and waits for the running ones. After `timeoutMs` (default: 10,000) it aborts their
-   * signals, and hands them to other workers.
+   * signals, and hands them to other workers. For that it waits at most another second.
    */
   close(options?: { readonly timeoutMs?: number }): Promise<void>;
   /** The same as close(), for `await using`. */
   [Symbol.asyncDispose](): Promise<void>;
 }
 
-interface Run extends ClaimedTask {
-  readonly controller: AbortController;
-  /** The pause after its first failure. With NEVER, it waits for `resume` or `skip`. */
-  backoffMs: number;
-}
-
-const FIRST_BACKOFF_MS = 1000;
 const MAX_BACKOFF_MS = 3_600_000;
 const MAX_TIMER_MS = 2 ** 31 - 1;
 const MAX_WAKES = 100;
-const MAX_PROBLEM_LENGTH = 1000;
+const HAND_OVER_MS = 1000;
 
 export class Worker implements ActorWorker, LocalWorker {
   readonly #committer: Committer;
@@ -51,9 +46,9 @@ export class Worker implements ActorWorker, LocalWorker {
   readonly #options: Required<WorkerOptions>;
   readonly #lease: Lease;
   /** The tasks whose leases it renews, each with the promise of its end. */
-  readonly #runs = new Map<Run, Promise<void>>();
+  readonly #runs = new Map<TaskRun, Promise<void>>();
   /** Those of them whose promise or actions are running, by key. */
-  readonly #executing = new Map<string, Run>();
+  readonly #executing = new Map<string, TaskRun>();
   /** How many more tasks it can take. */
   readonly #room: Record<'wake' | 'work', number>;
   readonly #closing = new AbortController();
@@ -62,17 +57,28 @@ export class Worker implements ActorWorker, LocalWorker {
   /** Whether due tasks are waiting for room. New tasks must then queue behind them. */
   readonly #hasBacklog = { wake: false, work: false };
   #isRenewing = false;
+  /** How long it waits if tasks are due, but a claim gets none: they may be for a newer version. */
+  #emptyWaitMs = 0;
+  #firstWork: string | undefined;
   poll = () => {};
 
   constructor(committer: Committer, options: WorkerOptions) {
-    const ranges = { concurrency: [1, 1000], leaseMs: [100, MAX_TIMER_MS], maxCrashes: [1] } as const;
+    const times = { leaseMs: [100, MAX_TIMER_MS], actionTimeoutMs: [1, MAX_TIMER_MS] } as const;
+    const ranges = { concurrency: [1, 1000], maxCrashes: [1], ...times } as const;
     checkOptions('work', options, { ...ranges, onError: 'function' });
     const warn = (error: unknown, id = '') => console.warn(`${committer.name}/${id} failed:`, error);
-    const { concurrency = 100, leaseMs = 10_000, maxCrashes = 5, onError = warn } = options;
+    const {
+      concurrency = 100,
+      leaseMs = 10_000,
+      maxCrashes = 5,
+      actionTimeoutMs = 60_000,
+      onError = warn,
+    } = options;
     this.#committer = committer;
     this.#environment = committer.chart.environment;
-    this.#options = { concurrency, leaseMs, maxCrashes, onError };
-    this.#lease = { owner: this.#environment.randomBytes(9).toString('base64url'), leaseMs };
+    this.#options = { concurrency, leaseMs, maxCrashes, actionTimeoutMs, onError };
+    const owner = this.#environment.randomBytes(9).toString('base64url');
+    this.#lease = { owner, leaseMs, version: committer.chart.version };
     this.#room = { wake: MAX_WAKES, work: concurrency };
     this.#scheduleRenewal();
     committer.workers.add(this);
@@ -85,13 +91,17 @@ export class Worker implements ActorWorker, LocalWorker {
     this.#closing.abort();
     this.#committer.workers.delete(this);
     this.poll();
-    const abortAll = () => {
-      for (const { controller } of this.#runs.keys()) controller.abort();
+    const ended = new AbortController();
+    const drain = async () => {
+      await this.#serving;
+      while (this.#runs.size > 0) await Promise.all(this.#runs.values());
+      ended.abort();
     };
-    const timer = this.#environment.clock.startTimer(options.timeoutMs ?? 10_000, abortAll);
-    await this.#serving;
-    while (this.#runs.size > 0) await Promise.all(this.#runs.values());
-    timer.cancel();
+    void drain();
+    await pause(this.#environment, options.timeoutMs ?? 10_000, ended.signal);
+    for (const { controller } of this.#runs.keys()) controller.abort();
+    // If the cluster is down, the leases expire instead.
+    await pause(this.#environment, HAND_OVER_MS, ended.signal);
     this.#renewal?.cancel();
   }
 
@@ -100,7 +110,8 @@ export class Worker implements ActorWorker, LocalWorker {
   }
 
   reserve(wanted: number): (Lease & { count: number }) | undefined {
-    const count = this.#hasBacklog.work ? 0 : Math.min(wanted, this.#room.work);
+    const count =
+      this.#hasBacklog.work || this.#closing.signal.aborted ? 0 : Math.min(wanted, this.#room.work);
     this.#room.work -= count;
     return count === 0 ? undefined : { count, ...this.#lease };
   }
@@ -110,7 +121,7 @@ export class Worker implements ActorWorker, LocalWorker {
     const fresh = tasks.filter(({ key }) => !this.#executing.has(key));
     this.#room[lane] += reserved - fresh.length;
     for (const task of fresh) {
-      const run = { controller: new AbortController(), backoffMs: FIRST_BACKOFF_MS, ...task };
+      const run = new TaskRun(this.#committer, task);
       const ended = this.#run(run, lane).finally(() => this.#runs.delete(run));
       this.#runs.set(run, ended);
     }
@@ -131,7 +142,7 @@ export class Worker implements ActorWorker, LocalWorker {
       for await (const _ of store.state.signals.watch({ key, signal: this.#closing.signal })) this.poll();
     } catch (error) {
       // The worker still finds its tasks by polling.
-      return this.#report(error);
+      return this.report(error);
     }
     // The node or client was closed.
     if (!this.#closing.signal.aborted) await this.close({ timeoutMs: 0 });
@@ -154,15 +165,24 @@ export class Worker implements ActorWorker, LocalWorker {
   /** Asks before it claims, so an idle worker writes nothing to the log. Returns how long it may wait. */
   async #claimDueTasks(): Promise<number> {
     const { store, name: chart } = this.#committer;
-    const dueInMs = await store.queries.dueInMs(chart);
+    let isSlow = false;
+    const timer = this.#environment.clock.startTimer(this.#lease.leaseMs / 2, () => (isSlow = true));
+    const dueInMs = await store.queries.dueInMs(chart).finally(() => timer.cancel());
+    // The cluster was down. Let the workers that are alive renew their leases, before any are taken over.
+    if (isSlow) await pause(this.#environment, POLL_MS, this.#closing.signal);
     if (dueInMs.expiry <= 0) await store.commands.expire(chart);
+    // A claim that gets nothing may still have moved the queue on, past actions that wait for earlier ones.
+    if (dueInMs.firstWork !== this.#firstWork) this.#emptyWaitMs = 0;
+    this.#firstWork = dueInMs.firstWork;
     let waitMs = Math.min(POLL_MS, dueInMs.expiry);
     for (const lane of ['wake', 'work'] as const) {
       const limit = this.#closing.signal.aborted ? 0 : this.#room[lane];
       this.#hasBacklog[lane] = dueInMs[lane] <= 0 && limit === 0;
       if (this.#hasBacklog[lane]) continue;
-      waitMs = Math.min(waitMs, dueInMs[lane]);
-      if (dueInMs[lane] > 0) continue;
+      if (dueInMs[lane] > 0) {
+        waitMs = Math.min(waitMs, dueInMs[lane]);
+        continue;
+      }
       const request = { ...this.#lease, chart, lane, limit, maxCrashes: this.#options.maxCrashes };
       let tasks: readonly ClaimedTask[] = [];
       this.#room[lane] = 0;
@@ -172,6 +192,8 @@ export class Worker implements ActorWorker, LocalWorker {
         this.#hasBacklog[lane] = tasks.length === limit;
         this.accept(limit, tasks, lane);
       }
+      this.#emptyWaitMs = tasks.length > 0 ? 0 : Math.min(2 * this.#emptyWaitMs + 1, POLL_MS);
+      waitMs = Math.min(waitMs, this.#emptyWaitMs);
     }
     return Math.max(0, waitMs);
   }
@@ -183,18 +205,18 @@ export class Worker implements ActorWorker, LocalWorker {
     for (const all = [...this.#runs.keys()]; all.length > 0; ) {
       const runs = all.splice(0, PAGE_ITEMS);
       const keys = runs.map(({ key }) => key);
-      const lost = (await renew({ keys, ...this.#lease }).catch((error) => this.#report(error))) ?? [];
+      const lost = (await renew({ keys, ...this.#lease }).catch((error) => this.report(error))) ?? [];
       // A task that was lost may have been claimed again meanwhile.
-      for (const key of lost) if (runs.includes(this.#executing.get(key) as Run)) this.cancel(key);
+      for (const key of lost) if (runs.includes(this.#executing.get(key) as TaskRun)) this.cancel(key);
     }
     this.#isRenewing = false;
   }
 
   /** Never rejects. */
-  async #run(run: Run, lane: 'wake' | 'work'): Promise<void> {
+  async #run(run: TaskRun, lane: 'wake' | 'work'): Promise<void> {
     if (this.#closing.signal.aborted) run.controller.abort();
     const next = await (lane === 'wake' ? this.#wake(run) : this.#execute(run)).then(
-      (message) => () => lane === 'work' && this.#finish(run, message),
+      (ending) => () => ending && this.#finish(run, ending),
       (error) => () => this.#release(run, error),
     );
     // The room is free before the result is committed, so that the same command can claim the next task.
@@ -203,72 +225,67 @@ export class Worker implements ActorWorker, LocalWorker {
     await next();
   }
 
-  async #wake({ key, controller }: Run): Promise<undefined> {
+  async #wake({ key, controller: { signal } }: TaskRun): Promise<undefined> {
     // Even if nothing is due, as after the edit of a delay, the commit schedules the next wake task.
-    do controller.signal.throwIfAborted();
-    while (await this.#committer.change(addressIn(key), (draft, { nowMs }) => draft.pending(nowMs)?.()));
+    while (
+      await this.#committer.change(addressIn(key), (draft, { nowMs }) => draft.pending(nowMs)?.(), signal)
+    );
   }
 
-  /** Resolves with the message for the actor, if there is one. Rejects at once if the run is aborted. */
-  #execute(run: Run): Promise<string | undefined> {
+  /** Rejects at once if the run is aborted. */
+  #execute(run: TaskRun): Promise<Ending> {
     this.#executing.set(run.key, run);
-    return new Promise<string | undefined>((resolve, reject) => {
-      run.controller.signal.addEventListener('abort', reject);
-      this.#perform(run, run.controller.signal).then(resolve, reject);
-    }).finally(() => this.#executing.delete(run.key));
-  }
-
-  async #perform(run: Run, signal: AbortSignal): Promise<string | undefined> {
-    signal.throwIfAborted();
-    const { machine, retries } = this.#committer.chart;
-    const task = taskIdIn(run.key);
-    const work = decode<Work>(run.work as string);
-    if ('actions' in work) {
-      for (const [index, call] of work.actions.entries()) {
-        signal.throwIfAborted();
-        await functionFor(machine, call, `${task}-${index}`)(signal);
-      }
-      return undefined;
-    }
-    const create = functionFor(machine, work.promise, task);
-    let outcome: Outcome;
-    try {
-      outcome = { status: 'done', output: await create(signal) };
-    } catch (error) {
-      const policy = retries?.[work.promise.source.at(-1) as string] ?? { attempts: 1 };
-      run.backoffMs = policy.delayMs ?? FIRST_BACKOFF_MS;
-      if (run.failures + 1 < (policy.attempts ?? Number.POSITIVE_INFINITY)) throw error;
-      return encodeRejection(task, error);
-    }
-    // The effect has happened. If its result cannot be stored, another run would only repeat it.
-    run.backoffMs = NEVER;
-    return encode('event', { task, outcome } satisfies Message);
+    const perform = () => run.perform(this.#lease.owner, this.#options.actionTimeoutMs);
+    return untilAborted(run.controller.signal, perform).finally(() => this.#executing.delete(run.key));
   }
 
   /** Keeps the result through an outage, so that the effect is not repeated. */
-  async #finish({ key, controller: { signal } }: Run, message: string | undefined): Promise<void> {
+  async #finish(
+    { key, cursor, controller: { signal } }: TaskRun,
+    { message, isEvent }: Ending,
+  ): Promise<void> {
+    const { store, chart } = this.#committer;
     // After any error, the result waits in the mailbox. If the chart is at fault, the wake task reports that.
-    if (message && (await this.#committer.deliver(addressIn(key), message).catch(() => false))) return;
+    if (
+      message &&
+      !isEvent &&
+      (await this.#committer.deliver(addressIn(key), { message }).catch(() => false))
+    )
+      return;
     do {
+      const claim = cursor === undefined ? undefined : this.reserve(1);
+      let next: ClaimedTask | undefined;
       try {
-        return await this.#committer.store.commands.finish({ key, message });
+        next = await store.commands.finish({ key, message, isEvent, claim, version: chart.version });
+        return;
       } catch (error) {
         await this.#backOff(error, signal, key);
+      } finally {
+        if (claim !== undefined) this.accept(1, next ? [next] : []);
       }
     } while (!signal.aborted);
   }
 
   /** Gives the task back: at once after an abort, and otherwise with a backoff. */
-  async #release({ key, failures, backoffMs, controller }: Run, error: unknown): Promise<void> {
+  async #release(run: TaskRun, error: unknown): Promise<void> {
+    const { key, setbacks, backoffMs, cursor, name, isBlocked, controller } = run;
     const isAborted = controller.signal.aborted;
     // Unless the worker is closing, the task was cancelled, or another worker has it.
     if (isAborted && !this.#closing.signal.aborted) return;
-    if (!isAborted) this.#report(error, key);
-    const maxMs = backoffMs === NEVER ? NEVER : MAX_BACKOFF_MS;
-    const delayMs = Math.min(backoffMs * 2 ** Math.min(failures, 32), maxMs);
-    const failure = isAborted ? undefined : { delayMs, problem: describe(error) };
-    const release = { key, owner: this.#lease.owner, failure };
-    await this.#committer.store.commands.release(release).catch((cause) => this.#report(cause, key));
+    if (!isAborted) this.report(error, key);
+    // With jitter, the tasks that one outage has failed do not all return at the same moment.
+    const jitter = 1 - this.#environment.random() / 4;
+    const pauseMs = Math.ceil(Math.min(backoffMs * 2 ** Math.min(setbacks, 32), MAX_BACKOFF_MS) * jitter);
+    const isMisfit = isWakeKey(key) ? error instanceof ChartChangedError : !run.hasStarted;
+    const failure = {
+      delayMs: backoffMs === NEVER ? NEVER : pauseMs,
+      problem: describeError(error),
+      name,
+      isMisfit,
+      isBlocked,
+    };
+    const release = { key, owner: this.#lease.owner, cursor, failure: isAborted ? undefined : failure };
+    await this.#committer.store.commands.release(release).catch((cause) => this.report(cause, key));
   }
 
   #scheduleRenewal(): void {
@@ -279,25 +296,13 @@ export class Worker implements ActorWorker, LocalWorker {
   }
 
   async #backOff(error: unknown, signal: AbortSignal, key?: string): Promise<void> {
-    this.#report(error, key);
+    this.report(error, key);
     await pause(this.#environment, POLL_MS, signal);
   }
 
-  #report(error: unknown, key?: string): void {
+  report(error: unknown, key?: string): void {
     if (error instanceof NodeStoppedError) return;
     // In a microtask, so that a callback that throws does not leave a task half done.
     queueMicrotask(() => this.#options.onError(error, key && idIn(addressIn(key))));
   }
 }
-
-/** An error that cannot be stored must still reach the chart, or its promise would run again without end. */
-export function encodeRejection(task: string, error: unknown): string {
-  try {
-    return encode('event', { task, outcome: { status: 'error', error } } satisfies Message);
-  } catch {
-    return encodeRejection(task, new Error(describe(error)));
-  }
-}
-
-const describe = (error: unknown): string =>
-  (types.isNativeError(error) ? String(error) : inspect(error)).slice(0, MAX_PROBLEM_LENGTH);

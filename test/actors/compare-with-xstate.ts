@@ -108,7 +108,7 @@ export async function compareWithXState(seed: number): Promise<void> {
   const [plain, durable, clock] = [new World(), new World(), new Clock()];
   const chartIn = ({ effects }: World) => randomChart(new SeededRandom(seed, 'chart'), effects);
   const machine = chartIn(durable);
-  const actor = createActor(chartIn(plain), { input: 'root', clock });
+  const actor = createActor(chartIn(plain), { input: 'root', systemId: machine.id, clock });
   actor.subscribe({ error() {} });
   actor.start();
   await openActors(cluster, machine).start('a', 'root');
@@ -119,7 +119,8 @@ export async function compareWithXState(seed: number): Promise<void> {
     const worker = actors.work({
       leaseMs: DAY_MS,
       concurrency: 1000,
-      onError: (error) => durable.errors.push(error),
+      // The worker also reports the rejection that has ended the actor.
+      onError: (error) => actor.getSnapshot().status === 'error' || durable.errors.push(error),
     });
     const compare = async () => {
       await settled(cluster, durable);

@@ -210,7 +210,7 @@ describe('an event on which the chart throws', () => {
   async function stuck() {
     const opened = await deployed(statesWith(assign(() => JSON.parse('{'))));
     const { worker } = startWorker(opened.first);
-    expect(await problemsOf(opened.first)).toEqual([
+    expect(await problemsOf(opened.first)).toMatchObject([
       { id: 'a', kind: 'event', message: expect.stringMatching(/^Syntax/) },
     ]);
     await worker.close();
@@ -276,6 +276,7 @@ describe('the store', () => {
     const writers = openActors(cluster, createMachine({ id: 'writer', entry }));
     await writers.start('w');
     await first.stop('a');
+    await first.skip('a');
     expect((await first.start('a')).status).toBe('stopped');
 
     await cluster.advance(DAY_MS);

@@ -76,7 +76,7 @@ describe('an event', () => {
     const snapshot = await orders.start('a', { cents: 1 });
 
     expectTypeOf(snapshot.context.cents).toBeNumber();
-    expectTypeOf(orders.start).parameters.toEqualTypeOf<[string, { cents: number }]>();
+    expectTypeOf(orders.start).parameter(1).toEqualTypeOf<{ cents: number }>();
     // @ts-expect-error: the machine has no such event.
     await orders.send('a', { type: 'refund' });
     // @ts-expect-error: the machine has no such state.
@@ -138,7 +138,7 @@ describe('a message to another actor', () => {
     },
   });
 
-  it('arrives once and in order, and can be answered; one to a missing actor is dropped', async () => {
+  it('arrives once and in order, and can be answered; one to a missing actor is kept', async () => {
     const cluster = await startCluster();
     const [askers, doublers] = [openActors(cluster, asker), openActors(cluster, doubler)];
     await Promise.all([askers.start('a'), doublers.start('d')]);
@@ -151,7 +151,7 @@ describe('a message to another actor', () => {
 
     const { context } = await askers.waitFor('a', (snapshot) => snapshot.context.replies.length >= 3);
     expect(context.replies).toEqual([2, 4, 6]);
-    expect((await askers.metrics()).stored).toEqual({ actors: 2, tasks: 0, messages: 0, problems: 0 });
+    expect((await askers.metrics()).stored).toEqual({ actors: 2, tasks: 0, messages: 1, problems: 1 });
   });
 
   it('is not overtaken by a later event', async () => {

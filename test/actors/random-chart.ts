@@ -131,7 +131,7 @@ class Generator {
       src,
       // Some have the id that XState generates.
       id: src === 'child' ? `${id}_child` : undefined,
-      systemId: src === 'child' && this.#level === 0 ? id : undefined,
+      systemId: src === 'child' && this.#level === 0 && id !== 'm0' ? id : undefined,
       input: ({ context }: Scope) => `${context.name}/${context.count}`,
       onDone: this.#transition(`${id} result`),
       onError: random.chance(0.9) ? this.#transition(`${id} error`) : undefined,

@@ -40,24 +40,29 @@ describe('a chart', () => {
       [
         'Cannot make "(machine)" durable:',
         '- The state "(machine)" uses the action "mail", which has no implementation. Provide one.',
-        '- The state "(machine)" uses emit, which has no durable listener. Use a named action instead.',
+        '- The state "(machine)" uses emit, which has no durable listener. Call the listener in an action instead.',
         '- The state "(machine)" uses sendParent, but has no parent. Open the parent instead.',
-        '- The state "(machine)" uses onSnapshot or syncSnapshot. Let the child send an event instead.',
         '- The actor "socket" of "(machine)" is a callback, an observable or other logic that lives in one process. Use fromPromise or a machine, or send its events from outside.',
         '- The actor "absent" of "(machine)" has no implementation. Provide one.',
-        '- The state "child" has an inline action, which another process cannot find. Name it in setup({ actions }).',
-        '- The machine needs an id of 1 to 64 bytes without "/", which names its stored actors.',
       ].join('\n'),
     );
+  });
+
+  it('without an id runs, but a different one beside it is refused', async () => {
+    const cluster = await startCluster();
+    const unnamed = (initial: string) => createMachine({ initial, states: { [initial]: {} } });
+
+    expect((await openActors(cluster, unnamed('open')).start('a')).value).toBe('open');
+
+    expect(() => openActors(cluster, unnamed('other'))).toThrow('Give this one an id');
   });
 
   const child = createMachine({});
   it.each([
     ['inline action', enqueueActions(({ enqueue }) => enqueue(() => {}))],
     ['inline logic', spawnChild(child, { id: 'a' })],
-    ['syncSnapshot', spawnChild('child', { id: 'a', syncSnapshot: true })],
     ['with that of a running child', [spawnChild('child', { id: 'a' }), spawnChild('child', { id: 'a' })]],
-    ['actor.context.tags: it is an instance of Set', assign({ tags: new Set() })],
+    ['actor.context.tags: it is an instance of WeakSet', assign({ tags: new WeakSet() })],
     ['the limit is 131072', assign({ text: 'ä'.repeat(65_536) })],
     ['501 tasks and messages', Array(501).fill(sendTo(({ system }) => system.get('m/b'), { type: 'a' }))],
     [
@@ -92,6 +97,7 @@ describe('a value', () => {
       { $: 'actor', address: 'keeper/a', path: [] },
       { xstate$$type: 1, id: 'child' },
       new Date(5),
+      new Map([[{ a: 1 }, new Set([undefined, new Date(1)])]]),
       { error: undefined, credits: Number.POSITIVE_INFINITY, sent: [undefined] },
       '\ud800\0',
       JSON.parse('{"__proto__":{"$":1}}'),
@@ -105,7 +111,7 @@ describe('a value', () => {
 
   const circular: unknown[] = [];
   circular.push(circular);
-  it.each([1n, () => {}, Symbol('a'), new Map(), Buffer.of(1), circular])(
+  it.each([1n, () => {}, Symbol('a'), new (class extends Map {})(), Buffer.of(1), circular])(
     'that cannot be read back is refused: %#',
     async (data) => {
       const actors = openActors(await startCluster(), keeper);

@@ -83,7 +83,7 @@ it('an actor of format 1 continues with its values, history, child, timer, tasks
 });
 
 it('a later format is refused', async () => {
-  const actors = openActors(await clusterWith(stored.replaceAll('"[1,', '"[2,')), sample);
+  const actors = openActors(await clusterWith(stored.replaceAll('"[1,', '"[3,')), sample);
 
-  await expect(actors.getSnapshot('a')).rejects.toThrow('it has format 2, and this process knows 1');
+  await expect(actors.getSnapshot('a')).rejects.toThrow('it has format 3, and this process knows 2');
 });

@@ -86,10 +86,10 @@ describe('a promise', () => {
     const { orders, cluster, chargeAt } = await charging(['a']);
     const { worker } = startWorker(orders);
 
-    (await chargeAt(0)).resolve({ receipt: new Map() });
+    (await chargeAt(0)).resolve({ receipt: new URL('https://example.com') });
 
-    const message = expect.stringContaining('outcome.output.receipt: it is an instance of Map');
-    expect(await problemsOf(orders)).toEqual([{ id: 'a', kind: 'task', message }]);
+    const message = expect.stringContaining('outcome.output.receipt: it is an instance of URL');
+    expect(await problemsOf(orders)).toMatchObject([{ id: 'a', kind: 'task', message }]);
     await worker.close();
     await cluster.advance(DAY_MS);
     expect((await orders.metrics()).overdueMs).toBe(0);
@@ -102,7 +102,7 @@ describe('a promise', () => {
 
   it.each([
     ['Error: exit 1', Object.assign(new Error('exit 1'), { stdout: 'x'.repeat(200_000) })],
-    ['Set(1) { 404 }', new Set([404])],
+    ['404n', 404n],
   ])('whose error cannot be stored reaches onError with a description: %s', async (message, error) => {
     const { orders, chargeAt } = await charging(['a']);
     startWorker(orders);
@@ -113,6 +113,15 @@ describe('a promise', () => {
       value: 'failed',
       context: { result: { message } },
     });
+  });
+
+  it('whose error is permanent is not retried', async () => {
+    const { orders, charges, chargeAt } = await charging(['a'], { retries: { charge: {} } });
+    startWorker(orders);
+
+    (await chargeAt(0)).reject(Object.assign(new Error('declined'), { isPermanent: true }));
+
+    expect([(await orders.waitFor('a', isDone)).value, charges.length]).toEqual(['failed', 1]);
   });
 
   it('does not run again if its result comes during an outage', async () => {
@@ -152,7 +161,9 @@ describe('actions', () => {
     expect(calls).toEqual([]);
 
     startWorker(actors);
-    expect(await problemsOf(actors)).toEqual([{ id: 'a', kind: 'task', message: 'Error: no mail server' }]);
+    expect(await problemsOf(actors)).toMatchObject([
+      { id: 'a', kind: 'task', message: 'Error: no mail server' },
+    ]);
     isBroken = false;
     await actors.resume('a');
 
@@ -231,6 +242,17 @@ describe('a worker', () => {
 
     expect((await chargeAt(1)).key).toBe(first.key);
     expect([first.signal.aborted, errors]).toEqual([true, []]);
+  });
+
+  it('is closed a second after the timeout, even if the cluster is down', async () => {
+    const { orders, cluster, chargeAt } = await charging(['a']);
+    const { worker } = startWorker(orders);
+    const { signal } = await chargeAt(0);
+    await cluster.kill('n1');
+
+    await worker.close({ timeoutMs: 0 });
+
+    expect(signal.aborted).toBe(true);
   });
 });
 

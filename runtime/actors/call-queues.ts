@@ -1,0 +1,84 @@
+/** The calls of this process for each actor. They wait in order, so they do not conflict with each other. */
+
+import { AbortError } from '../index.ts';
+
+export class Call<Request, Result> {
+  readonly request: Request;
+  readonly result: Promise<Result>;
+  /** True while a commit that includes it is in flight. */
+  isSent = false;
+  hasEnded = false;
+  /** True if it must not share its commit. */
+  isAlone = false;
+  /**
+   * The time of its first read. What becomes due later does not hold it up, or a busy mailbox would starve
+   * it.
+   */
+  readMs: number | undefined;
+  #settle: (outcome: Promise<Result> | Result) => void = () => {};
+  #stopListening = () => {};
+
+  constructor(request: Request, signal: AbortSignal | undefined) {
+    this.request = request;
+    this.result = new Promise((resolve) => {
+      this.#settle = resolve;
+    });
+    const abort = () => this.reject(new AbortError(signal?.reason, this.isSent ? 'unknown' : 'refused'));
+    if (signal?.aborted) abort();
+    else if (signal !== undefined) this.#stopListening = onAbort(signal, abort);
+  }
+
+  resolve(result: Result): void {
+    if (this.#end()) this.#settle(result);
+  }
+
+  reject(error: unknown): void {
+    if (this.#end()) this.#settle(Promise.reject(error));
+  }
+
+  #end(): boolean {
+    if (this.hasEnded) return false;
+    this.hasEnded = true;
+    this.#stopListening();
+    return true;
+  }
+}
+
+const listenersBySignal = new WeakMap<AbortSignal, Set<() => void>>();
+
+/** All calls share one listener of the signal, because Node warns of a leak at the eleventh. */
+function onAbort(signal: AbortSignal, listener: () => void): () => void {
+  const listeners = listenersBySignal.get(signal) ?? new Set();
+  if (!listenersBySignal.has(signal))
+    signal.addEventListener('abort', () => [...listeners].map((each) => each()));
+  listenersBySignal.set(signal, listeners.add(listener));
+  return () => listeners.delete(listener);
+}
+
+export class CallQueues<Waiting extends Pick<Call<unknown, never>, 'hasEnded' | 'reject'>> {
+  readonly #queues = new Map<string, Waiting[]>();
+  readonly #serve: (address: string, queue: readonly Waiting[]) => Promise<void>;
+
+  /**
+   * `serve` works on the first calls of a queue, which may grow meanwhile. If it rejects, so does the first.
+   */
+  constructor(serve: (address: string, queue: readonly Waiting[]) => Promise<void>) {
+    this.#serve = serve;
+  }
+
+  add(address: string, call: Waiting): void {
+    const queue = this.#queues.get(address);
+    if (queue === undefined) void this.#serveAll(address, [call]);
+    else queue.push(call);
+  }
+
+  async #serveAll(address: string, queue: Waiting[]): Promise<void> {
+    this.#queues.set(address, queue);
+    for (let at = 0; at >= 0; at = queue.findIndex(({ hasEnded }) => !hasEnded)) {
+      queue.splice(0, at);
+      const first = queue[0] as Waiting;
+      if (!first.hasEnded) await this.#serve(address, queue).catch((error) => first.reject(error));
+    }
+    this.#queues.delete(address);
+  }
+}

@@ -1,0 +1,190 @@
+/** Finds the parts of a chart without running it: its children, its actions, and what is not durable. */
+
+import { createHash } from 'node:crypto';
+import type { AnyActorLogic, AnyStateMachine, AnyStateNode } from 'xstate';
+
+/** The chart may come from another copy of XState, so `instanceof` would not do. */
+export const isMachine = (logic: unknown): logic is AnyStateMachine => '__xstatenode' in Object(logic);
+
+/** XState 5 does not mark the kinds of logic, so this tries whether it resolves like a promise. */
+function isPromise(logic: AnyActorLogic): boolean {
+  if (typeof logic.config !== 'function' || logic.start === undefined) return false;
+  try {
+    const resolved = logic.transition({ status: 'active' }, { type: 'xstate.promise.resolve' }, {} as never);
+    return resolved.status === 'done';
+  } catch {
+    return false;
+  }
+}
+
+/** `src` is a name in `actors`, or XState's name for the inline source of an `invoke`. */
+export function childLogic(machine: AnyStateMachine, src: string): AnyActorLogic | undefined {
+  const [, index, stateId] = /^xstate\.invoke\.(\d+)\.(.*)/.exec(src) ?? [];
+  if (stateId === undefined) return machine.implementations.actors[src] as AnyActorLogic | undefined;
+  const node = statesOf(machine.root).find(({ id }) => id === stateId);
+  return [node?.config.invoke].flat()[Number(index)]?.src as AnyActorLogic | undefined;
+}
+
+export function statesOf(node: AnyStateNode): AnyStateNode[] {
+  return [node, ...Object.values(node.states).flatMap(statesOf)];
+}
+
+export const invokesOf = (nodes: readonly AnyStateNode[]) => nodes.flatMap(({ invoke }) => invoke);
+
+type Branch = { readonly actions: readonly unknown[]; readonly guard?: unknown };
+
+/** The branches of a state by their trigger, whose name edits elsewhere in the chart do not change. */
+function branchesOf(node: AnyStateNode): (readonly [trigger: string, branches: readonly Branch[]])[] {
+  return [
+    ['entry', [{ actions: node.entry }]],
+    ['exit', [{ actions: node.exit }]],
+    ['initial', [node.initial]],
+    ...node.transitions,
+    ['always', node.always ?? []],
+  ];
+}
+
+/** How another process recognizes an inline action. */
+export interface InlineAction {
+  /** Its place in the chart. */
+  readonly name: string;
+  /** A hash of its source; null unless that is unique. */
+  readonly hash: string | null;
+  /** A hash of the guards and the inline actions of its trigger. */
+  readonly among: string;
+  /** A hash of the guards and all other actions of its trigger. */
+  readonly around: string;
+}
+
+/** XState's own actions are functions with the property `resolve`. */
+const isInline = (action: unknown) => typeof action === 'function' && !('resolve' in action);
+
+/** XState's own guards and actions differ only in their properties. These ones are its code. */
+const XSTATE_METHODS = ['resolve', 'retryResolve', 'execute', 'check'];
+
+/** A hash of the source of a part of a chart. */
+export function hashOf(part: unknown): string {
+  const seen = new Set<unknown>();
+  const json = JSON.stringify(part, (key, value) => {
+    if (typeof value === 'bigint') return String(value);
+    if (typeof value === 'function' && XSTATE_METHODS.includes(key)) return undefined;
+    if (typeof value === 'function')
+      return 'resolve' in value || 'check' in value ? { ...value } : String(value);
+    if (typeof value !== 'object' || value === null) return value;
+    return seen.has(value) ? null : seen.add(value) && value;
+  });
+  return createHash('sha256').update(json).digest('hex').slice(0, 12);
+}
+
+function inlineActionsIn(node: AnyStateNode): [unknown, InlineAction][] {
+  return branchesOf(node).flatMap(([trigger, branches]) => {
+    // Parameters are left out, because they may come from the environment of a process.
+    const kindOf = (part: unknown) => Object(part).type ?? part;
+    const hashWith = (select: (actions: readonly unknown[]) => readonly unknown[]) =>
+      hashOf(branches.map(({ guard, actions }) => [guard, ...select(actions)].map(kindOf)));
+    const among = hashWith((actions) => actions.filter(isInline));
+    return branches.flatMap(({ actions }, branch) =>
+      actions.filter(isInline).map((action, at): [unknown, InlineAction] => {
+        const name = `${node.id} ${trigger}${branches.length > 1 ? `[${branch}]` : ''} #${at + 1}`;
+        const around = hashWith((all) => all.map((other) => (other === action ? null : other)));
+        return [action, { name, hash: hashOf(action), among, around }];
+      }),
+    );
+  });
+}
+
+const inlineActionsByMachine = new WeakMap<AnyStateMachine, Map<unknown, InlineAction>>();
+
+/** The functions that the chart has in the place of named actions. */
+export function inlineActionsOf(machine: AnyStateMachine): ReadonlyMap<unknown, InlineAction> {
+  const known = inlineActionsByMachine.get(machine);
+  if (known !== undefined) return known;
+  const found = new Map(statesOf(machine.root).flatMap(inlineActionsIn));
+  const hashes = [...found.values()].map(({ hash }) => hash);
+  for (const [action, inline] of found)
+    if (hashes.indexOf(inline.hash) !== hashes.lastIndexOf(inline.hash))
+      found.set(action, { ...inline, hash: null });
+  inlineActionsByMachine.set(machine, found);
+  return found;
+}
+
+/**
+ * Finds an action by its source. If it shares that with others, or if only it was edited, its place decides.
+ * After any other edit, the place may belong to another action.
+ */
+export function findInlineAction(machine: AnyStateMachine, wanted: InlineAction): unknown {
+  const all = [...inlineActionsOf(machine)];
+  const moved = wanted.hash === null ? undefined : all.find(([, { hash }]) => hash === wanted.hash);
+  const isInPlace = ({ name, among, around }: InlineAction) =>
+    name === wanted.name && (among === wanted.among || around === wanted.around);
+  return (moved ?? all.find(([, inline]) => isInPlace(inline)))?.[0];
+}
+
+/** `exec` is the function that XState would call for an action that it does not interpret itself. */
+export function whyNotDurable(machine: AnyStateMachine, type: string, exec: unknown): string | undefined {
+  if (type === 'xstate.emit')
+    return 'uses emit, which has no durable listener. Call the listener in an action instead.';
+  if (exec === undefined) return `uses the action "${type}", which has no implementation. Provide one.`;
+  if (exec === machine.implementations.actions[type] || inlineActionsOf(machine).has(exec)) return undefined;
+  return 'enqueues an inline action, which another process cannot find. Name it in setup({ actions }).';
+}
+
+function actionObstacles(machine: AnyStateMachine, node: AnyStateNode, isRoot: boolean): string[] {
+  return branchesOf(node)
+    .flatMap(([, branches]) => branches.flatMap(({ actions }) => actions))
+    .flatMap((action) => {
+      const name = typeof action === 'string' ? action : ((action as { type?: string }).type ?? '');
+      const exec = typeof action === 'function' ? action : machine.implementations.actions[name];
+      // XState's own actions are functions with these properties.
+      const { type = name, to, resolve } = Object(exec);
+      if (isRoot && to === '#_parent') return 'uses sendParent, but has no parent. Open the parent instead.';
+      return resolve !== undefined && type !== 'xstate.emit'
+        ? []
+        : (whyNotDurable(machine, type, exec) ?? []);
+    });
+}
+
+/** Says what is not durable, as far as that can be seen without running the chart. */
+export function obstaclesIn(machine: AnyStateMachine, seen = new Set<unknown>()): string[] {
+  if (seen.has(machine)) return [];
+  const isRoot = seen.add(machine).size === 1;
+  const inChild = (src: string) => {
+    const logic = childLogic(machine, src);
+    const child = `The actor "${src}" of "${machine.id}"`;
+    if (logic === undefined) return `${child} has no implementation. Provide one.`;
+    if (isMachine(logic)) return obstaclesIn(logic, seen);
+    if (isPromise(logic)) return [];
+    return `${child} is a callback, an observable or other logic that lives in one process. Use fromPromise or a machine, or send its events from outside.`;
+  };
+  const inState = (node: AnyStateNode) =>
+    actionObstacles(machine, node, isRoot).map((reason) => `The state "${node.id}" ${reason}`);
+  return [...statesOf(machine.root).flatMap(inState), ...childNames(machine).flatMap(inChild)];
+}
+
+/** The machine, and those that it can start. */
+function machinesIn(root: AnyStateMachine): AnyStateMachine[] {
+  const machines = new Set([root]);
+  for (const machine of machines)
+    for (const logic of childNames(machine).map((src) => childLogic(machine, src)))
+      if (isMachine(logic)) machines.add(logic);
+  return [...machines];
+}
+
+const childNames = (machine: AnyStateMachine) => [
+  ...Object.keys(machine.implementations.actors),
+  ...invokesOf(statesOf(machine.root)).map(({ src }) => src as string),
+];
+
+/** The names in `actors` of the machine and its descendants. */
+export const actorNames = (root: AnyStateMachine): string[] =>
+  machinesIn(root).flatMap(({ implementations }) => Object.keys(implementations.actors));
+
+/**
+ * Returns a test whether any state of the machine or its descendants has a transition for a type of event.
+ */
+export function eventsKnownTo(root: AnyStateMachine): (type: string) => boolean {
+  const states = machinesIn(root).flatMap((machine) => statesOf(machine.root));
+  const types = new Set(states.flatMap(({ transitions }) => [...transitions.keys()]));
+  const prefixes = [...types].filter((type) => type.endsWith('*')).map((type) => type.slice(0, -1));
+  return (type) => types.has(type) || prefixes.some((prefix) => `${type}.`.startsWith(prefix));
+}

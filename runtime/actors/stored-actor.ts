@@ -1,0 +1,104 @@
+/** The stored form of an actor, of its timers, and of the work that it leaves for a worker. */
+
+import type { AnyActor, AnyEventObject, AnyMachineSnapshot } from 'xstate';
+import type { InlineAction } from './chart-parts.ts';
+import type { Reference } from './values.ts';
+
+export type Outcome = { status: 'done'; output?: unknown } | { status: 'error'; error?: unknown };
+
+export type FinishedChild = readonly [id: string, status: string];
+
+/** A machine or a promise. This format is ours, so that it outlasts XState's persisted snapshots. */
+export interface StoredActor {
+  status: 'active' | 'done' | 'error' | 'stopped';
+  output?: unknown;
+  error?: unknown;
+  value?: AnyMachineSnapshot['value'];
+  context?: unknown;
+  /** By the id of a history state, the ids of the states that it remembers. */
+  history?: Record<string, string[]> | undefined;
+  /** With parallel states: the ids of the active states. XState takes `always` transitions in this order. */
+  order?: string[] | undefined;
+  children?: Record<string, StoredActor> | undefined;
+  /** The latest spawned children that have finished, and are no longer stored. */
+  finished?: FinishedChild[] | undefined;
+  /** For a child: its name in the parent's `actors`. */
+  src?: string | undefined;
+  systemId?: string | undefined;
+  /** A state has invoked this child. Otherwise it was spawned. */
+  isInvoked?: true;
+  /** Its parent gets its snapshots. */
+  syncSnapshot?: true | undefined;
+  /** For a running promise: the id of its task. */
+  task?: string | undefined;
+}
+
+export interface Timer {
+  id?: string | undefined;
+  delayMs: number;
+  /** Undefined until the step that has started the timer is committed. */
+  sinceMs?: number | undefined;
+  event: AnyEventObject;
+  /** The actor that has started it, which also gets the event unless `to` is set. */
+  from: AnyActor;
+  to?: AnyActor | Reference | undefined;
+  /** An `after` that has fired while its state stays active. It is kept so that it is not started again. */
+  isSpent?: true | undefined;
+  /** What its transitions were then: how many had a target, and a hash of their actions. */
+  firedAs?: readonly [targets: number, actions: string] | undefined;
+}
+
+/** `source` has the names in `actors` that lead from the root machine to the logic of `self`. */
+export type Origin = { readonly self: Reference; readonly source: readonly string[] };
+export type PromiseCall = Origin & { input: unknown };
+export type ActionCall = Origin & {
+  type: string;
+  inline?: InlineAction | undefined;
+  params: unknown;
+  context: unknown;
+  event: unknown;
+  /** The state value after the step, for `migrate`. */
+  value?: AnyMachineSnapshot['value'];
+};
+
+/** The `state` of an actor's record. */
+export interface ActorState {
+  /** The option `version` of the process that has written it. */
+  version: number;
+  /** The version of the tasks and results that have none, because an earlier release has written them. */
+  baseVersion?: number;
+  /** The latest version whose `migrate` has changed the context. Data from before it needs `migrateData`. */
+  reshapedIn?: number;
+  /** Random. With `taskCount`, it makes the ids of tasks unique. */
+  seed: string;
+  taskCount: number;
+  /** The id of the task with its latest actions. */
+  outbox?: string;
+  /** Digests of the latest keys of `send`. */
+  keys?: string[] | undefined;
+  actor: StoredActor;
+  timers: Timer[];
+}
+
+/** An event for the actor or the descendant at `path`. */
+export type EventMessage = {
+  event: AnyEventObject;
+  path?: readonly string[] | undefined;
+  /** Set if the sender has the same chart. `isKnown` says that its chart has a transition for the event. */
+  version?: number | undefined;
+  isKnown?: boolean | undefined;
+};
+export type Message = EventMessage | { task: string; outcome: Outcome; version?: number };
+
+/** `unknown` is a message that was set aside, because the chart that got it has no transition for it. */
+export type Work = { version?: number } & (
+  | { promise: PromiseCall }
+  | { actions: ActionCall[] }
+  | { unknown: EventMessage }
+);
+
+export const wholeMs = (ms: number): number =>
+  Math.min(Math.max(Math.ceil(ms) || 0, 0), Number.MAX_SAFE_INTEGER);
+
+/** The prefix of the id of the timer of an `after`. */
+export const AFTER = 'xstate.after.';

@@ -1,0 +1,150 @@
+/**
+ * Stores an error so that guards decide as they would in memory: by its class, its cause, or a nested field.
+ * An error often holds sockets and circular data, so it is stored in part. To read what was left out throws.
+ */
+
+import { inspect, types } from 'node:util';
+import { NotDurableError } from './actor-errors.ts';
+import { classesOf, prototypeFor, prototypeOfCopy, prototypesOf } from './stored-classes.ts';
+
+/** `classes` are the names of its class and of its base classes. */
+type Fields = { entries: [string, unknown][]; lost?: string[] | undefined; classes?: string[] | undefined };
+export type PackedError = Fields & { $: 'error'; name: string; message: string };
+export type PackedObject = Fields & { $: 'object' };
+
+const MAX_DEPTH = 5;
+const MAX_FIELD_CHARACTERS = 16 * 1024;
+const MAX_NESTED_CHARACTERS = 48 * 1024;
+const MAX_INTERNAL_CHARACTERS = 32;
+const LOST = Symbol('lost');
+
+/** The objects that are stored in part, like errors: what a promise has thrown, and what errors have held. */
+export const storedInPart = new WeakSet<object>();
+
+/** The prototype of a plain object has no prototype, in any realm. */
+export const isPlain = (value: object): boolean =>
+  Array.isArray(value) || Object.getPrototypeOf(Object.getPrototypeOf(value) ?? Object.prototype) === null;
+
+export const isScalar = (value: unknown): boolean =>
+  value === null || typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value);
+
+/** The second test finds a DOMException, such as the error of a `fetch` that has timed out. */
+export const isError = (value: object): value is Error =>
+  types.isNativeError(value) || ('stack' in value && 'message' in value && !isPlain(value));
+
+const MAX_DESCRIPTION_LENGTH = 1000;
+
+export const describeError = (error: unknown): string =>
+  (types.isNativeError(error) ? String(error) : inspect(error)).slice(0, MAX_DESCRIPTION_LENGTH);
+
+/** A set or a map would need format 2. */
+const isNeverKept = (value: unknown) =>
+  typeof value === 'string'
+    ? value.length > MAX_FIELD_CHARACTERS / 4
+    : typeof value === 'function' ||
+      types.isArrayBufferView(value) ||
+      types.isSet(value) ||
+      types.isMap(value);
+
+/** `packExactly` encodes a value that needs no shortening, such as a date. */
+export function packInPart(
+  error: object,
+  packExactly: (value: unknown) => unknown,
+): PackedError | PackedObject {
+  let room = 0;
+  let nestedRoom = MAX_NESTED_CHARACTERS;
+  const packNested = (value: unknown, depth: number): unknown => {
+    if (isNeverKept(value)) return LOST;
+    room -= typeof value === 'string' ? value.length : 8;
+    if (room < 0) return LOST;
+    if (typeof value !== 'object' || value === null || types.isDate(value)) return packExactly(value);
+    if (depth === 0) return LOST;
+    const packChild = (child: unknown, key: string) => {
+      room -= key.length + 8;
+      return packNested(child, depth - 1);
+    };
+    if (!Array.isArray(value)) return packObject(value, packChild);
+    const items = Array.from(value, (item) => packChild(item, ''));
+    return items.includes(LOST) ? LOST : items;
+  };
+  const packField = (value: unknown) => {
+    if (isScalar(value)) return value;
+    // A large field loses its deepest levels, whatever the order of its properties.
+    for (let depth = MAX_DEPTH; depth > 0; depth -= 1) {
+      const before = Math.min(MAX_FIELD_CHARACTERS, nestedRoom);
+      room = before;
+      const packed = packNested(value, depth);
+      if (room < 0) continue;
+      nestedRoom -= before - room;
+      return packed;
+    }
+    return LOST;
+  };
+  return packObject(error, packField);
+}
+
+type PackField = (value: unknown, key: string) => unknown;
+
+function packObject(object: object, pack: PackField): PackedError | PackedObject {
+  const fields = { ...fieldsOf(object, pack), classes: isPlain(object) ? undefined : classesOf(object) };
+  if (!isError(object)) return { $: 'object', ...fields };
+  return { $: 'error', name: `${object.name}`, message: `${object.message}`, ...fields };
+}
+
+/** The own properties of an object, and the inherited ones but methods, such as the `status` of a `Response`. */
+function fieldsOf(object: object, pack: PackField): Fields {
+  const inherited = prototypesOf(object)
+    .flatMap((prototype) => Object.entries(Object.getOwnPropertyDescriptors(prototype)))
+    .flatMap(([key, { value }]) => (typeof value === 'function' || key === 'constructor' ? [] : key));
+  // The internals of a socket or a request are large, and may include credentials. A `_tag` is neither.
+  const isInternal = (key: string, value: unknown) =>
+    key[0] === '_' &&
+    !(isError(object) || isPlain(object)) &&
+    !(isScalar(value) && String(value).length <= MAX_INTERNAL_CHARACTERS);
+  const entries: Fields['entries'] = [];
+  const lost: string[] = [];
+  for (const key of new Set([...Object.getOwnPropertyNames(object), ...inherited])) {
+    if (isError(object) && /^(stack|message|name)$/.test(key)) continue;
+    let packed: unknown = LOST;
+    try {
+      const value = Reflect.get(object, key);
+      if (!isInternal(key, value)) packed = pack(value, key);
+    } catch {
+      // A getter has thrown, as that of a field that was lost before does, or the value is of no known kind.
+    }
+    if (packed === LOST) lost.push(key);
+    else entries.push([key, packed]);
+  }
+  return { entries, lost: lost.length > 0 ? lost : undefined };
+}
+
+export function unpackError({ name, message, entries, lost, classes = ['Error'] }: PackedError): Error {
+  const error = Object.setPrototypeOf(new Error(message), prototypeFor(classes));
+  for (const [key, value] of [['name', name], ...entries] as const)
+    Object.defineProperty(error, key, {
+      value,
+      enumerable: key !== 'cause',
+      writable: true,
+      configurable: true,
+    });
+  return withLost(error, lost);
+}
+
+export function unpackObject({ entries, lost, classes }: PackedObject): object {
+  const object = withLost(Object.fromEntries(entries), lost);
+  if (classes !== undefined || lost !== undefined) storedInPart.add(object);
+  return classes === undefined ? object : Object.setPrototypeOf(object, prototypeOfCopy(classes));
+}
+
+/** The properties are not enumerable, so that the object can still be logged and copied. */
+function withLost<Value extends object>(object: Value, lost: readonly string[] = []): Value {
+  for (const key of lost) {
+    const get = () => {
+      throw new NotDurableError(
+        `Cannot read "${key}" in an error: it was too large, or of a kind that cannot be stored. Catch the error in the promise, and throw one that has the data which the chart needs.`,
+      );
+    };
+    Object.defineProperty(object, key, { get, configurable: true });
+  }
+  return object;
+}

@@ -1,0 +1,233 @@
+/** Runs the work of one task that a worker has claimed: a promise, the actions of a step, or a message. */
+
+import type { AnyActorLogic, AnyEventObject, AnyStateMachine } from 'xstate';
+import { ActorFinishedError, ChartChangedError, NoSuchActorError, NotDurableError } from './actor-errors.ts';
+import { addressIn, taskIdIn } from './addresses.ts';
+import { childLogic, findInlineAction, isMachine } from './chart-parts.ts';
+import { type Committer, unlessUnsupported } from './committer.ts';
+import type { Draft } from './draft.ts';
+import { referenceTo } from './interpreter.ts';
+import { checkVersion, migrateData, migratePosition } from './migration.ts';
+import { NEVER } from './store-maps.ts';
+import type {
+  ActionCall,
+  ActorState,
+  EventMessage,
+  Message,
+  Origin,
+  Outcome,
+  PromiseCall,
+  Work,
+} from './stored-actor.ts';
+import { withStoredClasses } from './stored-classes.ts';
+import { describeError, storedInPart } from './stored-errors.ts';
+import type { ClaimedTask } from './task-queue.ts';
+import { decode, encode } from './values.ts';
+
+const FIRST_BACKOFF_MS = 1000;
+const MAX_TIMER_MS = 2 ** 31 - 1;
+
+/** What the task leaves for its actor's mailbox. */
+export type Ending = { readonly message?: string; readonly isEvent?: boolean };
+
+const isPermanent = (error: unknown) => Object(error).isPermanent === true;
+
+export class TaskRun {
+  readonly key: string;
+  readonly controller = new AbortController();
+  /** The pause after its first failure. With NEVER, it waits for `resume` or `skip`. */
+  backoffMs = FIRST_BACKOFF_MS;
+  /** How often the current promise or action has failed or was not understood. */
+  setbacks: number;
+  /** For actions: how many are done. */
+  cursor: number | undefined;
+  /** The name of the current promise or action, or the type of the message. */
+  name: string | undefined;
+  /** False until the chart's function is called. A failure before that is no attempt. */
+  hasStarted = false;
+  /** True while its actor must take other steps first. A failure then is the actor's, and not the task's. */
+  isBlocked = false;
+  readonly #task: ClaimedTask;
+  readonly #committer: Committer;
+
+  constructor(committer: Committer, task: ClaimedTask) {
+    this.key = task.key;
+    this.setbacks = task.failures + (task.misfits ?? 0);
+    this.#task = task;
+    this.#committer = committer;
+  }
+
+  async perform(owner: string, actionTimeoutMs: number): Promise<Ending> {
+    this.controller.signal.throwIfAborted();
+    const work = decode<Work>(this.#task.work as string);
+    checkVersion(this.#committer.chart, work.version ?? 1, `run a task of ${addressIn(this.key)}`);
+    if ('promise' in work) return await this.#runPromise(work.promise, work.version);
+    if ('unknown' in work) return this.#postAgain(work.unknown);
+    for (this.cursor = this.#task.cursor ?? 0; this.cursor < work.actions.length; this.cursor += 1) {
+      const call = work.actions[this.cursor] as ActionCall;
+      [this.name, this.hasStarted] = [call.type, false];
+      // If it kills its worker again, the problem names it, and `skip` discards no other action.
+      if (this.#task.crashes !== undefined) {
+        const progress = { key: this.key, owner, cursor: this.cursor, name: this.name };
+        await this.#committer.store.commands.advance(progress).catch(unlessUnsupported);
+      }
+      // Without a pause, the first action starts before the promises of its step, as in XState.
+      const isCurrent = work.version === this.#committer.chart.version;
+      await this.#runAction(
+        isCurrent ? call : await this.#convertedAction(call, work.version),
+        actionTimeoutMs,
+      );
+      this.setbacks = 0;
+    }
+    return {};
+  }
+
+  #postAgain(message: EventMessage): Ending {
+    this.name = message.event.type;
+    if (this.#committer.chart.knows(this.name))
+      return { message: encode('event', { ...message, isKnown: true } satisfies Message), isEvent: true };
+    throw new ChartChangedError(
+      `Cannot deliver "${this.name}" to ${addressIn(this.key)}: no state of the chart has a transition for it. Deploy a chart that has one, which may be empty, or call skip().`,
+    );
+  }
+
+  async #runPromise(call: PromiseCall, version: number | undefined): Promise<Ending> {
+    const { chart } = this.#committer;
+    const [address, task] = [addressIn(this.key), taskIdIn(this.key)];
+    const name = call.source.at(-1) as string;
+    this.name = name;
+    if (this.#task.isCurrent !== true || (version ?? 1) !== chart.version) {
+      // A timeout that has passed, or a message, may end the state that awaits it.
+      const draft = await this.#catchUp(address, task);
+      if (draft === undefined) return {};
+      call.input = draft.converted(call.input, { version, kind: 'input', name });
+    }
+    const create = this.#callerOf(call, logicAt(chart.machine, call)?.config, task);
+    let outcome: Outcome;
+    try {
+      outcome = { status: 'done', output: await create(this.controller.signal) };
+    } catch (error) {
+      const { attempts = Number.POSITIVE_INFINITY, delayMs } = chart.retries?.[name] ?? { attempts: 1 };
+      this.backoffMs = delayMs ?? FIRST_BACKOFF_MS;
+      if (this.#task.failures + 1 < attempts && !isPermanent(error)) throw error;
+      return { message: encodeRejection(task, error) };
+    }
+    // The effect has happened. If its result cannot be stored, another run would only repeat it.
+    this.backoffMs = NEVER;
+    return { message: encode('event', { task, outcome, version: chart.version } satisfies Message) };
+  }
+
+  /** Has the actor take the steps that are due. Returns undefined unless it then awaits the promise. */
+  async #catchUp(address: string, task: string): Promise<Draft | undefined> {
+    const { signal } = this.controller;
+    this.isBlocked = true;
+    const { draft } = await this.#committer.deliver(address, {}, signal).catch(unlessGone);
+    // The task ends now, so the stored actor must not go on waiting for it.
+    if (draft?.hasDropped(task)) await this.#committer.change(address, (next) => next.snapshot, signal);
+    this.isBlocked = false;
+    return draft?.awaits(task) ? draft : undefined;
+  }
+
+  /** An action has the context of its own step, and may outlive its actor. So it is converted on its own. */
+  async #convertedAction(call: ActionCall, stored: number | undefined): Promise<ActionCall> {
+    const { chart } = this.#committer;
+    const address = addressIn(this.key);
+    const version = stored ?? (chart.version > 1 ? await this.#baseVersion() : 1);
+    const machine = logicAt(chart.machine, call);
+    if (version >= chart.version || !isMachine(machine)) return call;
+    const position = { value: call.value ?? {}, context: call.context };
+    const { context, isReshaped } = migratePosition(chart, address, position, {
+      version,
+      machineId: machine.id,
+    });
+    const convert = (data: unknown, kind: 'params' | 'event', name: string) =>
+      migrateData(chart, address, data, { version, kind, name, reshapedIn: isReshaped ? chart.version : 0 });
+    const event = convert(call.event, 'event', (call.event as AnyEventObject).type);
+    return { ...call, context, event, params: convert(call.params, 'params', call.type) };
+  }
+
+  /** Earlier releases have stored tasks without a version. */
+  async #baseVersion(): Promise<number> {
+    const { record } = await this.#committer.load(addressIn(this.key));
+    const state = record && decode<ActorState>(record.state);
+    return state?.baseVersion ?? state?.version ?? this.#committer.chart.version;
+  }
+
+  async #runAction(call: ActionCall, firstTimeoutMs: number): Promise<void> {
+    const { machine, environment } = this.#committer.chart;
+    const logic = logicAt(machine, call);
+    const { inline, type, context } = call;
+    const action =
+      isMachine(logic) && (inline ? findInlineAction(logic, inline) : logic.implementations.actions[type]);
+    const run = this.#callerOf(call, action, `${taskIdIn(this.key)}-${this.cursor}`);
+    const contextBefore = inline && encode('task', { context });
+    // The limit grows, so that an action that is merely slow does succeed.
+    const timeoutMs = Math.min(firstTimeoutMs * 2 ** this.setbacks, MAX_TIMER_MS);
+    const timeout = new AbortController();
+    const timer = environment.clock.startTimer(timeoutMs, () =>
+      timeout.abort(new Error(`The action "${type}" has not ended within ${timeoutMs} ms.`)),
+    );
+    const abort = () => timeout.abort(this.controller.signal.reason);
+    this.controller.signal.addEventListener('abort', abort);
+    try {
+      await untilAborted(timeout.signal, async () => run(timeout.signal));
+      if (inline && encode('task', { context }) !== contextBefore) throw changesContext(type);
+    } catch (error) {
+      if (isPermanent(error)) this.backoffMs = NEVER;
+      throw error;
+    } finally {
+      timer.cancel();
+      this.controller.signal.removeEventListener('abort', abort);
+    }
+  }
+
+  /** `key` becomes `self.sessionId`. */
+  #callerOf(call: PromiseCall | ActionCall, run: unknown, key: string): (signal: AbortSignal) => unknown {
+    this.controller.signal.throwIfAborted();
+    if (typeof run !== 'function')
+      throw new ChartChangedError(
+        `Cannot run "${this.name}": the chart no longer has it. Add it, or call skip().`,
+      );
+    Object.assign(call.self, { sessionId: key });
+    this.hasStarted = true;
+    const params = 'params' in call ? call.params : undefined;
+    const scope = { system: { get: referenceTo }, emit: () => {}, ...call };
+    return (signal) => withStoredClasses(() => run({ signal, ...scope }, params), { isStrict: false });
+  }
+}
+
+/** Settles like `run`, but rejects at once when the signal is aborted. */
+export function untilAborted<Result>(signal: AbortSignal, run: () => Promise<Result>): Promise<Result> {
+  return new Promise((resolve, reject) => {
+    signal.addEventListener('abort', () => reject(signal.reason));
+    run().then(resolve, reject);
+  });
+}
+
+function unlessGone(error: unknown): { draft?: undefined } {
+  if (error instanceof ActorFinishedError || error instanceof NoSuchActorError) return {};
+  throw error;
+}
+
+function logicAt(root: AnyStateMachine, { source }: Origin): AnyActorLogic | undefined {
+  let logic: AnyActorLogic | undefined = root;
+  for (const src of source) logic = isMachine(logic) ? childLogic(logic, src) : undefined;
+  return logic;
+}
+
+function changesContext(name: string): Error {
+  const message = `The action "${name}" has changed its copy of the context, which is not stored. Use assign, and call skip().`;
+  return Object.assign(new NotDurableError(message), { isPermanent: true });
+}
+
+/** An error that cannot be stored must still reach the chart, or its promise would run again without end. */
+export function encodeRejection(task: string, error: unknown): string {
+  try {
+    return encode('event', { task, outcome: { status: 'error', error } } satisfies Message);
+  } catch {
+    const mayFitInPart =
+      typeof error === 'object' && !Array.isArray(error) && !storedInPart.has(error as object);
+    if (mayFitInPart) storedInPart.add(error as object);
+    return encodeRejection(task, mayFitInPart ? error : new Error(describeError(error)));
+  }
+}

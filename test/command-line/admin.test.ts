@@ -5,6 +5,8 @@ import { writeFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { createMachine } from 'xstate';
+import { actorStore, openActors } from '../../runtime/actors/index.ts';
 import { encodeHeader } from '../../runtime/node/clients/protocol.ts';
 import { toJson } from '../../runtime/node/json.ts';
 import { DiskFullError } from '../../runtime/raft/storage/storage-errors.ts';
@@ -82,6 +84,34 @@ describe('on nodes', () => {
     await expect.poll(() => admin('status')).toMatchObject({ code: 1, text });
     expect(await admin('remove-member', other.id)).toMatchObject({ code: 1, text });
     expect(await admin('remove-member', unhealthy.id)).toMatchObject({ code: 0 });
+  });
+
+  it('shows the problems of actors, and resumes, skips and stops them', async () => {
+    const cluster = await LibraryCluster.prepare('n1');
+    const node = await cluster.node('n1', { machines: [actorStore] });
+    const { admin, json } = operatorOf(cluster);
+    const mail = () => Promise.reject(Object.assign(new Error('no such mailbox'), { isPermanent: true }));
+    const orders = openActors(node, createMachine({ id: 'order', entry: 'mail' }, { actions: { mail } }));
+    const worker = orders.work({ onError() {} });
+    onTestFinished(() => worker.close());
+    for (const id of ['a', 'b']) await whenPossible(() => orders.start(id));
+
+    await expect
+      .poll(() => admin('status'))
+      .toMatchObject({ code: 1, text: expect.stringContaining('actors have 2 problems') });
+    expect(await admin('resume-actor', 'order/a')).toMatchObject({ code: 0 });
+    await expect
+      .poll(async () => (await admin('actors')).text)
+      .toMatch(/order\/a +task +mail +2 +- +Error: no such mailbox/);
+    expect(await admin('skip-actor', 'order/a')).toMatchObject({ code: 0 });
+    expect(await admin('stop-actor', 'order/b')).toMatchObject({ code: 0 });
+
+    expect(await json('actors')).toEqual({ problems: [], hasMore: false });
+    expect((await orders.getSnapshot('b'))?.status).toBe('stopped');
+    expect(await admin('stop-actor', 'order/c')).toMatchObject({
+      code: 1,
+      text: expect.stringContaining('Cannot find'),
+    });
   });
 
   it('finds the leader through a follower', async () => {

@@ -14,6 +14,7 @@ import type { BackupSink } from '../backup/backup-file.ts';
 import { addressOf } from '../endpoint.ts';
 import { repeat } from '../environment.ts';
 import { historyKeepers } from '../history/history-keeper.ts';
+import { type ActorStoreCall, callActorStore } from './actor-calls.ts';
 import { type AdminTarget, adminStatus } from './admin-status.ts';
 import { healthOfMembers } from './member-health.ts';
 import { collectionsOf, type EntriesRequest, type Entry, sendEntries } from './stored-keys.ts';
@@ -23,6 +24,7 @@ export type AdminRequest =
   | { readonly command: 'status'; readonly atLeader: boolean }
   | { readonly command: 'backup'; readonly allowMissing: boolean | undefined }
   | { readonly command: 'list' }
+  | ({ readonly command: 'actors' } & ActorStoreCall)
   | ({ readonly command: 'get' } & EntriesRequest)
   | { readonly command: 'add-member'; readonly id: string; readonly address: string }
   | { readonly command: 'remove-member' | 'retire-host'; readonly id: string }
@@ -59,6 +61,8 @@ export async function runAdminCommand(target: AdminTarget, request: AdminRequest
       return await collectionsOf(member);
     case 'get':
       return await sendEntries(member, request, output.entry);
+    case 'actors':
+      return await callActorStore(member, request);
     case 'add-member':
       return await addMember(leaderOf(member), request);
     case 'remove-member':

@@ -8,6 +8,7 @@ import type { RaftNode } from '../../shared/raft-node.ts';
 import { tablesOfHosts } from '../../tables/host-tables.ts';
 import { clusterStatus, type TablesStatus } from '../../tables/tables-status.ts';
 import type { History } from '../history/history.ts';
+import { actorProblems } from './actor-calls.ts';
 import { healthOfMembers } from './member-health.ts';
 
 export interface AdminTarget {
@@ -42,7 +43,7 @@ export async function adminStatus(
 ): Promise<AdminStatus> {
   const node = member instanceof RaftHost ? await member.sharedNode() : member;
   if (atLeader && node.status().leaderId !== node.id) throw new NotLeaderError('it is not the leader');
-  const full = node.isStoreFull ? [FULL] : [];
+  const ofStore = [...(node.isStoreFull ? [FULL] : []), ...actorProblems(node)];
   if (member instanceof RaftHost) {
     if (member.joinExisting && !tablesOfHosts.has(member)) {
       const advice =
@@ -50,11 +51,11 @@ export async function adminStatus(
       return { ...statusOf(node), problems: [`${member.id} has not joined the cluster. ${advice}`] };
     }
     const { hosts, tables, isSettled, problems } = await clusterStatus(member, { withOwnGroups: true });
-    return { ...statusOf(node), hosts, tables, isSettled, problems: [...problems, ...full] };
+    return { ...statusOf(node), hosts, tables, isSettled, problems: [...problems, ...ofStore] };
   }
   const health = await healthOfMembers(node);
   const status = statusOf(node);
-  return { ...status, problems: [...full, ...memberProblems(status, health, rejections)] };
+  return { ...status, problems: [...ofStore, ...memberProblems(status, health, rejections)] };
 }
 
 const FULL =

@@ -21,9 +21,11 @@ import { CommandRefusedError } from '../../../runtime/server/command-line/comman
 import { Output } from '../../lib/terminal/output.ts';
 import { StatusLine } from '../../lib/terminal/status-line.ts';
 import { bytesText } from '../top/table.ts';
+import { type CallActorStore, listProblems, type Repair, repairActor } from './admin-actors.ts';
 import { columns, contentsLines, statusLines, withCommandNames } from './admin-tables.ts';
 
 interface Flags {
+  readonly name?: string;
   readonly json?: boolean;
   readonly endpoints: string;
   readonly secretFile?: string;
@@ -50,6 +52,16 @@ const onProgress = ({ bytes, totalBytes }: RestoreProgress) =>
   show(`Checking the backup: ${Math.floor((100 * bytes) / totalBytes)}%`);
 
 const MOVE_AWAY = 'Once raftchart admin status shows no problems, move its dataDir away.';
+
+const actorStoreAt =
+  (flags: Flags): CallActorStore =>
+  (call) =>
+    ask(flags, { command: 'actors', ...call });
+
+const repairing =
+  (repair: Repair) =>
+  ([address]: [string], flags: Flags): Promise<Report> =>
+    repairActor(actorStoreAt(flags), repair, address, flags.name);
 
 const actions = {
   async status(_: [], flags: Flags): Promise<Report> {
@@ -84,6 +96,11 @@ const actions = {
       : [...columns(['KEY', 'VALUE'], rows), ...more];
     return { json: { entries, hasMore }, lines, hasFailed };
   },
+
+  actors: (_: [], flags: Flags): Promise<Report> => listProblems(actorStoreAt(flags), flags.limit),
+  'resume-actor': repairing('resume'),
+  'skip-actor': repairing('skip'),
+  'stop-actor': repairing('stop'),
 
   async 'add-member'([id, address]: [string, string], flags: Flags): Promise<Report> {
     await ask(flags, { command: 'add-member', id, address });

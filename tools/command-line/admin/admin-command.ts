@@ -6,7 +6,9 @@ import type { AdminAction } from './admin-actions.ts';
 
 export function adminCommand(end: (exitCode: number) => void): Command {
   const admin = new Command('admin')
-    .description('Operate a program that uses the library: status, members, keys, backup and restore.')
+    .description(
+      'Operate a program that uses the library: status, members, keys, actors, backup and restore.',
+    )
     .exitOverride();
   const local = (usage: string, description: string) => {
     const command = admin.command(usage).description(description).option('--json', 'print JSON');
@@ -24,6 +26,7 @@ export function adminCommand(end: (exitCode: number) => void): Command {
     .argument('[key]')
     .option('--prefix <text>', 'only the keys that start with this', '')
     .option('--limit <count>', 'the maximum number of keys', countOf, 100);
+  addActorCommands(remote);
   remote(
     'add-member <id> <address>',
     'Add a node with a new id and its peer address. It votes once it has caught up.',
@@ -46,6 +49,21 @@ export function adminCommand(end: (exitCode: number) => void): Command {
     .requiredOption('--data-dir <path>', "the member's dataDir")
     .option('--allow-missing', 'even if the files lack groups, tables or key ranges');
   return admin;
+}
+
+function addActorCommands(remote: (usage: string, description: string) => Command): void {
+  remote('actors', 'List the problems of durable actors. The exit code is 1 if there is one.').option(
+    '--limit <count>',
+    'the maximum number of problems',
+    countOf,
+    100,
+  );
+  remote('resume-actor <chart/id>', 'Retry the problems of an actor now.');
+  remote('skip-actor <chart/id>', 'Give up the problems of an actor.').option(
+    '--name <name>',
+    'only those of this action or promise',
+  );
+  remote('stop-actor <chart/id>', 'End an actor, and discard its pending actions.');
 }
 
 function withConnectionFlags(command: Command): Command {

@@ -1,5 +1,6 @@
 /** Known bugs of Raft implementations, as source mutations. Each must be caught by a test or a tool. */
 
+import { actorBugs } from './actor-bugs.ts';
 import { candidacyBugs } from './candidacy-bugs.ts';
 import { clientBugs } from './client-bugs.ts';
 import { deployBugs } from './deploy-bugs.ts';
@@ -58,6 +59,9 @@ export const injectableHistoryBugs = new Map(historyBugs.map((bug) => [bug.id, b
 /** The bugs that the simulator must detect with `--slow`, keyed by id. */
 export const injectableSlowBugs = new Map(slowBugs.map((bug) => [bug.id, bug]));
 
+/** The bugs that the simulator must detect with `--actors`, keyed by id. */
+export const injectableActorBugs = new Map(actorBugs.map((bug) => [bug.id, bug]));
+
 export const allInjectableBugs = new Map([
   ...injectableBugs,
   ...injectableHostBugs,
@@ -65,6 +69,7 @@ export const allInjectableBugs = new Map([
   ...injectableRestoreBugs,
   ...injectableHistoryBugs,
   ...injectableSlowBugs,
+  ...injectableActorBugs,
 ]);
 
 /** Numbered bugs that cannot be injected into this implementation. */

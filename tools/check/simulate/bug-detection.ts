@@ -1,6 +1,7 @@
 /** Measures how many seeds it takes to find each injected bug. */
 
 import {
+  injectableActorBugs,
   injectableBugs,
   injectableDeployBugs,
   injectableHistoryBugs,
@@ -28,10 +29,10 @@ interface BugDetection {
 
 /** Runs every injected bug with every seed. */
 export async function measureInjectedBugs(settings: Settings): Promise<readonly BugDetection[]> {
-  const { hosts, deploys, restore, histories, slow } = settings.limits;
+  const { hosts, deploys, restore, histories, slow, actors } = settings.limits;
   const usual = deploys ? injectableDeployBugs : hosts === undefined ? injectableBugs : injectableHostBugs;
   const special = restore ? injectableRestoreBugs : histories ? injectableHistoryBugs : null;
-  const bugs = slow ? injectableSlowBugs : (special ?? usual);
+  const bugs = actors ? injectableActorBugs : slow ? injectableSlowBugs : (special ?? usual);
   const chosen = settings.injectedBug === null ? [...bugs.keys()] : [settings.injectedBug];
   const tasks: Task[] = chosen.flatMap((injectedBug) =>
     Array.from({ length: settings.runs }, (_, offset) => ({ seed: settings.seed + offset, injectedBug })),

@@ -6,6 +6,7 @@ import { listOf, oneOf, scriptCommand, wholeNumber } from '../../lib/script-comm
 import { checkShare, ONLY_SHARD, type Shard, shardOption } from '../../lib/shard.ts';
 import {
   allInjectableBugs,
+  injectableActorBugs,
   injectableDeployBugs,
   injectableHistoryBugs,
   injectableHostBugs,
@@ -70,6 +71,11 @@ export function simulateCommand(): Command {
       ).conflicts([...notWithOwnPlan, 'slow']),
     )
     .addOption(new Option('--slow', 'run nodes or hosts with slow links and disks').conflicts(notWithOwnPlan))
+    .addOption(
+      new Option('--actors', 'run durable actors with two versions of their charts')
+        .conflicts(['shrink', 'without', 'groups', 'tables', 'restore', 'histories', 'slow', 'servers'])
+        .implies({ deploys: true }),
+    )
     .option('--json', 'print one JSON object instead of text')
     .option('--shrink', 'shrink the first failing run')
     .option('--trace <file>', 'write a trace of one seed')
@@ -128,7 +134,7 @@ export function readCommandLine(given: readonly string[], command = simulateComm
   };
 }
 
-function checkBug(name: string, { hosts, deploys, restore, histories, slow }: PlanLimits): void {
+function checkBug(name: string, { hosts, deploys, restore, histories, slow, actors }: PlanLimits): void {
   if (!bugNames.includes(name))
     throw new Error(`--inject-bug has no bug "${name}". Choose one from the list below.`);
   if (hosts === undefined && injectableHostBugs.has(name))
@@ -140,10 +146,12 @@ function checkBug(name: string, { hosts, deploys, restore, histories, slow }: Pl
   if (histories !== true && injectableHistoryBugs.has(name))
     throw new Error(`${name} is a bug of histories. Add --histories.`);
   if (slow !== true && injectableSlowBugs.has(name)) throw new Error(`${name} needs slowness. Add --slow.`);
+  if (actors !== true && injectableActorBugs.has(name))
+    throw new Error(`${name} is a bug of actors. Add --actors.`);
 }
 
 function limitsOf(flags: Flags): PlanLimits {
-  const { only, without, clients, servers, onlyHarm, deploys, restore, histories, slow } = flags;
+  const { only, without, clients, servers, onlyHarm, deploys, restore, histories, slow, actors } = flags;
   const hosts = (['tables', 'groups'] as const).find((name) => flags[name] === true);
   if (hosts !== undefined && servers !== undefined && servers < 3)
     throw new Error(`With --${hosts}, --servers takes a number from 3 to 31, not ${servers}.`);
@@ -160,6 +168,7 @@ function limitsOf(flags: Flags): PlanLimits {
     restore,
     histories,
     slow,
+    actors,
   });
   return Object.fromEntries(limits.filter(([, value]) => value !== undefined));
 }
@@ -173,7 +182,7 @@ export function replayLine(
 ): string {
   const parts = [`npm run simulate -- --seed ${seed} --runs 1 --ticks ${ticks}`];
   if (limits.hosts !== undefined) parts.push(`--${limits.hosts}`);
-  if (limits.deploys === true) parts.push('--deploys');
+  if (limits.deploys === true) parts.push(limits.actors === true ? '--actors' : '--deploys');
   if (limits.restore === true) parts.push('--restore');
   if (limits.histories === true) parts.push('--histories');
   if (limits.slow === true) parts.push('--slow');

@@ -9,6 +9,7 @@ import { defaultTimers } from '../../../../runtime/raft/raft-node-options.ts';
 import { activeShards } from '../../../../runtime/tables/table-record.ts';
 import { tablesStatus } from '../../../../runtime/tables/tables-status.ts';
 import { isLeader } from '../../../../spec/cluster-view.ts';
+import { BankClients } from '../actors/bank-clients.ts';
 import { ActorClients } from '../deploys/actor-clients.ts';
 import { DeployClients } from '../deploys/deploy-clients.ts';
 import { Programs } from '../deploys/programs.ts';
@@ -101,7 +102,7 @@ class HostsRun {
   readonly #tableClients: TableClients | null;
   readonly #client: ClientProgram;
   readonly #sharedClients: SharedClients;
-  readonly #actors: ActorClients | null;
+  readonly #actors: ActorClients | BankClients | null;
   readonly #promises: Promises;
   /** With `--slow`, it replaces the clients, the faults and the phases of this class. */
   readonly #slow: SlowRun | undefined;
@@ -130,8 +131,8 @@ class HostsRun {
     this.#groupClients = new GroupClients(workload);
     this.#tableClients = plan.table && new TableClients(workload, plan.table, owners);
     this.#sharedClients = new SharedClients(workload, client);
-    this.#actors = programs && new ActorClients(workload);
-    if (programs !== null) new DeployClients(workload, programs, client);
+    this.#actors = programs && new (plan.hasBank ? BankClients : ActorClients)(workload);
+    if (programs !== null && !plan.hasBank) new DeployClients(workload, programs, client);
     this.#promises = new Promises(dependencies);
     this.#slow = plan.slow && new SlowRun(dependencies, plan.slow);
     workload.repeat(

@@ -147,6 +147,8 @@ export interface HostsPlan extends BasicPlan {
    * Only with `--histories`, whose operator draws its own steps. `hosts` are then the machines of two sites.
    */
   readonly slips?: { readonly isOnNodes: boolean; readonly usesTable: boolean };
+  /** Only with `--actors`. */
+  readonly hasBank?: true;
   /** Only with `--slow`. `bytesPerTick` is then the rate of each link, and the faults are not used. */
   readonly slow?: SlowPlan;
   /**
@@ -161,6 +163,7 @@ const faultsAtRest = ['crash', 'powerLoss', 'pause', 'partition', 'closedGroups'
 export function drawHostsPlan(seed: number, ticks: number, limits: PlanLimits): HostsPlan {
   if (limits.restore === true) return withRestore(seed, ticks, { ...limits, restore: false });
   if (limits.histories === true) return withSlips(seed, ticks);
+  if (limits.actors === true) return withBank(seed, ticks, limits);
   if (limits.slow === true) {
     const plan = drawHostsPlan(seed, ticks, { hosts: 'groups', servers: 5 });
     return {
@@ -267,6 +270,19 @@ function drawFounding(random: SeededRandom, founders: number, ticks: number) {
     atTick: startTick + random.below(3 * gapTicks),
   }));
   return { startTicks, turns: turns.filter(() => manner === 'in turns' && random.chance(0.5)) };
+}
+
+/** The bank sets clocks wrong itself, because a majority of them must stay right. */
+function withBank(seed: number, ticks: number, limits: PlanLimits): HostsPlan {
+  const plan = drawHostsPlan(seed, ticks, { ...limits, actors: false, servers: seed % 5 === 0 ? 5 : 3 });
+  const { maxUncommittedBytes: _, ...flowLimits } = plan.groupLimits.flowLimits;
+  return {
+    ...plan,
+    deploys: { ...(plan.deploys as DeployPlan), loggedCalls: 0 },
+    schedule: plan.schedule.filter(({ kind }) => kind !== 'wrongTime'),
+    groupLimits: { ...plan.groupLimits, flowLimits },
+    hasBank: true,
+  };
 }
 
 function withSlips(seed: number, ticks: number): HostsPlan {

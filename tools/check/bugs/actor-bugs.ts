@@ -1,0 +1,57 @@
+/** Each removes a rule of durable actors. `npm run simulate -- --actors --inject-bug ID` must detect it. */
+
+import type { KnownBug } from './known-bug.ts';
+
+const runner = 'runtime/actors/task-runner.ts';
+
+export const actorBugs: readonly KnownBug[] = [
+  {
+    id: 'tasks-have-no-version',
+    name: 'a worker runs the tasks that a higher version of its chart has written',
+    why: 'It takes cents for euros.',
+    changes: [
+      { path: 'runtime/actors/task-queue.ts', from: '(task.version ?? 1) <= version', to: 'true' },
+      { path: runner, from: 'work.version ?? 1, `run', to: '1, `run' },
+    ],
+  },
+  {
+    id: 'data-not-migrated',
+    name: 'a higher version gets the data of tasks and messages as it was stored',
+    why: 'It takes euros for cents.',
+    path: 'runtime/actors/migration.ts',
+    from: 'version === chart.version ||',
+    to: 'true ||',
+  },
+  {
+    id: 'promise-starts-late',
+    name: 'a promise starts although a timer of its actor is due',
+    why: 'After an outage, orders are charged and then cancelled.',
+    path: runner,
+    from: 'this.#task.isCurrent !== true ||',
+    to: '',
+  },
+  {
+    id: 'actions-overtake',
+    name: 'the actions of different steps run concurrently',
+    why: 'An earlier one that is retried overwrites the effect of a later one.',
+    path: 'runtime/actors/draft.ts',
+    from: 'previous: state.outbox,',
+    to: '',
+  },
+  {
+    id: 'mail-dropped',
+    name: 'a message to an actor that is not running is dropped',
+    why: 'A transfer is debited and never credited, and no problem is listed.',
+    path: 'runtime/actors/mailboxes.ts',
+    from: '!hasReceiver && isResult',
+    to: '!hasReceiver',
+  },
+  {
+    id: 'own-clock-trusted',
+    name: 'a member follows any jump of its own clock',
+    why: 'One wrong clock fires all timers.',
+    path: 'runtime/shared/machines/cluster-time.ts',
+    from: 'const poll = this.poll();',
+    to: 'const poll = undefined;',
+  },
+];

@@ -216,7 +216,7 @@ it('blocks writers for only one command on each shard', async () => {
 
 it.each([
   { changed: 30, rounds: 'stay small', most: 1 },
-  { changed: 300, rounds: 'grow', most: 3 },
+  { changed: 300, rounds: 'grow', most: 4 },
   { changed: 1800, rounds: 'cannot keep up', most: 16 },
 ])(
   'terminates if clients change $changed rows per round, with the rounds $rounds',

@@ -16,7 +16,7 @@ const stories = [
   ['count-rewinds', 'wrong state', 128],
   ['refusal-skips-log', 'I15', 1],
   ['duplicate-gets-pending-result', 'I15', 10],
-  ['no-op-is-cached', 'L2', 1],
+  ['no-op-is-cached', 'L2', 199],
   ['dropped-change-advances', 'wrong state', 3],
   ['logged-call-keeps-id', 'wrong state', 7],
   ['version-not-compared', 'wrong predecessor', 1],

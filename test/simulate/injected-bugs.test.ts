@@ -33,7 +33,7 @@ const firstSeeds: Readonly<Record<string, number>> = {
   'second-change-under-way': 36,
   'new-half-decides-alone': 2,
   'successor-stays-joint': 12,
-  'snapshot-restores-new-half': 202,
+  'snapshot-restores-new-half': 285,
   'restart-forgets-configurations': 2,
   'removed-leader-stays': 44,
   'own-snapshot-installed': 88,

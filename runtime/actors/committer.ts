@@ -134,10 +134,10 @@ export class Committer {
       const view = await this.#loadFor(address, queue);
       if (queue[0]?.hasEnded) return;
       if (view.line !== undefined || conflicts >= ATTEMPTS_BEFORE_TURN) turnId ??= environment.randomUUID();
-      const place = view.line?.indexOf(turnId as string) ?? -1;
+      const position = view.line?.indexOf(turnId as string) ?? -1;
       // All others wait for the one whose turn it is, so it must not be asleep then.
-      if (place > 0) {
-        await pause(environment, place);
+      if (position > 0) {
+        await pause(environment, position);
         continue;
       }
       const turn = turnId === undefined ? undefined : { id: turnId, readMs: view.nowMs };

@@ -1,5 +1,5 @@
 /**
- * Compares the clocks of the voters. The question and the responses are plain puts in the log, so they need
+ * Compares the clocks of the voters. The request and the responses are plain puts in the log, so they need
  * no message of their own, and work over any transport.
  */
 
@@ -12,14 +12,14 @@ import { type ClockVerdict, type PollResult, TOLERANCE_MS } from './cluster-time
 import { type MachineStore, valueIn } from './machine-store.ts';
 import { decodePlain, encodePlain } from './plain-json.ts';
 
-const QUESTION = keyOfText('machines/clocks');
-/** Holds the revision of the latest question that the member has seen, and its time. */
+const REQUEST = keyOfText('machines/clocks');
+/** Holds the revision of the latest request that the member has seen, and its time. */
 const responseKey = (id: NodeId) => keyOfText(`machines/clocks/${id}`);
-/** How long a poll waits for responses, in addition to twice the time that its question took. */
+/** How long a poll waits for responses, in addition to twice the time that its request took. */
 const WAIT_MS = 500;
 /** It waits this much longer while no majority has responded. */
 const MAJORITY_WAIT_MS = 3000;
-/** The pause after a question that was not committed, so that a full disk causes no busy loop. */
+/** The pause after a request that was not committed, so that a full disk causes no busy loop. */
 const RETRY_MS = 50;
 
 interface ClockPollsDependencies {
@@ -33,8 +33,8 @@ interface ClockPollsDependencies {
 
 export class ClockPolls {
   readonly #dependencies: ClockPollsDependencies;
-  /** The revision of the latest question that this member has responded to. */
-  #answered = 0;
+  /** The revision of the latest request that this member has responded to. */
+  #respondedTo = 0;
   #onCommand = () => {};
 
   constructor(dependencies: ClockPollsDependencies) {
@@ -45,13 +45,13 @@ export class ClockPolls {
   observe(): void {
     const { id, clock, store, localStore } = this.#dependencies;
     this.#onCommand();
-    const revision = localStore.readable?.latest(QUESTION)?.modRevision ?? 0;
-    if (revision <= this.#answered) return;
-    this.#answered = revision;
-    // The log is still being applied. If it has a later question, only that one gets a response.
+    const revision = localStore.readable?.latest(REQUEST)?.modRevision ?? 0;
+    if (revision <= this.#respondedTo) return;
+    this.#respondedTo = revision;
+    // The log is still being applied. If it has a later request, only that one gets a response.
     clock.defer(() => {
       const response = put(responseKey(id), encodePlain([revision, localStore.time.ownMs], 'The time'));
-      if (revision === this.#answered) store.attempt(response).catch(() => undefined);
+      if (revision === this.#respondedTo) store.attempt(response).catch(() => undefined);
     });
   }
 
@@ -70,7 +70,7 @@ export class ClockPolls {
     const beganMs = clock.nowMs();
     const own = localStore.time.ownMs - beganMs;
     const offsets = new Map([[ownId, own]]);
-    const asked = revisionOf(await store.attempt(put(QUESTION, encodePlain(ownId, 'The id'))));
+    const asked = revisionOf(await store.attempt(put(REQUEST, encodePlain(ownId, 'The id'))));
     const hasMajority = (fits: (offset: number) => boolean) =>
       isMajority(voters, new Set([...offsets].flatMap(([id, offset]) => (fits(offset) ? id : []))));
     const isConfirmed = () =>
@@ -96,7 +96,7 @@ export class ClockPolls {
     return { least: Math.min(least, most), most: Math.max(least, most), median, delayMs };
   }
 
-  /** Returns false if the member has not yet responded to the question with this revision, or a later one. */
+  /** Returns false if the member has not yet responded to the request with this revision, or a later one. */
   #read(id: NodeId, asked: number, offsets: Map<NodeId, number>): boolean {
     const { clock, localStore } = this.#dependencies;
     const bytes = valueIn(localStore.readable, responseKey(id));

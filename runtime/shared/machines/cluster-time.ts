@@ -7,7 +7,7 @@
 import type { Clock } from '../../raft/clock/clock.ts';
 import type { ReportProblem } from '../../raft/node-problem.ts';
 
-/** Clocks that differ by less than this agree, and a smaller jump is followed without a question. */
+/** Clocks that differ by less than this agree, and a smaller jump is followed without a poll. */
 export const TOLERANCE_MS = 2000;
 /** Clocks that differ by more than this are reported. */
 const MAX_SKEW_MS = 10_000;
@@ -32,7 +32,7 @@ export interface ClockVerdict {
   readonly delayMs: number;
 }
 
-/** Undefined if no majority has responded, and 'failed' if the question has not reached the others. */
+/** Undefined if no majority has responded, and 'failed' if the request has not reached the others. */
 export type PollResult = ClockVerdict | 'failed' | undefined;
 
 interface ClusterTimeDependencies {

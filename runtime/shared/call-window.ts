@@ -8,6 +8,7 @@ import type { Clock } from '../raft/clock/clock.ts';
 import { NodeStoppedError, QueueFullError, RaftError, RequestTimeoutError } from '../raft/errors.ts';
 import { defaultRequestLimits, type RequestLimits } from '../raft/requests/request-limits.ts';
 import { Abort } from './abort.ts';
+import { PackedCalls } from './packed-calls.ts';
 import { PendingWrites } from './pending-writes.ts';
 
 const MAX_IN_FLIGHT = 256;
@@ -26,6 +27,8 @@ const BATCHED_CALL_BYTES = 4096;
 const MIN_FAST_CALLS = 64;
 /** For each call that such a batch has run, this many are then sent alone, which lets them overlap. */
 const ALONE_PER_SLOW_CALL = 16;
+/** Calls that have this many before them are packed, this many together. */
+const PACKED_CALLS = 2048;
 
 /** The limit on the memory of all calls, unless the program has set `maxOpenBytes`. */
 const MAX_OPEN_BYTES = 256 * 1024 * 1024;
@@ -70,8 +73,10 @@ export interface CallSender<Item, Result> {
 }
 
 interface Call<Item, Result> {
-  /** Null for the place that `drained` takes in the queue. */
+  /** Null for the place that `drained` takes in the queue, and for that of packed calls. */
   readonly item: Item | null;
+  /** They have the numbers that follow this one. */
+  packed: PackedCalls<Item, Result> | null;
   readonly bytes: number;
   readonly abort: Abort | undefined;
   readonly resolve: (result: Result) => void;
@@ -172,7 +177,9 @@ export class CallWindow<Item, Result> {
         .send(item, abort)
         .then((it) => ('error' in it ? Promise.reject(it.error) : it.result));
     const full = this.#windows.admit(bytes);
-    return full === null ? this.#append(item, bytes, abort) : Promise.reject(full);
+    if (full !== null) return Promise.reject(full);
+    const isFarBack = this.#first !== null && this.#callCount - this.#first.number >= PACKED_CALLS;
+    return isFarBack && abort === undefined ? this.#pack(item, bytes) : this.#append(item, bytes, abort);
   }
 
   /** How many calls have been made so far. */
@@ -189,37 +196,66 @@ export class CallWindow<Item, Result> {
 
   /** Ends the calls that have not been sent. */
   refuseWaiting(error: Error): void {
-    for (let call = this.#first; call !== null; call = call.next)
+    for (let call = this.#first; call !== null; call = call.next) {
+      this.#unpack(call);
       if (call.item !== null && call.number > this.#awaitedNumber) this.#end(call, { error });
+    }
     this.#continue();
   }
 
   #append(item: Item | null, bytes: number, abort: Abort | undefined): Promise<Result> {
+    if (item !== null) this.#callCount += 1;
+    const result = this.#insertAfter(this.#last, { item, bytes, abort, number: this.#callCount });
+    const call = this.#last as Call<Item, Result>;
+    abort?.whenAborted((error) => this.#end(call, { error }));
+    // The calls that the program makes before it next waits are sent together.
+    if (!this.#willSend) void Promise.resolve().then(this.#sendWaiting);
+    this.#willSend = true;
+    return result;
+  }
+
+  #insertAfter(
+    previous: Call<Item, Result> | null,
+    { item, bytes, abort, number }: Pick<Call<Item, Result>, 'item' | 'bytes' | 'abort' | 'number'>,
+  ): Promise<Result> {
     return new Promise((resolve, reject) => {
-      if (item !== null) this.#callCount += 1;
-      const call = {
-        item,
-        bytes,
-        abort,
-        resolve,
-        reject,
-        number: this.#callCount,
-        next: null,
-        hasEnded: false,
-      };
-      if (this.#last === null) this.#first = call;
-      else this.#last.next = call;
-      this.#last = call;
-      abort?.whenAborted((error) => this.#end(call, { error }));
-      // The calls that the program makes before it next waits are sent together.
-      if (!this.#willSend) void Promise.resolve().then(this.#sendWaiting);
-      this.#willSend = true;
+      const next = previous?.next ?? null;
+      const call = { item, packed: null, bytes, abort, resolve, reject, number, next, hasEnded: false };
+      if (previous === null) this.#first = call;
+      else previous.next = call;
+      if (next === null) this.#last = call;
     });
+  }
+
+  #pack(item: Item, bytes: number): Promise<Result> {
+    if ((this.#last?.packed?.count ?? PACKED_CALLS) === PACKED_CALLS) void this.#append(null, 0, undefined);
+    const place = this.#last as Call<Item, Result>;
+    place.packed ??= new PackedCalls();
+    this.#callCount += 1;
+    return place.packed.add(item, bytes);
+  }
+
+  /** If calls are packed at this place, gives each of them its own place behind it. */
+  #unpack(place: Call<Item, Result>): void {
+    if (place.packed === null) return;
+    let previous = place;
+    place.packed.unpack((item, bytes) => {
+      const number = previous.number + 1;
+      const result = this.#insertAfter(previous, { item, bytes, abort: undefined, number });
+      previous = previous.next as typeof place;
+      return result;
+    });
+    place.packed = null;
+    place.hasEnded = true;
   }
 
   /** Drops the calls that have ended from the front of the queue, and returns the first of the others. */
   #head(): Call<Item, Result> | null {
-    while (this.#first?.hasEnded === true) this.#shift(this.#first);
+    for (let first = this.#first; first !== null; first = this.#first) {
+      this.#unpack(first);
+      if (!first.hasEnded) break;
+      this.#shift(first);
+    }
     return this.#first;
   }
 
@@ -253,6 +289,7 @@ export class CallWindow<Item, Result> {
     const items: Item[] = [];
     let bytes = 0;
     for (let call: typeof first | null = first; call && batch.length < this.#batchCalls; call = call.next) {
+      this.#unpack(call);
       if (call.hasEnded) continue;
       bytes += call.bytes;
       // A single call cannot be taken out of a batch, so all must have the same signal, or none.

@@ -43,7 +43,7 @@ function open({ hasBatches = false, load = new SharedLoad(), limits = {} as Part
     for (const end of ends.values()) counts[end] = (counts[end] ?? 0) + 1;
     return counts;
   };
-  return { windows, sent, ends, call, counted };
+  return { windows, window, sent, ends, call, counted };
 }
 
 const settle = () => nextTurn().then(() => nextTurn());
@@ -123,6 +123,30 @@ it('an outage refuses the calls that have waited for all of it, and no later one
 
   expect(counted()).toEqual({ 'OutcomeUnknownError unknown': 256, 'RequestTimeoutError refused': 44 });
   expect(sent.at(-1)?.items).toEqual([300]);
+});
+
+it('an outage also reaches the calls far back in the queue, and no later one', async () => {
+  const { sent, call, counted } = open();
+  call(7000);
+  await settle();
+  call(1);
+
+  for (const { fail } of sent) fail(new OutcomeUnknownError('lost'));
+  await settle();
+
+  expect(counted()).toEqual({ 'OutcomeUnknownError unknown': 256, 'RequestTimeoutError refused': 6744 });
+  expect(sent.at(-1)?.items).toEqual([7000]);
+});
+
+it('a close refuses every call that waits, however far back', async () => {
+  const { window, call, counted } = open({ hasBatches: true });
+  call(7000);
+  await settle();
+
+  window.refuseWaiting(new NoLeaderError('none'));
+  await settle();
+
+  expect(counted()).toEqual({ 'NoLeaderError refused': 7000 - 256 });
 });
 
 it.each([
@@ -206,7 +230,7 @@ it.each([1, 2, 3, 4, 5])(
     let count = 0;
 
     for (let round = 0; round < 40 || sent.length > 0; round += 1) {
-      const burst = round < 40 ? random.pick([0, 1, 9, 300]) : 0;
+      const burst = round < 40 ? random.pick([0, 1, 9, 300, ...(round % 8 === 0 ? [5000] : [])]) : 0;
       call(burst, { signal: round < 20 && random.chance(0.3) ? stop.signal : undefined });
       count += burst;
       if (round === 20) stop.abort();
@@ -221,6 +245,7 @@ it.each([1, 2, 3, 4, 5])(
 
     const mayHaveRun = (item: number) => ['done', 'AbortError unknown'].includes(ends.get(item) as string);
     expect(ends.size).toBe(count);
+    expect(counted()['wrong result']).toBeUndefined();
     expect(ran).toEqual([...new Set(ran)].sort((one, other) => one - other).filter(mayHaveRun));
     expect(ran.filter((item) => ends.get(item) === 'done')).toHaveLength(counted().done as number);
   },

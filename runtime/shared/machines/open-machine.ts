@@ -84,8 +84,14 @@ export function openMachine<Definition extends MachineDefinition>(
 
 /** An object with a property for every name, except that it is an ordinary object for reserved names. */
 function byName(create: (name: string) => unknown): object {
-  const get = (target: object, name: string | symbol) =>
-    typeof name === 'symbol' || isReservedName(name) ? Reflect.get(target, name) : create(name);
+  // A loop reads the same property for each call, and a waiting call keeps what it has got.
+  let latest: { readonly name: string; readonly value: unknown } | undefined;
+  const get = (target: object, name: string | symbol) => {
+    if (name === latest?.name) return latest.value;
+    if (typeof name === 'symbol' || isReservedName(name)) return Reflect.get(target, name);
+    latest = { name, value: create(name) };
+    return latest.value;
+  };
   return new Proxy({}, { get });
 }
 

@@ -11,6 +11,16 @@ export type { StoredEntries } from '../spec/log-record.ts';
 export { LogRecord } from '../spec/log-record.ts';
 export type * from '../spec/messages.ts';
 export { verifiedCommit } from '../spec/rules/append-entries.ts';
+export type * from '../spec/rules/clocks.ts';
+export {
+  agreedTime,
+  CLOCK_TOLERANCE_MS,
+  clockHasJumped,
+  firstTime,
+  majorityConfirmsTime,
+  majorityHasReadClock,
+  mustCompareClocks,
+} from '../spec/rules/clocks.ts';
 export { committedConfiguration } from '../spec/rules/configurations.ts';
 export { awaitedIndex, claimedIndex } from '../spec/rules/durability.ts';
 export { mayEvaluateCommands, tookOverFromLastLeader } from '../spec/rules/evaluation.ts';

@@ -84,6 +84,17 @@ it('does not follow a jump of the leader that the only other member contradicts'
   expect(await errors(['n1', 'n2'])).toEqual([0]);
 });
 
+it('a new cluster whose first two clocks disagree waits for the third member', async () => {
+  const { cluster, restart } = await start({ n1: -600_000 });
+  await cluster.node('n3').stop();
+
+  const dated = openMachine(cluster.node('n1'), timer).commands.time();
+  await cluster.wait(2000);
+  await restart('n3');
+
+  expect(Math.abs((await cluster.until(dated)) - EPOCH_MS - cluster.clock.nowMs())).toBeLessThan(2000);
+});
+
 it('follows the jump of a majority, and runs slower after that has gone back', async () => {
   const { cluster, offsets, errors } = await start();
   await errors();

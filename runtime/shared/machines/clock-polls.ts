@@ -3,12 +3,20 @@
  * no message of their own, and work over any transport.
  */
 
-import { type Configuration, isMajority, membersOf, type NodeId } from '../../../generated/vocabulary.ts';
+import {
+  CLOCK_TOLERANCE_MS,
+  type ClockPoll,
+  type ClockReading,
+  type Configuration,
+  majorityConfirmsTime,
+  majorityHasReadClock,
+  membersOf,
+  type NodeId,
+} from '../../../generated/vocabulary.ts';
 import { type Clock, settledWithin } from '../../raft/clock/clock.ts';
 import { put } from '../../store/build-requests.ts';
 import { revisionOf, type SharedStore } from '../shared-store.ts';
 import { keyOfText } from '../store-keys.ts';
-import { type ClockVerdict, type PollResult, TOLERANCE_MS } from './cluster-time.ts';
 import { type MachineStore, valueIn } from './machine-store.ts';
 import { decodePlain, encodePlain } from './plain-json.ts';
 
@@ -17,8 +25,8 @@ const REQUEST = keyOfText('machines/clocks');
 const responseKey = (id: NodeId) => keyOfText(`machines/clocks/${id}`);
 /** How long a poll waits for responses, in addition to twice the time that its request took. */
 const WAIT_MS = 500;
-/** It waits this much longer while no majority has responded. */
-const MAJORITY_WAIT_MS = 3000;
+/** It waits this much longer for a response that it cannot do without. */
+const LONG_WAIT_MS = 3000;
 /** The pause after a request that was not committed, so that a full disk causes no busy loop. */
 const RETRY_MS = 50;
 
@@ -56,52 +64,62 @@ export class ClockPolls {
   }
 
   /** See `ClusterTime.poll`. */
-  poll(): Promise<PollResult> | undefined {
-    const { id, clock, configuration } = this.#dependencies;
-    const voters = configuration();
-    if (isMajority(voters, new Set([id]))) return undefined;
-    return this.#ask(voters).catch(
-      () => new Promise((resolve) => clock.startTimer(RETRY_MS, () => resolve('failed'))),
-    );
+  poll(isFirst: boolean): Promise<ClockPoll | null> | undefined {
+    const { id, clock, configuration, localStore } = this.#dependencies;
+    const own = localStore.time.ownMs - clock.nowMs();
+    const alone = {
+      configuration: configuration(),
+      readings: new Map([[id, { earliest: own, latest: own }]]),
+    };
+    if (majorityHasReadClock(alone)) return undefined;
+    // A member whose clock is wrong takes its time from the responses, and a late one would set it back.
+    const isVague = (poll: ClockPoll) =>
+      !majorityConfirmsTime(poll, own) &&
+      [...poll.readings.values()].some(({ earliest, latest }) => latest - earliest > CLOCK_TOLERANCE_MS);
+    return this.#ask(alone, isFirst)
+      .then((poll) => (isVague(poll) ? this.#ask(alone, isFirst) : poll))
+      .catch(() => new Promise((resolve) => clock.startTimer(RETRY_MS, () => resolve(null))));
   }
 
-  async #ask(voters: Configuration): Promise<ClockVerdict | undefined> {
-    const { id: ownId, clock, store, localStore, isReachable } = this.#dependencies;
+  /** Adds the clocks of the others to that of this member. */
+  async #ask(alone: ClockPoll, isFirst: boolean): Promise<ClockPoll> {
+    const { id: ownId, clock, store, isReachable } = this.#dependencies;
+    const readings = new Map(alone.readings);
+    const poll = { ...alone, readings };
     const beganMs = clock.nowMs();
-    const own = localStore.time.ownMs - beganMs;
-    const offsets = new Map([[ownId, own]]);
     const asked = revisionOf(await store.attempt(put(REQUEST, encodePlain(ownId, 'The id'))));
-    const hasMajority = (fits: (offset: number) => boolean) =>
-      isMajority(voters, new Set([...offsets].flatMap(([id, offset]) => (fits(offset) ? id : []))));
-    const isConfirmed = () =>
-      hasMajority(
-        (offset) => offset <= own + TOLERANCE_MS && offset >= own - TOLERANCE_MS - (clock.nowMs() - beganMs),
-      );
-    const responded = new Promise<void>((resolve) => {
-      this.#onCommand = () => {
-        const awaited = membersOf(voters).filter((id) => !offsets.has(id) && !this.#read(id, asked, offsets));
-        if (isConfirmed() || (hasMajority(() => true) && !awaited.some(isReachable))) resolve();
-      };
-    });
-    this.#onCommand();
-    await settledWithin(clock, WAIT_MS + 2 * (clock.nowMs() - beganMs), responded);
-    if (!hasMajority(() => true)) await settledWithin(clock, MAJORITY_WAIT_MS, responded);
+    const awaited = () => membersOf(poll.configuration).filter((id) => !readings.has(id));
+    const isDecided = () =>
+      awaited().length === 0 ||
+      [...readings.values()].some(({ earliest }) => majorityConfirmsTime(poll, earliest));
+    // Between two clocks that disagree, a member keeps the time that it has. One without a time could only
+    // guess, so it waits for a third clock, whose member may be starting too.
+    const isEnough = () => isDecided() || (!isFirst && majorityHasReadClock(poll));
+    const waitUntil = (isOver: () => boolean, limitMs: number) => {
+      const over = new Promise<void>((resolve) => {
+        this.#onCommand = () => {
+          for (const id of awaited()) {
+            const reading = this.#readingOf(id, asked, beganMs);
+            if (reading !== undefined) readings.set(id, reading);
+          }
+          if (isOver()) resolve();
+        };
+      });
+      this.#onCommand();
+      return settledWithin(clock, limitMs, over);
+    };
+    const shortWaitMs = WAIT_MS + 2 * (clock.nowMs() - beganMs);
+    await waitUntil(() => isDecided() || (isEnough() && !awaited().some(isReachable)), shortWaitMs);
+    if (!isEnough()) await waitUntil(isEnough, LONG_WAIT_MS);
     this.#onCommand = () => {};
-    if (isConfirmed()) return { least: own, most: own, median: own, delayMs: 0 };
-    const sorted = [...offsets.values()].sort((one, other) => one - other);
-    const least = sorted.findLast((bound) => hasMajority((offset) => offset >= bound));
-    const most = sorted.find((bound) => hasMajority((offset) => offset <= bound));
-    if (least === undefined || most === undefined) return undefined;
-    const [median, delayMs] = [sorted[(sorted.length - 1) >> 1] as number, clock.nowMs() - beganMs];
-    return { least: Math.min(least, most), most: Math.max(least, most), median, delayMs };
+    return poll;
   }
 
-  /** Returns false if the member has not yet responded to the request with this revision, or a later one. */
-  #read(id: NodeId, asked: number, offsets: Map<NodeId, number>): boolean {
+  /** Undefined if the member has not yet responded to the request with this revision, or to a later one. */
+  #readingOf(id: NodeId, asked: number, beganMs: number): ClockReading | undefined {
     const { clock, localStore } = this.#dependencies;
     const bytes = valueIn(localStore.readable, responseKey(id));
     const [revision = 0, unixMs = 0] = bytes === undefined ? [] : (decodePlain(bytes) as number[]);
-    if (revision >= asked) offsets.set(id, unixMs - clock.nowMs());
-    return revision >= asked;
+    return revision >= asked ? { earliest: unixMs - clock.nowMs(), latest: unixMs - beganMs } : undefined;
   }
 }

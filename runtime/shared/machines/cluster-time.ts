@@ -4,11 +4,19 @@
  * was paused, shows no jump, so it also does after its election, and from time to time.
  */
 
+import {
+  agreedTime,
+  CLOCK_TOLERANCE_MS,
+  type ClockComparison,
+  type ClockPoll,
+  clockHasJumped,
+  firstTime,
+  majorityConfirmsTime,
+  mustCompareClocks,
+} from '../../../generated/vocabulary.ts';
 import type { Clock } from '../../raft/clock/clock.ts';
 import type { ReportProblem } from '../../raft/node-problem.ts';
 
-/** Clocks that differ by less than this agree, and a smaller jump is followed without a poll. */
-export const TOLERANCE_MS = 2000;
 /** Clocks that differ by more than this are reported. */
 const MAX_SKEW_MS = 10_000;
 /** A call may have waited, while later ones were run. */
@@ -21,19 +29,13 @@ const DOUBT_MS = 10_000;
 const TRUST_MS = 600_000;
 const REPORT_INTERVAL_MS = 60_000;
 
-/** What a majority says, as offsets from the monotonic clock of this member. */
-export interface ClockVerdict {
-  /** A majority is at least this far, and a majority is at most this far. */
-  readonly least: number;
-  readonly most: number;
-  /** The median of the clocks that have responded; of two, the earlier one. */
-  readonly median: number;
-  /** How much later than these offsets the clocks may be, because their responses took time. */
-  readonly delayMs: number;
+interface Comparison extends ClockComparison {
+  /** What to add to the wall clock, if a majority has contradicted it. */
+  readonly correctionMs: number;
+  /** When the poll ended, and when the next one is due, on the monotonic clock. */
+  readonly atMs: number;
+  dueMs: number;
 }
-
-/** Undefined if no majority has responded, and 'failed' if the request has not reached the others. */
-export type PollResult = ClockVerdict | 'failed' | undefined;
 
 interface ClusterTimeDependencies {
   readonly clock: Pick<Clock, 'nowMs'>;
@@ -44,21 +46,19 @@ interface ClusterTimeDependencies {
 }
 
 export class ClusterTime {
-  /** Starts to compare the clocks. Returns undefined if it cannot ask others. Never rejects. */
-  poll: () => Promise<PollResult> | undefined = () => undefined;
+  /**
+   * Starts to compare the clocks. `isFirst` says that this member has no time to keep. Returns undefined if
+   * it cannot ask others, and resolves with null if the request has not reached them. Never rejects.
+   */
+  poll: (isFirst: boolean) => Promise<ClockPoll | null> | undefined = () => undefined;
   /** The term in which this member leads, if it does. */
   ledTerm: () => number | null = () => null;
   /** Called when a poll has ended. */
   onSettled = () => {};
   readonly #dependencies: ClusterTimeDependencies;
-  /** The wall clock minus the monotonic clock, when that was last checked. */
-  #checkedOffset: number | undefined;
-  /** What to add to the wall clock, if a majority has contradicted it. */
-  #correctionMs = 0;
-  #checkedTerm: number | null = null;
-  #checkedMs = 0;
-  #trustMs = 0;
-  /** The same offset, if the latest change that was applied had this member's time. It may be an old one. */
+  /** Null until the first poll has ended. */
+  #comparison: Comparison | null = null;
+  /** This member's offset, if the latest change that was applied had its time. That may be an old change. */
   #observedOffset: number | undefined;
   #polling: Promise<void> | undefined;
   /** How far the time of the latest change was behind this member's when it was applied. */
@@ -78,16 +78,16 @@ export class ClusterTime {
 
   /** Call it before `next` and `forQuery`, and wait for the promise if it returns one. Never rejects. */
   check(): Promise<void> | undefined {
-    const term = this.ledTerm();
-    const isElected = term !== null && term !== this.#checkedTerm;
-    const isDue = this.#dependencies.clock.nowMs() >= this.#checkedMs + this.#trustMs;
-    if (this.#polling !== undefined || !(this.#hasJumped || isElected || isDue)) return this.#polling;
-    const offset = this.#offset;
-    const poll = this.poll();
-    if (poll === undefined)
-      this.#accept(offset, term, { least: offset, most: offset, median: offset, delayMs: 0 });
-    this.#polling = poll?.then((verdict) => {
-      if (verdict !== 'failed') this.#accept(offset, term, verdict);
+    if (this.#polling !== undefined) return this.#polling;
+    const comparison = this.#comparison;
+    const ownOffset = this.#offset;
+    const ledTerm = this.ledTerm();
+    const isDue = comparison === null || this.#dependencies.clock.nowMs() >= comparison.dueMs;
+    if (!isDue && !mustCompareClocks(comparison, ownOffset, ledTerm)) return undefined;
+    const polling = this.poll(this.#knownOffset === undefined);
+    if (polling === undefined) this.#adopt({ ownOffset, ledTerm }, ownOffset, TRUST_MS);
+    this.#polling = polling?.then((poll) => {
+      if (poll !== null) this.#accept({ ownOffset, ledTerm }, poll);
       this.#polling = undefined;
       this.onSettled();
     });
@@ -97,10 +97,11 @@ export class ClusterTime {
   /** Call for each change that is applied. */
   observe(nowMs: number): void {
     const lagMs = this.#trustedMs - nowMs;
-    const agrees = Math.abs(lagMs) <= TOLERANCE_MS;
+    const agrees = Math.abs(lagMs) <= CLOCK_TOLERANCE_MS;
     this.#lagMs = agrees ? lagMs : 0;
     this.#observedOffset = agrees ? this.#offset : undefined;
-    if (!agrees) this.#trustMs = Math.min(this.#trustMs, DOUBT_MS);
+    const comparison = this.#comparison;
+    if (!agrees && comparison !== null) comparison.dueMs = comparison.atMs + DOUBT_MS;
   }
 
   /** `lastMs` is the time of the previous command, and `receivedMs` that of the member that got the call. */
@@ -119,51 +120,45 @@ export class ClusterTime {
    * It follows the leader's time from behind, so that a query never sees a deadline pass before a command.
    */
   forQuery(lastMs: number): number {
-    const isUnchecked = this.#checkedOffset === undefined && lastMs > 0;
+    const isUnchecked = this.#comparison === null && lastMs > 0;
     return isUnchecked ? lastMs : this.#after(lastMs, this.#trustedMs - this.#lagMs);
   }
 
+  /** The wall clock minus the monotonic clock. */
   get #offset(): number {
     return this.ownMs - this.#dependencies.clock.nowMs();
   }
 
-  get #hasJumped(): boolean {
-    return !(Math.abs(this.#offset - (this.#checkedOffset ?? Number.NaN)) <= TOLERANCE_MS);
+  /** The offset of the cluster's time, as far as this member knows it. */
+  get #knownOffset(): number | undefined {
+    const comparison = this.#comparison;
+    return comparison === null ? this.#observedOffset : comparison.ownOffset + comparison.correctionMs;
   }
 
   /** The clock may jump again after `check`. Until the next poll, the monotonic clock then gives the time. */
   get #trustedMs(): number {
-    const hasJumped = this.#checkedOffset !== undefined && this.#hasJumped;
-    const offset = hasJumped ? (this.#checkedOffset as number) : this.#offset;
-    return Math.round(this.#dependencies.clock.nowMs() + offset + this.#correctionMs);
+    const comparison = this.#comparison;
+    const current = this.#offset;
+    const offset =
+      comparison !== null && clockHasJumped(comparison, current) ? comparison.ownOffset : current;
+    return Math.round(this.#dependencies.clock.nowMs() + offset + (comparison?.correctionMs ?? 0));
   }
 
-  /** `offset` is that of this member's clock in the poll. The time moves only as far as a majority has. */
-  #accept(offset: number, term: number | null, verdict: ClockVerdict | undefined): void {
-    const known = this.#checkedOffset ?? this.#observedOffset;
-    const before = (known ?? this.#firstChoice(verdict) ?? offset) + this.#correctionMs;
-    const { least = before, most = before, delayMs = 0 } = verdict ?? {};
-    const agreed = Math.min(Math.max(before, least), most);
-    const isRight = offset >= agreed - TOLERANCE_MS && offset <= agreed + TOLERANCE_MS + delayMs;
-    const isCertain = verdict !== undefined && isRight && most - least <= TOLERANCE_MS + delayMs;
-    this.#checkedOffset = offset;
-    this.#correctionMs = isRight ? 0 : agreed - offset;
-    this.#checkedTerm = term;
-    this.#checkedMs = this.#dependencies.clock.nowMs();
-    this.#trustMs = isCertain ? TRUST_MS : DOUBT_MS;
-    if (Math.abs(this.#correctionMs) > MAX_SKEW_MS)
-      this.#report(
-        "The cluster's time",
-        this.#correctionMs,
-        'No majority has confirmed this clock, so it is not used.',
-      );
-  }
-
-  /** If two clocks contradict each other after a start, the earlier one does less harm, if it is possible. */
-  #firstChoice(verdict: ClockVerdict | undefined): number | undefined {
+  /** `asked` describes this member when the poll began. */
+  #accept(asked: ClockComparison, poll: ClockPoll): void {
     const { clock, lastMs } = this.#dependencies;
-    const isPossible = verdict !== undefined && clock.nowMs() + verdict.median >= lastMs() - MAX_SKEW_MS;
-    return isPossible ? verdict.median : verdict?.most;
+    const before = this.#knownOffset ?? firstTime(poll, lastMs() - MAX_SKEW_MS - clock.nowMs());
+    const trustMs = majorityConfirmsTime(poll, asked.ownOffset) ? TRUST_MS : DOUBT_MS;
+    this.#adopt(asked, agreedTime(poll, before, asked.ownOffset), trustMs);
+  }
+
+  #adopt(asked: ClockComparison, offset: number, trustMs: number): void {
+    const atMs = this.#dependencies.clock.nowMs();
+    const correctionMs = offset - asked.ownOffset;
+    this.#comparison = { ...asked, correctionMs, atMs, dueMs: atMs + trustMs };
+    if (Math.abs(correctionMs) <= MAX_SKEW_MS) return;
+    const remedy = 'No majority has confirmed this clock, so it is not used.';
+    this.#report("The cluster's time", correctionMs, remedy);
   }
 
   /** The time never decreases. If it has been ahead, it would otherwise stand still until it is reached. */

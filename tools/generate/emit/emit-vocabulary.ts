@@ -22,6 +22,16 @@ export type * from '../spec/followers.ts';
 export type { StoredEntries } from '../spec/log-record.ts';
 export { LogRecord } from '../spec/log-record.ts';
 export type * from '../spec/messages.ts';
+export type * from '../spec/rules/clocks.ts';
+export {
+  agreedTime,
+  CLOCK_TOLERANCE_MS,
+  clockHasJumped,
+  firstTime,
+  majorityConfirmsTime,
+  majorityHasReadClock,
+  mustCompareClocks,
+} from '../spec/rules/clocks.ts';
 export { committedConfiguration } from '../spec/rules/configurations.ts';
 export { mayEvaluateCommands, tookOverFromLastLeader } from '../spec/rules/evaluation.ts';
 export { travelsExpress } from '../spec/rules/express.ts';

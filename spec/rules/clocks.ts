@@ -1,0 +1,86 @@
+/**
+ * The time that a leader gives to commands moves only as far as the clocks of a majority have. Raft's safety
+ * depends on no clock; a state machine with deadlines does. Each time here is an offset: a Unix time minus the
+ * monotonic clock of this server, which stays the same while a clock runs well. @paper §5.6
+ */
+
+import type { Configuration, NodeId } from '../vocabulary.ts';
+import { isMajority, majorityReached } from './quorum.ts';
+
+/** Clocks that differ by less than this agree, and a smaller jump is followed without a comparison. */
+export const CLOCK_TOLERANCE_MS = 2000;
+
+/** A voter has read its clock at some moment between the request and the arrival of its response. */
+export interface ClockReading {
+  readonly earliest: number;
+  readonly latest: number;
+}
+
+/** The clocks of the voters that have responded to a request, including that of this server. */
+export interface ClockPoll {
+  readonly configuration: Configuration;
+  readonly readings: ReadonlyMap<NodeId, ClockReading>;
+}
+
+/** What a server knows from its latest poll. */
+export interface ClockComparison {
+  /** Its own clock at that time. */
+  readonly ownOffset: number;
+  /** The term in which it led at that time, if it did. */
+  readonly ledTerm: number | null;
+}
+
+/**
+ * A clock that has drifted, or whose machine was paused, shows no jump. So a new leader compares it too,
+ * before it dates a command. @paper §5.6
+ */
+export function mustCompareClocks(
+  comparison: ClockComparison,
+  ownOffset: number,
+  ledTerm: number | null,
+): boolean {
+  return clockHasJumped(comparison, ownOffset) || (ledTerm !== null && ledTerm !== comparison.ledTerm);
+}
+
+/** @paper §5.6 */
+export function clockHasJumped(comparison: ClockComparison, ownOffset: number): boolean {
+  return Math.abs(ownOffset - comparison.ownOffset) > CLOCK_TOLERANCE_MS;
+}
+
+/** @paper §5.6 */
+export function majorityHasReadClock({ configuration, readings }: ClockPoll): boolean {
+  return isMajority(configuration, new Set(readings.keys()));
+}
+
+/** True if the clocks of a majority agree with this time. @paper §5.6 */
+export function majorityConfirmsTime({ configuration, readings }: ClockPoll, offset: number): boolean {
+  const agreeing = new Set<NodeId>();
+  for (const [id, { earliest, latest }] of readings)
+    if (offset >= earliest - CLOCK_TOLERANCE_MS && offset <= latest + CLOCK_TOLERANCE_MS) agreeing.add(id);
+  return isMajority(configuration, agreeing);
+}
+
+/**
+ * The time of a server after a poll. It keeps the time that it had `before`, unless the clocks of a whole
+ * majority are later, or earlier. One wrong clock is never such a majority. @paper §5.6
+ */
+export function agreedTime(poll: ClockPoll, before: number, ownOffset: number): number {
+  if (majorityConfirmsTime(poll, ownOffset)) return ownOffset;
+  const { configuration, readings } = poll;
+  const least = majorityReached(configuration, (id) => readings.get(id)?.earliest ?? -Infinity);
+  const most = -majorityReached(configuration, (id) => -(readings.get(id)?.latest ?? Infinity));
+  const agreed = Math.min(Math.max(before, least), most);
+  return Math.abs(ownOffset - agreed) <= CLOCK_TOLERANCE_MS ? ownOffset : agreed;
+}
+
+/**
+ * The time `before` the first poll of a server that has just started: the median of the clocks. It leaves out
+ * those that are before `floor`, which the log proves wrong. Of two clocks it takes the earlier one, because
+ * the later one could fire every timer that is stored. @paper §5.6
+ */
+export function firstTime({ readings }: ClockPoll, floor: number): number {
+  const all = [...readings.values()].map(({ earliest }) => earliest).sort((one, other) => one - other);
+  const possible = all.filter((offset) => offset >= floor);
+  const candidates = possible.length > 0 ? possible : all;
+  return candidates[(candidates.length - 1) >> 1] as number;
+}

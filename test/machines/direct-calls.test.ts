@@ -62,7 +62,7 @@ describe('a command is refused, and its changes are discarded, if it', () => {
     ['stores a list with a hole', (items) => items.set('a', new Array(1)), /is undefined/],
     ['stores a cycle', (items) => items.set('a', circular), /circular/],
     ['uses a number as a key', (items) => items.set(1 as never, 1), /as a key of items/],
-    ['changes a value in place', (items) => (items.get('cart') as { of: 1[] }).of.push(1), /not extensible/],
+    ['changes a value in place', (items) => (items.get('cart') as { of: 1[] }).of.push(1), /in place/],
     ['throws an object whose getters throw', throwUnreadable, /cannot be read/],
   ])('%s', (_, run, message) => {
     const items = new Map([['cart', { of: [] }]]);

@@ -68,6 +68,7 @@ export function runHandler(
       ignoreRejection(returned);
       throw new TypeError('It has returned a promise. Commands and queries must be synchronous.');
     }
+    draft.readValues?.throwIfChanged();
     const result = encodePlain(returned, 'The result');
     checkSize('The result has', result.length, MAX_RESULT_BYTES);
     let writtenBytes = 0;

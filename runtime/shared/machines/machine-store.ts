@@ -141,7 +141,8 @@ export class MachineStore extends KeyValueMachine {
     this.checkDigest(call.seenCount, call.seenDigest);
     const last = this.progress;
     const nowMs = Math.max(last.nowMs, call.nowMs);
-    const effect = this.runner.run(handler, stateOf(store), call, { nowMs, version: version() });
+    const context = { nowMs, version: version() };
+    const effect = this.runner.run(handler, stateOf(store), { ...call, isLogged: true }, context);
     const progress = { nowMs, term: 0, count: last.count + 1, digest: digestOf(last.digest, effect) };
     this.#recent[progress.count % KEPT_DIGESTS] = progress;
     this.replayedCalls += 1;
@@ -242,7 +243,7 @@ export interface Refusal extends RefusalDetails {
   readonly isAbandoned?: boolean;
 }
 
-export type CommandInput = Pick<CallRequest, 'argument' | 'isStoreFull'>;
+export type CommandInput = Pick<CallRequest, 'argument' | 'isStoreFull'> & { readonly isLogged?: true };
 
 export const NO_SPACE: Effect = { outcome: 'noSpace', value: new Uint8Array(0), writes: [] };
 
@@ -268,7 +269,7 @@ class CallRunner {
 
   /** Changes nothing. */
   run(handler: Handler, state: StoredState, call: CommandInput, context: CallContext): Effect {
-    const draft = new StateDraft(state, handler.kind === 'command' ? 'write' : 'read');
+    const draft = new StateDraft(state, handler.kind === 'command' ? 'write' : 'read', call.isLogged);
     try {
       const value = this.time(handler, () => runHandler(handler, draft, call.argument, context));
       // Logged calls are replayed by this rule, so it must not change. A leader asks `StoreQuota` instead.

@@ -4,11 +4,12 @@ import type { ByteString } from '../../store/byte-string.ts';
 import type { KeyRange } from '../../store/requests.ts';
 import { checkName, type EntryRange, keyOfText, keyRangeOf, keysWith, textOfKey } from '../store-keys.ts';
 import { decodePlain, deepFreeze, encodePlain } from './plain-json.ts';
+import { ReadValues } from './read-values.ts';
 
 /** A map of a machine's state, as a query sees it. It is sorted by the UTF-8 bytes of its keys. */
 export interface ReadonlyStateMap<Value> extends Iterable<[string, Value]> {
   readonly size: number;
-  /** The value is frozen. To change it, `set` a changed copy. */
+  /** Changing the value in place refuses the call. `set` a changed copy. */
   get(key: string): Value | undefined;
   has(key: string): boolean;
   /** All entries, or one page of them. The server does nothing else meanwhile, so page a large map. */
@@ -76,9 +77,13 @@ export class ChangedState implements StoredState {
 export class StateDraft extends ChangedState {
   access: 'write' | 'read' | 'ended';
 
-  constructor(stored: StoredState, access: 'write' | 'read') {
+  /** Null for a logged call. Its values are frozen, because its replay must end as it did in any release. */
+  readonly readValues: ReadValues | null;
+
+  constructor(stored: StoredState, access: 'write' | 'read', isLogged = false) {
     super(stored, new Map());
     this.access = access;
+    this.readValues = isLogged ? null : new ReadValues();
   }
 
   /** By how many bytes the changes would grow the keys and values. Negative if they would shrink. */
@@ -166,7 +171,11 @@ export class DraftMap implements StateMap<unknown> {
 
   #valueAt(key: ByteString): unknown {
     const bytes = this.#bytesAt(key);
-    return bytes && deepFreeze(decodePlain(bytes));
+    const value = bytes && decodePlain(bytes);
+    const { readValues } = this.#draft;
+    if (readValues === null) return deepFreeze(value);
+    readValues.add(this.#name, value);
+    return value;
   }
 
   #keyOf(key: string): ByteString {

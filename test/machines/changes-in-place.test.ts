@@ -1,0 +1,55 @@
+/** Commands from a plain CommonJS file, which ignores an assignment to a frozen object without an error. */
+
+import { expect, it } from 'vitest';
+import { defineMachine, map } from '../../runtime/shared/machines/define-machine.ts';
+import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
+import { MachineCluster } from './machine-cluster.ts';
+
+const before = { cents: 100, owner: { name: 'ann' }, cards: [{ limit: 5 }] };
+
+async function changeWith(statement: string, clusterVersion: 4 | 5 = 5) {
+  // Code that `Function` compiles is not strict.
+  const change = Function('account', statement) as (account: unknown) => void;
+  const bank = defineMachine({
+    name: 'bank',
+    state: { accounts: map<typeof before>() },
+    commands: {
+      open: ({ accounts }) => accounts.set('ann', before),
+      change: ({ accounts }) => {
+        change(accounts.values()[0]);
+        accounts.set('bob', before);
+      },
+    },
+  });
+  const cluster = await MachineCluster.open({ machines: [bank] }, clusterVersion);
+  const { commands, state } = openMachine(cluster.node('n1'), bank);
+  await cluster.until(commands.open());
+  const outcome = await cluster.until(commands.change().catch(({ message }) => message));
+  return { outcome, entries: await cluster.until(state.accounts.entries()) };
+}
+
+it.each([
+  'account.cents -= 30',
+  'account.isBlocked = true',
+  'delete account.cards',
+  'account.owner.name = "bob"',
+  'account.owner.alias = account.owner.name; delete account.owner.name',
+  'account.cards[0].limit += 1',
+  'account.cards.length = 0',
+])('`%s` refuses the command', async (statement) => {
+  const { outcome, entries } = await changeWith(statement);
+
+  expect(outcome).toMatch(/value of accounts in place/);
+  expect([...entries]).toEqual([['ann', before]]);
+});
+
+it('a copy may be changed', async () => {
+  expect((await changeWith('structuredClone(account).owner.name = "bob"')).outcome).toBeUndefined();
+});
+
+it('a logged call ends as it did in the release that logged it', async () => {
+  const { outcome, entries } = await changeWith('account.cents -= 30', 4);
+
+  expect(outcome).toBeUndefined();
+  expect(entries.size).toBe(2);
+});

@@ -12,14 +12,16 @@ import {
   writeAllSync,
 } from './storage/file-system.ts';
 
-/** If a crash precedes the unlink, the storage removes the file at startup, like every `.new` file. */
-const NAME = 'values.new';
+/** On Windows, the name of a removed file stays taken while the file is open. So each gets its own. */
+let fileCount = 0;
 
 export function valueFilesIn(directory: string, files: FileSystem = nodeFileSystem): ValueFiles {
   const unused = new FinalizationRegistry<number>((file) => files.close(file));
   return {
     create() {
-      const path = join(directory, NAME);
+      fileCount += 1;
+      // If a crash precedes the unlink, the storage removes the file at startup, like every `.new` file.
+      const path = join(directory, `values-${fileCount}.new`);
       const file = files.open(path, 'create');
       files.remove(path);
       const created = new OpenFile(files, file, () => unused.unregister(created));

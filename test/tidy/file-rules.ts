@@ -33,7 +33,7 @@ const purity: FileRule = ({ path, text }) => {
 /** The real machine itself, and what works only there: TLS, threads, traces, metrics and offline tools. */
 const outsideEnvironment = new RegExp(
   `^runtime/(actors/environment|node/(${[
-    'system-.*|(tls|thread|trace|metrics)/.*|testing/running-clock|transport/host-lookup',
+    'system-.*|windows|(tls|thread|trace|metrics)/.*|testing/running-clock|transport/host-lookup',
     'storage/(file-system|disk-syncs|lock/.*|read-directory|shared-log/read-group)',
     'backup/(save-tables|replay-replica)|read-text-.*|value-files|open-files|space-limits|packed-files',
   ].join('|')}))\\.ts$`,
@@ -150,7 +150,8 @@ const anyRealm: FileRule = ({ path, text }) => {
 };
 
 const anyBundle: FileRule = ({ path, text }) => {
-  if (!/^runtime\/.*\.ts$/.test(path) || path === 'runtime/node/module-file.ts') return [];
+  // Actors may not import runtime/node, and make the same distinction themselves.
+  if (!/^runtime\/.*\.ts$/.test(path) || /(node\/module-file|actors\/xstate)\.ts$/.test(path)) return [];
   const isUsed = withoutStrings(text).includes('import.meta');
   return isUsed ? ['import.meta is empty in a CommonJS bundle: use runtime/node/module-file.ts'] : [];
 };

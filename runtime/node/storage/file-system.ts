@@ -5,6 +5,7 @@ import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { isShortage } from '../../raft/storage/storage-errors.ts';
 import { codeOf } from '../../raft/value-kinds.ts';
+import { cannotSyncDirectory, despiteScanners, directoryFlags } from '../windows.ts';
 
 /** Every data directory has this file from its first start on. */
 export const VOTE_FILE = 'term-and-vote';
@@ -68,24 +69,30 @@ export const nodeFileSystem: FileSystem = {
   flushSync: (file) => fs.fdatasyncSync(file),
   flush: (file) => fdatasync(file),
   flushDirectorySync: (directory) => {
-    const file = fs.openSync(directory, 'r');
+    let file: number | undefined;
     try {
+      file = fs.openSync(directory, directoryFlags());
       fs.fsyncSync(file);
+    } catch (cause) {
+      if (!cannotSyncDirectory(cause)) throw cause;
     } finally {
-      fs.closeSync(file);
+      if (file !== undefined) fs.closeSync(file);
     }
   },
   flushDirectory: async (directory) => {
-    const handle = await fs.promises.open(directory, 'r');
+    let handle: fs.promises.FileHandle | undefined;
     try {
+      handle = await fs.promises.open(directory, directoryFlags());
       await handle.sync();
+    } catch (cause) {
+      if (!cannotSyncDirectory(cause)) throw cause;
     } finally {
-      await handle.close();
+      await handle?.close();
     }
   },
-  rename: (from, to) => fs.renameSync(from, to),
+  rename: (from, to) => despiteScanners(() => fs.renameSync(from, to)),
   link: (from, to) => fs.linkSync(from, to),
-  remove: (path) => fs.unlinkSync(path),
+  remove: (path) => despiteScanners(() => fs.unlinkSync(path)),
   removeDirectory: (path) => fs.rmdirSync(path),
   truncate: (path, byteLength) => fs.truncateSync(path, byteLength),
   freeBytes: (directory) => {

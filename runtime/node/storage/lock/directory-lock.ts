@@ -7,11 +7,10 @@
 import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { closeSync, existsSync, openSync, statfsSync } from 'node:fs';
-import module from 'node:module';
 import { dirname, join } from 'node:path';
 import { isFullDisk, StorageLockedError } from '../../../raft/storage/storage-errors.ts';
 import { codeOf } from '../../../raft/value-kinds.ts';
-import { moduleFile } from '../../module-file.ts';
+import { despiteScanners, isOpenUnshared, isWindows, openUnshared, optionalKoffi } from '../../windows.ts';
 import { type FileSystem, isMissing, writeAllSync } from '../file-system.ts';
 import { VOTE_FILE } from '../vote-file.ts';
 import { holderIn, isRunning, type LockHolder, thisProcess } from './lock-holder.ts';
@@ -36,7 +35,9 @@ export class DirectoryLock {
   }
 
   /** Throws StorageLockedError if a live process, including this one, holds the directory. */
-  static acquire(files: FileSystem, directory: string): DirectoryLock {
+  static acquire(files: FileSystem, directory: string): Pick<DirectoryLock, 'release'> {
+    const file = isWindows() ? lockOnWindows(directory) : null;
+    if (file !== null) return { release: () => closeSync(file) };
     for (;;) {
       const lock = DirectoryLock.#attempt(files, directory);
       if (lock !== null) return lock;
@@ -103,7 +104,29 @@ export class DirectoryLock {
  * nothing, so it cannot probe (see lock-probe.ts), and misses a holder that only a probe would detect.
  */
 export function throwIfInUse(files: FileSystem, directory: string): void {
+  if (isWindows() && isOpenUnshared(pathOf(directory, 0))) throw unnamedHolderError(directory);
   freeGeneration(files, directory, isHeldWithoutProbe);
+}
+
+/**
+ * Windows reuses pids at once, but lets one process have a file to itself. That is the whole lock there, on a
+ * generation that other systems ignore. Returns null for a volume that lacks it, or the files of a test.
+ */
+function lockOnWindows(directory: string): number | null {
+  try {
+    return despiteScanners(() => openUnshared(pathOf(directory, 0)));
+  } catch (cause) {
+    if (isMissing(cause)) return null;
+    throw codeOf(cause) === 'EBUSY' ? unnamedHolderError(directory) : cause;
+  }
+}
+
+function unnamedHolderError(directory: string): StorageLockedError {
+  const error = new StorageLockedError(directory, 0);
+  error.message =
+    `Cannot open ${directory}: another process, or a node of this one, is using it. Stop that, or give ` +
+    'this server its own directory.';
+  return error;
 }
 
 /** A complete lock file under a temporary name. Hard-linking it to `lock-<n>` takes the lock atomically. */
@@ -258,11 +281,17 @@ function isHeldWithoutProbe(
   // On a local disk, a free kernel lock or a reboot proves that the holder has exited.
   const isOver = !isOfThisBoot(holder) || (holder.hasKernelLock && kernelLock === 'free');
   if (isLocalDisk && isOver) return false;
-  return sharesPidNamespace(holder) ? isRunning(holder) : null;
+  if (!sharesPidNamespace(holder)) return null;
+  // Without the start time of a process, as on macOS, a pid that runs may have been reused.
+  return isRunning(holder) && (isOver && holder.start === null ? null : true);
 }
 
 export function lockedError(directory: string, holder: LockHolder): StorageLockedError {
   const error = new StorageLockedError(directory, holder.pid);
+  if (holder.pid === process.pid && sharesPidNamespace(holder))
+    error.message =
+      `Cannot open ${directory}: this process has opened it already. Use that node, or close it first, or ` +
+      'give this one its own directory.';
   if (holder.host === null || sharesPidNamespace(holder)) return error;
   const where = isOfThisBoot(holder) ? 'in another container of this machine' : 'on another machine';
   error.message =
@@ -370,6 +399,8 @@ function kernelLockOf(path: string): KernelLockState {
 
 /** Tries to lock the open file without blocking. Returns `free` if it got the lock. */
 function tryLock(file: number, kind: LockKind): KernelLockState {
+  // The `flock` of Git for Windows would take a lock that only its own programs see.
+  if (isWindows()) return 'unknown';
   const call = systemCall();
   return call === null ? tryLockWithUtility(file, kind) : call(file, kind);
 }
@@ -385,8 +416,9 @@ function systemCall(): SystemCall | null {
 }
 
 function loadSystemCall(): SystemCall | null {
+  const koffi = optionalKoffi();
+  if (koffi === null) return null;
   try {
-    const koffi: typeof import('koffi') = module.createRequire(moduleFile())('koffi');
     const flock = koffi.load(null).func('int flock(int, int)');
     return (file, kind) => {
       if (flock(file, operations[kind] | LOCK_NB) === 0) return 'free';

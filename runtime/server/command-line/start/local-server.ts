@@ -49,8 +49,9 @@ export abstract class LocalServer {
 
   /** Suspends the process with SIGSTOP. */
   pause(): void {
+    // Windows counts the pauses, and would need a resume for each.
+    if (!this.#isPaused) this.#process?.signal('SIGSTOP');
     this.#isPaused = true;
-    this.#process?.signal('SIGSTOP');
   }
 
   resume(): void {

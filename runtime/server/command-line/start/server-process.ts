@@ -3,6 +3,7 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { closeSync, constants, fstatSync, readFileSync } from 'node:fs';
 import { openDataFile } from '../../../node/storage/file-system.ts';
+import { signalServer } from '../../../node/windows.ts';
 import type { ServerReport } from '../serve/parent-reports.ts';
 import type { Environment } from '../settings/environment-settings.ts';
 
@@ -97,7 +98,7 @@ export class ServerProcess {
 
   /** SIGKILL simulates a crash. SIGSTOP pauses the process until SIGCONT. */
   signal(signal: NodeJS.Signals): void {
-    this.#child.kill(signal);
+    signalServer(this.#child, signal);
   }
 }
 

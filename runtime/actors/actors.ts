@@ -1,7 +1,6 @@
 /** Durable actors: many instances of one XState machine, by id. See docs/library/actors.md. */
 
 import type { AnyStateMachine, EventFromLogic, InputFrom, SnapshotFrom, StateValueFrom } from 'xstate';
-import { createMachine, matchesState } from 'xstate';
 import { AbortError, type CallOptions, openMachine } from '../index.ts';
 import { ActorFinishedError } from './actor-errors.ts';
 import { addressOf, idIn, isWakeKey, taskIdIn, wakeKey } from './addresses.ts';
@@ -18,6 +17,7 @@ import type { ActorState } from './stored-actor.ts';
 import { encodeRejection } from './task-runner.ts';
 import { decode, encodeEvent } from './values.ts';
 import { type ActorWorker, Worker, type WorkerOptions } from './worker.ts';
+import { createMachine, matchesState } from './xstate.ts';
 
 /** The state and context are as they are stored, before `migrate`. */
 export type ListedActor = StoredPosition & {

@@ -1,7 +1,6 @@
 /** The one way to change an actor: compute steps here, and commit them unless another process was first. */
 
 import { EventEmitter } from 'node:events';
-import { toObserver } from 'xstate';
 import type { OpenedMachine } from '../index.ts';
 import { NoSuchActorError } from './actor-errors.ts';
 import { errorKey, taskKey } from './addresses.ts';
@@ -23,6 +22,7 @@ import {
 import type { actorStore, Change, Committed, View } from './store.ts';
 import type { ActorRecord } from './store-maps.ts';
 import type { ClaimedTask } from './task-queue.ts';
+import { toObserver } from './xstate.ts';
 
 type Opened = OpenedMachine<typeof actorStore>;
 export type Store = Opened & Pick<Opened['commands'], 'renew'>;
@@ -55,7 +55,7 @@ export class Committer {
   readonly name: string;
   readonly workers = new Set<LocalWorker>();
   /** Emits each committed `Step`, under the address of its actor. */
-  readonly steps = new EventEmitter().setMaxListeners(0);
+  readonly steps: EventEmitter = new EventEmitter().setMaxListeners(0);
   readonly counts = { steps: 0, conflicts: 0 };
   /** New actors have their own batches, or they would use a full store's reserve along with the others. */
   readonly #batchers: Record<'starts' | 'steps', Batcher>;

@@ -4,8 +4,16 @@
  */
 
 import { types } from 'node:util';
-import type { AnyActor, AnyActorLogic, AnyActorScope, AnyEventObject, AnyMachineSnapshot } from 'xstate';
-import { type AnyStateMachine, type AnyStateNode, createActor, type InspectionEvent } from 'xstate';
+import type {
+  AnyActor,
+  AnyActorLogic,
+  AnyActorScope,
+  AnyEventObject,
+  AnyMachineSnapshot,
+  AnyStateMachine,
+  AnyStateNode,
+  InspectionEvent,
+} from 'xstate';
 import { ChartChangedError, NotDurableError } from './actor-errors.ts';
 import { addressOf, chartIn, idIn } from './addresses.ts';
 import { checkMayDrop, fitChildren, fitTimers, purposeOf, type Restoring } from './chart-edits.ts';
@@ -25,6 +33,7 @@ import {
 } from './stored-actor.ts';
 import { isRecord, withStoredClasses } from './stored-classes.ts';
 import { Reference, replaceIn } from './values.ts';
+import { createActor } from './xstate.ts';
 
 /** Converts what an earlier version has stored for one machine. */
 export type Convert = (stored: StoredActor, machineId: string) => StoredActor;

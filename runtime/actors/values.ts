@@ -1,7 +1,7 @@
 /** Encodes states, events and tasks as versioned JSON, with the common values that JSON lacks. */
 
 import { types } from 'node:util';
-import { matchesState, type StateValue } from 'xstate';
+import type { StateValue } from 'xstate';
 import { ChartChangedError, NotDurableError } from './actor-errors.ts';
 import { idIn } from './addresses.ts';
 import { classesOf, isRecord, prototypeFor } from './stored-classes.ts';
@@ -16,6 +16,7 @@ import {
   unpackError,
   unpackObject,
 } from './stored-errors.ts';
+import { matchesState } from './xstate.ts';
 
 /** Format 2 is written only for the values that format 1 refused, so earlier releases read all others. */
 const FORMAT = 2;

@@ -1,7 +1,7 @@
 /** Actors work with both ends of the accepted range of XState. package.json pins both versions. */
 
 import { spawnSync } from 'node:child_process';
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { repository } from '../../tools/build/repository.ts';
@@ -10,10 +10,37 @@ import { linkPackage } from '../packaging/packed-package.ts';
 
 const files = ['deploys', 'events', 'random-charts', 'refusals', 'stored-format', 'workers'];
 
-it('all other tests use the oldest XState that the package accepts', () => {
-  const manifest = JSON.parse(readFileSync(join(repository, 'package.json'), 'utf8'));
+const manifest = JSON.parse(readFileSync(join(repository, 'package.json'), 'utf8'));
 
-  expect(manifest.peerDependencies.xstate).toBe(`^${manifest.devDependencies.xstate}`);
+/** The error of a program that imports actors in a project with this version of XState, or ''. */
+function errorWith(version: string): string {
+  const cwd = newDirectory();
+  const folder = join(cwd, 'node_modules/xstate');
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }');
+  writeFileSync(join(folder, 'package.json'), JSON.stringify({ version }));
+  writeFileSync(join(folder, 'index.js'), 'exports.createMachine = () => {};');
+  for (const each of ['spec', 'generated', 'runtime'])
+    cpSync(join(repository, 'dist', each), join(cwd, each), { recursive: true });
+  const { stderr } = spawnSync(process.execPath, ['runtime/actors/index.js'], { cwd, encoding: 'utf8' });
+  return /^\w*Error.*/m.exec(stderr)?.[0] ?? '';
+}
+
+it('npm installs the package beside any XState', () => {
+  expect(manifest.peerDependencies.xstate).toBe('*');
+});
+
+it.each(['4.38.3', '5.9.0', '6.0.0'])(
+  'actors refuse XState %s, and name the one that the tests use',
+  (version) => {
+    expect(errorWith(version)).toContain(
+      `at least ${manifest.devDependencies.xstate}, and this project has ${version}. Run npm install`,
+    );
+  },
+);
+
+it('actors accept a later XState 5', () => {
+  expect(errorWith('5.100.0')).toBe('');
 });
 
 it('the tests of actors pass with the newest XState', () => {

@@ -185,7 +185,9 @@ describe.each([
   let printed: string;
   beforeAll(() => {
     packed.link('@types/node', nodeTypes);
+    packed.link('xstate');
     printed = compile(packed.project, compiler, projects);
+    rmSync(join(packed.project, 'node_modules/xstate'));
   });
 
   /** Complaints about the package itself concern every project. */
@@ -197,6 +199,10 @@ describe.each([
 
   it('modules compile with node16, in CommonJS with import()', () => {
     expect(complaints('node16')).toEqual([]);
+  });
+
+  it('every entry point compiles', () => {
+    expect(complaints('everything')).toEqual([]);
   });
 
   it('modules compile for a bundler', () => {

@@ -38,8 +38,18 @@ interface Project {
   readonly options: object;
 }
 
+const { exports } = JSON.parse(readFileSync(join(repository, 'package.json'), 'utf8'));
+const everyEntryPoint = Object.keys(exports)
+  .filter((path) => exports[path].types !== undefined)
+  .map((path, index) => `export * as entry${index} from 'raftchart${path.slice(1)}';\n`)
+  .join('');
+
 /** By their folders. */
 export const projects = {
+  everything: {
+    files: { 'program.mts': everyEntryPoint },
+    options: { module: 'nodenext', target: 'es2022' },
+  },
   node16: {
     files: { 'program.ts': esModule, 'importing.cts': importing },
     options: { module: 'node16', target: 'es2022', lib: ['es2022'] },

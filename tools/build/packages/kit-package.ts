@@ -47,7 +47,7 @@ function readme(): string {
 }
 
 function manifest(dependencies: readonly string[]): object {
-  const { version, license, engines, peerDependencies } = ownManifest;
+  const { version, license, engines, devDependencies } = ownManifest;
   const entry = (path: string) => ({ types: `./dist/${path}.d.ts`, default: `./dist/${path}.js` });
   return {
     name: 'raftchart-kit',
@@ -60,6 +60,6 @@ function manifest(dependencies: readonly string[]): object {
     types: `./dist/${library}.d.ts`,
     dependencies: versionsOf(dependencies),
     // XState is a peer dependency, because the kit and the user's program must share one copy of it.
-    peerDependencies,
+    peerDependencies: { xstate: `^${devDependencies.xstate}` },
   };
 }

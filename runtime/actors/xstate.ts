@@ -1,0 +1,32 @@
+/**
+ * The only place that loads XState. The package accepts any version as its peer, because npm would otherwise
+ * refuse projects that have an older one and use no actors. So the version is checked here.
+ */
+
+import module from 'node:module';
+import { isAbsolute } from 'node:path';
+// With XState 4, named imports would fail before the check, and name neither the cause nor the fix.
+import * as xstate from 'xstate';
+
+const OLDEST = '5.33.3';
+
+/** Undefined in a bundle that has no packages beside it. */
+function installedVersion(): string | undefined {
+  try {
+    const isCommonJs = typeof __filename === 'string' && isAbsolute(__filename);
+    return module.createRequire(isCommonJs ? __filename : import.meta.url)('xstate/package.json').version;
+  } catch {
+    return undefined;
+  }
+}
+
+const isAccepted = (version: string) =>
+  version.startsWith('5.') && version.localeCompare(OLDEST, 'en', { numeric: true }) >= 0;
+
+const version = installedVersion();
+if (version === undefined ? typeof xstate.createActor !== 'function' : !isAccepted(version))
+  throw new Error(
+    `Cannot load raftchart/actors: it needs XState 5, at least ${OLDEST}, and this project has ${version ?? 'an older one'}. Run npm install xstate@5.`,
+  );
+
+export const { createActor, createMachine, matchesState, toObserver } = xstate;

@@ -20,22 +20,29 @@ import { writeFiles } from '../../tools/generate/write-files.ts';
 
 const repository = fileURLToPath(new URL('../..', import.meta.url));
 
+/** Machines with children share these with the real specification. Their folder only exports them again. */
+const filesForChildren = [
+  'children.ts',
+  'machines/child-chart.ts',
+  'machines/lift-child-rules.ts',
+  'machines/role-path.ts',
+];
+
 export class Workshop {
   readonly root = mkdtempSync(join(tmpdir(), 'raftchart-generator-'));
 
   constructor() {
-    symlinkSync(join(repository, 'node_modules'), join(this.root, 'node_modules'));
+    symlinkSync(join(repository, 'node_modules'), join(this.root, 'node_modules'), 'junction');
     writeFileSync(join(this.root, 'package.json'), '{ "type": "module" }');
   }
 
   /** A workshop with the specification of one of the test machines. */
   static withMachine(name: string): Workshop {
     const workshop = new Workshop();
-    cpSync(fileURLToPath(new URL(`machines/${name}/spec`, import.meta.url)), join(workshop.root, 'spec'), {
-      recursive: true,
-      // Machines with children share files with the real specification.
-      dereference: true,
-    });
+    const spec = join(workshop.root, 'spec');
+    cpSync(fileURLToPath(new URL(`machines/${name}/spec`, import.meta.url)), spec, { recursive: true });
+    for (const path of existsSync(join(spec, 'children.ts')) ? filesForChildren : [])
+      cpSync(join(repository, 'spec', path), join(spec, path));
     return workshop;
   }
 

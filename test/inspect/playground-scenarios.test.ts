@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { describe, expect, test } from 'vitest';
 import type { Playground } from '../../tools/inspect/playground/playground.ts';
@@ -96,7 +97,7 @@ describe('the moments of a playground', () => {
   });
 
   test('need only code that runs in a browser', async () => {
-    const entry = new URL('../../tools/inspect/playground/playground.ts', import.meta.url).pathname;
+    const entry = fileURLToPath(new URL('../../tools/inspect/playground/playground.ts', import.meta.url));
 
     const { errors, metafile } = await build({
       ...{ entryPoints: [entry], bundle: true, write: false, platform: 'browser', format: 'esm' },

@@ -1,7 +1,8 @@
 /** The files of this repository, as text, and what they import. */
 
 import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join, posix } from 'node:path';
 
 export interface SourceFile {
@@ -16,13 +17,21 @@ export interface Violation {
   readonly rule: string;
 }
 
-/** Everything that git tracks or would track, under the given ending. */
+/** Everything that git would track. An empty repository lists it, because an unpacked archive has none. */
+function listingOf(root: string): string {
+  const folder = mkdtempSync(join(tmpdir(), 'raftchart-listing-'));
+  const git = (...words: string[]) => execFileSync('git', ['--git-dir', folder, ...words], { cwd: root });
+  try {
+    git('init', '--quiet', '--bare');
+    return git('--work-tree', '.', 'ls-files', '--others', '--exclude-standard').toString();
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+/** The files of the repository with the given ending. */
 export function repositoryFiles(root: string, ending: RegExp): readonly SourceFile[] {
-  const listing = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard'], {
-    cwd: root,
-  });
-  return listing
-    .toString()
+  return listingOf(root)
     .split('\n')
     .filter((path) => ending.test(path) && existsSync(join(root, path)))
     .map((path) => ({ path, text: readFileSync(join(root, path), 'utf8') }));

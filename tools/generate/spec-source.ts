@@ -3,7 +3,7 @@
  * XState's types take seconds. Of the machines it reads only the syntax.
  */
 
-import { relative } from 'node:path';
+import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import {
   type CallExpression,
@@ -18,6 +18,7 @@ import {
   ts,
   type VariableDeclaration,
 } from 'ts-morph';
+import { sourceFilesIn } from '../lib/source-file.ts';
 import type { Importable } from './printer.ts';
 
 export type * from 'ts-morph';
@@ -101,7 +102,7 @@ export class SpecSource implements ChartSource {
     for (const [path, text] of edits) replaceFile(this.#typed, `${this.#typedRoot}/${path}`, text);
     const same = edits.size === 0 ? others : undefined;
     this.chartFiles = chartFilesIn(root);
-    this.files = same?.files ?? [...this.#typed.getSourceFiles(`${this.#typedRoot}/spec/**`)].sort(byPath);
+    this.files = same?.files ?? filesBelow(this.#typed, join(this.#typedRoot, 'spec'));
     this.exportedRules = same?.exportedRules ?? this.#readRules();
     this.rules = same?.rules ?? byFirstName(this.exportedRules);
     this.#types = same === undefined ? typesIn(this.files) : same.#types;
@@ -170,9 +171,14 @@ export class SpecSource implements ChartSource {
 export function typedProject(root: string): Project {
   const project = new Project({ compilerOptions, skipAddingFilesFromTsConfig: true });
   shareLibrary(project);
-  project.addSourceFilesAtPaths([`${root}/spec/**/*.ts`, `!${root}/spec/machines/**`]);
+  const machines = join(root, 'spec/machines/');
+  for (const path of sourceFilesIn(join(root, 'spec')))
+    if (!path.startsWith(machines)) project.addSourceFileAtPath(path);
   return project;
 }
+
+const filesBelow = (project: Project, folder: string) =>
+  [...(project.getDirectory(folder)?.getDescendantSourceFiles() ?? [])].sort(byPath);
 
 /** The part of a project that parses files. ts-morph does not export its type. */
 interface Parser {
@@ -208,7 +214,7 @@ function chartFilesIn(root: string): readonly SourceFile[] {
     skipFileDependencyResolution: true,
     skipLoadingLibFiles: true,
   });
-  project.addSourceFilesAtPaths(`${root}/spec/machines/**/*.ts`);
+  for (const path of sourceFilesIn(join(root, 'spec/machines'))) project.addSourceFileAtPath(path);
   return [...project.getSourceFiles()].sort(byPath);
 }
 

@@ -2,7 +2,7 @@
 
 import { spawn } from 'node:child_process';
 import { availableParallelism } from 'node:os';
-import { type Step, withPrograms } from './steps.ts';
+import { commandIn, type Step } from './steps.ts';
 
 export interface Outcome {
   readonly name: string;
@@ -21,8 +21,8 @@ export function stepRunner(root: string, signal?: AbortSignal): RunStep {
   return (step) =>
     new Promise((resolve, reject) => {
       const began = performance.now();
-      const [program, ...words] = step.command;
-      const env = withPrograms({ ...step.environment, ...process.env }, root);
+      const [program, ...words] = commandIn(root, step);
+      const env = { ...step.environment, ...process.env };
       const child = spawn(program, words, { cwd: root, env });
       signal?.addEventListener('abort', () => child.kill());
       const chunks: Buffer[] = [];

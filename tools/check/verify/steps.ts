@@ -1,14 +1,15 @@
 /** The programs that `npm run check` and `npm run verify` run. */
 
 import { existsSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { availableParallelism } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 
 export interface Step {
   readonly name: string;
   /** The question that this step answers. */
   readonly question: string;
-  /** The program and its arguments. As in npm scripts, `node_modules/.bin` is searched first. */
+  /** The program and its arguments. The program may be the script of a package: see `commandIn`. */
   readonly command: readonly [string, ...string[]];
   /** Environment variables for the program, unless the user has set them. */
   readonly environment?: Readonly<Record<string, string>>;
@@ -134,7 +135,21 @@ export function qualityChecks(root: string, checksPaths: boolean): readonly Step
   return checksPaths ? [coverage, ...steps] : steps;
 }
 
-/** Returns `environment` with the repository's `node_modules/.bin` prepended to PATH. */
-export function withPrograms(environment: NodeJS.ProcessEnv, root: string): NodeJS.ProcessEnv {
-  return { ...environment, PATH: `${root}/node_modules/.bin${delimiter}${environment.PATH ?? ''}` };
+/** Node runs these itself. On Windows, those in `node_modules/.bin` are batch files, which need a shell. */
+const scripts: Readonly<Record<string, string>> = {
+  biome: '@biomejs/biome/bin/biome',
+  knip: 'knip/bin/knip.js',
+  tsc: 'typescript/bin/tsc',
+  tsx: 'tsx/dist/cli.mjs',
+  vitest: 'vitest/vitest.mjs',
+};
+
+/** The command of a step, with the packages of `root`. */
+export function commandIn(root: string, { command }: Step): Step['command'] {
+  const [program, ...words] = command;
+  const script = scripts[program];
+  if (script === undefined) return command;
+  const folders = createRequire(join(root, 'package.json')).resolve.paths(script) ?? [];
+  const path = folders.map((folder) => join(folder, script)).find(existsSync);
+  return path === undefined ? command : [process.execPath, path, ...words];
 }

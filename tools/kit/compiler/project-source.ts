@@ -7,6 +7,7 @@ import { type Node, Project, type SourceFile, ts } from 'ts-morph';
 import { isFactory } from '../../generate/machine-calls.ts';
 import { baseOptions, byPath, type ChartSource, type SourceLocation } from '../../generate/spec-source.ts';
 import { getOrInsert } from '../../lib/cache.ts';
+import { sourceFilesIn } from '../../lib/source-file.ts';
 import { tsconfigOf } from './tsconfig.ts';
 
 export class ProjectSource implements ChartSource {
@@ -29,7 +30,7 @@ export class ProjectSource implements ChartSource {
         resolveModuleNames: (names, from) => names.map((name) => resolve(from, name, options)),
       }),
     });
-    this.#project.addSourceFilesAtPaths(`${root}/spec/**/*.ts`);
+    for (const path of sourceFilesIn(join(root, 'spec'))) this.#project.addSourceFileAtPath(path);
     this.chartFiles = [...this.#project.getSourceFiles()].sort(byPath);
   }
 

@@ -1,1 +1,1 @@
-../../../../../spec/children.ts
+export type * from '../../../../../spec/children.ts';

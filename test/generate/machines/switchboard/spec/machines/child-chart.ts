@@ -1,1 +1,1 @@
-../../../../../../spec/machines/child-chart.ts
+export * from '../../../../../../spec/machines/child-chart.ts';

@@ -1,1 +1,1 @@
-../../../../../../spec/machines/lift-child-rules.ts
+export * from '../../../../../../spec/machines/lift-child-rules.ts';

@@ -1,1 +1,0 @@
-../../../../../../spec/machines/role-path.ts

@@ -54,8 +54,8 @@ export function isOpenUnshared(path: string): boolean {
 }
 
 /**
- * Windows' kernel lock: it lasts as long as the process, also while that is paused. Throws EBUSY if it is held.
- * Returns null if the volume does not enforce it, as some shared folders of virtual machines do not.
+ * Windows' kernel lock: it lasts as long as the process, also while that is paused. Throws EBUSY if it is
+ * held. Returns null if the volume does not enforce it, as some shared folders of virtual machines do not.
  */
 export function openUnshared(path: string): number | null {
   const file = openSync(path, constants.O_RDWR | constants.O_CREAT | UNSHARED, 0o600);

@@ -164,6 +164,8 @@ export class CallWindow<Item, Result> {
   #callCount = 0;
   #responseCount = 0;
   #willSend = false;
+  /** Stays true until no call is pending: a packed call settles a little later, and must not be overtaken. */
+  #packs = false;
 
   constructor(windows: CallWindows, sender: CallSender<Item, Result>) {
     this.#windows = windows;
@@ -178,8 +180,9 @@ export class CallWindow<Item, Result> {
         .then((it) => ('error' in it ? Promise.reject(it.error) : it.result));
     const full = this.#windows.admit(bytes);
     if (full !== null) return Promise.reject(full);
-    const isFarBack = this.#first !== null && this.#callCount - this.#first.number >= PACKED_CALLS;
-    return isFarBack && abort === undefined ? this.#pack(item, bytes) : this.#append(item, bytes, abort);
+    if (this.#first !== null) this.#packs ||= this.#callCount - this.#first.number >= PACKED_CALLS;
+    else if (this.#inFlight.size === 0) this.#packs = false;
+    return this.#packs && abort === undefined ? this.#pack(item, bytes) : this.#append(item, bytes, abort);
   }
 
   /** How many calls have been made so far. */
@@ -191,14 +194,25 @@ export class CallWindow<Item, Result> {
   drained(): Promise<unknown> | undefined {
     if (this.#sender.isRead === true) return undefined;
     if (this.#head() === null) return Promise.all(this.#inFlight);
-    return this.#append(null, 0, undefined).catch(() => undefined);
+    return this.#append(null, 0, undefined);
   }
 
   /** Ends the calls that have not been sent. */
   refuseWaiting(error: Error): void {
-    for (let call = this.#first; call !== null; call = call.next) {
+    this.#refuseUpTo(this.#callCount, () => error);
+  }
+
+  /** Leaves out a batch in flight, and the places of `drained`, which must still wait for calls in flight. */
+  #refuseUpTo(lastNumber: number, errorOf: () => Error): void {
+    for (let call = this.#head(); call !== null && call.number <= lastNumber; call = call.next) {
+      const { packed } = call;
+      if (packed !== null && call.number + packed.count <= lastNumber) {
+        for (const bytes of packed.refuse(errorOf())) this.#windows.release(bytes);
+        call.packed = null;
+        call.hasEnded = true;
+      }
       this.#unpack(call);
-      if (call.item !== null && call.number > this.#awaitedNumber) this.#end(call, { error });
+      if (call.item !== null && call.number > this.#awaitedNumber) this.#end(call, { error: errorOf() });
     }
     this.#continue();
   }
@@ -387,10 +401,7 @@ export class CallWindow<Item, Result> {
       // The calls of a batch in flight are still in the queue, and may yet take effect.
       if (!isOutage || this.#responseCount > responseCount || this.#awaitedNumber > 0) return;
       let error: RaftError | undefined;
-      for (let call = this.#head(); call !== null && call.number <= callCount; call = this.#head()) {
-        error ??= refusalAfter(cause);
-        this.#end(call, { error });
-      }
+      this.#refuseUpTo(callCount, () => (error ??= refusalAfter(cause)));
     };
   }
 

@@ -8,7 +8,11 @@ export class PackedCalls<Item, Result> {
   readonly #bytes: number[] = [];
   #results: Iterator<Promise<Result>> = [].values();
   #onUnpacked = () => {};
-  readonly #unpacked = new Promise<void>((resolve) => (this.#onUnpacked = resolve));
+  #onRefused = (_error: Error) => {};
+  readonly #unpacked = new Promise<void>((resolve, reject) => {
+    this.#onUnpacked = resolve;
+    this.#onRefused = reject;
+  });
   /** The reactions of a promise run in the order in which they were added, so each takes its own result. */
   readonly #takeResult = (): Promise<Result> => this.#results.next().value;
 
@@ -23,9 +27,15 @@ export class PackedCalls<Item, Result> {
     return this.#unpacked.then(this.#takeResult);
   }
 
-  /** Passes each call to `enqueue`, in order. Call it once. */
+  /** Passes each call to `enqueue`, in order. */
   unpack(enqueue: (item: Item, bytes: number) => Promise<Result>): void {
     this.#results = this.#items.map((item, index) => enqueue(item, this.#bytes[index] as number)).values();
     this.#onUnpacked();
+  }
+
+  /** Instead of `unpack`: rejects all calls, which takes a tenth of the time. Returns the bytes of each. */
+  refuse(error: Error): readonly number[] {
+    this.#onRefused(error);
+    return this.#bytes;
   }
 }

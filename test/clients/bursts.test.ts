@@ -369,3 +369,14 @@ it("a client's slow update gets its turn beside a busy client", async () => {
 
   expect(attempts).toBeLessThan(6);
 });
+
+it('a close waits for the writes of a client that is still connecting', async () => {
+  const { cluster } = await open();
+  const client = cluster.connect('late');
+  const write = openMap(client, 'rows').set('a', 1).catch(nameOf);
+
+  await cluster.until(client.close());
+
+  expect(await write).not.toBeTypeOf('string');
+  expect(await cluster.until(openMap(cluster.connect(), 'rows').get('a'))).toBe(1);
+});

@@ -138,6 +138,35 @@ it('an outage also reaches the calls far back in the queue, and no later one', a
   expect(sent.at(-1)?.items).toEqual([7000]);
 });
 
+it('an outage does not end the wait for writes that are still in flight', async () => {
+  const { windows, sent, call } = open();
+  let isDrained = false;
+  call(300);
+  void windows.writes.ended().then(() => (isDrained = true));
+  await settle();
+
+  sent[0]?.fail(new OutcomeUnknownError('lost'));
+  await settle();
+  expect(isDrained).toBe(false);
+  for (const { respond } of sent) respond();
+  await settle();
+
+  expect(isDrained).toBe(true);
+});
+
+it('calls settle in their order, also those that follow a long queue', async () => {
+  const { sent, call, ends } = open({ hasBatches: true });
+  call(2100);
+
+  for (let position = 0; ends.size < 2105; position += 1) {
+    if (position === 4) call(5);
+    await settle();
+    sent[position]?.respond();
+  }
+
+  expect([...ends.keys()]).toEqual([...Array(2105).keys()]);
+});
+
 it('a close refuses every call that waits, however far back', async () => {
   const { window, call, counted } = open({ hasBatches: true });
   call(7000);

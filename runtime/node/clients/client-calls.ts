@@ -163,9 +163,9 @@ export class ClientCalls {
       if (this.#outage?.shard === frame.shard) this.#outage = undefined;
     } catch (error) {
       const isOutage = error instanceof RequestTimeoutError || error instanceof NoLeaderError;
-      // A query that its caller has cancelled ends with a RequestTimeoutError too.
-      if (isOutage && frame.kind === 'query' && abort?.aborted === false)
-        this.#outage = { shard: frame.shard, error };
+      // A cancelled query of the shared store ends with a RequestTimeoutError too. That of a table goes on.
+      const isCancelled = frame.shard === SHARED_STORE && abort?.aborted !== false;
+      if (isOutage && frame.kind === 'query' && !isCancelled) this.#outage = { shard: frame.shard, error };
       this.#fail(frame.id, error);
     }
   }

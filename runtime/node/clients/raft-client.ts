@@ -134,8 +134,9 @@ export class RaftClient {
 
   /** A store keeps a limited number of sessions, and an abandoned one could evict one that is in use. */
   async #closeSessions(): Promise<void> {
-    if (!this.#link.reachesLeader) return;
+    // A client that is still connecting, or moving to another member, reaches no leader yet.
     await Promise.all(this.#stores.map(({ windows }) => windows.writes.ended()));
+    if (!this.#link.reachesLeader) return;
     await Promise.allSettled(this.#stores.map((store) => store.close()));
   }
 

@@ -80,8 +80,12 @@ function inlineActionsIn(node: AnyStateNode): [unknown, InlineAction][] {
   return branchesOf(node).flatMap(([trigger, branches]) => {
     // Parameters are left out, because they may come from the environment of a process.
     const kindOf = (part: unknown) => Object(part).type ?? part;
+    const kinds = branches.map(({ guard }) => kindOf(guard));
+    // Only their parameters tell such branches apart, whose actions would be confused after a swap.
+    const guardOf = (guard: unknown) =>
+      kinds.indexOf(kindOf(guard)) === kinds.lastIndexOf(kindOf(guard)) ? kindOf(guard) : guard;
     const hashWith = (select: (actions: readonly unknown[]) => readonly unknown[]) =>
-      hashOf(branches.map(({ guard, actions }) => [guard, ...select(actions)].map(kindOf)));
+      hashOf(branches.map(({ guard, actions }) => [guardOf(guard), ...select(actions).map(kindOf)]));
     const among = hashWith((actions) => actions.filter(isInline));
     return branches.flatMap(({ actions }, branch) =>
       actions.filter(isInline).map((action, at): [unknown, InlineAction] => {

@@ -14,7 +14,7 @@ export type Delivery = {
   readonly message?: string | undefined;
   readonly key?: string | undefined;
   /** The fields of the event that are not in the message, because they cannot be copied. */
-  readonly lent?: object | undefined;
+  readonly lent?: (() => object) | undefined;
 };
 /** It may be called several times, each time with a new draft. It returns false to commit nothing. */
 export type Edit = (draft: Draft, view: View) => boolean;
@@ -100,7 +100,7 @@ function deliverAll(
     const { message, key, lent } = call.request as Delivery;
     if (hasStepped && (message === undefined || !draft.prepareNext())) break;
     if (message !== undefined && !draft.hasKey(key)) {
-      draft.deliver(message, key, lent);
+      draft.deliver(message, key, lent?.());
       hasStepped = true;
     }
     delivered.push([call, draft.snapshot]);

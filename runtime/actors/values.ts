@@ -1,6 +1,6 @@
 /** Encodes states, events and tasks as versioned JSON, with the common values that JSON lacks. */
 
-import { types } from 'node:util';
+import { inspect, types } from 'node:util';
 import type { StateValue } from 'xstate';
 import { ChartChangedError, NotDurableError } from './actor-errors.ts';
 import { idIn } from './addresses.ts';
@@ -70,13 +70,25 @@ export function encode(kind: keyof typeof MAX_BYTES, value: object, locate?: Loc
  * The process that sends an event also runs its step. So a field that is an instance of a class with methods,
  * such as an entity, can be lent to the step. It is refused only if the step tries to store it.
  */
-export function encodeEvent(event: object): { message: string; lent?: object } {
+export function encodeEvent(event: object): { message: string; lent?: () => object } {
   const [copied, lent] = [false, true].map((isLent) =>
-    Object.entries(event).filter(([, value]) => isLent === hasMethods(value)),
-  ) as [[string, unknown][], [string, unknown][]];
-  if (lent.length === 0) return { message: encode('event', { event }) };
-  return { message: encode('event', { event: Object.fromEntries(copied) }), lent: Object.fromEntries(lent) };
+    Object.fromEntries(Object.entries(event).filter(([, value]) => isLent === hasMethods(value))),
+  ) as [object, object];
+  if (Object.keys(lent).length === 0) return { message: encode('event', { event }) };
+  const message = encode('event', { event: Object.setPrototypeOf(copied, Object.getPrototypeOf(event)) });
+  // The step runs later, and perhaps several times. Each run must see what the caller has sent.
+  const sent = fieldsOf(lent);
+  const borrow = () => {
+    if (fieldsOf(lent) === sent) return lent;
+    throw new NotDurableError(
+      `Cannot send the event: its ${Object.keys(lent).join(' or ')} has changed since the call, and an instance with methods cannot be copied. Send plain data.`,
+    );
+  };
+  return { message, lent: borrow };
 }
+
+const fieldsOf = (value: object) =>
+  inspect(value, { depth: 8, customInspect: false, maxArrayLength: null, maxStringLength: null });
 
 function hasMethods(value: unknown): boolean {
   if (typeof value !== 'object' || value === null || isCopiedWhole(value) || isRecord(value)) return false;

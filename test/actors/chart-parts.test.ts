@@ -37,3 +37,12 @@ it('one of two inline actions with the same source is found beside a new named a
 
   expect(findInlineAction(after, before as NonNullable<typeof before>)).toBe(hello);
 });
+
+it('an action is not found in the place of a branch whose guard differs only in its parameters', () => {
+  const mail = (tier: string) => () => tier;
+  const branch = (tier: string) => ({ guard: { type: 'isTier', params: tier }, actions: mail(tier) });
+  const chart = (tiers: string[]) => createMachine({ id: 'm', on: { go: tiers.map(branch) } });
+  const [gold] = inlineActionsOf(chart(['gold', 'silver'])).values();
+
+  expect(findInlineAction(chart(['silver', 'gold']), gold as NonNullable<typeof gold>)).toBeUndefined();
+});

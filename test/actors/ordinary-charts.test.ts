@@ -117,3 +117,44 @@ it('the action of a transition starts before the promise of its target', async (
 
   await expect.poll(() => calls).toEqual(['action', 'promise']);
 });
+
+class Money {
+  cents = 500;
+  isLarge(): boolean {
+    return this.cents > 100;
+  }
+}
+
+async function startAdder() {
+  const add = { actions: assign(({ context, event }) => ({ cents: context.cents + event.money.cents })) };
+  const machine = createMachine({ id: 'm', context: { cents: 0 }, on: { add } } as never);
+  const actors = openActors(await startCluster(), machine);
+  await actors.start('a');
+  return (event: object) => actors.send('a', event as never);
+}
+
+it('an event with a lent field is refused if its own class has getters', async () => {
+  class Add {
+    type = 'add';
+    money = new Money();
+    get needsReview(): boolean {
+      return this.money.isLarge();
+    }
+  }
+
+  await expect((await startAdder())(new Add())).rejects.toThrow('an instance of Add');
+});
+
+it('only the send is refused whose lent field has changed before its step', async () => {
+  const send = await startAdder();
+  const [first, changed, last] = [new Money(), new Money(), new Money()];
+
+  const sends = [first, changed, last].map((money) => send({ type: 'add', money }).catch(String));
+  changed.cents = 1;
+
+  expect(await Promise.all(sends)).toMatchObject([
+    { context: { cents: 500 } },
+    expect.stringContaining('its money has changed since the call'),
+    { context: { cents: 1000 } },
+  ]);
+});

@@ -16,10 +16,11 @@ export {
   agreedTime,
   CLOCK_TOLERANCE_MS,
   clockHasJumped,
-  firstTime,
   majorityConfirmsTime,
   majorityHasReadClock,
   mustCompareClocks,
+  pollIsConclusive,
+  timeBefore,
 } from '../spec/rules/clocks.ts';
 export { committedConfiguration } from '../spec/rules/configurations.ts';
 export { awaitedIndex, claimedIndex } from '../spec/rules/durability.ts';

@@ -265,7 +265,7 @@ export class RaftNode extends RaftServer {
     // Members of earlier releases would not respond, and a clock without Unix time has nothing to compare.
     const mayAsk = () =>
       this.running !== null && this.versions?.allowsBatches?.() !== false && wallClock.unixMs !== undefined;
-    localStore.time.poll = (isFirst) => (mayAsk() ? polls.poll(isFirst) : undefined);
+    localStore.time.poll = (known) => (mayAsk() ? polls.poll(known) : undefined);
     localStore.time.ledTerm = () => this.running && ledTerm(this.running.server);
     localStore.time.onSettled = () => this.running !== null && this.scheduleTurn();
     return polls;

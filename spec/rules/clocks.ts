@@ -1,7 +1,7 @@
 /**
  * The time that a leader gives to commands moves only as far as the clocks of a majority have. Raft's safety
- * depends on no clock; a state machine with deadlines does. Each time here is an offset: a Unix time minus the
- * monotonic clock of this server, which stays the same while a clock runs well. @paper §5.6
+ * depends on no clock; a state machine with deadlines does. Each time here is an offset: a Unix time minus
+ * the monotonic clock of this server, which stays the same while a clock runs well. @paper §5.6
  */
 
 import type { Configuration, NodeId } from '../vocabulary.ts';
@@ -74,13 +74,24 @@ export function agreedTime(poll: ClockPoll, before: number, ownOffset: number): 
 }
 
 /**
- * The time `before` the first poll of a server that has just started: the median of the clocks. It leaves out
- * those that are before `floor`, which the log proves wrong. Of two clocks it takes the earlier one, because
- * the later one could fire every timer that is stored. @paper §5.6
+ * The time `before` a poll. `floor` is the time that the log has reached. A server that has a time keeps it,
+ * unless it is before that, as after a pause of its machine. Any other takes the median of the clocks that
+ * the log allows. Of two it takes the earlier one, because the later could fire every stored timer.
+ * @paper §5.6
  */
-export function firstTime({ readings }: ClockPoll, floor: number): number {
-  const all = [...readings.values()].map(({ earliest }) => earliest).sort((one, other) => one - other);
-  const possible = all.filter((offset) => offset >= floor);
-  const candidates = possible.length > 0 ? possible : all;
-  return candidates[(candidates.length - 1) >> 1] as number;
+export function timeBefore({ readings }: ClockPoll, known: number | undefined, floor: number): number {
+  if (known !== undefined) return Math.max(known, floor);
+  const all = [...readings.values()].sort((one, other) => one.earliest - other.earliest);
+  const possible = all.filter(({ latest }) => latest >= floor - CLOCK_TOLERANCE_MS);
+  return possible[(possible.length - 1) >> 1]?.earliest ?? floor;
+}
+
+/**
+ * False if the poll should be repeated. A late response would confirm a wrong clock, or set the time back. A
+ * server without a time that has read no majority could only trust its own clock. @paper §5.6
+ */
+export function pollIsConclusive(poll: ClockPoll, known: number | undefined): boolean {
+  const readings = [...poll.readings.values()];
+  if (readings.some(({ earliest, latest }) => latest - earliest > CLOCK_TOLERANCE_MS)) return false;
+  return known !== undefined || majorityHasReadClock(poll);
 }

@@ -19,8 +19,8 @@ const timer = defineMachine({
 });
 
 /** n1 leads. `offsets` may be changed later. */
-async function start(offsets: Offsets = {}) {
-  const cluster = await MachineCluster.open({ machines: [timer] });
+async function start(offsets: Offsets = {}, requestLimits = {}) {
+  const cluster = await MachineCluster.open({ machines: [timer], requestLimits });
   const restart = (id: (typeof IDS)[number]) => cluster.restart(id, {}, () => EPOCH_MS + (offsets[id] ?? 0));
   for (const id of IDS) await restart(id);
   await cluster.elect('n1');
@@ -93,6 +93,64 @@ it('a new cluster whose first two clocks disagree waits for the third member', a
   await restart('n3');
 
   expect(Math.abs((await cluster.until(dated)) - EPOCH_MS - cluster.clock.nowMs())).toBeLessThan(2000);
+});
+
+it('a member that has just started asks again if the only response is lost', async () => {
+  const { cluster, offsets, restart, errors } = await start();
+  await errors();
+  await cluster.node('n3').stop();
+  offsets.n1 = YEAR_MS;
+  await restart('n1');
+  await cluster.elect('n1');
+  await cluster.wait(500);
+  let responseCount = 0;
+
+  cluster.isLost = ({ from, bytes }) =>
+    from === 'n2' && Buffer.from(bytes).includes('machines/clocks/') && responseCount++ === 0;
+  // The first call may time out while it waits for the poll.
+  await cluster.until(Promise.allSettled([openMachine(cluster.node('n1'), timer).commands.time()]));
+
+  expect(await errors(['n1'])).toEqual([0]);
+});
+
+it('a follower whose clock was set back takes over with the time that the log has shown it', async () => {
+  const { cluster, offsets, errors } = await start();
+  offsets.n2 = -20_000;
+  await errors(['n1']);
+  await cluster.wait(40_000);
+
+  await cluster.node('n1').stop();
+  await cluster.elect('n2');
+
+  expect(await errors(['n2'])).toEqual([0]);
+});
+
+it('late responses do not confirm a clock that is some seconds ahead', async () => {
+  const { cluster, errors } = await start({ n2: 6000 });
+  await errors(['n1']);
+  await cluster.wait(100);
+  cluster.isolate('n2');
+  const query = Promise.allSettled([openMachine(cluster.node('n2'), timer).queries.read()]);
+  await cluster.wait(4400);
+
+  cluster.isLost = () => false;
+  await cluster.until(query);
+
+  expect(await errors(['n2'])).toEqual([0]);
+});
+
+it('a poll passes the queues that the calls have filled which wait for it', async () => {
+  const { cluster, errors } = await start({}, { maxOpenRequests: 4 });
+  await errors();
+  await cluster.wait(200);
+  await cluster.node('n1').stop();
+
+  const calls = ['n2', 'n3'].flatMap((id) =>
+    Array.from({ length: 4 }, () => openMachine(cluster.node(id), timer).commands.time()),
+  );
+  const outcomes = await cluster.until(Promise.allSettled(calls));
+
+  expect(outcomes.filter(({ status }) => status === 'fulfilled').length).toBeGreaterThanOrEqual(4);
 });
 
 it('follows the jump of a majority, and runs slower after that has gone back', async () => {

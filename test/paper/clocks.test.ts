@@ -1,7 +1,13 @@
 /** How far the clocks of the voters may move the time of commands. */
 
 import { expect, test } from 'vitest';
-import { agreedTime, type ClockPoll, firstTime, mustCompareClocks } from '../../spec/rules/clocks.ts';
+import {
+  agreedTime,
+  type ClockPoll,
+  mustCompareClocks,
+  pollIsConclusive,
+  timeBefore,
+} from '../../spec/rules/clocks.ts';
 import { simpleConfiguration } from '../../spec/rules/membership.ts';
 import type { NodeId } from '../../spec/vocabulary.ts';
 
@@ -44,10 +50,21 @@ test('during a change, the time follows only a majority of both configurations (
 });
 
 test('a server that has just started takes the median of the clocks that the log allows (§5.6)', () => {
-  expect(firstTime(pollOf(3, [HOUR, 0, -HOUR]), -2 * HOUR)).toBe(0);
-  expect(firstTime(pollOf(3, [HOUR, 0]), -1000)).toBe(0);
-  expect(firstTime(pollOf(3, [-HOUR, 0]), -1000)).toBe(0);
-  expect(firstTime(pollOf(3, [0, 10, 20]), HOUR)).toBe(10);
+  expect(timeBefore(pollOf(3, [HOUR, 0, -HOUR]), undefined, -2 * HOUR)).toBe(0);
+  expect(timeBefore(pollOf(3, [HOUR, 0]), undefined, -1000)).toBe(0);
+  expect(timeBefore(pollOf(3, [-4000, 0]), undefined, -1000)).toBe(0);
+});
+
+test('no server begins with a time that the log has passed (§5.6)', () => {
+  expect(timeBefore(pollOf(3, [0, 10, 20]), undefined, HOUR)).toBe(HOUR);
+  expect(timeBefore(pollOf(3, [-HOUR, 0]), -HOUR, 0)).toBe(0);
+});
+
+test('a poll is repeated after a late response, or if it gives a server no time (§5.6)', () => {
+  expect(pollIsConclusive(pollOf(3, [0, 0], 1000), undefined)).toBe(true);
+  expect(pollIsConclusive(pollOf(3, [0, 0], 3000), 0)).toBe(false);
+  expect(pollIsConclusive(pollOf(3, [0]), undefined)).toBe(false);
+  expect(pollIsConclusive(pollOf(3, [0]), 0)).toBe(true);
 });
 
 test('a server compares clocks again after a jump or its election, but not when it steps down (§5.6)', () => {

@@ -214,6 +214,7 @@ export class ClientRequest {
 export class OpenRequests {
   readonly #clock: Clock;
   readonly #limits: RequestLimits;
+  readonly #evaluator: CallEvaluator | undefined;
   /** Ordered by deadline, because all requests have the same timeout. */
   readonly #open = new RequestList();
   #openBytes = 0;
@@ -225,8 +226,9 @@ export class OpenRequests {
     this.#openBytes -= request.payload.byteLength;
   };
 
-  constructor(clock: Clock, limits: RequestLimits) {
+  constructor(clock: Clock, limits: RequestLimits, evaluator?: CallEvaluator) {
     this.#clock = clock;
+    this.#evaluator = evaluator;
     this.#limits = limits;
   }
 
@@ -246,7 +248,8 @@ export class OpenRequests {
   ): ClientRequest | RaftError {
     const open = { requestCount: this.#open.count, byteCount: this.#openBytes };
     const rejection = checkLimits({ kind, payload }, this.#limits, open);
-    if (rejection !== null) return rejection;
+    const isExempt = rejection?.name === 'QueueFullError' && this.#evaluator?.isAwaited(payload) === true;
+    if (rejection !== null && !isExempt) return rejection;
     const deadlineMs = this.#runningMs() + this.#limits.requestTimeoutMs;
     const ownPayload = kind === 'query' ? new Uint8Array(payload) : payload;
     const request = new ClientRequest(

@@ -19,6 +19,8 @@ export interface CallEvaluator {
   callerOf(command: Uint8Array): number | undefined;
   /** False while the call must wait for earlier evaluations to end. */
   isReadyFor(call: Uint8Array): boolean;
+  /** True if calls may wait for this command. It passes a full queue, which they may have filled. */
+  isAwaited(command: Uint8Array): boolean;
   /** Runs the call on the applied state and the effects of the evaluations that have not ended. */
   evaluate(call: Uint8Array, term: Term, followsTransfer: boolean): Evaluation;
 }

@@ -4,7 +4,6 @@
  */
 
 import {
-  CLOCK_TOLERANCE_MS,
   type ClockPoll,
   type ClockReading,
   type Configuration,
@@ -12,21 +11,21 @@ import {
   majorityHasReadClock,
   membersOf,
   type NodeId,
+  pollIsConclusive,
 } from '../../../generated/vocabulary.ts';
 import { type Clock, settledWithin } from '../../raft/clock/clock.ts';
 import { put } from '../../store/build-requests.ts';
 import { revisionOf, type SharedStore } from '../shared-store.ts';
-import { keyOfText } from '../store-keys.ts';
+import { REQUEST, responseKey } from './clock-poll-keys.ts';
 import { type MachineStore, valueIn } from './machine-store.ts';
 import { decodePlain, encodePlain } from './plain-json.ts';
 
-const REQUEST = keyOfText('machines/clocks');
-/** Holds the revision of the latest request that the member has seen, and its time. */
-const responseKey = (id: NodeId) => keyOfText(`machines/clocks/${id}`);
 /** How long a poll waits for responses, in addition to twice the time that its request took. */
 const WAIT_MS = 500;
 /** It waits this much longer for a response that it cannot do without. */
 const LONG_WAIT_MS = 3000;
+/** Commands wait for a poll, so it must end also on a network that is always slow. */
+const MAX_REQUESTS = 3;
 /** The pause after a request that was not committed, so that a full disk causes no busy loop. */
 const RETRY_MS = 50;
 
@@ -64,7 +63,7 @@ export class ClockPolls {
   }
 
   /** See `ClusterTime.poll`. */
-  poll(isFirst: boolean): Promise<ClockPoll | null> | undefined {
+  poll(known: number | undefined): Promise<ClockPoll | null> | undefined {
     const { id, clock, configuration, localStore } = this.#dependencies;
     const own = localStore.time.ownMs - clock.nowMs();
     const alone = {
@@ -72,13 +71,16 @@ export class ClockPolls {
       readings: new Map([[id, { earliest: own, latest: own }]]),
     };
     if (majorityHasReadClock(alone)) return undefined;
-    // A member whose clock is wrong takes its time from the responses, and a late one would set it back.
-    const isVague = (poll: ClockPoll) =>
-      !majorityConfirmsTime(poll, own) &&
-      [...poll.readings.values()].some(({ earliest, latest }) => latest - earliest > CLOCK_TOLERANCE_MS);
-    return this.#ask(alone, isFirst)
-      .then((poll) => (isVague(poll) ? this.#ask(alone, isFirst) : poll))
-      .catch(() => new Promise((resolve) => clock.startTimer(RETRY_MS, () => resolve(null))));
+    return this.#askUntilConclusive(alone, known).catch(
+      () => new Promise((resolve) => clock.startTimer(RETRY_MS, () => resolve(null))),
+    );
+  }
+
+  async #askUntilConclusive(alone: ClockPoll, known: number | undefined): Promise<ClockPoll> {
+    for (let count = 1; ; count += 1) {
+      const poll = await this.#ask(alone, known === undefined);
+      if (count === MAX_REQUESTS || pollIsConclusive(poll, known)) return poll;
+    }
   }
 
   /** Adds the clocks of the others to that of this member. */

@@ -10,9 +10,9 @@ import {
   type ClockComparison,
   type ClockPoll,
   clockHasJumped,
-  firstTime,
   majorityConfirmsTime,
   mustCompareClocks,
+  timeBefore,
 } from '../../../generated/vocabulary.ts';
 import type { Clock } from '../../raft/clock/clock.ts';
 import type { ReportProblem } from '../../raft/node-problem.ts';
@@ -47,10 +47,11 @@ interface ClusterTimeDependencies {
 
 export class ClusterTime {
   /**
-   * Starts to compare the clocks. `isFirst` says that this member has no time to keep. Returns undefined if
-   * it cannot ask others, and resolves with null if the request has not reached them. Never rejects.
+   * Starts to compare the clocks. `known` is the offset of this member's time, if it has one.
+   * Returns undefined if it cannot ask others, and resolves with null if the request has not reached them.
+   * Never rejects.
    */
-  poll: (isFirst: boolean) => Promise<ClockPoll | null> | undefined = () => undefined;
+  poll: (known: number | undefined) => Promise<ClockPoll | null> | undefined = () => undefined;
   /** The term in which this member leads, if it does. */
   ledTerm: () => number | null = () => null;
   /** Called when a poll has ended. */
@@ -58,8 +59,8 @@ export class ClusterTime {
   readonly #dependencies: ClusterTimeDependencies;
   /** Null until the first poll has ended. */
   #comparison: Comparison | null = null;
-  /** This member's offset, if the latest change that was applied had its time. That may be an old change. */
-  #observedOffset: number | undefined;
+  /** The offset of the latest change when it was applied. The cluster's time cannot be earlier. */
+  #floorOffset = Number.NEGATIVE_INFINITY;
   #polling: Promise<void> | undefined;
   /** How far the time of the latest change was behind this member's when it was applied. */
   #lagMs = 0;
@@ -84,7 +85,7 @@ export class ClusterTime {
     const ledTerm = this.ledTerm();
     const isDue = comparison === null || this.#dependencies.clock.nowMs() >= comparison.dueMs;
     if (!isDue && !mustCompareClocks(comparison, ownOffset, ledTerm)) return undefined;
-    const polling = this.poll(this.#knownOffset === undefined);
+    const polling = this.poll(this.#knownOffset);
     if (polling === undefined) this.#adopt({ ownOffset, ledTerm }, ownOffset, TRUST_MS);
     this.#polling = polling?.then((poll) => {
       if (poll !== null) this.#accept({ ownOffset, ledTerm }, poll);
@@ -99,7 +100,7 @@ export class ClusterTime {
     const lagMs = this.#trustedMs - nowMs;
     const agrees = Math.abs(lagMs) <= CLOCK_TOLERANCE_MS;
     this.#lagMs = agrees ? lagMs : 0;
-    this.#observedOffset = agrees ? this.#offset : undefined;
+    this.#floorOffset = nowMs - this.#dependencies.clock.nowMs();
     const comparison = this.#comparison;
     if (!agrees && comparison !== null) comparison.dueMs = comparison.atMs + DOUBT_MS;
   }
@@ -132,7 +133,7 @@ export class ClusterTime {
   /** The offset of the cluster's time, as far as this member knows it. */
   get #knownOffset(): number | undefined {
     const comparison = this.#comparison;
-    return comparison === null ? this.#observedOffset : comparison.ownOffset + comparison.correctionMs;
+    return comparison === null ? undefined : comparison.ownOffset + comparison.correctionMs;
   }
 
   /** The clock may jump again after `check`. Until the next poll, the monotonic clock then gives the time. */
@@ -147,7 +148,9 @@ export class ClusterTime {
   /** `asked` describes this member when the poll began. */
   #accept(asked: ClockComparison, poll: ClockPoll): void {
     const { clock, lastMs } = this.#dependencies;
-    const before = this.#knownOffset ?? firstTime(poll, lastMs() - MAX_SKEW_MS - clock.nowMs());
+    // A member that has restored a snapshot may not have applied any change.
+    const floor = Math.max(this.#floorOffset, lastMs() - clock.nowMs());
+    const before = timeBefore(poll, this.#knownOffset, floor);
     const trustMs = majorityConfirmsTime(poll, asked.ownOffset) ? TRUST_MS : DOUBT_MS;
     this.#adopt(asked, agreedTime(poll, before, asked.ownOffset), trustMs);
   }

@@ -29,6 +29,7 @@ import {
   partKey,
   type ReceivedCall,
 } from './change-entry.ts';
+import { isForClockPoll } from './clock-poll-keys.ts';
 import type { Handler } from './machine-handler.ts';
 import { type CommandInput, type MachineStore, NO_SPACE, refusedWith } from './machine-store.ts';
 import { decodePlain, encodePlain } from './plain-json.ts';
@@ -90,6 +91,10 @@ export class LeaderEvaluator implements CallEvaluator {
     if (!this.#pending.hasRoom || retries >= MAX_UNCOMMITTED_RETRIES) return false;
     // A call that needs no record would overtake those that wait for theirs.
     return retries === 0 || lostRunsOf((callIn(command) as ReceivedCall).call) > 0;
+  }
+
+  isAwaited(command: Uint8Array): boolean {
+    return isForClockPoll(command);
   }
 
   callerOf(command: Uint8Array): number | undefined {

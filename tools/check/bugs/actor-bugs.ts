@@ -51,7 +51,7 @@ export const actorBugs: readonly KnownBug[] = [
     name: 'a member follows any jump of its own clock',
     why: 'One wrong clock fires all timers.',
     path: 'runtime/shared/machines/cluster-time.ts',
-    from: 'const polling = this.poll(this.#knownOffset === undefined);',
+    from: 'const polling = this.poll(this.#knownOffset);',
     to: 'const polling = undefined;',
   },
 ];

@@ -27,10 +27,11 @@ export {
   agreedTime,
   CLOCK_TOLERANCE_MS,
   clockHasJumped,
-  firstTime,
   majorityConfirmsTime,
   majorityHasReadClock,
   mustCompareClocks,
+  pollIsConclusive,
+  timeBefore,
 } from '../spec/rules/clocks.ts';
 export { committedConfiguration } from '../spec/rules/configurations.ts';
 export { mayEvaluateCommands, tookOverFromLastLeader } from '../spec/rules/evaluation.ts';

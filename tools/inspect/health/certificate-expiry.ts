@@ -2,6 +2,7 @@
 
 import { connect } from 'node:tls';
 import { endpointOf } from '../../../runtime/node/endpoint.ts';
+import { serverNameOf } from '../../../runtime/node/tls/server-name.ts';
 
 /** A renewed certificate is noticed within this interval. */
 const REFRESH_INTERVAL_MS = 30_000;
@@ -26,7 +27,8 @@ export class Certificates {
   /** Does not validate the certificate, so that an expired one is reported too. */
   #readFrom(endpoint: string): void {
     const { host, port } = endpointOf(endpoint);
-    const socket = connect({ host, port, rejectUnauthorized: false, timeout: HANDSHAKE_TIMEOUT_MS });
+    const target = { host, port, servername: serverNameOf(host) };
+    const socket = connect({ ...target, rejectUnauthorized: false, timeout: HANDSHAKE_TIMEOUT_MS });
     socket.once('secureConnect', () => {
       this.endsMs.set(endpoint, Date.parse(socket.getPeerCertificate().valid_to));
       socket.destroy();

@@ -5,6 +5,7 @@ import { Readable } from 'node:stream';
 import { fromJson } from '../../../node/json.ts';
 import { readTrustedAuthority } from '../../../node/tls/certificate-files.ts';
 import { TlsCredentials } from '../../../node/tls/credentials.ts';
+import { serverNameOf } from '../../../node/tls/server-name.ts';
 import { visibleText } from '../../../raft/trace/visible-text.ts';
 import { codeOf, isError, messageOf } from '../../../raft/value-kinds.ts';
 import { CERTIFICATE_USER_HEADER } from '../../api/http/certificate-user.ts';
@@ -76,7 +77,8 @@ export class ClusterClient {
     if (!url.startsWith('https:')) return fetch(url, { ...options, body: text });
     // Node's `fetch` takes no certificates.
     return new Promise((resolve, reject) => {
-      const sent = request(url, { ...this.#tls(), ...options }, (response) => {
+      const servername = serverNameOf(new URL(url).hostname);
+      const sent = request(url, { ...this.#tls(), ...options, servername }, (response) => {
         const content = Readable.toWeb(response) as ReadableStream;
         const { statusCode: status = 500 } = response;
         // The Response constructor throws for a status that cannot have a body. The promise turns that into a

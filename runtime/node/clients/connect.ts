@@ -9,7 +9,7 @@ import { isName, MAX_NAME_BYTES } from '../../shared/store-keys.ts';
 import { addressIn, addressOf, isThisMachine } from '../endpoint.ts';
 import type { ClientEnvironment, Network } from '../environment.ts';
 import { systemClientEnvironment } from '../system-client-environment.ts';
-import { readTrustedAuthority } from '../tls/certificate-files.ts';
+import { reloadingAuthority } from '../tls/certificate-files.ts';
 import { TlsCredentials } from '../tls/credentials.ts';
 import { type SelfSignedTls, type TlsFiles, type TlsOptions, tlsOptions } from '../tls/tls-options.ts';
 import { type DialCredentials, dial } from '../transport/dial.ts';
@@ -109,10 +109,12 @@ function credentialsOf(tls: NonNullable<ConnectOptions['tls']> | null): DialCred
       'Cannot use the tls of connect: these options need both tls.certFile and tls.keyFile. Pass both, or ' +
         'for a client without a certificate only tls.trustedCaFile.',
     );
-  const ca = trustedCaFile === undefined ? undefined : readTrustedAuthority(trustedCaFile);
+  const authority = reloadingAuthority(trustedCaFile, () => {});
   return {
-    certificates: { cert: '', key: '' },
-    contextFor: () => ({ ca, minVersion, maxVersion, ciphers }),
+    get certificates() {
+      return authority();
+    },
+    contextFor: ({ ca }) => ({ ca, minVersion, maxVersion, ciphers }),
     check: () => null,
     checksServers: true,
   };

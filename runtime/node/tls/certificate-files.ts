@@ -33,6 +33,12 @@ export function readCertificates({ certFile, keyFile, trustedCaFile, crlFile }: 
   return trustedCaFile === undefined ? own : { ...own, ca: readTrustedAuthority(trustedCaFile) };
 }
 
+/** The certificates of a client that has none of its own. Without a file, it trusts the public CAs. */
+export function reloadingAuthority(path: string | undefined, onProblem: (message: string) => void) {
+  const ca = () => (path === undefined ? {} : { ca: readTrustedAuthority(path) });
+  return reloading({ trustedCaFile: path }, (): Certificates => ({ cert: '', key: '', ...ca() }), onProblem);
+}
+
 /** Returns the CA certificates in PEM, each as a trust anchor. Throws like `readCertificates`. */
 export function readTrustedAuthority(path: string): string {
   const ca = readPem(path, 'trusted authority');
@@ -69,9 +75,39 @@ function readRevoked(path: string): ReadonlySet<bigint> {
   }
 }
 
-/** Returns a fingerprint that changes when a file is modified, replaced or out of reach. Never throws. */
-export function versionOfFiles({ certFile, keyFile, trustedCaFile, crlFile }: TlsFiles): string {
+/**
+ * Calls `load` now, and throws what it throws. The returned function calls it again if a file has changed. If
+ * that fails, it calls `onProblem` once for that change, and keeps returning the previous result.
+ */
+export function reloading<Loaded>(
+  { certFile, keyFile, trustedCaFile, crlFile }: Partial<TlsFiles>,
+  load: () => Loaded,
+  onProblem: (message: string) => void,
+): () => Loaded {
   const paths = [certFile, keyFile, trustedCaFile, crlFile].filter((path) => path !== undefined);
+  let version = versionOfFiles(paths);
+  let current = load();
+  return () => {
+    const previous = version;
+    version = versionOfFiles(paths);
+    if (version === previous) return current;
+    try {
+      const loaded = load();
+      // Parsers skip a last block that has no end, which would drop a CA or a whole revocation list.
+      const cut = paths.find((path) => OPEN_BLOCK.test(textOf(readFileSync(path))));
+      if (cut !== undefined) throw new Error(`The last PEM block of ${cut} has no end. Copy the file again.`);
+      current = loaded;
+    } catch (thrown) {
+      onProblem(`${messageOf(thrown)} Until then the previous certificate stays in use.`);
+    }
+    return current;
+  };
+}
+
+const OPEN_BLOCK = /-----BEGIN ([^-\n]+)-----(?![\s\S]*-----END \1-----)/;
+
+/** Returns a fingerprint that changes when a file is modified, replaced or out of reach. Never throws. */
+function versionOfFiles(paths: readonly string[]): string {
   const versions = paths.map((path) => {
     try {
       const { ino, size, mtimeNs, ctimeNs } = statSync(path, { bigint: true });
@@ -198,7 +234,7 @@ function damageIn(text: string): Explanation | undefined {
   const joined = /-----END [^-\n]+-----.*-----BEGIN /.exec(text);
   if (joined !== null)
     return [`${lineOf(joined)} ends one PEM block and begins another`, 'Insert a line break between them'];
-  const open = /-----BEGIN ([^-\n]+)-----(?![\s\S]*-----END \1-----)/.exec(text);
+  const open = OPEN_BLOCK.exec(text);
   if (open !== null)
     return [`the PEM block that begins in ${lineOf(open)} has no end`, 'Copy the whole file again'];
   return undefined;

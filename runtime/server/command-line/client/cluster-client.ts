@@ -3,7 +3,7 @@
 import { type RequestOptions, request } from 'node:https';
 import { Readable } from 'node:stream';
 import { fromJson } from '../../../node/json.ts';
-import { readTrustedAuthority } from '../../../node/tls/certificate-files.ts';
+import { reloadingAuthority } from '../../../node/tls/certificate-files.ts';
 import { TlsCredentials } from '../../../node/tls/credentials.ts';
 import { serverNameOf } from '../../../node/tls/server-name.ts';
 import { visibleText } from '../../../raft/trace/visible-text.ts';
@@ -123,15 +123,15 @@ export class ClusterClient {
   }
 }
 
-/** The client certificate is read again when its files change. */
+/** The CA and the client certificate are read again when their files change. */
 function tlsOptionsOf({ trustedCaFile, own, skipsVerification }: ClientTls): () => RequestOptions {
   const verification = skipsVerification ? { rejectUnauthorized: false } : {};
   if (own !== null) {
     const credentials = new TlsCredentials({ ...own, trustedCaFile }, say);
     return () => ({ ...credentials.certificates, ...verification });
   }
-  const authority = trustedCaFile === undefined ? {} : { ca: readTrustedAuthority(trustedCaFile) };
-  return () => ({ ...authority, ...verification });
+  const authority = reloadingAuthority(trustedCaFile, say);
+  return () => ({ ca: authority().ca, ...verification });
 }
 
 function errorIn(text: string): string | undefined {

@@ -1,0 +1,91 @@
+/** Clients reload their CA file as servers do, and nobody uses a file that is still being written. */
+
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { createServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { diallersOf } from '../../runtime/node/clients/connect.ts';
+import { systemClientEnvironment } from '../../runtime/node/system-client-environment.ts';
+import { TlsCredentials } from '../../runtime/node/tls/credentials.ts';
+import { ClusterClient } from '../../runtime/server/command-line/client/cluster-client.ts';
+import { certificateDirectory, certificateFrom, makeAuthority } from './test-certificates.ts';
+
+const [authority, other] = [makeAuthority(), makeAuthority('other authority')];
+const halfWritten = other.cert + authority.cert.slice(0, 200);
+
+async function serverAddress(): Promise<string> {
+  const server = createServer(certificateFrom(authority), (_, response) =>
+    response.setHeader('connection', 'close').end(),
+  );
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void server.close().closeAllConnections());
+  return `127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+/** Returns a function that opens a new connection, and tells whether the client trusts the server. */
+type Client = (address: string, trustedCaFile: string) => () => Promise<boolean>;
+
+const libraryClient: Client = (address, trustedCaFile) => {
+  const options = { endpoints: [address], tls: { trustedCaFile } };
+  const open = diallersOf(systemClientEnvironment.network, options).endpoints.get(address);
+  return () =>
+    new Promise((resolve) => {
+      const connection = open?.({
+        onOpen: () => resolve(true),
+        onClose: () => resolve(false),
+        onData: () => undefined,
+      });
+      onTestFinished(() => connection?.close());
+    });
+};
+
+const commandClient: Client = (address, trustedCaFile) => {
+  const client = new ClusterClient({ tls: { trustedCaFile, own: null, skipsVerification: false } });
+  return () =>
+    client.send(`https://${address}`, { signal: new AbortController().signal }).then(
+      ({ ok }) => ok,
+      () => false,
+    );
+};
+
+describe.each([
+  ['a client of the library', libraryClient],
+  ['a command', commandClient],
+])('%s with only a CA file', (_, clientOf) => {
+  it('uses a changed file for its next connection', async () => {
+    const { trustedCaFile } = certificateDirectory(other);
+    const isTrusted = clientOf(await serverAddress(), trustedCaFile);
+    expect(await isTrusted()).toBe(false);
+
+    writeFileSync(trustedCaFile, other.cert + authority.cert);
+
+    expect(await isTrusted()).toBe(true);
+  });
+
+  it.each([
+    ['empty', ''],
+    ['half-written', halfWritten],
+  ])('keeps the previous CA while the file is %s', async (_state, content) => {
+    const { trustedCaFile } = certificateDirectory(authority);
+    const isTrusted = clientOf(await serverAddress(), trustedCaFile);
+
+    writeFileSync(trustedCaFile, content);
+
+    expect(await isTrusted()).toBe(true);
+  });
+});
+
+it('a server keeps its CAs while their file ends inside a certificate, and reports that once', () => {
+  const files = certificateDirectory(authority);
+  const problems: string[] = [];
+  const credentials = new TlsCredentials(files, (problem) => problems.push(problem));
+
+  writeFileSync(files.trustedCaFile, halfWritten);
+
+  expect([credentials.certificates.ca, credentials.certificates.ca]).toEqual([
+    authority.cert,
+    authority.cert,
+  ]);
+  expect(problems).toEqual([expect.stringContaining('has no end')]);
+});

@@ -14,6 +14,7 @@ import { serveSettings } from '../../runtime/server/command-line/settings/serve-
 import { serve } from '../api/served.ts';
 import { n1, n2 } from '../transport/messages.ts';
 import { nowhere, serve as serveTransport } from '../transport/tcp-cluster.ts';
+import { revocationList as listFrom, nameOf } from './revocation-lists.ts';
 import { certificateDirectory, certificateFrom, makeAuthority } from './test-certificates.ts';
 
 type Flags = Readonly<Record<string, string>>;
@@ -53,21 +54,7 @@ function isServed(address: string, { cert, key }: IssuedCertificate, options: Co
   });
 }
 
-/** A revocation list with only the fields that matter here. */
-function revocationList(...revoked: IssuedCertificate[]): Buffer {
-  const der = (tag: number, ...parts: Buffer[]) => {
-    const content = Buffer.concat(parts);
-    return Buffer.concat([Buffer.of(tag, 0x81, content.length), content]);
-  };
-  const date = der(0x17, Buffer.from('200101000000Z'));
-  const entries = revoked.map(({ cert }) =>
-    der(0x30, der(0x02, Buffer.from(new X509Certificate(cert).serialNumber, 'hex')), date),
-  );
-  return der(
-    0x30,
-    der(0x30, der(0x30), der(0x30), date, date, ...(entries.length > 0 ? [der(0x30, ...entries)] : [])),
-  );
-}
+const revocationList = (...revoked: IssuedCertificate[]) => listFrom(nameOf(authority.name), revoked);
 
 function fileWith(content: Buffer | string): string {
   const path = `${certificateDirectory(authority).certFile}.crl`;

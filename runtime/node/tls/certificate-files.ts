@@ -5,7 +5,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { InvalidOptionsError } from '../../raft/errors.ts';
 import { codeOf, messageOf } from '../../raft/value-kinds.ts';
 import { decodeAs, encodingOf } from '../decode-text.ts';
-import { revokedSerialNumbers } from './revocation-list.ts';
+import { type RevocationList, revocationListsIn } from './revocation-list.ts';
 import type { TlsFiles } from './tls-options.ts';
 
 export interface Certificates {
@@ -13,8 +13,7 @@ export interface Certificates {
   readonly key: string;
   /** If undefined, the public CAs are trusted. */
   readonly ca?: string;
-  /** The serial numbers of revoked certificates. */
-  readonly revoked?: ReadonlySet<bigint>;
+  readonly revoked?: readonly RevocationList[];
 }
 
 /** Throws InvalidOptionsError, which names the file, the problem and the fix. */
@@ -64,9 +63,9 @@ function asTrustAnchor({ raw }: X509Certificate): string {
   return `-----BEGIN TRUSTED CERTIFICATE-----\n${lines}\n-----END TRUSTED CERTIFICATE-----\n`;
 }
 
-function readRevoked(path: string): ReadonlySet<bigint> {
+function readRevoked(path: string): readonly RevocationList[] {
   try {
-    return revokedSerialNumbers(readFileSync(path));
+    return revocationListsIn(readFileSync(path));
   } catch (cause) {
     throw new InvalidOptionsError(
       `Cannot use the revocation list ${path}: ${messageOf(cause)}. Name a readable CRL in PEM or DER.`,

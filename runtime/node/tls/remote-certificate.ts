@@ -2,6 +2,7 @@
 
 import { X509Certificate } from 'node:crypto';
 import type { DetailedPeerCertificate } from 'node:tls';
+import { isRevoked, type RevocationList } from './revocation-list.ts';
 import type { TlsFailure } from './tls-failure.ts';
 import { isValidFor } from './tls-failure.ts';
 import type { TlsFiles } from './tls-options.ts';
@@ -12,9 +13,9 @@ const NOT_ALLOWED = 'Give it another certificate, or add the name to the allowed
 export function checkRemoteCertificate(
   remote: DetailedPeerCertificate,
   { allowedCommonNames, allowedHosts }: TlsFiles,
-  revoked: ReadonlySet<bigint> | undefined,
+  revoked: readonly RevocationList[] | undefined,
 ): TlsFailure | null {
-  if (revoked !== undefined && chainOf(remote).some((link) => revoked.has(serialNumberOf(link))))
+  if (revoked && chainOf(remote).some((link) => isRevoked(revoked, serialNumberOf(link), link.raw)))
     return { cause: 'revoked', reason: 'its certificate is revoked', next: 'Give it a new one' };
   const name = remote.subject?.CN;
   if (allowedCommonNames !== undefined && ![...allowedCommonNames].some((allowed) => allowed === name)) {

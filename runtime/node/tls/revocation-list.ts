@@ -1,12 +1,22 @@
 /**
- * Reads the serial numbers in certificate revocation lists (RFC 5280 §5.1). As in etcd, nothing else in a
- * list counts. OpenSSL's own check would reject every certificate once a list has expired, or if one CA of
- * the chain has no list, and so stop a cluster that ran on etcd.
+ * Reads the issuers and serial numbers in certificate revocation lists (RFC 5280 §5.1). As in etcd,
+ * signatures and dates do not count. OpenSSL's own check would reject every certificate once a list has
+ * expired, or if one CA of the chain has no list, and so stop a cluster that ran on etcd.
  */
+
+import { isUtf8 } from 'node:buffer';
 
 const INTEGER = 0x02;
 const SEQUENCE = 0x30;
 const TIMES = [0x17, 0x18];
+const WIDE_STRINGS = [0x1c, 0x1e];
+/** The entry extension by which an indirect list revokes certificates of other issuers (§5.3.3). */
+const CERTIFICATE_ISSUER = Buffer.from('0603551d1d', 'hex');
+/** The attributes of a name that count. Go's `CreateCRL` drops the others, such as an email address. */
+const COMPARED_ATTRIBUTE = /^5504(0[35-9ab]|11)$/;
+
+/** `issuer` is a result of `issuerIn`, or '' if the list applies to every issuer. */
+export type RevocationList = { readonly issuer: string; readonly serialNumbers: ReadonlySet<bigint> };
 
 interface DerValue {
   readonly tag: number;
@@ -14,26 +24,62 @@ interface DerValue {
 }
 
 /** `file` has one list in DER, or any number in PEM. Throws if it has anything else. */
-export function revokedSerialNumbers(file: Buffer): ReadonlySet<bigint> {
+export function revocationListsIn(file: Buffer): readonly RevocationList[] {
   const blocks = [...file.toString('latin1').matchAll(/-----BEGIN X509 CRL-----([^-]+)-----END/g)];
   const lists = blocks.length === 0 ? [file] : blocks.map(([, text = '']) => Buffer.from(text, 'base64'));
-  return new Set(lists.flatMap(serialNumbersIn));
+  return lists.map(listIn);
 }
 
-function serialNumbersIn(der: Buffer): bigint[] {
-  const [list] = valuesIn(der);
-  const fields = fieldsOf(fieldsOf(list)[0]);
+/** `certificate` is in DER. */
+export function isRevoked(lists: readonly RevocationList[], serialNumber: bigint, certificate: Buffer) {
+  const issuers = lists.filter((list) => list.serialNumbers.has(serialNumber)).map(({ issuer }) => issuer);
+  if (issuers.length === 0) return false;
+  try {
+    return issuers.includes('') || issuers.includes(issuerIn(signedFieldsIn(certificate)));
+  } catch {
+    // OpenSSL accepts encodings that DER forbids. They must not get a certificate past its revocation.
+    return true;
+  }
+}
+
+function listIn(der: Buffer): RevocationList {
+  const fields = signedFieldsIn(der);
   // The entries, if any, follow the dates. In a certificate, which looks similar, the dates are nested.
   const lastDate = fields.findLastIndex(({ tag }) => TIMES.includes(tag));
   if (lastDate < 0) throw notAList();
   const entries = fields[lastDate + 1];
-  if (entries?.tag !== SEQUENCE) return [];
-  return fieldsOf(entries).map((entry) => {
+  const serialNumbers = (entries?.tag === SEQUENCE ? fieldsOf(entries) : []).map((entry) => {
     const [serialNumber] = fieldsOf(entry);
     if (serialNumber?.tag !== INTEGER) throw notAList();
     const { content } = serialNumber;
     return BigInt.asIntN(8 * content.length, BigInt(`0x0${content.toString('hex')}`));
   });
+  const issuer = entries?.content.includes(CERTIFICATE_ISSUER) ? '' : issuerIn(fields);
+  return { issuer, serialNumbers: new Set(serialNumbers) };
+}
+
+const signedFieldsIn = (der: Buffer) => fieldsOf(fieldsOf(valuesIn(der)[0])[0]);
+
+/** Ignores string types, case, spaces and order (§7.1): a missed match would admit a revoked certificate. */
+function issuerIn(signedFields: DerValue[]): string {
+  // In a list as in a certificate, the first sequence is the signature algorithm.
+  const [, name] = signedFields.filter(({ tag }) => tag === SEQUENCE);
+  const attributes = fieldsOf(name).flatMap(({ content }) => valuesIn(content).map(fieldsOf));
+  const compared = attributes.flatMap(([type, value]) => {
+    const id = type?.content.toString('hex') ?? '';
+    if (value === undefined || !COMPARED_ATTRIBUTE.test(id)) return [];
+    return `${id}=${stringIn(value)
+      .normalize('NFKC')
+      .toUpperCase()
+      .replace(/[\s\p{Cc}]/gu, '')}`;
+  });
+  return compared.sort().join();
+}
+
+/** A UniversalString is read like a BMPString, which adds a NUL to each character below U+10000. */
+function stringIn({ tag, content }: DerValue): string {
+  if (WIDE_STRINGS.includes(tag)) return Buffer.from(content).swap16().toString('utf16le');
+  return content.toString(isUtf8(content) ? 'utf8' : 'latin1');
 }
 
 function fieldsOf(value: DerValue | undefined): DerValue[] {

@@ -125,3 +125,21 @@ it.each([
   const env = { PATH: `${work}:${process.env.PATH}` };
   expect(spawnSync(shell, [flag, script.replaceAll('$$', () => '$')], { env }).status).toBe(code);
 });
+
+it('in compose, no two services build the same tag, because concurrent builds of one tag fail', () => {
+  const { services } = parse(textOf('compose.yaml'), { merge: true });
+
+  const tags = Object.entries<{ build?: object; image?: string }>(services)
+    .filter(([, { build }]) => build !== undefined)
+    .map(([name, { image }]) => image ?? name);
+
+  expect(tags).toEqual([...new Set(tags)]);
+});
+
+it.each(['kubernetes.yaml', 'kubernetes-library.yaml'])('%s spreads pods over usable nodes only', (name) => {
+  const documents = parseAllDocuments(textOf(name)).map((document) => document.toJS());
+
+  const { spec } = documents.find(({ kind }) => kind === 'StatefulSet').spec.template;
+
+  expect(spec.topologySpreadConstraints).toMatchObject([{ nodeTaintsPolicy: 'Honor' }]);
+});

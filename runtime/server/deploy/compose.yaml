@@ -1,6 +1,6 @@
 # Three servers on one machine, to try them out: docker compose -f runtime/server/deploy/compose.yaml up
 x-server: &server
-  image: raftchart
+  # Without `image`, each service builds its own tag. Concurrent builds of one tag can fail.
   build:
     context: ../../..
     dockerfile: runtime/server/deploy/Dockerfile

@@ -118,6 +118,8 @@ spec:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: DoNotSchedule
+          # Otherwise a tainted node, such as the control plane, counts as empty, and pods stay Pending.
+          nodeTaintsPolicy: Honor
           labelSelector: { matchLabels: { app: shop } }
       initContainers:
         - name: setup

@@ -1,4 +1,5 @@
 /** Memory limits for the store and its responses. */
+import { readFileSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 import type { SpaceLimits } from '../store/key-value-machine.ts';
@@ -52,10 +53,29 @@ function maxStoreBytes(memoryBytes: number): number {
   return Math.floor(Math.max(limit, memoryBytes * MIN_SHARE));
 }
 
-/** Without a limit for the process, Node returns 0 or more than the total memory. */
-export function processMemory(): ProcessMemory {
-  const total = totalmem();
-  const constrained = process.constrainedMemory();
-  const bytes = constrained > 0 ? Math.min(total, constrained) : total;
-  return { bytes, heapBytes: getHeapStatistics().heap_size_limit };
+/** `root` is the directory that contains /proc and /sys. */
+export function processMemory(root = ''): ProcessMemory {
+  // No limit shows as 0, NaN or more than the total memory.
+  const limits = [totalmem(), process.constrainedMemory(), ...cgroupLimits(root)].filter(
+    (bytes) => bytes > 0,
+  );
+  return { bytes: Math.min(...limits), heapBytes: getHeapStatistics().heap_size_limit };
+}
+
+/** Node reads only the limit of the process's own cgroup, but the kernel enforces those of its parents too. */
+function cgroupLimits(root: string): number[] {
+  const cgroups = textOrEmpty(`${root}/proc/self/cgroup`);
+  const v1 = /^\d+:memory:(.*)/m.exec(cgroups);
+  const [mount, file] = v1 === null ? ['cgroup', 'memory.max'] : ['cgroup/memory', 'memory.limit_in_bytes'];
+  const names = (v1 ?? /^0::(.*)/m.exec(cgroups))?.[1]?.split('/') ?? [];
+  const paths = names.map((_, depth) => names.slice(0, depth + 1).join('/'));
+  return paths.map((path) => Number(textOrEmpty(`${root}/sys/fs/${mount}${path}/${file}`)));
+}
+
+function textOrEmpty(path: string): string {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch {
+    return '';
+  }
 }

@@ -64,7 +64,7 @@ const projects = [
   {
     name: 'system:tools',
     include: [
-      'test/{bench,deploy,inspect,judge,maintenance,packaging,terminal,top,trace}/**/*.test.ts',
+      'test/{bench,deploy,inspect,judge,maintenance,packaging,terminal,top,trace,windows}/**/*.test.ts',
       'test/kit/{checker,commands}/**/*.test.ts',
       'test/actors/xstate-versions.test.ts',
       'test/{explore,mutate,search,simulate,variants,verify}/**/*.test.ts',
@@ -96,6 +96,7 @@ const longFiles = [
   'model/paths',
   'kit/commands/new-projects',
   'packaging/packed-package',
+  'windows/windows',
   'model/server/cluster-sizes',
   'simulate/injected-bugs',
   'verify/self-check',

@@ -18,12 +18,15 @@ export interface Violation {
 }
 
 /** Everything that git would track. An empty repository lists it, because an unpacked archive has none. */
-function listingOf(root: string): string {
+export function repositoryPaths(root: string): readonly string[] {
   const folder = mkdtempSync(join(tmpdir(), 'raftchart-listing-'));
   const git = (...words: string[]) => execFileSync('git', ['--git-dir', folder, ...words], { cwd: root });
   try {
     git('init', '--quiet', '--bare');
-    return git('--work-tree', '.', 'ls-files', '--others', '--exclude-standard').toString();
+    return git('--work-tree', '.', 'ls-files', '--others', '--exclude-standard')
+      .toString()
+      .trim()
+      .split('\n');
   } finally {
     rmSync(folder, { recursive: true });
   }
@@ -31,8 +34,7 @@ function listingOf(root: string): string {
 
 /** The files of the repository with the given ending. */
 export function repositoryFiles(root: string, ending: RegExp): readonly SourceFile[] {
-  return listingOf(root)
-    .split('\n')
+  return repositoryPaths(root)
     .filter((path) => ending.test(path) && existsSync(join(root, path)))
     .map((path) => ({ path, text: readFileSync(join(root, path), 'utf8') }));
 }

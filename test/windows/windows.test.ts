@@ -1,0 +1,91 @@
+/** The generator, the library and a local cluster, with Windows' Node under Wine. */
+
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { transformSync } from 'esbuild';
+import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
+import { installWine, WindowsCheckout, type WindowsProgram } from './wine.ts';
+
+const checkout = new WindowsCheckout();
+let hasWine = false;
+
+beforeAll(() => {
+  hasWine = installWine();
+  if (hasWine) checkout.install();
+});
+beforeEach(({ skip }) => skip(!hasWine, "Wine (from Debian) or Windows' Node (from conda-forge) is missing"));
+afterAll(() => checkout.remove());
+
+/** Waits until the output has this pattern, and returns its first group. */
+async function printed(program: WindowsProgram, pattern: RegExp): Promise<string> {
+  await expect.poll(() => program.process.hasEnded || pattern.test(program.output())).toBe(true);
+  expect(program.output()).toMatch(pattern);
+  return pattern.exec(program.output())?.[1] ?? '';
+}
+
+it('generate --check names the one generated file that was changed', async () => {
+  appendFileSync(join(checkout.folder, 'generated/server/step.ts'), '// changed\n');
+
+  const check = checkout.node('--import', 'tsx', 'tools/generate/main.ts', '--check');
+
+  expect((await check.process.ended).code, check.output()).toBe(1);
+  expect(check.output().match(/generated\/\S+\.\w+/g)).toEqual(['generated/server/step.ts']);
+});
+
+it("the README's example keeps its data when all its processes are killed", async () => {
+  const readme = readFileSync(join(checkout.folder, 'README.md'), 'utf8');
+  const port = await freePortRun(3);
+  const example = (/```ts\n(import .*?)```/s.exec(readme)?.[1] ?? '')
+    .replace(/:700(\d)/g, (_, number) => `:${port + Number(number) - 1}`)
+    .replace(
+      "id: 'n1', dataDir: './data/seats-n1'",
+      "id: process.argv[2], dataDir: './data/' + process.argv[2]",
+    )
+    // Under Wine, the processes can start more than five seconds apart.
+    .replace('machines: [seats],', '$& requestLimits: { requestTimeoutMs: 200_000 },');
+  writeFileSync(join(checkout.folder, 'seats.js'), transformSync(example, { loader: 'ts' }).code);
+  const start = () => ['n1', 'n2', 'n3'].map((id) => checkout.node('seats.js', id));
+  const guestsOf = (members: WindowsProgram[]) =>
+    Promise.all(members.map((each) => printed(each, /^(n\d)$/m)));
+  const kill = (members: WindowsProgram[]) => Promise.all(members.map((each) => each.process.end()));
+
+  const first = start();
+  const guests = await guestsOf(first);
+  await printed(checkout.node('seats.js', 'n1'), /StorageLockedError: Cannot open/);
+  await kill(first);
+  const second = start();
+
+  expect(new Set([...guests, ...(await guestsOf(second))]).size).toBe(1);
+  for (const member of second) expect(member.output()).toContain('7A is taken');
+  await kill(second);
+});
+
+it('start takes a put, pauses, kills and restarts a server, and stops at Ctrl-C', async () => {
+  const flags = ['--json', '--allow-faults', '--nodes', '1', '--base-port', '0', '--data-dir', 'cluster'];
+  const cluster = checkout.node('dist/tools/command-line/main.js', 'start', ...flags);
+  const inspector = await printed(cluster, /"event":"inspector","url":"(.*?)"/);
+  const endpoint = await printed(cluster, /"endpoint":"(.*?)"/);
+  const post = async (url: string | URL, body: string) => {
+    const response = await fetch(url, { method: 'POST', body, headers: { connection: 'close' } });
+    const text = await response.text();
+    expect(response.status, text).toBe(200);
+    return text;
+  };
+  const press = (button: string) => post(new URL('/commands', inspector), `${button} n1`);
+  const [key, value] = [btoa('fruit'), btoa('pear')];
+
+  await post(`${endpoint}/v3/kv/put`, JSON.stringify({ key, value }));
+  for (const button of ['pause', 'pause', 'resume']) await press(button);
+  await post(`${endpoint}/v3/kv/range`, JSON.stringify({ key }));
+  await press('crash');
+  await printed(cluster, /"event":"exit"/);
+  await press('restart');
+  await printed(cluster, /"event":"exit".*"event":"leader"/s);
+  expect(await post(`${endpoint}/v3/kv/range`, JSON.stringify({ key }))).toContain(value);
+  // Wine turns this signal into the event of Ctrl-C.
+  const { code } = await cluster.process.end('SIGINT');
+
+  expect([code, cluster.output().trim().split('\n').at(-1)]).toEqual([0, '{"event":"stopped"}']);
+  expect(readFileSync(join(checkout.folder, 'cluster/n1.log'), 'utf8')).toContain('parent process has ended');
+});

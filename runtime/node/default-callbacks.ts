@@ -1,6 +1,7 @@
 /** What a node or host does without `onFailure` or `onProblem`: it must not stop or diverge silently. */
 
 import type { NodeStoppedError } from '../raft/errors.ts';
+import { visibleText } from '../raft/trace/visible-text.ts';
 import type { Environment } from './environment.ts';
 
 export function warnOfFailure({ message }: NodeStoppedError): void {
@@ -31,12 +32,12 @@ export function progressOnStderr({ clock, printError }: Environment): (line: str
   return (line) => {
     if (clock.nowMs() - lastMs < PROGRESS_INTERVAL_MS) return;
     lastMs = clock.nowMs();
-    printError(`raftchart: ${line}`);
+    printError(`raftchart: ${visibleText(line)}`);
   };
 }
 
 function warn(message: string, option: string): void {
-  process.emitWarning(message, {
+  process.emitWarning(visibleText(message), {
     type: 'RaftchartWarning',
     detail: `To handle this, pass the option ${option}.`,
   });

@@ -2,21 +2,25 @@
 
 import type { BrokenInvariant, NodeId, Refusal } from '../../generated/vocabulary.ts';
 import { formatBytes, formatThrown } from './format-value.ts';
+import { visibleLines, visibleText } from './trace/visible-text.ts';
 
 /** 'refused': the command will never take effect, so it is safe to retry. 'unknown': it may take effect. */
 export type Outcome = 'refused' | 'unknown';
 
 /**
  * The base class of all errors. `name` is a stable literal. The message says what failed, why, and what to do
- * next.
+ * next. Control characters in it are escaped, because it may quote stored text. Other fields are unchanged.
  */
 export abstract class RaftError extends Error {
+  /** @internal True if the messages of this class have line breaks of their own. */
+  static readonly hasLines: boolean = false;
   abstract override readonly name: string;
   /** Set if the error is the result of a request. */
   readonly outcome: Outcome | undefined;
 
   constructor(message: string, options: { readonly cause?: unknown; readonly outcome?: Outcome } = {}) {
-    super(message, options.cause === undefined ? undefined : { cause: options.cause });
+    const visible = new.target.hasLines || new.target.name === 'NotDurableError' ? visibleLines : visibleText;
+    super(visible(message), options.cause === undefined ? undefined : { cause: options.cause });
     this.outcome = options.outcome;
   }
 }

@@ -19,6 +19,9 @@ export function visibleText(text: string): string {
   return text.replace(allInvisible, (character) => escapes[character] ?? unicodeEscape(character));
 }
 
+/** For a message of several lines. Pass the names and values in it through `visibleText` first. */
+export const visibleLines = (text: string): string => text.split('\n').map(visibleText).join('\n');
+
 /** JSON that is safe in a terminal. JSON.stringify alone escapes only the C0 control characters. */
 export function jsonLine(value: unknown): string {
   const text = JSON.stringify(value);

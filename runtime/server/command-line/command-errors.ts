@@ -1,6 +1,7 @@
 /** Command-line errors and their exit codes. */
 
 import { RaftError } from '../../raft/errors.ts';
+import { visibleLines } from '../../raft/trace/visible-text.ts';
 import { isError } from '../../raft/value-kinds.ts';
 
 /** EX_SOFTWARE from sysexits.h: a bug in raftchart rather than a usage error. */
@@ -14,6 +15,8 @@ export const EXIT_REMOVED = 3;
 
 /** The message says what failed, why, and what to do next. */
 export class CommandRefusedError extends RaftError {
+  /** @internal */
+  static override readonly hasLines = true;
   override readonly name = 'CommandRefusedError';
 }
 
@@ -26,7 +29,7 @@ export class ServerRemovedError extends RaftError {
 export function say(text: string): void {
   // Without a listener, a closed pipe or terminal would crash the process.
   if (process.stderr.listenerCount('error') === 0) process.stderr.on('error', () => {});
-  process.stderr.write(`raftchart: ${text}\n`);
+  process.stderr.write(`raftchart: ${visibleLines(text)}\n`);
 }
 
 /** Prints the error and returns the exit code. Only bugs get a stack trace. */

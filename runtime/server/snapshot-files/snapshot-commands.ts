@@ -1,5 +1,6 @@
 /** `raftchart snapshot`: files like those of `etcdctl snapshot save`. */
 import { Command, Option } from 'commander';
+import { visibleText } from '../../raft/trace/visible-text.ts';
 import { type UserFlags, userOf, withUserFlags } from '../command-line/client/client-settings.ts';
 import { say } from '../command-line/command-errors.ts';
 import { loadForCommand } from '../command-line/load-command.ts';
@@ -56,8 +57,8 @@ function saveCommand(): Command {
       const { saveDirectory } = await loadForCommand(() => import('./saved-directory.ts'));
       const { server, revision, last } = await saveDirectory(dataDir, path);
       process.stdout.write(
-        `Saved revision ${revision} of ${server} to ${path}. The last entry in its log has term ` +
-          `${last.term} and index ${last.index}.\n` +
+        `Saved revision ${revision} of ${visibleText(server)} to ${path}. The last entry in its log ` +
+          `has term ${last.term} and index ${last.index}.\n` +
           'If several servers are left, save each of them, and continue with the one whose term is ' +
           'highest; if terms are equal, the one with the highest index.\n',
       );

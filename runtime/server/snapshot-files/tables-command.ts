@@ -2,6 +2,7 @@
 import { pathToFileURL } from 'node:url';
 import { Command } from 'commander';
 import { StorageLockedError } from '../../raft/storage/storage-errors.ts';
+import { visibleText } from '../../raft/trace/visible-text.ts';
 import { codeOf, messageOf } from '../../raft/value-kinds.ts';
 import { CommandRefusedError, say } from '../command-line/command-errors.ts';
 import { loadForCommand } from '../command-line/load-command.ts';
@@ -35,7 +36,8 @@ async function save(outputDir: string, { dataDir, machines: modules = [] }: Save
   const { saveTables } = await loadForCommand(() => import('../../node/backup/save-tables.ts'));
   const { loadMachines } = await loadForCommand(() => import('../../node/load-machines.ts'));
   const machines = (await Promise.all(modules.map((path) => loadMachines(pathToFileURL(path).href)))).flat();
-  const { tables, groups } = await saveTables({ dataDir, outputDir, machines, onProgress: say }).catch(
+  const onProgress = (line: string) => say(visibleText(line));
+  const { tables, groups } = await saveTables({ dataDir, outputDir, machines, onProgress }).catch(
     (thrown) => {
       throw explainFailure(thrown, dataDir);
     },
@@ -51,7 +53,7 @@ async function save(outputDir: string, { dataDir, machines: modules = [] }: Save
   for (const item of groups?.items ?? []) lines.push(`Saved ${item} to ${groups?.file}.`);
   for (const skipped of groups?.skipped ?? []) lines.push(`NOT SAVED: ${skipped}`);
   lines.push('Save every other host that is left, then pass all files to raftchart admin restore.');
-  process.stdout.write(`${lines.join('\n')}\n`);
+  process.stdout.write(`${lines.map(visibleText).join('\n')}\n`);
 }
 
 function explainFailure(thrown: unknown, dataDir: string): unknown {

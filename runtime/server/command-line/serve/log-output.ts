@@ -2,6 +2,7 @@
 
 import { constants, fstatSync, openSync, writeSync } from 'node:fs';
 import { type Logger, pino } from 'pino';
+import { visibleLines } from '../../../raft/trace/visible-text.ts';
 import type { ServeSettings } from '../settings/serve-settings.ts';
 
 /** The log of a server: one JSON line per event, on stderr. */
@@ -19,6 +20,8 @@ export function serverLog({ name, logLevel }: Pick<ServeSettings, 'name' | 'logL
     base: { server: name, pid: process.pid },
     timestamp: pino.stdTimeFunctions.isoTime,
     formatters: { level: (level: string) => ({ level }) },
+    // JSON leaves C1 controls and bidirectional marks as they are. Their escapes are valid JSON.
+    hooks: { streamWrite: visibleLines },
   };
   const log = pino(options, output);
   logWarnings(log);

@@ -3,6 +3,7 @@
 import type { NodeStoppedError } from '../raft/errors.ts';
 import { visibleText } from '../raft/trace/visible-text.ts';
 import type { Environment } from './environment.ts';
+import type { TransportProblem } from './transport/transport-problem.ts';
 
 export function warnOfFailure({ message }: NodeStoppedError): void {
   warn(message, 'onFailure');
@@ -19,9 +20,9 @@ export const REJECTIONS: readonly string[] = [
 ];
 
 /** Ignores the problems that pass by themselves, such as a peer that is down. */
-export function warnOfProblem({ kind, detail }: { readonly kind: string; readonly detail: string }): void {
-  if (['replicasDiverged', 'damagedPart', 'clockSkew', 'messageTooNew', ...REJECTIONS].includes(kind))
-    warn(detail, 'onProblem');
+export function warnOfProblem({ kind, detail, stack }: Omit<TransportProblem, 'peer'>): void {
+  const lasting = ['replicasDiverged', 'machineBug', 'damagedPart', 'clockSkew', 'messageTooNew'];
+  if ([...lasting, ...REJECTIONS].includes(kind)) warn(detail, 'onProblem', stack);
 }
 
 const PROGRESS_INTERVAL_MS = 2000;
@@ -36,9 +37,9 @@ export function progressOnStderr({ clock, printError }: Environment): (line: str
   };
 }
 
-function warn(message: string, option: string): void {
+function warn(message: string, option: string, stack?: string): void {
   process.emitWarning(visibleText(message), {
     type: 'RaftchartWarning',
-    detail: `To handle this, pass the option ${option}.`,
+    detail: `${stack ? `${stack}\n` : ''}To handle this, pass the option ${option}.`,
   });
 }

@@ -7,6 +7,7 @@ export interface NodeProblem {
   /**
    * - `slowStateMachine`: the state machine, or a function of a typed machine, blocked the event loop, which
    *   delayed votes and heartbeats.
+   * - `machineBug`: a command or query of a typed machine has thrown a TypeError or the like. See `stack`.
    * - `snapshotRefused`: the state machine failed to take a snapshot, so the log cannot be compacted.
    * - `incompleteStateMachine`: the state machine implements only part of an optional feature, such as
    *   snapshot() without restore().
@@ -22,6 +23,7 @@ export interface NodeProblem {
    */
   readonly kind:
     | 'slowStateMachine'
+    | 'machineBug'
     | 'snapshotRefused'
     | 'incompleteStateMachine'
     | 'commandSkipped'
@@ -36,6 +38,8 @@ export interface NodeProblem {
   readonly peer: null;
   /** One or two sentences: what happened, and what to do. */
   readonly detail: string;
+  /** For `machineBug`: the frames of the error's stack, one on each line. */
+  readonly stack?: string;
 }
 
 export type ReportProblem = (problem: NodeProblem) => void;

@@ -38,6 +38,8 @@ export interface TransportProblem {
   readonly peer: NodeId | null;
   /** A log message: what happened, and what to do. */
   readonly detail: string;
+  /** For `machineBug`: the frames of the error's stack, one on each line. */
+  readonly stack?: string;
 }
 
 const MAX_REMEMBERED_PROBLEMS = 1000;

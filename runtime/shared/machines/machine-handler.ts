@@ -3,6 +3,7 @@
 import { ignoreRejection } from '../../raft/effects/machine-result.ts';
 import { type ArgumentIssue, CommandRefusedError, type RefusalDetails } from '../../raft/errors.ts';
 import { formatThrown } from '../../raft/format-value.ts';
+import { visibleLines } from '../../raft/trace/visible-text.ts';
 import { isError } from '../../raft/value-kinds.ts';
 import { statePrefix } from '../store-keys.ts';
 import { decodePlain, encodePlain } from './plain-json.ts';
@@ -149,6 +150,21 @@ function detailsOf(thrown: unknown): RefusalDetails {
     };
   } catch {
     return { reason: 'It has thrown a value that cannot be read.' };
+  }
+}
+
+/** The errors that the language and `node:assert` throw. Any other class counts as a deliberate refusal. */
+const BUG_CLASSES = /^(Type|Reference|Range|Syntax|URI|Assertion)Error$/;
+
+/** The frames of the stack, if the thrown value indicates a bug. Never throws, like `detailsOf`. */
+export function stackOfBug(thrown: unknown): string | undefined {
+  try {
+    if (!isError(thrown) || !BUG_CLASSES.test(thrown.constructor.name)) return undefined;
+    // The message may quote stored text that looks like a frame.
+    const frames = thrown.stack?.replace(thrown.message, '').match(/^ +at .*/gm) ?? [];
+    return visibleLines(frames.join('\n'));
+  } catch {
+    return undefined;
   }
 }
 

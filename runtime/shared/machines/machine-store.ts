@@ -7,6 +7,7 @@ import type { Checksum } from '../../../generated/messages/byte-reader.ts';
 import { crc32 } from '../../raft/checksum.ts';
 import type { Clock } from '../../raft/clock/clock.ts';
 import { CommandRefusedError, type RefusalDetails, ReplayDivergedError } from '../../raft/errors.ts';
+import { formatThrown } from '../../raft/format-value.ts';
 import { joinBytes } from '../../raft/join-bytes.ts';
 import type { ReportProblem } from '../../raft/node-problem.ts';
 import type { SlicedWork } from '../../raft/state-machine.ts';
@@ -31,7 +32,7 @@ import {
   partKey,
 } from './change-entry.ts';
 import { ClusterTime } from './cluster-time.ts';
-import { type CallContext, type Handler, runHandler } from './machine-handler.ts';
+import { type CallContext, type Handler, runHandler, stackOfBug } from './machine-handler.ts';
 import { decodePlain, encodePlain } from './plain-json.ts';
 import { StateDraft, type StoredState } from './state-draft.ts';
 
@@ -251,7 +252,7 @@ export function refusedWith(refusal: Refusal): Effect {
   return { outcome: 'refused', value: encodePlain(refusal, 'The refusal'), writes: [] };
 }
 
-/** Runs the functions of typed machines on a member, and reports those that block its event loop. */
+/** Runs the functions of typed machines on a member, and reports those that are slow or have a bug. */
 class CallRunner {
   /** How many functions have been slow so far. */
   slowCalls = 0;
@@ -261,6 +262,7 @@ class CallRunner {
   readonly #onProblem: ReportProblem;
   /** The latest report about each function. */
   readonly #reported = new Map<Handler, { readonly atMs: number; readonly tookMs: number }>();
+  readonly #bugReportedAtMs = new Map<Handler, number>();
 
   constructor(clock: Pick<Clock, 'nowMs'>, onProblem: ReportProblem) {
     this.#clock = clock;
@@ -277,8 +279,22 @@ class CallRunner {
       return { outcome: 'done', value, writes: draft.sortedChanges };
     } catch (cause) {
       if (!(cause instanceof CommandRefusedError)) throw cause;
+      this.#noteBug(handler, cause.cause);
       return refusedWith({ reason: cause.reason, code: cause.code });
     }
+  }
+
+  /** Once a minute for each function. A stack has this member's paths, so it must not enter the refusal. */
+  #noteBug(handler: Handler, thrown: unknown): void {
+    const nowMs = this.#clock.nowMs();
+    if (nowMs - (this.#bugReportedAtMs.get(handler) ?? -Infinity) < REPORT_INTERVAL_MS) return;
+    const stack = stackOfBug(thrown);
+    if (stack === undefined) return;
+    this.#bugReportedAtMs.set(handler, nowMs);
+    const detail =
+      `The ${handler.kind} ${handler.fullName} has thrown ${formatThrown(thrown)}. The call was refused. ` +
+      'Fix the function, or throw a plain Error if the refusal is deliberate.';
+    this.#onProblem({ kind: 'machineBug', peer: null, detail, stack });
   }
 
   /** Measures the function or the schema of a handler. */

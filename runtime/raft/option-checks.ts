@@ -70,6 +70,13 @@ export function validateOptions<Options extends object>(
   validateGroup({ call, root: types as OptionTypes, path: [] }, given, types as OptionTypes);
 }
 
+/** Throws one InvalidOptionsError that names all missing options. `example` shows a complete call. */
+export function requireOptions(call: string, given: object, names: readonly string[], example: string): void {
+  const missing = names.filter((name) => optionIn(given, name) === undefined);
+  if (missing.length > 0)
+    throw invalidArgument(`Cannot call ${call} without ${missing.join(', ')}. Write it as ${example}.`);
+}
+
 /** Copies options into plain objects for another thread, including inherited ones and getters. */
 export function copyOptions<Options extends object>(given: Options, types: TypesOf<Options>): Options {
   const names = Object.keys(types) as (keyof Options & string)[];

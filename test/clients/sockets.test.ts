@@ -142,7 +142,7 @@ describe('openNode', () => {
 });
 
 it.each([
-  [{}, 'endpoints must list'],
+  [{}, 'connect without endpoints'],
   [{ endpoints: [] }, 'endpoints must list'],
   [{ endpoints: '127.0.0.1:1' }, 'endpoints must list'],
   [{ endpoints: ['127.0.0.1'] }, 'that is not an address'],

@@ -146,7 +146,7 @@ describe('a server cannot be created', () => {
     expect(() => checkedOptions(optionsWith({ stateMachine: machine }))).toThrow(said);
   });
 
-  it.each([[''], [undefined], [7]])('with files in the directory %j', async (dataDir) => {
+  it.each([[''], [null], [7]])('with files in the directory %j', async (dataDir) => {
     const opened = openNode({
       id: 'n1',
       dataDir: dataDir as string,

@@ -34,7 +34,7 @@ it.each<readonly [string, object, RegExp]>([
   ],
   ['a path', { stateMachine: './machine.js' }, /Cannot use ".\/machine.js" as .* pass new URL\(/],
   ['a core', { core: { step() {} } }, /the option core .* contains a function.* use openNode/],
-  ['no token', { clusterToken: undefined }, /undefined as the token of a cluster/],
+  ['no token', { clusterToken: undefined }, /openNodeInThread without clusterToken/],
 ])('rejects %s', async (_, options, text) => {
   const cluster = await HostedNodes.prepare('n1');
 

@@ -2,7 +2,7 @@
 
 import { hostname } from 'node:os';
 import { formatValue } from '../../raft/format-value.ts';
-import { invalidArgument, type TypesOf, validateOptions } from '../../raft/option-checks.ts';
+import { invalidArgument, requireOptions, type TypesOf, validateOptions } from '../../raft/option-checks.ts';
 import { MAX_TIMER_MS } from '../../raft/option-ranges.ts';
 import { defaultRequestLimits } from '../../raft/requests/request-limits.ts';
 import { isName, MAX_NAME_BYTES } from '../../shared/store-keys.ts';
@@ -54,6 +54,7 @@ export function connect(options: ConnectOptions): RaftClient {
 
 export function connectIn(environment: ClientEnvironment, options: ConnectOptions): RaftClient {
   validateOptions('connect', options, connectOptions);
+  requireOptions('connect', options, ['endpoints'], "{ endpoints: ['10.0.0.1:2400', '10.0.0.2:2400'] }");
   const { secret, requestTimeoutMs = defaultRequestLimits.requestTimeoutMs } = options;
   const id = options.id ?? `${hostname()}:${process.pid}`;
   if (secret !== undefined) checkSecret('the secret of connect', secret);

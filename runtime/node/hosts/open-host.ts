@@ -30,6 +30,7 @@ import { addressOf } from '../endpoint.ts';
 import type { Environment } from '../environment.ts';
 import { HistoryKeeper, historyKeepers } from '../history/history-keeper.ts';
 import { readIdentity, settleIdentity } from '../identity-file.ts';
+import { requireMemberOptions } from '../member-options.ts';
 import { checkDataDir, firstStartOf, type OpenNodeOptions, peersOf, transportIn } from '../open-node.ts';
 import type { StorageIdentity } from '../storage/log/segment-header.ts';
 import { SharedLog } from '../storage/shared-log/shared-log.ts';
@@ -126,6 +127,7 @@ export function openHost(options: OpenHostOptions): Promise<RaftHost> {
 
 export async function openHostIn(environment: Environment, options: OpenHostOptions): Promise<RaftHost> {
   validateOptions('openHost', options, openHostOptions);
+  requireMemberOptions('openHost', options);
   checkDataDir(options.dataDir);
   const onProblem = guardedCallback('onProblem', options.onProblem ?? warnOfProblem);
   const clients = options.clients == null ? null : new ClientListener(options.clients, onProblem);

@@ -19,6 +19,7 @@ export type { AdminAccess } from '../node/clients/client-port.ts';
 export type { ClientPortOptions } from '../node/clients/open-client-port.ts';
 export type { ServedFaults } from '../node/faults.ts';
 export { type OpenHostOptions, openHost } from '../node/hosts/open-host.ts';
+export type { Standalone } from '../node/member-options.ts';
 export { hostHealth } from '../node/metrics/host-health.ts';
 export { type HostMetricsOptions, hostMetrics } from '../node/metrics/host-metrics.ts';
 export { nodeMetrics } from '../node/metrics/node-metrics.ts';

@@ -17,6 +17,7 @@ import { isNamedJob, type NamedJobOptions, runNamedJob } from '../../shared/name
 import type { BackUpOptions } from '../backup/back-up.ts';
 import type { BackupContents } from '../backup/backup-contents.ts';
 import { clientPorts } from '../clients/open-client-port.ts';
+import { STANDALONE } from '../member-options.ts';
 import { systemClock } from '../system-clock.ts';
 import type { ApplicationCallbacks } from './application-callbacks.ts';
 import { HostedJobs, resultOf } from './hosted-jobs.ts';
@@ -55,7 +56,7 @@ export class HostedNode implements OpenedNode {
 
   /** Use `openNodeInThread`. */
   constructor({ options }: ThreadStart, callbacks: ApplicationCallbacks, worker: Worker) {
-    this.#id = options.id;
+    this.#id = options.id ?? STANDALONE.id;
     this.#limits = withDefaults(defaultRequestLimits, options.requestLimits);
     this.#callbacks = callbacks;
     this.#worker = worker;

@@ -12,6 +12,7 @@ import type { KeyRange } from '../../store/requests.ts';
 import type { BackUpProgress } from '../backup/back-up.ts';
 import type { BackupContents } from '../backup/backup-contents.ts';
 import type { ClientPortStatus } from '../clients/client-port.ts';
+import type { Standalone } from '../member-options.ts';
 import type { OpenNodeOptions } from '../open-node.ts';
 import type { TransportProblem } from '../transport/transport-problem.ts';
 import type { SentError } from './sent-errors.ts';
@@ -32,7 +33,7 @@ type SentOptions = Omit<
 >;
 
 export interface ThreadStart {
-  readonly options: SentOptions;
+  readonly options: SentOptions | Standalone<SentOptions>;
   /** The URL of the state machine's module; null without a state machine. */
   readonly stateMachine: string | null;
   /** The URLs of the modules that export typed machines. */

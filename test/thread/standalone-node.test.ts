@@ -1,0 +1,19 @@
+/** A standalone node in a worker thread. */
+
+import { pathToFileURL } from 'node:url';
+import { expect, it } from 'vitest';
+import { openNodeWith } from '../../runtime/node/thread/open-node-in-thread.ts';
+import { openMap } from '../../runtime/shared/maps/shared-map.ts';
+import { newDirectory } from '../new-directory.ts';
+import { NODE_THREAD } from './hosted-nodes.ts';
+
+it('needs only a directory, and keeps its data across a restart', async () => {
+  const dataDir = newDirectory();
+  await using first = await openNodeWith(pathToFileURL(NODE_THREAD), { dataDir });
+  await openMap(first, 'stock').set('tea', 1);
+  await first.close();
+
+  await using second = await openNodeWith(pathToFileURL(NODE_THREAD), { dataDir });
+
+  expect([(await second.status()).id, await openMap(second, 'stock').get('tea')]).toEqual(['n1', 1]);
+});

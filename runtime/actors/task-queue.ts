@@ -31,7 +31,7 @@ export type ClaimedTask = Pick<Task, 'work' | 'misfits' | 'crashes' | 'cursor'> 
  * Actions that wait for earlier ones are made due when those end. They also fall due after this time, in case
  * a leader of an earlier release, which knows no order, has ended those.
  */
-export const OUTBOX_CHECK_MS = 600_000;
+export const OUTBOX_CHECK_MS = 60_000;
 /** How many entries of the queue a claim looks at, if it cannot simply take the first. */
 const SCANNED_TASKS = 200;
 

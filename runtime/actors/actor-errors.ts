@@ -4,6 +4,8 @@ import { RaftError } from '../index.ts';
 
 /** The chart, or a value, cannot outlive its process. */
 export class NotDurableError extends RaftError {
+  /** @internal */
+  static override readonly hasLines = true;
   override readonly name = 'NotDurableError';
   override readonly outcome = 'refused';
 }

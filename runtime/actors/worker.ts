@@ -1,6 +1,7 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 /** Claims the due tasks of one chart, and runs them. Any number of workers can run, on members or clients. */
 
+import { inspect } from 'node:util';
 import { NodeStoppedError, type RunningTimer } from '../index.ts';
 import { ChartChangedError } from './actor-errors.ts';
 import { addressIn, idIn, isWakeKey } from './addresses.ts';
@@ -66,7 +67,9 @@ export class Worker implements ActorWorker, LocalWorker {
     const times = { leaseMs: [100, MAX_TIMER_MS], actionTimeoutMs: [1, MAX_TIMER_MS] } as const;
     const ranges = { concurrency: [1, 1000], maxCrashes: [1], ...times } as const;
     checkOptions('work', options, { ...ranges, onError: 'function' });
-    const warn = (error: unknown, id = '') => console.warn(`${committer.name}/${id} failed:`, error);
+    // An id is user text, which must be neither a format string nor commands for the terminal.
+    const warn = (error: unknown, id = '') =>
+      console.warn('%s failed:', inspect(`${committer.name}/${id}`).slice(1, -1), error);
     const {
       concurrency = 100,
       leaseMs = 10_000,

@@ -19,7 +19,7 @@ export abstract class RaftError extends Error {
   readonly outcome: Outcome | undefined;
 
   constructor(message: string, options: { readonly cause?: unknown; readonly outcome?: Outcome } = {}) {
-    const visible = new.target.hasLines || new.target.name === 'NotDurableError' ? visibleLines : visibleText;
+    const visible = new.target.hasLines ? visibleLines : visibleText;
     super(visible(message), options.cause === undefined ? undefined : { cause: options.cause });
     this.outcome = options.outcome;
   }

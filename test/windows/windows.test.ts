@@ -1,9 +1,11 @@
 /** The generator, the library and a local cluster, with Windows' Node under Wine. */
 
+import { once } from 'node:events';
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { transformSync } from 'esbuild';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import { WebSocket } from 'ws';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { installWine, WindowsCheckout, type WindowsProgram } from './wine.ts';
 
@@ -72,6 +74,8 @@ it('start takes a put, pauses, kills and restarts a server, and stops at Ctrl-C'
     expect(response.status, text).toBe(200);
     return text;
   };
+  // The inspector takes commands only while a page is open.
+  await once(new WebSocket(`${inspector}/inspect?watch=essentials`), 'open');
   const press = (button: string) => post(new URL('/commands', inspector), `${button} n1`);
   const [key, value] = [btoa('fruit'), btoa('pear')];
 

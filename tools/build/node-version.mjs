@@ -11,6 +11,8 @@ const isSupported = engines.node.split(' || ').some((range) => {
 });
 
 if (!isSupported) {
-  console.error(`raftchart needs Node ${engines.node}, and this is ${process.versions.node}. Install a newer one.`);
+  console.error(
+    `raftchart needs Node ${engines.node}, and this is ${process.versions.node}. Install a newer one.`,
+  );
   process.exit(1);
 }

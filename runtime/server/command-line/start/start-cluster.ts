@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { type Identity, readIdentity } from '../../../node/identity-file.ts';
 import { makeDirectory } from '../../../node/storage/file-system.ts';
 import { systemEnvironment } from '../../../node/system-environment.ts';
+import { visibleLines } from '../../../raft/trace/visible-text.ts';
 import { messageOf } from '../../../raft/value-kinds.ts';
 import type { User } from '../client/client-settings.ts';
 import { CommandRefusedError, EXIT_REFUSED, say } from '../command-errors.ts';
@@ -70,7 +71,7 @@ export async function startCluster(
   checkServerSettings(settings, members);
   const report = (clusterEvent: ClusterEvent) => {
     const text = settings.json ? jsonLine(clusterEvent) : humanText(clusterEvent);
-    if (text !== null) process.stdout.write(`${text}\n`);
+    if (text !== null) process.stdout.write(`${visibleLines(text)}\n`);
   };
   // The servers keep running if stdout is closed.
   process.stdout.on('error', () => {});

@@ -62,7 +62,7 @@ export function processMemory(root = ''): ProcessMemory {
   return { bytes: Math.min(...limits), heapBytes: getHeapStatistics().heap_size_limit };
 }
 
-/** Node reads only the limit of the process's own cgroup, but the kernel enforces those of its parents too. */
+/** Node reads only the limit of the process's own cgroup. The kernel enforces those of its parents too. */
 function cgroupLimits(root: string): number[] {
   const cgroups = textOrEmpty(`${root}/proc/self/cgroup`);
   const v1 = /^\d+:memory:(.*)/m.exec(cgroups);

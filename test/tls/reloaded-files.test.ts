@@ -1,4 +1,4 @@
-/** Clients reload their CA file as servers do, and nobody uses a file that is still being written. */
+/** Clients reload their CA file as servers do, and neither uses a file that is still being written. */
 
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';

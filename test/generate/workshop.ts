@@ -29,7 +29,8 @@ const filesForChildren = [
 ];
 
 export class Workshop {
-  readonly root = mkdtempSync(join(tmpdir(), 'raftchart-generator-'));
+  /** A glob would misread this name. */
+  readonly root = mkdtempSync(join(tmpdir(), 'raftchart [generator] (1)-'));
 
   constructor() {
     symlinkSync(join(repository, 'node_modules'), join(this.root, 'node_modules'), 'junction');

@@ -30,8 +30,6 @@ import { growthOf } from './store-quota.ts';
 
 /** Takes the place of a call that has not been validated. */
 const callOfNothing = callOf(keyOfText(''), new Uint8Array(0));
-/** Then a query takes the time that the member had before. Without a leader, the poll would not end. */
-const POLL_WAIT_MS = 2000;
 
 interface StoreAdmissionDependencies {
   readonly machine: NodeMachine;
@@ -113,8 +111,8 @@ export class StoreAdmission {
     const argument = await localStore.runner.time(handler, () => validArgument(handler, call.argument));
     if (kind === 'command' && !support.isSettled) await support.require(fullName);
     // Before its first command, a machine has no deadlines that a wrong clock could pass.
-    const polling = kind === 'query' && localStore.progress.count > 0 ? localStore.time.check() : undefined;
-    if (polling !== undefined) await settledWithin(this.#dependencies.clock, POLL_WAIT_MS, polling);
+    if (kind === 'query' && localStore.progress.count > 0)
+      await localStore.time.checkForQuery(this.#dependencies.clock);
     if (handler.since > machine.version) await versions?.require?.(handler.since);
     return this.#stamped(call, argument);
   }

@@ -87,11 +87,13 @@ export function timeBefore({ readings }: ClockPoll, known: number | undefined, f
 }
 
 /**
- * False if the poll should be repeated. A late response would confirm a wrong clock, or set the time back. A
- * server without a time that has read no majority could only trust its own clock. @paper §5.6
+ * False if the poll should be repeated. A server without a time that has read no majority could only trust
+ * its own clock. A late response could confirm a wrong clock, or set the time back, so it is good only for
+ * confirming the time that the server has. @paper §5.6
  */
-export function pollIsConclusive(poll: ClockPoll, known: number | undefined): boolean {
-  const readings = [...poll.readings.values()];
-  if (readings.some(({ earliest, latest }) => latest - earliest > CLOCK_TOLERANCE_MS)) return false;
-  return known !== undefined || majorityHasReadClock(poll);
+export function pollIsConclusive(poll: ClockPoll, known: number | undefined, ownOffset: number): boolean {
+  if (known === undefined && !majorityHasReadClock(poll)) return false;
+  const isUnchanged = known !== undefined && Math.abs(ownOffset - known) <= CLOCK_TOLERANCE_MS;
+  if (isUnchanged && majorityConfirmsTime(poll, ownOffset)) return true;
+  return [...poll.readings.values()].every(({ earliest, latest }) => latest - earliest <= CLOCK_TOLERANCE_MS);
 }

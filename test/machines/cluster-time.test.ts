@@ -125,6 +125,33 @@ it('a follower whose clock was set back takes over with the time that the log ha
   expect(await errors(['n2'])).toEqual([0]);
 });
 
+it('the first query of a member waits for its poll, instead of taking the time of the last command', async () => {
+  const { cluster, restart, errors } = await start();
+  await errors(['n1']);
+  await cluster.wait(20_000);
+  await restart('n2');
+  await cluster.wait(500);
+  cluster.isolate('n2');
+  cluster.clock.startTimer(2500, () => (cluster.isLost = () => false));
+
+  const nowMs = await cluster.until(openMachine(cluster.node('n2'), timer).queries.read());
+
+  expect(EPOCH_MS + cluster.clock.nowMs() - nowMs).toBeLessThan(2000);
+});
+
+it('a follower whose clock has jumped keeps the time of the log, even if no poll gets a response', async () => {
+  const { cluster, offsets, errors } = await start();
+  await errors(['n1']);
+  await cluster.wait(200);
+  offsets.n2 = YEAR_MS;
+  await cluster.node('n1').stop();
+  await cluster.elect('n2');
+
+  cluster.isLost = ({ from, bytes }) => from === 'n3' && Buffer.from(bytes).includes('machines/clocks/');
+
+  expect(await errors(['n2'])).toEqual([0]);
+});
+
 it('late responses do not confirm a clock that is some seconds ahead', async () => {
   const { cluster, errors } = await start({ n2: 6000 });
   await errors(['n1']);

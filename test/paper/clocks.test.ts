@@ -61,10 +61,12 @@ test('no server begins with a time that the log has passed (§5.6)', () => {
 });
 
 test('a poll is repeated after a late response, or if it gives a server no time (§5.6)', () => {
-  expect(pollIsConclusive(pollOf(3, [0, 0], 1000), undefined)).toBe(true);
-  expect(pollIsConclusive(pollOf(3, [0, 0], 3000), 0)).toBe(false);
-  expect(pollIsConclusive(pollOf(3, [0]), undefined)).toBe(false);
-  expect(pollIsConclusive(pollOf(3, [0]), 0)).toBe(true);
+  expect(pollIsConclusive(pollOf(3, [0, 0], 1000), undefined, 0)).toBe(true);
+  expect(pollIsConclusive(pollOf(3, [0, 0], 3000), undefined, 0)).toBe(false);
+  expect(pollIsConclusive(pollOf(3, [0, 0], 3000), -4000, 0)).toBe(false);
+  expect(pollIsConclusive(pollOf(3, [0, 0], 3000), 0, 0)).toBe(true);
+  expect(pollIsConclusive(pollOf(3, [0]), undefined, 0)).toBe(false);
+  expect(pollIsConclusive(pollOf(3, [0]), 0, 0)).toBe(true);
 });
 
 test('a server compares clocks again after a jump or its election, but not when it steps down (§5.6)', () => {

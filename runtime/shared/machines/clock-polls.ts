@@ -71,15 +71,15 @@ export class ClockPolls {
       readings: new Map([[id, { earliest: own, latest: own }]]),
     };
     if (majorityHasReadClock(alone)) return undefined;
-    return this.#askUntilConclusive(alone, known).catch(
+    return this.#askUntilConclusive(alone, known, own).catch(
       () => new Promise((resolve) => clock.startTimer(RETRY_MS, () => resolve(null))),
     );
   }
 
-  async #askUntilConclusive(alone: ClockPoll, known: number | undefined): Promise<ClockPoll> {
+  async #askUntilConclusive(alone: ClockPoll, known: number | undefined, own: number): Promise<ClockPoll> {
     for (let count = 1; ; count += 1) {
       const poll = await this.#ask(alone, known === undefined);
-      if (count === MAX_REQUESTS || pollIsConclusive(poll, known)) return poll;
+      if (count === MAX_REQUESTS || pollIsConclusive(poll, known, own)) return poll;
     }
   }
 

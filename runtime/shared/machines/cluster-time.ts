@@ -14,7 +14,7 @@ import {
   mustCompareClocks,
   timeBefore,
 } from '../../../generated/vocabulary.ts';
-import type { Clock } from '../../raft/clock/clock.ts';
+import { type Clock, settledWithin } from '../../raft/clock/clock.ts';
 import type { ReportProblem } from '../../raft/node-problem.ts';
 
 /** Clocks that differ by more than this are reported. */
@@ -27,6 +27,7 @@ const SLEW_RATE = 0.9;
 const DOUBT_MS = 10_000;
 /** Any other one asks again after this time, in which no working clock drifts by the tolerance. */
 const TRUST_MS = 600_000;
+const QUERY_WAIT_MS = 2000;
 const REPORT_INTERVAL_MS = 60_000;
 
 interface Comparison extends ClockComparison {
@@ -61,6 +62,8 @@ export class ClusterTime {
   #comparison: Comparison | null = null;
   /** The offset of the latest change when it was applied. The cluster's time cannot be earlier. */
   #floorOffset = Number.NEGATIVE_INFINITY;
+  /** This member's offset when a change last had its time. That change may have been an old one. */
+  #observedOffset: number | undefined;
   #polling: Promise<void> | undefined;
   /** How far the time of the latest change was behind this member's when it was applied. */
   #lagMs = 0;
@@ -95,12 +98,20 @@ export class ClusterTime {
     return this.#polling;
   }
 
+  /** Like `check`. Without a leader a poll would not end, so a member that has a time waits only briefly. */
+  checkForQuery(clock: Clock): Promise<void> | undefined {
+    const polling = this.check();
+    if (polling === undefined || this.#comparison === null) return polling;
+    return settledWithin(clock, QUERY_WAIT_MS, polling);
+  }
+
   /** Call for each change that is applied. */
   observe(nowMs: number): void {
     const lagMs = this.#trustedMs - nowMs;
     const agrees = Math.abs(lagMs) <= CLOCK_TOLERANCE_MS;
     this.#lagMs = agrees ? lagMs : 0;
     this.#floorOffset = nowMs - this.#dependencies.clock.nowMs();
+    if (agrees && this.#comparison === null) this.#observedOffset = this.#offset;
     const comparison = this.#comparison;
     if (!agrees && comparison !== null) comparison.dueMs = comparison.atMs + DOUBT_MS;
   }
@@ -133,7 +144,7 @@ export class ClusterTime {
   /** The offset of the cluster's time, as far as this member knows it. */
   get #knownOffset(): number | undefined {
     const comparison = this.#comparison;
-    return comparison === null ? undefined : comparison.ownOffset + comparison.correctionMs;
+    return comparison === null ? this.#observedOffset : comparison.ownOffset + comparison.correctionMs;
   }
 
   /** The clock may jump again after `check`. Until the next poll, the monotonic clock then gives the time. */

@@ -1,6 +1,6 @@
 /** Encodes states, events and tasks as versioned JSON, with the common values that JSON lacks. */
 
-import { inspect, types } from 'node:util';
+import { types } from 'node:util';
 import type { StateValue } from 'xstate';
 import { ChartChangedError, NotDurableError } from './actor-errors.ts';
 import { idIn } from './addresses.ts';
@@ -79,7 +79,8 @@ export function encodeEvent(event: object): { message: string; lent?: () => obje
   // The step runs later, and perhaps several times. Each run must see what the caller has sent.
   const sent = fieldsOf(lent);
   const borrow = () => {
-    if (fieldsOf(lent) === sent) return lent;
+    const now = fieldsOf(lent);
+    if (now.length === sent.length && now.every((each, at) => Object.is(each, sent[at]))) return lent;
     throw new NotDurableError(
       `Cannot send the event: its ${Object.keys(lent).join(' or ')} has changed since the call, and an instance with methods cannot be copied. Send plain data.`,
     );
@@ -87,8 +88,11 @@ export function encodeEvent(event: object): { message: string; lent?: () => obje
   return { message, lent: borrow };
 }
 
-const fieldsOf = (value: object) =>
-  inspect(value, { depth: 8, customInspect: false, maxArrayLength: null, maxStringLength: null });
+/** Only the top level, and the lengths of lists: an entity may lead to a whole graph of others. */
+const fieldsOf = (lent: object): unknown[] =>
+  Object.values(lent)
+    .flatMap((instance) => Object.values(instance))
+    .flatMap((field) => [field, Array.isArray(field) && field.length]);
 
 function hasMethods(value: unknown): boolean {
   if (typeof value !== 'object' || value === null || isCopiedWhole(value) || isRecord(value)) return false;

@@ -10,11 +10,13 @@ import * as xstate from 'xstate';
 
 const OLDEST = '5.33.3';
 
-/** Undefined in a bundle that has no packages beside it. */
+/** Undefined in a bundle, whose XState need not be the one that is installed beside it. */
 function installedVersion(): string | undefined {
   try {
     const isCommonJs = typeof __filename === 'string' && isAbsolute(__filename);
-    return module.createRequire(isCommonJs ? __filename : import.meta.url)('xstate/package.json').version;
+    const file = isCommonJs ? __filename : import.meta.url;
+    const isBundled = !/actors[/\\]xstate\.[jt]s$/.test(file);
+    return isBundled ? undefined : module.createRequire(file)('xstate/package.json').version;
   } catch {
     return undefined;
   }

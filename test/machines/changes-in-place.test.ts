@@ -3,6 +3,7 @@
 import { expect, it } from 'vitest';
 import { defineMachine, map } from '../../runtime/shared/machines/define-machine.ts';
 import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
+import { ReadValues } from '../../runtime/shared/machines/read-values.ts';
 import { MachineCluster } from './machine-cluster.ts';
 
 const before = { cents: 100, owner: { name: 'ann' }, cards: [{ limit: 5 }] };
@@ -41,6 +42,17 @@ it.each([
 
   expect(outcome).toMatch(/value of accounts in place/);
   expect([...entries]).toEqual([['ann', before]]);
+});
+
+it('a call that reads many values keeps only the latest, and freezes the others', () => {
+  const values = Array.from({ length: 20_000 }, () => ({ cents: 1 }));
+  const read = new ReadValues();
+
+  for (const value of values) read.add('accounts', value);
+  (values.at(-5000) as { cents: number }).cents = 2;
+
+  expect(values.slice(0, 10_000).every(Object.isFrozen)).toBe(true);
+  expect(() => read.throwIfChanged()).toThrow('in place');
 });
 
 it('a copy may be changed', async () => {

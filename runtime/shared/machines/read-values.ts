@@ -11,6 +11,9 @@ interface ReadObject {
   readonly values: readonly unknown[];
 }
 
+/** A call that pages through a large map must not keep all of it. Earlier objects are frozen instead. */
+const KEPT_OBJECTS = 5000;
+
 const keysOf = (object: object) => (Array.isArray(object) ? null : Object.keys(object));
 
 const areSame = (one: readonly unknown[] | null, other: readonly unknown[] | null) =>
@@ -19,8 +22,13 @@ const areSame = (one: readonly unknown[] | null, other: readonly unknown[] | nul
 export class ReadValues {
   readonly #objects: ReadObject[] = [];
 
-  /** Remembers the fields of each object and array in a decoded value. */
+  /** Remembers the fields of each object and array in a decoded value. Throws like `throwIfChanged`. */
   add(mapName: string, value: unknown): void {
+    if (this.#objects.length >= 2 * KEPT_OBJECTS) {
+      this.throwIfChanged();
+      for (const { object } of this.#objects.splice(0, this.#objects.length - KEPT_OBJECTS))
+        Object.freeze(object);
+    }
     if (typeof value !== 'object' || value === null) return;
     const values = Object.values(value);
     this.#objects.push({ mapName, object: value, keys: keysOf(value), values });

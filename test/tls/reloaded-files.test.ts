@@ -1,12 +1,13 @@
 /** Clients reload their CA file as servers do, and neither uses a file that is still being written. */
 
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { diallersOf } from '../../runtime/node/clients/connect.ts';
 import { systemClientEnvironment } from '../../runtime/node/system-client-environment.ts';
+import { reloading } from '../../runtime/node/tls/certificate-files.ts';
 import { TlsCredentials } from '../../runtime/node/tls/credentials.ts';
 import { ClusterClient } from '../../runtime/server/command-line/client/cluster-client.ts';
 import { certificateDirectory, certificateFrom, makeAuthority } from './test-certificates.ts';
@@ -88,4 +89,27 @@ it('a server keeps its CAs while their file ends inside a certificate, and repor
     authority.cert,
   ]);
   expect(problems).toEqual([expect.stringContaining('has no end')]);
+});
+
+it('a file that was cut from the start does not keep another one from being reloaded', () => {
+  const files = certificateDirectory(authority);
+  appendFileSync(files.keyFile, '-----BEGIN NOTE-----\n');
+  const credentials = new TlsCredentials(files, () => {});
+
+  writeFileSync(files.trustedCaFile, other.cert);
+
+  expect(credentials.certificates.ca).toBe(other.cert);
+});
+
+it('a reload that has found no free descriptor is tried again', () => {
+  const { trustedCaFile } = certificateDirectory(authority);
+  const load = vi.fn(() => readFileSync(trustedCaFile, 'utf8'));
+  const current = reloading({ trustedCaFile }, load, () => {});
+  writeFileSync(trustedCaFile, other.cert);
+
+  load.mockImplementationOnce(() => {
+    throw new Error('Cannot read it.', { cause: Object.assign(new Error('EMFILE'), { code: 'EMFILE' }) });
+  });
+
+  expect([current(), current()]).toEqual([authority.cert, other.cert]);
 });

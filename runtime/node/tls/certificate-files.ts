@@ -3,6 +3,7 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { InvalidOptionsError } from '../../raft/errors.ts';
+import { isShortage } from '../../raft/storage/storage-errors.ts';
 import { codeOf, messageOf } from '../../raft/value-kinds.ts';
 import { decodeAs, encodingOf } from '../decode-text.ts';
 import { type RevocationList, revocationListsIn } from './revocation-list.ts';
@@ -65,7 +66,9 @@ function asTrustAnchor({ raw }: X509Certificate): string {
 
 function readRevoked(path: string): readonly RevocationList[] {
   try {
-    return revocationListsIn(readFileSync(path));
+    const file = readFileSync(path);
+    if (OPEN_BLOCK.test(textOf(file))) throw new Error('its last PEM block has no end');
+    return revocationListsIn(file);
   } catch (cause) {
     throw new InvalidOptionsError(
       `Cannot use the revocation list ${path}: ${messageOf(cause)}. Name a readable CRL in PEM or DER.`,
@@ -84,20 +87,24 @@ export function reloading<Loaded>(
   onProblem: (message: string) => void,
 ): () => Loaded {
   const paths = [certFile, keyFile, trustedCaFile, crlFile].filter((path) => path !== undefined);
-  let version = versionOfFiles(paths);
+  let versions = paths.map(versionOf);
+  let loadedVersions = versions;
   let current = load();
   return () => {
-    const previous = version;
-    version = versionOfFiles(paths);
-    if (version === previous) return current;
+    const previous = versions;
+    versions = paths.map(versionOf);
+    if (versions.join() === previous.join()) return current;
     try {
       const loaded = load();
-      // Parsers skip a last block that has no end, which would drop a CA or a whole revocation list.
-      const cut = paths.find((path) => OPEN_BLOCK.test(textOf(readFileSync(path))));
+      // Parsers skip a last block that has no end, which would drop a CA.
+      const changed = paths.filter((_, at) => versions[at] !== loadedVersions[at]);
+      const cut = changed.find((path) => OPEN_BLOCK.test(textOf(readFileSync(path))));
       if (cut !== undefined) throw new Error(`The last PEM block of ${cut} has no end. Copy the file again.`);
-      current = loaded;
+      [current, loadedVersions] = [loaded, versions];
     } catch (thrown) {
-      onProblem(`${messageOf(thrown)} Until then the previous certificate stays in use.`);
+      // The files may be fine, so the next connection tries again.
+      if (isShortage(thrown) || isShortage(Object(thrown).cause)) versions = previous;
+      else onProblem(`${messageOf(thrown)} Until then the previous certificate stays in use.`);
     }
     return current;
   };
@@ -106,16 +113,13 @@ export function reloading<Loaded>(
 const OPEN_BLOCK = /-----BEGIN ([^-\n]+)-----(?![\s\S]*-----END \1-----)/;
 
 /** Returns a fingerprint that changes when a file is modified, replaced or out of reach. Never throws. */
-function versionOfFiles(paths: readonly string[]): string {
-  const versions = paths.map((path) => {
-    try {
-      const { ino, size, mtimeNs, ctimeNs } = statSync(path, { bigint: true });
-      return `${ino} ${size} ${mtimeNs} ${ctimeNs}`;
-    } catch (cause) {
-      return codeOf(cause);
-    }
-  });
-  return versions.join();
+function versionOf(path: string): string | undefined {
+  try {
+    const { ino, size, mtimeNs, ctimeNs } = statSync(path, { bigint: true });
+    return `${ino} ${size} ${mtimeNs} ${ctimeNs}`;
+  } catch (cause) {
+    return codeOf(cause);
+  }
 }
 
 function certificateIn(file: PemFile, text: string): X509Certificate {

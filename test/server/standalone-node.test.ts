@@ -136,3 +136,25 @@ it.each([{ joinExisting: true }, { forceNewCluster: true }, { listen: '127.0.0.1
     await expect(opening).rejects.toThrow(/Cannot call openNode without id, clusterToken, peers\./);
   },
 );
+
+it('waits for its first election, however short its request timeout is', async () => {
+  const timers = { electionTimeoutMs: 3000 };
+
+  const node = await open({ dataDir: newDirectory(), timers, requestLimits: { requestTimeoutMs: 2500 } });
+
+  expect(node.status().leaderId).toBe('n1');
+});
+
+it('a refused open does not make a later start obey a forceNewCluster that was left set', async () => {
+  const [dataDir, peers] = [await usedDirectory(), await freePeers(['n1', 'n2', 'n3'])];
+  const forced = { id: 'n1', clusterToken: 'default', dataDir, peers, forceNewCluster: true };
+  const n1 = await open(forced);
+  await n1.whileLeading(() =>
+    n1.reconfigure([{ kind: 'addLearner', id: 'n2', address: peers.n2 as string }]),
+  );
+  await n1.close();
+
+  await expect(open({ dataDir })).rejects.toThrow('as a standalone node');
+
+  expect((await open(forced)).status().configuration.learners).toEqual(['n2']);
+});

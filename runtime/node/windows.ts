@@ -19,8 +19,8 @@ export const directoryFlags = () => (isWindows() ? 'r+' : 'r');
  * has no such call. SQLite goes on then too.
  */
 export function cannotSyncDirectory(cause: unknown): boolean {
-  const codes = isWindows() ? ['EACCES', 'EPERM', 'EISDIR', 'EINVAL', 'ENOTSUP'] : ['EACCES'];
-  return codes.includes(codeOf(cause) as string);
+  if (!isWindows()) return codeOf(cause) === 'EACCES' && (cause as NodeJS.ErrnoException).syscall === 'open';
+  return ['EACCES', 'EPERM', 'EISDIR', 'EINVAL', 'ENOTSUP'].includes(codeOf(cause) as string);
 }
 
 /** As in SQLite: ten pauses that grow by this much, 1.4 s in all. */

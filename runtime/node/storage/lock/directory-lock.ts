@@ -16,7 +16,10 @@ import { VOTE_FILE } from '../vote-file.ts';
 import { holderIn, isRunning, type LockHolder, thisProcess } from './lock-holder.ts';
 import { holderResponds, keepLockRecord } from './lock-probe.ts';
 
-const fileName = /^lock-(\d+)$/;
+const fileName = /^lock-([1-9]\d*)$/;
+
+/** Whether the holder of a lock file is alive. Null if that is unknown. */
+type IsAlive = (holder: LockHolder, path: string) => boolean | null;
 
 export class DirectoryLock {
   readonly #files: FileSystem;
@@ -36,10 +39,28 @@ export class DirectoryLock {
 
   /** Throws StorageLockedError if a live process, including this one, holds the directory. */
   static acquire(files: FileSystem, directory: string): Pick<DirectoryLock, 'release'> {
-    const file = isWindows() ? lockOnWindows(directory) : null;
-    if (file !== null) return { release: () => closeSync(file) };
+    const unshared = isWindows() ? lockOnWindows(directory) : null;
+    const closeUnshared = () => unshared === null || closeSync(unshared);
+    try {
+      const lock = DirectoryLock.#take(files, directory, unshared === null ? isHeld : isHeldOnOtherSystem);
+      return {
+        release: () => {
+          try {
+            lock.release();
+          } finally {
+            closeUnshared();
+          }
+        },
+      };
+    } catch (cause) {
+      closeUnshared();
+      throw cause;
+    }
+  }
+
+  static #take(files: FileSystem, directory: string, isAlive: IsAlive): DirectoryLock {
     for (;;) {
-      const lock = DirectoryLock.#attempt(files, directory);
+      const lock = DirectoryLock.#attempt(files, directory, isAlive);
       if (lock !== null) return lock;
     }
   }
@@ -48,13 +69,13 @@ export class DirectoryLock {
    * Returns null if another process won the race. Each attempt needs a new claim file, because the lock
    * holder removes all leftover files, including claims.
    */
-  static #attempt(files: FileSystem, directory: string): DirectoryLock | null {
+  static #attempt(files: FileSystem, directory: string, isAlive: IsAlive): DirectoryLock | null {
     const claimPath = join(directory, `claim-${process.pid}-${randomBytes(6).toString('hex')}.new`);
     let claim: Claim | null = null;
     let path: string | null = null;
     try {
       claim = writeClaim(files, claimPath);
-      path = tryAcquire(files, directory, claim);
+      path = tryAcquire(files, directory, claim, isAlive);
       return path === null ? null : new DirectoryLock(files, path, claim);
     } catch (cause) {
       if (!isFullDisk(cause)) throw cause;
@@ -109,8 +130,8 @@ export function throwIfInUse(files: FileSystem, directory: string): void {
 }
 
 /**
- * Windows reuses pids at once, but lets one process have a file to itself. That is the whole lock there, on a
- * generation that other systems ignore. Returns null for a volume that lacks it, or the files of a test.
+ * Windows reuses pids at once, but lets one process have a file to itself: `lock-0`, which is no generation.
+ * Returns null for a volume that does not enforce that, and for the files of a test.
  */
 function lockOnWindows(directory: string): number | null {
   try {
@@ -120,6 +141,9 @@ function lockOnWindows(directory: string): number | null {
     throw codeOf(cause) === 'EBUSY' ? unnamedHolderError(directory) : cause;
   }
 }
+
+/** With `lock-0`, no other process of this Windows is alive. One in WSL or in a container may be. */
+const isHeldOnOtherSystem: IsAlive = (holder, path) => !isOfThisBoot(holder) && holderResponds(path);
 
 function unnamedHolderError(directory: string): StorageLockedError {
   const error = new StorageLockedError(directory, 0);
@@ -141,8 +165,8 @@ interface Claim {
 }
 
 /** Returns the path of the lock file, or null if another process won the race and a new attempt is needed. */
-function tryAcquire(files: FileSystem, directory: string, claim: Claim): string | null {
-  const highest = freeGeneration(files, directory, isHeld);
+function tryAcquire(files: FileSystem, directory: string, claim: Claim, isAlive: IsAlive): string | null {
+  const highest = freeGeneration(files, directory, isAlive);
   const own = highest + 1;
   const path = pathOf(directory, own);
   try {
@@ -164,7 +188,7 @@ function tryAcquire(files: FileSystem, directory: string, claim: Claim): string 
 }
 
 /** Returns the generation of the current lock file, or 0. Throws StorageLockedError if it is held. */
-function freeGeneration(files: FileSystem, directory: string, isAlive: typeof isHeldWithoutProbe): number {
+function freeGeneration(files: FileSystem, directory: string, isAlive: IsAlive): number {
   const highest = highestGeneration(files, directory);
   const holder = highest === 0 ? null : readHolder(files, pathOf(directory, highest));
   if (holder !== null && isAlive(holder, pathOf(directory, highest))) throw lockedError(directory, holder);

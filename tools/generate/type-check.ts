@@ -2,6 +2,7 @@
 
 import { execFile } from 'node:child_process';
 import {
+  cpSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -13,6 +14,7 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { repository } from '../build/repository.ts';
+import { isEditorFile } from '../lib/source-file.ts';
 import { nativeCompiler } from './native-compiler.ts';
 import type { GeneratedFile } from './printer.ts';
 import { writeFiles } from './write-files.ts';
@@ -115,12 +117,21 @@ async function withCopy<Result>(
   const created = mkdirSync(parent, { recursive: true });
   const folder = realpathSync(mkdtempSync(join(parent, 'generated-')));
   try {
-    symlinkSync(join(real, 'spec'), join(folder, 'spec'), 'junction');
+    linkOrCopy(join(real, 'spec'), join(folder, 'spec'));
     const code = files.filter(({ path }) => path.endsWith('.ts'));
     writeFiles(join(folder, 'generated'), code);
     return await run(folder);
   } finally {
     rmSync(created ?? folder, { recursive: true, force: true });
+  }
+}
+
+/** Some volumes have no links, such as exFAT and the shared folders of virtual machines. */
+function linkOrCopy(folder: string, path: string): void {
+  try {
+    symlinkSync(folder, path, 'junction');
+  } catch {
+    cpSync(folder, path, { recursive: true, filter: (each) => !isEditorFile(each) });
   }
 }
 

@@ -31,11 +31,14 @@ export const ETCD_35 = join(etcd35Root, 'usr/bin');
 const DOWNLOAD_MS = 180_000;
 
 export function requireEtcd35({ skip }: Pick<TestContext, 'skip'>): void {
-  skip(!existsSync(ETCD_35), 'etcd 3.5 is not in .cache/etcd-3.5/usr/bin (Debian unstable has it)');
+  skip(!existsSync(ETCD_35), 'etcd 3.5 is not in .cache/etcd-3.5/usr/bin (Debian has it)');
 }
 
-/** Unpacks etcd from Debian unstable into `folder`. apt keeps its lists there, and installs nothing. */
-function downloadEtcd35(folder: string): void {
+/** The suites of Debian with the latest etcd come first. Debian 13 will always have 3.5. */
+const SUITES = ['unstable', 'testing', 'trixie'];
+
+/** Unpacks etcd from Debian into `folder`. apt keeps its lists there, and installs nothing. */
+function downloadEtcd35(folder: string, suite: string): void {
   const limit = { timeout: DOWNLOAD_MS, killSignal: 'SIGKILL' } as const;
   const run = (program: string, ...words: string[]) =>
     execFileSync(program, words, { cwd: folder, encoding: 'utf8', stdio: 'pipe', ...limit });
@@ -43,7 +46,7 @@ function downloadEtcd35(folder: string): void {
   const mirror = sources.split('\n').find((uri) => uri.endsWith('/debian/'));
   if (mirror === undefined) throw new Error('apt has no Debian mirror.');
   const keyring = '/usr/share/keyrings/debian-archive-keyring.gpg';
-  writeFileSync(join(folder, 'sources.list'), `deb [signed-by=${keyring}] ${mirror} unstable main\n`);
+  writeFileSync(join(folder, 'sources.list'), `deb [signed-by=${keyring}] ${mirror} ${suite} main\n`);
   mkdirSync(join(folder, 'lists/partial'), { recursive: true });
   const settings = [
     `Dir::Etc::SourceList "${folder}/sources.list";`,
@@ -60,21 +63,23 @@ function downloadEtcd35(folder: string): void {
   for (const file of readdirSync(folder).filter((name) => name.endsWith('.deb')))
     run('dpkg', '-x', file, 'root');
   const version = run(join(folder, 'root/usr/bin/etcd'), '--version').split('\n')[0];
-  if (!version?.includes(' 3.5.')) throw new Error(`Debian unstable now has ${version}.`);
+  if (!version?.includes(' 3.5.')) throw new Error(`It has ${version}.`);
 }
 
 function installEtcd35(): void {
-  if (existsSync(ETCD_35) || !isInstalled('apt-get')) return;
-  console.info('Downloading etcd 3.5 from Debian unstable into .cache/etcd-3.5.');
-  mkdirSync(join(etcd35Root, '..'), { recursive: true });
-  const folder = mkdtempSync(`${etcd35Root}-`);
-  try {
-    downloadEtcd35(folder);
-    renameSync(join(folder, 'root'), etcd35Root);
-  } catch (thrown) {
-    console.info(`The download failed, so the comparison with etcd will be skipped. ${thrown}`);
-  } finally {
-    rmSync(folder, { recursive: true });
+  for (const suite of SUITES) {
+    if (existsSync(ETCD_35) || !isInstalled('apt-get')) return;
+    console.info(`Downloading etcd 3.5 from Debian ${suite} into .cache/etcd-3.5.`);
+    mkdirSync(join(etcd35Root, '..'), { recursive: true });
+    const folder = mkdtempSync(`${etcd35Root}-`);
+    try {
+      downloadEtcd35(folder, suite);
+      renameSync(join(folder, 'root'), etcd35Root);
+    } catch (thrown) {
+      console.info(`The download failed. ${thrown}`);
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
   }
 }
 

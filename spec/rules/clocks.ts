@@ -1,7 +1,8 @@
 /**
  * The time that a leader gives to commands moves only as far as the clocks of a majority have. Raft's safety
  * depends on no clock; a state machine with deadlines does. Each time here is an offset: a Unix time minus
- * the monotonic clock of this server, which stays the same while a clock runs well. @paper §5.6
+ * the monotonic clock of this server, which stays the same while a clock runs well. No lemma covers these
+ * rules: their tests and the simulator's runs of actors do. @paper §5.6
  */
 
 import type { Configuration, NodeId } from '../vocabulary.ts';

@@ -10,6 +10,8 @@ export const testsOfUncoveredFiles: ReadonlyMap<string, readonly string[]> = new
     'spec/rules/well-formed-messages.ts',
     ['test/paper/well-formed-messages.test.ts', 'test/paper/well-formed-snapshots.test.ts'],
   ],
+  // The search has no wall clocks.
+  ['spec/rules/clocks.ts', ['test/paper/clocks.test.ts', 'test/machines/cluster-time.test.ts']],
   // Only XState runs these, and the search runs the generated code. The tests compare the two.
   ['spec/machines/child-chart.ts', childChart],
   ['spec/machines/lift.ts', [serverPaths]],

@@ -1,9 +1,10 @@
 /** Explains why a machine file could not be loaded: a state does not exist, or a module threw an error. */
 
 import { realpathSync } from 'node:fs';
-import { relative } from 'node:path';
+import { join, relative } from 'node:path';
 import { closestName } from '../../../runtime/raft/closest-name.ts';
 import { keysOfState } from '../../lib/chart/state-nodes.ts';
+import { framesOf } from '../../lib/stack-frames.ts';
 import type { ChartSyntax } from '../chart-syntax.ts';
 import { type Refusal, sameAt } from '../refusal.ts';
 import type { ChartSource, Node, SourceFile } from '../spec-source.ts';
@@ -112,12 +113,9 @@ function misnamed(location: string, name: string, suggestion: string): Refusal {
 
 /** The innermost line of the specification in the stack of an error. */
 export function locationInStack(source: ChartSource, error: unknown): string | null {
-  if (!(error instanceof Error)) return null;
   const roots = [source.root, realpathSync(source.root)];
-  for (const [, path = '', line] of (error.stack ?? '').matchAll(
-    /(\/[^\s:()?]+\.ts)(?:\?[^\s:()]*)?:(\d+)/g,
-  )) {
-    const root = roots.find((each) => path.startsWith(`${each}/spec/`));
+  for (const { path, line } of framesOf(error)) {
+    const root = roots.find((each) => path.startsWith(join(each, 'spec/')));
     if (root !== undefined) return `${relative(root, path).replaceAll('\\', '/')}:${line}`;
   }
   return null;

@@ -2,6 +2,7 @@
 
 import { dirname, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { framesOf } from '../../lib/stack-frames.ts';
 
 /** Returns the path of the calling file, or null if the engine does not report it. */
 export function callerOf(called: (given: never) => unknown): string | null {
@@ -19,14 +20,11 @@ const ownFolder = dirname(fileURLToPath(import.meta.url));
 
 /** The innermost location in the stack that belongs to the project, as ' (src/fee.ts:2)'. Empty if none. */
 export function callSite(error: unknown): string {
-  const stack = error instanceof Error ? (error.stack ?? '') : '';
-  const frames = [
-    ...stack.matchAll(/^ +at (?:.*?\()?(?:file:\/\/)?(\S.*?\.[cm]?[jt]sx?)(?:\?[^:\s]*)?:(\d+)/gm),
-  ];
-  const own = frames.find(
-    ([, path = '']) => !path.startsWith(ownFolder) && !/node_modules|^node:/.test(path),
+  const own = framesOf(error).find(
+    ({ path }) =>
+      /\.[cm]?[jt]sx?$/.test(path) && !path.startsWith(ownFolder) && !/node_modules|^node:/.test(path),
   );
-  return own === undefined ? '' : ` (${relative(process.cwd(), own[1] as string)}:${own[2]})`;
+  return own === undefined ? '' : ` (${relative(process.cwd(), own.path)}:${own.line})`;
 }
 
 /** The call site of the running code. The traps and XState alone can fill the default ten frames. */

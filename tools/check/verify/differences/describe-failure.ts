@@ -1,6 +1,7 @@
 /** Describes a failed test by the values that differ, using the protocol's names rather than the test's. */
 
 import { existsSync, readFileSync } from 'node:fs';
+import { framesOf } from '../../../lib/stack-frames.ts';
 import { changesBetween } from './changes-between.ts';
 import type { Change } from './difference.ts';
 
@@ -51,10 +52,7 @@ interface SourceLocation {
 
 /** The location in a test file at which the error was thrown; null if the stack has no test file. */
 function locationInTest(error: Error): SourceLocation | null {
-  const found = /(?:\(|at |file:\/\/)(\/[^():]+\.test\.ts):(\d+):(\d+)/.exec(error.stack ?? '');
-  if (found === null) return null;
-  const [, path = '', line, column] = found;
-  return { path, line: Number(line), column: Number(column) };
+  return framesOf(error).find(({ path }) => path.endsWith('.test.ts')) ?? null;
 }
 
 /** The argument of the `expect(…)` whose matcher is at this location; empty if it is not found. */

@@ -190,6 +190,8 @@ export default defineConfig(({ mode }) => ({
     env: {
       // Each process would read these certificates when it starts. The tests bring their own.
       NODE_EXTRA_CA_CERTS: '',
+      // For the one test that needs the npm registry.
+      MACHINE_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS ?? '',
       // The compiler and esbuild, which are written in Go, collect less often, too.
       GOGC: '400',
     },

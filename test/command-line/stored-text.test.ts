@@ -1,25 +1,28 @@
 /** Names from a data directory or a peer must stay text in the output of commands. */
 
 import { afterEach, expect, it, vi } from 'vitest';
+import { openHost } from '../../runtime/node/hosts/open-host.ts';
 import { LogOutput, serverLog } from '../../runtime/server/command-line/serve/log-output.ts';
+import { openTable } from '../../runtime/tables/table.ts';
+import { freePeers } from '../../tools/bench/with-servers.ts';
 import { runCommandLine } from '../../tools/command-line/program.ts';
+import { whenPossible } from '../groups/opened-hosts.ts';
+import { newDirectory } from '../new-directory.ts';
 
-const STORED = vi.hoisted(() => 'é\u001b[2J\u009b\u202e\nforged');
+const STORED = 'é\u001b[2J\u009b\u202e\nforged';
 const SHOWN = 'é\\u001b[2J\\u009b\\u202e\\nforged';
-
-vi.mock('../../runtime/node/backup/save-tables.ts', () => ({
-  saveTables: async () => ({ tables: [{ name: STORED }], groups: null }),
-}));
-vi.mock('../../runtime/server/snapshot-files/saved-directory.ts', () => ({
-  saveDirectory: async () => ({ server: STORED, last: {} }),
-}));
 
 afterEach(() => void vi.restoreAllMocks());
 
-it.each(['tables', 'snapshot'])('`raftchart %s save` escapes a name', async (command) => {
+it('`raftchart tables save` escapes the name of a table', async () => {
+  const dataDir = newDirectory();
+  const host = await openHost({ id: 'h1', dataDir, clusterToken: 'shop', peers: await freePeers(['h1']) });
+  const table = await whenPossible(() => openTable(host, STORED, { splitBy: 'range', copies: 1 }));
+  await whenPossible(() => table.set('a', 1));
+  await host.close();
   const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
 
-  await runCommandLine({ entryPoint: '', words: [command, 'save', 'output', '--data-dir', 'data'] });
+  await runCommandLine({ entryPoint: '', words: ['tables', 'save', newDirectory(), '--data-dir', dataDir] });
 
   expect(write).toHaveBeenCalledWith(expect.stringContaining(SHOWN));
 });

@@ -67,11 +67,9 @@ export class WindowsCheckout {
       this.#call(this.#prefix, 'ld', '-m', 'i386pep', '--shared', '-e', '0', '-o', library, 'random.def');
     for (const path of [...repositoryPaths(repository), 'dist'])
       cpSync(join(repository, path), join(this.folder, path), { recursive: true });
-    this.#call(this.folder, 'npm', 'ci', '--os=win32', '--cpu=x64', '--ignore-scripts', '--no-bin-links');
-  }
-
-  npm(...words: readonly string[]): WindowsProgram {
-    return this.node(`Z:${nodeFolder}/node_modules/npm/bin/npm-cli.js`, ...words);
+    const flags = ['--os=win32', '--cpu=x64', '--ignore-scripts', '--no-bin-links', '--prefer-offline'];
+    const env = { ...process.env, NODE_EXTRA_CA_CERTS: process.env.MACHINE_CA_CERTS };
+    execFileSync('npm', ['ci', '--no-audit', ...flags], { cwd: this.folder, env, stdio: 'pipe' });
   }
 
   /** Its output goes to a file, because Wine cannot write to a pipe of Linux. */

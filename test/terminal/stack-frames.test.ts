@@ -2,7 +2,7 @@ import { pathToFileURL } from 'node:url';
 import { expect, it } from 'vitest';
 import { framesOf } from '../../tools/lib/stack-frames.ts';
 
-const path = '/home/Raft [copy] (1)/spec/log.ts';
+const path = '/Raft [copy] (1)/spec/log.ts';
 
 it.each([
   `append (${path}:3:7)`,

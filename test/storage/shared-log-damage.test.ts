@@ -169,6 +169,39 @@ describe('damage in a shared log', () => {
     await expect(groupIn(again, files, 'b').open()).rejects.toThrow('was removed from this host');
   });
 
+  it('never shortens the log in silence, wherever a file is cut between two compactions', async () => {
+    const sizes = { segmentBytes: 2 ** 15, spareBytes: 2000 };
+    const disk = new MemoryDisk('/data');
+    const log = await openLog(disk, sizes);
+    const busy = groupIn(log, disk, 'busy');
+    await busy.open();
+    await busy.write(voting(vote(1, null)));
+    let openedCount = 0;
+
+    for (let index = 1; index < 40; index += 1) {
+      await busy.write(saving(entries(index, 1, { bytes: index % 3 === 0 ? 6000 : 500 })));
+      await takeSnapshot(busy, mark(index, 1), new Uint8Array(10));
+      await busy.write(starting(index, 1, { keepsRest: true }));
+      const { lastRecord } = log;
+      const files = new Map([...disk.files()].map(([name, bytes]) => [name, Buffer.from(bytes)]));
+      const [first] = [...files.keys()].filter((name) => name.endsWith('.segment')).sort() as [string];
+      for (let end = BLOCK_BYTES + 1000; end < sizes.segmentBytes; end += BLOCK_BYTES) {
+        const cut = new Map([...files].map(([name, bytes]) => [name, Buffer.from(bytes)]));
+        cut.set(first, (cut.get(first) as Buffer<ArrayBuffer>).subarray(0, end));
+        const again = await openLog(new MemoryDisk('/data', cut), sizes).catch((cause) =>
+          cause instanceof DamagedStorageError ? null : Promise.reject(cause),
+        );
+        if (again === null) continue;
+        openedCount += 1;
+        expect(again.lastRecord, `write ${index}, cut at ${end}`).toBeGreaterThanOrEqual(lastRecord);
+        await again.close();
+      }
+    }
+
+    await log.close();
+    expect(openedCount).toBeGreaterThan(0);
+  });
+
   it('does not resurrect a removed group', async () => {
     const { disk, opened } = await written(['a', 'b']);
     const log = await openLog(disk);

@@ -287,7 +287,9 @@ export class LogReplay {
     const isLater = this.#hasBegun && sequence > this.nextSequence && firstIndex > this.lastIndex + 1;
     if (onLostEntries === null || !isReadable || !isLater || resetsAfter !== null) throw damage;
     onLostEntries(damage);
-    const term = this.log.at(-1)?.term ?? this.#before.term;
+    // A gap at the start follows no known term. With term 0 there, the log would seem to contradict its
+    // snapshot, and be discarded. Only a host's log has gaps, and all its entries have term 1.
+    const term = this.log.at(-1)?.term ?? (1 as Term);
     for (let index = this.lastIndex + 1; index < firstIndex; index += 1)
       this.log.push(lostEntry(index, term));
     this.nextSequence = sequence;

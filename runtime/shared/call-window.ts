@@ -73,7 +73,7 @@ export interface CallSender<Item, Result> {
 }
 
 interface Call<Item, Result> {
-  /** Null for the place that `drained` takes in the queue, and for that of packed calls. */
+  /** Null for a marker in the queue: that of `drained`, or one that holds packed calls. */
   readonly item: Item | null;
   /** They have the numbers that follow this one. */
   packed: PackedCalls<Item, Result> | null;
@@ -202,7 +202,7 @@ export class CallWindow<Item, Result> {
     this.#refuseUpTo(this.#callCount, () => error);
   }
 
-  /** Leaves out a batch in flight, and the places of `drained`, which must still wait for calls in flight. */
+  /** Leaves out a batch in flight, and the markers of `drained`, which must still wait for calls in flight. */
   #refuseUpTo(lastNumber: number, errorOf: () => Error): void {
     for (let call = this.#head(); call !== null && call.number <= lastNumber; call = call.next) {
       const { packed } = call;
@@ -243,24 +243,24 @@ export class CallWindow<Item, Result> {
 
   #pack(item: Item, bytes: number): Promise<Result> {
     if ((this.#last?.packed?.count ?? PACKED_CALLS) === PACKED_CALLS) void this.#append(null, 0, undefined);
-    const place = this.#last as Call<Item, Result>;
-    place.packed ??= new PackedCalls();
+    const marker = this.#last as Call<Item, Result>;
+    marker.packed ??= new PackedCalls();
     this.#callCount += 1;
-    return place.packed.add(item, bytes);
+    return marker.packed.add(item, bytes);
   }
 
-  /** If calls are packed at this place, gives each of them its own place behind it. */
-  #unpack(place: Call<Item, Result>): void {
-    if (place.packed === null) return;
-    let previous = place;
-    place.packed.unpack((item, bytes) => {
+  /** If the marker holds packed calls, inserts each of them behind it. */
+  #unpack(marker: Call<Item, Result>): void {
+    if (marker.packed === null) return;
+    let previous = marker;
+    marker.packed.unpack((item, bytes) => {
       const number = previous.number + 1;
       const result = this.#insertAfter(previous, { item, bytes, abort: undefined, number });
-      previous = previous.next as typeof place;
+      previous = previous.next as typeof marker;
       return result;
     });
-    place.packed = null;
-    place.hasEnded = true;
+    marker.packed = null;
+    marker.hasEnded = true;
   }
 
   /** Drops the calls that have ended from the front of the queue, and returns the first of the others. */

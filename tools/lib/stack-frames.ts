@@ -1,4 +1,4 @@
-/** Reads the places in a stack trace. Their paths may have spaces, parentheses and drive letters. */
+/** Reads the locations in a stack trace. Their paths may have spaces, parentheses and drive letters. */
 
 import { normalize } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -9,7 +9,7 @@ export interface StackFrame {
   readonly column: number;
 }
 
-/** `at name (place)` or `at place`. A loader may have added a query to the file. */
+/** `at name (location)` or `at location`. A loader may have added a query to the file. */
 const FRAME = /^ +at (?:async )?(?:.*? \((?=.*\)$))?(.+?)(?:\?[^:\s]*)?:(\d+):(\d+)\)?$/gm;
 
 /** The innermost frame comes first. */

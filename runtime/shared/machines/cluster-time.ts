@@ -27,6 +27,7 @@ const SLEW_RATE = 0.9;
 const DOUBT_MS = 10_000;
 /** Any other one asks again after this time, in which no working clock drifts by the tolerance. */
 const TRUST_MS = 600_000;
+/** How long a query waits for a poll, if its member already has a time. */
 const QUERY_WAIT_MS = 2000;
 const REPORT_INTERVAL_MS = 60_000;
 

@@ -5,9 +5,8 @@
 
 import type { ChildProcess } from 'node:child_process';
 import { closeSync, constants, openSync } from 'node:fs';
-import module from 'node:module';
 import { codeOf } from '../raft/value-kinds.ts';
-import { moduleFile } from './module-file.ts';
+import { optionalKoffi } from './optional-koffi.ts';
 
 export const isWindows = () => process.platform === 'win32';
 
@@ -84,13 +83,4 @@ function callOn({ pid, exitCode }: ChildProcess, name: string): void {
   const handle = kernel.func('void *OpenProcess(uint32_t, int, uint32_t)')(PROCESS_SUSPEND_RESUME, 0, pid);
   koffi.load('ntdll.dll').func(`int ${name}(void *)`)(handle);
   kernel.func('int CloseHandle(void *)')(handle);
-}
-
-/** Null if the optional package is not installed, or has no binary for this machine. */
-export function optionalKoffi(): typeof import('koffi') | null {
-  try {
-    return module.createRequire(moduleFile())('koffi');
-  } catch {
-    return null;
-  }
 }

@@ -206,6 +206,22 @@ it('a command that a member replays does not confirm its clock', async () => {
   expect(await errors(['n2'])).toEqual([0]);
 });
 
+it('nor does an earlier one that a later command contradicts, if only two clocks respond', async () => {
+  const { cluster, offsets, restart, errors } = await start();
+  await errors(['n1']);
+  await cluster.wait(20_000);
+  await errors(['n1']);
+  await cluster.wait(20_000);
+  await cluster.node('n3').stop();
+
+  offsets.n2 = -40_000;
+  await restart('n2');
+  await cluster.wait(500);
+  await cluster.elect('n2');
+
+  expect(await errors(['n2'])).toEqual([0]);
+});
+
 it('while the clocks agree, only a new leader compares them', async () => {
   const { cluster, errors } = await start();
   await errors();

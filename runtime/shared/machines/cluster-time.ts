@@ -113,6 +113,9 @@ export class ClusterTime {
     this.#lagMs = agrees ? lagMs : 0;
     this.#floorOffset = nowMs - this.#dependencies.clock.nowMs();
     if (agrees && this.#comparison === null) this.#observedOffset = this.#offset;
+    // A clock that is behind agrees with some change that a restart replays. A later change disproves that.
+    else if ((this.#observedOffset ?? Infinity) < this.#floorOffset - CLOCK_TOLERANCE_MS)
+      this.#observedOffset = undefined;
     const comparison = this.#comparison;
     if (!agrees && comparison !== null) comparison.dueMs = comparison.atMs + DOUBT_MS;
   }

@@ -91,8 +91,8 @@ export function encodeEvent(event: object): { message: string; lent?: () => obje
 /** Only the top level, and the lengths of lists: an entity may lead to a whole graph of others. */
 const fieldsOf = (lent: object): unknown[] =>
   Object.values(lent)
-    .flatMap((instance) => Object.values(instance))
-    .flatMap((field) => [field, Array.isArray(field) && field.length]);
+    .flatMap((instance) => Object.values(Object.getOwnPropertyDescriptors(instance)))
+    .flatMap(({ value }) => [value, Array.isArray(value) && value.length]);
 
 function hasMethods(value: unknown): boolean {
   if (typeof value !== 'object' || value === null || isCopiedWhole(value) || isRecord(value)) return false;

@@ -158,3 +158,9 @@ it('only the send is refused whose lent field has changed before its step', asyn
     { context: { cents: 1000 } },
   ]);
 });
+
+it('a getter of a lent field that returns a new list each time is no change', async () => {
+  const money = Object.defineProperty(new Money(), 'tags', { enumerable: true, get: () => ['cash'] });
+
+  expect((await (await startAdder())({ type: 'add', money })).context).toEqual({ cents: 500 });
+});

@@ -1,9 +1,11 @@
 /** Two of three servers are lost permanently. The last one has all data, and has been restarted. */
 
 import { beforeEach, expect, it } from 'vitest';
+import { readHistoryRecord, writeHistoryRecord } from '../../runtime/node/history/history-file.ts';
+import { systemEnvironment } from '../../runtime/node/system-environment.ts';
 import { saveDirectory } from '../../runtime/server/snapshot-files/saved-directory.ts';
 import { snapshotStatus } from '../../runtime/server/snapshot-files/snapshot-status.ts';
-import { HUNG_MS, whenAvailable } from './eventually.ts';
+import { eventually, HUNG_MS, whenAvailable } from './eventually.ts';
 import { putForSure, valueAt, valueHere } from './gateway-client.ts';
 import { ProcessCluster } from './process-cluster.ts';
 
@@ -16,6 +18,23 @@ beforeEach(async () => {
 });
 
 const killAll = () => cluster.kill(...voters);
+const recordOf = (name: string) => readHistoryRecord(systemEnvironment.files, cluster.dataDirOf(name));
+
+/** Kills all servers, and lets `a` go on alone. */
+async function forceNewCluster(): Promise<void> {
+  // Without the id of its history, a cannot prove to the others that it has been one of them.
+  await eventually('a knows its history', () => recordOf('a').history !== null);
+  await killAll();
+  await cluster.launch('a', 'new', voters, ['--force-new-cluster']).listening();
+  await cluster.until('a leads', async () => (await valueAt(cluster.endpointOf('a'), 'm')) === 'value of m');
+}
+
+async function expectRemoval(name: string): Promise<void> {
+  const lost = cluster.launch(name, 'new', voters);
+  await eventually(`${name} stops`, () => !lost.isRunning);
+  expect(await lost.ended, lost.output).toMatchObject({ code: 3 });
+  expect(lost.output).toContain(`${name} has been removed from the cluster`);
+}
 
 /** The gateway streams one JSON object per message. */
 async function snapshotOf(name: string): Promise<string> {
@@ -49,17 +68,14 @@ it('saves everything from its directory when it is stopped', async () => {
 
 it('becomes a new cluster with --force-new-cluster, rejects the lost ones and grows again', async () => {
   const { header: before } = await whenAvailable(() => cluster.call('a', 'kv/range', { key: 'aw==' }));
-  await killAll();
 
-  await cluster.launch('a', 'new', voters, ['--force-new-cluster']).listening();
-  await cluster.until('a leads', async () => (await valueAt(cluster.endpointOf('a'), 'm')) === 'value of m');
+  await forceNewCluster();
+
   expect(await cluster.members('a')).toMatchObject([{ name: 'a' }]);
   const { header: after } = await cluster.call('a', 'kv/range', { key: 'aw==' });
   expect(after).toEqual({ ...before, raft_term: expect.any(String) });
 
-  const lost = cluster.launch('b', 'new', voters);
-  expect(await lost.ended, lost.output).toMatchObject({ code: 3 });
-  expect(lost.output).toContain('b has been removed from the cluster');
+  await expectRemoval('b');
   await cluster.wipe('b');
   const empty = cluster.launch('b', 'new', voters);
   expect(await empty.failedStart()).toMatchObject({ code: 1 });
@@ -74,4 +90,11 @@ it('becomes a new cluster with --force-new-cluster, rejects the lost ones and gr
     'b and d serve',
     async () => (await valueAt(cluster.endpointOf('d'), 'k')) === 'value of k',
   );
+});
+
+it('stops a lost founder that went down before it had learned the id of its history', async () => {
+  await forceNewCluster();
+  writeHistoryRecord(systemEnvironment.files, cluster.dataDirOf('b'), { ...recordOf('b'), history: null });
+
+  await expectRemoval('b');
 });

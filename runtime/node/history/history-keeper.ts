@@ -71,6 +71,11 @@ export class HistoryKeeper {
     return this.exchangesIds ? this.history?.id : undefined;
   }
 
+  /** True for a founder whose log has not yet told it the id. It has at most the cluster's first entries. */
+  get awaitsId(): boolean {
+    return this.history === null && this.#record.start === 'founder';
+  }
+
   get isBlank(): boolean {
     return this.#record.isBlank;
   }

@@ -67,13 +67,16 @@ function provesRemoval(response: Uint8Array, node: RaftNode): boolean {
   const members = witness?.members ?? decodeMembers(response);
   if (members === undefined || members.some(({ nodeId }) => nodeId === node.id)) return false;
   const own = witnessOf(node);
+  const keeper = historyKeepers.get(node) as HistoryKeeper;
   // An earlier release sends only its members. It cannot be a member once ids are exchanged.
-  if (witness === undefined) return historyKeepers.get(node)?.exchangesIds !== true;
+  if (witness === undefined) return !keeper.exchangesIds;
   const { history } = witness.standing;
   // A restore may be a rehearsal, but a forced cluster has taken the place of the one that it continues.
   // A restored server that waits for its id is no ancestor of anything.
   const ownId = own.standing.history?.id ?? (own.standing.isSuccessor ? null : NO_ID);
   if (history?.origin === 'forced' && ownId !== null && descendsFrom(history, ownId)) return true;
+  // A founder that was lost before it learned the id cannot find it among the ancestors.
+  if (history?.origin === 'forced' && keeper.awaitsId) return true;
   if (conflictOf(own.standing, witness.standing) !== null || !mayStop(witness.standing, own.standing))
     return false;
   // A founder with an empty disk or an old copy lists the members of a time before this server was added.

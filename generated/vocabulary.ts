@@ -19,7 +19,9 @@ export {
   majorityConfirmsTime,
   majorityHasReadClock,
   mustCompareClocks,
+  pollHasEnoughClocks,
   pollIsConclusive,
+  pollIsDecided,
   timeBefore,
 } from '../spec/rules/clocks.ts';
 export { committedConfiguration } from '../spec/rules/configurations.ts';

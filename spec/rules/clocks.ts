@@ -6,6 +6,7 @@
  */
 
 import type { Configuration, NodeId } from '../vocabulary.ts';
+import { membersOf } from './membership.ts';
 import { isMajority, majorityReached } from './quorum.ts';
 
 /** Clocks that differ by less than this agree, and a smaller jump is followed without a comparison. */
@@ -61,6 +62,21 @@ export function majorityConfirmsTime({ configuration, readings }: ClockPoll, off
   return isMajority(configuration, agreeing);
 }
 
+/** True if all members have responded, or if a majority agrees with one of the clocks. @paper §5.6 */
+export function pollIsDecided(poll: ClockPoll): boolean {
+  const { configuration, readings } = poll;
+  if (membersOf(configuration).every((id) => readings.has(id))) return true;
+  return [...readings.values()].some(({ earliest }) => majorityConfirmsTime(poll, earliest));
+}
+
+/**
+ * Between two clocks that disagree, a server keeps the time that it has. One without a time could only guess,
+ * so it waits for a third clock, whose server may be starting too. @paper §5.6
+ */
+export function pollHasEnoughClocks(poll: ClockPoll, known: number | undefined): boolean {
+  return pollIsDecided(poll) || (known !== undefined && majorityHasReadClock(poll));
+}
+
 /**
  * The time of a server after a poll. It keeps the time that it had `before`, unless the clocks of a whole
  * majority are later, or earlier. One wrong clock is never such a majority. @paper §5.6
@@ -75,21 +91,22 @@ export function agreedTime(poll: ClockPoll, before: number, ownOffset: number): 
 }
 
 /**
- * The time `before` a poll. `floor` is the time that the log has reached. A server that has a time keeps it,
- * unless it is before that, as after a pause of its machine. Any other takes the median of the clocks that
- * the log allows. Of two it takes the earlier one, because the later could fire every stored timer.
- * @paper §5.6
+ * The time `before` a poll. `floor` is the time that the log has reached, or -Infinity. A server that has a
+ * time keeps it, unless it is before that, as after a pause of its machine. Any other takes the median of the
+ * clocks that the log allows. Of two it takes the earlier one, because the later could fire every stored
+ * timer. For the same reason it continues from the log if it has read no majority. @paper §5.6
  */
-export function timeBefore({ readings }: ClockPoll, known: number | undefined, floor: number): number {
+export function timeBefore(poll: ClockPoll, known: number | undefined, floor: number): number {
   if (known !== undefined) return Math.max(known, floor);
-  const all = [...readings.values()].sort((one, other) => one.earliest - other.earliest);
+  if (!majorityHasReadClock(poll) && floor > -Infinity) return floor;
+  const all = [...poll.readings.values()].sort((one, other) => one.earliest - other.earliest);
   const possible = all.filter(({ latest }) => latest >= floor - CLOCK_TOLERANCE_MS);
   return possible[(possible.length - 1) >> 1]?.earliest ?? floor;
 }
 
 /**
- * False if the poll should be repeated. A server without a time that has read no majority could only trust
- * its own clock. A late response could confirm a wrong clock, or set the time back, so it is good only for
+ * False if the poll should be repeated. A server without a time that has read no majority could only
+ * guess. A late response could confirm a wrong clock, or set the time back, so it is good only for
  * confirming the time that the server has. @paper §5.6
  */
 export function pollIsConclusive(poll: ClockPoll, known: number | undefined, ownOffset: number): boolean {

@@ -222,6 +222,21 @@ it('nor does an earlier one that a later command contradicts, if only two clocks
   expect(await errors(['n2'])).toEqual([0]);
 });
 
+it('nor does the very last one, if a third clock responds within 3 s', async () => {
+  const { cluster, offsets, restart, errors } = await start();
+  await errors(['n1']);
+  await cluster.wait(20_000);
+  offsets.n2 = -20_000;
+  await restart('n2');
+  await cluster.wait(500);
+  await cluster.elect('n2');
+
+  cluster.isolate('n3');
+  cluster.clock.startTimer(1500, () => (cluster.isLost = () => false));
+
+  expect(await errors(['n2'])).toEqual([0]);
+});
+
 it('while the clocks agree, only a new leader compares them', async () => {
   const { cluster, errors } = await start();
   await errors();

@@ -5,6 +5,7 @@ import {
   agreedTime,
   type ClockPoll,
   mustCompareClocks,
+  pollHasEnoughClocks,
   pollIsConclusive,
   timeBefore,
 } from '../../spec/rules/clocks.ts';
@@ -55,9 +56,22 @@ test('a server that has just started takes the median of the clocks that the log
   expect(timeBefore(pollOf(3, [-4000, 0]), undefined, -1000)).toBe(0);
 });
 
+test('a server without a time that has read no majority continues from the log, if it can (§5.6)', () => {
+  expect(timeBefore(pollOf(3, [HOUR]), undefined, -1000)).toBe(-1000);
+  expect(timeBefore(pollOf(3, [HOUR]), undefined, -Infinity)).toBe(HOUR);
+});
+
 test('no server begins with a time that the log has passed (§5.6)', () => {
   expect(timeBefore(pollOf(3, [0, 10, 20]), undefined, HOUR)).toBe(HOUR);
   expect(timeBefore(pollOf(3, [-HOUR, 0]), -HOUR, 0)).toBe(0);
+});
+
+test('only a server without a time waits for a third clock, and only if two disagree (§5.6)', () => {
+  expect(pollHasEnoughClocks(pollOf(3, [0, HOUR]), undefined)).toBe(false);
+  expect(pollHasEnoughClocks(pollOf(3, [0, HOUR]), 0)).toBe(true);
+  expect(pollHasEnoughClocks(pollOf(3, [0, 0]), undefined)).toBe(true);
+  expect(pollHasEnoughClocks(pollOf(3, [0, HOUR, -HOUR]), undefined)).toBe(true);
+  expect(pollHasEnoughClocks(pollOf(3, [0]), 0)).toBe(false);
 });
 
 test('a poll is repeated after a late response, or if it gives a server no time (§5.6)', () => {

@@ -7,11 +7,12 @@ import {
   type ClockPoll,
   type ClockReading,
   type Configuration,
-  majorityConfirmsTime,
   majorityHasReadClock,
   membersOf,
   type NodeId,
+  pollHasEnoughClocks,
   pollIsConclusive,
+  pollIsDecided,
 } from '../../../generated/vocabulary.ts';
 import { type Clock, settledWithin } from '../../raft/clock/clock.ts';
 import { put } from '../../store/build-requests.ts';
@@ -78,25 +79,20 @@ export class ClockPolls {
 
   async #askUntilConclusive(alone: ClockPoll, known: number | undefined, own: number): Promise<ClockPoll> {
     for (let count = 1; ; count += 1) {
-      const poll = await this.#ask(alone, known === undefined);
+      const poll = await this.#ask(alone, known);
       if (count === MAX_REQUESTS || pollIsConclusive(poll, known, own)) return poll;
     }
   }
 
   /** Adds the clocks of the others to that of this member. */
-  async #ask(alone: ClockPoll, isFirst: boolean): Promise<ClockPoll> {
+  async #ask(alone: ClockPoll, known: number | undefined): Promise<ClockPoll> {
     const { id: ownId, clock, store, isReachable } = this.#dependencies;
     const readings = new Map(alone.readings);
     const poll = { ...alone, readings };
     const beganMs = clock.nowMs();
     const asked = revisionOf(await store.attempt(put(REQUEST, encodePlain(ownId, 'The id'))));
     const awaited = () => membersOf(poll.configuration).filter((id) => !readings.has(id));
-    const isDecided = () =>
-      awaited().length === 0 ||
-      [...readings.values()].some(({ earliest }) => majorityConfirmsTime(poll, earliest));
-    // Between two clocks that disagree, a member keeps the time that it has. One without a time could only
-    // guess, so it waits for a third clock, whose member may be starting too.
-    const isEnough = () => isDecided() || (!isFirst && majorityHasReadClock(poll));
+    const isEnough = () => pollHasEnoughClocks(poll, known);
     const waitUntil = (isOver: () => boolean, limitMs: number) => {
       const over = new Promise<void>((resolve) => {
         this.#onCommand = () => {
@@ -111,7 +107,7 @@ export class ClockPolls {
       return settledWithin(clock, limitMs, over);
     };
     const shortWaitMs = WAIT_MS + 2 * (clock.nowMs() - beganMs);
-    await waitUntil(() => isDecided() || (isEnough() && !awaited().some(isReachable)), shortWaitMs);
+    await waitUntil(() => pollIsDecided(poll) || (isEnough() && !awaited().some(isReachable)), shortWaitMs);
     if (!isEnough()) await waitUntil(isEnough, LONG_WAIT_MS);
     this.#onCommand = () => {};
     return poll;

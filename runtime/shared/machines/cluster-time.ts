@@ -63,8 +63,6 @@ export class ClusterTime {
   #comparison: Comparison | null = null;
   /** The offset of the latest change when it was applied. The cluster's time cannot be earlier. */
   #floorOffset = Number.NEGATIVE_INFINITY;
-  /** This member's offset when a change last had its time. That change may have been an old one. */
-  #observedOffset: number | undefined;
   #polling: Promise<void> | undefined;
   /** How far the time of the latest change was behind this member's when it was applied. */
   #lagMs = 0;
@@ -112,10 +110,6 @@ export class ClusterTime {
     const agrees = Math.abs(lagMs) <= CLOCK_TOLERANCE_MS;
     this.#lagMs = agrees ? lagMs : 0;
     this.#floorOffset = nowMs - this.#dependencies.clock.nowMs();
-    if (agrees && this.#comparison === null) this.#observedOffset = this.#offset;
-    // A clock that is behind agrees with some change that a restart replays. A later change disproves that.
-    else if ((this.#observedOffset ?? Infinity) < this.#floorOffset - CLOCK_TOLERANCE_MS)
-      this.#observedOffset = undefined;
     const comparison = this.#comparison;
     if (!agrees && comparison !== null) comparison.dueMs = comparison.atMs + DOUBT_MS;
   }
@@ -145,10 +139,13 @@ export class ClusterTime {
     return this.ownMs - this.#dependencies.clock.nowMs();
   }
 
-  /** The offset of the cluster's time, as far as this member knows it. */
+  /**
+   * The offset of the cluster's time according to the latest poll. An applied change does not confirm this
+   * member's clock: a restart replays old changes, and a clock that is behind agrees with one of them.
+   */
   get #knownOffset(): number | undefined {
     const comparison = this.#comparison;
-    return comparison === null ? this.#observedOffset : comparison.ownOffset + comparison.correctionMs;
+    return comparison === null ? undefined : comparison.ownOffset + comparison.correctionMs;
   }
 
   /** The clock may jump again after `check`. Until the next poll, the monotonic clock then gives the time. */
@@ -164,7 +161,7 @@ export class ClusterTime {
   #accept(asked: ClockComparison, poll: ClockPoll): void {
     const { clock, lastMs } = this.#dependencies;
     // A member that has restored a snapshot may not have applied any change.
-    const floor = Math.max(this.#floorOffset, lastMs() - clock.nowMs());
+    const floor = Math.max(this.#floorOffset, lastMs() > 0 ? lastMs() - clock.nowMs() : -Infinity);
     const before = timeBefore(poll, this.#knownOffset, floor);
     const trustMs = majorityConfirmsTime(poll, asked.ownOffset) ? TRUST_MS : DOUBT_MS;
     this.#adopt(asked, agreedTime(poll, before, asked.ownOffset), trustMs);

@@ -3,7 +3,7 @@
  * nearly stops while the event loop stalls. On a busy machine, stalls would start elections and end requests.
  */
 
-import { backgroundClock, systemClock } from '../runtime/node/system-clock.ts';
+import { backgroundClock, systemClock } from '../runtime/node/system/system-clock.ts';
 import type { Clock } from '../runtime/raft/clock/clock.ts';
 
 /** So much of a turn of the event loop counts in full. An election timeout takes about 20 turns. */

@@ -1,6 +1,6 @@
 /** The errors of durable actors. */
 
-import { RaftError } from '../index.ts';
+import { RaftError } from '../base/errors.ts';
 
 /** The chart, or a value, cannot outlive its process. */
 export class NotDurableError extends RaftError {

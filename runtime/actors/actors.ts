@@ -1,7 +1,8 @@
 /** Durable actors: many instances of one XState machine, by id. See docs/library/actors.md. */
 
 import type { AnyStateMachine, EventFromLogic, InputFrom, SnapshotFrom, StateValueFrom } from 'xstate';
-import { AbortError, type CallOptions, openMachine } from '../index.ts';
+import { AbortError, type CallOptions } from '../member/abort.ts';
+import { openMachine } from '../member/machines/open-machine.ts';
 import { ActorFinishedError } from './actor-errors.ts';
 import { addressOf, idIn, isWakeKey, taskIdIn, wakeKey } from './addresses.ts';
 import { type ActorsOptions, chartOf, checkNameIsFree, type StoredPosition } from './chart.ts';

@@ -1,6 +1,6 @@
 /** The calls of this process for each actor. They wait in order, so they do not conflict with each other. */
 
-import { AbortError } from '../index.ts';
+import { AbortError } from '../member/abort.ts';
 
 export class Call<Request, Result> {
   readonly request: Request;

@@ -1,7 +1,7 @@
 /** Rejects unknown options and wrong values. The library's own check is not part of its public interface. */
 
 import { inspect } from 'node:util';
-import { InvalidOptionsError } from '../index.ts';
+import { InvalidOptionsError } from '../base/errors.ts';
 
 export const invalid = (message: string) => new InvalidOptionsError(message, { outcome: 'refused' });
 

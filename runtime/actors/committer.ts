@@ -1,7 +1,7 @@
 /** The one way to change an actor: compute steps here, and commit them unless another process was first. */
 
 import { EventEmitter } from 'node:events';
-import type { OpenedMachine } from '../index.ts';
+import type { OpenedMachine } from '../member/machines/open-machine.ts';
 import { NoSuchActorError } from './actor-errors.ts';
 import { errorKey, taskKey } from './addresses.ts';
 import { Batcher } from './batcher.ts';

@@ -2,7 +2,7 @@
 
 import { randomBytes, randomUUID } from 'node:crypto';
 import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
-import type { Clock, Random } from '../index.ts';
+import type { Clock, Random } from '../raft/clock/clock.ts';
 
 export interface ActorEnvironment {
   readonly clock: Pick<Clock, 'startTimer' | 'defer'>;

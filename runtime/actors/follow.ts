@@ -1,6 +1,6 @@
 /** Follows one actor through the commits of this process, and through a watch of its record. */
 
-import { NodeStoppedError } from '../index.ts';
+import { NodeStoppedError } from '../base/errors.ts';
 import { NoSuchActorError } from './actor-errors.ts';
 import type { Committer, Step } from './committer.ts';
 import { NEVER } from './store-maps.ts';

@@ -1,6 +1,7 @@
 /** What the store of actors holds, and how its commands find their way in it. README.md has the format. */
 
-import { map, type ReadonlyStateMap, type StateMap } from '../index.ts';
+import { map } from '../member/machines/define-machine.ts';
+import type { ReadonlyStateMap, StateMap } from '../member/machines/state-draft.ts';
 import { chartIn, isWakeKey } from './addresses.ts';
 
 export type ActorRecord = {

@@ -3,7 +3,8 @@
  * XState nor the charts. Its maps and commands are a stored format: see README.md.
  */
 
-import { type CallContext, defineMachine } from '../index.ts';
+import { defineMachine } from '../member/machines/define-machine.ts';
+import type { CallContext } from '../member/machines/machine-handler.ts';
 import { errorKey, isWakeKey, taskKey, wakeKey } from './addresses.ts';
 import { closeMailbox, discardMail, type Letter, mailKey, post, scheduleWake } from './mailboxes.ts';
 import {

@@ -2,7 +2,8 @@
 /** Claims the due tasks of one chart, and runs them. Any number of workers can run, on members or clients. */
 
 import { inspect } from 'node:util';
-import { NodeStoppedError, type RunningTimer } from '../index.ts';
+import { NodeStoppedError } from '../base/errors.ts';
+import type { RunningTimer } from '../raft/clock/clock.ts';
 import { ChartChangedError } from './actor-errors.ts';
 import { addressIn, idIn, isWakeKey } from './addresses.ts';
 import { checkOptions } from './check-options.ts';

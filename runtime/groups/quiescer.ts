@@ -12,10 +12,10 @@ import {
   type RestPoint,
   type ServerState,
 } from '../../generated/vocabulary.ts';
+import { NotLeaderError } from '../base/errors.ts';
+import type { RaftNode } from '../member/raft-node.ts';
+import { bytesOfText, textOfBytes } from '../member/store-keys.ts';
 import type { Clock, RunningTimer } from '../raft/clock/clock.ts';
-import { NotLeaderError } from '../raft/errors.ts';
-import type { RaftNode } from '../shared/raft-node.ts';
-import { bytesOfText, textOfBytes } from '../shared/store-keys.ts';
 import type { GroupClock } from './group-clock.ts';
 import type { HostTransport } from './host-transport.ts';
 

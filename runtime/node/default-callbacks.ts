@@ -1,7 +1,7 @@
 /** What a node or host does without `onFailure` or `onProblem`: it must not stop or diverge silently. */
 
-import type { NodeStoppedError } from '../raft/errors.ts';
-import { visibleText } from '../raft/trace/visible-text.ts';
+import type { NodeStoppedError } from '../base/errors.ts';
+import { visibleText } from '../base/visible-text.ts';
 import type { Environment } from './environment.ts';
 import type { TransportProblem } from './transport/transport-problem.ts';
 

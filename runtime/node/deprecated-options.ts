@@ -1,6 +1,6 @@
 /** Options of the first release that have better names now. The old names keep working. */
 
-import type { TypesOf } from '../raft/option-checks.ts';
+import type { TypesOf } from '../base/option-checks.ts';
 import type { Transport } from '../raft/transport/transport.ts';
 
 export interface DeprecatedNodeOptions {

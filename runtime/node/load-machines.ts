@@ -1,11 +1,11 @@
 /** Loads the application's state machines from their modules, for a thread or a command. */
 
-import { InvalidOptionsError } from '../raft/errors.ts';
-import { formatThrown } from '../raft/format-value.ts';
+import { InvalidOptionsError } from '../base/errors.ts';
+import { formatThrown } from '../base/format-value.ts';
+import { kindOf } from '../base/value-kinds.ts';
+import { isMachine } from '../member/machines/define-machine.ts';
+import type { MachineDefinition } from '../member/machines/machine-signatures.ts';
 import type { StateMachine } from '../raft/state-machine.ts';
-import { kindOf } from '../raft/value-kinds.ts';
-import { isMachine } from '../shared/machines/define-machine.ts';
-import type { MachineDefinition } from '../shared/machines/machine-signatures.ts';
 
 /** Rejects with InvalidOptionsError. */
 export async function loadStateMachine(url: string): Promise<StateMachine> {

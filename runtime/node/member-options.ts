@@ -1,8 +1,8 @@
 /** The options that place a member in its cluster, and the standalone node, which has none of them. */
 
 import { membersOf } from '../../generated/vocabulary.ts';
-import { invalidArgument, requireOptions } from '../raft/option-checks.ts';
-import type { RaftNode } from '../shared/raft-node.ts';
+import { invalidArgument, requireOptions } from '../base/option-checks.ts';
+import type { RaftNode } from '../member/raft-node.ts';
 
 /** What a standalone node uses. The id and the token are on disk, and must not change. */
 export const STANDALONE = { id: 'n1', clusterToken: 'default', peers: { n1: '' } } as const;

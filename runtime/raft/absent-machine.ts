@@ -2,8 +2,8 @@
  * The placeholder for a node that was opened without a state machine. It is stateless and rejects commands.
  */
 
-import type { InvalidOptionsError } from './errors.ts';
-import { invalidArgument } from './option-checks.ts';
+import type { InvalidOptionsError } from '../base/errors.ts';
+import { invalidArgument } from '../base/option-checks.ts';
 import type { SnapshotSink, SnapshotSource, StateMachine } from './state-machine.ts';
 
 /**

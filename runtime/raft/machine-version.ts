@@ -4,7 +4,7 @@
  */
 
 import type { LogEntry } from '../../generated/vocabulary.ts';
-import { RaftError } from './errors.ts';
+import { RaftError } from '../base/errors.ts';
 
 /** A state machine that tracks the machine version in the log. */
 export interface VersionedMachine {

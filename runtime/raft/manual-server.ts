@@ -22,8 +22,8 @@ import {
   simpleConfiguration,
   type Term,
 } from '../../generated/vocabulary.ts';
+import { atLeast, numbersAs, type TypesOf, validateOptions, withDefaults } from '../base/option-checks.ts';
 import { type HeldSend, type OrderedBatch, OrderedSaves } from './effects/ordered-saves.ts';
-import { atLeast, numbersAs, type TypesOf, validateOptions, withDefaults } from './option-checks.ts';
 import { MemoryLog } from './storage/memory-log.ts';
 import type { DiskImage } from './storage/storage.ts';
 

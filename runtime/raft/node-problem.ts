@@ -1,7 +1,7 @@
 /** Non-fatal problems that a server reports about user code or its disk. */
 
+import { formatThrown } from '../base/format-value.ts';
 import { ignoreRejection } from './effects/machine-result.ts';
-import { formatThrown } from './format-value.ts';
 
 export interface NodeProblem {
   /**

@@ -7,10 +7,10 @@ import type {
   NodeId,
   PreferredServer,
 } from '../../generated/vocabulary.ts';
+import { InvalidOptionsError } from '../base/errors.ts';
+import { formatValue } from '../base/format-value.ts';
+import { type Range, type TypesOf, validateNumber } from '../base/option-checks.ts';
 import type { TimerLengths } from './effects/chart-timers.ts';
-import { InvalidOptionsError } from './errors.ts';
-import { formatValue } from './format-value.ts';
-import { type Range, type TypesOf, validateNumber } from './option-checks.ts';
 import type { LeaseReads } from './requests/lease-reads.ts';
 import type { RequestLimits } from './requests/request-limits.ts';
 

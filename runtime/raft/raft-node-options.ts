@@ -10,14 +10,15 @@ import {
   type ServerEvent,
   simpleConfiguration,
 } from '../../generated/vocabulary.ts';
+import { InvalidOptionsError, type NodeStoppedError } from '../base/errors.ts';
+import { formatValue } from '../base/format-value.ts';
+import { type TypesOf, validateOptions, withDefaults } from '../base/option-checks.ts';
+import { kindOf } from '../base/value-kinds.ts';
 import type { Clock, Random } from './clock/clock.ts';
 import type { TimerLengths } from './effects/chart-timers.ts';
 import type { WatchedMachine } from './effects/machine-watch.ts';
-import { InvalidOptionsError, type NodeStoppedError } from './errors.ts';
-import { formatValue } from './format-value.ts';
 import type { VersionedMachine } from './machine-version.ts';
 import { guardedCallback, type ReportProblem } from './node-problem.ts';
-import { type TypesOf, validateOptions, withDefaults } from './option-checks.ts';
 import {
   MAX_TIMER_MS,
   numericOptions,
@@ -35,7 +36,6 @@ import type { StateMachine } from './state-machine.ts';
 import { configurationProblem } from './storage/snapshot-metadata-bytes.ts';
 import type { Storage } from './storage/storage.ts';
 import type { Transport } from './transport/transport.ts';
-import { kindOf } from './value-kinds.ts';
 
 /** Events that an operator or a test may trigger. */
 export type NodeTrigger = Extract<

@@ -1,8 +1,8 @@
 /** A hash of a server's state. Servers with equal hashes behave identically. */
 
 import type { ServerState } from '../../generated/vocabulary.ts';
-import { Fingerprint } from './fingerprint.ts';
-import { isBytes, isMap, isSet } from './value-kinds.ts';
+import { Fingerprint } from '../base/fingerprint.ts';
+import { isBytes, isMap, isSet } from '../base/value-kinds.ts';
 
 /**
  * Returns 16 hexadecimal digits, stable across runs and machines. The insertion order of maps and sets does

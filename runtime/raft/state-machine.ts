@@ -1,6 +1,6 @@
 /** The contract of a replicated state machine and its snapshots. */
 
-import type { RaftError } from './errors.ts';
+import type { RaftError } from '../base/errors.ts';
 
 /**
  * A deterministic state machine: every server applies the same commands in the same order. @paper §2

@@ -1,6 +1,6 @@
 /** Encodes commands and results. Integers are little-endian. */
 
-import { MAX_SHARED_BYTES, type SharedBuffer } from '../raft/shared-buffer.ts';
+import { MAX_SHARED_BYTES, type SharedBuffer } from '../base/shared-buffer.ts';
 import { type ByteString, writeByteString } from './byte-string.ts';
 
 const START_BYTES = 1024;

@@ -1,5 +1,5 @@
 /** A streaming reader for the content of a snapshot. Its generators yield until the next chunk arrives. */
-import { joinBytes } from '../raft/join-bytes.ts';
+import { joinBytes } from '../base/join-bytes.ts';
 import { type ByteString, byteString } from './byte-string.ts';
 import { offsetOf } from './snapshot-format.ts';
 

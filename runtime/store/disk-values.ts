@@ -1,7 +1,7 @@
 /** Values that have been spilled from memory to a file. */
 import type { Checksum } from '../../generated/messages/byte-reader.ts';
+import { messageOf } from '../base/value-kinds.ts';
 import { StorageFailedError } from '../raft/storage/storage-errors.ts';
-import { messageOf } from '../raft/value-kinds.ts';
 
 /** Creates spill files. The store is rebuilt at each start, so they need not outlive the process. */
 export interface ValueFiles {

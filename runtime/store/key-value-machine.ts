@@ -1,7 +1,7 @@
 /** The state machine of the key-value store. Commands, queries and responses are bytes. */
 import type { Checksum } from '../../generated/messages/byte-reader.ts';
-import { crc32 } from '../raft/checksum.ts';
-import { atLeast, type TypesOf, validateOptions, withDefaults } from '../raft/option-checks.ts';
+import { crc32 } from '../base/checksum.ts';
+import { atLeast, type TypesOf, validateOptions, withDefaults } from '../base/option-checks.ts';
 import type { SlicedWork, SnapshotSink, SnapshotSource, StateMachine } from '../raft/state-machine.ts';
 import { admittedCommand, admittedQuery, callerEnd, mayWrite, withoutCaller } from './auth/admission.ts';
 import type { Access, ReadableAuth } from './auth/auth-state.ts';

@@ -2,7 +2,7 @@
  * The fast path for plain puts (no flags, no lease): encodes and recognizes them without a request object.
  */
 
-import { SharedBuffer } from '../raft/shared-buffer.ts';
+import { SharedBuffer } from '../base/shared-buffer.ts';
 import { PUT } from './operation-encoding.ts';
 
 /** Where the key and the value are in `source`. */

@@ -1,10 +1,10 @@
 /**
  * Encodes requests. The first byte is the kind. The kinds are stored in the log, so never change them; only
  * add new ones. Kinds 1 to 4 are in `operation-encoding.ts`, 13 to 17 and 21 in `lease-encoding.ts`, 18 and
- * 19 in `auth/`, 22 in `shared/token-floor.ts`, and 255 in `page-query.ts`.
+ * 19 in `auth/`, 22 in `member/token-floor.ts`, and 255 in `page-query.ts`.
  */
 
-import { SharedBuffer } from '../raft/shared-buffer.ts';
+import { SharedBuffer } from '../base/shared-buffer.ts';
 import { AUTH, readAuthRequest, writeAuthRequest } from './auth/auth-requests.ts';
 import { type Caller, withCaller } from './auth/caller.ts';
 import { ByteReader, readItems } from './byte-reader.ts';

@@ -1,5 +1,5 @@
 /** Decides which requests are small enough to run synchronously, without the overhead of time slicing. */
-import { atLeast, type TypesOf } from '../raft/option-checks.ts';
+import { atLeast, type TypesOf } from '../base/option-checks.ts';
 import { onlyKey } from './build-requests.ts';
 import type { KeyValueStore } from './key-value-store.ts';
 import { fetchLimit } from './range-arrangement.ts';

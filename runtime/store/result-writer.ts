@@ -1,6 +1,6 @@
 /** Builds a result of any size in chunks, and concatenates them in time slices. */
 
-import { SharedBuffer } from '../raft/shared-buffer.ts';
+import { SharedBuffer } from '../base/shared-buffer.ts';
 import type { ByteString } from './byte-string.ts';
 import { ByteWriter } from './byte-writer.ts';
 import { DiskValues } from './disk-values.ts';

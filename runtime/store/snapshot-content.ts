@@ -1,5 +1,5 @@
 /** Parses the content of a snapshot into a store, checking each item against the store's invariants. */
-import { DamagedSnapshotError } from '../raft/errors.ts';
+import { DamagedSnapshotError } from '../base/errors.ts';
 import { type ItemReader, readAuth } from './auth/auth-items.ts';
 import type { ByteString } from './byte-string.ts';
 import type { ListedChange } from './change-history.ts';

@@ -1,7 +1,7 @@
 /** Restores a snapshot of the key-value store from chunks. */
 
 import type { Checksum } from '../../generated/messages/byte-reader.ts';
-import { DamagedSnapshotError } from '../raft/errors.ts';
+import { DamagedSnapshotError } from '../base/errors.ts';
 import type { SnapshotSink } from '../raft/state-machine.ts';
 import type { ValueFiles } from './disk-values.ts';
 import { formatOf, type MachineState } from './machine-state.ts';

@@ -1,6 +1,6 @@
 /** The arena that stores values. Those of old versions may be spilled to disk. */
 
-import { BrokenInvariantError } from '../raft/errors.ts';
+import { BrokenInvariantError } from '../base/errors.ts';
 import { DiskValues } from './disk-values.ts';
 import type { Chunk, KeyRecord, KeyRecords, StoredValue, ValueLocation } from './key-record.ts';
 import type { OlderVersions } from './older-versions.ts';

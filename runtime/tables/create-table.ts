@@ -1,6 +1,6 @@
 /** Creates the record of a table, and its first shards. */
 
-import type { CallOptions } from '../shared/abort.ts';
+import type { CallOptions } from '../member/abort.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import { waitForDrop } from './drop-table.ts';
 import type { HostTables } from './host-tables.ts';

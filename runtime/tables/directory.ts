@@ -1,11 +1,11 @@
 /** The directory: a Raft group that stores the records of all tables and hosts. Every host follows it. */
 
 import { membersOf } from '../../generated/vocabulary.ts';
-import { decode, encode } from '../shared/maps/map-values.ts';
-import { openMap } from '../shared/maps/shared-map.ts';
-import type { RaftNode } from '../shared/raft-node.ts';
-import { throwIfRejected } from '../shared/shared-store.ts';
-import { keyOfText, keysWith, prefixOf, textOfKey } from '../shared/store-keys.ts';
+import { decode, encode } from '../member/maps/map-values.ts';
+import { openMap } from '../member/maps/shared-map.ts';
+import type { RaftNode } from '../member/raft-node.ts';
+import { throwIfRejected } from '../member/shared-store.ts';
+import { keyOfText, keysWith, prefixOf, textOfKey } from '../member/store-keys.ts';
 import { put, range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import type { Comparison, KeyRange, PutRequest } from '../store/requests.ts';

@@ -2,7 +2,7 @@
  * What the background work of a host needs from `HostTables`, which starts it: its replicas and its planner.
  */
 
-import type { SharedStore } from '../shared/shared-store.ts';
+import type { SharedStore } from '../member/shared-store.ts';
 import type { Directory } from './directory.ts';
 import type { HostSpace } from './host-space.ts';
 import type { ClusterView } from './planner/cluster-view.ts';

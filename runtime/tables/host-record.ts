@@ -1,6 +1,6 @@
 /** The directory's record of the hosts. It is stored as JSON, so its field names are fixed. */
 
-import { RaftError } from '../raft/errors.ts';
+import { RaftError } from '../base/errors.ts';
 
 /** A retiring host is drained, and then becomes removed. A removed name is never used again. */
 export type HostState = 'active' | 'retiring' | 'removed';

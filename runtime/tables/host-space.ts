@@ -5,10 +5,10 @@
  */
 
 import type { NodeId } from '../../generated/vocabulary.ts';
+import { NotLeaderError } from '../base/errors.ts';
 import type { RaftHost } from '../groups/raft-host.ts';
-import { NotLeaderError } from '../raft/errors.ts';
-import { openMap, type SharedMap } from '../shared/maps/shared-map.ts';
-import type { RaftNode } from '../shared/raft-node.ts';
+import { openMap, type SharedMap } from '../member/maps/shared-map.ts';
+import type { RaftNode } from '../member/raft-node.ts';
 import { ReplicaSpace, type ReplicaUsage } from './replica-space.ts';
 import { NoSpaceError } from './table-errors.ts';
 

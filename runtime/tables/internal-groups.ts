@@ -5,9 +5,9 @@
  */
 
 import { isMajority, membersOf, type NodeId } from '../../generated/vocabulary.ts';
+import { NotLeaderError, type RaftError } from '../base/errors.ts';
 import { DIRECTORY, isTransientFailure, type RaftHost, SHARED_GROUP } from '../groups/raft-host.ts';
-import { NotLeaderError, type RaftError } from '../raft/errors.ts';
-import { bytesOfText, textOfBytes } from '../shared/store-keys.ts';
+import { bytesOfText, textOfBytes } from '../member/store-keys.ts';
 import { HostRemovedError } from './host-record.ts';
 import { HostTables, SHARD_GROUP_PREFIX, tablesOfHosts } from './host-tables.ts';
 import { areSameHosts } from './planner/shared-group.ts';

@@ -1,9 +1,9 @@
 /** Opens a replica of each shard of which this host is a member, and deletes those no longer in use. */
 
+import { InvalidOptionsError, type NodeStoppedError, type RaftError } from '../base/errors.ts';
 import { isTransientFailure, OWN_GROUPS, type RaftHost } from '../groups/raft-host.ts';
-import { InvalidOptionsError, type NodeStoppedError, type RaftError } from '../raft/errors.ts';
+import type { RaftNode } from '../member/raft-node.ts';
 import { DamagedStorageError } from '../raft/storage/storage-errors.ts';
-import type { RaftNode } from '../shared/raft-node.ts';
 import type { HostContext, OpenShard } from './host-context.ts';
 import { isQuorum, type ReplicaReport } from './planner/cluster-view.ts';
 import { shardCompactionLimits } from './replica-space.ts';

@@ -3,8 +3,8 @@
  * was deposed long ago, so each is a transaction whose comparisons make it harmless then.
  */
 
-import type { SharedStore } from '../shared/shared-store.ts';
-import { bytesOfText, textOfBytes } from '../shared/store-keys.ts';
+import type { SharedStore } from '../member/shared-store.ts';
+import { bytesOfText, textOfBytes } from '../member/store-keys.ts';
 import { onlyKey, put, range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import type { Comparison, DeleteRangeRequest, Operation } from '../store/requests.ts';

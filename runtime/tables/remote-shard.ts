@@ -1,16 +1,16 @@
 /** A proxy for the store of a shard without a local replica. It forwards each request to a member. */
 
 import type { NodeId } from '../../generated/vocabulary.ts';
-import type { HostTransport } from '../groups/host-transport.ts';
-import type { Clock, RunningTimer } from '../raft/clock/clock.ts';
 import {
   NoLeaderError,
   OutcomeUnknownError,
   QueueFullError,
   type RaftError,
   RequestTooLargeError,
-} from '../raft/errors.ts';
-import { SharedStore } from '../shared/shared-store.ts';
+} from '../base/errors.ts';
+import type { HostTransport } from '../groups/host-transport.ts';
+import { SharedStore } from '../member/shared-store.ts';
+import type { Clock, RunningTimer } from '../raft/clock/clock.ts';
 import { KeyValueMachine } from '../store/key-value-machine.ts';
 
 export type Links = Pick<HostTransport, 'calls' | 'isReachable'>;

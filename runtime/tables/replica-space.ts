@@ -1,10 +1,10 @@
 /** Keeps the memory and the disk space of one replica proportional to its live data. */
 
 import type { CompactionLimits } from '../../generated/vocabulary.ts';
+import type { RaftNode } from '../member/raft-node.ts';
 import type { Clock } from '../raft/clock/clock.ts';
 import type { NodeStatus } from '../raft/node-status.ts';
 import { defaultCompactionLimits } from '../raft/raft-node-options.ts';
-import type { RaftNode } from '../shared/raft-node.ts';
 import { ScanHolds } from './scan-holds.ts';
 
 /**

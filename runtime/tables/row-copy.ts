@@ -1,8 +1,8 @@
 /** Copies the rows of a key range from one shard to another, and then the changes to them. */
 
-import { MapChanges, type UnreadChange } from '../shared/maps/map-changes.ts';
-import type { RangeFollower } from '../shared/range-follower.ts';
-import type { SharedStore } from '../shared/shared-store.ts';
+import { MapChanges, type UnreadChange } from '../member/maps/map-changes.ts';
+import type { RangeFollower } from '../member/range-follower.ts';
+import type { SharedStore } from '../member/shared-store.ts';
 import { deletion, put } from '../store/build-requests.ts';
 import type { Comparison, Operation } from '../store/requests.ts';
 import { changeIf, rowsOf } from './shard-state.ts';

@@ -4,9 +4,9 @@
  * of the leader, and the scan can read each page from any replica.
  */
 
+import type { SharedStore } from '../member/shared-store.ts';
+import { keysWith } from '../member/store-keys.ts';
 import type { Clock } from '../raft/clock/clock.ts';
-import type { SharedStore } from '../shared/shared-store.ts';
-import { keysWith } from '../shared/store-keys.ts';
 import { deletion, ifUnchanged, range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import type { KeyValue } from '../store/results.ts';

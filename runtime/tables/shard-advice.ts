@@ -1,6 +1,6 @@
 /** Tells the planner where to split a shard, and whether to merge it. Only a replica has its keys. */
 
-import type { SharedStore } from '../shared/shared-store.ts';
+import type { SharedStore } from '../member/shared-store.ts';
 import { range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import type { ShardAdvice } from './planner/cluster-view.ts';

@@ -1,9 +1,9 @@
 /** Sends a table's requests to one shard, each guarded by the shard state that this host last saw. */
 
-import { isBytes } from '../raft/value-kinds.ts';
-import type { Abort } from '../shared/abort.ts';
-import { type CallOutcome, type CallWindow, SharedLoad } from '../shared/call-window.ts';
-import { type SharedStore, throwIfRejected } from '../shared/shared-store.ts';
+import { isBytes } from '../base/value-kinds.ts';
+import type { Abort } from '../member/abort.ts';
+import { type CallOutcome, type CallWindow, SharedLoad } from '../member/call-window.ts';
+import { type SharedStore, throwIfRejected } from '../member/shared-store.ts';
 import { onlyKey, range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import { MAX_OPERATIONS } from '../store/request-checks.ts';

@@ -3,8 +3,8 @@
  * shard key is the key in UTF-8. In a hash-sharded table it is prefixed with a hash slot.
  */
 
-import { crc32 } from '../raft/checksum.ts';
-import { bytesOfText, keyOfText, textOfKey } from '../shared/store-keys.ts';
+import { crc32 } from '../base/checksum.ts';
+import { bytesOfText, keyOfText, textOfKey } from '../member/store-keys.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import type { NewShard, ShardRecord, TableRecord } from './table-record.ts';
 

@@ -1,7 +1,7 @@
 /** The background loop of a replica. On the leader it runs migrations, and advises the planner. */
 
-import { NodeStoppedError } from '../raft/errors.ts';
-import type { RaftNode } from '../shared/raft-node.ts';
+import { NodeStoppedError } from '../base/errors.ts';
+import type { RaftNode } from '../member/raft-node.ts';
 import type { HostContext } from './host-context.ts';
 import { migrate } from './migration.ts';
 import { deleteStrayRows, latestAttemptOf } from './migration-commands.ts';

@@ -5,8 +5,8 @@
 
 import { type Configuration, membersOf } from '../../generated/vocabulary.ts';
 import type { RaftHost } from '../groups/raft-host.ts';
+import type { RaftNode } from '../member/raft-node.ts';
 import type { RequestedChange } from '../raft/requests/requested-changes.ts';
-import type { RaftNode } from '../shared/raft-node.ts';
 import { HostTables } from './host-tables.ts';
 import type { ClusterView } from './planner/cluster-view.ts';
 import { areSameHosts } from './planner/shared-group.ts';

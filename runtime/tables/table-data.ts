@@ -1,12 +1,12 @@
 /** Reads and changes the entries of a table. It runs on hosts, and in clients that are not hosts. */
 
-import { NoLeaderError, RaftError, RequestTimeoutError, RequestTooLargeError } from '../raft/errors.ts';
-import { formatValue } from '../raft/format-value.ts';
-import { invalidArgument, type TypesOf, validateOptions } from '../raft/option-checks.ts';
+import { NoLeaderError, RaftError, RequestTimeoutError, RequestTooLargeError } from '../base/errors.ts';
+import { formatValue } from '../base/format-value.ts';
+import { invalidArgument, type TypesOf, validateOptions } from '../base/option-checks.ts';
+import { abortable, type CallOptions } from '../member/abort.ts';
+import { decode, encode } from '../member/maps/map-values.ts';
+import { isName, keyOfText, MAX_NAME_BYTES } from '../member/store-keys.ts';
 import { defaultRequestLimits } from '../raft/requests/request-limits.ts';
-import { abortable, type CallOptions } from '../shared/abort.ts';
-import { decode, encode } from '../shared/maps/map-values.ts';
-import { isName, keyOfText, MAX_NAME_BYTES } from '../shared/store-keys.ts';
 import { deletion, onlyKey, put } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import type { Comparison, Operation } from '../store/requests.ts';

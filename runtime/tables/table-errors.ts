@@ -1,6 +1,6 @@
 /** The errors of a table's entries. A client exports them, and loads the rest of tables only on demand. */
 
-import { RaftError } from '../raft/errors.ts';
+import { RaftError } from '../base/errors.ts';
 
 /** The keys are not guaranteed to be in one shard, so they cannot be changed atomically. Nothing changed. */
 export class DifferentPartsError extends RaftError {

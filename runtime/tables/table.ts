@@ -1,10 +1,10 @@
 /** A sharded key-value table. Each shard is a Raft group. Keys are strings, and values are stored as JSON. */
 
+import { formatValue } from '../base/format-value.ts';
+import { invalidArgument, type TypesOf, validateOptions } from '../base/option-checks.ts';
+import { definedOptions } from '../base/passed-options.ts';
 import type { RaftHost } from '../groups/raft-host.ts';
-import { formatValue } from '../raft/format-value.ts';
-import { invalidArgument, type TypesOf, validateOptions } from '../raft/option-checks.ts';
-import { definedOptions } from '../raft/passed-options.ts';
-import { abortable, type CallOptions, signalIn } from '../shared/abort.ts';
+import { abortable, type CallOptions, signalIn } from '../member/abort.ts';
 import { createTable, raiseCopies, type TableOptions } from './create-table.ts';
 import { HostTables } from './host-tables.ts';
 import { type AbortOptions, checkDestination, migrateManually, signalOf } from './manual-migration.ts';

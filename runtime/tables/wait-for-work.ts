@@ -1,6 +1,6 @@
 /** Waits for work that other hosts do in the background, but not for hosts that stay down. */
 
-import { type Outcome, RequestTimeoutError } from '../raft/errors.ts';
+import { type Outcome, RequestTimeoutError } from '../base/errors.ts';
 import type { HostTables } from './host-tables.ts';
 import type { ClusterView } from './planner/cluster-view.ts';
 import type { NewShard } from './table-record.ts';

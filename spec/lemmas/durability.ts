@@ -1,5 +1,6 @@
 /** A crash undoes nothing that another server relies on. All other guarantees assume this. */
 
+import type { ServerMessage } from '../messages.ts';
 import {
   type ClusterHistory,
   type ClusterView,
@@ -14,8 +15,7 @@ import {
   sameEntry,
   survivingLog,
   voteIn,
-} from '../cluster-view.ts';
-import type { ServerMessage } from '../messages.ts';
+} from '../properties/cluster-view.ts';
 import type { LogIndex, NodeId, Term } from '../vocabulary.ts';
 import { commonPrefix, contains, type EntryNode, formatNode } from './entry-tree.ts';
 import {

@@ -6,8 +6,8 @@ import {
   isLeader,
   type PreviousView,
   type ServerView,
-} from '../cluster-view.ts';
-import { votingServers } from '../majorities.ts';
+} from '../properties/cluster-view.ts';
+import { votingServers } from '../properties/majorities.ts';
 import type { RecordedStep } from './history.ts';
 import { firstOf, type Guarantee } from './lemma.ts';
 import { isElectionQuorum } from './quorums.ts';

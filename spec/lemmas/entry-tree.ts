@@ -3,7 +3,7 @@
  * root. So one node stands for a whole log, including the part that a snapshot has replaced. @paper §5.3
  */
 
-import type { LogView } from '../cluster-view.ts';
+import type { LogView } from '../properties/cluster-view.ts';
 import type { Configuration, LogEntry, SnapshotMetadata } from '../vocabulary.ts';
 
 export interface Position {

@@ -20,8 +20,8 @@ import {
   sameEntry,
   survivingLog,
   termIn,
-} from '../cluster-view.ts';
-import { votingServers } from '../majorities.ts';
+} from '../properties/cluster-view.ts';
+import { votingServers } from '../properties/majorities.ts';
 import type { LogIndex, NodeId } from '../vocabulary.ts';
 import { hasWon } from './election-safety.ts';
 import { formatNode, isUpToDate } from './entry-tree.ts';

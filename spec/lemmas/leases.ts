@@ -4,7 +4,13 @@
  * promised, unless the leader itself has sent TimeoutNow.
  */
 
-import { type ClusterView, isLeader, type PreviousView, type ServerView, termIn } from '../cluster-view.ts';
+import {
+  type ClusterView,
+  isLeader,
+  type PreviousView,
+  type ServerView,
+  termIn,
+} from '../properties/cluster-view.ts';
 import type { Configuration, NodeId } from '../vocabulary.ts';
 import { commonPrefix, type EntryNode } from './entry-tree.ts';
 import { configurationAt, type History, promiseEndMs, type RecordedStep } from './history.ts';

@@ -1,6 +1,6 @@
 /** The form of the safety proof: guarantees, and the lemmas on which they rest. */
 
-import type { Check } from '../cluster-view.ts';
+import type { Check } from '../properties/cluster-view.ts';
 import type { History, RecordedStep } from './history.ts';
 
 /** Returns a description of how the step breaks the lemma, or null. The history includes the step. */

@@ -14,7 +14,7 @@ import {
   seenEntryAt,
   termIn,
   unchangedThrough,
-} from '../cluster-view.ts';
+} from '../properties/cluster-view.ts';
 import type { LogEntry } from '../vocabulary.ts';
 import { contains, formatNode } from './entry-tree.ts';
 import type { History, RecordedStep } from './history.ts';

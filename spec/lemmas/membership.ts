@@ -11,8 +11,8 @@ import {
   type PreviousView,
   type ServerView,
   sameMembers,
-} from '../cluster-view.ts';
-import { votingServers } from '../majorities.ts';
+} from '../properties/cluster-view.ts';
+import { votingServers } from '../properties/majorities.ts';
 import type { Configuration, LogEntry, NodeId } from '../vocabulary.ts';
 import { commonPrefix, contains, contrast, type EntryNode, sameConfiguration } from './entry-tree.ts';
 import { configurationAt, type History, type RecordedStep } from './history.ts';

@@ -4,7 +4,7 @@
  * not change the lemma that would reveal it.
  */
 
-import { votingServers } from '../majorities.ts';
+import { votingServers } from '../properties/majorities.ts';
 import type { Configuration, NodeId } from '../vocabulary.ts';
 
 /** True for the servers in the set. */

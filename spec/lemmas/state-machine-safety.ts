@@ -6,7 +6,7 @@ import {
   lastIndexOf,
   type PreviousView,
   type ServerView,
-} from '../cluster-view.ts';
+} from '../properties/cluster-view.ts';
 import { contains, contrast, type EntryNode, formatNode, sameConfiguration } from './entry-tree.ts';
 import type { History, RecordedStep } from './history.ts';
 import { firstOf, type Guarantee } from './lemma.ts';

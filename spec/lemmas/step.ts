@@ -1,9 +1,9 @@
 /** All that can be known about a step of one server, including what the server itself cannot see. */
 
-import type { DiskView, LogView, SentMessage } from '../cluster-view.ts';
 import type { Answer } from '../effects.ts';
 import type { ServerEvent } from '../events.ts';
 import type { ServerMessage } from '../messages.ts';
+import type { DiskView, LogView, SentMessage } from '../properties/cluster-view.ts';
 import type { ServerState } from '../state.ts';
 import type { LogEntry, LogPosition, NodeId, SnapshotMetadata } from '../vocabulary.ts';
 

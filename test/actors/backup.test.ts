@@ -2,7 +2,7 @@
 
 import { expect, it, onTestFinished } from 'vitest';
 import { createMachine, fromPromise } from 'xstate';
-import { actorStore, openActors } from '../../runtime/actors/index.ts';
+import { actorStore, openActors } from '../../runtime/entry-points/actors.ts';
 import { backUp } from '../../runtime/node/backup/back-up.ts';
 import { connect } from '../../runtime/node/clients/connect.ts';
 import { CLIENT_SECRET, LibraryCluster, newFile } from '../backup/library-cluster.ts';

@@ -5,9 +5,9 @@ import { type AnyActorRef, assign, createMachine, fromPromise, sendTo, spawnChil
 import { chartOf } from '../../runtime/actors/chart.ts';
 import { Committer } from '../../runtime/actors/committer.ts';
 import { systemEnvironment } from '../../runtime/actors/environment.ts';
-import { actorStore, openActors } from '../../runtime/actors/index.ts';
 import { encode } from '../../runtime/actors/values.ts';
-import { openMachine } from '../../runtime/index.ts';
+import { actorStore, openActors } from '../../runtime/entry-points/actors.ts';
+import { openMachine } from '../../runtime/entry-points/raftchart.ts';
 import { DAY_MS, isDone, startCluster, startWorker } from './opened-actors.ts';
 
 const upTo = (count: number) => [...Array(count).keys()];

@@ -5,8 +5,8 @@
 
 import { expect, onTestFinished, vi } from 'vitest';
 import { type AnyMachineSnapshot, createActor, fromPromise } from 'xstate';
-import { actorStore, openActors } from '../../runtime/actors/index.ts';
-import { openMachine } from '../../runtime/index.ts';
+import { actorStore, openActors } from '../../runtime/entry-points/actors.ts';
+import { openMachine } from '../../runtime/entry-points/raftchart.ts';
 import type { TestCluster } from '../../runtime/node/testing/test-cluster.ts';
 import { SeededRandom } from '../../tools/lib/seeded-random.ts';
 import { DAY_MS, startCluster } from './opened-actors.ts';

@@ -7,8 +7,8 @@ import {
   actorStore,
   openActors,
   type StoredPosition,
-} from '../../runtime/actors/index.ts';
-import { openMachine, openMap } from '../../runtime/index.ts';
+} from '../../runtime/entry-points/actors.ts';
+import { openMachine, openMap } from '../../runtime/entry-points/raftchart.ts';
 import { all, DAY_MS, isDone, newShop, problemsOf, startCluster, startWorker } from './opened-actors.ts';
 
 type States = Record<string, AnyStateNodeConfig>;

@@ -2,7 +2,7 @@
 
 import { describe, expect, expectTypeOf, it } from 'vitest';
 import { type AnyActorRef, assign, createMachine, type InspectionEvent, sendTo, setup } from 'xstate';
-import { openActors } from '../../runtime/actors/index.ts';
+import { openActors } from '../../runtime/entry-points/actors.ts';
 import { all, DAY_MS, isDone, newShop, startCluster, startWorker } from './opened-actors.ts';
 
 const { order } = newShop();

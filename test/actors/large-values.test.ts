@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { assign, createMachine, fromPromise } from 'xstate';
-import { openActors } from '../../runtime/actors/index.ts';
+import { openActors } from '../../runtime/entry-points/actors.ts';
 import { all, isDone, startCluster, startWorker } from './opened-actors.ts';
 
 it('a value of the largest size and the worst escaping passes through states, tasks, results and lists', async () => {

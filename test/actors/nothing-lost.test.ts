@@ -12,7 +12,7 @@ import {
   sendTo,
   spawnChild,
 } from 'xstate';
-import { openActors } from '../../runtime/actors/index.ts';
+import { openActors } from '../../runtime/entry-points/actors.ts';
 import { all, DAY_MS, isDone, newShop, problemsOf, startCluster, startWorker } from './opened-actors.ts';
 
 const ledger = createMachine({

@@ -2,7 +2,7 @@
 
 import { onTestFinished } from 'vitest';
 import { type AnyStateMachine, assign, fromPromise, setup } from 'xstate';
-import { type Actors, actorStore, type WorkerOptions } from '../../runtime/actors/index.ts';
+import { type Actors, actorStore, type WorkerOptions } from '../../runtime/entry-points/actors.ts';
 import { type TestClusterOptions, testCluster } from '../../runtime/node/testing/test-cluster.ts';
 
 export const DAY_MS = 86_400_000;

@@ -13,7 +13,7 @@ import {
   sendTo,
   setup,
 } from 'xstate';
-import { openActors } from '../../runtime/actors/index.ts';
+import { openActors } from '../../runtime/entry-points/actors.ts';
 import { DAY_MS, newShop, startCluster, startWorker } from './opened-actors.ts';
 
 it('onSnapshot gets the same snapshots of a child as in XState, and none for a restore', async () => {

@@ -3,9 +3,9 @@
 import { expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { taskIdIn } from '../../runtime/actors/addresses.ts';
-import { actorStore, openActors } from '../../runtime/actors/index.ts';
 import { type ActorRecord, NEVER } from '../../runtime/actors/store-maps.ts';
-import { openMachine } from '../../runtime/index.ts';
+import { actorStore, openActors } from '../../runtime/entry-points/actors.ts';
+import { openMachine } from '../../runtime/entry-points/raftchart.ts';
 import { all, DAY_MS, problemsOf, startCluster, startWorker } from './opened-actors.ts';
 
 /** The event `do` runs an action for each of its `names`. `behave` is what the action does then. */

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { type AnyActorRef, assign, createMachine, fromPromise, sendTo } from 'xstate';
-import { openActors } from '../../runtime/actors/index.ts';
+import { openActors } from '../../runtime/entry-points/actors.ts';
 import { all, DAY_MS, isDone, problemsOf, startCluster, startWorker } from './opened-actors.ts';
 
 const throwing = { actions: assign(() => JSON.parse('{')) };

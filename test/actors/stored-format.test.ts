@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { assign, createMachine, fromPromise, sendParent, sendTo } from 'xstate';
-import { actorStore, openActors } from '../../runtime/actors/index.ts';
-import { defineMachine, openMachine, type StateMap } from '../../runtime/index.ts';
+import { actorStore, openActors } from '../../runtime/entry-points/actors.ts';
+import { defineMachine, openMachine, type StateMap } from '../../runtime/entry-points/raftchart.ts';
 import { startCluster, startWorker } from './opened-actors.ts';
 
 type Maps = Record<string, Record<string, unknown>>;

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { type AnyActorRef, assign, createMachine, fromPromise, raise, sendTo } from 'xstate';
-import { type ActorsOptions, openActors } from '../../runtime/actors/index.ts';
+import { type ActorsOptions, openActors } from '../../runtime/entry-points/actors.ts';
 import { all, DAY_MS, isDone, problemsOf, startCluster, startWorker } from './opened-actors.ts';
 
 /** Version 1 counts euros, and version 2 cents. */

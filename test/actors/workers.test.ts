@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { createMachine, fromPromise, setup } from 'xstate';
-import { actorStore, openActors } from '../../runtime/actors/index.ts';
-import { openMachine } from '../../runtime/index.ts';
+import { actorStore, openActors } from '../../runtime/entry-points/actors.ts';
+import { openMachine } from '../../runtime/entry-points/raftchart.ts';
 import { all, DAY_MS, isDone, newShop, problemsOf, startCluster, startWorker } from './opened-actors.ts';
 
 /** Orders with these ids, which are all charging. */

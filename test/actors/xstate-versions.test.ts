@@ -22,7 +22,10 @@ function errorWith(version: string): string {
   writeFileSync(join(folder, 'index.js'), 'exports.createMachine = () => {};');
   for (const each of ['spec', 'generated', 'runtime'])
     cpSync(join(repository, 'dist', each), join(cwd, each), { recursive: true });
-  const { stderr } = spawnSync(process.execPath, ['runtime/actors/index.js'], { cwd, encoding: 'utf8' });
+  const { stderr } = spawnSync(process.execPath, ['runtime/entry-points/actors.js'], {
+    cwd,
+    encoding: 'utf8',
+  });
   return /^\w*Error.*/m.exec(stderr)?.[0] ?? '';
 }
 

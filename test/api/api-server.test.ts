@@ -3,7 +3,7 @@ import { connect as connectHttp2, type IncomingHttpHeaders } from 'node:http2';
 import { connect } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { QueueFullError } from '../../runtime/raft/errors.ts';
+import { QueueFullError } from '../../runtime/base/errors.ts';
 import { ApiServer } from '../../runtime/server/api/api-server.ts';
 import { etcdIdOf } from '../../runtime/server/backend/etcd-id.ts';
 import { base64, post, type Served, serve } from './served.ts';

@@ -2,7 +2,7 @@
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 import { beforeEach, expect, it, vi } from 'vitest';
-import { OpenFiles } from '../../runtime/node/open-files.ts';
+import { OpenFiles } from '../../runtime/node/system/open-files.ts';
 import { ClientLimit, IdleConnections } from '../../runtime/server/api/http/connections/client-limit.ts';
 
 const SOME_TIME_MS = 1000;

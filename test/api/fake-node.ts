@@ -1,7 +1,7 @@
 /** A node without a cluster, which applies proposals immediately. For API server tests. */
 
+import { NoLeaderError } from '../../runtime/base/errors.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
-import { NoLeaderError } from '../../runtime/raft/errors.ts';
 import type {
   EtcdBackend,
   ServedFollower,

@@ -6,7 +6,7 @@ import { buffer } from 'node:stream/consumers';
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import fc from 'fast-check';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
-import { NodeStoppedError } from '../../runtime/raft/errors.ts';
+import { NodeStoppedError } from '../../runtime/base/errors.ts';
 import { SingleKeyMessage } from '../../runtime/server/api/etcd/fast-path.ts';
 import { HeaderWriter } from '../../runtime/server/api/etcd/kv-responses/protobuf-fields.ts';
 import {

@@ -12,7 +12,7 @@ import {
   OutcomeUnknownError,
   QueueFullError,
   RequestTimeoutError,
-} from '../../runtime/raft/errors.ts';
+} from '../../runtime/base/errors.ts';
 import { KV } from '../../runtime/server/api/protocol/rpc_pb.ts';
 import { type Served, serve } from './served.ts';
 

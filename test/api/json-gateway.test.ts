@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { NoLeaderError } from '../../runtime/raft/errors.ts';
+import { NoLeaderError } from '../../runtime/base/errors.ts';
 import { requestOf } from '../../runtime/server/api/http/json-request.ts';
 import { RangeRequestSchema } from '../../runtime/server/api/protocol/rpc_pb.ts';
 import { base64, post, type Served, serve } from './served.ts';

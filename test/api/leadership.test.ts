@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { type Client, createClient } from '@connectrpc/connect';
 import { createGrpcTransport } from '@connectrpc/connect-node';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { NotLeaderError, RequestTimeoutError, TransferRefusedError } from '../../runtime/raft/errors.ts';
+import { NotLeaderError, RequestTimeoutError, TransferRefusedError } from '../../runtime/base/errors.ts';
 import { KV, Maintenance } from '../../runtime/server/api/protocol/rpc_pb.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { memberOf, n1 } from './fake-node.ts';

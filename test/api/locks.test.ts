@@ -2,7 +2,7 @@
 import { type Client, createClient } from '@connectrpc/connect';
 import { createGrpcTransport } from '@connectrpc/connect-node';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { NoLeaderError, OutcomeUnknownError } from '../../runtime/raft/errors.ts';
+import { NoLeaderError, OutcomeUnknownError } from '../../runtime/base/errors.ts';
 import { Lease } from '../../runtime/server/api/protocol/lease_pb.ts';
 import { Lock } from '../../runtime/server/api/protocol/lock_pb.ts';
 import { KV } from '../../runtime/server/api/protocol/rpc_pb.ts';

@@ -2,7 +2,7 @@
 import { type Client, createClient } from '@connectrpc/connect';
 import { createGrpcTransport } from '@connectrpc/connect-node';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { NoLeaderError } from '../../runtime/raft/errors.ts';
+import { NoLeaderError } from '../../runtime/base/errors.ts';
 import { announce } from '../../runtime/server/api/etcd/background/announcement.ts';
 import {
   AlarmRequest_AlarmAction,

@@ -7,7 +7,7 @@ import {
   NotLeaderError,
   OutcomeUnknownError,
   ReconfigurationRefusedError,
-} from '../../runtime/raft/errors.ts';
+} from '../../runtime/base/errors.ts';
 import { announce } from '../../runtime/server/api/etcd/background/announcement.ts';
 import {
   decodeHasBegun,

@@ -7,7 +7,7 @@ import {
   nodeMetrics,
   RaftNode,
   VirtualClock,
-} from '../../runtime/server/index.ts';
+} from '../../runtime/entry-points/node.ts';
 import { electedCluster } from '../raft-node/started-cluster.ts';
 
 async function samplesOf(node: RaftNode): Promise<readonly string[]> {

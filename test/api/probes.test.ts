@@ -1,6 +1,6 @@
 /** The health endpoints for load balancers and Kubernetes behave as in etcd. */
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
-import { NodeStoppedError, NoLeaderError } from '../../runtime/raft/errors.ts';
+import { NodeStoppedError, NoLeaderError } from '../../runtime/base/errors.ts';
 import { healthRead } from '../../runtime/server/backend/health-read.ts';
 import { memberOf, n1 } from './fake-node.ts';
 import { type Served, serve } from './served.ts';

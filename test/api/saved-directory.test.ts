@@ -3,12 +3,12 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import type { RaftNode } from '../../runtime/member/raft-node.ts';
 import { openNode } from '../../runtime/node/open-node.ts';
 import type { StateMachine } from '../../runtime/raft/state-machine.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { saveDirectory } from '../../runtime/server/snapshot-files/saved-directory.ts';
 import { snapshotStatus } from '../../runtime/server/snapshot-files/snapshot-status.ts';
-import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { byteString } from '../../runtime/store/byte-string.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';

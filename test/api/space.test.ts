@@ -2,7 +2,7 @@
 import { type Client, createClient } from '@connectrpc/connect';
 import { createGrpcTransport } from '@connectrpc/connect-node';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { spaceLimits } from '../../runtime/node/space-limits.ts';
+import { spaceLimits } from '../../runtime/node/system/space-limits.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import { ApiServer } from '../../runtime/server/api/api-server.ts';
 import {

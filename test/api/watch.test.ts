@@ -4,7 +4,7 @@ import { type IncomingMessage, request } from 'node:http';
 import { createClient } from '@connectrpc/connect';
 import { createGrpcTransport, createGrpcWebTransport } from '@connectrpc/connect-node';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { NoLeaderError } from '../../runtime/raft/errors.ts';
+import { NoLeaderError } from '../../runtime/base/errors.ts';
 import { Election } from '../../runtime/server/api/protocol/election_pb.ts';
 import { KV, Watch, type WatchResponse } from '../../runtime/server/api/protocol/rpc_pb.ts';
 import { WITH_LISTED_REVISIONS } from '../../runtime/store/command-version.ts';

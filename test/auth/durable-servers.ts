@@ -3,7 +3,7 @@
 import { onTestFinished } from 'vitest';
 import { readForcedCluster } from '../../runtime/node/forced-cluster/forced-cluster-file.ts';
 import type { OpenNodeOptions } from '../../runtime/node/open-node.ts';
-import { systemEnvironment } from '../../runtime/node/system-environment.ts';
+import { systemEnvironment } from '../../runtime/node/system/system-environment.ts';
 import { ApiServer } from '../../runtime/server/api/api-server.ts';
 import { replaceKeyOfFormerCluster } from '../../runtime/server/api/etcd/auth/signing-key.ts';
 import { raftBackend } from '../../runtime/server/raft-backend.ts';

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { createGrpcTransport } from '@connectrpc/connect-node';
 import { onTestFinished } from 'vitest';
-import { NoLeaderError } from '../../runtime/raft/errors.ts';
+import { NoLeaderError } from '../../runtime/base/errors.ts';
 import { ApiServer, type ApiServerOptions } from '../../runtime/server/api/api-server.ts';
 import { DEFAULT_TOKEN_EXPIRY, Tokens } from '../../runtime/server/api/etcd/auth/tokens.ts';
 import type { EtcdBackend } from '../../runtime/server/api/etcd/etcd-backend.ts';

@@ -3,14 +3,14 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { connect, openTable as openRemoteTable } from '../../runtime/entry-points/client.ts';
 import type { RaftHost } from '../../runtime/groups/raft-host.ts';
+import { openMachine } from '../../runtime/member/machines/open-machine.ts';
+import { openMap } from '../../runtime/member/maps/shared-map.ts';
 import { backUp } from '../../runtime/node/backup/back-up.ts';
 import { restoreBackup } from '../../runtime/node/backup/restore-backup.ts';
 import { restoreTable } from '../../runtime/node/backup/restore-table.ts';
 import { saveTables } from '../../runtime/node/backup/save-tables.ts';
-import { connect, openTable as openRemoteTable } from '../../runtime/node/clients/index.ts';
-import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
-import { openMap } from '../../runtime/shared/maps/shared-map.ts';
 import { dropTable } from '../../runtime/tables/drop-table.ts';
 import { openTable } from '../../runtime/tables/table.ts';
 import { tablesStatus } from '../../runtime/tables/tables-status.ts';

@@ -2,12 +2,12 @@
 
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import { defineMachine, map } from '../../runtime/member/machines/define-machine.ts';
 import { restoreBackup } from '../../runtime/node/backup/restore-backup.ts';
 import { type OpenHostOptions, openHost } from '../../runtime/node/hosts/open-host.ts';
 import { type OpenNodeOptions, openNode } from '../../runtime/node/open-node.ts';
 import type { StateMachine } from '../../runtime/raft/state-machine.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
-import { defineMachine, map } from '../../runtime/shared/machines/define-machine.ts';
 import { newDirectory } from '../new-directory.ts';
 
 export const ADMIN_SECRET = 'for operators';

@@ -4,14 +4,14 @@ import { copyFileSync, lstatSync, readFileSync, symlinkSync, writeFileSync } fro
 import { dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { RaftHost } from '../../runtime/groups/raft-host.ts';
+import { openMap } from '../../runtime/member/maps/shared-map.ts';
 import { backUp } from '../../runtime/node/backup/back-up.ts';
 import { backUpTable } from '../../runtime/node/backup/back-up-table.ts';
 import { writeBackup } from '../../runtime/node/backup/backup-file.ts';
 import { restoreBackup } from '../../runtime/node/backup/restore-backup.ts';
 import { restoreTable } from '../../runtime/node/backup/restore-table.ts';
 import { saveTables } from '../../runtime/node/backup/save-tables.ts';
-import { systemEnvironment } from '../../runtime/node/system-environment.ts';
-import { openMap } from '../../runtime/shared/maps/shared-map.ts';
+import { systemEnvironment } from '../../runtime/node/system/system-environment.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import { dropTable } from '../../runtime/tables/drop-table.ts';
 import { openTable } from '../../runtime/tables/table.ts';

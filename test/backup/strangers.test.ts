@@ -5,9 +5,9 @@ import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
+import { openMap } from '../../runtime/member/maps/shared-map.ts';
 import { backUp } from '../../runtime/node/backup/back-up.ts';
 import { restoreBackup } from '../../runtime/node/backup/restore-backup.ts';
-import { openMap } from '../../runtime/shared/maps/shared-map.ts';
 import { repository } from '../../tools/build/repository.ts';
 import { whenPossible } from '../groups/opened-hosts.ts';
 import { newDirectory } from '../new-directory.ts';
@@ -82,7 +82,7 @@ it("only one worker of Node's cluster module gets the address of a member", asyn
   writeFileSync(
     program,
     `import cluster from 'node:cluster';
-    import { openNode } from ${JSON.stringify(join(repository, 'dist/runtime/server/index.js'))};
+    import { openNode } from ${JSON.stringify(join(repository, 'dist/runtime/entry-points/node.js'))};
     if (cluster.isPrimary) {
       const ask = () => new Promise((resolve) => cluster.fork().once('message', resolve));
       console.log(await ask(), await ask());

@@ -2,7 +2,7 @@
 
 import { getEventListeners } from 'node:events';
 import { describe, expect, it } from 'vitest';
-import { openMachine, openMap } from '../../runtime/node/clients/index.ts';
+import { openMachine, openMap } from '../../runtime/entry-points/client.ts';
 import { ClientCluster, counter } from './client-cluster.ts';
 
 async function start(kind: 'client' | 'node') {

@@ -2,11 +2,11 @@
 
 import { expect, it, vi } from 'vitest';
 import { z } from 'zod';
-import { RequestTimeoutError } from '../../runtime/raft/errors.ts';
+import { RequestTimeoutError } from '../../runtime/base/errors.ts';
+import { defineMachine, map } from '../../runtime/member/machines/define-machine.ts';
+import { openMachine } from '../../runtime/member/machines/open-machine.ts';
+import { type NodeWithStore, openMap } from '../../runtime/member/maps/shared-map.ts';
 import type { RaftNodeOptions } from '../../runtime/raft/raft-node-options.ts';
-import { defineMachine, map } from '../../runtime/shared/machines/define-machine.ts';
-import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
-import { type NodeWithStore, openMap } from '../../runtime/shared/maps/shared-map.ts';
 import { ClientCluster } from './client-cluster.ts';
 
 const IDS = ['n1', 'n2', 'n3'];

@@ -2,6 +2,7 @@
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { onTestFinished } from 'vitest';
+import { defineMachine, map } from '../../runtime/member/machines/define-machine.ts';
 import { type ClientLimits, defaultClientLimits } from '../../runtime/node/clients/client-calls.ts';
 import { ClientPort } from '../../runtime/node/clients/client-port.ts';
 import { MemberAddresses } from '../../runtime/node/clients/member-addresses.ts';
@@ -17,7 +18,6 @@ import {
 import { RaftClient, type RaftClientDependencies } from '../../runtime/node/clients/raft-client.ts';
 import { toJson } from '../../runtime/node/json.ts';
 import type { RaftNodeOptions } from '../../runtime/raft/raft-node-options.ts';
-import { defineMachine, map } from '../../runtime/shared/machines/define-machine.ts';
 import { SeededRandom } from '../../tools/lib/seeded-random.ts';
 import { NodeCluster } from '../raft-node/node-cluster.ts';
 

@@ -1,7 +1,7 @@
 /** Locks and named jobs of clients, and of the members beside them. */
 
 import { describe, expect, it } from 'vitest';
-import { type Leadership, LockLostError, NoLeaderError } from '../../runtime/node/clients/index.ts';
+import { type Leadership, LockLostError, NoLeaderError } from '../../runtime/entry-points/client.ts';
 import { ClientCluster, untilAborted } from './client-cluster.ts';
 
 const ttlMs = 2000;

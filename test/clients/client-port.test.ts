@@ -1,13 +1,13 @@
 /** The client port admits only clients with a secret, and limits each of them. */
 
 import { describe, expect, it } from 'vitest';
-import { AccessDeniedError, openMap, QueueFullError } from '../../runtime/node/clients/index.ts';
+import { AccessDeniedError, openMap, QueueFullError } from '../../runtime/entry-points/client.ts';
+import { joinCommand, requestKey } from '../../runtime/member/locks/lock-commands.ts';
+import { keysWith } from '../../runtime/member/store-keys.ts';
+import { forStore } from '../../runtime/member/store-prefix.ts';
 import { encodeHeader, ownerTagOf } from '../../runtime/node/clients/protocol.ts';
 import { fromJson } from '../../runtime/node/json.ts';
 import { encodeCommand } from '../../runtime/raft/sessions/envelope.ts';
-import { joinCommand, requestKey } from '../../runtime/shared/locks/lock-commands.ts';
-import { keysWith } from '../../runtime/shared/store-keys.ts';
-import { forStore } from '../../runtime/shared/store-prefix.ts';
 import { deletion, put, range, touch } from '../../runtime/store/build-requests.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import type { KvCommand } from '../../runtime/store/requests.ts';

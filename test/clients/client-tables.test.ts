@@ -1,22 +1,22 @@
 /** Clients of hosts, with real sockets. Leaders can change at any time, so all calls are idempotent. */
 
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { RaftHost } from '../../runtime/groups/raft-host.ts';
-import type { ClusterLink } from '../../runtime/node/clients/cluster-link.ts';
-import { HostedTables } from '../../runtime/node/clients/hosted-tables.ts';
 import {
   connect,
   openMachine,
   openMap,
   openTable,
   TableDroppedError,
-} from '../../runtime/node/clients/index.ts';
+} from '../../runtime/entry-points/client.ts';
+import type { RaftHost } from '../../runtime/groups/raft-host.ts';
+import { encode } from '../../runtime/member/maps/map-values.ts';
+import { forStore } from '../../runtime/member/store-prefix.ts';
+import type { ClusterLink } from '../../runtime/node/clients/cluster-link.ts';
+import { HostedTables } from '../../runtime/node/clients/hosted-tables.ts';
 import { RemoteTable } from '../../runtime/node/clients/remote-table.ts';
 import { hostMetrics } from '../../runtime/node/metrics/host-metrics.ts';
 import { encodeCommand } from '../../runtime/raft/sessions/envelope.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
-import { encode } from '../../runtime/shared/maps/map-values.ts';
-import { forStore } from '../../runtime/shared/store-prefix.ts';
 import { deletion, onlyIf, put, range } from '../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';

@@ -1,7 +1,7 @@
 /** Clients that are given one member, or a load balancer. */
 
 import { describe, expect, it } from 'vitest';
-import { openMachine } from '../../runtime/node/clients/index.ts';
+import { openMachine } from '../../runtime/entry-points/client.ts';
 import type { OpenConnection } from '../../runtime/node/clients/protocol.ts';
 import { ClientCluster, counter } from './client-cluster.ts';
 

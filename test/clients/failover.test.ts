@@ -8,8 +8,8 @@ import {
   openMachine,
   openMap,
   RequestTooLargeError,
-} from '../../runtime/node/clients/index.ts';
-import { defineMachine } from '../../runtime/shared/machines/define-machine.ts';
+} from '../../runtime/entry-points/client.ts';
+import { defineMachine } from '../../runtime/member/machines/define-machine.ts';
 import { ClientCluster, collect, counter } from './client-cluster.ts';
 
 const connectionsOf = (cluster: ClientCluster) =>

@@ -1,7 +1,7 @@
 /** No input stops a member. The inputs are mutations of the frames that real clients send. */
 
 import { expect, it } from 'vitest';
-import { openMachine, openMap } from '../../runtime/node/clients/index.ts';
+import { openMachine, openMap } from '../../runtime/entry-points/client.ts';
 import { encodeHeader, type Frame, HEADER_BYTES } from '../../runtime/node/clients/protocol.ts';
 import { FrameAssembler } from '../../runtime/node/transport/frame-assembler.ts';
 import { SeededRandom } from '../../tools/lib/seeded-random.ts';

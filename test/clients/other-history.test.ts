@@ -1,7 +1,7 @@
 /** A client outlives its cluster, which is created again or restored under the same token. */
 
 import { describe, expect, it } from 'vitest';
-import { openMachine, openMap } from '../../runtime/node/clients/index.ts';
+import { openMachine, openMap } from '../../runtime/entry-points/client.ts';
 import { ClientCluster, collect, counter } from './client-cluster.ts';
 
 const MEMBERS = ['n1', 'n2', 'n3'];

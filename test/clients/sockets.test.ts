@@ -11,7 +11,7 @@ import {
   openMachine,
   openMap,
   openTable,
-} from '../../runtime/node/clients/index.ts';
+} from '../../runtime/entry-points/client.ts';
 import type { ClientPortOptions } from '../../runtime/node/clients/open-client-port.ts';
 import { nodeMetrics } from '../../runtime/node/metrics/node-metrics.ts';
 import { openNode } from '../../runtime/node/open-node.ts';

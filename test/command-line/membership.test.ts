@@ -1,9 +1,9 @@
 import { pino } from 'pino';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { type Endpoint, hostAndPort } from '../../runtime/node/endpoint.ts';
-import { settleIdentity } from '../../runtime/node/identity-file.ts';
+import { settleIdentity } from '../../runtime/node/identity/identity-file.ts';
 import { openNode } from '../../runtime/node/open-node.ts';
-import { systemEnvironment } from '../../runtime/node/system-environment.ts';
+import { systemEnvironment } from '../../runtime/node/system/system-environment.ts';
+import { type Endpoint, hostAndPort } from '../../runtime/node/transport/endpoint.ts';
 import { encodeMembers } from '../../runtime/server/api/peers/peer-queries.ts';
 import { membershipOf } from '../../runtime/server/command-line/serve/membership.ts';
 import type { ServeSettings } from '../../runtime/server/command-line/settings/serve-settings.ts';

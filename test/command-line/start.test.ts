@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { connect, openMap } from '../../runtime/node/clients/index.ts';
+import { connect, openMap } from '../../runtime/entry-points/client.ts';
 import { whenPossible } from '../groups/opened-hosts.ts';
 import { newDirectory } from '../new-directory.ts';
 import { RaftchartProcess } from './raftchart-process.ts';

@@ -1,9 +1,9 @@
 /** What docs/library/maps.md and machines.md promise. The tests share a deployment. */
 
 import { describe, expect, it } from 'vitest';
-import { CommandRefusedError, RequestTooLargeError, StoreFullError } from '../../runtime/raft/errors.ts';
-import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
-import { openMap } from '../../runtime/shared/maps/shared-map.ts';
+import { CommandRefusedError, RequestTooLargeError, StoreFullError } from '../../runtime/base/errors.ts';
+import { openMachine } from '../../runtime/member/machines/open-machine.ts';
+import { openMap } from '../../runtime/member/maps/shared-map.ts';
 import { inventory } from '../machines/inventory.ts';
 import { type Deployment, endOf, invalid, type Process, QUOTA_BYTES } from './ways-in.ts';
 

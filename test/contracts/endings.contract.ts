@@ -1,10 +1,10 @@
 /** What the manual promises for an outage and for `close`. Each test needs a deployment of its own. */
 
 import { expect, it, onTestFinished } from 'vitest';
-import { LockLostError } from '../../runtime/raft/errors.ts';
+import { LockLostError } from '../../runtime/base/errors.ts';
+import type { Lock } from '../../runtime/member/locks/locks.ts';
+import { openMap } from '../../runtime/member/maps/shared-map.ts';
 import type { Leadership } from '../../runtime/raft/leadership/job-run.ts';
-import type { Lock } from '../../runtime/shared/locks/locks.ts';
-import { openMap } from '../../runtime/shared/maps/shared-map.ts';
 import { eventually } from '../server/eventually.ts';
 import { callsOf, expectAll } from './data.contract.ts';
 import { Deployment, endOf, heldJob, invalid, MIN_TTL_MS, untilPending, type Way } from './ways-in.ts';

@@ -1,7 +1,7 @@
 /** The contract of a storage on a full disk. */
 
 import { beforeEach, describe, expect, it } from 'vitest';
-import { BrokenInvariantError } from '../../runtime/raft/errors.ts';
+import { BrokenInvariantError } from '../../runtime/base/errors.ts';
 import type { Storage } from '../../runtime/raft/storage/storage.ts';
 import { DiskFullError } from '../../runtime/raft/storage/storage-errors.ts';
 import {

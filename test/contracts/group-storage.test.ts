@@ -1,10 +1,10 @@
 /** A group's storage satisfies the storage contract while another group uses the same shared log. */
 
 import { createPeerCodec } from '../../generated/messages/peer-codec.ts';
+import { crc32 } from '../../runtime/base/checksum.ts';
 import { GroupStorage } from '../../runtime/node/storage/shared-log/group-storage.ts';
 import { SharedLog, type SharedLogOptions } from '../../runtime/node/storage/shared-log/shared-log.ts';
-import { systemClock } from '../../runtime/node/system-clock.ts';
-import { crc32 } from '../../runtime/raft/checksum.ts';
+import { systemClock } from '../../runtime/node/system/system-clock.ts';
 import { sealedEntryCodec } from '../../runtime/raft/storage/entry-codec.ts';
 import type { DiskImage, SaveBatch } from '../../runtime/raft/storage/storage.ts';
 import { entries, saving, vote, voting } from '../storage/entries.ts';

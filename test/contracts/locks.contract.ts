@@ -1,9 +1,9 @@
 /** What docs/library/locks.md promises, and clients.md for named jobs. The tests share a deployment. */
 
 import { describe, expect, it } from 'vitest';
-import { NoLeaderError } from '../../runtime/raft/errors.ts';
+import { NoLeaderError } from '../../runtime/base/errors.ts';
+import type { Lock } from '../../runtime/member/locks/locks.ts';
 import type { Leadership } from '../../runtime/raft/leadership/job-run.ts';
-import type { Lock } from '../../runtime/shared/locks/locks.ts';
 import { eventually } from '../server/eventually.ts';
 import { type Deployment, endOf, heldJob, invalid, MIN_TTL_MS, untilPending } from './ways-in.ts';
 

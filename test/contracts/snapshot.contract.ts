@@ -1,7 +1,7 @@
 /** The contract of a storage with snapshots, and with a log that does not begin at 1. */
 
 import { beforeEach, describe, expect, it } from 'vitest';
-import { BrokenInvariantError } from '../../runtime/raft/errors.ts';
+import { BrokenInvariantError } from '../../runtime/base/errors.ts';
 import type { Storage } from '../../runtime/raft/storage/storage.ts';
 import { StorageFailedError } from '../../runtime/raft/storage/storage-errors.ts';
 import {

@@ -1,6 +1,6 @@
 import { createPeerCodec } from '../../generated/messages/peer-codec.ts';
+import { crc32 } from '../../runtime/base/checksum.ts';
 import type { FileStorageOptions } from '../../runtime/node/storage/file-storage.ts';
-import { crc32 } from '../../runtime/raft/checksum.ts';
 import { sealedEntryCodec } from '../../runtime/raft/storage/entry-codec.ts';
 import { MemoryStorage } from '../../runtime/raft/storage/memory-storage.ts';
 import { storageIn } from '../storage/storage-directory.ts';

@@ -1,7 +1,7 @@
 /** The contract of a state machine with snapshots. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { DamagedSnapshotError } from '../../runtime/raft/errors.ts';
+import { DamagedSnapshotError } from '../../runtime/base/errors.ts';
 import { anyCuts, cutAt, refusalOf, type Snapshotting, wholeOf, writeAll } from './snapshot-pieces.ts';
 
 export interface SnapshottingHarness {

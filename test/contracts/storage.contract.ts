@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { BrokenInvariantError } from '../../runtime/raft/errors.ts';
+import { BrokenInvariantError } from '../../runtime/base/errors.ts';
 import { netEntries } from '../../runtime/raft/storage/net-entries.ts';
 import type { SaveBatch, Storage } from '../../runtime/raft/storage/storage.ts';
 import { StorageFailedError } from '../../runtime/raft/storage/storage-errors.ts';

@@ -1,5 +1,5 @@
 import { createPeerCodec } from '../../generated/messages/peer-codec.ts';
-import { crc32 } from '../../runtime/raft/checksum.ts';
+import { crc32 } from '../../runtime/base/checksum.ts';
 import { sealedEntryCodec } from '../../runtime/raft/storage/entry-codec.ts';
 import { MemoryStorage } from '../../runtime/raft/storage/memory-storage.ts';
 import { newDirectory } from '../new-directory.ts';

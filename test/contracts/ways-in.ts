@@ -2,6 +2,9 @@
 
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import type { Locks } from '../../runtime/member/locks/locks.ts';
+import type { NodeWithStore } from '../../runtime/member/maps/shared-map.ts';
+import type { NamedJobOptions } from '../../runtime/member/named-job.ts';
 import { connect } from '../../runtime/node/clients/connect.ts';
 import { openHost } from '../../runtime/node/hosts/open-host.ts';
 import { openNode } from '../../runtime/node/open-node.ts';
@@ -9,9 +12,6 @@ import { openNodeWith } from '../../runtime/node/thread/open-node-in-thread.ts';
 import type { OpenedNode } from '../../runtime/node/thread/opened-node.ts';
 import type { LeaderJob } from '../../runtime/raft/leadership/leader-jobs.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
-import type { Locks } from '../../runtime/shared/locks/locks.ts';
-import type { NodeWithStore } from '../../runtime/shared/maps/shared-map.ts';
-import type { NamedJobOptions } from '../../runtime/shared/named-job.ts';
 import { repository } from '../../tools/build/repository.ts';
 import { inventory } from '../machines/inventory.ts';
 import { type AtEnd, newDirectory } from '../new-directory.ts';

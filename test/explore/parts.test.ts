@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeId } from '../../generated/vocabulary.ts';
-import { Fingerprint } from '../../runtime/raft/fingerprint.ts';
+import { Fingerprint } from '../../runtime/base/fingerprint.ts';
 import { readCommandLine } from '../../tools/check/explore/command-line.ts';
 import { canonicalForm, namelessForm, renamed } from '../../tools/check/explore/engine/canonical-form.ts';
 import { PairMap } from '../../tools/check/explore/engine/pair-map.ts';

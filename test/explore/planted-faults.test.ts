@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { LogIndex, NodeId } from '../../generated/vocabulary.ts';
 import { generatedCore, type ServerCore } from '../../runtime/raft/server-core.ts';
-import { InvariantChecker } from '../../spec/invariant-checker.ts';
-import type { Violation } from '../../spec/invariants.ts';
+import { InvariantChecker } from '../../spec/properties/invariant-checker.ts';
+import type { Violation } from '../../spec/properties/invariants.ts';
 import type { Bounds } from '../../tools/check/explore/bounds.ts';
 import { Cluster } from '../../tools/check/explore/cluster.ts';
 import { explore } from '../../tools/check/explore/explore-cluster.ts';

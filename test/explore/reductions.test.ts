@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { generatedCore, type ServerCore } from '../../runtime/raft/server-core.ts';
-import type { Invariant } from '../../spec/invariants.ts';
+import type { Invariant } from '../../spec/properties/invariants.ts';
 import type { Bounds } from '../../tools/check/explore/bounds.ts';
 import { Cluster } from '../../tools/check/explore/cluster.ts';
 import { initialState, Search } from '../../tools/check/explore/engine/breadth-first.ts';

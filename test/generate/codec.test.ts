@@ -7,7 +7,7 @@ import { ByteWriter } from '../../generated/messages/byte-writer.ts';
 import { isMessageRefusal, type MessageRefusal } from '../../generated/messages/message-refusal.ts';
 import { createPeerCodec } from '../../generated/messages/peer-codec.ts';
 import { refusePeerMessage } from '../../generated/messages/refuse-messages.ts';
-import { crc32 } from '../../runtime/raft/checksum.ts';
+import { crc32 } from '../../runtime/base/checksum.ts';
 import type { AppendEntriesRequest, PeerMessage } from '../../spec/messages.ts';
 import type { LogEntry, LogIndex, NodeId, Term } from '../../spec/vocabulary.ts';
 import { appendEntries } from '../paper/events.ts';

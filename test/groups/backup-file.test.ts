@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { BackupReader, type Section, writeBackup } from '../../runtime/node/backup/backup-file.ts';
 import { chooseSections } from '../../runtime/node/backup/choose-sections.ts';
 import { checkFiles } from '../../runtime/node/backup/restore-table.ts';
-import { systemEnvironment } from '../../runtime/node/system-environment.ts';
+import { systemEnvironment } from '../../runtime/node/system/system-environment.ts';
 import { defaultRequestLimits } from '../../runtime/raft/requests/request-limits.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import { rowKey } from '../../runtime/tables/shard-state.ts';

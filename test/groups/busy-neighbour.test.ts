@@ -3,12 +3,12 @@
 import { expect, it } from 'vitest';
 import type { NodeId } from '../../generated/vocabulary.ts';
 import { HostClock } from '../../runtime/groups/host-clock.ts';
+import { RaftNode } from '../../runtime/member/raft-node.ts';
 import type { Clock, RunningTimer } from '../../runtime/raft/clock/clock.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import type { StateMachine } from '../../runtime/raft/state-machine.ts';
 import { MemoryStorage } from '../../runtime/raft/storage/memory-storage.ts';
 import { MemoryNetwork } from '../../runtime/raft/transport/memory-transport.ts';
-import { RaftNode } from '../../runtime/shared/raft-node.ts';
 
 const HOSTS = ['n1', 'n2', 'n3'] as const;
 /** 1 Gbit/s, shared by all groups. */

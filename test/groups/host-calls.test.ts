@@ -5,10 +5,10 @@ import { ByteWriter } from '../../generated/messages/byte-writer.ts';
 import { isMessageRefusal } from '../../generated/messages/message-refusal.ts';
 import { createPeerCodec } from '../../generated/messages/peer-codec.ts';
 import type { NodeId, PeerMessage } from '../../generated/vocabulary.ts';
+import { crc32 } from '../../runtime/base/checksum.ts';
+import { QueueFullError } from '../../runtime/base/errors.ts';
 import { HostCalls } from '../../runtime/groups/host-calls.ts';
-import { crc32 } from '../../runtime/raft/checksum.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
-import { QueueFullError } from '../../runtime/raft/errors.ts';
 
 const MEBIBYTE = 2 ** 20;
 

@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { openMap } from '../../runtime/member/maps/shared-map.ts';
+import type { RaftNode } from '../../runtime/member/raft-node.ts';
 import { hostMetrics } from '../../runtime/node/metrics/host-metrics.ts';
-import { openMap } from '../../runtime/shared/maps/shared-map.ts';
-import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { eventually } from '../server/eventually.ts';
 import { Journal, proposeOnce, proposeText, readText } from '../server/opened-nodes.ts';
 import { OpenedHosts } from './opened-hosts.ts';

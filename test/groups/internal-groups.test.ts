@@ -2,14 +2,14 @@
 
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { DIRECTORY, type RaftHost, SHARED_GROUP } from '../../runtime/groups/raft-host.ts';
+import { openMachine } from '../../runtime/member/machines/open-machine.ts';
+import { openMap } from '../../runtime/member/maps/shared-map.ts';
 import { GroupStorage } from '../../runtime/node/storage/shared-log/group-storage.ts';
 import {
   DamagedStorageError,
   DiskFullError,
   StorageFailedError,
 } from '../../runtime/raft/storage/storage-errors.ts';
-import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
-import { openMap } from '../../runtime/shared/maps/shared-map.ts';
 import { removeHost } from '../../runtime/tables/host-operations.ts';
 import { HostRemovedError } from '../../runtime/tables/host-record.ts';
 import { HostTables, SHARD_GROUP_PREFIX } from '../../runtime/tables/host-tables.ts';

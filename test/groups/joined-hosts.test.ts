@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { type RaftHost, SHARED_GROUP } from '../../runtime/groups/raft-host.ts';
-import { openMap } from '../../runtime/shared/maps/shared-map.ts';
+import { openMap } from '../../runtime/member/maps/shared-map.ts';
 import { removeHost, retireHost } from '../../runtime/tables/host-operations.ts';
 import { HostTables } from '../../runtime/tables/host-tables.ts';
 import { openTable } from '../../runtime/tables/table.ts';

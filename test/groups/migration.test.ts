@@ -2,9 +2,9 @@
 
 import { EventEmitter, once } from 'node:events';
 import { describe, expect, it } from 'vitest';
-import type { RaftNode } from '../../runtime/shared/raft-node.ts';
-import type { SharedStore } from '../../runtime/shared/shared-store.ts';
-import { textOfBytes } from '../../runtime/shared/store-keys.ts';
+import type { RaftNode } from '../../runtime/member/raft-node.ts';
+import type { SharedStore } from '../../runtime/member/shared-store.ts';
+import { textOfBytes } from '../../runtime/member/store-keys.ts';
 import { deletion, put } from '../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import { migrate } from '../../runtime/tables/migration.ts';

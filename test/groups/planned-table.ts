@@ -1,6 +1,6 @@
 /** A table without servers, whose shards advise the planner on a clock that the test controls. */
 
-import type { SharedStore } from '../../runtime/shared/shared-store.ts';
+import type { SharedStore } from '../../runtime/member/shared-store.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import { ShardAdvisor } from '../../runtime/tables/shard-advice.ts';
 import { rowKey } from '../../runtime/tables/shard-state.ts';

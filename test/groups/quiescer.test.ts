@@ -1,11 +1,11 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
+import { OutcomeUnknownError } from '../../runtime/base/errors.ts';
 import { GroupClock } from '../../runtime/groups/group-clock.ts';
 import type { HostTransport } from '../../runtime/groups/host-transport.ts';
 import { Quiescer } from '../../runtime/groups/quiescer.ts';
+import type { RaftNode } from '../../runtime/member/raft-node.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
-import { OutcomeUnknownError } from '../../runtime/raft/errors.ts';
-import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { settled } from '../paper/settled-leader.ts';
 import { eventually } from '../server/eventually.ts';
 import { Journal, proposeText } from '../server/opened-nodes.ts';

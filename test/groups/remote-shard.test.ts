@@ -1,8 +1,8 @@
 /** A shard without a replica on this host. */
 
 import { expect, it } from 'vitest';
+import { NoLeaderError, NotLeaderError, OutcomeUnknownError } from '../../runtime/base/errors.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
-import { NoLeaderError, NotLeaderError, OutcomeUnknownError } from '../../runtime/raft/errors.ts';
 import { type Links, remoteStore } from '../../runtime/tables/remote-shard.ts';
 
 type Answer = () => Promise<Uint8Array>;

@@ -3,9 +3,9 @@
 import { describe, expect, it } from 'vitest';
 import { isMajority, type NodeId } from '../../generated/vocabulary.ts';
 import { DIRECTORY, SHARED_GROUP } from '../../runtime/groups/raft-host.ts';
+import { openMap } from '../../runtime/member/maps/shared-map.ts';
+import type { RaftNode } from '../../runtime/member/raft-node.ts';
 import { DamagedStorageError } from '../../runtime/raft/storage/storage-errors.ts';
-import { openMap } from '../../runtime/shared/maps/shared-map.ts';
-import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { removeHost, retireHost } from '../../runtime/tables/host-operations.ts';
 import { HostTables } from '../../runtime/tables/host-tables.ts';
 import { tablesStatus } from '../../runtime/tables/tables-status.ts';

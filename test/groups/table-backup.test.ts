@@ -3,12 +3,12 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { OutcomeUnknownError } from '../../runtime/base/errors.ts';
 import { DIRECTORY } from '../../runtime/groups/raft-host.ts';
+import { SharedStore, StoreRefusal } from '../../runtime/member/shared-store.ts';
 import { backUpTable } from '../../runtime/node/backup/back-up-table.ts';
 import { restoreTable } from '../../runtime/node/backup/restore-table.ts';
 import { saveTables } from '../../runtime/node/backup/save-tables.ts';
-import { OutcomeUnknownError } from '../../runtime/raft/errors.ts';
-import { SharedStore, StoreRefusal } from '../../runtime/shared/shared-store.ts';
 import { createTable } from '../../runtime/tables/create-table.ts';
 import { dropTable } from '../../runtime/tables/drop-table.ts';
 import { HostTables } from '../../runtime/tables/host-tables.ts';

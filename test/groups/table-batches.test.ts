@@ -1,7 +1,7 @@
 /** Rows that are written at the same time share a log entry, and each keeps its own outcome. */
 
 import { expect, it, onTestFinished, vi } from 'vitest';
-import type { SharedStore } from '../../runtime/shared/shared-store.ts';
+import type { SharedStore } from '../../runtime/member/shared-store.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import { HostTables } from '../../runtime/tables/host-tables.ts';
 import { ShardLoad } from '../../runtime/tables/shard-load.ts';

@@ -1,7 +1,7 @@
 /** Tables with awkward keys, and at their limits. */
 
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { revisionOf, SharedStore } from '../../runtime/shared/shared-store.ts';
+import { revisionOf, SharedStore } from '../../runtime/member/shared-store.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import { readState } from '../../runtime/tables/shard-state.ts';
 import { eventually } from '../server/eventually.ts';

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
+import { lockPrefix, writeValue } from '../../runtime/member/locks/lock-commands.ts';
+import { bytesOfText, keyOfText, prefixOf } from '../../runtime/member/store-keys.ts';
+import { forMachine, forStore, prefix } from '../../runtime/member/store-prefix.ts';
 import { encodeCommand } from '../../runtime/raft/sessions/envelope.ts';
-import { lockPrefix, writeValue } from '../../runtime/shared/locks/lock-commands.ts';
-import { bytesOfText, keyOfText, prefixOf } from '../../runtime/shared/store-keys.ts';
-import { forMachine, forStore, prefix } from '../../runtime/shared/store-prefix.ts';
 import { deletion, ifUnchanged, put, touch } from '../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';

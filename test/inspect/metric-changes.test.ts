@@ -1,7 +1,7 @@
 /** The view "Health" counts what happened between two readings of metrics. */
 
 import { expect, it } from 'vitest';
-import { estimateP99Ms } from '../../runtime/node/histogram.ts';
+import { estimateP99Ms } from '../../runtime/base/histogram.ts';
 import { bucketsOf, increase, joinedBuckets } from '../../tools/inspect/health/metric-changes.ts';
 import { metricsIn } from '../../tools/lib/members/metrics-text.ts';
 

@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import type { RaftNode } from '../../runtime/member/raft-node.ts';
 import { openNode } from '../../runtime/node/open-node.ts';
 import type { TlsOptions } from '../../runtime/node/tls/tls-options.ts';
 import { LiveTrace } from '../../runtime/node/trace/live-trace.ts';
@@ -9,7 +10,6 @@ import { openTrace } from '../../runtime/node/trace/open-trace.ts';
 import { ApiServer } from '../../runtime/server/api/api-server.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { raftBackend, servedTrace } from '../../runtime/server/raft-backend.ts';
-import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { STORE_VERSION } from '../../runtime/store/command-version.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { newDirectory } from '../new-directory.ts';

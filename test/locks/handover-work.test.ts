@@ -2,14 +2,14 @@
 
 import { Session } from 'node:inspector/promises';
 import { expect, it, onTestFinished } from 'vitest';
-import type { LockMode } from '../../runtime/shared/locks/locks.ts';
+import type { LockMode } from '../../runtime/member/locks/locks.ts';
 
 const HANDOVERS = 20;
 
 async function blocksExecuted(session: Session): Promise<number> {
   const { result } = await session.post('Profiler.takePreciseCoverage');
   return result
-    .filter(({ url }) => /\/runtime\/(shared|store)\//.test(url))
+    .filter(({ url }) => /\/runtime\/(member|store)\//.test(url))
     .flatMap(({ functions }) => functions.flatMap(({ ranges }) => ranges))
     .reduce((sum, { count }) => sum + count, 0);
 }

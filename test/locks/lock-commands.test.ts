@@ -2,17 +2,17 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { encodeCommand } from '../../runtime/raft/sessions/envelope.ts';
 import {
   isLockKey,
   joinCommand,
   modeOf,
   nameOf,
   requestKey,
-} from '../../runtime/shared/locks/lock-commands.ts';
-import { keysWith } from '../../runtime/shared/store-keys.ts';
-import { forStore } from '../../runtime/shared/store-prefix.ts';
-import { checkSharedRequest } from '../../runtime/shared/untrusted-requests.ts';
+} from '../../runtime/member/locks/lock-commands.ts';
+import { keysWith } from '../../runtime/member/store-keys.ts';
+import { forStore } from '../../runtime/member/store-prefix.ts';
+import { checkSharedRequest } from '../../runtime/member/untrusted-requests.ts';
+import { encodeCommand } from '../../runtime/raft/sessions/envelope.ts';
 import { deletion, ifAbsent, put, touch } from '../../runtime/store/build-requests.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import type { KvCommand, PutRequest, TxnRequest } from '../../runtime/store/requests.ts';

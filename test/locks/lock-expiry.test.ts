@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
+import { OutcomeUnknownError } from '../../runtime/base/errors.ts';
+import type { LockQueueEntry } from '../../runtime/member/locks/lock-queues.ts';
+import { LockExpiry } from '../../runtime/member/locks/member-locks.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
-import { OutcomeUnknownError } from '../../runtime/raft/errors.ts';
-import type { LockQueueEntry } from '../../runtime/shared/locks/lock-queues.ts';
-import { LockExpiry } from '../../runtime/shared/locks/member-locks.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import type { KvCommand } from '../../runtime/store/requests.ts';
 import type { KvResult } from '../../runtime/store/results.ts';

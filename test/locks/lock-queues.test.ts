@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { lockPrefix, writeValue } from '../../runtime/shared/locks/lock-commands.ts';
-import { LockQueues } from '../../runtime/shared/locks/lock-queues.ts';
+import { lockPrefix, writeValue } from '../../runtime/member/locks/lock-commands.ts';
+import { LockQueues } from '../../runtime/member/locks/lock-queues.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import type { KeyValue } from '../../runtime/store/results.ts';
 

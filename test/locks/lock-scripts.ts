@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { expect } from 'vitest';
-import type { Lock, LockMode } from '../../runtime/shared/locks/locks.ts';
+import type { Lock, LockMode } from '../../runtime/member/locks/locks.ts';
 import type { NodeCluster } from '../raft-node/node-cluster.ts';
 
 interface Step {

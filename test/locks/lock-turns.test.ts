@@ -1,9 +1,9 @@
 /** `Locks` without a replica, as in a client: a member relays its commands and reports its turns. */
 
 import { expect, it } from 'vitest';
-import { QueueFullError } from '../../runtime/raft/errors.ts';
-import { joinCommand, requestKey } from '../../runtime/shared/locks/lock-commands.ts';
-import { Locks, type LockTurns } from '../../runtime/shared/locks/locks.ts';
+import { QueueFullError } from '../../runtime/base/errors.ts';
+import { joinCommand, requestKey } from '../../runtime/member/locks/lock-commands.ts';
+import { Locks, type LockTurns } from '../../runtime/member/locks/locks.ts';
 import { deletion } from '../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import { electedCluster } from '../raft-node/started-cluster.ts';

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { delays } from '../../generated/delays.ts';
-import type { Lock, LockOptions } from '../../runtime/shared/locks/locks.ts';
+import type { Lock, LockOptions } from '../../runtime/member/locks/locks.ts';
 import { NodeCluster } from '../raft-node/node-cluster.ts';
 
 const TTL_MS = 2000;

@@ -2,8 +2,8 @@
 
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
-import { joinCommand, requestKey } from '../../runtime/shared/locks/lock-commands.ts';
-import type { Lock, LockOptions } from '../../runtime/shared/locks/locks.ts';
+import { joinCommand, requestKey } from '../../runtime/member/locks/lock-commands.ts';
+import type { Lock, LockOptions } from '../../runtime/member/locks/locks.ts';
 import { deletion, put } from '../../runtime/store/build-requests.ts';
 import { bytesOf } from '../raft-node/node-cluster.ts';
 import { electedCluster } from '../raft-node/started-cluster.ts';

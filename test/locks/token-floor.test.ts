@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { openMap } from '../../runtime/shared/maps/shared-map.ts';
+import { openMap } from '../../runtime/member/maps/shared-map.ts';
 import { collect, untilAborted } from '../clients/client-cluster.ts';
 import { NodeCluster } from '../raft-node/node-cluster.ts';
 

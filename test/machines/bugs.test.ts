@@ -1,9 +1,9 @@
 /** What a member reports when a command or query has a bug. */
 
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { defineMachine } from '../../runtime/member/machines/define-machine.ts';
+import { openMachine } from '../../runtime/member/machines/open-machine.ts';
 import { warnOfProblem } from '../../runtime/node/default-callbacks.ts';
-import { defineMachine } from '../../runtime/shared/machines/define-machine.ts';
-import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
 import { MachineCluster } from './machine-cluster.ts';
 
 class SoldOut extends RangeError {}

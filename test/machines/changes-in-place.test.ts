@@ -1,9 +1,9 @@
 /** Commands from a plain CommonJS file, which ignores an assignment to a frozen object without an error. */
 
 import { expect, it } from 'vitest';
-import { defineMachine, map } from '../../runtime/shared/machines/define-machine.ts';
-import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
-import { ReadValues } from '../../runtime/shared/machines/read-values.ts';
+import { defineMachine, map } from '../../runtime/member/machines/define-machine.ts';
+import { openMachine } from '../../runtime/member/machines/open-machine.ts';
+import { ReadValues } from '../../runtime/member/machines/read-values.ts';
 import { MachineCluster } from './machine-cluster.ts';
 
 const before = { cents: 100, owner: { name: 'ann' }, cards: [{ limit: 5 }] };

@@ -1,8 +1,8 @@
 /** The time of commands and queries, while some clocks are wrong. */
 
 import { describe, expect, it } from 'vitest';
-import { defineMachine, map } from '../../runtime/shared/machines/define-machine.ts';
-import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
+import { defineMachine, map } from '../../runtime/member/machines/define-machine.ts';
+import { openMachine } from '../../runtime/member/machines/open-machine.ts';
 import { MachineCluster } from './machine-cluster.ts';
 
 const YEAR_MS = 365 * 86_400_000;

@@ -2,10 +2,10 @@
 
 import { randomUUID } from 'node:crypto';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { defineMachine, map } from '../../runtime/member/machines/define-machine.ts';
+import { openMachine } from '../../runtime/member/machines/open-machine.ts';
+import type { StateMap } from '../../runtime/member/machines/state-draft.ts';
 import { type TestCluster, testCluster } from '../../runtime/node/testing/test-cluster.ts';
-import { defineMachine, map } from '../../runtime/shared/machines/define-machine.ts';
-import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
-import type { StateMap } from '../../runtime/shared/machines/state-draft.ts';
 
 type Pay = (state: { readonly paid: StateMap<number | string> }, cents: number) => number | string;
 

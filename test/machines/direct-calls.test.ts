@@ -3,9 +3,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { CommandRefusedError } from '../../runtime/raft/errors.ts';
-import { defineMachine, handlersOf, map } from '../../runtime/shared/machines/define-machine.ts';
-import type { StateMap } from '../../runtime/shared/machines/state-draft.ts';
+import { CommandRefusedError } from '../../runtime/base/errors.ts';
+import { defineMachine, handlersOf, map } from '../../runtime/member/machines/define-machine.ts';
+import type { StateMap } from '../../runtime/member/machines/state-draft.ts';
 import { inventory } from './inventory.ts';
 
 const pears = () => ({ stock: new Map([['pear', 3]]), holds: new Map() });

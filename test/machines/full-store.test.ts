@@ -1,10 +1,10 @@
 /** A queue that producers have filled up to the quota. */
 
 import { describe, expect, it } from 'vitest';
-import { StoreFullError } from '../../runtime/raft/errors.ts';
-import { defineMachine, map } from '../../runtime/shared/machines/define-machine.ts';
-import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
-import { openMap } from '../../runtime/shared/maps/shared-map.ts';
+import { StoreFullError } from '../../runtime/base/errors.ts';
+import { defineMachine, map } from '../../runtime/member/machines/define-machine.ts';
+import { openMachine } from '../../runtime/member/machines/open-machine.ts';
+import { openMap } from '../../runtime/member/maps/shared-map.ts';
 import { MachineCluster } from './machine-cluster.ts';
 
 const QUOTA_BYTES = 64 * 1024;

@@ -1,7 +1,7 @@
 /** The machine that the tests of typed machines share. */
 
 import { z } from 'zod';
-import { defineMachine, map } from '../../runtime/shared/machines/define-machine.ts';
+import { defineMachine, map } from '../../runtime/member/machines/define-machine.ts';
 
 export interface Hold {
   sku: string;

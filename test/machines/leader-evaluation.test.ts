@@ -1,13 +1,13 @@
 /** The leader runs commands on its pending changes, and the log carries their effects. */
 
 import { describe, expect, it } from 'vitest';
+import { defineMachine, map } from '../../runtime/member/machines/define-machine.ts';
+import { openMachine } from '../../runtime/member/machines/open-machine.ts';
+import { keyOfText, keysWith } from '../../runtime/member/store-keys.ts';
+import { forStore } from '../../runtime/member/store-prefix.ts';
 import type { RaftNodeOptions } from '../../runtime/raft/raft-node-options.ts';
 import { openSession } from '../../runtime/raft/sessions/client-session.ts';
 import { encodeCommand } from '../../runtime/raft/sessions/envelope.ts';
-import { defineMachine, map } from '../../runtime/shared/machines/define-machine.ts';
-import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
-import { keyOfText, keysWith } from '../../runtime/shared/store-keys.ts';
-import { forStore } from '../../runtime/shared/store-prefix.ts';
 import { call, put, range } from '../../runtime/store/build-requests.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import { bytesOf } from '../raft-node/node-cluster.ts';

@@ -1,9 +1,9 @@
 /** Cluster version 4 logs the calls of commands, and every member runs them. */
 
 import { expect, it } from 'vitest';
-import { defineMachine, map } from '../../runtime/shared/machines/define-machine.ts';
-import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
-import { keyOfText } from '../../runtime/shared/store-keys.ts';
+import { defineMachine, map } from '../../runtime/member/machines/define-machine.ts';
+import { openMachine } from '../../runtime/member/machines/open-machine.ts';
+import { keyOfText } from '../../runtime/member/store-keys.ts';
 import { put } from '../../runtime/store/build-requests.ts';
 import { bytesOf } from '../raft-node/node-cluster.ts';
 import { inventory } from './inventory.ts';

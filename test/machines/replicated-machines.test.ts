@@ -2,10 +2,10 @@
 
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { z } from 'zod';
+import { defineMachine, map } from '../../runtime/member/machines/define-machine.ts';
+import { openMachine } from '../../runtime/member/machines/open-machine.ts';
+import { openMap } from '../../runtime/member/maps/shared-map.ts';
 import { type TestClusterOptions, testCluster } from '../../runtime/node/testing/test-cluster.ts';
-import { defineMachine, map } from '../../runtime/shared/machines/define-machine.ts';
-import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
-import { openMap } from '../../runtime/shared/maps/shared-map.ts';
 import { inventory } from './inventory.ts';
 
 async function start(options: TestClusterOptions = {}) {

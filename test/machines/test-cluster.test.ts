@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
+import { openMap } from '../../runtime/member/maps/shared-map.ts';
 import { type TestClusterOptions, testCluster } from '../../runtime/node/testing/test-cluster.ts';
-import { openMap } from '../../runtime/shared/maps/shared-map.ts';
 
 async function start(options?: TestClusterOptions) {
   const cluster = await testCluster(options);

@@ -2,16 +2,16 @@
 
 import fc from 'fast-check';
 import { expect, it, onTestFinished } from 'vitest';
+import { RaftError } from '../../runtime/base/errors.ts';
+import { openMachine } from '../../runtime/member/machines/open-machine.ts';
+import { openMap } from '../../runtime/member/maps/shared-map.ts';
+import { SharedStore } from '../../runtime/member/shared-store.ts';
+import { bytesOfText, keyOfText, keysWith, statePrefix } from '../../runtime/member/store-keys.ts';
+import { forStore } from '../../runtime/member/store-prefix.ts';
+import { checkSharedRequest } from '../../runtime/member/untrusted-requests.ts';
 import { testCluster } from '../../runtime/node/testing/test-cluster.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
-import { RaftError } from '../../runtime/raft/errors.ts';
 import { encodeCommand } from '../../runtime/raft/sessions/envelope.ts';
-import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
-import { openMap } from '../../runtime/shared/maps/shared-map.ts';
-import { SharedStore } from '../../runtime/shared/shared-store.ts';
-import { bytesOfText, keyOfText, keysWith, statePrefix } from '../../runtime/shared/store-keys.ts';
-import { forStore } from '../../runtime/shared/store-prefix.ts';
-import { checkSharedRequest } from '../../runtime/shared/untrusted-requests.ts';
 import { call, deletion, ifAbsent, onlyKey, put, range } from '../../runtime/store/build-requests.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import type { KvRequest } from '../../runtime/store/requests.ts';

@@ -1,9 +1,9 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { NoLeaderError, OutcomeUnknownError, StoreFullError } from '../../runtime/raft/errors.ts';
+import { NoLeaderError, OutcomeUnknownError, StoreFullError } from '../../runtime/base/errors.ts';
+import { type Abort, abortable } from '../../runtime/member/abort.ts';
+import { type CallOutcome, CallWindows, SharedLoad } from '../../runtime/member/call-window.ts';
 import type { RequestLimits } from '../../runtime/raft/requests/request-limits.ts';
-import { type Abort, abortable } from '../../runtime/shared/abort.ts';
-import { type CallOutcome, CallWindows, SharedLoad } from '../../runtime/shared/call-window.ts';
 import { SeededRandom } from '../../tools/lib/seeded-random.ts';
 
 interface Sent {

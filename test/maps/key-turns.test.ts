@@ -1,8 +1,8 @@
 /** Fairness among processes that contend for one key. */
 
 import { beforeEach, expect, it } from 'vitest';
+import { KeyTurns } from '../../runtime/member/key-turns.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
-import { KeyTurns } from '../../runtime/shared/key-turns.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 
 const key = 'map/1/a/n' as ByteString;

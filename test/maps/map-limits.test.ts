@@ -2,10 +2,10 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { OutcomeUnknownError } from '../../runtime/base/errors.ts';
+import { MapChanges } from '../../runtime/member/maps/map-changes.ts';
+import { type MapStore, openMap } from '../../runtime/member/maps/shared-map.ts';
 import { HostedStore } from '../../runtime/node/thread/hosted-store.ts';
-import { OutcomeUnknownError } from '../../runtime/raft/errors.ts';
-import { MapChanges } from '../../runtime/shared/maps/map-changes.ts';
-import { type MapStore, openMap } from '../../runtime/shared/maps/shared-map.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import type { KeyValue } from '../../runtime/store/results.ts';
 import { electedCluster } from '../raft-node/started-cluster.ts';

@@ -1,9 +1,9 @@
 /** Concurrent updates of one key by several processes. */
 
 import { beforeEach, describe, expect, it } from 'vitest';
-import { type MapUpdate, openMap, type SharedMap } from '../../runtime/shared/maps/shared-map.ts';
-import { revisionOf } from '../../runtime/shared/shared-store.ts';
-import { keysWith } from '../../runtime/shared/store-keys.ts';
+import { type MapUpdate, openMap, type SharedMap } from '../../runtime/member/maps/shared-map.ts';
+import { revisionOf } from '../../runtime/member/shared-store.ts';
+import { keysWith } from '../../runtime/member/store-keys.ts';
 import { range } from '../../runtime/store/build-requests.ts';
 import type { NodeCluster } from '../raft-node/node-cluster.ts';
 import { electedCluster } from '../raft-node/started-cluster.ts';

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { type MapChange, openMap, type SharedMap } from '../../runtime/shared/maps/shared-map.ts';
+import { type MapChange, openMap, type SharedMap } from '../../runtime/member/maps/shared-map.ts';
 import { bytesOf, type NodeCluster, textOf } from '../raft-node/node-cluster.ts';
 import { electedCluster } from '../raft-node/started-cluster.ts';
 

@@ -1,16 +1,16 @@
 /** The store behind locks and maps, on one server. */
 
 import { describe, expect, it } from 'vitest';
+import { OutcomeUnknownError } from '../../runtime/base/errors.ts';
+import { openMap } from '../../runtime/member/maps/shared-map.ts';
+import { NodeMachine } from '../../runtime/member/node-machine.ts';
+import { revisionOf, SharedStore } from '../../runtime/member/shared-store.ts';
+import { prefixOf } from '../../runtime/member/store-keys.ts';
+import { forStore } from '../../runtime/member/store-prefix.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
-import { OutcomeUnknownError } from '../../runtime/raft/errors.ts';
 import { openSession } from '../../runtime/raft/sessions/client-session.ts';
 import { encodeCommand } from '../../runtime/raft/sessions/envelope.ts';
 import type { StateMachine } from '../../runtime/raft/state-machine.ts';
-import { openMap } from '../../runtime/shared/maps/shared-map.ts';
-import { NodeMachine } from '../../runtime/shared/node-machine.ts';
-import { revisionOf, SharedStore } from '../../runtime/shared/shared-store.ts';
-import { prefixOf } from '../../runtime/shared/store-keys.ts';
-import { forStore } from '../../runtime/shared/store-prefix.ts';
 import { deletion, put } from '../../runtime/store/build-requests.ts';
 import type { KvCommand } from '../../runtime/store/requests.ts';
 import { bytesOf } from '../raft-node/node-cluster.ts';

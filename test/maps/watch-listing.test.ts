@@ -2,13 +2,13 @@
 
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
+import { MapChanges } from '../../runtime/member/maps/map-changes.ts';
+import { type MapChange, openMap } from '../../runtime/member/maps/shared-map.ts';
+import { NodeMachine } from '../../runtime/member/node-machine.ts';
+import { SharedStore } from '../../runtime/member/shared-store.ts';
+import { keysWith, prefixOf } from '../../runtime/member/store-keys.ts';
 import { RangeWatches } from '../../runtime/node/thread/remote-store.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
-import { MapChanges } from '../../runtime/shared/maps/map-changes.ts';
-import { type MapChange, openMap } from '../../runtime/shared/maps/shared-map.ts';
-import { NodeMachine } from '../../runtime/shared/node-machine.ts';
-import { SharedStore } from '../../runtime/shared/shared-store.ts';
-import { keysWith, prefixOf } from '../../runtime/shared/store-keys.ts';
 import { deletion, put } from '../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import type { Operation } from '../../runtime/store/requests.ts';

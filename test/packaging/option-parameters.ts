@@ -10,7 +10,7 @@ import {
   SyntaxKind,
   type Type,
 } from 'ts-morph';
-import * as raftchart from '../../runtime/server/index.ts';
+import * as raftchart from '../../runtime/entry-points/node.ts';
 import { repository } from '../../tools/build/repository.ts';
 
 /** Plain objects that are no options, but data of the node itself. */
@@ -31,7 +31,7 @@ const notOptions: ReadonlySet<string> = new Set([
  */
 export function optionParameters(): readonly string[] {
   const project = new Project({ tsConfigFilePath: join(repository, 'runtime/server/tsconfig.json') });
-  const index = project.getSourceFileOrThrow(join(repository, 'runtime/server/index.ts'));
+  const index = project.getSourceFileOrThrow(join(repository, 'runtime/entry-points/node.ts'));
   const found = new Set<string>();
   for (const [name, declarations] of index.getExportedDeclarations()) {
     for (const declaration of declarations.filter((each) => !isOfProtocol(each))) {

@@ -32,8 +32,8 @@ import type {
   Timeout, TimeoutNowRequest, TimerName, TraceFileOptions, TraceOutput, TracingCore, TracingOptions,
   Transfer, TransferRefusedError, TransferRequested, Transport, TransportEvents, TransportFailedError,
   TransportProblem, VirtualClock, VolatileState, WatchOptions,
-} from '../../runtime/server/index.ts';
-import * as raftchart from '../../runtime/server/index.ts';
+} from '../../runtime/entry-points/node.ts';
+import * as raftchart from '../../runtime/entry-points/node.ts';
 import { NodeCluster } from '../raft-node/node-cluster.ts';
 
 /** Refuses a name that `Type` does not have. */

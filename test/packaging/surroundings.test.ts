@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { type BuildOptions, build } from 'esbuild';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { packageVersion } from '../../runtime/node/package-version.ts';
+import { packageVersion } from '../../runtime/node/versions/package-version.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { repository } from '../../tools/build/repository.ts';
 
@@ -15,7 +15,7 @@ const folder = mkdtempSync(join(tmpdir(), 'raftchart-bundle-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const program = `
-  import { openHost, openMap, openNode, openNodeInThread, openTable, RaftError } from './runtime/server/index.ts';
+  import { openHost, openMap, openNode, openNodeInThread, openTable, RaftError } from './runtime/entry-points/node.ts';
   const optionsOf = (dataDir) => ({ id: 'n1', dataDir, clusterToken: 'test', peers: { n1: process.env.PEER } });
   async function main() {
     const stateMachine = { apply: (command) => command, query: (query) => query };

@@ -1,7 +1,7 @@
 /** Every public function refuses options that it does not have. */
 
 import { expect, it, onTestFinished } from 'vitest';
-import * as raftchart from '../../runtime/server/index.ts';
+import * as raftchart from '../../runtime/entry-points/node.ts';
 import { OpenedHosts } from '../groups/opened-hosts.ts';
 import { NodeCluster } from '../raft-node/node-cluster.ts';
 import { HostedNodes } from '../thread/hosted-nodes.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { invariants } from '../../spec/invariants.ts';
+import { invariants } from '../../spec/properties/invariants.ts';
 import { requestVoteResponse } from './events.ts';
 import { PlantedCluster } from './planted-cluster.ts';
 import { entriesOf, entryOf } from './server-fixture.ts';

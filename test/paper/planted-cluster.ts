@@ -1,11 +1,11 @@
 /** A cluster whose servers have any state that a test sets, to see which invariant it violates. */
 
 import { bootServerState } from '../../spec/boot.ts';
-import type { ServerView, StepView } from '../../spec/cluster-view.ts';
 import type { FollowerRole } from '../../spec/followers.ts';
-import { InvariantChecker } from '../../spec/invariant-checker.ts';
-import type { Violation } from '../../spec/invariants.ts';
 import type { ServerMessage } from '../../spec/messages.ts';
+import type { ServerView, StepView } from '../../spec/properties/cluster-view.ts';
+import { InvariantChecker } from '../../spec/properties/invariant-checker.ts';
+import type { Violation } from '../../spec/properties/invariants.ts';
 import { simpleConfiguration } from '../../spec/rules/membership.ts';
 import type { PlacedConfiguration, ServerState } from '../../spec/state.ts';
 import type {

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import type { TimerName } from '../../generated/server/role.ts';
 import { GroupClock } from '../../runtime/groups/group-clock.ts';
 import { HostClock } from '../../runtime/groups/host-clock.ts';
-import { RecentDelay } from '../../runtime/node/recent-delay.ts';
+import { RecentDelay } from '../../runtime/node/system/recent-delay.ts';
 import type { Clock } from '../../runtime/raft/clock/clock.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import { ChartTimers } from '../../runtime/raft/effects/chart-timers.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { decodeText, NotUtf8Error } from '../../runtime/node/decode-text.ts';
+import { decodeText, NotUtf8Error } from '../../runtime/node/text-files/decode-text.ts';
 
 const utf8 = (text: string) => new TextEncoder().encode(text);
 

@@ -8,7 +8,7 @@ import {
   ServerByHand,
   stateHash,
   step,
-} from '../../runtime/index.ts';
+} from '../../runtime/entry-points/raftchart.ts';
 import { appendEntries, proposal } from '../paper/events.ts';
 
 const page = readFileSync(new URL('../../docs/library/testing.md', import.meta.url), 'utf8');

@@ -1,13 +1,13 @@
 /** Real nodes in one process. The test controls their clock and completes their writes. */
 
 import type { NodeId } from '../../generated/vocabulary.ts';
+import type { NodeStoppedError } from '../../runtime/base/errors.ts';
+import { type NodeEnvironment, RaftNode } from '../../runtime/member/raft-node.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
-import type { NodeStoppedError } from '../../runtime/raft/errors.ts';
 import type { RaftNodeOptions } from '../../runtime/raft/raft-node-options.ts';
 import type { SnapshotSink, SnapshotSource, StateMachine } from '../../runtime/raft/state-machine.ts';
 import { MemoryStorage } from '../../runtime/raft/storage/memory-storage.ts';
 import { MemoryNetwork, type MemoryPacket } from '../../runtime/raft/transport/memory-transport.ts';
-import { type NodeEnvironment, RaftNode } from '../../runtime/shared/raft-node.ts';
 
 /** Keeps every command as text. The answer to a command is its number, and to a query all commands so far. */
 class Journal implements StateMachine {

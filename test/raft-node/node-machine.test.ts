@@ -2,13 +2,13 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { NodeMachine } from '../../runtime/member/node-machine.ts';
+import { keysWith } from '../../runtime/member/store-keys.ts';
+import { forMachine, forStore, prefix } from '../../runtime/member/store-prefix.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import { encodeVersion } from '../../runtime/raft/machine-version.ts';
 import { encodeCommand } from '../../runtime/raft/sessions/envelope.ts';
 import { isSlicedWork, type StateMachine } from '../../runtime/raft/state-machine.ts';
-import { NodeMachine } from '../../runtime/shared/node-machine.ts';
-import { keysWith } from '../../runtime/shared/store-keys.ts';
-import { forMachine, forStore, prefix } from '../../runtime/shared/store-prefix.ts';
 import { put, range } from '../../runtime/store/build-requests.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import { anyCuts, cutAt, wholeOf, writeAll } from '../contracts/snapshot-pieces.ts';

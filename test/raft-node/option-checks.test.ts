@@ -1,9 +1,9 @@
 /** Options that do not exist, or have a wrong type: the error names the option that was probably meant. */
 
 import { expect, it, onTestFinished } from 'vitest';
+import { InvalidOptionsError } from '../../runtime/base/errors.ts';
+import { atLeast, validateOptions, withDefaults } from '../../runtime/base/option-checks.ts';
 import { openNode } from '../../runtime/node/open-node.ts';
-import { InvalidOptionsError } from '../../runtime/raft/errors.ts';
-import { atLeast, validateOptions, withDefaults } from '../../runtime/raft/option-checks.ts';
 import { NodeCluster } from './node-cluster.ts';
 
 const numbers = { options: { electionTimeoutMs: atLeast(1), heartbeatIntervalMs: atLeast(1) } };

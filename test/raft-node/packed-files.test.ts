@@ -4,8 +4,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { readTextFile, unpackedChunks } from '../../runtime/node/read-text-file.ts';
-import { readTextLines } from '../../runtime/node/read-text-lines.ts';
+import { readTextFile, unpackedChunks } from '../../runtime/node/text-files/read-text-file.ts';
+import { readTextLines } from '../../runtime/node/text-files/read-text-lines.ts';
 import { newDirectory } from '../new-directory.ts';
 
 function fileWith(bytes: Uint8Array): string {

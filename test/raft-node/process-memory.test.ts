@@ -3,7 +3,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
-import { processMemory } from '../../runtime/node/space-limits.ts';
+import { processMemory } from '../../runtime/node/system/space-limits.ts';
 import { newDirectory } from '../new-directory.ts';
 
 function rootWith(files: Readonly<Record<string, string>>): string {

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { InvalidOptionsError } from '../../runtime/raft/errors.ts';
+import { InvalidOptionsError } from '../../runtime/base/errors.ts';
 import { bytesOf, NodeCluster, textOf } from './node-cluster.ts';
 
 const clusters: NodeCluster[] = [];

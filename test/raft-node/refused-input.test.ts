@@ -1,8 +1,8 @@
 /** Invalid arguments: each is rejected with a typed error that says why. */
 
 import { describe, expect, it } from 'vitest';
+import { InvalidOptionsError, RaftError } from '../../runtime/base/errors.ts';
 import { openNode } from '../../runtime/node/open-node.ts';
-import { InvalidOptionsError, RaftError } from '../../runtime/raft/errors.ts';
 import { checkedOptions, type RaftNodeOptions } from '../../runtime/raft/raft-node-options.ts';
 import { bytesOf, NodeCluster, textOf } from './node-cluster.ts';
 import { electedCluster } from './started-cluster.ts';

@@ -3,10 +3,10 @@
  */
 
 import { afterEach, expect, it, vi } from 'vitest';
+import { openMap } from '../../runtime/member/maps/shared-map.ts';
 import { absentMachine } from '../../runtime/raft/absent-machine.ts';
 import type { NodeProblem } from '../../runtime/raft/node-problem.ts';
 import type { StateMachine } from '../../runtime/raft/state-machine.ts';
-import { openMap } from '../../runtime/shared/maps/shared-map.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { bytesOf, NodeCluster, textOf } from './node-cluster.ts';
 

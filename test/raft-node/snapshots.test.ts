@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { InvalidOptionsError } from '../../runtime/base/errors.ts';
 import { OrderedSaves } from '../../runtime/raft/effects/ordered-saves.ts';
-import { InvalidOptionsError } from '../../runtime/raft/errors.ts';
 import type { StateMachine } from '../../runtime/raft/state-machine.ts';
 import type { NodeId, Term } from '../../spec/vocabulary.ts';
 import { snapshotMark } from '../paper/events.ts';

@@ -2,8 +2,8 @@
 
 import { Server, Socket } from 'node:net';
 import { expect, expectTypeOf, it, onTestFinished, vi } from 'vitest';
+import { openMachine } from '../../runtime/member/machines/open-machine.ts';
 import { type OpenNodeOptions, openNode } from '../../runtime/node/open-node.ts';
-import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
 import { inventory } from '../machines/inventory.ts';
 import { newDirectory } from '../new-directory.ts';
 

@@ -1,9 +1,9 @@
 /** Jobs that run on one server at a time. */
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { openMap } from '../../runtime/member/maps/shared-map.ts';
 import type { Leadership } from '../../runtime/raft/leadership/job-run.ts';
 import type { WhileLeadingOptions } from '../../runtime/raft/leadership/leader-jobs.ts';
-import { openMap } from '../../runtime/shared/maps/shared-map.ts';
 import { bytesOf, NodeCluster } from './node-cluster.ts';
 
 const servers = ['n1', 'n2', 'n3'];

@@ -1,7 +1,7 @@
 import { readdirSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { readTextFile } from '../../runtime/node/read-text-file.ts';
+import { readTextFile } from '../../runtime/node/text-files/read-text-file.ts';
 import { play, revise } from './play.ts';
 
 const folder = new URL('.', import.meta.url);

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import type { LogIndex } from '../../generated/vocabulary.ts';
 import { generatedCore, type ServerCore } from '../../runtime/raft/server-core.ts';
-import { isLeader } from '../../spec/cluster-view.ts';
+import { isLeader } from '../../spec/properties/cluster-view.ts';
 import { Run } from '../../tools/check/search/cluster-run.ts';
 import { nameOfServer } from '../../tools/check/search/cluster-settings.ts';
 import { type Finding, findingIn, LIVENESS, repeat } from '../../tools/check/search/finding.ts';

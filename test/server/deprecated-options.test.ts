@@ -1,8 +1,8 @@
 /** Options of the first release: programs that use their old names keep working. */
 
 import { expect, it } from 'vitest';
-import { systemClock } from '../../runtime/node/system-clock.ts';
-import { systemEnvironment } from '../../runtime/node/system-environment.ts';
+import { systemClock } from '../../runtime/node/system/system-clock.ts';
+import { systemEnvironment } from '../../runtime/node/system/system-environment.ts';
 import { sendPeerQuery } from '../../runtime/node/transport/peer-query.ts';
 import { TcpTransport } from '../../runtime/node/transport/tcp-transport.ts';
 import type { NodeId } from '../../spec/vocabulary.ts';

@@ -1,7 +1,7 @@
 /** A real etcd with one member, and its command-line tools. */
 
 import { onTestFinished } from 'vitest';
-import { urlOf } from '../../runtime/node/endpoint.ts';
+import { urlOf } from '../../runtime/node/transport/endpoint.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import {
   type Member,

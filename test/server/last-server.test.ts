@@ -2,7 +2,7 @@
 
 import { beforeEach, expect, it } from 'vitest';
 import { readHistoryRecord, writeHistoryRecord } from '../../runtime/node/history/history-file.ts';
-import { systemEnvironment } from '../../runtime/node/system-environment.ts';
+import { systemEnvironment } from '../../runtime/node/system/system-environment.ts';
 import { saveDirectory } from '../../runtime/server/snapshot-files/saved-directory.ts';
 import { snapshotStatus } from '../../runtime/server/snapshot-files/snapshot-status.ts';
 import { eventually, HUNG_MS, whenAvailable } from './eventually.ts';

@@ -3,8 +3,8 @@
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { LostDataError } from '../../runtime/server/index.ts';
-import type { RaftNode } from '../../runtime/shared/raft-node.ts';
+import { LostDataError } from '../../runtime/entry-points/node.ts';
+import type { RaftNode } from '../../runtime/member/raft-node.ts';
 import { eventually, pollPause } from './eventually.ts';
 import { OpenedNodes, proposeOnce, readText, withoutTimeouts } from './opened-nodes.ts';
 import { ProcessCluster } from './process-cluster.ts';

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { describe, expect, it } from 'vitest';
-import { InvalidOptionsError } from '../../runtime/raft/errors.ts';
+import { InvalidOptionsError } from '../../runtime/base/errors.ts';
 import { ForeignStorageError, StorageLockedError } from '../../runtime/raft/storage/storage-errors.ts';
 import { TransportFailedError } from '../../runtime/raft/transport/transport.ts';
 import { eventually } from './eventually.ts';

@@ -2,10 +2,10 @@
 
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import { NoLeaderError, OutcomeUnknownError, RequestTimeoutError } from '../../runtime/base/errors.ts';
+import type { RaftNode } from '../../runtime/member/raft-node.ts';
 import { type OpenNodeOptions, openNode } from '../../runtime/node/open-node.ts';
-import { NoLeaderError, OutcomeUnknownError, RequestTimeoutError } from '../../runtime/raft/errors.ts';
 import type { StateMachine } from '../../runtime/raft/state-machine.ts';
-import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { freePeers } from '../../tools/bench/with-servers.ts';
 import { newDirectory } from '../new-directory.ts';
 import { HUNG_MS, pollPause } from './eventually.ts';

@@ -1,10 +1,10 @@
 /** Two servers that were bootstrapped with different initial voters: the problem report shows both lists. */
 
 import { expect, it } from 'vitest';
-import { settleIdentity } from '../../runtime/node/identity-file.ts';
-import { systemEnvironment } from '../../runtime/node/system-environment.ts';
+import type { RaftNode } from '../../runtime/member/raft-node.ts';
+import { settleIdentity } from '../../runtime/node/identity/identity-file.ts';
+import { systemEnvironment } from '../../runtime/node/system/system-environment.ts';
 import type { TransportProblem } from '../../runtime/node/transport/transport-problem.ts';
-import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { eventually } from './eventually.ts';
 import { OpenedNodes, proposeOnce } from './opened-nodes.ts';
 

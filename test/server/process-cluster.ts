@@ -6,7 +6,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import { hostAndPort, urlOf } from '../../runtime/node/endpoint.ts';
+import { hostAndPort, urlOf } from '../../runtime/node/transport/endpoint.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { type Member, membersFrom, serverNames } from '../../runtime/server/command-line/start/members.ts';
 import type { ServerExit } from '../../runtime/server/command-line/start/server-process.ts';

@@ -2,12 +2,12 @@
 
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { openMachine } from '../../runtime/member/machines/open-machine.ts';
+import type { RaftNode } from '../../runtime/member/raft-node.ts';
 import { backUp } from '../../runtime/node/backup/back-up.ts';
 import { restoreBackup } from '../../runtime/node/backup/restore-backup.ts';
 import { openHost } from '../../runtime/node/hosts/open-host.ts';
 import { type OpenNodeOptions, openNode, type openNodeIn } from '../../runtime/node/open-node.ts';
-import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
-import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { freePeers } from '../../tools/bench/with-servers.ts';
 import { inventory } from '../machines/inventory.ts';
 import { newDirectory } from '../new-directory.ts';

@@ -1,14 +1,14 @@
 /** The limit on the results that the sessions of the shared store cache. */
 
 import { expect, it } from 'vitest';
+import { defineMachine, handlersOf } from '../../runtime/member/machines/define-machine.ts';
+import { NodeMachine } from '../../runtime/member/node-machine.ts';
+import { keyOfText } from '../../runtime/member/store-keys.ts';
+import { forStore } from '../../runtime/member/store-prefix.ts';
 import { absentMachine } from '../../runtime/raft/absent-machine.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import { decodeSessionResponse, encodeCommand } from '../../runtime/raft/sessions/envelope.ts';
 import { SessionTable } from '../../runtime/raft/sessions/session-table.ts';
-import { defineMachine, handlersOf } from '../../runtime/shared/machines/define-machine.ts';
-import { NodeMachine } from '../../runtime/shared/node-machine.ts';
-import { keyOfText } from '../../runtime/shared/store-keys.ts';
-import { forStore } from '../../runtime/shared/store-prefix.ts';
 import { call, put } from '../../runtime/store/build-requests.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import type { KvCommand } from '../../runtime/store/requests.ts';

@@ -3,6 +3,8 @@
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { openMap } from '../../runtime/member/maps/shared-map.ts';
+import type { RaftNode } from '../../runtime/member/raft-node.ts';
 import { openNode } from '../../runtime/node/open-node.ts';
 import type { NodeProblem } from '../../runtime/raft/node-problem.ts';
 import type { RaftNodeOptions } from '../../runtime/raft/raft-node-options.ts';
@@ -11,8 +13,6 @@ import { encodeCommand } from '../../runtime/raft/sessions/envelope.ts';
 import { SessionMachine } from '../../runtime/raft/sessions/session-machine.ts';
 import type { StateMachine } from '../../runtime/raft/state-machine.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
-import { openMap } from '../../runtime/shared/maps/shared-map.ts';
-import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { newDirectory } from '../new-directory.ts';
 import { bytesOf, NodeCluster, textOf } from '../raft-node/node-cluster.ts';

@@ -5,7 +5,7 @@ import {
   InvalidOptionsError,
   NoLeaderError,
   OutcomeUnknownError,
-} from '../../runtime/raft/errors.ts';
+} from '../../runtime/base/errors.ts';
 import { ClientSession, NoSessionsError, openSession } from '../../runtime/raft/sessions/client-session.ts';
 import { encodeCommand, type SessionCommand } from '../../runtime/raft/sessions/envelope.ts';
 import { SessionMachine } from '../../runtime/raft/sessions/session-machine.ts';

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { ALL_ASPECTS } from '../../spec/server-changes.ts';
+import { ALL_ASPECTS } from '../../spec/properties/server-changes.ts';
 import { injectableBugs } from '../../tools/check/bugs/all-bugs.ts';
 import { type EditedSimulator, editSimulator } from '../../tools/check/bugs/edited-simulator.ts';
 import { changesOf, type KnownBug } from '../../tools/check/bugs/known-bug.ts';

@@ -6,11 +6,11 @@ import {
   type NodeId,
   type Term,
 } from '../../generated/vocabulary.ts';
-import type { ServerView, StepView } from '../../spec/cluster-view.ts';
-import { readsOf } from '../../spec/invariant-reads.ts';
-import { invariants } from '../../spec/invariants.ts';
+import type { ServerView, StepView } from '../../spec/properties/cluster-view.ts';
+import { readsOf } from '../../spec/properties/invariant-reads.ts';
+import { invariants } from '../../spec/properties/invariants.ts';
+import { ALL_ASPECTS, aspect, ServerChanges } from '../../spec/properties/server-changes.ts';
 import { simpleConfiguration } from '../../spec/rules/membership.ts';
-import { ALL_ASPECTS, aspect, ServerChanges } from '../../spec/server-changes.ts';
 
 const n1 = 'n1' as NodeId;
 const quiet: StepView = { server: n1, event: 'EntriesSaved', sent: [], applied: [], touchedTimers: false };

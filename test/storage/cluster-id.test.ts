@@ -1,8 +1,8 @@
 /** The cluster id is stored in the files and sent in the handshake. Both must preserve it exactly. */
 
 import { expect, it } from 'vitest';
-import { clusterIdOf, initialVotersId } from '../../runtime/node/cluster-id.ts';
-import { InvalidOptionsError } from '../../runtime/raft/errors.ts';
+import { InvalidOptionsError } from '../../runtime/base/errors.ts';
+import { clusterIdOf, initialVotersId } from '../../runtime/node/identity/cluster-id.ts';
 
 it('the cluster id does not depend on the members', () => {
   expect(clusterIdOf('orchard 🌳')).toBe('orchard 🌳');

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { DiskDescription } from '../../generated/disk-vocabulary.ts';
 import type { LogIndex, Term } from '../../generated/vocabulary.ts';
 import { DiskFile } from '../../runtime/node/disks/disk-file.ts';
-import { systemEnvironment } from '../../runtime/node/system-environment.ts';
+import { systemEnvironment } from '../../runtime/node/system/system-environment.ts';
 import { DiskMemory } from '../../runtime/raft/storage/disk-memory.ts';
 import { simpleConfiguration } from '../../spec/rules/membership.ts';
 import { MemoryDisk } from './memory-disk.ts';

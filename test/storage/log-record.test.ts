@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { createPeerCodec } from '../../generated/messages/peer-codec.ts';
 import { LogRecord } from '../../generated/vocabulary.ts';
-import { crc32 } from '../../runtime/raft/checksum.ts';
+import { crc32 } from '../../runtime/base/checksum.ts';
 import { entry } from './entries.ts';
 
 it('a log entry can be used like a plain object, even after it was sealed', () => {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { isHeld } from '../../runtime/node/storage/lock/directory-lock.ts';
 import { thisProcess } from '../../runtime/node/storage/lock/lock-holder.ts';
-import { despiteScanners, isWindows } from '../../runtime/node/windows.ts';
+import { despiteScanners, isWindows } from '../../runtime/node/system/windows.ts';
 import { newDirectory } from '../new-directory.ts';
 import { imageIn, storageIn } from './storage-directory.ts';
 

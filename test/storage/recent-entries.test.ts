@@ -6,7 +6,7 @@ import { LogRecord } from '../../generated/vocabulary.ts';
 import { RecentEntries } from '../../runtime/node/storage/log/recent-entries.ts';
 import { GroupStorage } from '../../runtime/node/storage/shared-log/group-storage.ts';
 import { SharedLog } from '../../runtime/node/storage/shared-log/shared-log.ts';
-import { systemClock } from '../../runtime/node/system-clock.ts';
+import { systemClock } from '../../runtime/node/system/system-clock.ts';
 import { zlibChecksum } from '../../runtime/node/transport/zlib-checksum.ts';
 import { sealedEntryCodec } from '../../runtime/raft/storage/entry-codec.ts';
 import type { LogEntry } from '../../spec/vocabulary.ts';

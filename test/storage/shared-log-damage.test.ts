@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { GroupStorage } from '../../runtime/node/storage/shared-log/group-storage.ts';
 import { SharedLog } from '../../runtime/node/storage/shared-log/shared-log.ts';
-import { systemClock } from '../../runtime/node/system-clock.ts';
+import { systemClock } from '../../runtime/node/system/system-clock.ts';
 import { DamagedStorageError } from '../../runtime/raft/storage/storage-errors.ts';
 import {
   entries,

@@ -3,15 +3,15 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createPeerCodec } from '../../generated/messages/peer-codec.ts';
 import type { NodeId } from '../../generated/vocabulary.ts';
+import { RaftNode } from '../../runtime/member/raft-node.ts';
 import { GroupStorage } from '../../runtime/node/storage/shared-log/group-storage.ts';
 import { SharedLog } from '../../runtime/node/storage/shared-log/shared-log.ts';
-import { systemClock } from '../../runtime/node/system-clock.ts';
+import { systemClock } from '../../runtime/node/system/system-clock.ts';
 import { zlibChecksum } from '../../runtime/node/transport/zlib-checksum.ts';
 import { sealedEntryCodec } from '../../runtime/raft/storage/entry-codec.ts';
 import type { Storage } from '../../runtime/raft/storage/storage.ts';
 import { DiskFullError, StorageFailedError } from '../../runtime/raft/storage/storage-errors.ts';
 import { MemoryNetwork } from '../../runtime/raft/transport/memory-transport.ts';
-import { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { type FallibleCall, failure } from '../../tools/check/fuzz/memory-file-system.ts';
 import { whenPossible } from '../groups/opened-hosts.ts';
 import {

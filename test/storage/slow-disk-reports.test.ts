@@ -3,7 +3,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { openHostIn } from '../../runtime/node/hosts/open-host.ts';
 import { openNodeIn } from '../../runtime/node/open-node.ts';
-import { systemEnvironment } from '../../runtime/node/system-environment.ts';
+import { systemEnvironment } from '../../runtime/node/system/system-environment.ts';
 import type { TransportProblem } from '../../runtime/node/transport/transport-problem.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import { newDirectory } from '../new-directory.ts';

@@ -6,8 +6,8 @@ import { GroupStorage } from '../../runtime/node/storage/shared-log/group-storag
 import { SharedLog } from '../../runtime/node/storage/shared-log/shared-log.ts';
 import { watchSyncs } from '../../runtime/node/storage/slow-syncs.ts';
 import { VOTE_FILE, VoteFile } from '../../runtime/node/storage/vote-file.ts';
-import { systemClock } from '../../runtime/node/system-clock.ts';
-import { systemEnvironment } from '../../runtime/node/system-environment.ts';
+import { systemClock } from '../../runtime/node/system/system-clock.ts';
+import { systemEnvironment } from '../../runtime/node/system/system-environment.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import type { NodeProblem } from '../../runtime/raft/node-problem.ts';
 import { DiskFullError, StorageFailedError } from '../../runtime/raft/storage/storage-errors.ts';

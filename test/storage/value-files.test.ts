@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { valueFilesIn } from '../../runtime/node/value-files.ts';
+import { valueFilesIn } from '../../runtime/node/storage/value-files.ts';
 
 it('value files are unlinked, so that a crash leaves nothing behind', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'raftchart-values-'));

@@ -1,6 +1,6 @@
 /** Snapshots keep the order of a transaction's changes, and the deletions of the compacted revision. */
 import { expect, it } from 'vitest';
-import { crc32 } from '../../runtime/raft/checksum.ts';
+import { crc32 } from '../../runtime/base/checksum.ts';
 import { WITH_LISTED_REVISIONS } from '../../runtime/store/command-version.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import type { KeyValueStore } from '../../runtime/store/key-value-store.ts';

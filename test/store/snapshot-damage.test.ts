@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { crc32 } from '../../runtime/raft/checksum.ts';
-import { DamagedSnapshotError } from '../../runtime/raft/errors.ts';
+import { crc32 } from '../../runtime/base/checksum.ts';
+import { DamagedSnapshotError } from '../../runtime/base/errors.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import type { KvRequest } from '../../runtime/store/requests.ts';
 import { SectionWriter } from '../../runtime/store/section-writer.ts';

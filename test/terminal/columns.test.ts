@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { jsonLine, visibleText } from '../../runtime/raft/trace/visible-text.ts';
+import { jsonLine, visibleText } from '../../runtime/base/visible-text.ts';
 import { beginningOf, cut, padded, widthOf } from '../../tools/lib/terminal/text-width.ts';
 
 it.each([

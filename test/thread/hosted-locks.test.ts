@@ -1,9 +1,9 @@
 /** Locks of nodes that run in other threads. Their jobs run in this thread. */
 
 import { beforeEach, expect, it } from 'vitest';
+import { LockLostError, NoLeaderError } from '../../runtime/base/errors.ts';
+import type { Lock } from '../../runtime/member/locks/locks.ts';
 import type { HostedNode } from '../../runtime/node/thread/hosted-node.ts';
-import { LockLostError, NoLeaderError } from '../../runtime/raft/errors.ts';
-import type { Lock } from '../../runtime/shared/locks/locks.ts';
 import { eventually } from '../server/eventually.ts';
 import { HostedNodes } from './hosted-nodes.ts';
 

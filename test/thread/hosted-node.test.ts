@@ -2,14 +2,14 @@
 
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { clusterIdOf } from '../../runtime/node/cluster-id.ts';
-import { addressOf } from '../../runtime/node/endpoint.ts';
+import { openMap } from '../../runtime/member/maps/shared-map.ts';
+import { clusterIdOf } from '../../runtime/node/identity/cluster-id.ts';
 import { openNode } from '../../runtime/node/open-node.ts';
-import { systemEnvironment } from '../../runtime/node/system-environment.ts';
+import { systemEnvironment } from '../../runtime/node/system/system-environment.ts';
 import type { OpenedNode } from '../../runtime/node/thread/opened-node.ts';
+import { addressOf } from '../../runtime/node/transport/endpoint.ts';
 import { sendPeerQuery } from '../../runtime/node/transport/peer-query.ts';
 import { StorageLockedError } from '../../runtime/raft/storage/storage-errors.ts';
-import { openMap } from '../../runtime/shared/maps/shared-map.ts';
 import { eventually, pollPause } from '../server/eventually.ts';
 import { bytesOf, HostedNodes, proposeText, readText } from './hosted-nodes.ts';
 

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { systemClock } from '../../runtime/node/system-clock.ts';
+import { CallWindows } from '../../runtime/member/call-window.ts';
+import { systemClock } from '../../runtime/node/system/system-clock.ts';
 import { HostedJobs } from '../../runtime/node/thread/hosted-jobs.ts';
 import { HostedLocks } from '../../runtime/node/thread/hosted-locks.ts';
 import { JobTimes } from '../../runtime/node/thread/job-times.ts';
 import type { SentLock } from '../../runtime/node/thread/thread-calls.ts';
-import { CallWindows } from '../../runtime/shared/call-window.ts';
 
 it.each(['granted', 'taken'])(
   'a job does not start after an abort that crossed the response "%s"',

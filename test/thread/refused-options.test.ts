@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, it } from 'vitest';
-import { InvalidOptionsError } from '../../runtime/raft/errors.ts';
+import { InvalidOptionsError } from '../../runtime/base/errors.ts';
 import { HostedNodes } from './hosted-nodes.ts';
 
 it.each([

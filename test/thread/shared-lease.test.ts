@@ -4,14 +4,14 @@
  */
 
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { LeadershipLostError } from '../../runtime/base/errors.ts';
+import type { RaftNode } from '../../runtime/member/raft-node.ts';
 import { HostedJobs } from '../../runtime/node/thread/hosted-jobs.ts';
 import { RemoteJobs } from '../../runtime/node/thread/remote-jobs.ts';
 import type { ApplicationThread, JobStart } from '../../runtime/node/thread/thread-calls.ts';
 import type { ThreadChannel } from '../../runtime/node/thread/thread-channel.ts';
-import { LeadershipLostError } from '../../runtime/raft/errors.ts';
 import type { Leadership } from '../../runtime/raft/leadership/job-run.ts';
 import type { LeaderJob, RemoteJobOptions } from '../../runtime/raft/leadership/leader-jobs.ts';
-import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 
 const FOR_EVER = Number.POSITIVE_INFINITY;
 const REVOKED = Number.NEGATIVE_INFINITY;

@@ -2,8 +2,8 @@
 
 import { pathToFileURL } from 'node:url';
 import { expect, it } from 'vitest';
+import { openMap } from '../../runtime/member/maps/shared-map.ts';
 import { openNodeWith } from '../../runtime/node/thread/open-node-in-thread.ts';
-import { openMap } from '../../runtime/shared/maps/shared-map.ts';
 import { newDirectory } from '../new-directory.ts';
 import { NODE_THREAD } from './hosted-nodes.ts';
 

@@ -1,13 +1,13 @@
 /** Errors of a node in another thread, and of that thread. */
 
 import { describe, expect, it } from 'vitest';
-import { errorToSend, receivedError } from '../../runtime/node/thread/sent-errors.ts';
 import {
   CommandFailedError,
   NodeStoppedError,
   OutcomeUnknownError,
   RaftError,
-} from '../../runtime/raft/errors.ts';
+} from '../../runtime/base/errors.ts';
+import { errorToSend, receivedError } from '../../runtime/node/thread/sent-errors.ts';
 import { StorageLockedError } from '../../runtime/raft/storage/storage-errors.ts';
 import { eventually } from '../server/eventually.ts';
 import { HostedNodes, proposeText, readText } from './hosted-nodes.ts';

@@ -1,12 +1,12 @@
 /** Nodes in threads that connect to each other with TLS. */
 
 import { expect, it } from 'vitest';
-import { clusterIdOf } from '../../runtime/node/cluster-id.ts';
-import { addressOf } from '../../runtime/node/endpoint.ts';
-import { systemEnvironment } from '../../runtime/node/system-environment.ts';
+import { InvalidOptionsError } from '../../runtime/base/errors.ts';
+import { clusterIdOf } from '../../runtime/node/identity/cluster-id.ts';
+import { systemEnvironment } from '../../runtime/node/system/system-environment.ts';
 import { TlsCredentials } from '../../runtime/node/tls/credentials.ts';
+import { addressOf } from '../../runtime/node/transport/endpoint.ts';
 import { sendPeerQuery } from '../../runtime/node/transport/peer-query.ts';
-import { InvalidOptionsError } from '../../runtime/raft/errors.ts';
 import { certificateDirectory, makeAuthority } from '../tls/test-certificates.ts';
 import { HostedNodes, proposeText, readText } from './hosted-nodes.ts';
 

@@ -55,10 +55,10 @@ it('the documents that are shipped link only to files that are shipped', () => {
     paths: paths.filter(isShipped),
     documents: documents.filter(({ path }) => isShipped(path)),
   };
-  const planted = { path: 'docs/a.md', text: '[a](../runtime/index.ts)' };
+  const planted = { path: 'docs/a.md', text: '[a](../runtime/entry-points/raftchart.ts)' };
 
   expect(brokenLinksIn(shipped)).toEqual([]);
-  expect(brokenLinks(planted, shipped)).toEqual(['../runtime/index.ts']);
+  expect(brokenLinks(planted, shipped)).toEqual(['../runtime/entry-points/raftchart.ts']);
 });
 
 it('the table of contents lists every page of the manual', () => {

@@ -8,7 +8,7 @@ type FileRule = (file: SourceFile) => readonly string[];
 const isTypeScript = (path: string) => path.endsWith('.ts');
 const isPure = (path: string) => /^(spec|generated)\//.test(path);
 const isBrowserSafe = (path: string) =>
-  isPure(path) || (/^runtime\//.test(path) && !/^runtime\/(node|server|actors)\//.test(path));
+  isPure(path) || (/^runtime\//.test(path) && !/^runtime\/(node|server|actors|entry-points)\//.test(path));
 const isCompiledElsewhere = (path: string) => path.endsWith('_pb.ts');
 
 function withoutComments(text: string): string {
@@ -33,9 +33,9 @@ const purity: FileRule = ({ path, text }) => {
 /** The real machine itself, and what works only there: TLS, threads, traces, metrics and offline tools. */
 const outsideEnvironment = new RegExp(
   `^runtime/(actors/environment|node/(${[
-    'system-.*|windows|(tls|thread|trace|metrics)/.*|testing/running-clock|transport/host-lookup',
-    'storage/(file-system|disk-syncs|lock/.*|read-directory|shared-log/read-group)',
-    'backup/(save-tables|replay-replica)|read-text-.*|value-files|open-files|space-limits|packed-files',
+    '(system|text-files|tls|thread|trace|metrics)/.*|testing/running-clock|transport/host-lookup',
+    'storage/(file-system|disk-syncs|lock/.*|read-directory|shared-log/read-group|value-files)',
+    'backup/(save-tables|replay-replica)',
   ].join('|')}))\\.ts$`,
 );
 
@@ -143,10 +143,10 @@ const classTest = /\binstanceof (\w+)/g;
 /** Under Jest, values that Node's own modules make are not instances of the global classes. */
 const anyRealm: FileRule = ({ path, text }) => {
   const isShipped = /^(spec|generated|runtime|tools\/generate\/codec\/templates)\/.*\.ts$/.test(path);
-  if (!isShipped || path === 'runtime/raft/value-kinds.ts') return [];
+  if (!isShipped || path === 'runtime/base/value-kinds.ts') return [];
   return [...withoutComments(text).matchAll(classTest)]
     .filter(([, name = '']) => name in globalThis)
-    .map(([found]) => `"${found}" is false for values of another realm: use runtime/raft/value-kinds.ts`);
+    .map(([found]) => `"${found}" is false for values of another realm: use runtime/base/value-kinds.ts`);
 };
 
 const anyBundle: FileRule = ({ path, text }) => {

@@ -6,7 +6,7 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { diallersOf } from '../../runtime/node/clients/connect.ts';
-import { systemClientEnvironment } from '../../runtime/node/system-client-environment.ts';
+import { systemClientEnvironment } from '../../runtime/node/system/system-client-environment.ts';
 import { reloading } from '../../runtime/node/tls/certificate-files.ts';
 import { TlsCredentials } from '../../runtime/node/tls/credentials.ts';
 import { ClusterClient } from '../../runtime/server/command-line/client/cluster-client.ts';

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { createServer, type TLSSocket } from 'node:tls';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { systemClientEnvironment } from '../../runtime/node/system-client-environment.ts';
+import { systemClientEnvironment } from '../../runtime/node/system/system-client-environment.ts';
 import { TlsCredentials } from '../../runtime/node/tls/credentials.ts';
 import { serverNameOf } from '../../runtime/node/tls/server-name.ts';
 import { dial } from '../../runtime/node/transport/dial.ts';

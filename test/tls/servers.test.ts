@@ -1,12 +1,12 @@
 /** Servers that connect to each other with TLS. */
 
 import { describe, expect, it } from 'vitest';
-import { systemEnvironment } from '../../runtime/node/system-environment.ts';
+import type { RaftNode } from '../../runtime/member/raft-node.ts';
+import { systemEnvironment } from '../../runtime/node/system/system-environment.ts';
 import { TlsCredentials } from '../../runtime/node/tls/credentials.ts';
 import { sendPeerQuery } from '../../runtime/node/transport/peer-query.ts';
 import { openPeerQueryPort } from '../../runtime/node/transport/peer-query-port.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
-import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { HUNG_MS } from '../server/eventually.ts';
 import { OpenedNodes, proposeText, readText } from '../server/opened-nodes.ts';
 import { n1, n2 } from '../transport/messages.ts';

@@ -1,7 +1,7 @@
 /** A table on real processes that are killed, paused and partitioned while its shards change. */
 
 import { expect, it } from 'vitest';
-import type { SharedStore } from '../../runtime/shared/shared-store.ts';
+import type { SharedStore } from '../../runtime/member/shared-store.ts';
 import { initializeShard } from '../../runtime/tables/shard-state.ts';
 import type { ShardRange } from '../../runtime/tables/table-record.ts';
 import { doublyOwnedKey } from '../../tools/check/torture/tables/shard-owners.ts';

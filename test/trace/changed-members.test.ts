@@ -2,8 +2,8 @@
 
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import type { RaftNode } from '../../runtime/member/raft-node.ts';
 import { type NodeTrace, openTrace } from '../../runtime/node/trace/open-trace.ts';
-import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { EXIT_LEGAL, validateTraces } from '../../tools/trace/validate-traces.ts';
 import { newDirectory } from '../new-directory.ts';
 import { eventually } from '../server/eventually.ts';

@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { readTextLines, type TextLine } from '../../runtime/node/read-text-lines.ts';
+import { readTextLines, type TextLine } from '../../runtime/node/text-files/read-text-lines.ts';
 import { type ReadLine, readLines } from '../../tools/trace/read-lines.ts';
 import { newDirectory } from '../new-directory.ts';
 

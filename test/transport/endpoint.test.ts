@@ -1,8 +1,8 @@
 /** Different spellings of the same address. */
 
 import { describe, expect, it } from 'vitest';
-import { addressIn, endpointOf, sameEndpoint, urlProblem } from '../../runtime/node/endpoint.ts';
 import { AddressBook } from '../../runtime/node/transport/address-book.ts';
+import { addressIn, endpointOf, sameEndpoint, urlProblem } from '../../runtime/node/transport/endpoint.ts';
 import { n1, n2 } from './messages.ts';
 
 function areSame(one: string, other: string): boolean {

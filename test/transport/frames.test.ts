@@ -5,9 +5,9 @@ import { describe, expect, it } from 'vitest';
 import { ByteWriter } from '../../generated/messages/byte-writer.ts';
 import { createPeerCodec, type PeerCodec } from '../../generated/messages/peer-codec.ts';
 import { LogRecord } from '../../generated/vocabulary.ts';
+import { crc32 } from '../../runtime/base/checksum.ts';
 import { FrameAssembler } from '../../runtime/node/transport/frame-assembler.ts';
 import { zlibChecksum } from '../../runtime/node/transport/zlib-checksum.ts';
-import { crc32 } from '../../runtime/raft/checksum.ts';
 import {
   FrameBuilder,
   FrameReader,

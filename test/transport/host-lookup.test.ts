@@ -2,7 +2,7 @@
 
 import type { LookupAddress } from 'node:dns';
 import { describe, expect, it } from 'vitest';
-import { systemEnvironment } from '../../runtime/node/system-environment.ts';
+import { systemEnvironment } from '../../runtime/node/system/system-environment.ts';
 import { HostLookup } from '../../runtime/node/transport/host-lookup.ts';
 import { sendPeerQuery } from '../../runtime/node/transport/peer-query.ts';
 import { Listener, n1, n2 } from './messages.ts';

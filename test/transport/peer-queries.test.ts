@@ -1,7 +1,7 @@
 /** Queries on the peer port, which non-members may also send. */
 
 import { describe, expect, it } from 'vitest';
-import { systemEnvironment } from '../../runtime/node/system-environment.ts';
+import { systemEnvironment } from '../../runtime/node/system/system-environment.ts';
 import { encodeQueryFrame, QueryConnection, sendPeerQuery } from '../../runtime/node/transport/peer-query.ts';
 import { openPeerQueryPort } from '../../runtime/node/transport/peer-query-port.ts';
 import type { PeerAddress } from '../../runtime/node/transport/tcp-transport-options.ts';

@@ -3,9 +3,9 @@
 import { expect, it } from 'vitest';
 import { createPeerCodec } from '../../generated/messages/peer-codec.ts';
 import type { NodeId, PeerMessage, Term } from '../../generated/vocabulary.ts';
+import { crc32 } from '../../runtime/base/checksum.ts';
 import { FrameAssembler } from '../../runtime/node/transport/frame-assembler.ts';
 import { SendQueue } from '../../runtime/node/transport/outgoing-connection.ts';
-import { crc32 } from '../../runtime/raft/checksum.ts';
 import { FrameReader, MessageEncoder } from '../../runtime/raft/transport/message-frame.ts';
 
 const from = 'n1' as NodeId;

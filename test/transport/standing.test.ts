@@ -2,10 +2,10 @@
 
 import { expect, it } from 'vitest';
 import type { NodeId } from '../../generated/vocabulary.ts';
-import { WITH_HISTORIES } from '../../runtime/node/cluster-version.ts';
 import { type History, leaving, newHistory } from '../../runtime/node/history/history.ts';
 import { conflictOf, mayStop, type Standing, withoutHistory } from '../../runtime/node/history/standing.ts';
 import { decodeHello, encodeHello, MAX_HANDSHAKE_BYTES } from '../../runtime/node/transport/handshake.ts';
+import { WITH_HISTORIES } from '../../runtime/node/versions/cluster-version.ts';
 
 function member(id: string, origin: History['origin'], isUpgraded = false): Standing {
   const ancestors = isUpgraded ? leaving(null, { term: 1, index: 9, atMs: 0 }) : [];

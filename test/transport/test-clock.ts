@@ -1,6 +1,6 @@
 /** The system clock, for tests with real sockets. */
 
-import { systemClock } from '../../runtime/node/system-clock.ts';
+import { systemClock } from '../../runtime/node/system/system-clock.ts';
 import type { Clock, RunningTimer } from '../../runtime/raft/clock/clock.ts';
 
 export class TestClock implements Clock {

@@ -3,17 +3,17 @@
 import { mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { RaftError } from '../../runtime/base/errors.ts';
+import { defineMachine, map } from '../../runtime/member/machines/define-machine.ts';
+import { openMachine } from '../../runtime/member/machines/open-machine.ts';
+import { openHost } from '../../runtime/node/hosts/open-host.ts';
+import { type OpenNodeOptions, openNode } from '../../runtime/node/open-node.ts';
+import { clusterVersionOf } from '../../runtime/node/storage/format-version.ts';
 import {
   LATEST_CLUSTER_VERSION,
   WITH_CHANGES,
   WITH_TYPED_MACHINES,
-} from '../../runtime/node/cluster-version.ts';
-import { openHost } from '../../runtime/node/hosts/open-host.ts';
-import { type OpenNodeOptions, openNode } from '../../runtime/node/open-node.ts';
-import { clusterVersionOf } from '../../runtime/node/storage/format-version.ts';
-import { RaftError } from '../../runtime/raft/errors.ts';
-import { defineMachine, map } from '../../runtime/shared/machines/define-machine.ts';
-import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
+} from '../../runtime/node/versions/cluster-version.ts';
 import { buildReleasedProgram } from '../../tools/check/torture/released-program.ts';
 import { whenPossible } from '../groups/opened-hosts.ts';
 import { newDirectory } from '../new-directory.ts';

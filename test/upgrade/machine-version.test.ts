@@ -1,9 +1,9 @@
 /** Two versions of an application form a cluster, and switch the meaning of their commands together. */
 
 import { expect, it } from 'vitest';
+import type { RaftNode } from '../../runtime/member/raft-node.ts';
 import type { openNode } from '../../runtime/node/open-node.ts';
 import type { StateMachine } from '../../runtime/raft/state-machine.ts';
-import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { buildReleasedProgram } from '../../tools/check/torture/released-program.ts';
 import { newDirectory } from '../new-directory.ts';
 import { eventually } from '../server/eventually.ts';

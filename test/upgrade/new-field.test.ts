@@ -3,9 +3,9 @@
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import type { RaftNode } from '../../runtime/member/raft-node.ts';
 import type { openNode } from '../../runtime/node/open-node.ts';
 import type { Transport } from '../../runtime/raft/transport/transport.ts';
-import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { repository } from '../../tools/build/repository.ts';
 import { buildReleasedProgram, bundleProgram } from '../../tools/check/torture/released-program.ts';
 import { emitCodec } from '../../tools/generate/codec/emit-codec.ts';

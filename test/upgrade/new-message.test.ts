@@ -3,11 +3,11 @@
 import { cpSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { LATEST_CLUSTER_VERSION } from '../../runtime/node/cluster-version.ts';
+import type { RaftNode } from '../../runtime/member/raft-node.ts';
 import type { OpenNodeOptions, openNode } from '../../runtime/node/open-node.ts';
 import type { TransportProblem } from '../../runtime/node/transport/transport-problem.ts';
+import { LATEST_CLUSTER_VERSION } from '../../runtime/node/versions/cluster-version.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
-import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { COMMAND_LINE } from '../../tools/build/built-program.ts';
 import { repository } from '../../tools/build/repository.ts';
 import { bundleProgram } from '../../tools/check/torture/released-program.ts';

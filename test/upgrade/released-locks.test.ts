@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import type * as Library from '../../runtime/index.ts';
+import type * as Library from '../../runtime/entry-points/raftchart.ts';
 import { buildReleasedProgram } from '../../tools/check/torture/released-program.ts';
 import { anyScript, checkScript } from '../locks/lock-scripts.ts';
 import { NodeCluster } from '../raft-node/node-cluster.ts';

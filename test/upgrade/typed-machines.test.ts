@@ -4,10 +4,10 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, it } from 'vitest';
+import { CommandRefusedError } from '../../runtime/base/errors.ts';
+import { openMachine } from '../../runtime/member/machines/open-machine.ts';
+import type { NodeWithStore } from '../../runtime/member/maps/shared-map.ts';
 import type { openNode } from '../../runtime/node/open-node.ts';
-import { CommandRefusedError } from '../../runtime/raft/errors.ts';
-import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
-import type { NodeWithStore } from '../../runtime/shared/maps/shared-map.ts';
 import { repository } from '../../tools/build/repository.ts';
 import { buildReleasedProgram } from '../../tools/check/torture/released-program.ts';
 import { OpenedHosts, whenPossible } from '../groups/opened-hosts.ts';
@@ -70,7 +70,7 @@ it('hosts run typed machines, with the time of their system', async () => {
 
 it('a node in a thread runs the machines that a module exports', async () => {
   const path = join(newDirectory(), 'machines.mjs');
-  const library = pathToFileURL(join(repository, 'dist/runtime/shared/machines/define-machine.js'));
+  const library = pathToFileURL(join(repository, 'dist/runtime/member/machines/define-machine.js'));
   writeFileSync(
     path,
     `import { defineMachine } from '${library}';

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
-import { settleIdentity } from '../../runtime/node/identity-file.ts';
-import { systemEnvironment } from '../../runtime/node/system-environment.ts';
+import { settleIdentity } from '../../runtime/node/identity/identity-file.ts';
+import { systemEnvironment } from '../../runtime/node/system/system-environment.ts';
 import { ApiServer } from '../../runtime/server/api/api-server.ts';
 import { raftBackend } from '../../runtime/server/raft-backend.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';

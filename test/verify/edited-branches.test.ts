@@ -295,9 +295,9 @@ it('an edited limit of a field is named, and a new one is not', () => {
 });
 
 it('an edit of a helper of the lemmas is an edit of the proof', () => {
-  edit('spec/majorities.ts', ' || oldVoters.includes(id)', '');
+  edit('spec/properties/majorities.ts', ' || oldVoters.includes(id)', '');
 
-  expect(findEditedBranches(folder, allBranches).lemmaFiles).toEqual(['spec/majorities.ts']);
+  expect(findEditedBranches(folder, allBranches).lemmaFiles).toEqual(['spec/properties/majorities.ts']);
 });
 
 it.each([

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import { generatedCore, type ServerCore } from '../../runtime/raft/server-core.ts';
-import type { Violation } from '../../spec/invariants.ts';
+import type { Violation } from '../../spec/properties/invariants.ts';
 import { type Action, slowDisk } from '../../tools/check/search/actions.ts';
 import { type Finding, repeatActions } from '../../tools/check/search/finding.ts';
 import { recordRun } from '../../tools/check/search/record-run.ts';

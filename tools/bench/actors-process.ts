@@ -7,7 +7,7 @@ import { createServer } from 'node:http2';
 import { createRequire } from 'node:module';
 import { text } from 'node:stream/consumers';
 import { assign, fromPromise, setup } from 'xstate';
-import { actorStore, openActors } from '../../runtime/actors/index.ts';
+import { actorStore, openActors } from '../../runtime/entry-points/actors.ts';
 import { connect } from '../../runtime/node/clients/connect.ts';
 import { type OpenNodeOptions, openNode } from '../../runtime/node/open-node.ts';
 import { measureMemory } from '../check/torture/process-memory.ts';

@@ -3,7 +3,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { type Endpoint, urlOf } from '../../runtime/node/endpoint.ts';
+import { type Endpoint, urlOf } from '../../runtime/node/transport/endpoint.ts';
 import { Cluster, KV, Maintenance } from '../../runtime/server/api/protocol/rpc_pb.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { type Member, memberFlags, toArguments } from '../../runtime/server/command-line/start/members.ts';

@@ -1,10 +1,10 @@
 /** The process of one host in the multi-group benchmark. */
 
 import { setTimeout as pause } from 'node:timers/promises';
+import { RaftError } from '../../runtime/base/errors.ts';
+import type { RaftNode } from '../../runtime/member/raft-node.ts';
 import { openHost } from '../../runtime/node/hosts/open-host.ts';
-import { RaftError } from '../../runtime/raft/errors.ts';
 import type { StateMachine } from '../../runtime/raft/state-machine.ts';
-import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { serve, workerOptions } from '../check/torture/worker-side.ts';
 import type { MemberOptions } from './with-servers.ts';
 

@@ -1,6 +1,6 @@
 /** The typed machine of `npm run bench -- --machines`, and its callers. */
 
-import { defineMachine, map } from '../../runtime/shared/machines/define-machine.ts';
+import { defineMachine, map } from '../../runtime/member/machines/define-machine.ts';
 
 /** Each iteration needs the result of the previous one, so the compiler cannot skip any. */
 export function scramble(seed: number, iterations: number): number {

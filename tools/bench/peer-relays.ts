@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { pipeline } from 'node:stream';
-import { systemClock } from '../../runtime/node/system-clock.ts';
+import { systemClock } from '../../runtime/node/system/system-clock.ts';
 import type { Clock } from '../../runtime/raft/clock/clock.ts';
 import { LinkProxy } from '../check/torture/link-proxy.ts';
 

@@ -3,12 +3,12 @@
  * optionally writes. Then it kills itself.
  */
 
+import { defineMachine, map } from '../../runtime/member/machines/define-machine.ts';
+import { openMachine } from '../../runtime/member/machines/open-machine.ts';
+import { openMap } from '../../runtime/member/maps/shared-map.ts';
 import { openNode } from '../../runtime/node/open-node.ts';
 import { nodeFileSystem } from '../../runtime/node/storage/file-system.ts';
 import type { StateMachine } from '../../runtime/raft/state-machine.ts';
-import { defineMachine, map } from '../../runtime/shared/machines/define-machine.ts';
-import { openMachine } from '../../runtime/shared/machines/open-machine.ts';
-import { openMap } from '../../runtime/shared/maps/shared-map.ts';
 
 export interface RestartOptions {
   readonly dataDir: string;

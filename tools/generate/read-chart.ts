@@ -1,7 +1,7 @@
 /** Reads one machine: the states from XState, the events and rules from the types of the specification. */
 
 import type { AnyStateMachine } from 'xstate';
-import { closestName } from '../../runtime/raft/closest-name.ts';
+import { closestName } from '../../runtime/base/closest-name.ts';
 import {
   actionsOf,
   type Chart,

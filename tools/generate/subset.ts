@@ -1,6 +1,6 @@
 /** The features of XState that the generator does not support, and what to write instead. */
 
-import { closestName } from '../../runtime/raft/closest-name.ts';
+import { closestName } from '../../runtime/base/closest-name.ts';
 import { isTypo, undeclaredName } from './diagnostics/suggestions.ts';
 import {
   type Dialect,

@@ -1,7 +1,7 @@
 /** The command `judge`: judges recorded histories, and prints the verdicts. */
-import { NotUtf8Error, TextTooLongError } from '../../runtime/node/decode-text.ts';
-import { PackedFileError } from '../../runtime/node/packed-files.ts';
-import { readTextFile } from '../../runtime/node/read-text-file.ts';
+import { NotUtf8Error, TextTooLongError } from '../../runtime/node/text-files/decode-text.ts';
+import { PackedFileError } from '../../runtime/node/text-files/packed-files.ts';
+import { readTextFile } from '../../runtime/node/text-files/read-text-file.ts';
 import { progressPrinter, type VerdictOutput, withEscapes } from '../lib/terminal/verdict-output.ts';
 import type { History } from './formats/history-file.ts';
 import { MalformedHistory } from './formats/malformed-history.ts';

@@ -1,7 +1,7 @@
 /** Searches several graphs for a shortest path to a state or a transition. */
 
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
-import { closestName } from '../../runtime/raft/closest-name.ts';
+import { closestName } from '../../runtime/base/closest-name.ts';
 import type { ChildOf } from '../../spec/machines/child-chart.ts';
 import { nodesOf } from '../lib/chart/state-nodes.ts';
 import type { Edge } from './lockstep.ts';

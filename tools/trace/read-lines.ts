@@ -1,6 +1,6 @@
 /** Reads a trace line by line, so that files of any size fit in memory. */
 
-import { readTextLines } from '../../runtime/node/read-text-lines.ts';
+import { readTextLines } from '../../runtime/node/text-files/read-text-lines.ts';
 import { LineParser, type ParsedLine } from './line-parser.ts';
 
 export interface ReadLine extends ParsedLine {

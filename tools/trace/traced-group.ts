@@ -3,7 +3,7 @@
  * cannot be merged.
  */
 
-import { visibleText } from '../../runtime/raft/trace/visible-text.ts';
+import { visibleText } from '../../runtime/base/visible-text.ts';
 import { fieldsOf } from './line-kinds.ts';
 
 interface Life {

@@ -1,8 +1,8 @@
 /** The command `validate-trace`: validates the traces of one cluster, and prints the verdicts. */
 
 import { statSync } from 'node:fs';
-import { NotUtf8Error, TextTooLongError } from '../../runtime/node/decode-text.ts';
-import { PackedFileError } from '../../runtime/node/packed-files.ts';
+import { NotUtf8Error, TextTooLongError } from '../../runtime/node/text-files/decode-text.ts';
+import { PackedFileError } from '../../runtime/node/text-files/packed-files.ts';
 import { progressPrinter, type VerdictOutput, withEscapes } from '../lib/terminal/verdict-output.ts';
 import { ClusterCheck } from './cluster-check.ts';
 import { IllegalTrace, MalformedTrace } from './malformed.ts';

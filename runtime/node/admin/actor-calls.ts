@@ -1,10 +1,10 @@
 /** An operator's access to durable actors. The member knows only the name of their typed machine. */
 
+import { invalidArgument } from '../../base/option-checks.ts';
 import { RaftHost } from '../../groups/raft-host.ts';
-import { invalidArgument } from '../../raft/option-checks.ts';
-import { openMachine } from '../../shared/machines/open-machine.ts';
-import type { RaftNode } from '../../shared/raft-node.ts';
-import { keysWith, statePrefix } from '../../shared/store-keys.ts';
+import { openMachine } from '../../member/machines/open-machine.ts';
+import type { RaftNode } from '../../member/raft-node.ts';
+import { keysWith, statePrefix } from '../../member/store-keys.ts';
 import { range } from '../../store/build-requests.ts';
 
 const MACHINE = 'raftchart-actors';

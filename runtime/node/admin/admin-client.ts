@@ -6,9 +6,9 @@ import {
   OutcomeUnknownError,
   type RaftError,
   ReconfigurationRefusedError,
-} from '../../raft/errors.ts';
-import { invalidArgument } from '../../raft/option-checks.ts';
-import { AbortError } from '../../shared/abort.ts';
+} from '../../base/errors.ts';
+import { invalidArgument } from '../../base/option-checks.ts';
+import { AbortError } from '../../member/abort.ts';
 import { AccessDeniedError } from '../clients/access-denied.ts';
 import { type ConnectOptions, diallersOf } from '../clients/connect.ts';
 import {

@@ -1,19 +1,19 @@
 /** What a member does for `raftchart admin`. Requests and results are JSON. */
 
 import { isMajority, membersOf, simpleConfiguration } from '../../../generated/vocabulary.ts';
+import { NotLeaderError } from '../../base/errors.ts';
+import { formatValue } from '../../base/format-value.ts';
+import { invalidArgument } from '../../base/option-checks.ts';
 import { RaftHost } from '../../groups/raft-host.ts';
-import { NotLeaderError } from '../../raft/errors.ts';
-import { formatValue } from '../../raft/format-value.ts';
-import { invalidArgument } from '../../raft/option-checks.ts';
-import { describeProblem } from '../../shared/health.ts';
-import type { RaftNode } from '../../shared/raft-node.ts';
+import { describeProblem } from '../../member/health.ts';
+import type { RaftNode } from '../../member/raft-node.ts';
 import { removeHost, retireHost } from '../../tables/host-operations.ts';
 import { HostTables } from '../../tables/host-tables.ts';
 import { streamBackup } from '../backup/back-up.ts';
 import type { BackupSink } from '../backup/backup-file.ts';
-import { addressOf } from '../endpoint.ts';
 import { repeat } from '../environment.ts';
 import { historyKeepers } from '../history/history-keeper.ts';
+import { addressOf } from '../transport/endpoint.ts';
 import { type ActorStoreCall, callActorStore } from './actor-calls.ts';
 import { type AdminTarget, adminStatus } from './admin-status.ts';
 import { healthOfMembers } from './member-health.ts';

@@ -1,10 +1,10 @@
 /** The result of `raftchart admin status`. */
 
 import { membersOf } from '../../../generated/vocabulary.ts';
+import { NotLeaderError } from '../../base/errors.ts';
 import { RaftHost } from '../../groups/raft-host.ts';
-import { NotLeaderError } from '../../raft/errors.ts';
-import { describeProblem, type HealthProblem } from '../../shared/health.ts';
-import type { RaftNode } from '../../shared/raft-node.ts';
+import { describeProblem, type HealthProblem } from '../../member/health.ts';
+import type { RaftNode } from '../../member/raft-node.ts';
 import { tablesOfHosts } from '../../tables/host-tables.ts';
 import { clusterStatus, type TablesStatus } from '../../tables/tables-status.ts';
 import type { History } from '../history/history.ts';

@@ -1,8 +1,8 @@
 /** Asks the members of a cluster of nodes whether they are healthy. Hosts put that into their reports. */
 
 import { membersOf, type NodeId } from '../../../generated/vocabulary.ts';
-import type { HealthProblem } from '../../shared/health.ts';
-import type { RaftNode } from '../../shared/raft-node.ts';
+import type { HealthProblem } from '../../member/health.ts';
+import type { RaftNode } from '../../member/raft-node.ts';
 import { fromJson, toJson } from '../json.ts';
 import { rejectionOf } from '../transport/peer-query.ts';
 

@@ -1,12 +1,12 @@
 /** Reads maps, typed machines and tables for an operator, who has neither their code nor their types. */
 
+import { formatValue } from '../../base/format-value.ts';
+import { invalidArgument } from '../../base/option-checks.ts';
 import { RaftHost } from '../../groups/raft-host.ts';
-import { formatValue } from '../../raft/format-value.ts';
-import { invalidArgument } from '../../raft/option-checks.ts';
-import { SharedMap } from '../../shared/maps/shared-map.ts';
-import type { RaftNode } from '../../shared/raft-node.ts';
-import { throwIfRejected } from '../../shared/shared-store.ts';
-import { keysWith, prefixOf, textOfKey } from '../../shared/store-keys.ts';
+import { SharedMap } from '../../member/maps/shared-map.ts';
+import type { RaftNode } from '../../member/raft-node.ts';
+import { throwIfRejected } from '../../member/shared-store.ts';
+import { keysWith, prefixOf, textOfKey } from '../../member/store-keys.ts';
 import { range } from '../../store/build-requests.ts';
 import type { ByteString } from '../../store/byte-string.ts';
 import type { KeyRange } from '../../store/requests.ts';

@@ -1,22 +1,22 @@
 /** Backs up a table while clients use it. */
 
-import type { Clock } from '../../raft/clock/clock.ts';
 import {
   NoLeaderError,
   NotLeaderError,
   OutcomeUnknownError,
   QueueFullError,
   RequestTimeoutError,
-} from '../../raft/errors.ts';
-import { formatValue } from '../../raft/format-value.ts';
+} from '../../base/errors.ts';
+import { formatValue } from '../../base/format-value.ts';
+import { invalidArgument, type TypesOf, validateOptions } from '../../base/option-checks.ts';
+import { kindOf } from '../../base/value-kinds.ts';
+import type { Clock } from '../../raft/clock/clock.ts';
 import { validateSignal } from '../../raft/leadership/job-arguments.ts';
-import { invalidArgument, type TypesOf, validateOptions } from '../../raft/option-checks.ts';
-import { kindOf } from '../../raft/value-kinds.ts';
 import type { ByteString } from '../../store/byte-string.ts';
 import { HostTables } from '../../tables/host-tables.ts';
 import { Table } from '../../tables/table.ts';
 import { ShardScan, type TableAccess } from '../../tables/table-scan.ts';
-import { environmentOf } from '../system-environment.ts';
+import { environmentOf } from '../system/system-environment.ts';
 import { type BackupWriter, headerOf, writeBackup } from './backup-file.ts';
 import { markOfTables } from './take-mark.ts';
 

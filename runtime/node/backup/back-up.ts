@@ -1,18 +1,18 @@
 /** Backs up everything that a node or a cluster of hosts stores, while clients use it. */
 
 import type { NodeId } from '../../../generated/vocabulary.ts';
+import { formatValue } from '../../base/format-value.ts';
+import { invalidArgument, type TypesOf, validateOptions } from '../../base/option-checks.ts';
+import { kindOf } from '../../base/value-kinds.ts';
 import { DIRECTORY, OWN_GROUPS, RaftHost, SHARED_GROUP } from '../../groups/raft-host.ts';
-import { formatValue } from '../../raft/format-value.ts';
+import { RaftNode } from '../../member/raft-node.ts';
 import { validateSignal } from '../../raft/leadership/job-arguments.ts';
-import { invalidArgument, type TypesOf, validateOptions } from '../../raft/option-checks.ts';
-import { kindOf } from '../../raft/value-kinds.ts';
-import { RaftNode } from '../../shared/raft-node.ts';
 import { HostTables } from '../../tables/host-tables.ts';
 import { Table } from '../../tables/table.ts';
 import type { History } from '../history/history.ts';
+import { kindOfMachine } from '../identity/machine-file.ts';
 import { fromJson } from '../json.ts';
-import { kindOfMachine } from '../machine-file.ts';
-import { environmentOf } from '../system-environment.ts';
+import { environmentOf } from '../system/system-environment.ts';
 import { copyTable } from './back-up-table.ts';
 import { type BackupContents, labelOf, saveBackup } from './backup-contents.ts';
 import { type BackupSink, BackupWriter, headerOf } from './backup-file.ts';

@@ -1,9 +1,9 @@
 /** Checks the files of a backup, and finds the newest copy of each group and table in them. */
 
 import { createHash } from 'node:crypto';
+import { formatValue } from '../../base/format-value.ts';
+import { invalidArgument } from '../../base/option-checks.ts';
 import { SHARED_GROUP } from '../../groups/raft-host.ts';
-import { formatValue } from '../../raft/format-value.ts';
-import { invalidArgument } from '../../raft/option-checks.ts';
 import type { Environment } from '../environment.ts';
 import type { History, Point } from '../history/history.ts';
 import {

@@ -2,9 +2,9 @@
 
 import { dirname, resolve } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { RaftError } from '../../raft/errors.ts';
+import { RaftError } from '../../base/errors.ts';
+import { codeOf, messageOf } from '../../base/value-kinds.ts';
 import type { SnapshotSource } from '../../raft/state-machine.ts';
-import { codeOf, messageOf } from '../../raft/value-kinds.ts';
 import { ByteReader } from '../../store/byte-reader.ts';
 import type { ByteString } from '../../store/byte-string.ts';
 import { ByteWriter } from '../../store/byte-writer.ts';

@@ -1,7 +1,7 @@
 /** Decides whether several files belong together, and which is the newest. */
 
+import { invalidArgument } from '../../base/option-checks.ts';
 import { DIRECTORY } from '../../groups/raft-host.ts';
-import { invalidArgument } from '../../raft/option-checks.ts';
 import { descendsFrom, describeHistory, NO_ID } from '../history/history.ts';
 import type { StoredItem } from './backup-file.ts';
 import type { BackupHeader, Header, Mark } from './backup-headers.ts';

@@ -1,16 +1,16 @@
 /** Rebuilds the state of a replica from the data directory of a stopped host. */
 
 import { type NodeId, savedConfigurations } from '../../../generated/vocabulary.ts';
+import { DamagedSnapshotError } from '../../base/errors.ts';
 import { TABLE_VERSION } from '../../groups/host-versions.ts';
+import { handlersOf } from '../../member/machines/define-machine.ts';
+import type { MachineDefinition } from '../../member/machines/machine-signatures.ts';
+import { NodeMachine } from '../../member/node-machine.ts';
 import { absentMachine } from '../../raft/absent-machine.ts';
 import { restoreStateMachine } from '../../raft/effects/guarded-snapshots.ts';
-import { DamagedSnapshotError } from '../../raft/errors.ts';
 import { raisesVersion } from '../../raft/machine-version.ts';
 import type { SnapshotSource } from '../../raft/state-machine.ts';
 import { DamagedStorageError } from '../../raft/storage/storage-errors.ts';
-import { handlersOf } from '../../shared/machines/define-machine.ts';
-import type { MachineDefinition } from '../../shared/machines/machine-signatures.ts';
-import { NodeMachine } from '../../shared/node-machine.ts';
 import { DEFAULT_PAGE_BYTES, encodePage } from '../../store/page-query.ts';
 import type { RangeRequest } from '../../store/requests.ts';
 import { decodeResult } from '../../store/result-encoding.ts';
@@ -18,7 +18,7 @@ import type { KvResult } from '../../store/results.ts';
 import type { StoredData } from '../storage/read-directory.ts';
 import { readGroup } from '../storage/shared-log/read-group.ts';
 import type { SharedLog } from '../storage/shared-log/shared-log.ts';
-import { systemClock } from '../system-clock.ts';
+import { systemClock } from '../system/system-clock.ts';
 import type { GroupHeader } from './backup-headers.ts';
 
 export interface StoppedReplicas {

@@ -4,14 +4,14 @@
  */
 
 import { dirname, join, resolve } from 'node:path';
-import { formatValue } from '../../raft/format-value.ts';
+import { formatValue } from '../../base/format-value.ts';
+import { invalidArgument, type TypesOf, validateOptions } from '../../base/option-checks.ts';
+import { messageOf } from '../../base/value-kinds.ts';
 import { validateSignal } from '../../raft/leadership/job-arguments.ts';
-import { invalidArgument, type TypesOf, validateOptions } from '../../raft/option-checks.ts';
-import { messageOf } from '../../raft/value-kinds.ts';
 import type { Environment } from '../environment.ts';
-import { readIdentity } from '../identity-file.ts';
+import { readIdentity } from '../identity/identity-file.ts';
 import { VOTE_FILE, writeAll } from '../storage/file-system.ts';
-import { systemEnvironment } from '../system-environment.ts';
+import { systemEnvironment } from '../system/system-environment.ts';
 import { type Backup, type BackupContents, contentsOf, readBackup } from './backup-contents.ts';
 import { BackupFileError, BackupReader } from './backup-file.ts';
 import type { RestoreOptions } from './restore-table.ts';

@@ -4,13 +4,13 @@ import { createPeerCodec } from '../../../generated/messages/peer-codec.ts';
 import { SHARED_GROUP } from '../../groups/raft-host.ts';
 import type { StateMachine } from '../../raft/state-machine.ts';
 import { sealedEntryCodec } from '../../raft/storage/entry-codec.ts';
-import { clusterIdOf } from '../cluster-id.ts';
-import { LATEST_CLUSTER_VERSION } from '../cluster-version.ts';
 import type { ForcedClusterOptions } from '../forced-cluster/force-cluster.ts';
 import { firstRecord, writeHistoryRecord } from '../history/history-file.ts';
-import { settleIdentity } from '../identity-file.ts';
+import { clusterIdOf } from '../identity/cluster-id.ts';
+import { settleIdentity } from '../identity/identity-file.ts';
 import { FileStorage } from '../storage/file-storage.ts';
 import { zlibChecksum } from '../transport/zlib-checksum.ts';
+import { LATEST_CLUSTER_VERSION } from '../versions/cluster-version.ts';
 import { useStagedBackup } from './restore-backup.ts';
 import { checkFitsNode, initialVotersOf, restoreGroup } from './start-restored.ts';
 

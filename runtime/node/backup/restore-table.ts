@@ -1,13 +1,13 @@
 /** Creates a table from a backup, or from the files that were saved from the hosts of a lost cluster. */
 
+import { OutcomeUnknownError } from '../../base/errors.ts';
+import { formatValue } from '../../base/format-value.ts';
+import { invalidArgument, type TypesOf, validateOptions } from '../../base/option-checks.ts';
+import { kindOf } from '../../base/value-kinds.ts';
 import { TABLE_VERSION } from '../../groups/host-versions.ts';
 import { RaftHost } from '../../groups/raft-host.ts';
-import { OutcomeUnknownError } from '../../raft/errors.ts';
-import { formatValue } from '../../raft/format-value.ts';
+import { textOfKey } from '../../member/store-keys.ts';
 import { validateSignal } from '../../raft/leadership/job-arguments.ts';
-import { invalidArgument, type TypesOf, validateOptions } from '../../raft/option-checks.ts';
-import { kindOf } from '../../raft/value-kinds.ts';
-import { textOfKey } from '../../shared/store-keys.ts';
 import type { ByteString } from '../../store/byte-string.ts';
 import { createTable } from '../../tables/create-table.ts';
 import { startDropIf } from '../../tables/drop-table.ts';
@@ -16,7 +16,7 @@ import { Table } from '../../tables/table.ts';
 import { checkTableName } from '../../tables/table-data.ts';
 import { includes, type ShardRange, type TableRecord } from '../../tables/table-record.ts';
 import type { Point } from '../history/history.ts';
-import { environmentOf } from '../system-environment.ts';
+import { environmentOf } from '../system/system-environment.ts';
 import { BackupReader, isOfAllShards, type StoredItem, type StoredSection } from './backup-file.ts';
 import type { BackupHeader } from './backup-headers.ts';
 import { type ChosenRange, chooseSections } from './choose-sections.ts';

@@ -3,13 +3,13 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { createPeerCodec } from '../../../generated/messages/peer-codec.ts';
+import { InvalidOptionsError } from '../../base/errors.ts';
+import { invalidArgument } from '../../base/option-checks.ts';
+import { codeOf, messageOf } from '../../base/value-kinds.ts';
 import { DIRECTORY, OWN_GROUPS, SHARED_GROUP } from '../../groups/raft-host.ts';
-import { InvalidOptionsError } from '../../raft/errors.ts';
-import { invalidArgument } from '../../raft/option-checks.ts';
+import { decode } from '../../member/maps/map-values.ts';
+import { keysWith, prefixOf, textOfKey } from '../../member/store-keys.ts';
 import { sealedEntryCodec } from '../../raft/storage/entry-codec.ts';
-import { codeOf, messageOf } from '../../raft/value-kinds.ts';
-import { decode } from '../../shared/maps/map-values.ts';
-import { keysWith, prefixOf, textOfKey } from '../../shared/store-keys.ts';
 import { range } from '../../store/build-requests.ts';
 import type { ByteString } from '../../store/byte-string.ts';
 import type { KeyRange } from '../../store/requests.ts';
@@ -23,14 +23,14 @@ import {
   type TableRecord,
 } from '../../tables/table-record.ts';
 import { historyIn, readHistory } from '../history/stored-history.ts';
-import { kindOfMachine } from '../machine-file.ts';
+import { kindOfMachine } from '../identity/machine-file.ts';
 import { makeDirectory } from '../storage/file-system.ts';
 import { readDirectory, type StoredData } from '../storage/read-directory.ts';
 import { withoutSizeLimit } from '../storage/shared-log/log-size.ts';
 import { hasGroups } from '../storage/shared-log/read-group.ts';
 import { SharedLog } from '../storage/shared-log/shared-log.ts';
-import { systemClock } from '../system-clock.ts';
-import { systemEnvironment } from '../system-environment.ts';
+import { systemClock } from '../system/system-clock.ts';
+import { systemEnvironment } from '../system/system-environment.ts';
 import { zlibChecksum } from '../transport/zlib-checksum.ts';
 import { labelOf } from './backup-contents.ts';
 import { type BackupWriter, headerOf, type Section, writeBackup } from './backup-file.ts';

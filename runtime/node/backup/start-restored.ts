@@ -3,23 +3,23 @@
  * would read differently. So only the first voter of each group writes a snapshot, and the others receive it.
  */
 
+import { invalidArgument } from '../../base/option-checks.ts';
 import type { HostStorage } from '../../groups/host-storage.ts';
 import { TABLE_VERSION } from '../../groups/host-versions.ts';
 import { DIRECTORY, type RaftHost, SHARED_GROUP } from '../../groups/raft-host.ts';
+import { openMap } from '../../member/maps/shared-map.ts';
+import { NodeSnapshotSource } from '../../member/node-snapshot.ts';
+import { writeRestoredGroup } from '../../member/restored-group.ts';
+import { TOKENS_PER_MS, tokenFloorAt } from '../../member/token-floor.ts';
 import { absentMachine } from '../../raft/absent-machine.ts';
-import { invalidArgument } from '../../raft/option-checks.ts';
 import { restoredMarker } from '../../raft/restored-marker.ts';
 import type { SnapshotSource, StateMachine } from '../../raft/state-machine.ts';
 import type { Storage } from '../../raft/storage/storage.ts';
-import { openMap } from '../../shared/maps/shared-map.ts';
-import { NodeSnapshotSource } from '../../shared/node-snapshot.ts';
-import { writeRestoredGroup } from '../../shared/restored-group.ts';
-import { TOKENS_PER_MS, tokenFloorAt } from '../../shared/token-floor.ts';
 import { HostTables } from '../../tables/host-tables.ts';
-import { initialVotersId } from '../cluster-id.ts';
 import { newHistory } from '../history/history.ts';
+import { initialVotersId } from '../identity/cluster-id.ts';
+import { kindOfMachine } from '../identity/machine-file.ts';
 import { toJson } from '../json.ts';
-import { kindOfMachine } from '../machine-file.ts';
 import { zlibChecksum } from '../transport/zlib-checksum.ts';
 import { isTransient, pause, RETRY_MS } from './back-up-table.ts';
 import { type Backup, labelOf } from './backup-contents.ts';

@@ -1,7 +1,7 @@
 /** Finds out at which point of which history a running cluster is backed up. */
 
-import { RaftError } from '../../raft/errors.ts';
-import type { RaftNode } from '../../shared/raft-node.ts';
+import { RaftError } from '../../base/errors.ts';
+import type { RaftNode } from '../../member/raft-node.ts';
 import type { HostTables } from '../../tables/host-tables.ts';
 import type { History } from '../history/history.ts';
 import { historyKeepers } from '../history/history-keeper.ts';

@@ -1,7 +1,7 @@
 /** Writes the rows of a backup to a table that is being restored. */
 
+import { RequestTooLargeError } from '../../base/errors.ts';
 import type { Clock } from '../../raft/clock/clock.ts';
-import { RequestTooLargeError } from '../../raft/errors.ts';
 import { ifUnchanged, put } from '../../store/build-requests.ts';
 import type { Operation } from '../../store/requests.ts';
 import type { KeyValue, RangeResult } from '../../store/results.ts';

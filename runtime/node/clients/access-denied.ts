@@ -1,4 +1,4 @@
-import { RaftError } from '../../raft/errors.ts';
+import { RaftError } from '../../base/errors.ts';
 
 /** The members reject this client's secret, certificate or protocol version. Retrying does not help. */
 export class AccessDeniedError extends RaftError {

@@ -1,14 +1,14 @@
 /** The calls of one admitted client. The member keeps nothing else for it, so any member can take over. */
 
+import { NoLeaderError, QueueFullError, type RaftError, RequestTimeoutError } from '../../base/errors.ts';
+import { invalidArgument } from '../../base/option-checks.ts';
+import { Abort } from '../../member/abort.ts';
+import { isLockKey } from '../../member/locks/lock-commands.ts';
+import type { RaftNode } from '../../member/raft-node.ts';
+import { readBatch } from '../../member/range-follower.ts';
+import { checkSharedRequest } from '../../member/untrusted-requests.ts';
 import type { Clock } from '../../raft/clock/clock.ts';
-import { NoLeaderError, QueueFullError, type RaftError, RequestTimeoutError } from '../../raft/errors.ts';
-import { invalidArgument } from '../../raft/option-checks.ts';
 import { checkLimits, defaultRequestLimits, type RequestLimits } from '../../raft/requests/request-limits.ts';
-import { Abort } from '../../shared/abort.ts';
-import { isLockKey } from '../../shared/locks/lock-commands.ts';
-import type { RaftNode } from '../../shared/raft-node.ts';
-import { readBatch } from '../../shared/range-follower.ts';
-import { checkSharedRequest } from '../../shared/untrusted-requests.ts';
 import { byteString } from '../../store/byte-string.ts';
 import { decodeQuery } from '../../store/request-encoding.ts';
 import { encodeResult } from '../../store/result-encoding.ts';

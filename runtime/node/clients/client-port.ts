@@ -2,8 +2,8 @@
 
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { membersOf } from '../../../generated/vocabulary.ts';
+import type { RaftNode } from '../../member/raft-node.ts';
 import type { Clock, RunningTimer } from '../../raft/clock/clock.ts';
-import type { RaftNode } from '../../shared/raft-node.ts';
 import { AdminCalls } from '../admin/admin-calls.ts';
 import type { AdminTarget } from '../admin/admin-status.ts';
 import type { History } from '../history/history.ts';

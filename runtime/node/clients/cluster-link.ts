@@ -3,7 +3,6 @@
  * leader, it keeps a connection to every known member, so that a dead one does not delay the failover.
  */
 
-import type { Clock, Random, RunningTimer } from '../../raft/clock/clock.ts';
 import {
   MemberLeftError,
   NodeStoppedError,
@@ -11,11 +10,12 @@ import {
   OutcomeUnknownError,
   type RaftError,
   RequestTimeoutError,
-} from '../../raft/errors.ts';
+} from '../../base/errors.ts';
+import type { Abort } from '../../member/abort.ts';
+import { isCall } from '../../member/machines/change-entry.ts';
+import { withoutMark } from '../../member/store-prefix.ts';
+import type { Clock, Random, RunningTimer } from '../../raft/clock/clock.ts';
 import { checkLimits, defaultRequestLimits } from '../../raft/requests/request-limits.ts';
-import type { Abort } from '../../shared/abort.ts';
-import { isCall } from '../../shared/machines/change-entry.ts';
-import { withoutMark } from '../../shared/store-prefix.ts';
 import { decodeCall } from '../../store/request-encoding.ts';
 import { fromJson, toJson } from '../json.ts';
 import { receivedError, type SentError } from '../thread/sent-errors.ts';

@@ -1,18 +1,18 @@
 /** Connects a client to the client ports of a cluster, over TCP or TLS. */
 
 import { hostname } from 'node:os';
-import { formatValue } from '../../raft/format-value.ts';
-import { invalidArgument, requireOptions, type TypesOf, validateOptions } from '../../raft/option-checks.ts';
+import { formatValue } from '../../base/format-value.ts';
+import { invalidArgument, requireOptions, type TypesOf, validateOptions } from '../../base/option-checks.ts';
+import { isName, MAX_NAME_BYTES } from '../../member/store-keys.ts';
 import { MAX_TIMER_MS } from '../../raft/option-ranges.ts';
 import { defaultRequestLimits } from '../../raft/requests/request-limits.ts';
-import { isName, MAX_NAME_BYTES } from '../../shared/store-keys.ts';
-import { addressIn, addressOf, isThisMachine } from '../endpoint.ts';
 import type { ClientEnvironment, Network } from '../environment.ts';
-import { systemClientEnvironment } from '../system-client-environment.ts';
+import { systemClientEnvironment } from '../system/system-client-environment.ts';
 import { reloadingAuthority } from '../tls/certificate-files.ts';
 import { TlsCredentials } from '../tls/credentials.ts';
 import { type SelfSignedTls, type TlsFiles, type TlsOptions, tlsOptions } from '../tls/tls-options.ts';
 import { type DialCredentials, dial } from '../transport/dial.ts';
+import { addressIn, addressOf, isThisMachine } from '../transport/endpoint.ts';
 import type { PeerAddress } from '../transport/tcp-transport-options.ts';
 import { checkSecret, type OpenConnection } from './protocol.ts';
 import { RaftClient } from './raft-client.ts';

@@ -1,9 +1,9 @@
 /** Serves the tables of a host to clients, and checks that their requests are those of a `TableData`. */
 
-import { NodeStoppedError, NoLeaderError, OutcomeUnknownError } from '../../raft/errors.ts';
-import { isName } from '../../shared/store-keys.ts';
-import { withoutMark } from '../../shared/store-prefix.ts';
-import { checkRequest, invalidRequest, isJson } from '../../shared/untrusted-requests.ts';
+import { NodeStoppedError, NoLeaderError, OutcomeUnknownError } from '../../base/errors.ts';
+import { isName } from '../../member/store-keys.ts';
+import { withoutMark } from '../../member/store-prefix.ts';
+import { checkRequest, invalidRequest, isJson } from '../../member/untrusted-requests.ts';
 import { deletion, put, touch } from '../../store/build-requests.ts';
 import { type ByteString, compareBytes } from '../../store/byte-string.ts';
 import { splitPage } from '../../store/page-query.ts';

@@ -1,9 +1,9 @@
 /** Limits the lock requests that one client has in the store. Each costs memory on every member. */
 
+import { QueueFullError } from '../../base/errors.ts';
+import type { LockCommand } from '../../member/locks/lock-commands.ts';
+import type { SharedStore } from '../../member/shared-store.ts';
 import type { Clock } from '../../raft/clock/clock.ts';
-import { QueueFullError } from '../../raft/errors.ts';
-import type { LockCommand } from '../../shared/locks/lock-commands.ts';
-import type { SharedStore } from '../../shared/shared-store.ts';
 import type { ByteString } from '../../store/byte-string.ts';
 
 /** Looking for expired requests reads every key, so a client at its limit cannot cause that more often. */

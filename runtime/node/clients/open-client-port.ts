@@ -2,19 +2,19 @@
 
 import { once } from 'node:events';
 import { isIP, type Server, type Socket } from 'node:net';
+import { invalidArgument, type TypesOf, withDefaults } from '../../base/option-checks.ts';
+import { messageOf } from '../../base/value-kinds.ts';
 import type { RaftHost } from '../../groups/raft-host.ts';
-import { invalidArgument, type TypesOf, withDefaults } from '../../raft/option-checks.ts';
+import type { RaftNode } from '../../member/raft-node.ts';
 import { TransportFailedError } from '../../raft/transport/transport.ts';
-import { messageOf } from '../../raft/value-kinds.ts';
-import type { RaftNode } from '../../shared/raft-node.ts';
 import { REJECTIONS } from '../default-callbacks.ts';
-import { addressIn, addressOf, hostAndPort, isThisMachine } from '../endpoint.ts';
 import { historyKeepers } from '../history/history-keeper.ts';
-import { openFiles } from '../open-files.ts';
-import { environmentOf } from '../system-environment.ts';
+import { openFiles } from '../system/open-files.ts';
+import { environmentOf } from '../system/system-environment.ts';
 import { TlsCredentials } from '../tls/credentials.ts';
 import { TlsAcceptor } from '../tls/tls-acceptor.ts';
 import { isSelfSigned, type TlsOptions, tlsOptions } from '../tls/tls-options.ts';
+import { addressIn, addressOf, hostAndPort, isThisMachine } from '../transport/endpoint.ts';
 import type { PeerAddress } from '../transport/tcp-transport-options.ts';
 import type { TransportProblem } from '../transport/transport-problem.ts';
 import { type ClientLimits, defaultClientLimits } from './client-calls.ts';

@@ -4,8 +4,8 @@
  */
 
 import { createHash } from 'node:crypto';
+import { invalidArgument } from '../../base/option-checks.ts';
 import type { Clock } from '../../raft/clock/clock.ts';
-import { invalidArgument } from '../../raft/option-checks.ts';
 import { defaultRequestLimits } from '../../raft/requests/request-limits.ts';
 import { LENGTH_BYTES } from '../../raft/transport/message-frame.ts';
 import type { History } from '../history/history.ts';

@@ -1,18 +1,18 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 /** A process that uses a cluster without being a member. It runs the same store, locks and tables as one. */
 
+import { NodeStoppedError } from '../../base/errors.ts';
+import { invalidArgument, type TypesOf, validateOptions } from '../../base/option-checks.ts';
+import { kindOf } from '../../base/value-kinds.ts';
+import { abortable, type CallOptions } from '../../member/abort.ts';
+import { SharedLoad } from '../../member/call-window.ts';
+import { Locks, type LockTurns } from '../../member/locks/locks.ts';
+import type { MapStore } from '../../member/maps/shared-map.ts';
+import { type NamedJobOptions, runNamedJob } from '../../member/named-job.ts';
+import { SharedStore } from '../../member/shared-store.ts';
 import { type Clock, settledWithin } from '../../raft/clock/clock.ts';
-import { NodeStoppedError } from '../../raft/errors.ts';
 import type { LeaderJob } from '../../raft/leadership/leader-jobs.ts';
-import { invalidArgument, type TypesOf, validateOptions } from '../../raft/option-checks.ts';
 import { MAX_TIMER_MS } from '../../raft/option-ranges.ts';
-import { kindOf } from '../../raft/value-kinds.ts';
-import { abortable, type CallOptions } from '../../shared/abort.ts';
-import { SharedLoad } from '../../shared/call-window.ts';
-import { Locks, type LockTurns } from '../../shared/locks/locks.ts';
-import type { MapStore } from '../../shared/maps/shared-map.ts';
-import { type NamedJobOptions, runNamedJob } from '../../shared/named-job.ts';
-import { SharedStore } from '../../shared/shared-store.ts';
 import { bytesOf } from '../../store/byte-string.ts';
 import type { TableData } from '../../tables/table-data.ts';
 import { ClusterLink, type ClusterLinkDependencies } from './cluster-link.ts';

@@ -1,11 +1,11 @@
 /** Tables in a client. It routes each request as a host does, and a host relays it to the shard. */
 
+import { NoLeaderError } from '../../base/errors.ts';
+import { invalidArgument } from '../../base/option-checks.ts';
+import type { Abort } from '../../member/abort.ts';
+import { SharedLoad } from '../../member/call-window.ts';
+import { SharedStore } from '../../member/shared-store.ts';
 import type { Clock } from '../../raft/clock/clock.ts';
-import { NoLeaderError } from '../../raft/errors.ts';
-import { invalidArgument } from '../../raft/option-checks.ts';
-import type { Abort } from '../../shared/abort.ts';
-import { SharedLoad } from '../../shared/call-window.ts';
-import { SharedStore } from '../../shared/shared-store.ts';
 import { ShardClient } from '../../tables/shard-client.ts';
 import { checkTableName, TableData, type TableRouting } from '../../tables/table-data.ts';
 import { activeShards, type NewShard, type TableRecord } from '../../tables/table-record.ts';

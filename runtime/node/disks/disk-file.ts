@@ -6,8 +6,8 @@
 
 import { join } from 'node:path';
 import type { DiskDescription, RememberedDisk } from '../../../generated/disk-vocabulary.ts';
+import { messageOf } from '../../base/value-kinds.ts';
 import { isFullDisk, StorageFailedError } from '../../raft/storage/storage-errors.ts';
-import { messageOf } from '../../raft/value-kinds.ts';
 import type { Environment } from '../environment.ts';
 import { type FileSystem, isMissing } from '../storage/file-system.ts';
 import { replaceFile, replaceFileSync } from '../storage/replace-file.ts';

@@ -14,21 +14,21 @@ import {
   type SurvivingDisk,
   savedConfigurations,
 } from '../../../generated/vocabulary.ts';
-import { InvalidOptionsError } from '../../raft/errors.ts';
+import { InvalidOptionsError } from '../../base/errors.ts';
 import { sealedEntryCodec } from '../../raft/storage/entry-codec.ts';
 import { isFullDisk } from '../../raft/storage/storage-errors.ts';
-import { clusterIdOf, initialVotersId } from '../cluster-id.ts';
-import { WITH_HISTORIES } from '../cluster-version.ts';
-import { addressIn } from '../endpoint.ts';
 import type { Environment } from '../environment.ts';
 import { leaving, NO_ID, newHistory } from '../history/history.ts';
 import { readHistoryRecord } from '../history/history-file.ts';
+import { clusterIdOf, initialVotersId } from '../identity/cluster-id.ts';
 import { FileStorage } from '../storage/file-storage.ts';
 import { VOTE_FILE } from '../storage/vote-file.ts';
 import { TlsCredentials } from '../tls/credentials.ts';
 import type { TlsOptions } from '../tls/tls-options.ts';
+import { addressIn } from '../transport/endpoint.ts';
 import { rejectionOf, sendPeerQuery } from '../transport/peer-query.ts';
 import { zlibChecksum } from '../transport/zlib-checksum.ts';
+import { WITH_HISTORIES } from '../versions/cluster-version.ts';
 import { type ForcedClusterRecord, readForcedCluster, writeForcedCluster } from './forced-cluster-file.ts';
 
 export interface ForcedClusterOptions {

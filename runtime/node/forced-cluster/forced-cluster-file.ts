@@ -4,8 +4,8 @@
  */
 
 import { join } from 'node:path';
+import { codeOf, messageOf } from '../../base/value-kinds.ts';
 import { StorageFailedError } from '../../raft/storage/storage-errors.ts';
-import { codeOf, messageOf } from '../../raft/value-kinds.ts';
 import { asHistory, type History } from '../history/history.ts';
 import { type FileSystem, isMissing } from '../storage/file-system.ts';
 import { replaceFileSync } from '../storage/replace-file.ts';

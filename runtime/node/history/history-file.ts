@@ -1,8 +1,8 @@
 /** The file `history.json`: what a server knows about the history that its data directory belongs to. */
 
 import { join } from 'node:path';
+import { messageOf } from '../../base/value-kinds.ts';
 import { StorageFailedError } from '../../raft/storage/storage-errors.ts';
-import { messageOf } from '../../raft/value-kinds.ts';
 import { type FileSystem, isMissing } from '../storage/file-system.ts';
 import { replaceFileSync } from '../storage/replace-file.ts';
 import { asHistory, type History } from './history.ts';

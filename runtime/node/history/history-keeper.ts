@@ -1,13 +1,13 @@
 /** A member's knowledge of its history: proposes the id, learns it, and judges peers by it. See README.md. */
 
 import type { PeerMessage } from '../../../generated/vocabulary.ts';
-import type { RaftNode } from '../../shared/raft-node.ts';
-import { HISTORY_KEY } from '../../shared/store-keys.ts';
-import { tokenFloorAt } from '../../shared/token-floor.ts';
+import type { RaftNode } from '../../member/raft-node.ts';
+import { HISTORY_KEY } from '../../member/store-keys.ts';
+import { tokenFloorAt } from '../../member/token-floor.ts';
 import { ifAbsent, onlyKey, put } from '../../store/build-requests.ts';
-import { type ClusterVersion, WITH_HISTORIES } from '../cluster-version.ts';
 import type { Environment } from '../environment.ts';
 import { toJson } from '../json.ts';
+import { type ClusterVersion, WITH_HISTORIES } from '../versions/cluster-version.ts';
 import { descendsFrom, type History, leaving, NO_ID, newHistory } from './history.ts';
 import { firstRecord, type HistoryRecord, readHistoryRecord, writeHistoryRecord } from './history-file.ts';
 import type { Standing } from './standing.ts';

@@ -3,7 +3,7 @@
  * of their founders, but never the id of their history. See README.md.
  */
 
-import { formatValue } from '../../raft/format-value.ts';
+import { formatValue } from '../../base/format-value.ts';
 
 const ORIGINS = ['founded', 'restored', 'forced'] as const;
 

@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import type { GroupLabel } from '../../groups/group-messages.ts';
-import { initialVotersId } from '../cluster-id.ts';
+import { initialVotersId } from '../identity/cluster-id.ts';
 
 export function labelOf(name: string, initialVoters: readonly string[]): GroupLabel {
   const digest = createHash('sha256').update(name).digest();

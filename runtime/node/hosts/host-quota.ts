@@ -1,7 +1,7 @@
 /** The memory that the tables of a host may use. */
 
 import type { SpaceLimits } from '../../store/key-value-machine.ts';
-import { processMemory, spaceLimits } from '../space-limits.ts';
+import { processMemory, spaceLimits } from '../system/space-limits.ts';
 
 /** The default is what safely fits into the process. An operator who knows better may exceed it. */
 export function hostQuota(quotaBytes: number | undefined): SpaceLimits {

@@ -1,20 +1,20 @@
 /** Agrees on the table version with the other hosts, as nodes agree on their machine version. */
 
 import { membersOf, type NodeId } from '../../../generated/vocabulary.ts';
+import { NotLeaderError } from '../../base/errors.ts';
 import type { HostTransport } from '../../groups/host-transport.ts';
 import { type HostVersions, TABLE_VERSION } from '../../groups/host-versions.ts';
-import { NotLeaderError } from '../../raft/errors.ts';
+import type { RaftNode } from '../../member/raft-node.ts';
+import { bytesOfText, textOfBytes } from '../../member/store-keys.ts';
 import { TransportFailedError } from '../../raft/transport/transport.ts';
-import type { RaftNode } from '../../shared/raft-node.ts';
-import { bytesOfText, textOfBytes } from '../../shared/store-keys.ts';
-import { type ClusterVersion, WITH_TABLE_VERSIONS } from '../cluster-version.ts';
-import { MachineVersions, type MachineVersionsOptions } from '../machine-versions.ts';
+import { type ClusterVersion, WITH_TABLE_VERSIONS } from '../versions/cluster-version.ts';
+import { MachineVersions, type MachineVersionsOptions } from '../versions/machine-versions.ts';
 import {
   encodeVersionMessage,
   type MemberVersion,
   type SupportedVersion,
   supportedVersionOf,
-} from '../version-messages.ts';
+} from '../versions/version-messages.ts';
 
 type Links = Pick<HostTransport, 'calls' | 'isReachable' | 'neighbours' | 'refused'>;
 

@@ -1,8 +1,8 @@
 /** The metrics of all groups of a host, for an application's `/metrics` endpoint. */
 
+import { atLeast, type TypesOf, validateOptions } from '../../base/option-checks.ts';
 import type { RaftHost } from '../../groups/raft-host.ts';
-import { atLeast, type TypesOf, validateOptions } from '../../raft/option-checks.ts';
-import type { RaftNode } from '../../shared/raft-node.ts';
+import type { RaftNode } from '../../member/raft-node.ts';
 import { tablesOfHosts } from '../../tables/host-tables.ts';
 import { isUnderReplicated } from '../../tables/planner/problems.ts';
 import type { TableRecord } from '../../tables/table-record.ts';

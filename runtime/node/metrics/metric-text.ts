@@ -1,5 +1,5 @@
 /** The Prometheus text format, version 0.0.4. */
-import type { Histogram } from '../histogram.ts';
+import type { Histogram } from '../../base/histogram.ts';
 
 export type Labels = Readonly<Record<string, string>>;
 type Sample = readonly [labels: Labels, value: number | boolean, suffix?: string];

@@ -1,6 +1,6 @@
 /** Measures fsync latency. This is the first metric to check if a cluster is slow. */
 
-import { doublingBounds, Histogram } from '../histogram.ts';
+import { doublingBounds, Histogram } from '../../base/histogram.ts';
 import type { FileSystem } from './file-system.ts';
 
 /** The fsync latencies of all storages in this thread that use a timed file system. */

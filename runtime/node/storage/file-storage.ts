@@ -6,8 +6,9 @@
 import { dirname, join, resolve } from 'node:path';
 import { isWellFormedText } from '../../../generated/messages/utf8.ts';
 import type { LogEntry, SnapshotMetadata } from '../../../generated/vocabulary.ts';
-import { BrokenInvariantError, InvalidOptionsError, RaftError } from '../../raft/errors.ts';
-import { atLeast, type TypesOf, validateOptions } from '../../raft/option-checks.ts';
+import { BrokenInvariantError, InvalidOptionsError, RaftError } from '../../base/errors.ts';
+import { atLeast, type TypesOf, validateOptions } from '../../base/option-checks.ts';
+import { messageOf } from '../../base/value-kinds.ts';
 import type { EntryCodec } from '../../raft/storage/entry-codec.ts';
 import { netEntries } from '../../raft/storage/net-entries.ts';
 import { assertCoveredBySnapshot, continuesSnapshot } from '../../raft/storage/snapshot-continuity.ts';
@@ -19,9 +20,8 @@ import {
   isFullDisk,
   StorageFailedError,
 } from '../../raft/storage/storage-errors.ts';
-import { messageOf } from '../../raft/value-kinds.ts';
 import type { Environment } from '../environment.ts';
-import { systemEnvironment } from '../system-environment.ts';
+import { systemEnvironment } from '../system/system-environment.ts';
 import type { FileSystem } from './file-system.ts';
 import { formatsOf } from './format-version.ts';
 import type { BatchContent } from './log/batch-format.ts';

@@ -3,9 +3,9 @@
 import * as fs from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
+import { codeOf } from '../../base/value-kinds.ts';
 import { isShortage } from '../../raft/storage/storage-errors.ts';
-import { codeOf } from '../../raft/value-kinds.ts';
-import { cannotSyncDirectory, despiteScanners, directoryFlags } from '../windows.ts';
+import { cannotSyncDirectory, despiteScanners, directoryFlags } from '../system/windows.ts';
 
 /** Every data directory has this file from its first start on. */
 export const VOTE_FILE = 'term-and-vote';

@@ -6,7 +6,7 @@
 import { clearInterval, setImmediate, setInterval } from 'node:timers';
 import type { RunningTimer } from '../../raft/clock/clock.ts';
 import { VirtualClock } from '../../raft/clock/virtual-clock.ts';
-import { systemClock } from '../system-clock.ts';
+import { systemClock } from '../system/system-clock.ts';
 
 /** The time that passes per turn of the event loop. */
 const STEP_MS = 10;

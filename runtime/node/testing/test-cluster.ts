@@ -3,20 +3,20 @@
 
 import { resolve } from 'node:path';
 import { isMajority, membersOf } from '../../../generated/vocabulary.ts';
-import { NodeStoppedError, NoLeaderError } from '../../raft/errors.ts';
-import { formatValue } from '../../raft/format-value.ts';
+import { NodeStoppedError, NoLeaderError } from '../../base/errors.ts';
+import { formatValue } from '../../base/format-value.ts';
+import { invalidArgument, type TypesOf, validateNumber, validateOptions } from '../../base/option-checks.ts';
+import { commonOptions, definedOptions } from '../../base/passed-options.ts';
+import type { MapStore } from '../../member/maps/shared-map.ts';
+import type { RaftNode } from '../../member/raft-node.ts';
 import type { NodeProblem } from '../../raft/node-problem.ts';
-import { invalidArgument, type TypesOf, validateNumber, validateOptions } from '../../raft/option-checks.ts';
 import { MAX_TIMER_MS, numericOptions } from '../../raft/option-ranges.ts';
-import { commonOptions, definedOptions } from '../../raft/passed-options.ts';
 import { defaultTimers, type RaftNodeOptions } from '../../raft/raft-node-options.ts';
 import type { StateMachine } from '../../raft/state-machine.ts';
-import type { MapStore } from '../../shared/maps/shared-map.ts';
-import type { RaftNode } from '../../shared/raft-node.ts';
 import { warnOfProblem } from '../default-callbacks.ts';
 import type { Environment } from '../environment.ts';
 import { openNodeIn } from '../open-node.ts';
-import { systemEnvironment } from '../system-environment.ts';
+import { systemEnvironment } from '../system/system-environment.ts';
 import { LeaderStore } from './leader-store.ts';
 import { MemoryFiles } from './memory-files.ts';
 import { MemorySockets } from './memory-sockets.ts';

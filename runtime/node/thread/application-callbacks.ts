@@ -1,7 +1,7 @@
 /** The callbacks of an application whose node runs in a worker thread. */
 
+import { isBytes, kindOf } from '../../base/value-kinds.ts';
 import { guardedCallback } from '../../raft/node-problem.ts';
-import { isBytes, kindOf } from '../../raft/value-kinds.ts';
 import { warnOfFailure, warnOfProblem } from '../default-callbacks.ts';
 import type { OpenNodeOptions } from '../open-node.ts';
 

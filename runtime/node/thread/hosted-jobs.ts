@@ -1,6 +1,6 @@
 /** Application thread: runs the leader and lock jobs of a node that runs in a worker thread. */
 
-import type { RaftError } from '../../raft/errors.ts';
+import type { RaftError } from '../../base/errors.ts';
 import { type JobOutcome, JobRun, outcomeOf } from '../../raft/leadership/job-run.ts';
 import type { LeaderJob } from '../../raft/leadership/leader-jobs.ts';
 import { JobTimes, threadClock } from './job-times.ts';

@@ -1,11 +1,11 @@
 /** Application thread: the locks of a node that runs in a worker thread. */
 
-import { LockLostError } from '../../raft/errors.ts';
+import { LockLostError } from '../../base/errors.ts';
+import { abortable, type CallOptions } from '../../member/abort.ts';
+import type { CallWindows } from '../../member/call-window.ts';
+import type { LockSnapshot } from '../../member/locks/lock-queues.ts';
+import { checkedRequest, type Lock, type LockOptions, type Locks } from '../../member/locks/locks.ts';
 import type { Leadership } from '../../raft/leadership/job-run.ts';
-import { abortable, type CallOptions } from '../../shared/abort.ts';
-import type { CallWindows } from '../../shared/call-window.ts';
-import type { LockSnapshot } from '../../shared/locks/lock-queues.ts';
-import { checkedRequest, type Lock, type LockOptions, type Locks } from '../../shared/locks/locks.ts';
 import { type HostedJobs, resultOf } from './hosted-jobs.ts';
 import type { CallNode } from './thread-calls.ts';
 

@@ -2,23 +2,23 @@
 /** Application thread: the proxy for a node that runs in a worker thread. */
 
 import type { Worker } from 'node:worker_threads';
-import { LeadershipLostError, NodeStoppedError, OutcomeUnknownError } from '../../raft/errors.ts';
-import { formatThrown } from '../../raft/format-value.ts';
+import { LeadershipLostError, NodeStoppedError, OutcomeUnknownError } from '../../base/errors.ts';
+import { formatThrown } from '../../base/format-value.ts';
+import { invalidArgument, validateOptions, withDefaults } from '../../base/option-checks.ts';
+import { CallWindows } from '../../member/call-window.ts';
+import { isNamedJob, type NamedJobOptions, runNamedJob } from '../../member/named-job.ts';
 import { validateJob } from '../../raft/leadership/job-arguments.ts';
 import { type KnownLeader, LeaderChanges } from '../../raft/leadership/leader-changes.ts';
 import { jobOptions, type LeaderJob, type WhileLeadingOptions } from '../../raft/leadership/leader-jobs.ts';
 import type { NodeStatus } from '../../raft/node-status.ts';
-import { invalidArgument, validateOptions, withDefaults } from '../../raft/option-checks.ts';
 import { CLOSE_MS, type CloseOptions, closeOptions, type NodeTrigger } from '../../raft/raft-node-options.ts';
 import { checkLimits, defaultRequestLimits, type RequestLimits } from '../../raft/requests/request-limits.ts';
 import type { RequestedChange } from '../../raft/requests/requested-changes.ts';
-import { CallWindows } from '../../shared/call-window.ts';
-import { isNamedJob, type NamedJobOptions, runNamedJob } from '../../shared/named-job.ts';
 import type { BackUpOptions } from '../backup/back-up.ts';
 import type { BackupContents } from '../backup/backup-contents.ts';
 import { clientPorts } from '../clients/open-client-port.ts';
 import { STANDALONE } from '../member-options.ts';
-import { systemClock } from '../system-clock.ts';
+import { systemClock } from '../system/system-clock.ts';
 import type { ApplicationCallbacks } from './application-callbacks.ts';
 import { HostedJobs, resultOf } from './hosted-jobs.ts';
 import { HostedLocks } from './hosted-locks.ts';

@@ -1,15 +1,15 @@
 /** Application thread: the proxy for the store behind the maps of a node that runs in a worker thread. */
 
-import type { Abort } from '../../shared/abort.ts';
-import type { CallWindows } from '../../shared/call-window.ts';
-import type { UnreadChange } from '../../shared/maps/map-changes.ts';
-import type { MapStore } from '../../shared/maps/shared-map.ts';
-import type { RangeReader } from '../../shared/range-follower.ts';
+import type { Abort } from '../../member/abort.ts';
+import type { CallWindows } from '../../member/call-window.ts';
+import type { UnreadChange } from '../../member/maps/map-changes.ts';
+import type { MapStore } from '../../member/maps/shared-map.ts';
+import type { RangeReader } from '../../member/range-follower.ts';
 import { encodeRequest } from '../../store/request-encoding.ts';
 import type { KeyRange, KvCommand, KvQuery } from '../../store/requests.ts';
 import { decodeResult } from '../../store/result-encoding.ts';
 import type { KvResult } from '../../store/results.ts';
-import { systemClock } from '../system-clock.ts';
+import { systemClock } from '../system/system-clock.ts';
 import type { CallNode } from './thread-calls.ts';
 
 type Call = CallNode<'nextChanges' | 'endChanges' | 'abortRequest'>;

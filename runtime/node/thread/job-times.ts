@@ -1,7 +1,7 @@
 /** The deadlines of a job, in memory that the job's thread shares with the node's thread. */
 
 import type { Clock } from '../../raft/clock/clock.ts';
-import { systemClock } from '../system-clock.ts';
+import { systemClock } from '../system/system-clock.ts';
 
 /** The array indices of two timestamps, which are in microseconds of `threadClock`, and of a flag. */
 const END = 0;

@@ -1,8 +1,8 @@
 /** The entry point of the worker thread that runs a node. `openNodeInThread` starts it. */
 
 import { parentPort } from 'node:worker_threads';
-import { NodeStoppedError } from '../../raft/errors.ts';
-import type { RaftNode } from '../../shared/raft-node.ts';
+import { NodeStoppedError } from '../../base/errors.ts';
+import type { RaftNode } from '../../member/raft-node.ts';
 import { type BackUpProgress, backUp } from '../backup/back-up.ts';
 import { clientPorts } from '../clients/open-client-port.ts';
 import { loadMachines, loadStateMachine } from '../load-machines.ts';

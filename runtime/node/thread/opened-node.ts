@@ -1,10 +1,10 @@
 /** The common interface of the nodes that `openNode` and `openNodeInThread` return. */
 
+import type { Locks } from '../../member/locks/locks.ts';
+import type { NodeWithStore } from '../../member/maps/shared-map.ts';
+import type { RaftNode } from '../../member/raft-node.ts';
 import type { NodeStatus } from '../../raft/node-status.ts';
 import type { NodeTrigger } from '../../raft/raft-node-options.ts';
-import type { Locks } from '../../shared/locks/locks.ts';
-import type { NodeWithStore } from '../../shared/maps/shared-map.ts';
-import type { RaftNode } from '../../shared/raft-node.ts';
 
 type CommonMethods = Pick<
   RaftNode,

@@ -1,11 +1,11 @@
 /** Node thread: holds a leadership or lock on behalf of a job that runs in the application thread. */
 
-import { LockLostError } from '../../raft/errors.ts';
+import { LockLostError } from '../../base/errors.ts';
+import type { Lock } from '../../member/locks/locks.ts';
+import type { RaftNode } from '../../member/raft-node.ts';
 import { endMsOf, type Leadership } from '../../raft/leadership/job-run.ts';
 import type { RemoteJobOptions } from '../../raft/leadership/leader-jobs.ts';
-import type { Lock } from '../../shared/locks/locks.ts';
-import type { RaftNode } from '../../shared/raft-node.ts';
-import { systemClock } from '../system-clock.ts';
+import { systemClock } from '../system/system-clock.ts';
 import { JobTimes, threadClock } from './job-times.ts';
 import { errorToSend } from './sent-errors.ts';
 import type {

@@ -1,8 +1,8 @@
 /** Node thread: serves the store behind maps to the application thread. */
 
-import { Abort } from '../../shared/abort.ts';
-import { MapChanges, sizeOf, type UnreadChange } from '../../shared/maps/map-changes.ts';
-import type { SharedStore } from '../../shared/shared-store.ts';
+import { Abort } from '../../member/abort.ts';
+import { MapChanges, sizeOf, type UnreadChange } from '../../member/maps/map-changes.ts';
+import type { SharedStore } from '../../member/shared-store.ts';
 import { decodeCommand, decodeQuery } from '../../store/request-encoding.ts';
 import type { KvCommand, KvQuery } from '../../store/requests.ts';
 import { encodeResult } from '../../store/result-encoding.ts';

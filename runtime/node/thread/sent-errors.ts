@@ -1,11 +1,11 @@
 /** Passes errors between threads and to clients, preserving their class and fields. */
 
-import * as errors from '../../raft/errors.ts';
-import { formatThrown } from '../../raft/format-value.ts';
+import * as errors from '../../base/errors.ts';
+import { formatThrown } from '../../base/format-value.ts';
+import { isBytes, isError, messageOf } from '../../base/value-kinds.ts';
 import { NoSessionsError, SessionExpiredError } from '../../raft/sessions/client-session.ts';
 import * as storageErrors from '../../raft/storage/storage-errors.ts';
 import { TransportFailedError } from '../../raft/transport/transport.ts';
-import { isBytes, isError, messageOf } from '../../raft/value-kinds.ts';
 import { NoSpaceError } from '../../tables/table-errors.ts';
 
 export type SentError = SentInstance | { readonly value: unknown };

@@ -1,13 +1,13 @@
 /** The RPC interfaces between the node's thread and the application thread. */
 
+import type { LockSnapshot } from '../../member/locks/lock-queues.ts';
+import type { LockOptions } from '../../member/locks/locks.ts';
+import type { UnreadChange } from '../../member/maps/map-changes.ts';
 import type { KnownLeader } from '../../raft/leadership/leader-changes.ts';
 import type { WhileLeadingOptions } from '../../raft/leadership/leader-jobs.ts';
 import type { NodeStatus } from '../../raft/node-status.ts';
 import type { CloseOptions, NodeTrigger } from '../../raft/raft-node-options.ts';
 import type { RequestedChange } from '../../raft/requests/requested-changes.ts';
-import type { LockSnapshot } from '../../shared/locks/lock-queues.ts';
-import type { LockOptions } from '../../shared/locks/locks.ts';
-import type { UnreadChange } from '../../shared/maps/map-changes.ts';
 import type { KeyRange } from '../../store/requests.ts';
 import type { BackUpProgress } from '../backup/back-up.ts';
 import type { BackupContents } from '../backup/backup-contents.ts';

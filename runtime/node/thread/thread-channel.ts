@@ -3,7 +3,7 @@
  * one message.
  */
 
-import { isBytes } from '../../raft/value-kinds.ts';
+import { isBytes } from '../../base/value-kinds.ts';
 import { errorToSend, receivedError, type SentError } from './sent-errors.ts';
 
 /** The functions that one thread exposes to the other. Each takes at most one argument. */

@@ -2,10 +2,10 @@
 
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
-import { InvalidOptionsError } from '../../raft/errors.ts';
+import { InvalidOptionsError } from '../../base/errors.ts';
+import { codeOf, messageOf } from '../../base/value-kinds.ts';
 import { isShortage } from '../../raft/storage/storage-errors.ts';
-import { codeOf, messageOf } from '../../raft/value-kinds.ts';
-import { decodeAs, encodingOf } from '../decode-text.ts';
+import { decodeAs, encodingOf } from '../text-files/decode-text.ts';
 import { type RevocationList, revocationListsIn } from './revocation-list.ts';
 import type { TlsFiles } from './tls-options.ts';
 

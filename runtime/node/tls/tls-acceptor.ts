@@ -2,7 +2,7 @@
 
 import type { Socket } from 'node:net';
 import { createServer, type Server, type TLSSocket } from 'node:tls';
-import { codeOf } from '../../raft/value-kinds.ts';
+import { codeOf } from '../../base/value-kinds.ts';
 import type { Certificates } from './certificate-files.ts';
 import type { TlsCredentials } from './credentials.ts';
 import { explainTlsFailure, type TlsFailure } from './tls-failure.ts';

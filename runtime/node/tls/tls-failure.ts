@@ -3,7 +3,7 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import { codeOf } from '../../raft/value-kinds.ts';
+import { codeOf } from '../../base/value-kinds.ts';
 
 export interface TlsFailure {
   /** Identifies the kind of failure, independently of addresses, so that reports can be deduplicated. */

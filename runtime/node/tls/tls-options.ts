@@ -1,6 +1,6 @@
 /** The TLS options, for both client and peer connections. */
 
-import type { TypesOf } from '../../raft/option-checks.ts';
+import type { TypesOf } from '../../base/option-checks.ts';
 
 export type TlsOptions = TlsFiles | SelfSignedTls;
 

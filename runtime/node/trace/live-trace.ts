@@ -2,7 +2,7 @@
 
 import type { Server, StepEffects, Timeout } from '../../../generated/server/role.ts';
 import type { LogEntry, ServerEvent, ServerState } from '../../../generated/vocabulary.ts';
-import { atLeast, type TypesOf, validateOptions } from '../../raft/option-checks.ts';
+import { atLeast, type TypesOf, validateOptions } from '../../base/option-checks.ts';
 import { generatedCore, type ServerCore } from '../../raft/server-core.ts';
 import { type JoinedIncarnation, TracingCore, type TracingOptions } from '../../raft/trace/tracing-core.ts';
 import { tracingDependencies } from './open-trace.ts';

@@ -2,7 +2,7 @@
 
 import { closeSync, writeSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
-import { atLeast, type TypesOf } from '../../raft/option-checks.ts';
+import { atLeast, type TypesOf } from '../../base/option-checks.ts';
 import { QueuedTrace } from './trace-queue.ts';
 
 export interface TraceFileOptions {

@@ -3,9 +3,9 @@
 import { once } from 'node:events';
 import type { Server, Socket } from 'node:net';
 import { TransportFailedError } from '../../raft/transport/transport.ts';
-import { canonicalHost } from '../endpoint.ts';
 import type { TlsCredentials } from '../tls/credentials.ts';
 import { TlsAcceptor } from '../tls/tls-acceptor.ts';
+import { canonicalHost } from './endpoint.ts';
 import type { EarlyRejection } from './incoming-connection.ts';
 import type { PeerAddress } from './tcp-transport-options.ts';
 

@@ -1,7 +1,7 @@
 /** The members of the cluster, and the candidate addresses of each server. */
 
 import type { MemberAddress, NodeId } from '../../../generated/vocabulary.ts';
-import { addressIn, canonicalHost, hostAndPort } from '../endpoint.ts';
+import { addressIn, canonicalHost, hostAndPort } from './endpoint.ts';
 import type { PeerAddress } from './tcp-transport-options.ts';
 
 /** The longest address that fits into a hello, in bytes. */

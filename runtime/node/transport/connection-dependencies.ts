@@ -3,11 +3,11 @@
 import type { Checksum } from '../../../generated/messages/byte-reader.ts';
 import type { NodeId } from '../../../generated/vocabulary.ts';
 import type { TransportEvents } from '../../raft/transport/transport.ts';
-import type { ClusterVersion } from '../cluster-version.ts';
 import type { Network } from '../environment.ts';
 import type { HistoryKeeper } from '../history/history-keeper.ts';
 import type { Standing } from '../history/standing.ts';
 import type { TlsCredentials } from '../tls/credentials.ts';
+import type { ClusterVersion } from '../versions/cluster-version.ts';
 import type { Hello } from './handshake.ts';
 import type { HostLookup } from './host-lookup.ts';
 import type { MessageCodecs } from './message-codecs.ts';

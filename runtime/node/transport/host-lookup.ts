@@ -7,7 +7,7 @@
 import dns, { type LookupAddress } from 'node:dns';
 import type { LookupFunction } from 'node:net';
 import { promisify } from 'node:util';
-import { codeOf, messageOf } from '../../raft/value-kinds.ts';
+import { codeOf, messageOf } from '../../base/value-kinds.ts';
 
 type Addresses = readonly LookupAddress[];
 

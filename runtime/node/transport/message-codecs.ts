@@ -2,7 +2,7 @@
 
 import type { PeerCodec } from '../../../generated/messages/peer-codec.ts';
 import { MessageEncoder } from '../../raft/transport/message-frame.ts';
-import { messagesOf } from '../cluster-version.ts';
+import { messagesOf } from '../versions/cluster-version.ts';
 import { zlibChecksum } from './zlib-checksum.ts';
 
 export class MessageCodecs {

@@ -5,12 +5,12 @@
 
 import type { NodeId } from '../../../generated/vocabulary.ts';
 import { isRestoredMarker } from '../../raft/restored-marker.ts';
-import { hostAndPort } from '../endpoint.ts';
 import { describeHistory } from '../history/history.ts';
 import type { HistoryKeeper } from '../history/history-keeper.ts';
 import type { Standing } from '../history/standing.ts';
 import { fromJson, toJson } from '../json.ts';
 import type { TlsCredentials } from '../tls/credentials.ts';
+import { hostAndPort } from './endpoint.ts';
 import { type PeerQueryOptions, sendPeerQuery } from './peer-query.ts';
 import type { PeerAddress } from './tcp-transport-options.ts';
 import type { ProblemReporter } from './transport-problem.ts';

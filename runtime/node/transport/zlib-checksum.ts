@@ -2,7 +2,7 @@
 
 import { crc32 as zlibCrc32 } from 'node:zlib';
 import type { Checksum } from '../../../generated/messages/byte-reader.ts';
-import { crc32 } from '../../raft/checksum.ts';
+import { crc32 } from '../../base/checksum.ts';
 
 /** For shorter inputs, creating the view that zlib needs takes longer than computing the checksum. */
 const SHORT_BYTES = 320;

@@ -3,13 +3,18 @@
  */
 
 import type { EntriesApplied, LogEntry, LogIndex } from '../../../generated/vocabulary.ts';
+import {
+  CommandFailedError,
+  RaftError,
+  ReplayDivergedError,
+  UnusableAnswerError,
+} from '../../base/errors.ts';
+import { SharedBuffer } from '../../base/shared-buffer.ts';
+import { kindOf } from '../../base/value-kinds.ts';
 import type { Clock } from '../clock/clock.ts';
-import { CommandFailedError, RaftError, ReplayDivergedError, UnusableAnswerError } from '../errors.ts';
 import { raisesVersion, type VersionedMachine } from '../machine-version.ts';
-import { SharedBuffer } from '../shared-buffer.ts';
 import { isSlicedWork, type SlicedWork, type StateMachine } from '../state-machine.ts';
 import { ShortageError } from '../storage/storage-errors.ts';
-import { kindOf } from '../value-kinds.ts';
 import { quietly } from './guarded-snapshots.ts';
 import { type MachineResult, toResult, unawaited } from './machine-result.ts';
 import type { MachineWatch } from './machine-watch.ts';

@@ -1,12 +1,17 @@
 /** Wraps the snapshot methods of a state machine and normalizes their errors. */
 
 import type { NodeId, SnapshotMetadata } from '../../../generated/vocabulary.ts';
+import {
+  InvalidOptionsError,
+  RaftError,
+  RestoreFailedError,
+  SnapshotRefusedError,
+} from '../../base/errors.ts';
+import { formatThrown } from '../../base/format-value.ts';
+import { isBytes, kindOf } from '../../base/value-kinds.ts';
 import type { Clock } from '../clock/clock.ts';
-import { InvalidOptionsError, RaftError, RestoreFailedError, SnapshotRefusedError } from '../errors.ts';
-import { formatThrown } from '../format-value.ts';
 import type { SnapshotSink, SnapshotSource, StateMachine } from '../state-machine.ts';
 import type { Storage } from '../storage/storage.ts';
-import { isBytes, kindOf } from '../value-kinds.ts';
 import { ignoreRejection } from './machine-result.ts';
 import type { Stopwatch } from './machine-watch.ts';
 import { TurnBudget } from './turn-budget.ts';

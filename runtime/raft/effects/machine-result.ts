@@ -1,8 +1,8 @@
 /** Validates the values that a state machine returns, which may be of any type. */
 
-import type { UnusableAnswerError } from '../errors.ts';
+import type { UnusableAnswerError } from '../../base/errors.ts';
+import { isBytes } from '../../base/value-kinds.ts';
 import type { StateMachine } from '../state-machine.ts';
-import { isBytes } from '../value-kinds.ts';
 
 /** The result of a command, or an error if the state machine did not return bytes. */
 export type MachineResult = Uint8Array | UnusableAnswerError;

@@ -4,11 +4,11 @@
  */
 
 import type { LogIndex } from '../../../generated/vocabulary.ts';
+import { QueryFailedError } from '../../base/errors.ts';
+import { formatThrown } from '../../base/format-value.ts';
+import { kindOf } from '../../base/value-kinds.ts';
 import type { Clock } from '../clock/clock.ts';
-import { QueryFailedError } from '../errors.ts';
-import { formatThrown } from '../format-value.ts';
 import { isSlicedWork, type SlicedWork, type StateMachine } from '../state-machine.ts';
-import { kindOf } from '../value-kinds.ts';
 import { quietly } from './guarded-snapshots.ts';
 import { toResult } from './machine-result.ts';
 import type { MachineWatch } from './machine-watch.ts';

@@ -9,8 +9,8 @@ import type {
   SnapshotMetadata,
   SnapshotSaved,
 } from '../../../generated/vocabulary.ts';
+import { SnapshotRefusedError } from '../../base/errors.ts';
 import type { Clock } from '../clock/clock.ts';
-import { SnapshotRefusedError } from '../errors.ts';
 import type { ReportProblem } from '../node-problem.ts';
 import type { SnapshotSink, SnapshotSource, StateMachine } from '../state-machine.ts';
 import type { SnapshotWriter, Storage } from '../storage/storage.ts';

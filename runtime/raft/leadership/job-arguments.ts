@@ -1,7 +1,7 @@
 /** Validates the arguments of a call that runs a job, before the call can affect other processes. */
 
-import { invalidArgument } from '../option-checks.ts';
-import { kindOf } from '../value-kinds.ts';
+import { invalidArgument } from '../../base/option-checks.ts';
+import { kindOf } from '../../base/value-kinds.ts';
 
 /** Throws InvalidOptionsError. `call` is the name of the method, for the message. */
 export function validateJob(call: string, job: unknown): void {

@@ -1,7 +1,7 @@
 /** One execution of a leader job or a lock job. Only one process may run such a job at a time. */
 
+import type { RaftError } from '../../base/errors.ts';
 import type { Clock, RunningTimer } from '../clock/clock.ts';
-import type { RaftError } from '../errors.ts';
 
 /** The argument of a leader job. */
 export interface Leadership {

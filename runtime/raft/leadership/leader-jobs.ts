@@ -12,10 +12,10 @@ import {
   type Term,
   type TransferRequested,
 } from '../../../generated/vocabulary.ts';
+import { LeadershipLostError, type NodeStoppedError } from '../../base/errors.ts';
+import { atLeast, type TypesOf, validateNumber, validateOptions } from '../../base/option-checks.ts';
 import type { Clock, RunningTimer } from '../clock/clock.ts';
 import type { TimerLengths } from '../effects/chart-timers.ts';
-import { LeadershipLostError, type NodeStoppedError } from '../errors.ts';
-import { atLeast, type TypesOf, validateNumber, validateOptions } from '../option-checks.ts';
 import { validateJob } from './job-arguments.ts';
 import { type JobOutcome, JobRun, type Leadership, outcomeOf } from './job-run.ts';
 

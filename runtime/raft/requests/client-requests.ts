@@ -8,10 +8,6 @@ import type {
   NodeId,
   ServerState,
 } from '../../../generated/vocabulary.ts';
-import type { Clock, RunningTimer } from '../clock/clock.ts';
-import type { EntryApplier } from '../effects/entry-applier.ts';
-import type { MachineResult } from '../effects/machine-result.ts';
-import type { QueryRunner } from '../effects/query-runner.ts';
 import {
   NodeStoppedError,
   NoLeaderError,
@@ -22,7 +18,11 @@ import {
   type RaftError,
   RequestTimeoutError,
   UnusableAnswerError,
-} from '../errors.ts';
+} from '../../base/errors.ts';
+import type { Clock, RunningTimer } from '../clock/clock.ts';
+import type { EntryApplier } from '../effects/entry-applier.ts';
+import type { MachineResult } from '../effects/machine-result.ts';
+import type { QueryRunner } from '../effects/query-runner.ts';
 import { type LeaseSettings, leaseClockOf } from './lease-reads.ts';
 import { checkLimits, type RequestKind, type RequestLimits } from './request-limits.ts';
 import { type CallEvaluator, type EvaluatedCall, type Evaluation, WaitingCalls } from './waiting-calls.ts';

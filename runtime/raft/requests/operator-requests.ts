@@ -4,7 +4,6 @@
  */
 
 import type { Answer, NodeId, ServerEvent } from '../../../generated/vocabulary.ts';
-import type { Clock, RunningTimer } from '../clock/clock.ts';
 import {
   NotLeaderError,
   OutcomeUnknownError,
@@ -12,7 +11,8 @@ import {
   ReconfigurationRefusedError,
   RequestTimeoutError,
   TransferRefusedError,
-} from '../errors.ts';
+} from '../../base/errors.ts';
+import type { Clock, RunningTimer } from '../clock/clock.ts';
 import { checkedChanges, type RequestedChange } from './requested-changes.ts';
 
 type Kind = 'reconfiguration' | 'transfer';

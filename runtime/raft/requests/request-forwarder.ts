@@ -9,7 +9,6 @@ import {
   type ServerMessage,
   verifiedCommit,
 } from '../../../generated/vocabulary.ts';
-import type { Clock, Random, RunningTimer } from '../clock/clock.ts';
 import {
   AnswerTooLargeError,
   NotLeaderError,
@@ -18,7 +17,8 @@ import {
   RaftError,
   RequestTooLargeError,
   UnusableAnswerError,
-} from '../errors.ts';
+} from '../../base/errors.ts';
+import type { Clock, Random, RunningTimer } from '../clock/clock.ts';
 import type { Transport } from '../transport/transport.ts';
 import type { ClientRequest, OpenRequests } from './client-requests.ts';
 

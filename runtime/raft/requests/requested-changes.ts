@@ -2,9 +2,9 @@
 
 import { utf8Length } from '../../../generated/messages/utf8.ts';
 import type { MemberChange, NodeId } from '../../../generated/vocabulary.ts';
-import { invalidArgument, type TypesOf, validateOptions } from '../option-checks.ts';
+import { invalidArgument, type TypesOf, validateOptions } from '../../base/option-checks.ts';
+import { kindOf } from '../../base/value-kinds.ts';
 import { validateName } from '../raft-node-options.ts';
-import { kindOf } from '../value-kinds.ts';
 
 /** A change of one member. */
 export interface RequestedChange {

@@ -6,9 +6,9 @@ import {
   QueueFullError,
   RaftError,
   UnusableAnswerError,
-} from '../errors.ts';
-import { invalidArgument } from '../option-checks.ts';
-import { isBytes, kindOf } from '../value-kinds.ts';
+} from '../../base/errors.ts';
+import { invalidArgument } from '../../base/option-checks.ts';
+import { isBytes, kindOf } from '../../base/value-kinds.ts';
 import {
   decodeNumber,
   decodeSessionResponse,

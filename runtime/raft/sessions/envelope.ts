@@ -1,7 +1,7 @@
 /** The encoding of a SessionMachine's commands and responses. Numbers are little-endian doubles. */
 
-import { formatValue } from '../format-value.ts';
-import { atLeast, invalidArgument, type OptionTypes, validateOptions } from '../option-checks.ts';
+import { formatValue } from '../../base/format-value.ts';
+import { atLeast, invalidArgument, type OptionTypes, validateOptions } from '../../base/option-checks.ts';
 
 /** A command for a SessionMachine. */
 export type SessionCommand =

@@ -3,11 +3,11 @@
  * result. @thesis §6.3
  */
 
-import { crc32 } from '../checksum.ts';
+import { crc32 } from '../../base/checksum.ts';
+import { DamagedSnapshotError, InvalidOptionsError, type RaftError } from '../../base/errors.ts';
+import { joinBytes } from '../../base/join-bytes.ts';
+import { invalidArgument, type TypesOf, validateOptions } from '../../base/option-checks.ts';
 import { toResult } from '../effects/machine-result.ts';
-import { DamagedSnapshotError, InvalidOptionsError, type RaftError } from '../errors.ts';
-import { joinBytes } from '../join-bytes.ts';
-import { invalidArgument, type TypesOf, validateOptions } from '../option-checks.ts';
 import {
   isSlicedWork,
   type SlicedWork,

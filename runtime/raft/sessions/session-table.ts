@@ -1,6 +1,6 @@
 /** The open sessions, and the cached results that retries may need. @thesis §6.3 */
 
-import { joinBytes } from '../join-bytes.ts';
+import { joinBytes } from '../../base/join-bytes.ts';
 import type { SessionResponse } from './envelope.ts';
 
 interface Session {

@@ -1,7 +1,7 @@
 /** A contiguous log in memory. It may start after index 1. */
 
 import type { LogEntry, SnapshotMetadata } from '../../../generated/vocabulary.ts';
-import { BrokenInvariantError } from '../errors.ts';
+import { BrokenInvariantError } from '../../base/errors.ts';
 import { continuesSnapshot } from './snapshot-continuity.ts';
 import type { DiskImage, LogStart } from './storage.ts';
 

@@ -1,8 +1,8 @@
 /** Writes a snapshot to a MemoryStorage. */
 
 import type { SnapshotMetadata } from '../../../generated/vocabulary.ts';
-import { BrokenInvariantError } from '../errors.ts';
-import { joinBytes } from '../join-bytes.ts';
+import { BrokenInvariantError } from '../../base/errors.ts';
+import { joinBytes } from '../../base/join-bytes.ts';
 import { MAX_SNAPSHOT_READ_BYTES, type SnapshotWriter } from './storage.ts';
 
 export interface WholeSnapshot {

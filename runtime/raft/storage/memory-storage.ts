@@ -1,8 +1,8 @@
 /** In-memory storage. It tracks which writes are durable, so that tests can simulate a crash. */
 
 import type { LogEntry, SnapshotMetadata, Term } from '../../../generated/vocabulary.ts';
-import { BrokenInvariantError } from '../errors.ts';
-import { atLeast, type TypesOf, validateOptions } from '../option-checks.ts';
+import { BrokenInvariantError } from '../../base/errors.ts';
+import { atLeast, type TypesOf, validateOptions } from '../../base/option-checks.ts';
 import { MemoryLog } from './memory-log.ts';
 import {
   assertNewerSnapshot,

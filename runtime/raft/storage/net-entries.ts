@@ -1,7 +1,7 @@
 /** Merges several `saveEntries` effects into one. */
 
 import type { LogEntry } from '../../../generated/vocabulary.ts';
-import { BrokenInvariantError } from '../errors.ts';
+import { BrokenInvariantError } from '../../base/errors.ts';
 
 /**
  * Returns one list with the same effect as saving all lists in turn. Each list overwrites the log from its

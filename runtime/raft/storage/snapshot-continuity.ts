@@ -1,7 +1,7 @@
 /** Checks that a log is consistent with a snapshot, when a server recovers from a crash. */
 
 import type { LogEntry, SnapshotMetadata } from '../../../generated/vocabulary.ts';
-import { BrokenInvariantError } from '../errors.ts';
+import { BrokenInvariantError } from '../../base/errors.ts';
 import type { LogStart } from './storage.ts';
 
 /**

@@ -1,8 +1,8 @@
 /** Errors of the storage. Only DiskFullError and ShortageError are ever retried. */
 
 import type { DiskLoss } from '../../../generated/disk-vocabulary.ts';
-import { RaftError } from '../errors.ts';
-import { codeOf, messageOf } from '../value-kinds.ts';
+import { RaftError } from '../../base/errors.ts';
+import { codeOf, messageOf } from '../../base/value-kinds.ts';
 import { lossDescriptions } from './loss-descriptions.ts';
 
 const replacementAdvice =

@@ -1,10 +1,10 @@
 /** Writes the steps of all servers of a cluster into one file. For programs that run the whole cluster. */
 
+import { jsonLine } from '../../base/visible-text.ts';
 import { generatedCore, type ServerCore } from '../server-core.ts';
 import { type ClusterLine, type IncidentLine, TRACE_VERSION } from './trace-lines.ts';
 import { plain } from './traced-values.ts';
 import { type TraceOutput, TracingCore, type TracingOptions } from './tracing-core.ts';
-import { jsonLine } from './visible-text.ts';
 
 export interface ClusterTraceOptions
   extends Pick<TracingOptions, 'nowMs' | 'base64' | 'version'>,

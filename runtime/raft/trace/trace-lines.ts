@@ -14,9 +14,9 @@ import type {
   ServerState,
   SnapshotMetadata,
 } from '../../../generated/vocabulary.ts';
+import { jsonLine } from '../../base/visible-text.ts';
 import { fieldsOfOtherLines, type TraceView, withTracedNames } from './trace-view.ts';
 import { plain, type SerializedEffect, type ToBase64 } from './traced-values.ts';
-import { jsonLine } from './visible-text.ts';
 
 export const TRACE_VERSION = 3;
 

@@ -4,7 +4,7 @@
  */
 
 import type { LogEntry, ServerState } from '../../../generated/vocabulary.ts';
-import { isBytes, isMap, isSet } from '../value-kinds.ts';
+import { isBytes, isMap, isSet } from '../../base/value-kinds.ts';
 
 /** One effect of a step: the name of the method of StepEffects, and its arguments. */
 export interface TracedEffect {

@@ -6,15 +6,15 @@
 import { chartDigests } from '../../../generated/chart-digests.ts';
 import type { Server, StepEffects, Timeout } from '../../../generated/server/role.ts';
 import type { LogEntry, LogPosition, ServerEvent, ServerState } from '../../../generated/vocabulary.ts';
-import { InvalidOptionsError } from '../errors.ts';
-import { atLeast, type TypesOf, validateOptions } from '../option-checks.ts';
+import { InvalidOptionsError } from '../../base/errors.ts';
+import { atLeast, type TypesOf, validateOptions } from '../../base/option-checks.ts';
+import { messageOf } from '../../base/value-kinds.ts';
+import { jsonLine } from '../../base/visible-text.ts';
 import { generatedCore, type ServerCore } from '../server-core.ts';
-import { messageOf } from '../value-kinds.ts';
 import { EffectRecorder } from './effect-recorder.ts';
 import * as lines from './trace-lines.ts';
 import { changesBetween, type TraceView, viewOf } from './trace-view.ts';
 import { type OwnLog, StepSerializer, type ToBase64, type TracedEffect } from './traced-values.ts';
-import { jsonLine } from './visible-text.ts';
 
 export interface TracingOptions {
   readonly output: TraceOutput;

@@ -1,12 +1,12 @@
 /** Serves etcd's API (gRPC, gRPC-web, Connect and JSON) and the HTTP status endpoints on one port. */
 
 import { Code } from '@connectrpc/connect';
+import { atLeast, type TypesOf, validateOptions, withDefaults } from '../../base/option-checks.ts';
 import type { ServedFaults } from '../../node/faults.ts';
-import { systemClock } from '../../node/system-clock.ts';
+import { systemClock } from '../../node/system/system-clock.ts';
 import { TlsCredentials } from '../../node/tls/credentials.ts';
 import { type TlsOptions, tlsOptions } from '../../node/tls/tls-options.ts';
 import { settledWithin } from '../../raft/clock/clock.ts';
-import { atLeast, type TypesOf, validateOptions, withDefaults } from '../../raft/option-checks.ts';
 import { type Rule, root } from './etcd/auth/gate.ts';
 import { ADMINISTRATION } from './etcd/auth/method-rules.ts';
 import type { TokenExpiry } from './etcd/auth/tokens.ts';

@@ -1,7 +1,7 @@
 /** Proposals with callbacks. Not in `api/`, which a program loads only if it starts an ApiServer. */
 
+import { RaftNode } from '../../member/raft-node.ts';
 import type { Cancellation } from '../../raft/requests/client-requests.ts';
-import { RaftNode } from '../../shared/raft-node.ts';
 import type { EtcdBackend } from '../api/etcd/etcd-backend.ts';
 
 /** Exactly one of the methods is called, once. */

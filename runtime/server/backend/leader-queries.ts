@@ -1,11 +1,11 @@
 /** Sends peer queries to the leader on persistent connections, and ends them when it is replaced. */
 
 import type { NodeId } from '../../../generated/vocabulary.ts';
+import { OutcomeUnknownError } from '../../base/errors.ts';
+import { messageOf } from '../../base/value-kinds.ts';
+import type { RaftNode } from '../../member/raft-node.ts';
 import { fromJson } from '../../node/json.ts';
 import { type PeerQueryOptions, QueryConnection, rejectionOf } from '../../node/transport/peer-query.ts';
-import { OutcomeUnknownError } from '../../raft/errors.ts';
-import { messageOf } from '../../raft/value-kinds.ts';
-import type { RaftNode } from '../../shared/raft-node.ts';
 
 /** Of the queries in api/peers/peer-queries.ts, whose dependencies the library must not import. */
 const SAFE_TO_REPEAT: ReadonlySet<unknown> = new Set(['renewLeases', 'remainingTime']);

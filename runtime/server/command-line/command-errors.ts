@@ -1,8 +1,8 @@
 /** Command-line errors and their exit codes. */
 
-import { RaftError } from '../../raft/errors.ts';
-import { visibleLines } from '../../raft/trace/visible-text.ts';
-import { isError } from '../../raft/value-kinds.ts';
+import { RaftError } from '../../base/errors.ts';
+import { isError } from '../../base/value-kinds.ts';
+import { visibleLines } from '../../base/visible-text.ts';
 
 /** EX_SOFTWARE from sysexits.h: a bug in raftchart rather than a usage error. */
 export const EXIT_BUG = 70;

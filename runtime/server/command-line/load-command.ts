@@ -1,6 +1,6 @@
 /** Loads a command's code on demand, so that other commands start faster and open fewer files. */
 
-import { codeOf } from '../../raft/value-kinds.ts';
+import { codeOf } from '../../base/value-kinds.ts';
 import { CommandRefusedError } from './command-errors.ts';
 
 /**

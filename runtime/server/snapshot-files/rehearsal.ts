@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { hostAndPort, urlOf } from '../../node/endpoint.ts';
+import { hostAndPort, urlOf } from '../../node/transport/endpoint.ts';
 import { Passwords } from '../api/etcd/auth/passwords.ts';
 import type { User } from '../command-line/client/client-settings.ts';
 import { ClusterClient, reasonOf, ServerRefusalError } from '../command-line/client/cluster-client.ts';

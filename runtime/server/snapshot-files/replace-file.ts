@@ -1,10 +1,10 @@
 /** Writes an output file of the snapshot commands. */
 import { existsSync, rmSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { messageOf } from '../../base/value-kinds.ts';
 import { linkTarget } from '../../node/backup/link-target.ts';
 import { createPrivateFile, nodeFileSystem as files, writeAllSync } from '../../node/storage/file-system.ts';
-import { systemEnvironment } from '../../node/system-environment.ts';
-import { messageOf } from '../../raft/value-kinds.ts';
+import { systemEnvironment } from '../../node/system/system-environment.ts';
 import { CommandRefusedError } from '../command-line/command-errors.ts';
 
 /**

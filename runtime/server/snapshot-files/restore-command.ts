@@ -2,8 +2,8 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command, Option } from 'commander';
-import { type Endpoint, hostAndPort, sameEndpoint, urlOf } from '../../node/endpoint.ts';
 import { VOTE_FILE } from '../../node/storage/file-system.ts';
+import { type Endpoint, hostAndPort, sameEndpoint, urlOf } from '../../node/transport/endpoint.ts';
 import { CommandRefusedError, say } from '../command-line/command-errors.ts';
 import { loadForCommand } from '../command-line/load-command.ts';
 import type { ClusterList } from '../command-line/settings/cluster-list.ts';

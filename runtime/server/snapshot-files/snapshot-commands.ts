@@ -1,6 +1,6 @@
 /** `raftchart snapshot`: files like those of `etcdctl snapshot save`. */
 import { Command, Option } from 'commander';
-import { visibleText } from '../../raft/trace/visible-text.ts';
+import { visibleText } from '../../base/visible-text.ts';
 import { type UserFlags, userOf, withUserFlags } from '../command-line/client/client-settings.ts';
 import { say } from '../command-line/command-errors.ts';
 import { loadForCommand } from '../command-line/load-command.ts';

@@ -4,9 +4,9 @@
  * SHA-256.
  */
 import { closeSync, fstatSync, openSync } from 'node:fs';
+import { DamagedSnapshotError } from '../../base/errors.ts';
+import { codeOf, messageOf } from '../../base/value-kinds.ts';
 import { zlibChecksum } from '../../node/transport/zlib-checksum.ts';
-import { DamagedSnapshotError } from '../../raft/errors.ts';
-import { codeOf, messageOf } from '../../raft/value-kinds.ts';
 import type { MachineState } from '../../store/machine-state.ts';
 import { KeyValueRestoration } from '../../store/snapshot-sink.ts';
 import { CommandRefusedError } from '../command-line/command-errors.ts';

@@ -1,9 +1,9 @@
 /** `raftchart tables`: recovers the data of a cluster of hosts that has lost its majority. */
 import { pathToFileURL } from 'node:url';
 import { Command } from 'commander';
+import { codeOf, messageOf } from '../../base/value-kinds.ts';
+import { visibleText } from '../../base/visible-text.ts';
 import { StorageLockedError } from '../../raft/storage/storage-errors.ts';
-import { visibleText } from '../../raft/trace/visible-text.ts';
-import { codeOf, messageOf } from '../../raft/value-kinds.ts';
 import { CommandRefusedError, say } from '../command-line/command-errors.ts';
 import { loadForCommand } from '../command-line/load-command.ts';
 

@@ -1,5 +1,5 @@
 /** Redacts signing keys and password hashes in commands, for traces. */
-import { isBytes } from '../../raft/value-kinds.ts';
+import { isBytes } from '../../base/value-kinds.ts';
 import { decodeCommand, encodeRequest } from '../request-encoding.ts';
 import type { AuthChange } from '../requests.ts';
 import { AUTH } from './auth-requests.ts';

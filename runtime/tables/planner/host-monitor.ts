@@ -1,10 +1,10 @@
 /** Observes the other hosts: which of them are silent and since when, and what they report. */
 
 import type { NodeId } from '../../../generated/vocabulary.ts';
+import { NotLeaderError } from '../../base/errors.ts';
 import { TABLE_VERSION } from '../../groups/host-versions.ts';
 import type { RaftHost } from '../../groups/raft-host.ts';
-import { NotLeaderError } from '../../raft/errors.ts';
-import { bytesOfText, textOfBytes } from '../../shared/store-keys.ts';
+import { bytesOfText, textOfBytes } from '../../member/store-keys.ts';
 import type { HostReport, Observed } from './cluster-view.ts';
 
 /** `none`: the host may be running the previous release. `failed`: it cannot serve tables. */

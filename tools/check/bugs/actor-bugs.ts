@@ -50,7 +50,7 @@ export const actorBugs: readonly KnownBug[] = [
     id: 'own-clock-trusted',
     name: 'a member follows any jump of its own clock',
     why: 'One wrong clock fires all timers.',
-    path: 'runtime/shared/machines/cluster-time.ts',
+    path: 'runtime/member/machines/cluster-time.ts',
     from: 'const polling = this.poll(this.#knownOffset);',
     to: 'const polling = undefined;',
   },

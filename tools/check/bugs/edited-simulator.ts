@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ServerChanges } from '../../../spec/server-changes.ts';
+import type { ServerChanges } from '../../../spec/properties/server-changes.ts';
 import { repository } from '../../build/repository.ts';
 import type { simulateHosts } from '../simulate/hosts/host-simulation.ts';
 import type { simulate } from '../simulate/simulation.ts';
@@ -22,7 +22,7 @@ export interface EditedHostSimulator {
 
 /** See `loadEdited` for `kept`. */
 export async function editSimulator(bug: KnownBug, kept?: LoadedModules): Promise<EditedSimulator> {
-  const entries = ['tools/check/simulate/simulation.ts', 'spec/server-changes.ts'];
+  const entries = ['tools/check/simulate/simulation.ts', 'spec/properties/server-changes.ts'];
   return (await loadWith(bug, entries, kept)) as EditedSimulator;
 }
 

@@ -30,11 +30,11 @@ export const promiseBugs: readonly KnownBug[] = [
     why: 'A store whose values are overwritten stays full although it has room.',
     changes: [
       {
-        path: 'runtime/shared/store-quota.ts',
+        path: 'runtime/member/store-quota.ts',
         from: 'return dataBytes >=',
         to: 'return this.#store.storeBytes - historyBytes >=',
       },
-      { path: 'runtime/shared/node-machine.ts', from: 'this.localStore.quota.limitGaps();', to: '' },
+      { path: 'runtime/member/node-machine.ts', from: 'this.localStore.quota.limitGaps();', to: '' },
     ],
   },
   {
@@ -73,7 +73,7 @@ export const promiseBugs: readonly KnownBug[] = [
     id: 'node-ready-without-leader',
     name: 'a node is ready although it knows no leader',
     why: 'A rolling deploy goes on although the cluster cannot serve.',
-    path: 'runtime/shared/raft-node.ts',
+    path: 'runtime/member/raft-node.ts',
     from: "if (!this.reachesLeader()) return 'noLeader';",
     to: '',
   },

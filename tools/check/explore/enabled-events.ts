@@ -14,7 +14,7 @@ import type {
   NodeId,
   ServerState,
 } from '../../../generated/vocabulary.ts';
-import { isLeader, lastIndexOf } from '../../../spec/cluster-view.ts';
+import { isLeader, lastIndexOf } from '../../../spec/properties/cluster-view.ts';
 import { membersOf } from '../../../spec/rules/membership.ts';
 import { otherLocalEvents } from '../../lib/chart/sample-events.ts';
 import { type Allowance, type Bounds, type ChangeKind, mostCounted } from './bounds.ts';

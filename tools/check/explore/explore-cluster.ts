@@ -1,7 +1,7 @@
 /** Explores every state that a cluster of the generated core can reach within bounds. */
 
 import { generatedCore, type ServerCore } from '../../../runtime/raft/server-core.ts';
-import { type Invariant, invariants } from '../../../spec/invariants.ts';
+import { type Invariant, invariants } from '../../../spec/properties/invariants.ts';
 import { type Bounds, checkBounds } from './bounds.ts';
 import { Cluster } from './cluster.ts';
 import { DeadMessages } from './engine/dead-messages.ts';

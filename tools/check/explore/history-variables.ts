@@ -7,7 +7,7 @@ import {
   entryIn,
   isLeader,
   lastIndexOf,
-} from '../../../spec/cluster-view.ts';
+} from '../../../spec/properties/cluster-view.ts';
 import type { LocalEvent, LocalState, LocalStep } from './local-state.ts';
 
 export interface History {

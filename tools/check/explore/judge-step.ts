@@ -1,8 +1,13 @@
 /** Checks one step of one server against the invariants, given the history and the other servers. */
 
 import type { NodeId } from '../../../generated/vocabulary.ts';
-import { type ClusterHistory, type ClusterView, logOf, type ServerView } from '../../../spec/cluster-view.ts';
-import type { Invariant, Violation } from '../../../spec/invariants.ts';
+import {
+  type ClusterHistory,
+  type ClusterView,
+  logOf,
+  type ServerView,
+} from '../../../spec/properties/cluster-view.ts';
+import type { Invariant, Violation } from '../../../spec/properties/invariants.ts';
 import { type History, staleRead, type TakenStep } from './history-variables.ts';
 import type { LocalState } from './local-state.ts';
 import { previousViewOf, seenEntriesIn, stepView, viewOf, votesIn } from './views.ts';

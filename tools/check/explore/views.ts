@@ -12,7 +12,7 @@ import {
   type ServerView,
   type StepView,
   termIn,
-} from '../../../spec/cluster-view.ts';
+} from '../../../spec/properties/cluster-view.ts';
 import type { TakenStep } from './history-variables.ts';
 import type { LocalState } from './local-state.ts';
 

@@ -3,7 +3,7 @@
 import type { LogEntry, LogPosition, NodeId } from '../../../generated/vocabulary.ts';
 import type { ServerCore } from '../../../runtime/raft/server-core.ts';
 import { ClusterTrace } from '../../../runtime/raft/trace/cluster-trace.ts';
-import type { Violation } from '../../../spec/invariants.ts';
+import type { Violation } from '../../../spec/properties/invariants.ts';
 import { toBase64 } from '../../trace/base64.ts';
 import { formatConfiguration, formatEvent, formatMessage } from '../../trace/format-message.ts';
 import type { Sending } from '../search/invented-messages.ts';

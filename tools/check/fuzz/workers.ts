@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parentPort, Worker, workerData } from 'node:worker_threads';
-import { codeOf, messageOf } from '../../../runtime/raft/value-kinds.ts';
+import { codeOf, messageOf } from '../../../runtime/base/value-kinds.ts';
 import { carryOut, type Job, type JobResult } from './job.ts';
 
 /** A job is terminated if one of its steps takes longer. */

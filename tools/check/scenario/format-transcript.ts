@@ -1,7 +1,7 @@
 /** Formats the transcript of a scenario: one line per event or effect, in the terms of Figure 2. */
 
-import { entryIn, type LogView } from '../../../spec/cluster-view.ts';
 import type { Answer } from '../../../spec/effects.ts';
+import { entryIn, type LogView } from '../../../spec/properties/cluster-view.ts';
 import type { ServerState } from '../../../spec/state.ts';
 import type { LogEntry, LogPosition } from '../../../spec/vocabulary.ts';
 import {

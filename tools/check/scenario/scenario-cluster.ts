@@ -1,11 +1,11 @@
 /** An in-process cluster that advances only on command. The invariants are checked after every step. */
 
 import type { Timeout, TimerName } from '../../../generated/server/role.ts';
-import { nameOfEvent, type StepView } from '../../../spec/cluster-view.ts';
 import type { MemberChange, ServerEvent } from '../../../spec/events.ts';
 import type { FollowerTimer } from '../../../spec/followers.ts';
-import { InvariantChecker } from '../../../spec/invariant-checker.ts';
-import { invariants, type Violation } from '../../../spec/invariants.ts';
+import { nameOfEvent, type StepView } from '../../../spec/properties/cluster-view.ts';
+import { InvariantChecker } from '../../../spec/properties/invariant-checker.ts';
+import { invariants, type Violation } from '../../../spec/properties/invariants.ts';
 import type { NodeId } from '../../../spec/vocabulary.ts';
 import { formatMessage, formatSnapshot } from '../../trace/format-message.ts';
 import { captureBefore, firstTokens, formatChanges, formatEffects, formatLog } from './format-transcript.ts';

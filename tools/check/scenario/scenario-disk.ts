@@ -1,7 +1,7 @@
 /** The durable state of a scenario server: term and vote, the log, and the newest complete snapshot. */
 
 import { bootServerState } from '../../../spec/boot.ts';
-import type { DiskView } from '../../../spec/cluster-view.ts';
+import type { DiskView } from '../../../spec/properties/cluster-view.ts';
 import type { ServerState } from '../../../spec/state.ts';
 import type {
   Configuration,

@@ -1,7 +1,7 @@
 /** Observes a scenario, and provides the core of each server. */
 
 import { generatedCore, type ServerCore } from '../../../runtime/raft/server-core.ts';
-import type { Violation } from '../../../spec/invariants.ts';
+import type { Violation } from '../../../spec/properties/invariants.ts';
 import type { NodeId } from '../../../spec/vocabulary.ts';
 import type { InFlight } from './scenario-network.ts';
 

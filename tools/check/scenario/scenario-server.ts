@@ -6,11 +6,11 @@
 
 import type { Server, StepEffects, Timeout, TimerName } from '../../../generated/server/role.ts';
 import type { ServerCore } from '../../../runtime/raft/server-core.ts';
-import { lastIndexOf, type ServerView, termIn } from '../../../spec/cluster-view.ts';
 import type { Answer, BrokenInvariant } from '../../../spec/effects.ts';
 import type { ServerEvent } from '../../../spec/events.ts';
 import type { FollowerTimer } from '../../../spec/followers.ts';
 import type { InstallSnapshotRequest, ServerMessage } from '../../../spec/messages.ts';
+import { lastIndexOf, type ServerView, termIn } from '../../../spec/properties/cluster-view.ts';
 import { simpleConfiguration } from '../../../spec/rules/membership.ts';
 import type {
   Configuration,

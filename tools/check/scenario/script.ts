@@ -1,7 +1,7 @@
 /** Parses scenario commands. README.md in this folder lists them. */
 
 import { delays } from '../../../generated/delays.ts';
-import { visibleText } from '../../../runtime/raft/trace/visible-text.ts';
+import { visibleText } from '../../../runtime/base/visible-text.ts';
 import type { MemberChange } from '../../../spec/events.ts';
 import type { NodeId } from '../../../spec/vocabulary.ts';
 import { type Expectation, readExpectations } from './expectations.ts';

@@ -3,6 +3,10 @@
  * only the state. It guides the search, and never decides a verdict.
  */
 
+import { isUpToDate } from '../../../spec/lemmas/entry-tree.ts';
+import type { Lemma } from '../../../spec/lemmas/lemma.ts';
+import { lemmas } from '../../../spec/lemmas/proof.ts';
+import { isElectionQuorum, sameIds } from '../../../spec/lemmas/quorums.ts';
 import {
   type ClusterHistory,
   type ClusterView,
@@ -11,12 +15,8 @@ import {
   type PreviousView,
   type ServerView,
   termIn,
-} from '../../../spec/cluster-view.ts';
-import { isUpToDate } from '../../../spec/lemmas/entry-tree.ts';
-import type { Lemma } from '../../../spec/lemmas/lemma.ts';
-import { lemmas } from '../../../spec/lemmas/proof.ts';
-import { isElectionQuorum, sameIds } from '../../../spec/lemmas/quorums.ts';
-import { votingServers } from '../../../spec/majorities.ts';
+} from '../../../spec/properties/cluster-view.ts';
+import { votingServers } from '../../../spec/properties/majorities.ts';
 import type { Run } from './cluster-run.ts';
 import { leads } from './safety-checker.ts';
 import { endOf, isSureToLead, type SearchedServer } from './searched-server.ts';

@@ -13,7 +13,7 @@ import {
   type NodeId,
   type ServerEvent,
 } from '../../../generated/vocabulary.ts';
-import { lastIndexOf } from '../../../spec/cluster-view.ts';
+import { lastIndexOf } from '../../../spec/properties/cluster-view.ts';
 import { objectsWith } from '../../lib/chart/field-values.ts';
 import { otherLocalEvents, otherLocalTypes } from '../../lib/chart/sample-events.ts';
 import type { SeededRandom } from '../../lib/seeded-random.ts';

@@ -3,7 +3,7 @@
  * or commit.
  */
 
-import { lastIndexOf } from '../../../spec/cluster-view.ts';
+import { lastIndexOf } from '../../../spec/properties/cluster-view.ts';
 import type { ObservedStep, Run, RunContext } from './cluster-run.ts';
 import { livenessViolationOf } from './fair-run.ts';
 import { type Finding, repeatActions } from './finding.ts';

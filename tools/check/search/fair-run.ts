@@ -5,8 +5,8 @@
  */
 
 import { delays } from '../../../generated/delays.ts';
-import { lastIndexOf, sameMembers } from '../../../spec/cluster-view.ts';
-import { votingServers } from '../../../spec/majorities.ts';
+import { lastIndexOf, sameMembers } from '../../../spec/properties/cluster-view.ts';
+import { votingServers } from '../../../spec/properties/majorities.ts';
 import type { Run } from './cluster-run.ts';
 import { indexOfServer, nameOfServer, serverTimers } from './cluster-settings.ts';
 import { deliver } from './phases.ts';

@@ -1,6 +1,6 @@
 /** A run that ends with a violation, and its replay. */
 
-import type { Violation } from '../../../spec/invariants.ts';
+import type { Violation } from '../../../spec/properties/invariants.ts';
 import { type Action, listActions } from './actions.ts';
 import { Run, type RunContext } from './cluster-run.ts';
 import { type ClusterSettings, nameOfServer } from './cluster-settings.ts';

@@ -6,7 +6,7 @@
 
 import type { Timeout } from '../../../generated/server/role.ts';
 import type { ServerCore } from '../../../runtime/raft/server-core.ts';
-import type { Violation } from '../../../spec/invariants.ts';
+import type { Violation } from '../../../spec/properties/invariants.ts';
 import { SeededRandom } from '../../lib/seeded-random.ts';
 import { Run } from './cluster-run.ts';
 import { LemmaChecker } from './lemma-checker.ts';

@@ -13,7 +13,7 @@ import type {
   SnapshotMetadata,
   Term,
 } from '../../../generated/vocabulary.ts';
-import { lastIndexOf } from '../../../spec/cluster-view.ts';
+import { lastIndexOf } from '../../../spec/properties/cluster-view.ts';
 import type { SeededRandom } from '../../lib/seeded-random.ts';
 import type { Invention, RejectionType, ServerAction } from './actions.ts';
 import { indexOfServer } from './cluster-settings.ts';

@@ -18,12 +18,17 @@ import {
   type SnapshotMetadata,
   type Term,
 } from '../../../generated/vocabulary.ts';
-import { type LogView, nameOfEvent, type ServerView, type StepView } from '../../../spec/cluster-view.ts';
-import { InvariantChecker } from '../../../spec/invariant-checker.ts';
-import { type Invariant, invariants, type Violation } from '../../../spec/invariants.ts';
 import { History } from '../../../spec/lemmas/history.ts';
 import { lemmas } from '../../../spec/lemmas/proof.ts';
 import type { ServerClaims } from '../../../spec/lemmas/step.ts';
+import {
+  type LogView,
+  nameOfEvent,
+  type ServerView,
+  type StepView,
+} from '../../../spec/properties/cluster-view.ts';
+import { InvariantChecker } from '../../../spec/properties/invariant-checker.ts';
+import { type Invariant, invariants, type Violation } from '../../../spec/properties/invariants.ts';
 import type { ObservedStep, Run } from './cluster-run.ts';
 import { serverTimers } from './cluster-settings.ts';
 import { RunEffects } from './run-effects.ts';

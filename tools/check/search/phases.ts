@@ -5,7 +5,7 @@
  */
 
 import type { NodeId } from '../../../generated/vocabulary.ts';
-import { votingServers } from '../../../spec/majorities.ts';
+import { votingServers } from '../../../spec/properties/majorities.ts';
 import type { SeededRandom } from '../../lib/seeded-random.ts';
 import { type Action, type Slowness, slowDisk, slowMachine, slowSnapshot } from './actions.ts';
 import type { Run } from './cluster-run.ts';

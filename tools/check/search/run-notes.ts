@@ -1,7 +1,7 @@
 /** Trace notes for what the messages of a run do not show. */
 
 import type { Configuration, PeerMessage } from '../../../generated/vocabulary.ts';
-import { sameMembers } from '../../../spec/cluster-view.ts';
+import { sameMembers } from '../../../spec/properties/cluster-view.ts';
 import { leaseLengthMs } from '../../../spec/rules/leases.ts';
 import { confirmedRound } from '../../../spec/rules/reads.ts';
 import { firstConfiguration, type ObservedStep, type Run } from './cluster-run.ts';

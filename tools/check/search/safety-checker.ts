@@ -1,13 +1,13 @@
 /**
  * Detects safety violations: two leaders in a term, a committed entry that changes, a stale read, a server
- * that halts. These are the invariants of spec/invariants.ts with `isHarm`, computed from the effects of a
+ * that halts. These are the invariants of spec/properties with `isHarm`, computed from the effects of a
  * step so that the previous state need not be copied.
  */
 
 import type { Server } from '../../../generated/server/role.ts';
 import type { Answer, LogEntry, MemberChange, NodeId } from '../../../generated/vocabulary.ts';
-import { entryIn, sameEntry } from '../../../spec/cluster-view.ts';
-import { invariants, type Violation } from '../../../spec/invariants.ts';
+import { entryIn, sameEntry } from '../../../spec/properties/cluster-view.ts';
+import { invariants, type Violation } from '../../../spec/properties/invariants.ts';
 import { ResponseChecker } from './response-checker.ts';
 
 /** Proposals have tokens from this value up; other requests have smaller ones. */

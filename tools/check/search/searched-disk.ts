@@ -14,8 +14,8 @@ import {
   type ServerMessage,
   type Term,
 } from '../../../generated/vocabulary.ts';
-import { type DiskView, survivingLog, termIn } from '../../../spec/cluster-view.ts';
 import type { QueuedEffect } from '../../../spec/lemmas/step.ts';
+import { type DiskView, survivingLog, termIn } from '../../../spec/properties/cluster-view.ts';
 import type { SnapshotWrite } from './snapshot-writes.ts';
 
 const emptyDisk: DiskView = {

@@ -9,7 +9,7 @@ import {
   ledTerm,
   roundIsConfirmed,
 } from '../../../generated/vocabulary.ts';
-import { lastIndexOf, termIn } from '../../../spec/cluster-view.ts';
+import { lastIndexOf, termIn } from '../../../spec/properties/cluster-view.ts';
 import type { Slowness } from './actions.ts';
 import type { SearchedDisk } from './searched-disk.ts';
 

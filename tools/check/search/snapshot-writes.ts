@@ -4,7 +4,7 @@
  */
 
 import type { InstallSnapshotRequest, SnapshotMetadata } from '../../../generated/vocabulary.ts';
-import type { DiskView } from '../../../spec/cluster-view.ts';
+import type { DiskView } from '../../../spec/properties/cluster-view.ts';
 
 /** The size of the snapshots that servers take. It can be divided into two or three chunks. */
 export const snapshotBytes = 6;

@@ -1,6 +1,6 @@
 /** Hashes states into classes, so that a search keeps one run per class. */
 
-import { entryIn, lastIndexOf, termIn } from '../../../spec/cluster-view.ts';
+import { entryIn, lastIndexOf, termIn } from '../../../spec/properties/cluster-view.ts';
 import type { Run } from './cluster-run.ts';
 import type { SearchedServer } from './searched-server.ts';
 

@@ -1,9 +1,9 @@
 /** The servers with which Raft promises progress while the others are down. */
 
-import { decidingConfigurations } from '../../../spec/cluster-view.ts';
 import { isUpToDate } from '../../../spec/lemmas/entry-tree.ts';
 import { isCommitQuorum, isElectionQuorum, type ServerSet } from '../../../spec/lemmas/quorums.ts';
-import { votingServers } from '../../../spec/majorities.ts';
+import { decidingConfigurations } from '../../../spec/properties/cluster-view.ts';
+import { votingServers } from '../../../spec/properties/majorities.ts';
 import type { Run } from './cluster-run.ts';
 import { endOf, type SearchedServer } from './searched-server.ts';
 

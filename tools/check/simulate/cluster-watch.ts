@@ -17,9 +17,9 @@ import {
   lastIndexOf,
   nameOfEvent,
   type ServerView,
-} from '../../../spec/cluster-view.ts';
-import { InvariantChecker } from '../../../spec/invariant-checker.ts';
-import { invariants } from '../../../spec/invariants.ts';
+} from '../../../spec/properties/cluster-view.ts';
+import { InvariantChecker } from '../../../spec/properties/invariant-checker.ts';
+import { invariants } from '../../../spec/properties/invariants.ts';
 import { simpleConfiguration } from '../../../spec/rules/membership.ts';
 import type { PlacedConfiguration } from '../../../spec/state.ts';
 import { allBranches } from '../../lib/chart/all-branches.ts';
@@ -157,7 +157,7 @@ export class ClusterWatch {
     this.#configurations.push({ index, configuration });
   }
 
-  /** Checks internal invariants that are not listed in spec/invariants.ts. */
+  /** Checks internal invariants that are not listed in spec/properties/invariants.ts. */
   #checkInternalInvariants(server: WatchedServer, event: ServerEvent | Timeout | null): void {
     const stickinessViolation = this.#stickiness.check(server, event);
     if (stickinessViolation !== null) this.#world.fail('stickiness', server.id, stickinessViolation);

@@ -4,7 +4,7 @@
  */
 
 import type { LogIndex, ServerState } from '../../../generated/vocabulary.ts';
-import { sameMembers } from '../../../spec/cluster-view.ts';
+import { sameMembers } from '../../../spec/properties/cluster-view.ts';
 import type { PlacedConfiguration } from '../../../spec/state.ts';
 import { formatConfiguration } from '../../trace/format-message.ts';
 

@@ -7,7 +7,7 @@ import { ByteWriter } from '../../../generated/messages/byte-writer.ts';
 import { isMessageRefusal } from '../../../generated/messages/message-refusal.ts';
 import { createPeerCodec } from '../../../generated/messages/peer-codec.ts';
 import type { PeerMessage } from '../../../generated/vocabulary.ts';
-import { crc32 } from '../../../runtime/raft/checksum.ts';
+import { crc32 } from '../../../runtime/base/checksum.ts';
 import type { World } from './world.ts';
 
 /** One in this many messages is checked for a lossless round trip. */

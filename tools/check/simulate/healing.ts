@@ -3,7 +3,7 @@
  * deadline. README.md in this folder lists them.
  */
 
-import { lastIndexOf, sameMembers } from '../../../spec/cluster-view.ts';
+import { lastIndexOf, sameMembers } from '../../../spec/properties/cluster-view.ts';
 import { isJoint, votes } from '../../../spec/rules/membership.ts';
 import { formatConfiguration } from '../../trace/format-message.ts';
 import { latestOf, type Membership } from './membership.ts';

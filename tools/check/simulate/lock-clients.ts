@@ -1,9 +1,9 @@
 /** Applications that compete for one lock of `node.locks`, one in each server process. */
 
-import type { Lock, LockMode } from '../../../runtime/index.ts';
-import { RaftError } from '../../../runtime/raft/errors.ts';
-import { CHECK_INTERVAL_MS } from '../../../runtime/shared/locks/member-locks.ts';
-import type { RaftNode } from '../../../runtime/shared/raft-node.ts';
+import { RaftError } from '../../../runtime/base/errors.ts';
+import type { Lock, LockMode } from '../../../runtime/entry-points/raftchart.ts';
+import { CHECK_INTERVAL_MS } from '../../../runtime/member/locks/member-locks.ts';
+import type { RaftNode } from '../../../runtime/member/raft-node.ts';
 import type { SeededRandom } from '../../lib/seeded-random.ts';
 import type { Life } from './life.ts';
 import type { SimulatedServer } from './simulated-server.ts';

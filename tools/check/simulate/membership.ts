@@ -1,7 +1,7 @@
 /** Derives the members of the cluster from the states of all servers. */
 
 import type { NodeId } from '../../../generated/vocabulary.ts';
-import { holds, sameMembers } from '../../../spec/cluster-view.ts';
+import { holds, sameMembers } from '../../../spec/properties/cluster-view.ts';
 import { membersOf, simpleConfiguration } from '../../../spec/rules/membership.ts';
 import { isMajority } from '../../../spec/rules/quorum.ts';
 import type { PlacedConfiguration } from '../../../spec/state.ts';

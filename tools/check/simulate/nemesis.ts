@@ -1,6 +1,6 @@
 /** Injects the scheduled faults, and suspends them periodically so that the cluster can recover. */
 
-import { lastIndexOf, termIn } from '../../../spec/cluster-view.ts';
+import { lastIndexOf, termIn } from '../../../spec/properties/cluster-view.ts';
 import { otherLocalEvents } from '../../lib/chart/sample-events.ts';
 import type { SeededRandom } from '../../lib/seeded-random.ts';
 import type { Fault } from './faults.ts';

@@ -4,7 +4,7 @@
  */
 
 import type { Configuration, MemberChange, NodeId } from '../../../generated/vocabulary.ts';
-import { RaftError } from '../../../runtime/raft/errors.ts';
+import { RaftError } from '../../../runtime/base/errors.ts';
 import { changedConfiguration } from '../../../spec/rules/member-changes.ts';
 import { isJoint, membersOf, votes } from '../../../spec/rules/membership.ts';
 import type { SeededRandom } from '../../lib/seeded-random.ts';

@@ -4,22 +4,22 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
+import { RaftError } from '../../../runtime/base/errors.ts';
 import type { RaftHost } from '../../../runtime/groups/raft-host.ts';
+import { type MapStore, type NodeWithStore, openMap } from '../../../runtime/member/maps/shared-map.ts';
+import { NodeMachine } from '../../../runtime/member/node-machine.ts';
+import type { RaftNode } from '../../../runtime/member/raft-node.ts';
 import { backUp } from '../../../runtime/node/backup/back-up.ts';
 import { type Backup, readBackup } from '../../../runtime/node/backup/backup-contents.ts';
 import { BackupReader } from '../../../runtime/node/backup/backup-file.ts';
-import { environmentOf } from '../../../runtime/node/system-environment.ts';
+import { environmentOf } from '../../../runtime/node/system/system-environment.ts';
 import { absentMachine } from '../../../runtime/raft/absent-machine.ts';
-import { RaftError } from '../../../runtime/raft/errors.ts';
-import { type MapStore, type NodeWithStore, openMap } from '../../../runtime/shared/maps/shared-map.ts';
-import { NodeMachine } from '../../../runtime/shared/node-machine.ts';
-import type { RaftNode } from '../../../runtime/shared/raft-node.ts';
 import { onlyKey, put, range } from '../../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../../runtime/store/byte-string.ts';
 import { KeyValueMachine } from '../../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../../runtime/store/request-encoding.ts';
 import { decodeResult } from '../../../runtime/store/result-encoding.ts';
-import type { CommittedEntry } from '../../../spec/cluster-view.ts';
+import type { CommittedEntry } from '../../../spec/properties/cluster-view.ts';
 import type { HostsPlan } from './hosts/hosts-plan.ts';
 import type { World } from './world.ts';
 

@@ -1,6 +1,6 @@
 /** Clients with sessions. They retry calls whose outcome is unknown, at any server. @thesis §6.3 */
 
-import { OutcomeUnknownError, RaftError } from '../../../runtime/raft/errors.ts';
+import { OutcomeUnknownError, RaftError } from '../../../runtime/base/errors.ts';
 import {
   type ClientSession,
   openSession,

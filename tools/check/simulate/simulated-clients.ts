@@ -1,7 +1,7 @@
 /** Clients of the key-value store. Each makes one call at a time. */
 
-import { RaftError, RequestTooLargeError } from '../../../runtime/raft/errors.ts';
-import type { RaftNode } from '../../../runtime/shared/raft-node.ts';
+import { RaftError, RequestTooLargeError } from '../../../runtime/base/errors.ts';
+import type { RaftNode } from '../../../runtime/member/raft-node.ts';
 import { deletion, onlyKey, put, range } from '../../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../../runtime/store/byte-string.ts';
 import { encodeRequest } from '../../../runtime/store/request-encoding.ts';

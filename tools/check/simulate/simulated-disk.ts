@@ -11,7 +11,7 @@ import type {
 import { MemoryLog } from '../../../runtime/raft/storage/memory-log.ts';
 import { readChunk, type WholeSnapshot } from '../../../runtime/raft/storage/memory-snapshot.ts';
 import type { DiskImage, LogStart, SaveBatch } from '../../../runtime/raft/storage/storage.ts';
-import type { DiskView } from '../../../spec/cluster-view.ts';
+import type { DiskView } from '../../../spec/properties/cluster-view.ts';
 import type { SeededRandom } from '../../lib/seeded-random.ts';
 import { DiskIdentity } from './disk-identity.ts';
 import type { BasicPlan, World } from './world.ts';

@@ -7,6 +7,7 @@ import {
   type PeerMessage,
   type ServerState,
 } from '../../../generated/vocabulary.ts';
+import { RaftNode } from '../../../runtime/member/raft-node.ts';
 import type { NodeStatus } from '../../../runtime/raft/node-status.ts';
 import type { RaftNodeOptions } from '../../../runtime/raft/raft-node-options.ts';
 import type { DiskImage } from '../../../runtime/raft/storage/storage.ts';
@@ -17,7 +18,6 @@ import {
   StorageFailedError,
 } from '../../../runtime/raft/storage/storage-errors.ts';
 import type { LeaseExpiry } from '../../../runtime/server/backend/lease-expiry.ts';
-import { RaftNode } from '../../../runtime/shared/raft-node.ts';
 import { isJoint, simpleConfiguration } from '../../../spec/rules/membership.ts';
 import type { SeededRandom } from '../../lib/seeded-random.ts';
 import type { AppliedCommands } from './applied-commands.ts';

@@ -1,7 +1,7 @@
 /** The storage of one incarnation of a server. */
 
 import type { SnapshotMetadata } from '../../../generated/vocabulary.ts';
-import { BrokenInvariantError } from '../../../runtime/raft/errors.ts';
+import { BrokenInvariantError } from '../../../runtime/base/errors.ts';
 import {
   MemorySnapshotWriter,
   type SnapshotDisk,

@@ -9,7 +9,7 @@ import { Timeline } from './simulated-time.ts';
 
 /** The first violated check of a run. */
 export interface Failure {
-  /** The id of an invariant in `spec/invariants.ts`, or of a check of the simulator. */
+  /** The id of an invariant in `spec/properties/invariants.ts`, or of a check of the simulator. */
   readonly id: string;
   readonly atTick: number;
   readonly server: string | null;

@@ -283,7 +283,7 @@ export function accept(
 }
 
 /** A violated internal invariant is reported, and can be accepted, as a failing test with this file path. */
-const RULES = 'spec/invariants.ts';
+const RULES = 'spec/properties/invariants.ts';
 
 function withBrokenRules(found: readonly Difference[], broken: readonly string[]): readonly Difference[] {
   const accepted = found.flatMap((one) =>

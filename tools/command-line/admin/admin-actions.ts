@@ -1,5 +1,8 @@
 /** Runs the commands of `raftchart admin`. Results go to stdout, and progress to stderr. */
 
+import { NoLeaderError, RaftError } from '../../../runtime/base/errors.ts';
+import { messageOf } from '../../../runtime/base/value-kinds.ts';
+import { jsonLine, visibleText } from '../../../runtime/base/visible-text.ts';
 import {
   type AdminOptions,
   askCluster,
@@ -12,11 +15,8 @@ import { checkBackup, saveBackup } from '../../../runtime/node/backup/backup-con
 import type { BackupSink } from '../../../runtime/node/backup/backup-file.ts';
 import { restoreBackup } from '../../../runtime/node/backup/restore-backup.ts';
 import type { RestoreProgress } from '../../../runtime/node/backup/restore-table.ts';
-import { readTextFile } from '../../../runtime/node/read-text-file.ts';
-import { systemEnvironment } from '../../../runtime/node/system-environment.ts';
-import { NoLeaderError, RaftError } from '../../../runtime/raft/errors.ts';
-import { jsonLine, visibleText } from '../../../runtime/raft/trace/visible-text.ts';
-import { messageOf } from '../../../runtime/raft/value-kinds.ts';
+import { systemEnvironment } from '../../../runtime/node/system/system-environment.ts';
+import { readTextFile } from '../../../runtime/node/text-files/read-text-file.ts';
 import { CommandRefusedError } from '../../../runtime/server/command-line/command-errors.ts';
 import { Output } from '../../lib/terminal/output.ts';
 import { StatusLine } from '../../lib/terminal/status-line.ts';

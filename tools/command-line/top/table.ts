@@ -1,6 +1,6 @@
 /** Formats the status of a cluster as a table. */
 
-import { visibleText } from '../../../runtime/raft/trace/visible-text.ts';
+import { visibleText } from '../../../runtime/base/visible-text.ts';
 import type { ClusterStatus, MemberStatus } from '../../lib/members/cluster-status.ts';
 import { cut, padded, widthOf } from '../../lib/terminal/text-width.ts';
 

@@ -1,7 +1,7 @@
 /** `raftchart top`: shows the state of a cluster once, or repeatedly until the user quits. */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { jsonLine, visibleText } from '../../../runtime/raft/trace/visible-text.ts';
+import { jsonLine, visibleText } from '../../../runtime/base/visible-text.ts';
 import type { ClientSettings } from '../../../runtime/server/command-line/client/client-settings.ts';
 import { ClusterClient } from '../../../runtime/server/command-line/client/cluster-client.ts';
 import { CommandRefusedError } from '../../../runtime/server/command-line/command-errors.ts';

@@ -1,7 +1,7 @@
 /** `raftchart upgrade`: shows the cluster version, and raises it or holds it back. */
 
 import { z } from 'zod';
-import { visibleText } from '../../../runtime/raft/trace/visible-text.ts';
+import { visibleText } from '../../../runtime/base/visible-text.ts';
 import type { ClientSettings } from '../../../runtime/server/command-line/client/client-settings.ts';
 import { ClusterClient, tryEndpoints } from '../../../runtime/server/command-line/client/cluster-client.ts';
 import { columns } from '../admin/admin-tables.ts';

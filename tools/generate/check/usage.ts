@@ -1,7 +1,7 @@
 /** Checks that every name in use is declared, and that every declared name is used. */
 
 import type { AnyStateMachine } from 'xstate';
-import { closestName } from '../../../runtime/raft/closest-name.ts';
+import { closestName } from '../../../runtime/base/closest-name.ts';
 import { atomsOf } from '../../lib/chart/guard.ts';
 import type { Chart } from '../chart.ts';
 import type { ChartSyntax } from '../chart-syntax.ts';

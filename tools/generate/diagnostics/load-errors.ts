@@ -2,7 +2,7 @@
 
 import { realpathSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { closestName } from '../../../runtime/raft/closest-name.ts';
+import { closestName } from '../../../runtime/base/closest-name.ts';
 import { keysOfState } from '../../lib/chart/state-nodes.ts';
 import { framesOf } from '../../lib/stack-frames.ts';
 import type { ChartSyntax } from '../chart-syntax.ts';

@@ -1,6 +1,6 @@
 /** Suggests what to do about an undeclared name. */
 
-import { closestName } from '../../../runtime/raft/closest-name.ts';
+import { closestName } from '../../../runtime/base/closest-name.ts';
 import type { Grouping } from '../refusal.ts';
 
 /** True if the closest known name is similar enough for `word` to be a typo of it. */

@@ -1,8 +1,8 @@
 /** Reads the expiry dates of the members' certificates from TLS handshakes. */
 
 import { connect } from 'node:tls';
-import { endpointOf } from '../../../runtime/node/endpoint.ts';
 import { serverNameOf } from '../../../runtime/node/tls/server-name.ts';
+import { endpointOf } from '../../../runtime/node/transport/endpoint.ts';
 
 /** A renewed certificate is noticed within this interval. */
 const REFRESH_INTERVAL_MS = 30_000;

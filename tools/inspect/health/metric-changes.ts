@@ -1,6 +1,6 @@
 /** Computes deltas between two scrapes of a server's metrics. */
 
-import type { HistogramBuckets } from '../../../runtime/node/histogram.ts';
+import type { HistogramBuckets } from '../../../runtime/base/histogram.ts';
 import type { Metrics } from '../../lib/members/metrics-text.ts';
 
 type Labels = Readonly<Record<string, string>>;

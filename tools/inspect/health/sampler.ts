@@ -1,6 +1,6 @@
 /** Turns each poll of the servers into a sample. */
 
-import { estimateP99Ms } from '../../../runtime/node/histogram.ts';
+import { estimateP99Ms } from '../../../runtime/base/histogram.ts';
 import { WRITES } from '../../../runtime/server/api/pages/metrics/server-history.ts';
 import type { MemberResponse } from '../../lib/members/ask-server.ts';
 import type { ClusterStatus, MemberStatus } from '../../lib/members/cluster-status.ts';

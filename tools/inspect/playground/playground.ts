@@ -4,7 +4,7 @@
  */
 
 import type { ServerCore } from '../../../runtime/raft/server-core.ts';
-import type { Violation } from '../../../spec/invariants.ts';
+import type { Violation } from '../../../spec/properties/invariants.ts';
 import type { NodeId } from '../../../spec/vocabulary.ts';
 import { perform } from '../../check/scenario/perform.ts';
 import { ScenarioCluster } from '../../check/scenario/scenario-cluster.ts';

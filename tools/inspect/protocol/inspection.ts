@@ -101,7 +101,7 @@ export interface ClusterNote {
     /** The number of messages that were dropped because the consumer was too slow. */
     | { readonly kind: 'dropped'; readonly server: string | null; readonly count: number }
     /**
-     * A violation of an invariant of spec/invariants.ts, or of another property that `id` names. If `id` is
+     * A violation of an invariant of spec/properties, or of another property that `id` names. If `id` is
      * null, the text is a complete sentence.
      */
     | {

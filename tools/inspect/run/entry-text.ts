@@ -1,8 +1,8 @@
 /** The label of a log entry: 'x=1', 'no-op', 'config', '+n4'. All views get their labels from here. */
 
 import type { Configuration } from '../../../generated/vocabulary.ts';
+import { hasPrefix, isForStore, withoutMark } from '../../../runtime/member/store-prefix.ts';
 import { decodeCommand } from '../../../runtime/raft/sessions/envelope.ts';
-import { hasPrefix, isForStore, withoutMark } from '../../../runtime/shared/store-prefix.ts';
 import { bytesOf } from '../../trace/base64.ts';
 import type { TracedEntry } from '../timeline/traced-log.ts';
 
@@ -67,7 +67,7 @@ function sessionText(bytes: Uint8Array, textOf: (payload: Uint8Array) => string)
   return command.kind === 'close' ? `end of session ${command.session}` : textOf(command.payload);
 }
 
-/** runtime/shared/store-keys.ts defines the keys: 'lock/3/job/4.23', 'map/5/users/anna'. */
+/** runtime/member/store-keys.ts defines the keys: 'lock/3/job/4.23', 'map/5/users/anna'. */
 function storeText(bytes: Uint8Array): string {
   const text = printable(bytes);
   const [, kind, length, rest = ''] = /(lock|map)\/(\d+)\/(.*)/.exec(text) ?? [];

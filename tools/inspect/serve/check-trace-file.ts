@@ -2,7 +2,7 @@
 
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { NotUtf8Error } from '../../../runtime/node/decode-text.ts';
+import { NotUtf8Error } from '../../../runtime/node/text-files/decode-text.ts';
 import type { ParsedLine } from '../../trace/line-parser.ts';
 import { MalformedTrace } from '../../trace/malformed.ts';
 import { readLines } from '../../trace/read-lines.ts';

@@ -1,6 +1,6 @@
 /** The inspector of the cluster that `raftchart start` runs. */
 
-import { urlOf } from '../../../runtime/node/endpoint.ts';
+import { urlOf } from '../../../runtime/node/transport/endpoint.ts';
 import { ClusterClient } from '../../../runtime/server/command-line/client/cluster-client.ts';
 import type { StartInspector } from '../../../runtime/server/command-line/start/start-cluster.ts';
 import { InspectorServer } from './inspector-server.ts';

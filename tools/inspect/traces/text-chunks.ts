@@ -2,8 +2,8 @@
  * Decodes a trace file in chunks of whole lines, so that its beginning can be shown before the rest is read.
  */
 
-import { decodeAs, decodeText, encodingOf } from '../../../runtime/node/decode-text.ts';
-import { throwIfPacked } from '../../../runtime/node/packed-files.ts';
+import { decodeAs, decodeText, encodingOf } from '../../../runtime/node/text-files/decode-text.ts';
+import { throwIfPacked } from '../../../runtime/node/text-files/packed-files.ts';
 import type { LineParser, ParsedLine } from '../../trace/line-parser.ts';
 
 const LINE_FEED = 0x0a;

@@ -1,6 +1,6 @@
 /** An error in a system definition, or in one of its charts, that prevents model checking. */
 
-import { closestName } from '../../../runtime/raft/closest-name.ts';
+import { closestName } from '../../../runtime/base/closest-name.ts';
 
 export class SystemMistake extends Error {
   override readonly name = 'SystemMistake';

@@ -1,6 +1,6 @@
 /** The output of `judge` and `validate-trace`. */
 
-import { visibleText } from '../../../runtime/raft/trace/visible-text.ts';
+import { visibleText } from '../../../runtime/base/visible-text.ts';
 
 const PROGRESS_INTERVAL_MS = 2000;
 

@@ -1,6 +1,6 @@
 /** `raftchart trace`: draws the traces of one cluster. */
 
-import { visibleText } from '../../../runtime/raft/trace/visible-text.ts';
+import { visibleText } from '../../../runtime/base/visible-text.ts';
 import { CommandRefusedError } from '../../../runtime/server/command-line/command-errors.ts';
 import { TracedGroup } from '../traced-group.ts';
 import { Diagram, type DiagramOptions } from './diagram.ts';

@@ -2,7 +2,7 @@
 
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { codeOf } from '../../../raft/value-kinds.ts';
+import { codeOf } from '../../../base/value-kinds.ts';
 
 /** Pids are reused, but the combination of pid, boot id and process start time is unique. */
 export interface LockHolder {

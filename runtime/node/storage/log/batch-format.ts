@@ -11,7 +11,7 @@ import {
   LogRecord,
   type Term,
 } from '../../../../generated/vocabulary.ts';
-import { BrokenInvariantError } from '../../../raft/errors.ts';
+import { BrokenInvariantError } from '../../../base/errors.ts';
 import type { EntryCodec } from '../../../raft/storage/entry-codec.ts';
 import { readInteger, writeInteger } from '../binary-fields.ts';
 import { formatsByMagic, magicOf, READABLE_LOG_FORMATS, SHARED_BLOCKS_FORMAT } from '../format-version.ts';

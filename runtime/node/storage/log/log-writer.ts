@@ -5,8 +5,8 @@
 
 import { join } from 'node:path';
 import type { LogEntry, LogPosition } from '../../../../generated/vocabulary.ts';
+import { BrokenInvariantError } from '../../../base/errors.ts';
 import type { Clock } from '../../../raft/clock/clock.ts';
-import { BrokenInvariantError } from '../../../raft/errors.ts';
 import type { EntryCodec } from '../../../raft/storage/entry-codec.ts';
 import { DiskFullError, isShortage } from '../../../raft/storage/storage-errors.ts';
 import {

@@ -1,6 +1,7 @@
 /** Reads batches back from the log, with read-ahead and a cache, because entries are needed in sequence. */
 
 import { type LogEntry, LogRecord, type StoredEntries } from '../../../../generated/vocabulary.ts';
+import { messageOf } from '../../../base/value-kinds.ts';
 import { type EntryCodec, type OpenedEntry, viewBefore } from '../../../raft/storage/entry-codec.ts';
 import {
   DamagedStorageError,
@@ -8,7 +9,6 @@ import {
   ShortageError,
   StorageFailedError,
 } from '../../../raft/storage/storage-errors.ts';
-import { messageOf } from '../../../raft/value-kinds.ts';
 import { type FileSystem, readFullySync } from '../file-system.ts';
 import { DISK_BLOCK_BYTES } from '../sectors.ts';
 import { bodyChecksum, HEADER_BYTES, readBatchHeader, restorePart, withoutMarkers } from './batch-format.ts';

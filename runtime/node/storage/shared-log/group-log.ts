@@ -1,7 +1,7 @@
 /** The term, vote and log of one group, built by applying the records of the shared log. */
 
 import type { LogEntry, NodeId, Term } from '../../../../generated/vocabulary.ts';
-import { BrokenInvariantError } from '../../../raft/errors.ts';
+import { BrokenInvariantError } from '../../../base/errors.ts';
 import type { LogStart, SaveBatch } from '../../../raft/storage/storage.ts';
 import type { Extent } from './extent.ts';
 import type { NewGroup, SavedRecord } from './group-record.ts';

@@ -5,7 +5,8 @@
 
 import { join } from 'node:path';
 import type { LogEntry, SnapshotMetadata } from '../../../../generated/vocabulary.ts';
-import { BrokenInvariantError, RaftError } from '../../../raft/errors.ts';
+import { BrokenInvariantError, RaftError } from '../../../base/errors.ts';
+import { messageOf } from '../../../base/value-kinds.ts';
 import { assertCoveredBySnapshot, continuesSnapshot } from '../../../raft/storage/snapshot-continuity.ts';
 import type { DiskImage, SaveBatch, SnapshotWriter, Storage } from '../../../raft/storage/storage.ts';
 import {
@@ -15,7 +16,6 @@ import {
   ShortageError,
   StorageFailedError,
 } from '../../../raft/storage/storage-errors.ts';
-import { messageOf } from '../../../raft/value-kinds.ts';
 import type { FileSystem } from '../file-system.ts';
 import type { StorageIdentity } from '../log/segment-header.ts';
 import { removeLeftovers } from '../log/segment-supply.ts';

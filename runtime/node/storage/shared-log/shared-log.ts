@@ -10,8 +10,8 @@ import {
   simpleConfiguration,
   type Term,
 } from '../../../../generated/vocabulary.ts';
+import { InvalidOptionsError } from '../../../base/errors.ts';
 import type { Clock } from '../../../raft/clock/clock.ts';
-import { InvalidOptionsError } from '../../../raft/errors.ts';
 import { netEntries } from '../../../raft/storage/net-entries.ts';
 import type { LogStart, SaveBatch } from '../../../raft/storage/storage.ts';
 import {

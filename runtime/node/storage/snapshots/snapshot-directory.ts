@@ -2,7 +2,8 @@
 
 import { basename, join } from 'node:path';
 import type { SnapshotMetadata } from '../../../../generated/vocabulary.ts';
-import { BrokenInvariantError, RaftError } from '../../../raft/errors.ts';
+import { BrokenInvariantError, RaftError } from '../../../base/errors.ts';
+import { messageOf } from '../../../base/value-kinds.ts';
 import { configurationProblem } from '../../../raft/storage/snapshot-metadata-bytes.ts';
 import { MAX_SNAPSHOT_READ_BYTES, type SnapshotWriter } from '../../../raft/storage/storage.ts';
 import {
@@ -12,7 +13,6 @@ import {
   ShortageError,
   StorageFailedError,
 } from '../../../raft/storage/storage-errors.ts';
-import { messageOf } from '../../../raft/value-kinds.ts';
 import { type FileSystem, readFullySync, unlessShortage, writeAll } from '../file-system.ts';
 import { formatsOf } from '../format-version.ts';
 import { checkOwner, type StorageIdentity } from '../log/segment-header.ts';

@@ -3,7 +3,7 @@
  * them.
  */
 import { Code, ConnectError } from '@connectrpc/connect';
-import { QueryFailedError, RaftError } from '../../../raft/errors.ts';
+import { QueryFailedError, RaftError } from '../../../base/errors.ts';
 
 const ETCD_ERRORS = {
   emptyKey: [Code.InvalidArgument, 'etcdserver: key is not provided'],
@@ -144,7 +144,7 @@ export function isTemporary(thrown: unknown): boolean {
   return code === Code.Unavailable && rawMessage !== etcdError('stopped').rawMessage;
 }
 
-/** The etcd error for each error class in `runtime/raft/errors.ts`, by the name of the class. */
+/** The etcd error for each error class in `runtime/base/errors.ts`, by the name of the class. */
 const BY_RAFT_ERROR: Readonly<Record<string, EtcdErrorName>> = {
   NoLeaderError: 'noLeader',
   NotLeaderError: 'noLeader',

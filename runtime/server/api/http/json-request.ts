@@ -8,7 +8,7 @@ import {
   ScalarType,
 } from '@bufbuild/protobuf';
 import { Code, ConnectError } from '@connectrpc/connect';
-import { isBytes, messageOf } from '../../../raft/value-kinds.ts';
+import { isBytes, messageOf } from '../../../base/value-kinds.ts';
 import { BASE64, decodeBase64, isComplete, placeholderIndex, takeLongStrings } from './long-strings.ts';
 
 /** Matches the errors of the protobuf library about base64. */

@@ -2,9 +2,9 @@
 
 import { Code } from '@connectrpc/connect';
 import * as z from 'zod';
+import { RaftError } from '../../../base/errors.ts';
 import type { FaultRequest, ServedFaults } from '../../../node/faults.ts';
 import { fromJson } from '../../../node/json.ts';
-import { RaftError } from '../../../raft/errors.ts';
 import type { CallRequest, CallResponse } from '../http/call.ts';
 import { errorBody, sendJson } from '../http/gateway/json-gateway.ts';
 import { readBody } from '../http/request-body.ts';

@@ -1,7 +1,7 @@
 /** Recognizes local requests that do not come from a cross-origin web page. */
 
 import type { IncomingHttpHeaders } from 'node:http';
-import { isThisMachine } from '../../../node/endpoint.ts';
+import { isThisMachine } from '../../../node/transport/endpoint.ts';
 
 /** Checks Host and Origin, to protect a loopback port from cross-origin requests and DNS rebinding. */
 export function isLocalRequest({ headers }: { readonly headers: IncomingHttpHeaders }): boolean {

@@ -1,6 +1,6 @@
 /** The Kubernetes probes `/livez` and `/readyz`. Each check also has its own subpath. */
 
-import { messageOf } from '../../../raft/value-kinds.ts';
+import { messageOf } from '../../../base/value-kinds.ts';
 import { isSuspect } from '../../backend/corrupt-members.ts';
 import { healthRead } from '../../backend/health-read.ts';
 import type { EtcdBackend } from '../etcd/etcd-backend.ts';

@@ -1,6 +1,6 @@
 /** `/health` and `/version`, for load balancers, probes and clients. */
 
-import { messageOf } from '../../../raft/value-kinds.ts';
+import { messageOf } from '../../../base/value-kinds.ts';
 import { isSuspect } from '../../backend/corrupt-members.ts';
 import { healthRead } from '../../backend/health-read.ts';
 import { hasNoSpace } from '../etcd/background/space-alarm.ts';

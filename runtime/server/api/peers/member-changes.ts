@@ -1,7 +1,7 @@
 /** Executes clients' membership changes on the leader. */
 import { randomBytes } from 'node:crypto';
 import type { Refusal } from '../../../../generated/vocabulary.ts';
-import { NotLeaderError, ReconfigurationRefusedError } from '../../../raft/errors.ts';
+import { NotLeaderError, ReconfigurationRefusedError } from '../../../base/errors.ts';
 import type { BackendClient, Sending } from '../etcd/backend-client.ts';
 import type { ServedMemberChange } from '../etcd/etcd-backend.ts';
 import { connectErrorOf, etcdError } from '../etcd/etcd-errors.ts';

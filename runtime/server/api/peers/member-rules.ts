@@ -1,6 +1,6 @@
 /** The membership checks of etcd's `--strict-reconfig-check`, which is on by default. */
 import type { ConnectError } from '@connectrpc/connect';
-import { sameUrl } from '../../../node/endpoint.ts';
+import { sameUrl } from '../../../node/transport/endpoint.ts';
 import { etcdError } from '../etcd/etcd-errors.ts';
 import type { ListedMember } from './member-list.ts';
 import type { MemberChangeRequest } from './peer-queries.ts';

@@ -1,6 +1,6 @@
 /** Handles queries on the peer port, from members and joining servers. */
 
-import { backgroundClock } from '../../../node/system-clock.ts';
+import { backgroundClock } from '../../../node/system/system-clock.ts';
 import { healthRead } from '../../backend/health-read.ts';
 import { BackendClient } from '../etcd/backend-client.ts';
 import { BackgroundHash } from '../etcd/corruption/background-hash.ts';

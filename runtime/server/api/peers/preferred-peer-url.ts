@@ -1,6 +1,6 @@
 /** A member has one peer address, although etcd's flags and API accept several URLs. */
 
-import { type Endpoint, isThisMachine, urlOf } from '../../../node/endpoint.ts';
+import { type Endpoint, isThisMachine, urlOf } from '../../../node/transport/endpoint.ts';
 
 /**
  * Prefers a URL that other machines can reach, then one with TLS, then the first in alphabetical order. The

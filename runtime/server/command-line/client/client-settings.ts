@@ -1,7 +1,7 @@
 /** The flags and environment variables for connecting to a cluster. They are the same as etcdctl's. */
 
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { endpointOf, urlOf, urlProblem } from '../../../node/endpoint.ts';
+import { endpointOf, urlOf, urlProblem } from '../../../node/transport/endpoint.ts';
 import { CommandRefusedError } from '../command-errors.ts';
 import type { Environment } from '../settings/environment-settings.ts';
 

@@ -2,12 +2,12 @@
 
 import { type RequestOptions, request } from 'node:https';
 import { Readable } from 'node:stream';
+import { codeOf, isError, messageOf } from '../../../base/value-kinds.ts';
+import { visibleText } from '../../../base/visible-text.ts';
 import { fromJson } from '../../../node/json.ts';
 import { reloadingAuthority } from '../../../node/tls/certificate-files.ts';
 import { TlsCredentials } from '../../../node/tls/credentials.ts';
 import { serverNameOf } from '../../../node/tls/server-name.ts';
-import { visibleText } from '../../../raft/trace/visible-text.ts';
-import { codeOf, isError, messageOf } from '../../../raft/value-kinds.ts';
 import { CERTIFICATE_USER_HEADER } from '../../api/http/certificate-user.ts';
 import { CommandRefusedError, say } from '../command-errors.ts';
 import type { ClientSettings, ClientTls, User } from './client-settings.ts';

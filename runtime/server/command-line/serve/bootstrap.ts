@@ -6,11 +6,11 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import { isMajority, type NodeId, simpleConfiguration } from '../../../../generated/vocabulary.ts';
-import { clusterIdOf } from '../../../node/cluster-id.ts';
-import { type Endpoint, urlOf } from '../../../node/endpoint.ts';
 import { firstRecord, writeHistoryRecord } from '../../../node/history/history-file.ts';
-import { systemEnvironment } from '../../../node/system-environment.ts';
+import { clusterIdOf } from '../../../node/identity/cluster-id.ts';
+import { systemEnvironment } from '../../../node/system/system-environment.ts';
 import type { TlsCredentials } from '../../../node/tls/credentials.ts';
+import { type Endpoint, urlOf } from '../../../node/transport/endpoint.ts';
 import { sendPeerQuery } from '../../../node/transport/peer-query.ts';
 import { openPeerQueryPort } from '../../../node/transport/peer-query-port.ts';
 import { isSuccessorAt } from '../../../node/transport/strangers.ts';

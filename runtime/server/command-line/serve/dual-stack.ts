@@ -2,7 +2,7 @@
 
 import { once } from 'node:events';
 import { createServer, isIPv6 } from 'node:net';
-import type { Endpoint } from '../../../node/endpoint.ts';
+import type { Endpoint } from '../../../node/transport/endpoint.ts';
 import type { ServerAddresses } from '../settings/server-addresses.ts';
 
 /** Returns the address to bind for one of the server's listen URLs. */

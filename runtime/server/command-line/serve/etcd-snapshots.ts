@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { Code, ConnectError } from '@connectrpc/connect';
 import type { Logger } from 'pino';
+import { messageOf } from '../../../base/value-kinds.ts';
 import { makeDirectory } from '../../../node/storage/file-system.ts';
-import { messageOf } from '../../../raft/value-kinds.ts';
 import type { ConvertSnapshot } from '../../api/etcd/etcd-backend.ts';
 
 /**

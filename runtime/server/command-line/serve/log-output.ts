@@ -2,7 +2,7 @@
 
 import { constants, fstatSync, openSync, writeSync } from 'node:fs';
 import { type Logger, pino } from 'pino';
-import { visibleLines } from '../../../raft/trace/visible-text.ts';
+import { visibleLines } from '../../../base/visible-text.ts';
 import type { ServeSettings } from '../settings/serve-settings.ts';
 
 /** The log of a server: one JSON line per event, on stderr. */

@@ -6,10 +6,16 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
-import { clusterIdOf } from '../../../node/cluster-id.ts';
-import { addressIn, type Endpoint, hostAndPort, sameEndpoint, urlOf } from '../../../node/endpoint.ts';
-import { readIdentity } from '../../../node/identity-file.ts';
-import { systemEnvironment } from '../../../node/system-environment.ts';
+import { clusterIdOf } from '../../../node/identity/cluster-id.ts';
+import { readIdentity } from '../../../node/identity/identity-file.ts';
+import { systemEnvironment } from '../../../node/system/system-environment.ts';
+import {
+  addressIn,
+  type Endpoint,
+  hostAndPort,
+  sameEndpoint,
+  urlOf,
+} from '../../../node/transport/endpoint.ts';
 import { clusterIdAt, rejectionOf, sendPeerQuery } from '../../../node/transport/peer-query.ts';
 import {
   decodeMembers,

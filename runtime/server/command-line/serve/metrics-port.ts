@@ -1,8 +1,8 @@
 /** --listen-metrics-urls: a port for metrics and health that does not serve the store. */
 
-import type { Endpoint } from '../../../node/endpoint.ts';
 import { TlsCredentials } from '../../../node/tls/credentials.ts';
 import type { TlsOptions } from '../../../node/tls/tls-options.ts';
+import type { Endpoint } from '../../../node/transport/endpoint.ts';
 import type { EtcdBackend } from '../../api/etcd/etcd-backend.ts';
 import type { CallRequest, CallResponse } from '../../api/http/call.ts';
 import { DEFAULT_KEEP_ALIVE } from '../../api/http/connections/keep-alive.ts';

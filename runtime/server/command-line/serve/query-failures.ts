@@ -1,10 +1,10 @@
 /** Logs why the peer queries of a starting server fail. */
 
 import type { Logger } from 'pino';
+import { isError } from '../../../base/value-kinds.ts';
 import { isTlsFailure } from '../../../node/tls/tls-failure.ts';
 import { LookupFailedError } from '../../../node/transport/host-lookup.ts';
 import { rejectionOf } from '../../../node/transport/peer-query.ts';
-import { isError } from '../../../raft/value-kinds.ts';
 
 /** Configuration errors, which waiting does not fix. */
 const configurationErrors: readonly unknown[] = [

@@ -2,13 +2,13 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { membersOf } from '../../../../generated/vocabulary.ts';
-import { addressIn } from '../../../node/endpoint.ts';
+import type { RaftNode } from '../../../member/raft-node.ts';
 import { descendsFrom, NO_ID } from '../../../node/history/history.ts';
 import { type HistoryKeeper, historyKeepers } from '../../../node/history/history-keeper.ts';
 import { conflictOf, mayStop } from '../../../node/history/standing.ts';
 import { addressOfPeer, tlsOfNode } from '../../../node/open-node.ts';
+import { addressIn } from '../../../node/transport/endpoint.ts';
 import type { NodeStatus } from '../../../raft/node-status.ts';
-import type { RaftNode } from '../../../shared/raft-node.ts';
 import { decodeMembers, decodeWitness, type Witness } from '../../api/peers/peer-queries.ts';
 import { ServerRemovedError } from '../command-errors.ts';
 import { queryServer } from './membership.ts';

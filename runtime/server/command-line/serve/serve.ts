@@ -3,9 +3,9 @@
 import { setDefaultResultOrder } from 'node:dns';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
+import { messageOf } from '../../../base/value-kinds.ts';
+import type { RaftNode } from '../../../member/raft-node.ts';
 import { TlsCredentials } from '../../../node/tls/credentials.ts';
-import { messageOf } from '../../../raft/value-kinds.ts';
-import type { RaftNode } from '../../../shared/raft-node.ts';
 import { onHangUp } from '../hang-up.ts';
 import { notifyServiceManager } from '../notify-systemd.ts';
 import { evenSizeWarning } from '../settings/cluster-list.ts';

@@ -1,15 +1,15 @@
 /** Explains why a server could not start, and names the setting to change. */
 
+import type { NodeStoppedError, RaftError } from '../../../base/errors.ts';
+import { codeOf, isError, messageOf } from '../../../base/value-kinds.ts';
 import { ClientPortError } from '../../../node/clients/open-client-port.ts';
-import { type Endpoint, hostAndPort } from '../../../node/endpoint.ts';
-import type { NodeStoppedError, RaftError } from '../../../raft/errors.ts';
+import { type Endpoint, hostAndPort } from '../../../node/transport/endpoint.ts';
 import {
   ForeignStorageError,
   LostDataError,
   StorageFailedError,
 } from '../../../raft/storage/storage-errors.ts';
 import { TransportFailedError } from '../../../raft/transport/transport.ts';
-import { codeOf, isError, messageOf } from '../../../raft/value-kinds.ts';
 import { CommandRefusedError } from '../command-errors.ts';
 import type { ServeSettings } from '../settings/serve-settings.ts';
 

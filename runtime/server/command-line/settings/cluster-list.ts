@@ -1,6 +1,12 @@
 /** Parses --initial-cluster: n1=http://a:2380,n2=http://b:2380 */
 
-import { canonicalHost, type Endpoint, endpointOf, hostAndPort, urlProblem } from '../../../node/endpoint.ts';
+import {
+  canonicalHost,
+  type Endpoint,
+  endpointOf,
+  hostAndPort,
+  urlProblem,
+} from '../../../node/transport/endpoint.ts';
 import { preferredPeerUrl } from '../../api/peers/preferred-peer-url.ts';
 import { InvalidValueError } from './setting-value.ts';
 

@@ -2,9 +2,9 @@
 
 import module from 'node:module';
 import type { Document } from 'yaml';
+import { messageOf } from '../../../base/value-kinds.ts';
 import { moduleFile } from '../../../node/module-file.ts';
-import { readTextFile } from '../../../node/read-text-file.ts';
-import { messageOf } from '../../../raft/value-kinds.ts';
+import { readTextFile } from '../../../node/text-files/read-text-file.ts';
 import { CommandRefusedError } from '../command-errors.ts';
 
 /** Loaded on first use, because most servers have no configuration file. */

@@ -1,10 +1,10 @@
 /** --listen-library-url: the port for `raftchart/client`. It serves locks and maps, not etcd's keys. */
 
+import { messageOf } from '../../../base/value-kinds.ts';
 import type { ClientPortOptions } from '../../../node/clients/open-client-port.ts';
-import { hostAndPort, isThisMachine, urlOf } from '../../../node/endpoint.ts';
-import { readTextFile } from '../../../node/read-text-file.ts';
+import { readTextFile } from '../../../node/text-files/read-text-file.ts';
 import { isSelfSigned, type TlsOptions } from '../../../node/tls/tls-options.ts';
-import { messageOf } from '../../../raft/value-kinds.ts';
+import { hostAndPort, isThisMachine, urlOf } from '../../../node/transport/endpoint.ts';
 import { CommandRefusedError } from '../command-errors.ts';
 import type { ParsedSettings } from './setting-table.ts';
 

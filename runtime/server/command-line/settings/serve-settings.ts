@@ -1,6 +1,6 @@
 /** The settings of `raftchart serve`, parsed and checked for contradictions. */
 
-import { type Endpoint, isThisMachine, sameEndpoint, urlOf } from '../../../node/endpoint.ts';
+import { type Endpoint, isThisMachine, sameEndpoint, urlOf } from '../../../node/transport/endpoint.ts';
 import { MAX_ENTRY_BYTES } from '../../../raft/requests/request-limits.ts';
 import { MAX_RAISED_OPERATIONS } from '../../../store/request-checks.ts';
 import type { AutoCompaction } from '../../api/etcd/background/auto-compactor.ts';

@@ -10,7 +10,7 @@ import {
   isThisMachine,
   sameEndpoint,
   urlOf,
-} from '../../../node/endpoint.ts';
+} from '../../../node/transport/endpoint.ts';
 import { preferredPeerUrl } from '../../api/peers/preferred-peer-url.ts';
 import { CommandRefusedError } from '../command-errors.ts';
 import type { ClusterList } from './cluster-list.ts';

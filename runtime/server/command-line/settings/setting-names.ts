@@ -1,6 +1,6 @@
 /** The names of a setting on the command line, in the environment and in the config file. */
 
-import { closestName } from '../../../raft/closest-name.ts';
+import { closestName } from '../../../base/closest-name.ts';
 import { etcdFlagNames, withoutExperimental } from './etcd-flags.ts';
 import { type SettingName, settingNames } from './setting-table.ts';
 

@@ -1,8 +1,8 @@
 /** Setting types. Each parses a string or explains why it is invalid. */
 
 import { createHash } from 'node:crypto';
-import type { Endpoint } from '../../../node/endpoint.ts';
 import type { TlsVersion } from '../../../node/tls/tls-options.ts';
+import type { Endpoint } from '../../../node/transport/endpoint.ts';
 import { MAX_PRIORITY } from '../../../raft/option-ranges.ts';
 import { DEFAULT_TOKEN_EXPIRY, type TokenExpiry } from '../../api/etcd/auth/tokens.ts';
 import { CommandRefusedError } from '../command-errors.ts';

@@ -1,7 +1,7 @@
 /** The settings for TLS: which ports have it, and with which certificates. */
 
-import { type Endpoint, isThisMachine, urlOf } from '../../../node/endpoint.ts';
 import type { TlsOptions, TlsProtocol } from '../../../node/tls/tls-options.ts';
+import { type Endpoint, isThisMachine, urlOf } from '../../../node/transport/endpoint.ts';
 import { CommandRefusedError } from '../command-errors.ts';
 import type { GatheredSettings } from './gathered-settings.ts';
 import type { ServerAddresses } from './server-addresses.ts';

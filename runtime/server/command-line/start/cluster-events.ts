@@ -1,6 +1,6 @@
 /** The events of a local cluster, as human-readable text and as JSON. */
 
-import { hostAndPort } from '../../../node/endpoint.ts';
+import { hostAndPort } from '../../../node/transport/endpoint.ts';
 import type { Member } from './members.ts';
 
 export type ClusterEvent =

@@ -4,7 +4,7 @@ import { randomInt } from 'node:crypto';
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
-import { codeOf, isError } from '../../../raft/value-kinds.ts';
+import { codeOf, isError } from '../../../base/value-kinds.ts';
 import { CommandRefusedError } from '../command-errors.ts';
 import { listenReason } from '../serve/start-failure.ts';
 import type { StartSettings } from './start-settings.ts';

@@ -1,7 +1,7 @@
 /** Supervises the servers of a local cluster, and restarts those that exit. */
 
 import { join } from 'node:path';
-import { hostAndPort, urlOf } from '../../../node/endpoint.ts';
+import { hostAndPort, urlOf } from '../../../node/transport/endpoint.ts';
 import { EXIT_REFUSED, EXIT_REMOVED } from '../command-errors.ts';
 import type { ServerReport } from '../serve/parent-reports.ts';
 import type { ClusterEvent } from './cluster-events.ts';

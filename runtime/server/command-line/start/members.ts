@@ -1,7 +1,7 @@
 /** The servers of a cluster on this machine, and the flags with which they find each other. */
 
 import { join } from 'node:path';
-import { type Endpoint, urlOf } from '../../../node/endpoint.ts';
+import { type Endpoint, urlOf } from '../../../node/transport/endpoint.ts';
 
 /** One server of the cluster. */
 export interface Member {

@@ -1,11 +1,11 @@
 /** Runs a local cluster, and reports its events as text or as JSON lines. */
 
 import { join } from 'node:path';
-import { type Identity, readIdentity } from '../../../node/identity-file.ts';
+import { messageOf } from '../../../base/value-kinds.ts';
+import { visibleLines } from '../../../base/visible-text.ts';
+import { type Identity, readIdentity } from '../../../node/identity/identity-file.ts';
 import { makeDirectory } from '../../../node/storage/file-system.ts';
-import { systemEnvironment } from '../../../node/system-environment.ts';
-import { visibleLines } from '../../../raft/trace/visible-text.ts';
-import { messageOf } from '../../../raft/value-kinds.ts';
+import { systemEnvironment } from '../../../node/system/system-environment.ts';
 import type { User } from '../client/client-settings.ts';
 import { CommandRefusedError, EXIT_REFUSED, say } from '../command-errors.ts';
 import { onHangUp } from '../hang-up.ts';

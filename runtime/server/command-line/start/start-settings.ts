@@ -1,7 +1,7 @@
 /** The settings of `raftchart start`, and the flags of its servers. */
 
 import { join } from 'node:path';
-import { urlOf } from '../../../node/endpoint.ts';
+import { urlOf } from '../../../node/transport/endpoint.ts';
 import { type UserFlags, userOf } from '../client/client-settings.ts';
 import { CommandRefusedError } from '../command-errors.ts';
 import { settingTable } from '../settings/setting-table.ts';

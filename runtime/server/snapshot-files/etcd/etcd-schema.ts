@@ -1,7 +1,7 @@
 /** The buckets and keys in the database of etcd 3.4 to 3.6. Integers are big-endian, so that they sort. */
 
 import { type DescMessage, fromBinary, type MessageShape } from '@bufbuild/protobuf';
-import { messageOf } from '../../../raft/value-kinds.ts';
+import { messageOf } from '../../../base/value-kinds.ts';
 import type { ByteString } from '../../../store/byte-string.ts';
 import type { BoltEntry } from '../bolt/bolt-reader.ts';
 import { DamagedFileError } from '../file-reader.ts';

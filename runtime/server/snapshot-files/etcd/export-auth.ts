@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { create, toBinary } from '@bufbuild/protobuf';
-import { messageOf } from '../../../raft/value-kinds.ts';
+import { messageOf } from '../../../base/value-kinds.ts';
 import { type AuthContents, ROOT, type User } from '../../../store/auth/auth-state.ts';
 import { type ByteString, byteString, bytesOf } from '../../../store/byte-string.ts';
 import { PERMISSION_TYPES } from '../../../store/requests.ts';

@@ -1,7 +1,7 @@
 /** Finds every state within the bounds, breadth first. */
 
-import { Fingerprint } from '../../../../runtime/raft/fingerprint.ts';
-import type { Violation } from '../../../../spec/invariants.ts';
+import { Fingerprint } from '../../../../runtime/base/fingerprint.ts';
+import type { Violation } from '../../../../spec/properties/invariants.ts';
 import { violates } from './judgement.ts';
 import { historyAt, localsAt, maxStateLength } from './packed-state.ts';
 import type { Move } from './successors.ts';

@@ -3,8 +3,8 @@
  * action, the history, and the parts of the other servers that an invariant reads.
  */
 
-import type { ServerView } from '../../../../spec/cluster-view.ts';
-import type { Invariant, Violation } from '../../../../spec/invariants.ts';
+import type { ServerView } from '../../../../spec/properties/cluster-view.ts';
+import type { Invariant, Violation } from '../../../../spec/properties/invariants.ts';
 import type { Cluster } from '../cluster.ts';
 import { historyAfter } from '../history-variables.ts';
 import { judgeStep } from '../judge-step.ts';

@@ -1,6 +1,6 @@
 /** Finds all successors of a state of the cluster. */
 
-import type { Violation } from '../../../../spec/invariants.ts';
+import type { Violation } from '../../../../spec/properties/invariants.ts';
 import type { SlowerPace } from '../action-steps.ts';
 import { budgetOf } from '../bounds.ts';
 import type { Cluster } from '../cluster.ts';

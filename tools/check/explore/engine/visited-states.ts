@@ -1,6 +1,6 @@
 /** The visited set, with each state's fingerprint and parent, and the queue of unexplored states. */
 
-import type { Fingerprint } from '../../../../runtime/raft/fingerprint.ts';
+import type { Fingerprint } from '../../../../runtime/base/fingerprint.ts';
 
 /** The parent of the initial state. */
 export const noParent = -1;

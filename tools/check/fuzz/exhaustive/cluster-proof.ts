@@ -5,11 +5,11 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type { NodeId } from '../../../../generated/vocabulary.ts';
+import { RaftError } from '../../../../runtime/base/errors.ts';
+import { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import { VirtualClock } from '../../../../runtime/raft/clock/virtual-clock.ts';
-import { RaftError } from '../../../../runtime/raft/errors.ts';
 import type { StateMachine } from '../../../../runtime/raft/state-machine.ts';
 import { MemoryNetwork } from '../../../../runtime/raft/transport/memory-transport.ts';
-import { RaftNode } from '../../../../runtime/shared/raft-node.ts';
 import { KeyValueMachine } from '../../../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../../../runtime/store/request-encoding.ts';
 import { SeededRandom } from '../../../lib/seeded-random.ts';

@@ -3,10 +3,10 @@
 import { crc32 } from 'node:zlib';
 import { createPeerCodec } from '../../../../generated/messages/peer-codec.ts';
 import type { LogEntry } from '../../../../generated/vocabulary.ts';
-import { clusterIdOf } from '../../../../runtime/node/cluster-id.ts';
+import { InvalidOptionsError } from '../../../../runtime/base/errors.ts';
+import { clusterIdOf } from '../../../../runtime/node/identity/cluster-id.ts';
 import { FileStorage } from '../../../../runtime/node/storage/file-storage.ts';
 import { zlibChecksum } from '../../../../runtime/node/transport/zlib-checksum.ts';
-import { InvalidOptionsError } from '../../../../runtime/raft/errors.ts';
 import { sealedEntryCodec } from '../../../../runtime/raft/storage/entry-codec.ts';
 import { MemoryFileSystem } from '../memory-file-system.ts';
 import { type FuzzTarget, mustHold, type Verdict } from '../target.ts';

@@ -5,9 +5,9 @@ import { isMessageRefusal } from '../../../../generated/messages/message-refusal
 import { createPeerCodec } from '../../../../generated/messages/peer-codec.ts';
 import { refusePeerMessage } from '../../../../generated/messages/refuse-messages.ts';
 import type { PeerMessage } from '../../../../generated/vocabulary.ts';
+import { crc32 } from '../../../../runtime/base/checksum.ts';
 import { FrameAssembler } from '../../../../runtime/node/transport/frame-assembler.ts';
 import { zlibChecksum } from '../../../../runtime/node/transport/zlib-checksum.ts';
-import { crc32 } from '../../../../runtime/raft/checksum.ts';
 import {
   FrameBuilder,
   FrameReader,

@@ -1,6 +1,6 @@
 /**
  * A process that requests a lock again and again. It runs the lock request chart, and performs its effects as
- * runtime/shared/locks/locks.ts does.
+ * runtime/member/locks/locks.ts does.
  */
 
 import { delays } from '../../../../generated/delays.ts';

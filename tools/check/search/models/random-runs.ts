@@ -1,8 +1,8 @@
 /** Random runs of a small model: checks its lemmas after every step, and shortens a run that fails. */
 
 import type { NodeId } from '../../../../generated/vocabulary.ts';
-import type { Violation } from '../../../../spec/invariants.ts';
 import type { ModelGuarantee } from '../../../../spec/lemmas/model-lemma.ts';
+import type { Violation } from '../../../../spec/properties/invariants.ts';
 import type { SeededRandom } from '../../../lib/seeded-random.ts';
 import { resetRounds } from '../../bugs/loop-limit.ts';
 import { nameOfServer } from '../cluster-settings.ts';

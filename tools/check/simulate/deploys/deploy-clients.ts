@@ -1,11 +1,11 @@
 /** Makes bursts of typed calls, closes sessions under them, and raises the versions. */
 
+import { CommandRefusedError, UnsupportedVersionError } from '../../../../runtime/base/errors.ts';
 import { SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
+import { openMachine } from '../../../../runtime/member/machines/open-machine.ts';
+import type { NodeWithStore } from '../../../../runtime/member/maps/shared-map.ts';
+import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import { machineVersionsOf } from '../../../../runtime/node/open-node.ts';
-import { CommandRefusedError, UnsupportedVersionError } from '../../../../runtime/raft/errors.ts';
-import { openMachine } from '../../../../runtime/shared/machines/open-machine.ts';
-import type { NodeWithStore } from '../../../../runtime/shared/maps/shared-map.ts';
-import type { RaftNode } from '../../../../runtime/shared/raft-node.ts';
 import type { SeededRandom } from '../../../lib/seeded-random.ts';
 import type { Program } from '../hosts/calling-program.ts';
 import type { ClientProgram } from '../hosts/client-program.ts';

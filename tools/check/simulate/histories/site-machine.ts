@@ -1,11 +1,11 @@
 /** A machine at one of two sites. Its supervisor starts whatever member the operator has last set up. */
 
 import type { RaftHost } from '../../../../runtime/groups/raft-host.ts';
+import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import { restoreBackupIn } from '../../../../runtime/node/backup/restore-backup.ts';
 import type { Environment } from '../../../../runtime/node/environment.ts';
 import { openHostIn } from '../../../../runtime/node/hosts/open-host.ts';
 import { openNodeIn } from '../../../../runtime/node/open-node.ts';
-import type { RaftNode } from '../../../../runtime/shared/raft-node.ts';
 import { ADMIN_SECRET, PORTS } from '../hosts/client-program.ts';
 import type { HostsPlan } from '../hosts/hosts-plan.ts';
 import { DATA_DIRECTORY } from '../hosts/simulated-files.ts';

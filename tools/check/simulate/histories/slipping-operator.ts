@@ -1,7 +1,7 @@
 /** An operator who founds a cluster and restores it several times, and slips at each step of the runbooks. */
 
+import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
 import type { AdminStatus } from '../../../../runtime/node/admin/admin-status.ts';
-import { openMap } from '../../../../runtime/shared/maps/shared-map.ts';
 import type { SeededRandom } from '../../../lib/seeded-random.ts';
 import { type ClientProgram, PORTS } from '../hosts/client-program.ts';
 import { Ledger } from './backed-up-ledger.ts';

@@ -16,7 +16,7 @@ import { MemoryLog } from '../../../../runtime/raft/storage/memory-log.ts';
 import { netEntries } from '../../../../runtime/raft/storage/net-entries.ts';
 import type { DiskImage, SaveBatch, Storage } from '../../../../runtime/raft/storage/storage.ts';
 import { DamagedStorageError } from '../../../../runtime/raft/storage/storage-errors.ts';
-import { type DiskView, survivingLog } from '../../../../spec/cluster-view.ts';
+import { type DiskView, survivingLog } from '../../../../spec/properties/cluster-view.ts';
 import type { Life } from '../life.ts';
 
 const damage = { path: 'log', offset: 0, expected: 'a checksum', actual: 'another one' };

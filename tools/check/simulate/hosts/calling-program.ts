@@ -1,12 +1,12 @@
 /** The calls of a process that uses the library, and the check of their errors. */
 
-import type { Environment } from '../../../../runtime/node/environment.ts';
 import {
   InvalidOptionsError,
   QueueFullError,
   RaftError,
   RequestTooLargeError,
-} from '../../../../runtime/raft/errors.ts';
+} from '../../../../runtime/base/errors.ts';
+import type { Environment } from '../../../../runtime/node/environment.ts';
 import { DifferentPartsError, NoSpaceError } from '../../../../runtime/tables/table-errors.ts';
 import type { Life } from '../life.ts';
 import type { World } from '../world.ts';

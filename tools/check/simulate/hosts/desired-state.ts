@@ -7,7 +7,7 @@ import { membersOf } from '../../../../generated/vocabulary.ts';
 import { DIRECTORY } from '../../../../runtime/groups/raft-host.ts';
 import { SHARD_GROUP_PREFIX } from '../../../../runtime/tables/host-tables.ts';
 import type { ShardRecord } from '../../../../runtime/tables/table-record.ts';
-import { isLeader, lastIndexOf } from '../../../../spec/cluster-view.ts';
+import { isLeader, lastIndexOf } from '../../../../spec/properties/cluster-view.ts';
 import type { Operator } from './host-operator.ts';
 import type { Recovery } from './recovery.ts';
 import type { Replica } from './replica.ts';

@@ -1,8 +1,8 @@
 /** Clients that use locks, `whileLeading` and maps, rarely enough for their groups to quiesce in between. */
 
+import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
+import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import type { Leadership } from '../../../../runtime/raft/leadership/job-run.ts';
-import { openMap } from '../../../../runtime/shared/maps/shared-map.ts';
-import type { RaftNode } from '../../../../runtime/shared/raft-node.ts';
 import type { SeededRandom } from '../../../lib/seeded-random.ts';
 import { LockCheck } from '../lock-clients.ts';
 import { ignoreRaftError } from '../restore-check.ts';

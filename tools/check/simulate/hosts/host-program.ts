@@ -1,7 +1,7 @@
 /** The application that runs on a member. On a host, it opens the groups and the table of its release. */
 
 import { RaftHost, SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
-import type { RaftNode } from '../../../../runtime/shared/raft-node.ts';
+import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import type { TableOptions } from '../../../../runtime/tables/create-table.ts';
 import { tablesOfHosts } from '../../../../runtime/tables/host-tables.ts';
 import { openTable, type Table } from '../../../../runtime/tables/table.ts';

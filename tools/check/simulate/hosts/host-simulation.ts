@@ -8,7 +8,7 @@ import { DIRECTORY, SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts
 import { defaultTimers } from '../../../../runtime/raft/raft-node-options.ts';
 import { activeShards } from '../../../../runtime/tables/table-record.ts';
 import { tablesStatus } from '../../../../runtime/tables/tables-status.ts';
-import { isLeader } from '../../../../spec/cluster-view.ts';
+import { isLeader } from '../../../../spec/properties/cluster-view.ts';
 import { BankClients } from '../actors/bank-clients.ts';
 import { ActorClients } from '../deploys/actor-clients.ts';
 import { DeployClients } from '../deploys/deploy-clients.ts';

@@ -1,7 +1,7 @@
 /** Applies `RestoreCheck` to every group, and compares the restored table with its history. */
 
 import { SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
-import { openMachine } from '../../../../runtime/shared/machines/open-machine.ts';
+import { openMachine } from '../../../../runtime/member/machines/open-machine.ts';
 import { openTable } from '../../../../runtime/tables/table.ts';
 import type { Programs } from '../deploys/programs.ts';
 import { RestoreCheck } from '../restore-check.ts';

@@ -7,7 +7,7 @@ import { isMajority, type NodeId } from '../../../../generated/vocabulary.ts';
 import { DIRECTORY } from '../../../../runtime/groups/raft-host.ts';
 import { SHARD_GROUP_PREFIX } from '../../../../runtime/tables/host-tables.ts';
 import { activeShards, type TableRecord } from '../../../../runtime/tables/table-record.ts';
-import { isLeader, lastIndexOf } from '../../../../spec/cluster-view.ts';
+import { isLeader, lastIndexOf } from '../../../../spec/properties/cluster-view.ts';
 import type { HostDependencies, SimulatedHost } from './simulated-host.ts';
 import type { WatchedGroup } from './watched-groups.ts';
 

@@ -3,9 +3,9 @@
  * so it knows the shard's state before any server acts on it.
  */
 
+import { NodeMachine } from '../../../../runtime/member/node-machine.ts';
+import { keysWith } from '../../../../runtime/member/store-keys.ts';
 import { absentMachine } from '../../../../runtime/raft/absent-machine.ts';
-import { NodeMachine } from '../../../../runtime/shared/node-machine.ts';
-import { keysWith } from '../../../../runtime/shared/store-keys.ts';
 import { onlyKey, range } from '../../../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../../../runtime/store/byte-string.ts';
 import { encodeRequest } from '../../../../runtime/store/request-encoding.ts';

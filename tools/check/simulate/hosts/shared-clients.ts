@@ -1,6 +1,6 @@
 /** Uses the locks, maps and watches that a whole cluster shares, from members and from a client. */
 
-import { openMap } from '../../../../runtime/shared/maps/shared-map.ts';
+import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
 import { openTable } from '../../../../runtime/tables/table.ts';
 import type { SeededRandom } from '../../../lib/seeded-random.ts';
 import { LockCheck } from '../lock-clients.ts';

@@ -4,16 +4,16 @@
  */
 
 import type { NodeId } from '../../../../generated/vocabulary.ts';
+import { messageOf } from '../../../../runtime/base/value-kinds.ts';
 import type { HostStorage } from '../../../../runtime/groups/host-storage.ts';
 import type { RaftHost } from '../../../../runtime/groups/raft-host.ts';
+import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import { restoreBackupIn } from '../../../../runtime/node/backup/restore-backup.ts';
 import type { Environment } from '../../../../runtime/node/environment.ts';
 import { openHostIn } from '../../../../runtime/node/hosts/open-host.ts';
 import { openNodeIn } from '../../../../runtime/node/open-node.ts';
 import type { TransportProblem } from '../../../../runtime/node/transport/transport-problem.ts';
 import type { RaftNodeOptions } from '../../../../runtime/raft/raft-node-options.ts';
-import { messageOf } from '../../../../runtime/raft/value-kinds.ts';
-import type { RaftNode } from '../../../../runtime/shared/raft-node.ts';
 import { HostRemovedError } from '../../../../runtime/tables/host-record.ts';
 import type { Programs } from '../deploys/programs.ts';
 import type { Life } from '../life.ts';

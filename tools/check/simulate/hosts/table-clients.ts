@@ -1,7 +1,7 @@
 /** Runs the register workload on the table in simulated time, while an operator migrates shards. */
 
+import { MAX_NAME_BYTES } from '../../../../runtime/member/store-keys.ts';
 import { defaultRequestLimits } from '../../../../runtime/raft/requests/request-limits.ts';
-import { MAX_NAME_BYTES } from '../../../../runtime/shared/store-keys.ts';
 import { DEFAULT_PAGE_BYTES } from '../../../../runtime/store/page-query.ts';
 import { MigrationCancelledError } from '../../../../runtime/tables/manual-migration.ts';
 import type { Table } from '../../../../runtime/tables/table.ts';

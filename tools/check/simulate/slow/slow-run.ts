@@ -1,8 +1,8 @@
 /** Runs one seed in which all members and links work, but slowly. See README.md. */
 
-import { openMap } from '../../../../runtime/shared/maps/shared-map.ts';
-import type { RaftNode } from '../../../../runtime/shared/raft-node.ts';
-import { isLeader } from '../../../../spec/cluster-view.ts';
+import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
+import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
+import { isLeader } from '../../../../spec/properties/cluster-view.ts';
 import type { SeededRandom } from '../../../lib/seeded-random.ts';
 import type { HostProgram } from '../hosts/host-program.ts';
 import { Recovery } from '../hosts/recovery.ts';

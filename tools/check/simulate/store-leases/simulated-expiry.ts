@@ -1,8 +1,8 @@
 /** The real `LeaseExpiry`, for one incarnation of a simulated server. */
 
+import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import type { Clock } from '../../../../runtime/raft/clock/clock.ts';
 import { LeaseExpiry } from '../../../../runtime/server/backend/lease-expiry.ts';
-import type { RaftNode } from '../../../../runtime/shared/raft-node.ts';
 import type { KeyValueMachine } from '../../../../runtime/store/key-value-machine.ts';
 
 interface ExpiryOptions {

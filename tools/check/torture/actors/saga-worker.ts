@@ -3,12 +3,12 @@
 import { appendFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { assign, fromPromise, sendTo, setup } from 'xstate';
-import { actorStore, openActors } from '../../../../runtime/actors/index.ts';
 import type { Change } from '../../../../runtime/actors/store.ts';
-import { RaftError, type StateMap } from '../../../../runtime/index.ts';
+import { actorStore, openActors } from '../../../../runtime/entry-points/actors.ts';
+import { RaftError, type StateMap } from '../../../../runtime/entry-points/raftchart.ts';
+import { handlersOf } from '../../../../runtime/member/machines/define-machine.ts';
 import { connect } from '../../../../runtime/node/clients/connect.ts';
 import { type OpenNodeOptions, openNode } from '../../../../runtime/node/open-node.ts';
-import { handlersOf } from '../../../../runtime/shared/machines/define-machine.ts';
 import type { Outcome } from '../../workload/store.ts';
 import { fail, serve, workerOptions } from '../worker-side.ts';
 

@@ -2,6 +2,11 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 import {
+  CommandRefusedError,
+  StoreFullError,
+  UnsupportedVersionError,
+} from '../../../../runtime/base/errors.ts';
+import {
   connect,
   type Leadership,
   LockLostError,
@@ -9,13 +14,8 @@ import {
   openMachine,
   openMap,
   RaftError,
-} from '../../../../runtime/node/clients/index.ts';
-import {
-  CommandRefusedError,
-  StoreFullError,
-  UnsupportedVersionError,
-} from '../../../../runtime/raft/errors.ts';
-import { isTransient } from '../../../../runtime/shared/named-job.ts';
+} from '../../../../runtime/entry-points/client.ts';
+import { isTransient } from '../../../../runtime/member/named-job.ts';
 import { report, serve, workerOptions } from '../worker-side.ts';
 import type { ClientReport } from './client-history.ts';
 import type { Ledger } from './ledger.ts';

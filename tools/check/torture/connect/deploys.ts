@@ -3,8 +3,8 @@
  */
 
 import { join } from 'node:path';
+import { quotaBytesRange } from '../../../../runtime/member/store-quota.ts';
 import type { RequestedChange } from '../../../../runtime/raft/requests/requested-changes.ts';
-import { quotaBytesRange } from '../../../../runtime/shared/store-quota.ts';
 import { CONNECT_MEMBER } from '../../../build/built-program.ts';
 import type { SeededRandom } from '../../../lib/seeded-random.ts';
 import type { WorkerProcess } from '../worker-process.ts';

@@ -1,6 +1,6 @@
 /** Detects shards that own overlapping key ranges at the same time. */
 
-import type { SharedStore } from '../../../../runtime/shared/shared-store.ts';
+import type { SharedStore } from '../../../../runtime/member/shared-store.ts';
 import { readState, stateIn } from '../../../../runtime/tables/shard-state.ts';
 
 /**

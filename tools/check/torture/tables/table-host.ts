@@ -41,8 +41,8 @@ process.on('uncaughtException', (error) => fail(`${error.stack}`));
 
 const { library = null, lostAfterMs, restoresFrom, ...hostOptions } = options;
 /** A release has only some of these exports. */
-const raftchart: typeof import('../../../../runtime/server/index.ts') = await (library === null
-  ? import('../../../../runtime/server/index.ts')
+const raftchart: typeof import('../../../../runtime/entry-points/node.ts') = await (library === null
+  ? import('../../../../runtime/entry-points/node.ts')
   : import(pathToFileURL(library).href));
 
 const host = await raftchart.openHost({

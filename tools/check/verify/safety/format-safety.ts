@@ -3,8 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Branch } from '../../../../generated/branch.ts';
-import { invariants, type Violation } from '../../../../spec/invariants.ts';
 import { guarantees, lemmas } from '../../../../spec/lemmas/proof.ts';
+import { invariants, type Violation } from '../../../../spec/properties/invariants.ts';
 import { drawTrace } from '../../../trace/drawing/draw-trace.ts';
 import {
   type ChartName,
@@ -25,7 +25,7 @@ const MAX_TRANSITIONS = 5;
 const MAX_CHANGED_LINES = 16;
 const MAX_CHANGES = 8;
 
-/** Properties that are checked outside of spec/invariants.ts. */
+/** Properties that are checked outside of spec/properties/invariants.ts. */
 const otherMeanings: Readonly<Record<string, string>> = {
   I15: 'A read must see every write that was committed before it began.',
   answer: 'An acknowledged command is in the log, and a rejected one is not.',

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Branch } from '../../../../generated/branch.ts';
 import { generatedCore, type ServerCore } from '../../../../runtime/raft/server-core.ts';
-import type { Violation } from '../../../../spec/invariants.ts';
+import type { Violation } from '../../../../spec/properties/invariants.ts';
 import { repository } from '../../../build/repository.ts';
 import { explainLivenessViolation } from '../../search/explain-liveness.ts';
 import { type Finding, LIVENESS, type Severity, severityOf } from '../../search/finding.ts';

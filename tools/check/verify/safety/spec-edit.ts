@@ -14,8 +14,7 @@ export interface SpecEdit {
   readonly lemmaFiles: readonly string[];
 }
 
-const isLemmaFile = (path: string) =>
-  /^spec\/(lemmas\/|majorities|invariant|cluster-view|server-changes)/.test(path);
+const isLemmaFile = (path: string) => /^spec\/(lemmas|properties)\//.test(path);
 
 /**
  * True for files that are compared function by function. This excludes the charts, which are compared

@@ -16,7 +16,7 @@ export interface EditTask {
 }
 
 export interface SearchedEdit {
-  /** The violated property, see spec/invariants.ts and finding.ts. Null if none was found. */
+  /** The violated property, see spec/properties/invariants.ts and finding.ts. Null if none was found. */
   readonly violation: string | null;
   readonly severity: Severity | null;
   /** The description of the violation. */

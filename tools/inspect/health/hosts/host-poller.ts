@@ -1,7 +1,7 @@
 /** Polls the health endpoints of a cluster's hosts. */
 
+import { visibleText } from '../../../../runtime/base/visible-text.ts';
 import type { HostHealth } from '../../../../runtime/node/metrics/host-health.ts';
-import { visibleText } from '../../../../runtime/raft/trace/visible-text.ts';
 import { ClusterClient } from '../../../../runtime/server/command-line/client/cluster-client.ts';
 import { fetchHostHealth, type NoHost } from '../../../lib/members/ask-host.ts';
 import { POLL_TIMEOUT_MS, type Poller } from '../health-watch.ts';

@@ -1,6 +1,6 @@
 /** Turns each poll of the hosts into a sample. */
 
-import { estimateP99Ms } from '../../../../runtime/node/histogram.ts';
+import { estimateP99Ms } from '../../../../runtime/base/histogram.ts';
 import type { HostHealth } from '../../../../runtime/node/metrics/host-health.ts';
 import type { NoResponse } from '../../../lib/members/ask-server.ts';
 import { metricsIn } from '../../../lib/members/metrics-text.ts';

@@ -2,9 +2,10 @@
  * Takes a snapshot when the log becomes larger than the store. A small store thus keeps a short log, and a
  * large store is not snapshotted too often.
  */
+
+import type { RaftNode } from '../../../../member/raft-node.ts';
 import type { Clock, RunningTimer } from '../../../../raft/clock/clock.ts';
 import type { NodeStatus } from '../../../../raft/node-status.ts';
-import type { RaftNode } from '../../../../shared/raft-node.ts';
 import type { KeyValueMachine } from '../../../../store/key-value-machine.ts';
 
 export interface LogCompactorOptions {

@@ -1,6 +1,6 @@
 /** etcd's Cluster service: lists and changes the members. */
 import { create } from '@bufbuild/protobuf';
-import { endpointOf, sameUrl, urlOf, urlProblem } from '../../../../node/endpoint.ts';
+import { endpointOf, sameUrl, urlOf, urlProblem } from '../../../../node/transport/endpoint.ts';
 import { healthQuery } from '../../../backend/health-read.ts';
 import type { MemberChanges } from '../../peers/member-changes.ts';
 import { type ListedMember, memberMessage } from '../../peers/member-list.ts';

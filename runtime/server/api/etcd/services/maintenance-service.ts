@@ -2,7 +2,7 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { create } from '@bufbuild/protobuf';
 import type { ConnectError } from '@connectrpc/connect';
-import { NotLeaderError, RequestTimeoutError, TransferRefusedError } from '../../../../raft/errors.ts';
+import { NotLeaderError, RequestTimeoutError, TransferRefusedError } from '../../../../base/errors.ts';
 import type { HashResult, SizeResult } from '../../../../store/results.ts';
 import { corruptMembersIn } from '../../../backend/corrupt-members.ts';
 import * as rpc from '../../protocol/rpc_pb.ts';

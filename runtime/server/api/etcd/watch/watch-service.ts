@@ -2,7 +2,7 @@
 
 import { setImmediate as turn } from 'node:timers/promises';
 import { Code, ConnectError } from '@connectrpc/connect';
-import { backgroundClock } from '../../../../node/system-clock.ts';
+import { backgroundClock } from '../../../../node/system/system-clock.ts';
 import { MAX_TIMER_MS } from '../../../../raft/option-ranges.ts';
 import type { WatchedRange } from '../../../../store/watch/change-reader.ts';
 import type { Watchers } from '../../../../store/watch/watchers.ts';

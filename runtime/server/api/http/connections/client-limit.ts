@@ -1,7 +1,7 @@
 /** Limits the number of connected clients. */
 
 import type { Socket } from 'node:net';
-import { type OpenFiles, openFiles } from '../../../../node/open-files.ts';
+import { type OpenFiles, openFiles } from '../../../../node/system/open-files.ts';
 
 /** One warning per hour is enough for an operator. */
 const WARN_AGAIN_MS = 3_600_000;

@@ -2,7 +2,7 @@
  * Disconnects dead clients, for example after their machine lost power. Every HTTP/2 client acknowledges
  * PINGs automatically, so idle clients stay connected.
  */
-import { atLeast, type TypesOf } from '../../../../raft/option-checks.ts';
+import { atLeast, type TypesOf } from '../../../../base/option-checks.ts';
 import type { ServerConnection } from '../../../http2/server-connection.ts';
 
 export interface KeepAlive {

@@ -11,11 +11,11 @@ import {
   type ServerResponse,
 } from 'node:http';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
-import { canonicalHost } from '../../../../node/endpoint.ts';
-import { systemClock } from '../../../../node/system-clock.ts';
+import { systemClock } from '../../../../node/system/system-clock.ts';
 import type { TlsCredentials } from '../../../../node/tls/credentials.ts';
 import { isTlsStart, peekStart, TlsAcceptor } from '../../../../node/tls/tls-acceptor.ts';
 import type { TlsFailure } from '../../../../node/tls/tls-failure.ts';
+import { canonicalHost } from '../../../../node/transport/endpoint.ts';
 import type { SocketTraffic } from '../../../../node/transport/socket-traffic.ts';
 import { settledWithin } from '../../../../raft/clock/clock.ts';
 import { CallPacer } from '../../../http2/call-pacer.ts';

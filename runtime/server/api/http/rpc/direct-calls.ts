@@ -11,7 +11,7 @@ import {
   toBinary,
 } from '@bufbuild/protobuf';
 import { Code, ConnectError } from '@connectrpc/connect';
-import { backgroundClock } from '../../../../node/system-clock.ts';
+import { backgroundClock } from '../../../../node/system/system-clock.ts';
 import type { Clock, RunningTimer } from '../../../../raft/clock/clock.ts';
 import { MAX_TIMER_MS } from '../../../../raft/option-ranges.ts';
 import { ErrorCode } from '../../../http2/frames.ts';

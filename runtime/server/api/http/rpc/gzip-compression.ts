@@ -3,7 +3,7 @@ import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import { Code, ConnectError } from '@connectrpc/connect';
 import type { Compression } from '@connectrpc/connect/protocol';
-import { codeOf } from '../../../../raft/value-kinds.ts';
+import { codeOf } from '../../../../base/value-kinds.ts';
 
 export const gzipCompression: Compression = {
   name: 'gzip',

@@ -2,7 +2,7 @@
 
 import { counter, histogramSamples, type Metric, metric } from '../../../../node/metrics/metric-text.ts';
 import { diskMetrics, diskSpaceMetrics } from '../../../../node/metrics/node-metrics.ts';
-import { openFiles } from '../../../../node/open-files.ts';
+import { openFiles } from '../../../../node/system/open-files.ts';
 import type { EtcdBackend } from '../../etcd/etcd-backend.ts';
 import type { ServerCounters } from './server-counters.ts';
 import { storeMetrics } from './store-metrics.ts';

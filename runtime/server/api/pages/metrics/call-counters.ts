@@ -1,6 +1,6 @@
 /** Counts the calls of a server by method and status, with their durations. */
 import { Code } from '@connectrpc/connect';
-import { Histogram } from '../../../../node/histogram.ts';
+import { Histogram } from '../../../../base/histogram.ts';
 import { connectErrorOf } from '../../etcd/etcd-errors.ts';
 import type { CallRequest, CallResponse } from '../../http/call.ts';
 

@@ -1,8 +1,8 @@
 /** The counters of a server for `/metrics`. All of its ports share them. */
 
 import { connect } from 'node:net';
-import { addressIn } from '../../../../node/endpoint.ts';
-import { doublingBounds, Histogram } from '../../../../node/histogram.ts';
+import { doublingBounds, Histogram } from '../../../../base/histogram.ts';
+import { addressIn } from '../../../../node/transport/endpoint.ts';
 import { SocketTraffic } from '../../../../node/transport/socket-traffic.ts';
 import { hasNoSpace } from '../../etcd/background/space-alarm.ts';
 import type { EtcdBackend, ServedMember, ServedNodeStatus } from '../../etcd/etcd-backend.ts';

@@ -3,7 +3,7 @@
  * what happened before it was opened. Served at `/metrics?history`.
  */
 
-import { estimateP99Ms, Histogram, type HistogramBuckets } from '../../../../node/histogram.ts';
+import { estimateP99Ms, Histogram, type HistogramBuckets } from '../../../../base/histogram.ts';
 import { diskSyncs } from '../../../../node/storage/disk-syncs.ts';
 import type { ServedNodeStatus } from '../../etcd/etcd-backend.ts';
 import type { CallCounters } from './call-counters.ts';

@@ -1,0 +1,70 @@
+/// <reference types="node" preserve="true" />
+/** raftchart/node: durable nodes in a Node process, and etcd's API in front of them. */
+
+export type { OpenGroupOptions, RaftHost } from '../groups/raft-host.ts';
+export { type BackUpOptions, type BackUpProgress, backUp } from '../node/backup/back-up.ts';
+export { type BackupOptions, type BackupProgress, backUpTable } from '../node/backup/back-up-table.ts';
+export type { BackupContents } from '../node/backup/backup-contents.ts';
+export { BackupFileError } from '../node/backup/backup-file.ts';
+export { type RestoreBackupOptions, restoreBackup } from '../node/backup/restore-backup.ts';
+export {
+  type RestoreOptions,
+  type RestoreProgress,
+  type RestoreResult,
+  restoreTable,
+} from '../node/backup/restore-table.ts';
+export type { ClientLimits } from '../node/clients/client-calls.ts';
+export type { AdminAccess } from '../node/clients/client-port.ts';
+export type { ClientPortOptions } from '../node/clients/open-client-port.ts';
+export type { ServedFaults } from '../node/faults.ts';
+export { type OpenHostOptions, openHost } from '../node/hosts/open-host.ts';
+export type { Standalone } from '../node/member-options.ts';
+export { hostHealth } from '../node/metrics/host-health.ts';
+export { type HostMetricsOptions, hostMetrics } from '../node/metrics/host-metrics.ts';
+export { nodeMetrics } from '../node/metrics/node-metrics.ts';
+export { type OpenNodeOptions, openNode } from '../node/open-node.ts';
+export { FileStorage, type FileStorageOptions } from '../node/storage/file-storage.ts';
+export { systemClock } from '../node/system/system-clock.ts';
+export type { HostedNode } from '../node/thread/hosted-node.ts';
+export { type OpenNodeInThreadOptions, openNodeInThread } from '../node/thread/open-node-in-thread.ts';
+export type { OpenedNode } from '../node/thread/opened-node.ts';
+export type { SelfSignedTls, TlsFiles, TlsOptions } from '../node/tls/tls-options.ts';
+export { LiveTrace, type WatchOptions } from '../node/trace/live-trace.ts';
+export { type NodeTrace, openTrace } from '../node/trace/open-trace.ts';
+export type { TraceFileOptions } from '../node/trace/trace-file.ts';
+export type { StreamSink } from '../node/trace/trace-stream.ts';
+export { TcpTransport } from '../node/transport/tcp-transport.ts';
+export type { TcpTransportOptions } from '../node/transport/tcp-transport-options.ts';
+export type { TransportProblem } from '../node/transport/transport-problem.ts';
+export type { ApiServerOptions } from '../server/api/api-server.ts';
+export type {
+  EtcdBackend,
+  ServedFollower,
+  ServedMember,
+  ServedNodeStatus,
+} from '../server/api/etcd/etcd-backend.ts';
+export type { ServedTrace } from '../server/api/pages/trace-page.ts';
+export { ApiServer } from '../server/lazy-api-server.ts';
+export { raftBackend, servedTrace } from '../server/raft-backend.ts';
+export * from '../server/released-names.ts';
+export type { TableOptions } from '../tables/create-table.ts';
+export { dropTable } from '../tables/drop-table.ts';
+export {
+  HostChangeRefusedError,
+  type RemoveHostOptions,
+  removeHost,
+  retireHost,
+} from '../tables/host-operations.ts';
+export { HostRemovedError } from '../tables/host-record.ts';
+export { type AbortOptions, MigrationCancelledError } from '../tables/manual-migration.ts';
+export { openTable, type Table } from '../tables/table.ts';
+export type { EntriesOptions, TableChange } from '../tables/table-data.ts';
+export { DifferentPartsError, NoSpaceError, TableDroppedError } from '../tables/table-errors.ts';
+export {
+  type HostStatus,
+  type ShardStatus,
+  type TableStatus,
+  type TablesStatus,
+  tablesStatus,
+} from '../tables/tables-status.ts';
+export * from './raftchart.ts';

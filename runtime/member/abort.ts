@@ -1,0 +1,137 @@
+/** Lets an AbortSignal end a call of a map, typed machine, lock or table, on any kind of process. */
+
+import { type Outcome, RaftError } from '../base/errors.ts';
+import { invalidArgument, validateOptions } from '../base/option-checks.ts';
+import { validateSignal } from '../raft/leadership/job-arguments.ts';
+
+export interface CallOptions {
+  /** Makes the call reject with AbortError at once. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The caller's signal was aborted. `cause` is its reason, and `outcome` says whether a retry is safe. */
+export class AbortError extends RaftError {
+  override readonly name = 'AbortError';
+  constructor(cause: unknown, outcome: Outcome) {
+    const advice =
+      outcome === 'refused' ? 'Nothing was changed.' : 'It may take effect: read before you retry it.';
+    super(`The call was aborted by its signal. ${advice}`, { cause, outcome });
+  }
+}
+
+/**
+ * Unwinds the work of an aborted call, whose caller already has its error. It is no RaftError, so that
+ * nothing retries it, or takes it for an outage that concerns other calls.
+ */
+const unwinding = new Error('The call was aborted.');
+
+/** Travels with the requests of one call. */
+export class Abort {
+  aborted = false;
+  /** How many commands have been sent for the call. */
+  commandCount = 0;
+  /** Each releases what a request holds. */
+  readonly listeners: (() => void)[] = [];
+  /** Calls with the same source are aborted together. */
+  readonly source: object;
+
+  constructor(signal?: AbortSignal) {
+    this.source = signal ?? this;
+  }
+
+  /**
+   * Returns an Abort for one request that carries several calls with the same source. Call `end` when it
+   * has settled, with the number of the first calls on which it may have had an effect.
+   */
+  static sharedBy(calls: readonly Abort[]): { abort: Abort; end(count: number): void } {
+    const abort = new Abort();
+    let carried = calls;
+    const end = (count: number) => {
+      for (const call of carried.slice(0, count)) call.commandCount += abort.commandCount;
+      carried = [];
+    };
+    for (const call of calls)
+      call.listeners.push(() => {
+        if (carried.length === 0) return;
+        // First, because a request that has not left the process is withdrawn, and then does not count.
+        abort.abort();
+        end(calls.length);
+      });
+    return { abort, end };
+  }
+
+  abort(): void {
+    if (this.aborted) return;
+    this.aborted = true;
+    for (const listener of this.listeners) listener();
+  }
+
+  /** Calls `reject` with the error that unwinds the call: after the abort, or now if that has passed. */
+  whenAborted(reject: (error: Error) => void): void {
+    if (this.aborted) reject(unwinding);
+    else this.listeners.push(() => reject(unwinding));
+  }
+
+  /** Settles like `request`, but rejects once the call is aborted, and then sends nothing more. */
+  send<Result>(kind: 'command' | 'query', request: () => Promise<Result>): Promise<Result> {
+    return new Promise((resolve, reject) => {
+      this.whenAborted(reject);
+      if (this.aborted) return;
+      if (kind === 'command') this.commandCount += 1;
+      request().then(resolve, reject);
+    });
+  }
+}
+
+/** Throws InvalidOptionsError. Ignores the index that `keys.map(method)` passes in the place of options. */
+export function signalIn(call: string, options: CallOptions | undefined): AbortSignal | undefined {
+  if (typeof options !== 'object' || options === null) return undefined;
+  if ('aborted' in options) throw invalidArgument(`Cannot run ${call} with a bare signal. Pass { signal }.`);
+  validateOptions<CallOptions>(call, options, { signal: 'any' });
+  validateSignal(call, options.signal);
+  return options.signal ?? undefined;
+}
+
+/** Settles like `run`, unless the signal is aborted first. Without a signal, `run` gets no Abort. */
+export function abortable<Result>(
+  call: string,
+  options: CallOptions | undefined,
+  run: (abort?: Abort) => Promise<Result>,
+): Promise<Result> {
+  const signal = signalIn(call, options);
+  if (signal === undefined) return run();
+  if (signal.aborted) return Promise.reject(new AbortError(signal.reason, 'refused'));
+  return new Promise((resolve, reject) => {
+    const abort = new Abort(signal);
+    const running = run(abort);
+    const stopListening = onAbort(signal, (errors) => {
+      abort.abort();
+      const outcome = abort.commandCount > 0 ? 'unknown' : 'refused';
+      errors[outcome] ??= new AbortError(signal.reason, outcome);
+      reject(errors[outcome]);
+    });
+    running.finally(stopListening).then(resolve, reject);
+  });
+}
+
+/** The calls of a signal share their errors, because capturing a stack trace costs more than a call. */
+type Listener = (errors: Partial<Record<Outcome, AbortError>>) => void;
+
+const listenersBySignal = new WeakMap<AbortSignal, { all: Set<Listener>; callAll: () => void }>();
+
+/**
+ * Returns a function that removes the listener. All calls share one listener of the signal, because Node
+ * warns of a leak at the eleventh, and searches them all to add another.
+ */
+function onAbort(signal: AbortSignal, listener: Listener): () => void {
+  const errors = {};
+  const { all = new Set<Listener>(), callAll = () => all.forEach((each) => void each(errors)) } =
+    listenersBySignal.get(signal) ?? {};
+  listenersBySignal.set(signal, { all, callAll });
+  signal.addEventListener('abort', callAll);
+  all.add(listener);
+  return () => {
+    all.delete(listener);
+    if (all.size === 0) signal.removeEventListener('abort', callAll);
+  };
+}

@@ -1,0 +1,422 @@
+/**
+ * Limits the calls that one process has in flight. The others wait here, in order, and have had no effect.
+ * Without a limit, the tail of a burst would time out in the members' queues and be sent again, until the
+ * members do nothing but process duplicates.
+ */
+
+import { NodeStoppedError, QueueFullError, RaftError, RequestTimeoutError } from '../base/errors.ts';
+import type { Clock } from '../raft/clock/clock.ts';
+import { defaultRequestLimits, type RequestLimits } from '../raft/requests/request-limits.ts';
+import { Abort } from './abort.ts';
+import { PackedCalls } from './packed-calls.ts';
+import { PendingWrites } from './pending-writes.ts';
+
+const MAX_IN_FLIGHT = 256;
+/** No further call is sent while this many bytes are in flight. */
+const MAX_IN_FLIGHT_BYTES = 4 * 1024 * 1024;
+/** Half of what a member accepts from a client. Each request counts as at least 1 KiB. */
+const MAX_SHARED_BYTES = 16 * 1024 * 1024;
+const REQUEST_BYTES = 1024;
+/** Later calls wait for a batch to return, so only a batch that saves much work is worth it. */
+const MIN_BATCH_CALLS = 8;
+export const MAX_BATCH_CALLS = 256;
+const MAX_BATCH_BYTES = 256 * 1024;
+/** A call in a batch counts as this many bytes in flight, which allows 1,024 of them. */
+const BATCHED_CALL_BYTES = 4096;
+/** If a batch is cut shorter than this, its calls take longer than an entry each would. */
+const MIN_FAST_CALLS = 64;
+/** For each call that such a batch has run, this many are then sent alone, which lets them overlap. */
+const ALONE_PER_SLOW_CALL = 16;
+/** Calls that have this many before them are packed, this many together. */
+const PACKED_CALLS = 2048;
+
+/** The limit on the memory of all calls, unless the program has set `maxOpenBytes`. */
+const MAX_OPEN_BYTES = 256 * 1024 * 1024;
+/** The approximate memory of a waiting call, without its argument. */
+const OVERHEAD_BYTES = 256;
+
+/** After these errors, the next call would fail in the same way. Others concern only their own call. */
+const OUTAGES: ReadonlySet<string> = new Set([
+  'NoLeaderError',
+  'RequestTimeoutError',
+  'OutcomeUnknownError',
+  'NodeStoppedError',
+  'AccessDeniedError',
+]);
+
+/** What the cluster has responded to one call. */
+export type CallOutcome<Result> = { readonly result: Result } | { readonly error: unknown };
+
+/** Counts what several windows have in flight on one connection, in bytes. */
+export class SharedLoad {
+  bytes = 0;
+}
+
+export interface CallSender<Item, Result> {
+  /** While it is high, each window has only one request in flight. */
+  readonly load?: SharedLoad;
+  /** Reads need not end before a lock is released or a client is closed. */
+  readonly isRead?: boolean;
+  /** Rejects only if there is no response. */
+  send(item: Item, abort?: Abort): Promise<CallOutcome<Result>>;
+  /** Default: every call is sent alone. */
+  readonly batches?: {
+    /** Fewer calls are sent alone. Default: 8. */
+    readonly minCalls?: number;
+    /** True if `send` resolves with the outcomes of all calls. Later calls then need not wait for it. */
+    readonly isNeverCut?: boolean;
+    /** Whether the item may follow those that are already in a batch. */
+    admits(item: Item, batch: readonly Item[]): boolean;
+    /** Resolves with the outcomes of the first calls. The others have had no effect, and wait again. */
+    send(items: readonly Item[], abort?: Abort): Promise<readonly CallOutcome<Result>[]>;
+  };
+}
+
+interface Call<Item, Result> {
+  /** Null for a marker in the queue: that of `drained`, or one that holds packed calls. */
+  readonly item: Item | null;
+  /** They have the numbers that follow this one. */
+  packed: PackedCalls<Item, Result> | null;
+  readonly bytes: number;
+  readonly abort: Abort | undefined;
+  readonly resolve: (result: Result) => void;
+  readonly reject: (error: unknown) => void;
+  /** Counts the calls of the window. */
+  readonly number: number;
+  next: Call<Item, Result> | null;
+  hasEnded: boolean;
+}
+
+/** The windows in front of one store. Each has a queue of its own, and all share the limits. */
+export class CallWindows {
+  readonly clock: Pick<Clock, 'defer'>;
+  readonly #limits: Partial<RequestLimits>;
+  readonly #windows = new Map<string, CallWindow<never, unknown>>();
+  readonly writes = new PendingWrites(this.#windows);
+  #count = 0;
+  #bytes = 0;
+  #full: QueueFullError | undefined;
+
+  /** `limits` are those that the program has set. Waiting calls count against them. */
+  constructor(clock: Pick<Clock, 'defer'>, limits: Partial<RequestLimits> = {}) {
+    this.clock = clock;
+    this.#limits = limits;
+  }
+
+  /** Returns the window with this name. Only the first call creates a sender. */
+  open<Item, Result>(name: string, create: () => CallSender<Item, Result>): CallWindow<Item, Result> {
+    const window = this.#windows.get(name) ?? new CallWindow(this, create());
+    this.#windows.set(name, window as CallWindow<never, unknown>);
+    return window as CallWindow<Item, Result>;
+  }
+
+  /** Whether a request that passes the windows leaves each pending call its place in `maxOpenRequests`. */
+  get hasRoom(): boolean {
+    return this.#count < (this.#limits.maxOpenRequests ?? MAX_OPEN_BYTES / OVERHEAD_BYTES);
+  }
+
+  /** @internal Such a call skips the queue, so that it is rejected at once, with the name of the limit. */
+  isTooLarge(bytes: number): boolean {
+    return bytes > (this.#limits.maxRequestBytes ?? defaultRequestLimits.maxRequestBytes);
+  }
+
+  /** @internal Counts a call, or returns the reason to reject it. */
+  admit(bytes: number): QueueFullError | null {
+    const maxBytes = this.#limits.maxOpenBytes ?? MAX_OPEN_BYTES - this.#count * OVERHEAD_BYTES;
+    if (this.hasRoom && this.#bytes + bytes <= maxBytes) {
+      this.#count += 1;
+      this.#bytes += bytes;
+      return null;
+    }
+    // One error for all calls of a burst, because capturing a stack trace costs more than a call.
+    this.#full ??= new QueueFullError(
+      `Cannot accept another call: ${this.#count} are pending with ${this.#bytes} bytes, which is the limit. ` +
+        'Wait for pending calls, then try again.',
+    );
+    return this.#full;
+  }
+
+  /** @internal */
+  release(bytes: number): void {
+    this.#count -= 1;
+    this.#bytes -= bytes;
+    this.#full = undefined;
+    this.writes.endCount += 1;
+  }
+}
+
+export class CallWindow<Item, Result> {
+  readonly #windows: CallWindows;
+  readonly #sender: CallSender<Item, Result>;
+  /** The queue. It includes a batch in flight that may be cut, and cancelled calls until they are first. */
+  #first: Call<Item, Result> | null = null;
+  #last: Call<Item, Result> | null = null;
+  readonly #inFlight = new Set<Promise<void>>();
+  #inFlightBytes = 0;
+  /**
+   * The number of the last call of such a batch, or 0. Nothing is sent behind it, because that could overtake
+   * calls that the batch brings back.
+   */
+  #awaitedNumber = 0;
+  #batchCalls = MAX_BATCH_CALLS;
+  /** This many calls are sent alone before the next batch. */
+  #aloneCount = 0;
+  #callCount = 0;
+  #responseCount = 0;
+  #willSend = false;
+  /** Stays true until no call is pending: a packed call settles a little later, and must not be overtaken. */
+  #packs = false;
+
+  constructor(windows: CallWindows, sender: CallSender<Item, Result>) {
+    this.#windows = windows;
+    this.#sender = sender;
+  }
+
+  /** The item must not change afterwards. Rejects with the outcome 'refused' if the call was never sent. */
+  run(item: Item, bytes: number, abort?: Abort): Promise<Result> {
+    if (this.#windows.isTooLarge(bytes))
+      return this.#sender
+        .send(item, abort)
+        .then((it) => ('error' in it ? Promise.reject(it.error) : it.result));
+    const full = this.#windows.admit(bytes);
+    if (full !== null) return Promise.reject(full);
+    if (this.#first !== null) this.#packs ||= this.#callCount - this.#first.number >= PACKED_CALLS;
+    else if (this.#inFlight.size === 0) this.#packs = false;
+    return this.#packs && abort === undefined ? this.#pack(item, bytes) : this.#append(item, bytes, abort);
+  }
+
+  /** How many calls have been made so far. */
+  get callCount(): number {
+    return this.#callCount;
+  }
+
+  /** See `PendingWrites`. Calls in flight count too, because commands wait again at the leader. */
+  drained(): Promise<unknown> | undefined {
+    if (this.#sender.isRead === true) return undefined;
+    if (this.#head() === null) return Promise.all(this.#inFlight);
+    return this.#append(null, 0, undefined);
+  }
+
+  /** Ends the calls that have not been sent. */
+  refuseWaiting(error: Error): void {
+    this.#refuseUpTo(this.#callCount, () => error);
+  }
+
+  /** Leaves out a batch in flight, and the markers of `drained`, which must still wait for calls in flight. */
+  #refuseUpTo(lastNumber: number, errorOf: () => Error): void {
+    for (let call = this.#head(); call !== null && call.number <= lastNumber; call = call.next) {
+      const { packed } = call;
+      if (packed !== null && call.number + packed.count <= lastNumber) {
+        for (const bytes of packed.refuse(errorOf())) this.#windows.release(bytes);
+        call.packed = null;
+        call.hasEnded = true;
+      }
+      this.#unpack(call);
+      if (call.item !== null && call.number > this.#awaitedNumber) this.#end(call, { error: errorOf() });
+    }
+    this.#continue();
+  }
+
+  #append(item: Item | null, bytes: number, abort: Abort | undefined): Promise<Result> {
+    if (item !== null) this.#callCount += 1;
+    const result = this.#insertAfter(this.#last, { item, bytes, abort, number: this.#callCount });
+    const call = this.#last as Call<Item, Result>;
+    abort?.whenAborted((error) => this.#end(call, { error }));
+    // The calls that the program makes before it next waits are sent together.
+    if (!this.#willSend) void Promise.resolve().then(this.#sendWaiting);
+    this.#willSend = true;
+    return result;
+  }
+
+  #insertAfter(
+    previous: Call<Item, Result> | null,
+    { item, bytes, abort, number }: Pick<Call<Item, Result>, 'item' | 'bytes' | 'abort' | 'number'>,
+  ): Promise<Result> {
+    return new Promise((resolve, reject) => {
+      const next = previous?.next ?? null;
+      const call = { item, packed: null, bytes, abort, resolve, reject, number, next, hasEnded: false };
+      if (previous === null) this.#first = call;
+      else previous.next = call;
+      if (next === null) this.#last = call;
+    });
+  }
+
+  #pack(item: Item, bytes: number): Promise<Result> {
+    if ((this.#last?.packed?.count ?? PACKED_CALLS) === PACKED_CALLS) void this.#append(null, 0, undefined);
+    const marker = this.#last as Call<Item, Result>;
+    marker.packed ??= new PackedCalls();
+    this.#callCount += 1;
+    return marker.packed.add(item, bytes);
+  }
+
+  /** If the marker holds packed calls, inserts each of them behind it. */
+  #unpack(marker: Call<Item, Result>): void {
+    if (marker.packed === null) return;
+    let previous = marker;
+    marker.packed.unpack((item, bytes) => {
+      const number = previous.number + 1;
+      const result = this.#insertAfter(previous, { item, bytes, abort: undefined, number });
+      previous = previous.next as typeof marker;
+      return result;
+    });
+    marker.packed = null;
+    marker.hasEnded = true;
+  }
+
+  /** Drops the calls that have ended from the front of the queue, and returns the first of the others. */
+  #head(): Call<Item, Result> | null {
+    for (let first = this.#first; first !== null; first = this.#first) {
+      this.#unpack(first);
+      if (!first.hasEnded) break;
+      this.#shift(first);
+    }
+    return this.#first;
+  }
+
+  #shift(first: Call<Item, Result>): void {
+    this.#first = first.next;
+    first.next = null;
+    if (this.#first === null) this.#last = null;
+  }
+
+  readonly #sendWaiting = (): void => {
+    this.#willSend = false;
+    for (let first = this.#head(); first !== null && this.#awaitedNumber === 0; first = this.#head()) {
+      if (this.#inFlight.size >= MAX_IN_FLIGHT || this.#inFlightBytes >= MAX_IN_FLIGHT_BYTES) return;
+      if (this.#inFlight.size > 0 && (this.#sender.load?.bytes ?? 0) >= MAX_SHARED_BYTES) return;
+      const batch = this.#batchFrom(first);
+      if (batch === null) this.#sendAlone(first);
+      else if (this.#sender.batches?.isNeverCut === true) this.#sendWhole(batch);
+      else {
+        this.#awaitedNumber = (batch.at(-1) as typeof first).number;
+        void this.#sendBatch(batch);
+      }
+    }
+  };
+
+  #batchFrom(first: Call<Item, Result>): Call<Item, Result>[] | null {
+    const { batches } = this.#sender;
+    const minCalls = batches?.minCalls ?? MIN_BATCH_CALLS;
+    const isWorthIt = this.#aloneCount === 0 && this.#callCount - first.number + 1 >= minCalls;
+    if (batches === undefined || !isWorthIt) return null;
+    const batch: Call<Item, Result>[] = [];
+    const items: Item[] = [];
+    let bytes = 0;
+    for (let call: typeof first | null = first; call && batch.length < this.#batchCalls; call = call.next) {
+      this.#unpack(call);
+      if (call.hasEnded) continue;
+      bytes += call.bytes;
+      // A single call cannot be taken out of a batch, so all must have the same signal, or none.
+      if (call.item === null || call.abort?.source !== first.abort?.source) break;
+      if (bytes > MAX_BATCH_BYTES || !batches.admits(call.item, items)) break;
+      batch.push(call);
+      items.push(call.item);
+    }
+    return batch.length < minCalls ? null : batch;
+  }
+
+  #sendAlone(call: Call<Item, Result>): void {
+    const { item, bytes, abort } = call;
+    this.#shift(call);
+    if (item === null) return void Promise.all(this.#inFlight).then(() => call.resolve(undefined as Result));
+    const onFailure = this.#failureHandler();
+    const end = (outcome: CallOutcome<Result>) => {
+      this.#count(sending, -1, bytes);
+      this.#end(call, outcome);
+      this.#continue();
+    };
+    const sending: Promise<void> = this.#sender.send(item, abort).then(
+      (outcome) => {
+        this.#responseCount += 1;
+        end(outcome);
+      },
+      (error) => {
+        end({ error });
+        onFailure(error);
+      },
+    );
+    this.#count(sending, 1, bytes);
+    this.#aloneCount = Math.max(0, this.#aloneCount - 1);
+  }
+
+  /** Adds a request to those in flight, or removes it. */
+  #count(request: Promise<void>, sign: 1 | -1, bytes: number): void {
+    if (sign > 0) this.#inFlight.add(request);
+    else this.#inFlight.delete(request);
+    this.#inFlightBytes += sign * bytes;
+    const { load } = this.#sender;
+    if (load !== undefined) load.bytes += sign * Math.max(bytes, REQUEST_BYTES);
+  }
+
+  #sendWhole(batch: readonly Call<Item, Result>[]): void {
+    const bytes = batch.length * BATCHED_CALL_BYTES;
+    for (const _ of batch) this.#shift(this.#head() as Call<Item, Result>);
+    const sending: Promise<void> = this.#sendBatch(batch).then(() => {
+      this.#count(sending, -1, bytes);
+      this.#continue();
+    });
+    this.#count(sending, 1, bytes);
+  }
+
+  async #sendBatch(batch: readonly Call<Item, Result>[]): Promise<void> {
+    const onFailure = this.#failureHandler();
+    const shared = batch[0]?.abort && Abort.sharedBy(batch.map(({ abort }) => abort as Abort));
+    const items = batch.map(({ item }) => item as Item);
+    try {
+      const outcomes = (await this.#sender.batches?.send(items, shared?.abort)) ?? [];
+      const { length } = outcomes;
+      this.#responseCount += 1;
+      shared?.end(length);
+      for (const [position, outcome] of outcomes.entries())
+        this.#end(batch[position] as Call<Item, Result>, outcome);
+      const size = length === batch.length ? 2 * this.#batchCalls : 2 * length;
+      this.#batchCalls = Math.min(Math.max(size, MIN_BATCH_CALLS), MAX_BATCH_CALLS);
+      if (length < Math.min(batch.length, MIN_FAST_CALLS))
+        this.#aloneCount = Math.min(ALONE_PER_SLOW_CALL * Math.max(1, length), MAX_IN_FLIGHT);
+    } catch (error) {
+      shared?.end(batch.length);
+      for (const call of batch) this.#end(call, { error });
+      this.#awaitedNumber = 0;
+      onFailure(error);
+    }
+    this.#awaitedNumber = 0;
+    this.#continue();
+  }
+
+  /** In a later turn, so that calls that fail at once cannot block the event loop. */
+  #continue(): void {
+    if (this.#willSend || this.#head() === null) return;
+    this.#willSend = true;
+    this.#windows.clock.defer(this.#sendWaiting);
+  }
+
+  /**
+   * A call that fails while nothing gets a response has used up its timeout. So have the calls that waited
+   * for all of that time, which would otherwise each wait for a timeout of their own.
+   */
+  #failureHandler(): (cause: unknown) => void {
+    const [callCount, responseCount] = [this.#callCount, this.#responseCount];
+    return (cause) => {
+      const isOutage = cause instanceof RaftError && OUTAGES.has(cause.name);
+      // The calls of a batch in flight are still in the queue, and may yet take effect.
+      if (!isOutage || this.#responseCount > responseCount || this.#awaitedNumber > 0) return;
+      let error: RaftError | undefined;
+      this.#refuseUpTo(callCount, () => (error ??= refusalAfter(cause)));
+    };
+  }
+
+  #end(call: Call<Item, Result>, outcome: CallOutcome<Result>): void {
+    if (call.hasEnded) return;
+    call.hasEnded = true;
+    if (call.item !== null) this.#windows.release(call.bytes);
+    if ('error' in outcome) call.reject(outcome.error);
+    else call.resolve(outcome.result);
+  }
+}
+
+function refusalAfter(cause: RaftError): RaftError {
+  if (cause.outcome === 'refused') return cause;
+  if (cause instanceof NodeStoppedError) return new NodeStoppedError(cause.message, { outcome: 'refused' });
+  const message = `Nothing was changed: the call waited for an earlier one, which failed with ${cause.name}. Try again.`;
+  return new RequestTimeoutError(message, 'refused');
+}

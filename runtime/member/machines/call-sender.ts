@@ -1,0 +1,106 @@
+/** Sends the calls of a typed machine that have waited in a window, alone or as a batch. */
+
+import {
+  CommandRefusedError,
+  type RaftError,
+  RequestTimeoutError,
+  StoreFullError,
+} from '../../base/errors.ts';
+import { call } from '../../store/build-requests.ts';
+import type { CallResult } from '../../store/results.ts';
+import type { Abort } from '../abort.ts';
+import type { CallOutcome, CallSender } from '../call-window.ts';
+import { type MapStore, windowsOf } from '../maps/shared-map.ts';
+import { throwIfRejected } from '../shared-store.ts';
+import { bytesOfText, keyOfText, textOfBytes } from '../store-keys.ts';
+import { BATCH_NAME, type BatchedCall, decodeResults, encodeBatch, fitsInBatch } from './call-batch.ts';
+import type { Effect } from './change-entry.ts';
+import type { Refusal } from './machine-store.ts';
+import { missingCommand } from './machine-support.ts';
+import { decodePlain } from './plain-json.ts';
+
+export interface TypedCall extends BatchedCall {
+  /** True if a batch with this call was lost, so that the call may have been run once. */
+  wasLost: boolean;
+}
+
+/** A cluster that has no batches is asked again after so many calls could have used them. */
+const CALLS_BETWEEN_PROBES = 4096;
+
+/** These errors are about the size or the existence of a batch. Its calls may succeed alone. */
+const BATCH_REFUSALS = ['QueueFullError', 'RequestTooLargeError', 'CommandRefusedError'];
+
+export class TypedSender implements CallSender<TypedCall, unknown> {
+  readonly isRead: boolean;
+  readonly batches = {
+    admits: ({ fullName, wasLost }: TypedCall) => !wasLost && fitsInBatch(fullName) && this.#hasBatches(),
+    send: (calls: readonly TypedCall[], abort?: Abort) => this.#sendBatch(calls, abort),
+  };
+  readonly #store: MapStore;
+  /** Null once the cluster has accepted a batch. */
+  #callsUntilProbe: number | null;
+
+  constructor(store: MapStore, kind: 'command' | 'query') {
+    this.#store = store;
+    this.isRead = kind === 'query';
+    this.#callsUntilProbe = this.isRead ? Number.POSITIVE_INFINITY : 0;
+  }
+
+  async send({ fullName, argument, wasLost }: TypedCall, abort?: Abort): Promise<CallOutcome<unknown>> {
+    const request = call(keyOfText(fullName), bytesOfText(argument));
+    const response = await (this.isRead
+      ? this.#store.read(request, abort)
+      : this.#store.change(wasLost ? { ...request, seenCount: -1 } : request, abort));
+    throwIfRejected(response);
+    const { isRefused, value } = response as CallResult;
+    return outcomeOf(fullName, isRefused ? 'refused' : 'done', textOfBytes(value));
+  }
+
+  /**
+   * An empty batch finds out. A real one could be lost on its way to a member without batches, and the
+   * refusal of its retry would then leave the outcome of all its calls unknown.
+   */
+  #hasBatches(): boolean {
+    if (this.#callsUntilProbe === null) return true;
+    if (this.#callsUntilProbe <= 0 && windowsOf(this.#store).hasRoom) {
+      this.#callsUntilProbe = CALLS_BETWEEN_PROBES;
+      this.#store.change(call(BATCH_NAME, encodeBatch([]))).then(
+        () => (this.#callsUntilProbe = null),
+        () => undefined,
+      );
+    }
+    this.#callsUntilProbe -= 1;
+    return false;
+  }
+
+  async #sendBatch(calls: readonly TypedCall[], abort?: Abort): Promise<readonly CallOutcome<unknown>[]> {
+    const response = await this.#store.change(call(BATCH_NAME, encodeBatch(calls)), abort).catch((cause) => {
+      if (!BATCH_REFUSALS.includes(cause?.name)) throw cause;
+      if (cause.name === 'CommandRefusedError') this.#callsUntilProbe = CALLS_BETWEEN_PROBES;
+      return null;
+    });
+    if (response === null) return [];
+    throwIfRejected(response);
+    const { isRefused, value } = response as CallResult;
+    if (isRefused) {
+      // The leader never runs a batch again. One command may have stalled it, and only that is given up.
+      for (const each of calls) each.wasLost = (decodePlain(value) as Refusal).isAbandoned === true;
+      return [];
+    }
+    return decodeResults(value).map((result, position) =>
+      outcomeOf((calls[position] as TypedCall).fullName, result.outcome, result.value),
+    );
+  }
+}
+
+function outcomeOf(fullName: string, outcome: Effect['outcome'], json: string): CallOutcome<unknown> {
+  if (outcome === 'noSpace') return { error: new StoreFullError() };
+  const result = json === '' ? undefined : JSON.parse(json);
+  return outcome === 'done' ? { result } : { error: errorFor(fullName, result) };
+}
+
+function errorFor(fullName: string, refusal: Refusal): RaftError {
+  if (refusal.lacking !== undefined) return missingCommand(fullName, [refusal.lacking]);
+  if (refusal.isAbandoned !== true) return new CommandRefusedError(fullName, refusal);
+  return new RequestTimeoutError(`${fullName} was given up. ${refusal.reason}`, 'refused');
+}

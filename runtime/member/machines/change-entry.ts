@@ -1,0 +1,148 @@
+/**
+ * The log entry that carries what a typed command did. `README.md` describes it. It is encoded as the call of
+ * a command that cannot exist, so a build without such entries stops at it, instead of skipping it.
+ */
+
+import { SharedBuffer } from '../../base/shared-buffer.ts';
+import { decodeCommand as decodeEnvelope } from '../../raft/sessions/envelope.ts';
+import type { Call } from '../../raft/sessions/session-table.ts';
+import { ByteReader, readItems } from '../../store/byte-reader.ts';
+import type { ByteString } from '../../store/byte-string.ts';
+import { ByteWriter } from '../../store/byte-writer.ts';
+import { decodeCall, encodeRequest } from '../../store/request-encoding.ts';
+import type { CallRequest } from '../../store/requests.ts';
+import { hasPrefix, isForStore, withoutMark } from '../store-prefix.ts';
+
+/** Every command leaves this record, which identifies it as the predecessor of the next one. */
+export interface Progress {
+  readonly nowMs: number;
+  /** The term of the leader that ran the command; 0 if the log holds its call. */
+  readonly term: number;
+  /** Increases with every command. A leader never uses a number twice, even if its entry was not appended. */
+  readonly count: number;
+  /** A checksum of the writes of all calls so far; 0 unless `term` is 0. */
+  readonly digest: number;
+}
+
+/** The outcomes are stored as their index. */
+export const OUTCOMES = ['done', 'refused', 'noSpace'] as const;
+
+export interface Effect {
+  readonly outcome: (typeof OUTCOMES)[number];
+  /** The result or the refusal, as JSON. */
+  readonly value: Uint8Array;
+  /** Sorted by key, as a restored snapshot has them. Undefined is a deletion. */
+  readonly writes: readonly (readonly [ByteString, Uint8Array | undefined])[];
+}
+
+export interface Change {
+  /** The change applies only to the state that the function saw: after this command, and at this version. */
+  readonly previous: Omit<Progress, 'nowMs'>;
+  readonly version: number;
+  readonly progress: Progress;
+  /** The encoded effect, or its end if it is too large for one entry. */
+  readonly effect: Uint8Array;
+  /** The number of entries before this one that hold the start of the effect. */
+  readonly partCount: number;
+}
+
+/** The name of a real command has a dot. */
+const CHANGE_NAME = 'raftchart/5' as ByteString;
+
+/** The result of a change that did not apply. No result of the store is encoded like this. */
+export const NO_OP: Uint8Array = Uint8Array.of(255);
+
+export const partKey = (position: number) => `machines/parts/${position}` as ByteString;
+
+const writer = new ByteWriter();
+const buffer = new SharedBuffer();
+const nothing = new Uint8Array(0);
+
+export function encodeEffect({ outcome, value, writes }: Effect): Uint8Array {
+  writer.byte(OUTCOMES.indexOf(outcome));
+  writer.value(value);
+  writer.count(writes.length);
+  for (const [key, written = nothing] of writes) {
+    writer.key(key);
+    writer.value(written);
+  }
+  return writer.finishIn(buffer);
+}
+
+/** The values are views of the bytes. Throws RangeError. */
+export function decodeEffect(bytes: Uint8Array): Effect {
+  const reader = new ByteReader(bytes);
+  const outcome = OUTCOMES[reader.byte()];
+  const value = reader.value();
+  const writes = readItems(reader, () => {
+    const [key, written] = [reader.key(), reader.value()];
+    // JSON is never empty.
+    return [key, written.length === 0 ? undefined : written] as const;
+  });
+  if (outcome === undefined || !reader.isFinished) throw malformed();
+  return { outcome, value, writes };
+}
+
+/** `head` is the store's prefix and the session envelope of the call. */
+export function encodeChange(head: Uint8Array, change: Change): Uint8Array {
+  const { previous, version, progress, effect, partCount } = change;
+  writer.integer(previous.term);
+  writer.integer(version);
+  writer.integer(progress.term);
+  writer.integer(progress.count);
+  writer.byte(partCount);
+  writer.value(effect);
+  const call = encodeRequest({
+    kind: 'call',
+    name: CHANGE_NAME,
+    argument: writer.finishIn(buffer),
+    nowMs: progress.nowMs,
+    isStoreFull: false,
+    seenCount: previous.count,
+    seenDigest: previous.digest,
+  });
+  writer.bytes(head);
+  writer.bytes(call);
+  return writer.finishIn(buffer);
+}
+
+/** Undefined for a real call. Throws RangeError. */
+export function changeIn({ name, argument, nowMs, seenCount, seenDigest }: CallRequest): Change | undefined {
+  if (name !== CHANGE_NAME) return undefined;
+  const reader = new ByteReader(argument);
+  const previous = { term: reader.integer(), count: seenCount, digest: seenDigest };
+  const version = reader.integer();
+  const progress = { nowMs, term: reader.integer(), count: reader.integer(), digest: 0 };
+  const [partCount, effect] = [reader.byte(), reader.value()];
+  if (!reader.isFinished) throw malformed();
+  return { previous, version, progress, effect, partCount };
+}
+
+const malformed = () => new RangeError('the changes of a typed command cannot be decoded');
+
+export const isSameCommand = (one: Change['previous'], other: Change['previous']): boolean =>
+  one.term === other.term && one.count === other.count;
+
+export interface ReceivedCall {
+  /** The store's prefix and the session envelope. */
+  readonly head: Uint8Array;
+  readonly call: CallRequest;
+  readonly inSession: Call | undefined;
+}
+
+/** Finds the call of a typed command in a proposal or a log entry. */
+export function callIn(command: Uint8Array): ReceivedCall | undefined {
+  if (!hasPrefix(command) || !isForStore(command)) return undefined;
+  const envelope = decodeEnvelope(withoutMark(command));
+  if (envelope === null || !('payload' in envelope)) return undefined;
+  const call = decodeCall(envelope.payload);
+  if (call === undefined) return undefined;
+  const head = command.subarray(0, command.length - envelope.payload.length);
+  return { head, call, inSession: envelope.kind === 'call' ? envelope : undefined };
+}
+
+/** Whether the command is a call, as opposed to a change. In the log, every replica runs it. */
+export function isCall(command: Uint8Array): boolean {
+  const name = callIn(command)?.call.name;
+  return name !== undefined && name !== CHANGE_NAME;
+}

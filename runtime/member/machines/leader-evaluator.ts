@@ -1,0 +1,342 @@
+/**
+ * Turns the call of a typed command into the entries that carry its effect. A caller's response always comes
+ * from applying an entry, never from here: a deposed leader's result or refusal rests on a state that may
+ * never exist. `README.md` has the rules.
+ */
+
+import { isBytes } from '../../base/value-kinds.ts';
+import type { MachineResult } from '../../raft/effects/machine-result.ts';
+import type { CallEvaluator, Evaluation } from '../../raft/requests/waiting-calls.ts';
+import { decodeSessionResponse, encodeCommand } from '../../raft/sessions/envelope.ts';
+import type { Call } from '../../raft/sessions/session-table.ts';
+import { put } from '../../store/build-requests.ts';
+import type { ByteString } from '../../store/byte-string.ts';
+import { encodeRequest } from '../../store/request-encoding.ts';
+import { type CallRequest, lostRunsOf } from '../../store/requests.ts';
+import { bytesOfText, keysWith, statePrefix, textOfKey } from '../store-keys.ts';
+import { forStore } from '../store-prefix.ts';
+import { growthOf, type Resize } from '../store-quota.ts';
+import { BATCH_BUDGET_MS, BATCH_NAME, decodeBatch, encodeResults } from './call-batch.ts';
+import {
+  type Change,
+  callIn,
+  type Effect,
+  encodeChange,
+  encodeEffect,
+  isSameCommand,
+  NO_OP,
+  type Progress,
+  partKey,
+  type ReceivedCall,
+} from './change-entry.ts';
+import { isForClockPoll } from './clock-poll-keys.ts';
+import type { Handler } from './machine-handler.ts';
+import { type CommandInput, type MachineStore, NO_SPACE, refusedWith } from './machine-store.ts';
+import { decodePlain, encodePlain } from './plain-json.ts';
+import { ChangedState, type StoredState } from './state-draft.ts';
+
+/** An entry has at most 4 MiB, and a command may write 16 MiB. */
+const PART_BYTES = 3 * 1024 * 1024;
+/** If this leader fails too, each call whose retry it recorded is given up, whether it has run or not. */
+const MAX_UNCOMMITTED_RETRIES = 16;
+
+/** A batch ends after the command with which its results and writes reach this size. */
+const MAX_BATCH_EFFECT_BYTES = 1024 * 1024;
+
+/** For a duplicate of a call. It follows no command, so it gets the cached result or is a no-op. */
+const DUPLICATE: Change = {
+  previous: { term: -1, count: 0, digest: 0 },
+  version: 0,
+  progress: { nowMs: 0, term: 0, count: 0, digest: 0 },
+  effect: new Uint8Array(0),
+  partCount: 0,
+};
+
+const ABANDONED = refusedWith({
+  reason:
+    'It was started twice, and each time the leader stalled or failed before the result was committed. Nothing ' +
+    'was changed. If onProblem of a member names a slow command, let that do less at a time. Otherwise try again.',
+  isAbandoned: true,
+});
+
+export interface LeaderEvaluatorDependencies {
+  readonly id: string;
+  readonly store: MachineStore;
+  readonly handlers: ReadonlyMap<string, Handler>;
+  readonly version: () => number;
+  /** See `SessionTable.isNew`. */
+  readonly isNew: (call: Call) => boolean;
+  /** False as long as the log must hold calls, because a member may have an earlier build. */
+  readonly logsChanges: () => boolean;
+}
+
+export class LeaderEvaluator implements CallEvaluator {
+  readonly #dependencies: LeaderEvaluatorDependencies;
+  readonly #pending = new PendingChanges();
+  /** The calls whose retry this leader has recorded in `#term`, until they have a result or a slow run. */
+  readonly #mayRetry = new Set<string | undefined>();
+  #term = 0;
+  #followsTransfer = false;
+  /** The `count` of the latest change. If it were reused, an entry could follow the wrong predecessor. */
+  #count = 0;
+  #uncommittedRetries = 0;
+
+  constructor(dependencies: LeaderEvaluatorDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  isReadyFor(command: Uint8Array): boolean {
+    const retries = this.#uncommittedRetries;
+    if (this.#dependencies.store.time.check() !== undefined) return false;
+    if (!this.#pending.hasRoom || retries >= MAX_UNCOMMITTED_RETRIES) return false;
+    // A call that needs no record would overtake those that wait for theirs.
+    return retries === 0 || lostRunsOf((callIn(command) as ReceivedCall).call) > 0;
+  }
+
+  isAwaited(command: Uint8Array): boolean {
+    return isForClockPoll(command);
+  }
+
+  callerOf(command: Uint8Array): number | undefined {
+    const received = callIn(command);
+    return received && (received.inSession?.session ?? 0);
+  }
+
+  evaluate(command: Uint8Array, term: number, followsTransfer: boolean): Evaluation {
+    const { store, logsChanges } = this.#dependencies;
+    if (!logsChanges()) return { commands: [command], end: () => 'respond' };
+    if (term !== this.#term) this.#mayRetry.clear();
+    this.#term = term;
+    this.#followsTransfer = followsTransfer;
+    return store.read((applied) => this.#evaluate(callIn(command) as ReceivedCall, applied));
+  }
+
+  #evaluate({ head, call, inSession }: ReceivedCall, applied: StoredState): Evaluation {
+    const { store, isNew, version } = this.#dependencies;
+    const previous = this.#pending.tipAfter(store.progress);
+    const callId = inSession && `${inSession.session}.${inSession.sequence}`;
+    if (inSession !== undefined && (!isNew(inSession) || this.#pending.has(callId as string)))
+      return { commands: [encodeChange(head, DUPLICATE)], end: (result) => nextStep(result, false) };
+
+    const state = this.#pending.over(applied);
+    const nowMs = store.time.next(previous.nowMs, call.nowMs);
+    const lostRuns = lostRunsOf(call);
+    const slowCalls = store.runner.slowCalls;
+    let effect: Effect;
+    if (lostRuns === 0 || callId === undefined) effect = this.#run(call, state, nowMs);
+    else {
+      // The function may have cost the last leader its leadership, or its process. Record the second run
+      // before it starts, so that the call cannot go on from leader to leader.
+      if (!this.#hasUsedRetry(state.get(retryKey(callId)))) return this.#recordRetry(callId);
+      const second = lostRuns === 1 && this.#mayRetry.has(callId) ? this.#run(call, state, nowMs) : ABANDONED;
+      effect = { ...second, writes: [[retryKey(callId), undefined], ...second.writes] };
+    }
+    const wasSlow = store.runner.slowCalls > slowCalls;
+    if (wasSlow) this.#mayRetry.delete(callId);
+
+    this.#count = Math.max(this.#count, previous.count) + 1;
+    const progress = { nowMs, term: this.#term, count: this.#count, digest: 0 };
+    const encoded = encodeEffect(effect);
+    const commands = entriesOf(head, {
+      previous,
+      version: version(),
+      progress,
+      effect: encoded,
+      partCount: 0,
+    });
+    const change = { previous, progress, writes: effect.writes, callId, bytes: encoded.length };
+    const growthBytes = growthOf(resizesOf(effect, state));
+    store.quota.pendingBytes += growthBytes;
+    this.#pending.add(change);
+    const end = (result: MachineResult | null) => {
+      store.quota.pendingBytes -= growthBytes;
+      this.#pending.remove(change, store.progress);
+      if (lostRuns > 0 && !isNoOp(result)) this.#mayRetry.delete(callId);
+      return nextStep(result, wasSlow);
+    };
+    return { commands, end };
+  }
+
+  /** A record holds the term of its leader. If that one has handed over, the call has not stalled it. */
+  #hasUsedRetry(record: Uint8Array | undefined): boolean {
+    return record !== undefined && !(this.#followsTransfer && decodePlain(record) === this.#term - 1);
+  }
+
+  #recordRetry(callId: string): Evaluation {
+    this.#mayRetry.add(callId);
+    this.#uncommittedRetries += 1;
+    const end = (result: MachineResult | null) => {
+      this.#uncommittedRetries -= 1;
+      return result === null ? 'respond' : 'repeat';
+    };
+    return { commands: [plainPut(retryKey(callId), encodePlain(this.#term, 'The record'))], end };
+  }
+
+  #run(call: CallRequest, state: StoredState, nowMs: number): Effect {
+    if (call.name === BATCH_NAME) return this.#runBatch(call, state, nowMs);
+    return this.#runCommand(textOfKey(call.name), call, state, nowMs);
+  }
+
+  /** Each command sees the writes of those before it, and is refused on its own. */
+  #runBatch({ argument, isStoreFull }: CallRequest, before: StoredState, nowMs: number): Effect {
+    const { runner, quota } = this.#dependencies.store;
+    const state = new ChangedState(before, new Map());
+    const [endMs, { pendingBytes }] = [runner.spentMs + BATCH_BUDGET_MS, quota];
+    const effects: Effect[] = [];
+    let bytes = 0;
+    for (const call of decodeBatch(argument)) {
+      if (runner.spentMs >= endMs || bytes >= MAX_BATCH_EFFECT_BYTES) break;
+      const request = { argument: bytesOfText(call.argument), isStoreFull };
+      const effect = this.#runCommand(call.fullName, request, state, nowMs);
+      effects.push(effect);
+      quota.pendingBytes += growthOf(resizesOf(effect, state));
+      bytes += effect.value.length;
+      for (const [key, value] of effect.writes) {
+        state.changes.set(key, value);
+        bytes += key.length + (value?.length ?? 0);
+      }
+    }
+    // The growth is added again for the whole change.
+    quota.pendingBytes = pendingBytes;
+    return { outcome: 'done', value: encodeResults(effects), writes: state.sortedChanges };
+  }
+
+  #runCommand(fullName: string, call: CommandInput, state: StoredState, nowMs: number): Effect {
+    const { id, store, handlers, version } = this.#dependencies;
+    const handler = handlers.get(fullName);
+    if (handler?.kind !== 'command')
+      return refusedWith({ reason: `The leader, ${id}, has no such command.`, lacking: id });
+    const context = { nowMs, version: version() };
+    const effect = store.runner.run(handler, state, { argument: call.argument, isStoreFull: false }, context);
+    // Small calls with large effects may all have been admitted before the first one has filled the store.
+    const isFull = call.isStoreFull || store.quota.isFull;
+    const fits = store.quota.admits(resizesOf(effect, state), isFull, (key) =>
+      isInSmallerMap(key, handler, state),
+    );
+    return fits ? effect : NO_SPACE;
+  }
+}
+
+const resizesOf = ({ writes }: Effect, state: StoredState): Resize[] =>
+  writes.map(([key, value]) => ({ key, before: state.get(key)?.length, after: value?.length }));
+
+/** Whether another map of the machine has more entries than that of the key. */
+function isInSmallerMap(key: ByteString, { machine, maps }: Handler, state: StoredState): boolean {
+  const prefixes = maps.map((name) => statePrefix(machine, name));
+  const counts = prefixes.map((prefix) => state.count(keysWith(prefix)));
+  return counts[prefixes.findIndex((prefix) => key.startsWith(prefix))] !== Math.max(...counts);
+}
+
+/**
+ * A slow run that has had no effect counts as lost. Otherwise nothing would count it: this leader would
+ * repeat it after a no-op, and the caller would in a new session.
+ */
+function nextStep(result: MachineResult | null, wasSlow: boolean): ReturnType<Evaluation['end']> {
+  if (wasSlow && (isNoOp(result) || isExpired(result))) return 'lost';
+  return isNoOp(result) ? 'repeat' : 'respond';
+}
+
+const retryKey = (callId: string) => `machines/retries/${callId}` as ByteString;
+
+/** The start of a large effect is stored in keys first, so that a snapshot between its entries has it too. */
+function entriesOf(head: Uint8Array, change: Change): Uint8Array[] {
+  const parts: Uint8Array[] = [];
+  let rest = change.effect;
+  for (; rest.length > PART_BYTES; rest = rest.subarray(PART_BYTES))
+    parts.push(plainPut(partKey(parts.length), rest.subarray(0, PART_BYTES)));
+  const last = parts.length === 0 ? change : { ...change, effect: rest, partCount: parts.length };
+  return [...parts, encodeChange(head, last)];
+}
+
+const plainPut = (key: ByteString, value: Uint8Array) =>
+  forStore(encodeCommand({ kind: 'plain', payload: encodeRequest(put(key, value)) }));
+
+/** The first byte of a response is the session's status. */
+const isNoOp = (result: MachineResult | null): boolean =>
+  isBytes(result) && result.length === 1 + NO_OP.length && result[1] === NO_OP[0];
+
+const isExpired = (result: MachineResult | null): boolean =>
+  isBytes(result) && result.length === 1 && decodeSessionResponse(result).status === 'expired';
+
+/** A range or the size of a map takes time in proportion to the pending keys. */
+const MAX_KEYS = 1024;
+/** A small call can write megabytes. The limit also lets compactions of the history in between. */
+const MAX_BYTES = 8 * 1024 * 1024;
+
+interface PendingChange extends Pick<Change, 'previous' | 'progress'>, Pick<Effect, 'writes'> {
+  /** Identifies the call in its session. Undefined if it has none. */
+  readonly callId: string | undefined;
+  readonly bytes: number;
+}
+
+/** The chain of changes that a leader has proposed and not yet applied. Later commands see their writes. */
+class PendingChanges {
+  /** In log order. Each is the predecessor of the next. */
+  readonly #chain = new Set<PendingChange>();
+  readonly #callIds = new Set<string | undefined>();
+  /** The latest pending write of each key, and the change that has made it. */
+  readonly #writes = new Map<ByteString, Uint8Array | undefined>();
+  readonly #writers = new Map<ByteString, PendingChange>();
+  /** The predecessor of the first change, and the last change. Undefined while the chain is empty. */
+  #start: Change['previous'] | undefined;
+  #end: Progress | undefined;
+  /** Includes changes that were discarded from the chain, because their entries still take memory. */
+  #bytes = 0;
+
+  get hasRoom(): boolean {
+    return this.#writes.size < MAX_KEYS && this.#bytes < MAX_BYTES;
+  }
+
+  has(callId: string): boolean {
+    return this.#callIds.has(callId);
+  }
+
+  /**
+   * The command that the next one follows. If another entry or a snapshot has overtaken the chain, none of
+   * its changes can apply, so the next command follows the applied one.
+   */
+  tipAfter(applied: Progress): Progress {
+    if (this.#start === undefined || this.#end === undefined) return applied;
+    if (isSameCommand(this.#start, applied)) return this.#end;
+    this.#discard();
+    return applied;
+  }
+
+  over(applied: StoredState): StoredState {
+    return new ChangedState(applied, this.#writes);
+  }
+
+  add(change: PendingChange): void {
+    this.#start ??= change.previous;
+    this.#end = change.progress;
+    this.#bytes += change.bytes;
+    this.#chain.add(change);
+    this.#callIds.add(change.callId);
+    for (const [key, value] of change.writes) {
+      this.#writes.set(key, value);
+      this.#writers.set(key, change);
+    }
+  }
+
+  /** Call this when the core has responded to the change. Unless it was applied, its successors cannot be. */
+  remove(change: PendingChange, applied: Progress): void {
+    const { progress, callId, writes, bytes } = change;
+    this.#bytes -= bytes;
+    if (!this.#chain.delete(change)) return;
+    const wasApplied = applied.term === progress.term && applied.count >= progress.count;
+    if (!wasApplied || this.#chain.size === 0) return this.#discard();
+    this.#start = progress;
+    this.#callIds.delete(callId);
+    for (const [key] of writes) {
+      if (this.#writers.get(key) !== change) continue;
+      this.#writers.delete(key);
+      this.#writes.delete(key);
+    }
+  }
+
+  #discard(): void {
+    this.#start = undefined;
+    this.#end = undefined;
+    for (const each of [this.#chain, this.#callIds, this.#writes, this.#writers]) each.clear();
+  }
+}

@@ -1,0 +1,365 @@
+/** A Raft server with locks, maps and typed machines, whose store it replicates beside `stateMachine`. */
+
+import type { Checksum } from '../../generated/messages/byte-reader.ts';
+import { ledTerm, type ServerState, transferIsUnderWay } from '../../generated/vocabulary.ts';
+import type { NodeStoppedError } from '../base/errors.ts';
+import { invalidArgument, validateNumber } from '../base/option-checks.ts';
+import { absentMachine } from '../raft/absent-machine.ts';
+import type { Clock } from '../raft/clock/clock.ts';
+import { takeSnapshot } from '../raft/effects/guarded-snapshots.ts';
+import { validateJob } from '../raft/leadership/job-arguments.ts';
+import type { LeaderJob, WhileLeadingOptions } from '../raft/leadership/leader-jobs.ts';
+import type { NodeStatus } from '../raft/node-status.ts';
+import type { RaftNodeOptions } from '../raft/raft-node-options.ts';
+import { CLOSE_MS, type CloseOptions } from '../raft/raft-node-options.ts';
+import { RaftServer } from '../raft/raft-server.ts';
+import type { Cancellation, ResponseCallbacks } from '../raft/requests/client-requests.ts';
+import type { StateMachine } from '../raft/state-machine.ts';
+import type { SpaceLimits } from '../store/key-value-machine.ts';
+import type { HealthProblem } from './health.ts';
+import { MemberLocks } from './locks/member-locks.ts';
+import { ClockPolls } from './machines/clock-polls.ts';
+import { handlersOf } from './machines/define-machine.ts';
+import { KeptChanges } from './machines/kept-changes.ts';
+import { LoggedCalls } from './machines/logged-calls.ts';
+import { MachineSupport, type VersionNegotiation } from './machines/machine-support.ts';
+import { isNamedJob, type NamedJobOptions, RETRY_MS, runNamedJob } from './named-job.ts';
+import { type CommandSizeCheck, NodeMachine } from './node-machine.ts';
+import { SharedStore } from './shared-store.ts';
+import { StoreAdmission } from './store-admission.ts';
+import { forMachine } from './store-prefix.ts';
+import { quotaBytesRange } from './store-quota.ts';
+
+const NO_LIMIT = Number.POSITIVE_INFINITY;
+
+/** With typed machines, `stateMachine` may be left out. */
+type TypedNodeOptions = Omit<RaftNodeOptions, 'stateMachine'> & Required<Pick<RaftNodeOptions, 'machines'>>;
+
+/** What `openNode` and hosts add to the options. */
+export interface NodeEnvironment {
+  /** For hosts, whose limit depends on the cluster version. */
+  readonly checkSize?: CommandSizeCheck;
+  /** A faster CRC-32 for the store's snapshots. Default: the portable one. */
+  readonly checksum?: Checksum | undefined;
+  readonly versions?: VersionNegotiation;
+  /** What fits into the memory of the process. */
+  readonly space?: SpaceLimits;
+  /** The source of the time of typed commands. Default: the node's clock. */
+  readonly wallClock?: Clock;
+}
+
+export class RaftNode extends RaftServer {
+  /** Distributed locks, shared by all processes of the cluster. */
+  readonly locks: MemberLocks;
+  /** The store in which `locks`, `openMap` and `openMachine` keep their data. */
+  readonly sharedStore: SharedStore;
+  /** @internal Whether the option `machines` has any command or query. */
+  readonly hasTypedMachines: boolean;
+  /** @internal True if this server did not know the voters at its first start. */
+  readonly hasJoined: boolean;
+  /**
+   * @internal True while this leader transfers its leadership. `onHandingOver` is called after each change.
+   */
+  isHandingOver = false;
+  /** @internal */
+  onHandingOver: () => void = () => undefined;
+  private readonly versions: VersionNegotiation | undefined;
+  private readonly support: MachineSupport;
+  private readonly loggedCalls: LoggedCalls;
+  private readonly clockPolls: ClockPolls;
+  private readonly keptChanges = new KeptChanges();
+
+  /**
+   * Throws InvalidOptionsError if an option is invalid. The node does nothing until `start()` is called.
+   */
+  constructor(options: RaftNodeOptions | TypedNodeOptions, environment: NodeEnvironment = {}) {
+    super(withStateMachine(options), (machine) =>
+      extendedMachine(machine, options, environment, () => this.support.logsChanges),
+    );
+    const { clock, random, timers, id, requestLimits, stateMachine } = this.settings;
+    const machine = stateMachine as NodeMachine;
+    const { versions } = environment;
+    this.versions = versions;
+    this.hasJoined = options.voters.length === 0;
+    this.hasTypedMachines = machine.handlers.size > 0;
+    const admission = new StoreAdmission({
+      machine,
+      versions,
+      support: () => this.support,
+      clock,
+      random,
+      submit: (kind, request, abort) => this.submit(kind, request, abort),
+    });
+    this.writesEnded = () => this.sharedStore.windows.writes.ended();
+    this.sharedStore = new SharedStore({
+      clock,
+      machine,
+      limits: options.requestLimits ?? {},
+      propose: (command, abort) => admission.propose(command, abort),
+      read: (query, abort) => admission.read(query, abort),
+      leads: () => this.running !== null && ledTerm(this.running.server) !== null,
+      onCommand: () => this.clockPolls.observe(),
+    });
+    this.sharedStore.isReplaying = true;
+    this.support = new MachineSupport({
+      id,
+      clock,
+      versions,
+      handlers: machine.handlers,
+      store: this.sharedStore,
+      localStore: machine.localStore,
+      configuration: () => (this.running?.server ?? this.status()).configuration,
+      isReachable: (peer) => this.isReachable(peer),
+      stopWith: (cause) => this.stopWith(cause),
+    });
+    this.loggedCalls = this.watchLoggedCalls(machine);
+    this.clockPolls = this.watchClocks(machine, environment);
+    this.locks = new MemberLocks({
+      clock,
+      id,
+      machine,
+      ...this.lockTiming,
+      leaderTimeoutMs: requestLimits.requestTimeoutMs + 2 * timers.electionTimeoutMs,
+      store: this.sharedStore,
+      server: () => this.running?.server ?? null,
+      reachesLeader: () => this.reachesLeader(),
+      isStopped: () => this.stopReason !== null,
+    });
+  }
+
+  /**
+   * @internal The server's state, if it is idle and may be quiesced. Null if it is not running, or if a
+   * request, job or lock depends on its timers.
+   */
+  get unusedState(): ServerState | null {
+    if (this.running === null || this.hasLeaderJobs || this.locks.isUsed) return null;
+    if (this.loggedCalls.isCompacting) return null;
+    return this.sharedStore.isWaiting || this.status().openRequests > 0 ? null : this.running.server;
+  }
+
+  override status(): NodeStatus {
+    const status = super.status();
+    const hasCalls = () => this.running !== null && this.loggedCalls.remainIn(this.running.server);
+    const replaysCommands = this.hasTypedMachines && (!this.support.logsChanges || hasCalls());
+    return replaysCommands ? { ...status, replaysCommands } : status;
+  }
+
+  override async start(): Promise<void> {
+    await super.start();
+    this.support.announce();
+  }
+
+  /**
+   * Whether this server can serve requests, and could lead: it is connected to a leader, has reapplied its
+   * log since the start, keeps up with the committed entries, and has disk space. False before start and
+   * after stop. In a rolling restart, wait for it before you stop the next server.
+   */
+  isReady(): boolean {
+    return this.healthProblem === null;
+  }
+
+  /** @internal Why the server is not ready, or null. A cause comes before the problems that it leads to. */
+  get healthProblem(): HealthProblem | null {
+    if (this.running === null) return 'stopped';
+    if (this.running.disk.isFull) return 'diskFull';
+    if (!this.reachesLeader()) return 'noLeader';
+    if (!this.hasReplayed) return 'replaying';
+    return this.running.server.machineIsBehind ? 'behind' : null;
+  }
+
+  /**
+   * @internal Starts a snapshot that has every command that was acknowledged before this call. The caller
+   * must close it. Rejects like `read`, and with InvalidOptionsError if the state machine has no snapshots.
+   */
+  async captureState() {
+    const { clock, stateMachine } = this.settings;
+    const machine = stateMachine as NodeMachine;
+    if (machine.snapshot === undefined)
+      throw invalidArgument(
+        `Cannot back up ${this.id}: its state machine lacks snapshot() or restore(). Add both.`,
+      );
+    await this.sharedStore.read({ kind: 'size' });
+    while (this.isRunning && this.isMidCommand()) await new Promise<void>((next) => clock.defer(next));
+    const status = this.status();
+    const source = takeSnapshot(machine, { time: (_call, run) => run() });
+    return { status, source, stateMachine: machine.wrapped };
+  }
+
+  /** @internal The index of the latest configuration, or of the snapshot that has it. 0 after a stop. */
+  get configurationIndex(): number {
+    return this.running?.server.configurations.at(-1)?.index ?? 0;
+  }
+
+  /** @internal Whether maps and typed machines have reached `quotaBytes`. */
+  get isStoreFull(): boolean {
+    return (this.settings.stateMachine as NodeMachine).localStore.quota.isFull;
+  }
+
+  /** @internal False while the replay of the log is under way, or may still turn out to be wrong. */
+  get hasReplayed(): boolean {
+    return this.running?.recovery.isDone === true && (!this.hasTypedMachines || this.support.isReplayChecked);
+  }
+
+  /** @internal True once the cluster version has locked out the builds that log calls, and earlier ones. */
+  get logsChanges(): boolean {
+    return this.support.logsChanges;
+  }
+
+  /** @internal What a client needs to know to time its locks as the members do. */
+  get lockTiming(): { readonly electionTimeoutMs: number; readonly clockDrift: number } {
+    const { timers, leaseLimits } = this.settings;
+    return { electionTimeoutMs: timers.electionTimeoutMs, clockDrift: leaseLimits.clockDrift };
+  }
+
+  /**
+   * Without a name, runs the job while this server is the leader: see `RaftServer.whileLeading`. With a name,
+   * runs it while this server holds the lock of that name, for which clients can compete too.
+   */
+  override whileLeading<Result>(
+    job: LeaderJob<Result>,
+    options: WhileLeadingOptions | NamedJobOptions = {},
+  ): Promise<Result | undefined> {
+    if (!isNamedJob(options)) return super.whileLeading(this.withTokenFloor(job), options);
+    // A node that is not running rejects both kinds of jobs alike.
+    if (this.running === null) return super.whileLeading(job);
+    return runNamedJob(job, options, { locks: this.locks, clock: this.settings.clock });
+  }
+
+  override propose(command: Uint8Array): Promise<Uint8Array> {
+    return super.propose(forMachine(command));
+  }
+
+  /** @internal */
+  override proposeFor(command: Uint8Array, callbacks: ResponseCallbacks): void {
+    super.proposeFor(forMachine(command), callbacks);
+  }
+
+  override read(query: Uint8Array, signal?: Cancellation): Promise<Uint8Array> {
+    return super.read(forMachine(query), signal);
+  }
+
+  override readLocal(query: Uint8Array, signal?: Cancellation): Promise<Uint8Array> {
+    return super.readLocal(forMachine(query), signal);
+  }
+
+  override async close(options: CloseOptions = {}): Promise<void> {
+    const { writes } = this.sharedStore.windows;
+    await writes.during(this.settings.clock, options?.timeoutMs ?? CLOSE_MS, super.close(options));
+  }
+
+  private watchClocks(
+    { localStore }: NodeMachine,
+    { wallClock = this.settings.clock }: NodeEnvironment,
+  ): ClockPolls {
+    const { id, clock } = this.settings;
+    const configuration = () => (this.running?.server ?? this.status()).configuration;
+    const isReachable = (peer: string) => this.isReachable(peer);
+    const polls = new ClockPolls({
+      id,
+      clock,
+      store: this.sharedStore,
+      localStore,
+      configuration,
+      isReachable,
+    });
+    // Members of earlier releases would not respond, and a clock without Unix time has nothing to compare.
+    const mayAsk = () =>
+      this.running !== null && this.versions?.allowsBatches?.() !== false && wallClock.unixMs !== undefined;
+    localStore.time.poll = (known) => (mayAsk() ? polls.poll(known) : undefined);
+    localStore.time.ledTerm = () => this.running && ledTerm(this.running.server);
+    localStore.time.onSettled = () => this.running !== null && this.scheduleTurn();
+    return polls;
+  }
+
+  protected override closeJobs(reason: NodeStoppedError): Promise<unknown> {
+    return Promise.all([super.closeJobs(reason), this.locks.close(reason)]);
+  }
+
+  protected override stopJobs(reason: NodeStoppedError): void {
+    super.stopJobs(reason);
+    this.locks.stop(reason);
+    this.sharedStore.stop();
+    this.support.stop();
+    this.loggedCalls.stop();
+  }
+
+  protected override observeJobs(): void {
+    super.observeJobs();
+    this.locks.observe();
+    if (this.sharedStore.isReplaying && this.running?.recovery.isDone) this.sharedStore.endReplay();
+    if (this.running === null || !this.hasTypedMachines) return;
+    const { server } = this.running;
+    if (transferIsUnderWay(server) !== this.isHandingOver) {
+      this.isHandingOver = !this.isHandingOver;
+      this.onHandingOver();
+    }
+    this.loggedCalls.observe(server);
+    const dropThrough = this.keptChanges.excessIn(server);
+    if (dropThrough !== null) this.trigger({ type: 'CompactionRequested', dropThrough });
+  }
+
+  /** Each run commits its floor before it starts, or else as soon as the cluster version allows it. */
+  private withTokenFloor<Result>(job: LeaderJob<Result>): LeaderJob<Result | undefined> {
+    validateJob('whileLeading', job);
+    const { versions, settings } = this;
+    if (versions?.allowsTokenFloor === undefined) return job;
+    return async (leadership) => {
+      const { isHeld, signal, token } = leadership;
+      let hasEnded = false;
+      const raise = async (): Promise<boolean> => {
+        while (!hasEnded && isHeld() && !signal.aborted) {
+          const raising = versions.allowsTokenFloor?.() ? this.sharedStore.raiseTokens(token) : null;
+          if (await raising?.then(isHeld, () => false)) return true;
+          await new Promise<void>((resolve) => settings.clock.startTimer(RETRY_MS, resolve));
+        }
+        return false;
+      };
+      const raised = raise();
+      // A job that started after the abort would wait for that event for ever.
+      if (versions.allowsTokenFloor?.() && (!(await raised) || signal.aborted)) return undefined;
+      try {
+        return await job(leadership);
+      } finally {
+        hasEnded = true;
+      }
+    };
+  }
+
+  private watchLoggedCalls({ localStore, snapshot }: NodeMachine): LoggedCalls {
+    return new LoggedCalls({
+      clock: this.settings.clock,
+      store: localStore,
+      // A snapshot must not preserve a replay that a later entry would show to be wrong.
+      mayCompact: () => snapshot !== undefined && this.hasReplayed && this.support.logsChanges,
+      compact: (dropThrough) => this.trigger({ type: 'CompactionRequested', dropThrough }),
+    });
+  }
+}
+
+function extendedMachine(
+  machine: StateMachine,
+  { id, clock, machines, machineVersion = 1, quotaBytes }: RaftNodeOptions | TypedNodeOptions,
+  { checkSize, checksum, space, wallClock = clock }: NodeEnvironment,
+  logsChanges: () => boolean,
+): NodeMachine {
+  validateNumber('quotaBytes', quotaBytes ?? NO_LIMIT, quotaBytesRange);
+  return new NodeMachine(machine, clock, machineVersion, {
+    checkSize,
+    checksum,
+    quota: {
+      bytes: Math.min(quotaBytes ?? NO_LIMIT, space?.bytes ?? NO_LIMIT),
+      indexBytes: space?.indexBytes ?? NO_LIMIT,
+    },
+    handlers: handlersOf(machines ?? [], machineVersion),
+    unixMs: () => wallClock.unixMs?.() ?? wallClock.nowMs(),
+    member: { id, logsChanges },
+  });
+}
+
+/** Without `machines`, a missing state machine is an error, which RaftServer reports. */
+function withStateMachine(options: RaftNodeOptions | TypedNodeOptions): RaftNodeOptions {
+  const { machines, stateMachine }: Partial<RaftNodeOptions> = Object(options);
+  return machines && !stateMachine
+    ? { ...options, stateMachine: absentMachine }
+    : (options as RaftNodeOptions);
+}

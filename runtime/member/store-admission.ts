@@ -1,0 +1,180 @@
+/**
+ * What the member that receives a request does before it proposes it. Whatever may differ between servers is
+ * decided here and written into the request: the time, the quota and the output of a schema.
+ */
+
+import { closestName } from '../base/closest-name.ts';
+import { CommandRefusedError, StoreFullError } from '../base/errors.ts';
+import { type Clock, type Random, settledWithin } from '../raft/clock/clock.ts';
+import { decodeCommand as decodeEnvelope, encodeCommand } from '../raft/sessions/envelope.ts';
+import { SALTED_IDS } from '../raft/sessions/session-table.ts';
+import { call as callOf } from '../store/build-requests.ts';
+import type { ByteString } from '../store/byte-string.ts';
+import { decodeCall, decodeCommand, encodeRequest } from '../store/request-encoding.ts';
+import { type CallRequest, type KvRequest, lostRunsOf, type PutRequest } from '../store/requests.ts';
+import type { Abort } from './abort.ts';
+import {
+  BATCH_BUDGET_MS,
+  BATCH_NAME,
+  type BatchedCall,
+  decodeBatch,
+  encodeBatch,
+} from './machines/call-batch.ts';
+import { type Handler, validArgument } from './machines/machine-handler.ts';
+import type { MachineSupport, VersionNegotiation } from './machines/machine-support.ts';
+import type { StoredState } from './machines/state-draft.ts';
+import type { NodeMachine } from './node-machine.ts';
+import { afterPrefix, bytesOfText, keyOfText, keysWith, textOfBytes, textOfKey } from './store-keys.ts';
+import { forStore, withoutMark } from './store-prefix.ts';
+import { growthOf } from './store-quota.ts';
+
+/** Takes the place of a call that has not been validated. */
+const callOfNothing = callOf(keyOfText(''), new Uint8Array(0));
+
+interface StoreAdmissionDependencies {
+  readonly machine: NodeMachine;
+  readonly support: () => MachineSupport;
+  readonly versions: VersionNegotiation | undefined;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly submit: (kind: Handler['kind'], request: Uint8Array, abort?: Abort) => Promise<Uint8Array>;
+}
+
+export class StoreAdmission {
+  readonly #dependencies: StoreAdmissionDependencies;
+
+  constructor(dependencies: StoreAdmissionDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  /** `command` has the store's prefix and a session envelope. */
+  propose(command: Uint8Array, abort?: Abort): Promise<Uint8Array> {
+    const { submit, versions, random } = this.#dependencies;
+    const envelope = decodeEnvelope(withoutMark(command));
+    if (envelope?.kind === 'open' && versions?.allowsChanges() === true) {
+      const salt = Math.floor(random() * SALTED_IDS);
+      return submit('command', forStore(encodeCommand({ kind: 'open', salt })));
+    }
+    if (envelope === null || !('payload' in envelope)) return submit('command', command);
+    const call = decodeCall(envelope.payload);
+    if (call !== undefined)
+      return this.#admitCall('command', call).then((payload) =>
+        submit('command', forStore(encodeCommand({ ...envelope, payload })), abort),
+      );
+    const request = decodeCommand(envelope.payload);
+    const write = mapPutIn(request);
+    if (write === undefined) return submit('command', command, abort);
+    return this.#proposeMapPut(write, request?.kind === 'txn', () => submit('command', command, abort));
+  }
+
+  /** `query` has the store's prefix. */
+  read(query: Uint8Array, abort?: Abort): Promise<Uint8Array> {
+    const { submit } = this.#dependencies;
+    const call = decodeCall(withoutMark(query));
+    if (call === undefined) return submit('query', query, abort);
+    return this.#admitCall('query', call).then((admitted) => submit('query', forStore(admitted), abort));
+  }
+
+  #proposeMapPut({ key, value }: PutRequest, isConditional: boolean, submit: () => Promise<Uint8Array>) {
+    const { localStore } = this.#dependencies.machine;
+    const { quota } = localStore;
+    const resizes = [{ key, before: localStore.readable?.latest(key)?.length, after: value.length }];
+    // A claim that creates a key is conditional, or two workers could both win it.
+    const isClaim = () => isConditional && localStore.read((state) => hasMinorityOfKeys(state, key));
+    if (!quota.admits(resizes, quota.isFull, isClaim)) return Promise.reject(new StoreFullError());
+    // A write that shrinks a value may fail, so it makes no room in advance.
+    const growthBytes = Math.max(0, growthOf(resizes));
+    quota.pendingBytes += growthBytes;
+    if (growthBytes === 0) return submit();
+    return submit().finally(() => {
+      quota.pendingBytes -= growthBytes;
+    });
+  }
+
+  async #admitCall(kind: Handler['kind'], call: CallRequest): Promise<Uint8Array> {
+    const { machine, versions } = this.#dependencies;
+    const { localStore } = machine;
+    const support = this.#dependencies.support();
+    const fullName = textOfKey(call.name);
+    const isBatch = kind === 'command' && call.name === BATCH_NAME && versions?.allowsBatches?.() === true;
+    // The leader knows whether it has started a command, but not whether a member has started its schema.
+    const isGivenUp = isBatch
+      ? lostRunsOf(call) > 0
+      : lostRunsOf(call) > 1 && machine.handlers.get(fullName)?.schema !== undefined;
+    // The leader will not run such a call again. It responds with the cached result, or gives the call up.
+    if (kind === 'command' && isGivenUp && versions?.allowsChanges() === true)
+      return encodeRequest({ ...callOfNothing, seenCount: -2, nowMs: localStore.time.ownMs });
+    if (isBatch) return this.#stamped(call, await this.#validBatch(call.argument));
+    // During an upgrade, other members may already have a command that this one lacks.
+    if (kind === 'command' && !machine.handlers.has(fullName)) support.throwIfOthersHave(fullName);
+    const handler = this.#handlerOf(kind, fullName);
+    const argument = await localStore.runner.time(handler, () => validArgument(handler, call.argument));
+    if (kind === 'command' && !support.isSettled) await support.require(fullName);
+    // Before its first command, a machine has no deadlines that a wrong clock could pass.
+    if (kind === 'query' && localStore.progress.count > 0)
+      await localStore.time.checkForQuery(this.#dependencies.clock);
+    if (handler.since > machine.version) await versions?.require?.(handler.since);
+    return this.#stamped(call, argument);
+  }
+
+  /** Overwrites every field that a client must not choose. */
+  #stamped(call: CallRequest, argument: Uint8Array): Uint8Array {
+    const { progress, time, quota } = this.#dependencies.machine.localStore;
+    return encodeRequest({
+      kind: 'call',
+      name: call.name,
+      argument,
+      nowMs: time.ownMs,
+      isStoreFull: quota.isFull,
+      seenCount: lostRunsOf(call) > 0 ? -1 : progress.count,
+      seenDigest: progress.digest,
+    });
+  }
+
+  /** Ends the batch before the first call that must wait or be rejected. Its caller then sends that alone. */
+  async #validBatch(bytes: Uint8Array): Promise<Uint8Array> {
+    const { clock, machine, support } = this.#dependencies;
+    const { runner } = machine.localStore;
+    const endMs = runner.spentMs + BATCH_BUDGET_MS;
+    const calls: (BatchedCall | null)[] = [];
+    const validations: Promise<unknown>[] = [];
+    for (const call of support().isSettled ? decodeBatch(bytes) : []) {
+      const handler = machine.handlers.get(call.fullName);
+      if (handler?.kind !== 'command' || handler.since > machine.version || runner.spentMs >= endMs) break;
+      const position = calls.push(handler.schema === undefined ? call : null) - 1;
+      const validate = async () => {
+        const output = await runner.time(handler, () => validArgument(handler, bytesOfText(call.argument)));
+        calls[position] = { fullName: call.fullName, argument: textOfBytes(output) };
+      };
+      if (handler.schema !== undefined) validations.push(validate().catch(() => undefined));
+    }
+    // The caller sends nothing behind a batch, so one asynchronous schema must not hold it up.
+    if (validations.length > 0) await settledWithin(clock, BATCH_BUDGET_MS, Promise.all(validations));
+    const valid = [...calls, null];
+    return encodeBatch(valid.slice(0, valid.indexOf(null)) as BatchedCall[]);
+  }
+
+  #handlerOf(kind: Handler['kind'], fullName: string): Handler {
+    const { handlers } = this.#dependencies.machine;
+    const handler = handlers.get(fullName);
+    if (handler?.kind === kind) return handler;
+    const name = fullName.slice(0, 200);
+    const closest = handler === undefined ? closestName(name, [...handlers.keys()]) : undefined;
+    const advice = closest
+      ? `Did you mean ${closest}?`
+      : 'Check its name, and the option machines of the members.';
+    throw new CommandRefusedError(name, { reason: `The member has no such ${kind}. ${advice}` });
+  }
+}
+
+/** Locks are exempt from the quota, because a full store must not take them from their holders. */
+function mapPutIn(request: KvRequest | undefined): PutRequest | undefined {
+  const write = request?.kind === 'txn' ? request.success[0] : request;
+  return write?.kind === 'put' && write.key.startsWith('map/') ? write : undefined;
+}
+
+/** Whether the map of the key has less than half of the entries of all maps. */
+function hasMinorityOfKeys(state: StoredState, key: ByteString): boolean {
+  const prefix = key.slice(0, key.length - (afterPrefix('map', key)?.length ?? 0));
+  return 2 * state.count(keysWith(prefix)) < state.count(keysWith('map/'));
+}

@@ -1,0 +1,135 @@
+/** The keys in the shared store. They are human-readable, to help with debugging. */
+
+import { isWellFormedText, readUtf8, utf8Length, writeUtf8 } from '../../generated/messages/utf8.ts';
+import { formatValue } from '../base/format-value.ts';
+import { invalidArgument, type TypesOf, validateOptions } from '../base/option-checks.ts';
+import { type ByteString, byteString, bytesOf } from '../store/byte-string.ts';
+import type { KeyRange } from '../store/requests.ts';
+
+/** The maximum size of the name of a lock, map or table, and of a key, in bytes of UTF-8. */
+export const MAX_NAME_BYTES = 1024;
+
+/**
+ * Its value names the history of the group. Clients cannot write it. Commit fae4b2ef deletes the keys with
+ * this prefix when it restores a backup, so a cluster that it restores does not pass for the original.
+ */
+export const HISTORY_KEY = 'clients/addresses/history' as ByteString;
+
+export function isName(value: unknown): value is string {
+  if (typeof value !== 'string' || value === '') return false;
+  return isWellFormedText(value) && utf8Length(value) <= MAX_NAME_BYTES;
+}
+
+/** Throws InvalidOptionsError. `what` says what the string names. */
+export function checkName(what: string, text: unknown): void {
+  if (isName(text)) return;
+  throw invalidArgument(
+    `Cannot use ${formatValue(text)} as ${what}: it must be a well-formed string of 1 to ${MAX_NAME_BYTES} bytes.`,
+  );
+}
+
+declare const TextEncoder: (new () => { encode(text: string): Uint8Array }) | undefined;
+
+/** Some JavaScript environments have no TextEncoder. */
+const encoder = typeof TextEncoder === 'undefined' ? undefined : new TextEncoder();
+/** `writeUtf8` is faster for shorter strings. */
+const SHORT_UNITS = 256;
+
+export function bytesOfText(text: string): Uint8Array {
+  if (encoder !== undefined && text.length > SHORT_UNITS) return encoder.encode(text);
+  const bytes = new Uint8Array(utf8Length(text));
+  writeUtf8(text, bytes, 0);
+  return bytes;
+}
+
+declare const TextDecoder:
+  | (new (
+      label: string,
+      options: { ignoreBOM: boolean },
+    ) => { decode(bytes: Uint8Array): string })
+  | undefined;
+
+/** Some JavaScript environments have no TextDecoder. */
+const decoder =
+  typeof TextDecoder === 'undefined' ? undefined : new TextDecoder('utf-8', { ignoreBOM: true });
+/** `readUtf8` is faster for short strings, but would block the event loop for a value of a megabyte. */
+const SHORT_BYTES = 64;
+
+/** The inverse of {@link bytesOfText}. */
+export function textOfBytes(bytes: Uint8Array): string {
+  if (decoder !== undefined && bytes.length > SHORT_BYTES) return decoder.decode(bytes);
+  return readUtf8(bytes, 0, bytes.length) ?? '';
+}
+
+/** ASCII is its own encoding. */
+const isAscii = (text: string) => !/[\u0080-\uffff]/.test(text);
+
+export function keyOfText(text: string): ByteString {
+  return isAscii(text) ? (text as ByteString) : byteString(bytesOfText(text));
+}
+
+export function textOfKey(key: ByteString): string {
+  return isAscii(key) ? key : textOfBytes(bytesOf(key));
+}
+
+/**
+ * The key prefix of one lock or map. The name is preceded by its length, because it may contain any
+ * character, including the separator.
+ */
+export function prefixOf(kind: 'lock' | 'map' | 'state', name: string): ByteString {
+  const bytes = keyOfText(name);
+  return `${kind}/${bytes.length}/${bytes}/` as ByteString;
+}
+
+/** The key prefix of one map of a typed machine, whose name contains no dot. */
+export const statePrefix = (machine: string, map: string): ByteString =>
+  prefixOf('state', `${machine}.${map}`);
+
+/** The rest of a key that starts with a valid result of `prefixOf`; otherwise null. */
+export function afterPrefix(kind: 'lock' | 'map', key: string): string | null {
+  const [head = '', found, nameLength] = /^([a-z]+)\/([1-9]\d{0,3})\//.exec(key) ?? [];
+  const nameEnd = head.length + Number(nameLength);
+  const isValid = found === kind && key[nameEnd] === '/' && isEncodedName(key.slice(head.length, nameEnd));
+  return isValid ? key.slice(nameEnd + 1) : null;
+}
+
+/** Whether `openMap` could have written this key. */
+export const isMapKey = (key: ByteString): boolean => isEncodedName(afterPrefix('map', key) ?? '');
+
+function isEncodedName(bytes: string): boolean {
+  const name = textOfKey(bytes as ByteString);
+  return isName(name) && keyOfText(name) === bytes;
+}
+
+/** The range of all keys with this prefix, whose last byte must not be 0xff. */
+export function keysWith(prefix: string): KeyRange {
+  const next = String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
+  return { key: prefix as ByteString, rangeEnd: (prefix.slice(0, -1) + next) as ByteString };
+}
+
+/** A page of a map's entries. Keys are ordered by their UTF-8 bytes. */
+export interface EntryRange {
+  /** The first key, inclusive. To continue after a key, append '\0' to it. */
+  readonly from?: string | undefined;
+  /** The end, exclusive. */
+  readonly to?: string | undefined;
+  /** The maximum number of entries; at least 1. */
+  readonly limit?: number | undefined;
+}
+
+/** `signal` is for `SharedMap.entries`. */
+const entryRangeOptions: TypesOf<EntryRange & { signal: unknown }> = {
+  signal: 'unlisted',
+  from: 'text',
+  to: 'text',
+  limit: { least: 1, most: Number.MAX_SAFE_INTEGER, whole: true },
+};
+
+/** The keys of a page of the map with this prefix. Throws InvalidOptionsError. */
+export function keyRangeOf(prefix: ByteString, entries: EntryRange): KeyRange & { readonly limit: number } {
+  validateOptions('entries', entries, entryRangeOptions);
+  const { from, to, limit = Number.POSITIVE_INFINITY } = entries;
+  const key = (prefix + keyOfText(from ?? '')) as ByteString;
+  const end = typeof to === 'string' ? ((prefix + keyOfText(to)) as ByteString) : keysWith(prefix).rangeEnd;
+  return { key, rangeEnd: end < key ? key : end, limit };
+}

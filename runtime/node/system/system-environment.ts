@@ -1,0 +1,23 @@
+/** The real machine, and the environment in which each node and host runs. */
+
+import { existsSync } from 'node:fs';
+import * as backupFiles from 'node:fs/promises';
+import type { Environment } from '../environment.ts';
+import { timedFileSystem } from '../storage/disk-syncs.ts';
+import { nodeFileSystem } from '../storage/file-system.ts';
+import { DirectoryLock } from '../storage/lock/directory-lock.ts';
+import { systemClientEnvironment } from './system-client-environment.ts';
+
+export const systemEnvironment: Environment = {
+  ...systemClientEnvironment,
+  files: { ...timedFileSystem(nodeFileSystem), exists: (path) => existsSync(path) },
+  backupFiles,
+  lockDirectory: DirectoryLock.acquire,
+  printError: (line) => console.error(line),
+};
+
+/** By the result of `openNode` or `openHost`. */
+export const environments = new WeakMap<object, Environment>();
+
+/** A node that a program has assembled itself is on the real machine. */
+export const environmentOf = (member: object): Environment => environments.get(member) ?? systemEnvironment;

@@ -1,8 +1,0 @@
-/** raftchart/testing: a cluster in memory, for the tests of programs. See docs/library/testing.md. */
-
-export {
-  type MemberOptions,
-  type TestCluster,
-  type TestClusterOptions,
-  testCluster,
-} from './test-cluster.ts';

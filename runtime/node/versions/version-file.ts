@@ -1,0 +1,113 @@
+/**
+ * The file `version.json`: since when this server has supported its highest machine version and cluster
+ * version, with which it has founded its cluster, and whether an operator has put the upgrade on hold.
+ */
+
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { messageOf } from '../../base/value-kinds.ts';
+import { StorageFailedError } from '../../raft/storage/storage-errors.ts';
+import type { Environment } from '../environment.ts';
+import { replaceFileSync } from '../storage/replace-file.ts';
+import { LATEST_CLUSTER_VERSION } from './cluster-version.ts';
+
+interface VersionRecord {
+  readonly supported: number;
+  /** Unix time in milliseconds. */
+  readonly sinceMs: number;
+  readonly isHeld: boolean;
+  readonly clusterVersion: number;
+  /** 0 if the server has founded its cluster with this version, so that there is nothing to go back to. */
+  readonly clusterSinceMs: number;
+  /** The `clusterVersion` at the first start of a founder; 1 for other servers, and for any below 5. */
+  readonly foundedWith: number;
+  /** The number of this build's last start. Earlier builds count their starts, but leave this file alone. */
+  readonly startCount: number;
+}
+
+interface StartRecord extends Partial<Pick<VersionRecord, 'foundedWith'>> {
+  readonly forMs: number;
+  readonly latestForMs: number;
+}
+
+export class VersionFile {
+  readonly #environment: Environment;
+  readonly #path: string;
+  readonly #isFounder: boolean;
+  readonly #disk: Pick<VersionRecord, 'startCount'>;
+  #record: VersionRecord | null = null;
+
+  /** `isFounder` is true at the first start of a member of a new cluster. */
+  constructor(
+    environment: Environment,
+    dataDir: string,
+    isFounder: boolean,
+    disk: Pick<VersionRecord, 'startCount'>,
+  ) {
+    this.#environment = environment;
+    this.#disk = disk;
+    this.#isFounder = isFounder;
+    this.#path = join(dataDir, 'version.json');
+  }
+
+  get isHeld(): boolean {
+    return this.#record?.isHeld === true;
+  }
+
+  /**
+   * Call this at each start, once the directory is locked. Returns for how many milliseconds this server has
+   * supported each version, so that restarts do not reset the upgrade delay. The delay starts now if the file
+   * is missing or unusable, and for the cluster version also after a rollback. Throws StorageFailedError at
+   * the first start of a founder, which no later start could make up for.
+   */
+  noteStart(supported: number): StartRecord {
+    const nowMs = this.#environment.clock.unixMs();
+    const known = this.#read();
+    const { startCount } = this.#disk;
+    const { clusterVersion, clusterSinceMs } =
+      known !== null && known.clusterVersion >= LATEST_CLUSTER_VERSION && startCount <= known.startCount + 1
+        ? known
+        : { clusterVersion: LATEST_CLUSTER_VERSION, clusterSinceMs: this.#isFounder ? 0 : nowMs };
+    const machine =
+      known !== null && known.supported >= supported ? known : { supported, sinceMs: nowMs, isHeld: false };
+    const foundedWith = known?.foundedWith ?? (this.#isFounder ? LATEST_CLUSTER_VERSION : 1);
+    this.#record = { ...machine, clusterVersion, clusterSinceMs, foundedWith, startCount };
+    try {
+      if (!isDeepStrictEqual(this.#record, known)) this.#write(this.#record);
+    } catch (cause) {
+      // Otherwise ignore the error: the next log write reports a full or failing disk.
+      if (this.#isFounder) throw cause;
+    }
+    const forMs = Math.max(0, nowMs - machine.sinceMs);
+    return { forMs, latestForMs: Math.max(0, nowMs - clusterSinceMs), foundedWith };
+  }
+
+  /** Throws StorageFailedError. */
+  hold(): void {
+    this.#write({ ...(this.#record as VersionRecord), isHeld: true });
+  }
+
+  /** Null if there is no usable file. */
+  #read(): VersionRecord | null {
+    try {
+      const content = JSON.parse(this.#environment.files.readAll(this.#path).toString('utf8'));
+      const { supported, sinceMs, isHeld, clusterVersion = 0, clusterSinceMs = 0, startCount = 0 } = content;
+      // Commit fae4b2ef marks a founder only by the time 0.
+      const { foundedWith = content.clusterSinceMs === 0 ? clusterVersion : 1 } = content;
+      const numbers = { supported, sinceMs, clusterVersion, clusterSinceMs, foundedWith, startCount };
+      return Object.values(numbers).every(Number.isFinite) ? { ...numbers, isHeld: isHeld === true } : null;
+    } catch {
+      return null;
+    }
+  }
+
+  #write(record: VersionRecord): void {
+    try {
+      replaceFileSync(this.#environment.files, this.#path, `${JSON.stringify(record)}\n`);
+    } catch (cause) {
+      const message = `Cannot write ${this.#path}: ${messageOf(cause)}. Correct that, then try again.`;
+      throw new StorageFailedError(message, { cause });
+    }
+    this.#record = record;
+  }
+}

@@ -1,0 +1,36 @@
+/** A Raft project of an earlier kit, whose spec lacks rules that the present runtime calls. */
+
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { expect, it } from 'vitest';
+import { prepareTools } from '../../../tools/kit/commands/raft/raft-tools.ts';
+import { newDirectory } from '../../new-directory.ts';
+
+function earlierProject(): string {
+  const project = newDirectory();
+  for (const name of ['spec', 'package', 'packages']) mkdirSync(join(project, name));
+  const sources = gzipSync(JSON.stringify({ 'tools/generate/main.ts': 'earlier' }));
+  writeFileSync(join(project, 'package/raft-sources.json.gz'), sources);
+  execFileSync('tar', ['-czf', 'packages/raftchart-kit-0.1.0.tgz', 'package'], { cwd: project });
+  return project;
+}
+
+const generatorOf = (project: string) =>
+  readFileSync(join(prepareTools(project), 'tools/generate/main.ts'), 'utf8');
+
+it('runs with the tools of the kit that created it, also once that is replaced', () => {
+  const project = earlierProject();
+
+  expect(generatorOf(project)).toBe('earlier');
+  rmSync(join(project, 'packages'), { recursive: true });
+  expect(generatorOf(project)).toBe('earlier');
+});
+
+it('names the kit that it needs, if that is gone', () => {
+  const project = earlierProject();
+  rmSync(join(project, 'packages'), { recursive: true });
+
+  expect(() => prepareTools(project)).toThrow('needs the tools of raftchart-kit 0.1.0');
+});

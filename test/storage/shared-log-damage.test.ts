@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { FileStorage } from '../../runtime/node/storage/file-storage.ts';
 import { GroupStorage } from '../../runtime/node/storage/shared-log/group-storage.ts';
 import { SharedLog } from '../../runtime/node/storage/shared-log/shared-log.ts';
 import { systemClock } from '../../runtime/node/system/system-clock.ts';
@@ -200,6 +201,34 @@ describe('damage in a shared log', () => {
 
     await log.close();
     expect(openedCount).toBeGreaterThan(0);
+  });
+
+  it('opens again after any compaction, whichever batch it has lost', async () => {
+    const sizes = { segmentBytes: 4 * BLOCK_BYTES, onLostEntries: () => undefined };
+    const storageOn = (files: MemoryDisk) =>
+      new FileStorage({ ...identity, ...sizes, directory: '/data', codec: plainEntryCodec, files });
+    const lastIndex = 10;
+    const disk = new MemoryDisk('/data');
+    const intact = storageOn(disk);
+    await intact.open();
+    await intact.write(voting(vote(1, null)));
+    for (let index = 1; index <= lastIndex; index += 1) await intact.write(saving(entries(index, 1)));
+    await intact.close();
+
+    for (let lost = 0; lost < lastIndex - 1; lost += 1)
+      for (let checkpoint = 1; checkpoint < lastIndex; checkpoint += 1) {
+        const name = segment.replace('1', String(1 + Math.floor(lost / 3)));
+        const files = withDamage(disk, [1 + (lost % 3)], name);
+        const [damaged, again] = [storageOn(files), storageOn(files)];
+        await damaged.open();
+        await takeSnapshot(damaged, mark(checkpoint, 1), new Uint8Array(10));
+        await damaged.write(starting(checkpoint, 1, { keepsRest: true }));
+        await damaged.close();
+
+        const { log } = await again.open();
+        expect(log.at(-1)?.index, `entry ${lost + 1} lost, checkpoint ${checkpoint}`).toBe(lastIndex);
+        await again.close();
+      }
   });
 
   it('does not resurrect a removed group', async () => {

@@ -40,6 +40,8 @@ export interface ReplayedSegment {
   /** The log format of the segment; null if it has no valid header. */
   readonly version: number | null;
   readonly hasBatches: boolean;
+  /** True if batches are lost directly before its first readable one, or if it has none. */
+  readonly followsGap: boolean;
   /** The offset after the last batch, or after the header if there is none. */
   readonly end: number;
   /** True if the file has its full length, and all sectors after `end` are blank. */
@@ -86,6 +88,8 @@ export class LogReplay {
   /** The position before the first entry. Its term is 0 if unknown. */
   #before: LogPosition = { index: 0 as LogIndex, term: 0 as Term };
   #highestIndex = 0;
+  #followsGap = false;
+  #lostCount = 0;
   #last: BatchHeader | null = null;
   /** An unreadable range after the last batch. It is reported if a later batch shows that one is missing. */
   #unreadableTail: DamagedStorageError | null = null;
@@ -130,6 +134,7 @@ export class LogReplay {
     const unitBytes = unitBytesOf(version);
     const padded = paddedTo(unitBytes, bytes);
     this.#highestIndex = 0;
+    this.#followsGap = true;
     const end = this.#replayBatches({ ...segment, bytes: padded }, unitBytes);
     const isBlankAfterEnd = isBlank(padded, end, padded.length);
     const { nextSequence } = this;
@@ -146,6 +151,7 @@ export class LogReplay {
       segmentBytes,
       version,
       hasBatches: end > unitBytes,
+      followsGap: this.#followsGap,
       end,
       isBlankAfterEnd: isBlankAfterEnd && !isShortened,
       highestIndex: this.#highestIndex,
@@ -187,6 +193,7 @@ export class LogReplay {
       segmentBytes: bytes.length,
       version: null,
       hasBatches: false,
+      followsGap: true,
       end: 0,
       isBlankAfterEnd: false,
       highestIndex: 0,
@@ -231,8 +238,10 @@ export class LogReplay {
     const { path, ordinal } = segment;
     let end = unitBytes;
     for (;;) {
+      const lostCount = this.#lostCount;
       const found = this.#findBatch(segment, end, unitBytes);
       if (found === null) return end;
+      if (end === unitBytes) this.#followsGap = this.#lostCount > lostCount;
       const { header, offset } = found;
       const reason = this.#truncateFor(header) ?? this.#applyEntries(segment, found);
       if (reason !== null) throw new DamagedStorageError({ path, offset, ...reason });
@@ -287,6 +296,7 @@ export class LogReplay {
     const isLater = this.#hasBegun && sequence > this.nextSequence && firstIndex > this.lastIndex + 1;
     if (onLostEntries === null || !isReadable || !isLater || resetsAfter !== null) throw damage;
     onLostEntries(damage);
+    this.#lostCount += 1;
     // A gap at the start follows no known term. With term 0 there, the log would seem to contradict its
     // snapshot, and be discarded. Only a host's log has gaps, and all its entries have term 1.
     const term = this.log.at(-1)?.term ?? (1 as Term);

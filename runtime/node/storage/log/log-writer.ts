@@ -46,6 +46,7 @@ export interface LogWriterSettings {
 interface HeldSegment {
   readonly ordinal: number;
   highestIndex: number;
+  readonly followsGap: boolean;
 }
 
 /** The segment that gets the next batch. */
@@ -113,7 +114,7 @@ export class LogWriter {
     this.#nextSequence = recovered.replay.nextSequence;
     this.#startIndex = recovered.replay.before;
     this.#lastIndex = recovered.replay.lastIndex;
-    this.#held = recovered.segments.map(({ ordinal, highestIndex }) => ({ ordinal, highestIndex }));
+    this.#held = recovered.segments.map((segment) => ({ ...segment }));
   }
 
   /** Opens the newest segment, and preallocates the next one. */
@@ -173,8 +174,12 @@ export class LogWriter {
 
   /** The ordinal of the oldest segment with an entry at or after `index`, including overwritten entries. */
   oldestNeeded(index: number): number | null {
-    const needed = this.#held.find((segment) => segment.highestIndex >= index);
-    return (needed ?? this.#held.at(-1))?.ordinal ?? null;
+    const found = this.#held.findIndex((segment) => segment.highestIndex >= index);
+    let needed = found < 0 ? this.#held.length - 1 : found;
+    // Recovery bridges lost batches only between readable ones. If the log began after such a gap, the next
+    // start would miss its beginning, and the whole host would not open.
+    while (needed > 0 && this.#held[needed]?.followsGap) needed -= 1;
+    return this.#held[needed]?.ordinal ?? null;
   }
 
   /** Releases all segments whose ordinal is below `firstNeeded`. After a shortage, the next call does. */
@@ -335,7 +340,7 @@ export class LogWriter {
     if (prepared !== null) {
       if (this.#open !== null) this.#files.close(this.#open.file);
       this.#open = target;
-      this.#held.push({ ordinal: prepared.ordinal, highestIndex: 0 });
+      this.#held.push({ ordinal: prepared.ordinal, highestIndex: 0, followsGap: false });
       this.#supply.prepare(prepared.ordinal + 1);
       this.#settings.onNewSegment(sequence);
     }
@@ -345,7 +350,7 @@ export class LogWriter {
     target.end = request.position + byteLength;
     this.#nextSequence = sequence + 1;
     if (resetsAfter !== null) {
-      this.#held = this.#held.map(({ ordinal }) => ({ ordinal, highestIndex: 0 }));
+      this.#held = this.#held.map((segment) => ({ ...segment, highestIndex: 0 }));
       this.#startIndex = resetsAfter.index;
       this.#lastIndex = resetsAfter.index;
       this.#restartsAfter = null;

@@ -237,6 +237,20 @@ it('nor does the very last one, if a third clock responds within 3 s', async () 
   expect(await errors(['n2'])).toEqual([0]);
 });
 
+it('a follower does not rely on an old comparison, because its clock may have drifted since', async () => {
+  const { cluster, errors } = await start();
+  await errors();
+  const passedMs = 10 * 86_400_000;
+  Object.assign(cluster.gainedMs, { n1: passedMs, n2: passedMs + 86_000, n3: passedMs });
+  await errors(['n1']);
+  await cluster.wait(200);
+
+  await cluster.node('n1').stop();
+  await cluster.elect('n2');
+
+  expect(await errors(['n2'])).toEqual([passedMs / 1000]);
+});
+
 it('while the clocks agree, only a new leader compares them', async () => {
   const { cluster, errors } = await start();
   await errors();

@@ -12,6 +12,8 @@ export class MachineCluster extends NodeCluster {
   clusterVersion: 4 | 5;
   /** The time for which functions have blocked their members. Only clock readings include it. */
   blockedMs = 0;
+  /** How far both clocks of a member have run ahead, by its id. */
+  readonly gainedMs: Record<string, number> = {};
 
   private constructor(options: Partial<RaftNodeOptions>, clusterVersion: 4 | 5) {
     const problems: NodeProblem[] = [];
@@ -38,8 +40,8 @@ export class MachineCluster extends NodeCluster {
     await this.nodes.get(id)?.stop();
     await this.startNode(id, {
       clock: {
-        nowMs: () => clock.nowMs() + this.blockedMs,
-        unixMs: () => clock.nowMs() + offsetMs(),
+        nowMs: () => clock.nowMs() + this.blockedMs + (this.gainedMs[id] ?? 0),
+        unixMs: () => clock.nowMs() + offsetMs() + (this.gainedMs[id] ?? 0),
         startTimer: (delayMs, fire) => clock.startTimer(delayMs, fire),
         defer: (task) => clock.defer(task),
       },

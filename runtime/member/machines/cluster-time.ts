@@ -27,6 +27,8 @@ const SLEW_RATE = 0.9;
 const DOUBT_MS = 10_000;
 /** Any other one asks again after this time, in which no working clock drifts by the tolerance. */
 const TRUST_MS = 600_000;
+/** After this time a member's latest poll says nothing any more, because its clock may have drifted since. */
+const EXPIRY_MS = 2 * TRUST_MS;
 /** How long a query waits for a poll, if its member already has a time. */
 const QUERY_WAIT_MS = 2000;
 const REPORT_INTERVAL_MS = 60_000;
@@ -145,7 +147,8 @@ export class ClusterTime {
    */
   get #knownOffset(): number | undefined {
     const comparison = this.#comparison;
-    return comparison === null ? undefined : comparison.ownOffset + comparison.correctionMs;
+    const isRecent = comparison !== null && this.#dependencies.clock.nowMs() < comparison.atMs + EXPIRY_MS;
+    return isRecent ? comparison.ownOffset + comparison.correctionMs : undefined;
   }
 
   /** The clock may jump again after `check`. Until the next poll, the monotonic clock then gives the time. */

@@ -55,6 +55,16 @@ it('a call that reads many values keeps only the latest, and freezes the others'
   expect(() => read.throwIfChanged()).toThrow('in place');
 });
 
+it('a value is not frozen because it is large itself', () => {
+  const account = { cents: 1, entries: Array.from({ length: 20_000 }, () => ({})) };
+  const read = new ReadValues();
+
+  for (const value of [account, {}]) read.add('accounts', value);
+  account.cents = 2;
+
+  expect(() => read.throwIfChanged()).toThrow('in place');
+});
+
 it('a copy may be changed', async () => {
   expect((await changeWith('structuredClone(account).owner.name = "bob"')).outcome).toBeUndefined();
 });

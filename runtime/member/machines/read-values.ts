@@ -19,26 +19,42 @@ const keysOf = (object: object) => (Array.isArray(object) ? null : Object.keys(o
 const areSame = (one: readonly unknown[] | null, other: readonly unknown[] | null) =>
   one === null || (one.length === other?.length && one.every((each, index) => each === other[index]));
 
+function collect(mapName: string, value: unknown, found: ReadObject[]): ReadObject[] {
+  if (typeof value !== 'object' || value === null) return found;
+  const values = Object.values(value);
+  found.push({ mapName, object: value, keys: keysOf(value), values });
+  for (const child of values) collect(mapName, child, found);
+  return found;
+}
+
+function throwIfChanged(objects: readonly ReadObject[]): void {
+  for (const { mapName, object, keys, values } of objects)
+    if (!areSame(values, Object.values(object)) || !areSame(keys, keysOf(object)))
+      throw new TypeError(`It has changed a read only value of ${mapName} in place. Set a changed copy.`);
+}
+
 export class ReadValues {
-  readonly #objects: ReadObject[] = [];
+  /** The objects of each value that was read, oldest first. A value is kept or frozen as a whole. */
+  readonly #values: (readonly ReadObject[])[] = [];
+  #objectCount = 0;
 
   /** Remembers the fields of each object and array in a decoded value. Throws like `throwIfChanged`. */
   add(mapName: string, value: unknown): void {
-    if (this.#objects.length >= 2 * KEPT_OBJECTS) {
-      this.throwIfChanged();
-      for (const { object } of this.#objects.splice(0, this.#objects.length - KEPT_OBJECTS))
-        Object.freeze(object);
-    }
     if (typeof value !== 'object' || value === null) return;
-    const values = Object.values(value);
-    this.#objects.push({ mapName, object: value, keys: keysOf(value), values });
-    for (const child of values) this.add(mapName, child);
+    const objects = collect(mapName, value, []);
+    this.#values.push(objects);
+    this.#objectCount += objects.length;
+    while (this.#objectCount - (this.#values[0]?.length ?? 0) > KEPT_OBJECTS) {
+      const oldest = this.#values[0] ?? [];
+      throwIfChanged(oldest);
+      for (const { object } of oldest) Object.freeze(object);
+      this.#values.shift();
+      this.#objectCount -= oldest.length;
+    }
   }
 
   /** Throws TypeError. */
   throwIfChanged(): void {
-    for (const { mapName, object, keys, values } of this.#objects)
-      if (!areSame(values, Object.values(object)) || !areSame(keys, keysOf(object)))
-        throw new TypeError(`It has changed a read only value of ${mapName} in place. Set a changed copy.`);
+    for (const objects of this.#values) throwIfChanged(objects);
   }
 }

@@ -7,6 +7,7 @@ import type { AddressInfo } from 'node:net';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { diallersOf } from '../../runtime/node/clients/connect.ts';
 import { systemClientEnvironment } from '../../runtime/node/system/system-client-environment.ts';
+import { issueCertificate } from '../../runtime/node/tls/certificate.ts';
 import { reloading } from '../../runtime/node/tls/certificate-files.ts';
 import { TlsCredentials } from '../../runtime/node/tls/credentials.ts';
 import { ClusterClient } from '../../runtime/server/command-line/client/cluster-client.ts';
@@ -112,4 +113,31 @@ it('a reload that has found no free descriptor is tried again', () => {
   });
 
   expect([current(), current()]).toEqual([authority.cert, other.cert]);
+});
+
+it('a certificate that arrives too early is reported once, and used when it becomes valid', () => {
+  const files = certificateDirectory(authority);
+  const onProblem = vi.fn();
+  const credentials = new TlsCredentials(files, onProblem);
+  const [notBefore, notAfter] = [1, 2].map((days) => new Date(Date.now() + days * 86_400_000)) as [
+    Date,
+    Date,
+  ];
+  const renewed = issueCertificate({ name: 'n1', hosts: ['localhost'], notBefore, notAfter });
+  writeFileSync(files.certFile, renewed.cert);
+  writeFileSync(files.keyFile, renewed.key);
+  const isRenewed = () => credentials.certificates.cert === renewed.cert;
+
+  expect([isRenewed(), isRenewed(), onProblem.mock.calls.length]).toEqual([false, false, 1]);
+  const clock = vi.spyOn(Date, 'now').mockReturnValue(notBefore.getTime() + 1000);
+  onTestFinished(() => clock.mockRestore());
+  expect(isRenewed()).toBe(true);
+});
+
+it('a revocation list that was cut is refused at the start', () => {
+  const files = certificateDirectory(authority);
+  const crlFile = `${files.certFile}.crl`;
+  writeFileSync(crlFile, '-----BEGIN X509 CRL-----\nMIIB\n');
+
+  expect(() => new TlsCredentials({ ...files, crlFile }, () => {})).toThrow('its last PEM block has no end');
 });

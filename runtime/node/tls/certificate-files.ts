@@ -89,6 +89,7 @@ export function reloading<Loaded>(
   const paths = [certFile, keyFile, trustedCaFile, crlFile].filter((path) => path !== undefined);
   let versions = paths.map(versionOf);
   let loadedVersions = versions;
+  let reportedVersions = versions;
   let current = load();
   return () => {
     const previous = versions;
@@ -102,14 +103,20 @@ export function reloading<Loaded>(
       if (cut !== undefined) throw new Error(`The last PEM block of ${cut} has no end. Copy the file again.`);
       [current, loadedVersions] = [loaded, versions];
     } catch (thrown) {
-      // The files may be fine, so the next connection tries again.
-      if (isShortage(thrown) || isShortage(Object(thrown).cause)) versions = previous;
-      else onProblem(`${messageOf(thrown)} Until then the previous certificate stays in use.`);
+      const { cause } = Object(thrown);
+      const lacksResources = isShortage(thrown) || isShortage(cause);
+      if (!lacksResources && reportedVersions.join() !== versions.join()) {
+        reportedVersions = versions;
+        onProblem(`${messageOf(thrown)} Until then the previous certificate stays in use.`);
+      }
+      // The same files may work later, so the next connection tries again.
+      if (lacksResources || codeOf(cause) === NOT_YET_VALID) versions = previous;
     }
     return current;
   };
 }
 
+const NOT_YET_VALID = 'CERT_NOT_YET_VALID';
 const OPEN_BLOCK = /-----BEGIN ([^-\n]+)-----(?![\s\S]*-----END \1-----)/;
 
 /** Returns a fingerprint that changes when a file is modified, replaced or out of reach. Never throws. */
@@ -161,7 +168,8 @@ function checkValidityPeriod(file: PemFile, { validFrom, validTo }: X509Certific
   const isEarly = Date.parse(validFrom) > Date.now();
   if (!isEarly && Date.parse(validTo) >= Date.now()) return;
   const reason = isEarly ? `it is valid only from ${validFrom}` : `it expired on ${validTo}`;
-  throw unusable(file, reason, 'Renew it, or correct the clock of this machine');
+  const cause = isEarly ? Object.assign(new Error(reason), { code: NOT_YET_VALID }) : undefined;
+  throw unusable(file, reason, 'Renew it, or correct the clock of this machine', cause);
 }
 
 interface PemFile {

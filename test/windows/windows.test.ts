@@ -80,8 +80,13 @@ it('start takes a put, pauses, kills and restarts a server, and stops at Ctrl-C'
   const [key, value] = [btoa('fruit'), btoa('pear')];
 
   await post(`${endpoint}/v3/kv/put`, JSON.stringify({ key, value }));
-  for (const button of ['pause', 'pause', 'resume']) await press(button);
-  await post(`${endpoint}/v3/kv/range`, JSON.stringify({ key }));
+  await press('pause');
+  const read = post(`${endpoint}/v3/kv/range`, JSON.stringify({ key }));
+  // A server that ran would respond during these round trips. One resume must undo all the pauses.
+  for (let count = 0; count < 20; count += 1) await press('pause');
+  expect(await Promise.race([read, 'no response'])).toBe('no response');
+  await press('resume');
+  expect(await read).toContain(value);
   await press('crash');
   await printed(cluster, /"event":"exit"/);
   await press('restart');

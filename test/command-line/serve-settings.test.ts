@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { CommandRefusedError } from '../../runtime/server/command-line/command-errors.ts';
+import { CommandLineError } from '../../runtime/server/command-line/command-errors.ts';
 import { serveCommand } from '../../runtime/server/command-line/server-commands.ts';
 import { evenSizeWarning } from '../../runtime/server/command-line/settings/cluster-list.ts';
 import { settingsInEnvironment } from '../../runtime/server/command-line/settings/environment-settings.ts';
@@ -239,7 +239,7 @@ describe('an error message', () => {
   it.each(refusedFlags)('for %j says why, and what to do', (flags, words) => {
     const attempt = () => settingsFrom(flags);
 
-    expect(attempt).toThrow(CommandRefusedError);
+    expect(attempt).toThrow(CommandLineError);
     expect(attempt).toThrow(words);
   });
 

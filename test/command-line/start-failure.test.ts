@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { ForeignStorageError, StorageFailedError } from '../../runtime/raft/storage/storage-errors.ts';
 import { TransportFailedError } from '../../runtime/raft/transport/transport.ts';
-import { CommandRefusedError } from '../../runtime/server/command-line/command-errors.ts';
+import { CommandLineError } from '../../runtime/server/command-line/command-errors.ts';
 import { clientPortError, startFailure } from '../../runtime/server/command-line/serve/start-failure.ts';
 import type { ServeSettings } from '../../runtime/server/command-line/settings/serve-settings.ts';
 
@@ -52,7 +52,7 @@ const settings: ServeSettings = {
 
 /** An operating system error. */
 const failure = (code: string) => Object.assign(new Error(`${code}: reason`), { code });
-const textOf = (thrown: unknown) => (thrown instanceof CommandRefusedError ? thrown.message : '');
+const textOf = (thrown: unknown) => (thrown instanceof CommandLineError ? thrown.message : '');
 
 describe('a port that cannot be opened', () => {
   it.each([

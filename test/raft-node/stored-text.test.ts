@@ -28,7 +28,7 @@ it('the reason of a refusal is data, and stays as it was thrown', () => {
   expect(new CommandRefusedError('bank.pay', { reason: STORED }).reason).toBe(STORED);
 });
 
-it.each([commandLine.CommandRefusedError, NotDurableError])(
+it.each([commandLine.CommandLineError, NotDurableError])(
   'an error of several lines keeps them (%#)',
   (Class) => {
     expect(new Class('Cannot use \u001b[2J:\n- a reason').message).toBe('Cannot use \\u001b[2J:\n- a reason');

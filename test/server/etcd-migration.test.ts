@@ -12,7 +12,7 @@ import { KeyValueSchema } from '../../runtime/server/api/protocol/kv_pb.ts';
 import { Lease } from '../../runtime/server/api/protocol/lease_pb.ts';
 import { Auth, KV } from '../../runtime/server/api/protocol/rpc_pb.ts';
 import { StoredRoleSchema } from '../../runtime/server/api/protocol/storage_pb.ts';
-import { CommandRefusedError } from '../../runtime/server/command-line/command-errors.ts';
+import { CommandLineError } from '../../runtime/server/command-line/command-errors.ts';
 import {
   ELEMENT_BYTES,
   META,
@@ -372,7 +372,7 @@ describe('a damaged snapshot of etcd', () => {
         sink.write(snapshotOf(read(choose(20) === 0 ? content.subarray(0, somewhere()) : content)));
         sink.finish();
       } catch (thrown) {
-        if (!(thrown instanceof CommandRefusedError)) throw thrown;
+        if (!(thrown instanceof CommandLineError)) throw thrown;
         expect(thrown.message).toMatch(/the file is damaged: |root could not log in/);
         refusals += 1;
       }

@@ -13,10 +13,11 @@ export const EXIT_REFUSED = 1;
 /** The server was removed from its cluster. A service manager should not start it again. */
 export const EXIT_REMOVED = 3;
 
-/** The message says what failed, why, and what to do next. */
-export class CommandRefusedError extends RaftError {
+/** A `raftchart` command cannot be executed. The message says what failed, why, and what to do next. */
+export class CommandLineError extends RaftError {
   /** @internal */
   static override readonly hasLines = true;
+  /** Error names are frozen, because logs and stack traces show them. */
   override readonly name = 'CommandRefusedError';
 }
 

@@ -8,7 +8,7 @@ import { hostAndPort, urlOf } from '../../node/transport/endpoint.ts';
 import { Passwords } from '../api/etcd/auth/passwords.ts';
 import type { User } from '../command-line/client/client-settings.ts';
 import { ClusterClient, reasonOf, ServerRefusalError } from '../command-line/client/cluster-client.ts';
-import { CommandRefusedError } from '../command-line/command-errors.ts';
+import { CommandLineError } from '../command-line/command-errors.ts';
 import { dataDirError } from '../command-line/serve/start-failure.ts';
 import { freePortRun } from '../command-line/start/cluster-ports.ts';
 import {
@@ -44,7 +44,7 @@ const RETRY_MS = 100;
 
 /**
  * Resolves with the status of the file when all servers have its data and accept a put. Rejects with
- * CommandRefusedError. Either way, servers and directories are removed.
+ * CommandLineError. Either way, servers and directories are removed.
  */
 export async function rehearse({
   path,
@@ -117,7 +117,7 @@ async function compare(
 ): Promise<void> {
   const response = await ask(started, 'maintenance/hashkv', { revision });
   if (response.hash === hash) return;
-  throw new CommandRefusedError(
+  throw new CommandLineError(
     `The rehearsal failed: at revision ${revision}, ${started.member.name} has the hash ` +
       `${response.hash}, and the file has ${hash}. Do not rely on this file. Please report it as a bug of ` +
       'raftchart.',
@@ -134,7 +134,7 @@ async function ask({ member, server, client }: StartedServer, path: string, body
     } catch (thrown) {
       reason = reasonOf(thrown, LEADER_MS);
       if (thrown instanceof ServerRefusalError && /authentication failed|permission denied/.test(reason)) {
-        throw new CommandRefusedError(
+        throw new CommandLineError(
           `Cannot rehearse with this user: ${reason}. Without --user and ETCDCTL_USER, the rehearsal ` +
             'needs no password.',
         );
@@ -144,7 +144,7 @@ async function ask({ member, server, client }: StartedServer, path: string, body
     if (!server.isRunning) break;
     await delay(RETRY_MS);
   }
-  throw new CommandRefusedError(
+  throw new CommandLineError(
     `The rehearsal failed: ${member.name}, which was restored from the file, does not respond: ${reason}`,
   );
 }

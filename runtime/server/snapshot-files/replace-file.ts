@@ -5,11 +5,11 @@ import { messageOf } from '../../base/value-kinds.ts';
 import { linkTarget } from '../../node/backup/link-target.ts';
 import { createPrivateFile, nodeFileSystem as files, writeAllSync } from '../../node/storage/file-system.ts';
 import { systemEnvironment } from '../../node/system/system-environment.ts';
-import { CommandRefusedError } from '../command-line/command-errors.ts';
+import { CommandLineError } from '../command-line/command-errors.ts';
 
 /**
  * Lets `fill` write a temporary file, and renames it after fsync, so that a crash cannot leave a truncated
- * backup. Rejects with CommandRefusedError.
+ * backup. Rejects with CommandLineError.
  */
 export async function replaceFile(
   path: string,
@@ -36,7 +36,7 @@ export async function replaceFile(
   } catch (cause) {
     // If the path is out of reach, removing it would fail too, and hide the explanation.
     if (existsSync(part)) rmSync(part, { force: true });
-    throw new CommandRefusedError(
+    throw new CommandLineError(
       `Cannot write ${path}: ${messageOf(cause)}. Correct that, or name another file.`,
       { cause },
     );

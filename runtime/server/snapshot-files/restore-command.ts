@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Command, Option } from 'commander';
 import { VOTE_FILE } from '../../node/storage/file-system.ts';
 import { type Endpoint, hostAndPort, sameEndpoint, urlOf } from '../../node/transport/endpoint.ts';
-import { CommandRefusedError, say } from '../command-line/command-errors.ts';
+import { CommandLineError, say } from '../command-line/command-errors.ts';
 import { loadForCommand } from '../command-line/load-command.ts';
 import type { ClusterList } from '../command-line/settings/cluster-list.ts';
 import {
@@ -119,13 +119,13 @@ async function restore(path: string, flags: RestoreFlags): Promise<void> {
 function skippedRevisionsOf({ bumpRevision, markCompacted = false }: RestoreFlags): number {
   const count = readSetting(wholeNumber('count', 0, MAX_REVISIONS), bumpRevision, '--bump-revision');
   if (count > 0 && !markCompacted) {
-    throw new CommandRefusedError(
+    throw new CommandLineError(
       'Cannot use --bump-revision without --mark-compacted: watchers would wait for the skipped ' +
         'revisions. Add it.',
     );
   }
   if (count === 0 && markCompacted) {
-    throw new CommandRefusedError(
+    throw new CommandLineError(
       'Cannot use --mark-compacted without --bump-revision: name the number of revisions to skip, for ' +
         'example --bump-revision 1000000000.',
     );
@@ -137,13 +137,13 @@ function skippedRevisionsOf({ bumpRevision, markCompacted = false }: RestoreFlag
 function checkServerIsListed(name: string, cluster: ClusterList, advertised: readonly Endpoint[]): void {
   const listed = cluster.get(name);
   if (listed === undefined) {
-    throw new CommandRefusedError(
+    throw new CommandLineError(
       `Cannot restore server "${name}": --initial-cluster lists ${[...cluster.keys()].join(', ')}. ` +
         `Correct --name, or add ${name}=http://host:port to the list.`,
     );
   }
   if (advertised.length === 0 || advertised.some((url) => sameEndpoint(listed, url))) return;
-  throw new CommandRefusedError(
+  throw new CommandLineError(
     `Cannot restore server "${name}": --initial-advertise-peer-urls is ${advertised.map(urlOf)}, but ` +
       `--initial-cluster lists http://${hostAndPort(listed)}. Make them the same, or leave out ` +
       '--initial-advertise-peer-urls.',

@@ -21,7 +21,7 @@ import { encodeRequest } from '../../store/request-encoding.ts';
 import { decodeResult, encodeResult } from '../../store/result-encoding.ts';
 import { snapshotBlobs } from '../api/etcd/services/snapshot-blobs.ts';
 import { newSecret } from '../backend/new-secret.ts';
-import { CommandRefusedError, say } from '../command-line/command-errors.ts';
+import { CommandLineError, say } from '../command-line/command-errors.ts';
 import { dataDirError } from '../command-line/serve/start-failure.ts';
 import { hasLibraryData, WITHOUT_LIBRARY_DATA } from './library-data.ts';
 import { replaceFile } from './replace-file.ts';
@@ -36,7 +36,7 @@ const MALFORMED = Buffer.from(encodeResult({ kind: 'refused', refusal: 'malforme
 export async function saveDirectory(dataDir: string, path: string) {
   try {
     if (statSync(join(dataDir, VOTE_FILE), { throwIfNoEntry: false }) === undefined) {
-      throw new CommandRefusedError(
+      throw new CommandLineError(
         `Cannot save the data in ${dataDir}: it is not a raftchart data directory. Correct --data-dir.`,
       );
     }
@@ -93,15 +93,15 @@ function writeSnapshot(machine: KeyValueMachine, path: string): Promise<void> {
  * The error for a server with an empty log. No snapshot is written, because an empty one could be mistaken
  * for a backup.
  */
-function noData(dataDir: string, server: string): CommandRefusedError {
-  return new CommandRefusedError(
+function noData(dataDir: string, server: string): CommandLineError {
+  return new CommandLineError(
     `Cannot save the data in ${dataDir}: ${server} has never received any data. Use the directory of ` +
       'another server.',
   );
 }
 
-function foreignCommand({ index }: LogEntry): CommandRefusedError {
-  return new CommandRefusedError(
+function foreignCommand({ index }: LogEntry): CommandLineError {
+  return new CommandLineError(
     `Cannot save this data: entry ${index} of the log is not a key-value command. Use the version of ` +
       'raftchart that wrote it. The data of a program that uses the library can only be read by that ' +
       'program.',
@@ -111,21 +111,21 @@ function foreignCommand({ index }: LogEntry): CommandRefusedError {
 function explainFailure(thrown: unknown, dataDir: string): unknown {
   if (thrown instanceof StorageLockedError) {
     const holder = thrown.pid === 0 ? 'another process' : `process ${thrown.pid}`;
-    return new CommandRefusedError(
+    return new CommandLineError(
       `Cannot save the data in ${dataDir}: ${holder} is using it. Save the snapshot of a running server ` +
         'with etcdctl snapshot save, or stop it first.',
       { cause: thrown },
     );
   }
   if (thrown instanceof DamagedSnapshotError) {
-    return new CommandRefusedError(
+    return new CommandLineError(
       `Cannot save the data in ${dataDir}: its snapshot is not from the key-value store. The data of a ` +
         'program that uses the library can only be read by that program.',
       { cause: thrown },
     );
   }
   if (codeOf(thrown) === 'EACCES') {
-    return new CommandRefusedError(
+    return new CommandLineError(
       `Cannot save the data in ${dataDir}: ${messageOf(thrown)}. Run this command as the user of the ` +
         'server, or as root.',
       { cause: thrown },

@@ -9,7 +9,7 @@ import { codeOf, messageOf } from '../../base/value-kinds.ts';
 import { zlibChecksum } from '../../node/transport/zlib-checksum.ts';
 import type { MachineState } from '../../store/machine-state.ts';
 import { KeyValueRestoration } from '../../store/snapshot-sink.ts';
-import { CommandRefusedError } from '../command-line/command-errors.ts';
+import { CommandLineError } from '../command-line/command-errors.ts';
 import { isBoltFile } from './bolt/bolt-format.ts';
 import { readEtcdDatabase } from './etcd/import-store.ts';
 import { DamagedFileError, FileReader } from './file-reader.ts';
@@ -41,7 +41,7 @@ export interface SnapshotContents {
   readonly digest: string;
 }
 
-/** Throws CommandRefusedError, which describes the problem with the file. */
+/** Throws CommandLineError, which describes the problem with the file. */
 export function readSnapshotFile({ path, skipsHashCheck }: SnapshotFile): SnapshotContents {
   const file = openedFile(path);
   try {
@@ -94,23 +94,23 @@ function openedFile(path: string): number {
   }
 }
 
-function unknownFormat(path: string): CommandRefusedError {
-  return new CommandRefusedError(
+function unknownFormat(path: string): CommandLineError {
+  return new CommandLineError(
     `Cannot read ${path}: it is not a raftchart snapshot, nor one of etcd. ` +
       'Use a file that etcdctl snapshot save has written. For a backup of the library, use raftchart admin.',
   );
 }
 
-function incomplete(path: string, bytes: number): CommandRefusedError {
-  return new CommandRefusedError(
+function incomplete(path: string, bytes: number): CommandLineError {
+  return new CommandLineError(
     `Cannot read ${path}: its ${bytes} bytes do not end with a checksum, so it may be truncated. Save ` +
       'the snapshot again. If the file is a copy of member/snap/db from a stopped etcd, or the checksum was ' +
       'removed on purpose, pass --skip-hash-check to snapshot status or snapshot restore.',
   );
 }
 
-function damaged(path: string, reason: string, cause?: unknown): CommandRefusedError {
-  return new CommandRefusedError(
+function damaged(path: string, reason: string, cause?: unknown): CommandLineError {
+  return new CommandLineError(
     `Cannot use ${path}: the file is damaged: ${reason}. Use another copy, or save the snapshot again.`,
     { cause },
   );
@@ -121,10 +121,10 @@ function damageOf({ message }: DamagedSnapshotError): string {
   return /at byte \d+.*?(?=\. The state)/.exec(message)?.[0] ?? message;
 }
 
-function unreadable(path: string, cause: unknown): CommandRefusedError {
+function unreadable(path: string, cause: unknown): CommandLineError {
   const why =
     codeOf(cause) === 'EISDIR'
       ? "it is a directory. Name a snapshot file, or the file member/snap/db in etcd's data directory."
       : `${messageOf(cause)}. Correct the path or its permissions.`;
-  return new CommandRefusedError(`Cannot read ${path}: ${why}`, { cause });
+  return new CommandLineError(`Cannot read ${path}: ${why}`, { cause });
 }

@@ -20,7 +20,7 @@ export interface SnapshotStatus {
 
 export type StatusForm = 'simple' | 'table' | 'json' | 'fields';
 
-/** Reads and checks the whole file. Throws CommandRefusedError. */
+/** Reads and checks the whole file. Throws CommandLineError. */
 export function snapshotStatus(path: string, skipsHashCheck = false): SnapshotStatus {
   const { state, fileBytes } = readSnapshotFile({ path, skipsHashCheck });
   const { store } = state;

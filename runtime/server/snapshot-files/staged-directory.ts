@@ -6,7 +6,7 @@ import { existsSync, readdirSync, realpathSync, renameSync, rmSync, statSync } f
 import { dirname, join, resolve } from 'node:path';
 import { nodeFileSystem as files, VOTE_FILE } from '../../node/storage/file-system.ts';
 import { snapshotPositionOf } from '../../node/storage/snapshots/snapshot-format.ts';
-import { CommandRefusedError } from '../command-line/command-errors.ts';
+import { CommandLineError } from '../command-line/command-errors.ts';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 /** The staging directory inside an existing data directory. */
@@ -19,7 +19,7 @@ const volumeEntry = /^(lost\+found|System Volume Information|[.@#$].*)$/;
 
 /**
  * Lets `fill` write a staging directory, then moves its durable content to `path`. Rejects with
- * CommandRefusedError if `path` may hold data; errors of `fill` and system errors propagate.
+ * CommandLineError if `path` may hold data; errors of `fill` and system errors propagate.
  *
  * An existing directory is filled rather than replaced: it may be a mount point, its parent may be read-only,
  * and it already has the right owner.
@@ -69,14 +69,14 @@ function moveFiles(staging: string, dataDir: string): void {
   }
 }
 
-/** Throws CommandRefusedError if the path may hold data. */
+/** Throws CommandLineError if the path may hold data. */
 export function throwIfNotEmpty(dataDir: string): void {
   if (!existsSync(dataDir)) return;
   const found = statSync(dataDir).isDirectory()
     ? readdirSync(dataDir).find((name) => name !== STAGING && !volumeEntry.test(name))
     : dataDir;
   if (found === undefined) return;
-  throw new CommandRefusedError(
+  throw new CommandLineError(
     `Cannot restore into ${dataDir}: it exists and is not empty (${found}), and may hold the data of a ` +
       'server. Name a new directory with --data-dir, or move this one away.',
   );

@@ -4,7 +4,7 @@ import { Command } from 'commander';
 import { codeOf, messageOf } from '../../base/value-kinds.ts';
 import { visibleText } from '../../base/visible-text.ts';
 import { StorageLockedError } from '../../raft/storage/storage-errors.ts';
-import { CommandRefusedError, say } from '../command-line/command-errors.ts';
+import { CommandLineError, say } from '../command-line/command-errors.ts';
 import { loadForCommand } from '../command-line/load-command.ts';
 
 export function tablesCommand(): Command {
@@ -58,7 +58,7 @@ async function save(outputDir: string, { dataDir, machines: modules = [] }: Save
 
 function explainFailure(thrown: unknown, dataDir: string): unknown {
   const refused = (reason: string) =>
-    new CommandRefusedError(`Cannot save the tables in ${dataDir}: ${reason}`, { cause: thrown });
+    new CommandLineError(`Cannot save the tables in ${dataDir}: ${reason}`, { cause: thrown });
   if (thrown instanceof StorageLockedError)
     return refused(
       'a host is using it. Stop the host, or back up the running cluster with raftchart admin backup.',

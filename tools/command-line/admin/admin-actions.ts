@@ -17,7 +17,7 @@ import { restoreBackup } from '../../../runtime/node/backup/restore-backup.ts';
 import type { RestoreProgress } from '../../../runtime/node/backup/restore-table.ts';
 import { systemEnvironment } from '../../../runtime/node/system/system-environment.ts';
 import { readTextFile } from '../../../runtime/node/text-files/read-text-file.ts';
-import { CommandRefusedError } from '../../../runtime/server/command-line/command-errors.ts';
+import { CommandLineError } from '../../../runtime/server/command-line/command-errors.ts';
 import { Output } from '../../lib/terminal/output.ts';
 import { StatusLine } from '../../lib/terminal/status-line.ts';
 import { bytesText } from '../top/table.ts';
@@ -134,7 +134,7 @@ const actions = {
     // An error, unlike the default of these signals, deletes the unfinished file.
     const interrupted = new Promise<never>((_, reject) => {
       for (const signal of ['SIGINT', 'SIGTERM'])
-        process.once(signal, () => reject(new CommandRefusedError(`Interrupted. ${file} is unchanged.`)));
+        process.once(signal, () => reject(new CommandLineError(`Interrupted. ${file} is unchanged.`)));
     });
     let step = '';
     const onStep = (line: string) => {
@@ -190,7 +190,7 @@ async function ask<Result>(
 /** No flag takes the secret itself, because other users can see the command line. */
 function optionsOf({ endpoints, secretFile, cacert, cert, key, tls }: Flags): AdminOptions {
   if ((cert === undefined) !== (key === undefined))
-    throw new CommandRefusedError('--cert and --key belong together. Give both.');
+    throw new CommandLineError('--cert and --key belong together. Give both.');
   const files = { trustedCaFile: cacert, ...(cert && key && { certFile: cert, keyFile: key }) };
   return {
     environment: systemEnvironment,
@@ -205,6 +205,6 @@ function secretIn(path: string): string {
     return readTextFile(path).trim();
   } catch (cause) {
     const message = `Cannot use --secret-file ${path}: ${messageOf(cause)}. Name a readable file with the secret.`;
-    throw new CommandRefusedError(message, { cause });
+    throw new CommandLineError(message, { cause });
   }
 }

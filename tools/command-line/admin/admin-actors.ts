@@ -4,7 +4,7 @@ import { addressIn, chartIn, idIn } from '../../../runtime/actors/addresses.ts';
 import type { Store } from '../../../runtime/actors/committer.ts';
 import { type ActorProblem, problemOf } from '../../../runtime/actors/problems.ts';
 import type { ActorStoreCall } from '../../../runtime/node/admin/actor-calls.ts';
-import { CommandRefusedError } from '../../../runtime/server/command-line/command-errors.ts';
+import { CommandLineError } from '../../../runtime/server/command-line/command-errors.ts';
 import { loadForCommand } from '../../../runtime/server/command-line/load-command.ts';
 import { columns } from './admin-tables.ts';
 
@@ -57,14 +57,14 @@ function whyUseless(repair: Repair, problems: readonly ActorProblem[]): string |
 
 export async function repairActor(call: CallActorStore, repair: Repair, address: string, name?: string) {
   if (!address.includes('/'))
-    throw new CommandRefusedError(
+    throw new CommandLineError(
       `Cannot find the actor ${address}. Write its chart and its id, as in order/a7.`,
     );
   const store = storeBehind(call);
   const { record, problem } = await store.queries.load(address);
   // A misspelled id would look like a success.
   if (record === undefined && problem === undefined)
-    throw new CommandRefusedError(
+    throw new CommandLineError(
       `Cannot find the actor ${address}. raftchart admin actors shows those with problems.`,
     );
   const found = (await store.queries.list({ map: 'problems', prefix: `${address}\0` })).map(problemOf);
@@ -72,7 +72,7 @@ export async function repairActor(call: CallActorStore, repair: Repair, address:
     repair,
     found.filter((one) => one.name === (name ?? one.name)),
   );
-  if (reason !== undefined) throw new CommandRefusedError(`Cannot ${repair} ${address}: ${reason}`);
+  if (reason !== undefined) throw new CommandLineError(`Cannot ${repair} ${address}: ${reason}`);
   const { openWithoutChart } = await loadForCommand(() => import('../../../runtime/actors/actors.ts'));
   await openWithoutChart(store, chartIn(address))[repair](
     idIn(address),

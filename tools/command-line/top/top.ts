@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { jsonLine, visibleText } from '../../../runtime/base/visible-text.ts';
 import type { ClientSettings } from '../../../runtime/server/command-line/client/client-settings.ts';
 import { ClusterClient } from '../../../runtime/server/command-line/client/cluster-client.ts';
-import { CommandRefusedError } from '../../../runtime/server/command-line/command-errors.ts';
+import { CommandLineError } from '../../../runtime/server/command-line/command-errors.ts';
 import { statusFetcher } from '../../lib/members/ask-server.ts';
 import type { ClusterStatus } from '../../lib/members/cluster-status.ts';
 import { ClusterWatcher, type NoServer } from '../../lib/members/cluster-watcher.ts';
@@ -24,7 +24,7 @@ export interface TopSettings extends ClientSettings {
 const defaultWidth = 200;
 
 /**
- * Runs until the user quits, or until one status is printed with `once`. Rejects with CommandRefusedError if
+ * Runs until the user quits, or until one status is printed with `once`. Rejects with CommandLineError if
  * no server responds to the first poll.
  */
 export async function top(settings: TopSettings): Promise<void> {
@@ -105,15 +105,14 @@ function linesOf(status: ClusterStatus, { json }: TopSettings): readonly string[
   return tableOf(status, { width: columns ?? defaultWidth, colours });
 }
 
-function noServerError({ reasons }: NoServer, areGuessed: boolean): CommandRefusedError {
+function noServerError({ reasons }: NoServer, areGuessed: boolean): CommandLineError {
   const rejection = [...reasons.values()].find(({ isRejected }) => isRejected);
-  if (rejection !== undefined)
-    return new CommandRefusedError(`Cannot show the cluster: ${rejection.reason}.`);
+  if (rejection !== undefined) return new CommandLineError(`Cannot show the cluster: ${rejection.reason}.`);
   const endpoints = [...reasons].map(([endpoint, { reason }]) => `${endpoint} (${reason})`).join(', ');
   const next = areGuessed
     ? 'Start a cluster with `raftchart start`, or pass the client URLs of its servers with --endpoints.'
     : 'Start the servers, or correct --endpoints: it takes their client URLs.';
-  return new CommandRefusedError(
+  return new CommandLineError(
     `Cannot show the cluster: no server answers at ${visibleText(endpoints)}. ${next}`,
   );
 }

@@ -35,7 +35,7 @@ const reportSchema = z.object({
 type Member = z.infer<typeof member>;
 export type Report = z.infer<typeof reportSchema>;
 
-/** Sends the request to the first server that responds. Rejects with CommandRefusedError. */
+/** Sends the request to the first server that responds. Rejects with CommandLineError. */
 export async function upgrade({ order, ...settings }: UpgradeSettings): Promise<void> {
   const client = new ClusterClient(settings);
   const body = order === null ? undefined : { order };

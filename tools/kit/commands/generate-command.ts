@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command } from 'commander';
-import { CommandRefusedError } from '../../../runtime/server/command-line/command-errors.ts';
+import { CommandLineError } from '../../../runtime/server/command-line/command-errors.ts';
 import { textOf } from '../../generate/refusal.ts';
 import { generateOnChange } from '../../generate/watch.ts';
 import { differenceLines } from '../../generate/write-files.ts';
@@ -34,7 +34,7 @@ export function generateCommand(end: (exitCode: number) => void): Command {
 
 export async function compileCharts(folder: string, options: GenerateOptions): Promise<GenerateResult> {
   if (existsSync(join(folder, 'spec'))) return withoutActors(folder, () => generateProject(folder, options));
-  throw new CommandRefusedError(
+  throw new CommandLineError(
     'This folder has no spec/, from which charts are compiled. Move each chart to spec/NAME.machine.ts, or ' +
       'create a project: raftchart new my-protocol',
   );

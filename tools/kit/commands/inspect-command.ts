@@ -3,7 +3,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { Command, InvalidArgumentError } from 'commander';
 import { WebSocket } from 'ws';
-import { CommandRefusedError } from '../../../runtime/server/command-line/command-errors.ts';
+import { CommandLineError } from '../../../runtime/server/command-line/command-errors.ts';
 import { InspectorServer } from '../../inspect/serve/inspector-server.ts';
 import { traceOfRun } from '../checker/trace-of-run.ts';
 import { loadSystem } from './load-system.ts';
@@ -34,11 +34,11 @@ function portIn(text: string): number {
 
 async function showRun(file: string, port: number): Promise<InspectorServer> {
   if (!existsSync(file))
-    throw new CommandRefusedError(
+    throw new CommandLineError(
       `Cannot show ${file}: there is no such file. verify writes one when it finds a violation.`,
     );
   if (readFileSync(file, 'utf8').startsWith('{"type":"@xstate.actor"')) return openServer(port, [file]);
-  throw new CommandRefusedError(
+  throw new CommandLineError(
     `Cannot show ${file}: it is not a trace written by verify, explore or simulate.`,
   );
 }
@@ -60,6 +60,6 @@ function openServer(port: number, traces: readonly string[]): Promise<InspectorS
   const options = { port, servers: [], isAlwaysOn: true, stately: false, traces };
   return InspectorServer.start(options).catch((cause: NodeJS.ErrnoException) => {
     if (cause.code !== 'EADDRINUSE') throw cause;
-    throw new CommandRefusedError(`Port ${port} is in use. Choose another one with --port.`, { cause });
+    throw new CommandLineError(`Port ${port} is in use. Choose another one with --port.`, { cause });
   });
 }

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { register as registerCommonJs } from 'tsx/cjs/api';
 import { register as registerModules } from 'tsx/esm/api';
-import { CommandRefusedError } from '../../../runtime/server/command-line/command-errors.ts';
+import { CommandLineError } from '../../../runtime/server/command-line/command-errors.ts';
 import { messageOf } from '../checker/actor-runner.ts';
 import { trapActors } from '../checker/actor-traps.ts';
 import { callSite } from '../checker/caller.ts';
@@ -63,29 +63,29 @@ function xstateOf(folder: string): typeof import('xstate') {
   try {
     return createRequire(join(folder, 'system.ts'))('xstate');
   } catch (cause) {
-    throw new CommandRefusedError('This project has no XState. Install it: npm install xstate@5', { cause });
+    throw new CommandLineError('This project has no XState. Install it: npm install xstate@5', { cause });
   }
 }
 
-/** Rejects with CommandRefusedError if the project has no system, or if it fails to load. */
+/** Rejects with CommandLineError if the project has no system, or if it fails to load. */
 export async function loadSystem(folder: string): Promise<System> {
   const path = join(folder, 'system.ts');
   if (!existsSync(path))
-    throw new CommandRefusedError(
+    throw new CommandLineError(
       'This folder has no system.ts, which describes the actors and their properties. Write one, as in ' +
         'node_modules/raftchart-kit/docs/kit.md, or create a project: raftchart new my-protocol',
     );
   if (!('setup' in xstateOf(folder)))
-    throw new CommandRefusedError(
+    throw new CommandLineError(
       'This project uses XState 4, and the kit needs XState 5: https://stately.ai/docs/migration',
     );
   const module = await withoutActors(folder, () => import(pathToFileURL(path).href)).catch((cause) => {
-    throw new CommandRefusedError(`Cannot load system.ts: ${describe(cause)}`, { cause });
+    throw new CommandLineError(`Cannot load system.ts: ${describe(cause)}`, { cause });
   });
   // The exports of a CommonJS module are nested in its default export.
   const given = module.default?.default ?? module.default;
   if (given?.actors !== undefined) return given;
-  throw new CommandRefusedError('system.ts exports no system. Write: export default system({ … });');
+  throw new CommandLineError('system.ts exports no system. Write: export default system({ … });');
 }
 
 function describe(cause: unknown): string {

@@ -1,7 +1,7 @@
 /** The commands for projects with their own charts. The `raftchart` binary delegates them to the kit. */
 
 import { Command, CommanderError } from 'commander';
-import { CommandRefusedError, EXIT_USAGE, say } from '../../../runtime/server/command-line/command-errors.ts';
+import { CommandLineError, EXIT_USAGE, say } from '../../../runtime/server/command-line/command-errors.ts';
 import { newCommand } from './new/new-command.ts';
 import { isRaftCommand, runRaftTool } from './raft/raft-tools.ts';
 import { startOwnRaft } from './raft/start-own-raft.ts';
@@ -62,5 +62,5 @@ async function addProjectCommands(program: Command, end: (exitCode: number) => v
  * Errors that are printed without a stack, because their message is enough. This includes system call errors.
  */
 const isUserError = (thrown: unknown): thrown is Error =>
-  thrown instanceof CommandRefusedError ||
+  thrown instanceof CommandLineError ||
   (thrown instanceof Error && (thrown.name === 'SystemMistake' || 'syscall' in thrown));

@@ -1,7 +1,7 @@
 /** `raftchart trace`: draws the traces of one cluster. */
 
 import { visibleText } from '../../../runtime/base/visible-text.ts';
-import { CommandRefusedError } from '../../../runtime/server/command-line/command-errors.ts';
+import { CommandLineError } from '../../../runtime/server/command-line/command-errors.ts';
 import { TracedGroup } from '../traced-group.ts';
 import { Diagram, type DiagramOptions } from './diagram.ts';
 import { MessageSurvey } from './drawn-messages.ts';
@@ -16,7 +16,7 @@ export interface DrawOptions extends TraceRange, Pick<DiagramOptions, 'width' | 
 /**
  * Reads the files twice, because whether a message ever arrives is known only after a full pass. Only
  * messages in flight are kept in memory. Waits for each `write` before it continues. Rejects with
- * CommandRefusedError.
+ * CommandLineError.
  */
 export async function drawTrace(
   paths: readonly string[],
@@ -59,7 +59,7 @@ function refuseUnknownServers(only: readonly string[] | null, { servers }: Messa
   const unknown = only?.find((name) => !servers.has(name));
   if (unknown === undefined && servers.size > 0) return;
   const known = [...servers].sort().join(', ');
-  throw new CommandRefusedError(
+  throw new CommandLineError(
     servers.size === 0
       ? 'Cannot draw this trace: it has no steps. Check that the run that wrote it has started.'
       : `Cannot draw only ${unknown}: the trace has no server with this name. Choose from ${known} with --only.`,

@@ -1,6 +1,6 @@
 /** The range of a trace that is drawn. Its bounds are steps, or times since the beginning. */
 
-import { CommandRefusedError } from '../../../runtime/server/command-line/command-errors.ts';
+import { CommandLineError } from '../../../runtime/server/command-line/command-errors.ts';
 
 export type TraceBound = { readonly step: number } | { readonly afterMs: number };
 
@@ -37,7 +37,7 @@ export function isAfter(position: Position, { to }: TraceRange): boolean {
 function compare({ step, afterMs }: Position, bound: TraceBound): number {
   if ('step' in bound) return step - bound.step;
   if (afterMs !== null) return afterMs - bound.afterMs;
-  throw new CommandRefusedError(
+  throw new CommandLineError(
     'Cannot find a time in this trace: its steps have no times. Give the number of a step.',
   );
 }

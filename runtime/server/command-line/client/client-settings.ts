@@ -2,7 +2,7 @@
 
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { endpointOf, urlOf, urlProblem } from '../../../node/transport/endpoint.ts';
-import { CommandRefusedError } from '../command-errors.ts';
+import { CommandLineError } from '../command-errors.ts';
 import type { Environment } from '../settings/environment-settings.ts';
 
 export interface UserFlags {
@@ -66,14 +66,14 @@ export function withClientFlags(command: Command, who: string): Command {
     .addOption(skip.preset('true'));
 }
 
-/** A flag takes precedence over its environment variable. Throws CommandRefusedError. */
+/** A flag takes precedence over its environment variable. Throws CommandLineError. */
 export function clientSettings(flags: ClientFlags, environment: Environment = process.env): ClientSettings {
   const tls = tlsOf(flags, environment);
   const scheme = tls === null ? 'http' : 'https';
   const given = flags.endpoints ?? variable(environment, 'ENDPOINTS');
   const urls = urlsIn(given ?? DEFAULT_ENDPOINTS, scheme);
   const problem = problemOf(urls);
-  if (problem !== undefined) throw new CommandRefusedError(`Cannot use ETCDCTL_ENDPOINTS: ${problem}.`);
+  if (problem !== undefined) throw new CommandLineError(`Cannot use ETCDCTL_ENDPOINTS: ${problem}.`);
   const endpoints = urls.map((url) => urlOf(endpointOf(url)));
   return { endpoints, areGuessed: given === undefined, scheme, user: userOf(flags, environment), tls };
 }
@@ -95,11 +95,9 @@ function tlsOf(flags: ClientFlags, environment: Environment): ClientTls | null {
   const keyFile = flags.key ?? variable(environment, 'KEY');
   const skip = flags.insecureSkipTlsVerify ?? variable(environment, 'INSECURE_SKIP_TLS_VERIFY') ?? 'false';
   if (!/^(true|t|1|false|f|0)$/i.test(skip))
-    throw new CommandRefusedError(
-      `Cannot use "${skip}" for --insecure-skip-tls-verify. Write true or false.`,
-    );
+    throw new CommandLineError(`Cannot use "${skip}" for --insecure-skip-tls-verify. Write true or false.`);
   if ((certFile === undefined) !== (keyFile === undefined))
-    throw new CommandRefusedError('--cert and --key belong together. Give both.');
+    throw new CommandLineError('--cert and --key belong together. Give both.');
   const own = certFile === undefined || keyFile === undefined ? null : { certFile, keyFile };
   const skipsVerification = /^[t1]/i.test(skip);
   const isUsed = trustedCaFile !== undefined || own !== null || skipsVerification;

@@ -9,7 +9,7 @@ import { reloadingAuthority } from '../../../node/tls/certificate-files.ts';
 import { TlsCredentials } from '../../../node/tls/credentials.ts';
 import { serverNameOf } from '../../../node/tls/server-name.ts';
 import { CERTIFICATE_USER_HEADER } from '../../api/http/certificate-user.ts';
-import { CommandRefusedError, say } from '../command-errors.ts';
+import { CommandLineError, say } from '../command-errors.ts';
 import type { ClientSettings, ClientTls, User } from './client-settings.ts';
 
 export interface Call {
@@ -19,7 +19,7 @@ export interface Call {
 }
 
 /** An error response from a server. */
-export class ServerRefusalError extends CommandRefusedError {
+export class ServerRefusalError extends CommandLineError {
   readonly status: number;
 
   constructor(message: string, status: number) {
@@ -164,7 +164,7 @@ export function reasonOf(thrown: unknown, timeoutMs?: number): string {
 }
 
 /**
- * Returns the result of `ask` for the first endpoint that responds. Rejects with CommandRefusedError.
+ * Returns the result of `ask` for the first endpoint that responds. Rejects with CommandLineError.
  *
  * @param action Completes the message "Cannot …".
  */
@@ -186,10 +186,10 @@ export async function tryEndpoints<Result>(
         `the server at ${endpoint} runs an earlier raftchart. ` +
         'Upgrade it, or choose another server with --endpoints';
       const reason = cause.status === 404 ? earlier : cause.message.replace(/\.$/, '');
-      throw new CommandRefusedError(`Cannot ${action}: ${reason}.`, { cause });
+      throw new CommandLineError(`Cannot ${action}: ${reason}.`, { cause });
     }
   }
-  throw new CommandRefusedError(
+  throw new CommandLineError(
     `Cannot ${action}: no server answers at ${visibleText(failures.join(', '))}. Start the servers, or ` +
       'correct --endpoints: it takes their client URLs.',
   );

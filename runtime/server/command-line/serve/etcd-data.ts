@@ -2,17 +2,17 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { CommandRefusedError } from '../command-errors.ts';
+import { CommandLineError } from '../command-errors.ts';
 
 /**
- * Throws CommandRefusedError, with instructions for moving the data, if the data directory belongs to etcd.
+ * Throws CommandLineError, with instructions for moving the data, if the data directory belongs to etcd.
  */
 export function throwIfEtcdData(dataDir: string): void {
   if (isOfEtcd(dataDir)) throw etcdDataError(dataDir, 'NEW_DIRECTORY');
 }
 
 /**
- * etcd and raftchart have different default data directories. Throws CommandRefusedError if the server would
+ * etcd and raftchart have different default data directories. Throws CommandLineError if the server would
  * create an empty default directory while etcd's default directory has data.
  */
 export function throwIfReplacingEtcd(name: string, dataDir: string): void {
@@ -25,8 +25,8 @@ function isOfEtcd(path: string): boolean {
   return existsSync(join(path, 'member')) && !existsSync(join(path, 'identity.json'));
 }
 
-function etcdDataError(path: string, target: string): CommandRefusedError {
-  return new CommandRefusedError(
+function etcdDataError(path: string, target: string): CommandLineError {
+  return new CommandLineError(
     `Cannot serve the data in ${path}: etcd wrote it (${join(path, 'member')}), in an incompatible ` +
       'format.\n' +
       'Take a snapshot of the running etcd with etcdctl snapshot save FILE, and convert it on each server. ' +

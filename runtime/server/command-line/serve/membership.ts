@@ -23,7 +23,7 @@ import {
   type PeerMembers,
   type PeerQuery,
 } from '../../api/peers/peer-queries.ts';
-import { CommandRefusedError } from '../command-errors.ts';
+import { CommandLineError } from '../command-errors.ts';
 import type { ServeSettings } from '../settings/serve-settings.ts';
 import { clusterHasBegun, meetSuccessor, type QueryingSettings } from './bootstrap.ts';
 import { logQueryFailures } from './query-failures.ts';
@@ -48,7 +48,7 @@ const RETRY_MS = 500;
 const QUERY_TIMEOUT_MS = 2000;
 
 /**
- * Rejects with CommandRefusedError, with StorageFailedError if the directory cannot be read, and with
+ * Rejects with CommandLineError, with StorageFailedError if the directory cannot be read, and with
  * TransportFailedError if the peer port cannot be opened.
  */
 export async function membershipOf(
@@ -216,7 +216,7 @@ async function throwIfDiskLost(settings: QueryingSettings & ServeSettings, log: 
     break;
   }
   if (successor !== undefined) throw notRestored(settings, successor);
-  throw new CommandRefusedError(
+  throw new CommandLineError(
     `Cannot start ${settings.name} with the empty directory ${settings.dataDir}: ` +
       `its cluster already exists, and has no leader to confirm that ${settings.name} is new.\n` +
       'Start the other servers first, or set --data-dir to the previous directory of this server. If a ' +
@@ -224,16 +224,16 @@ async function throwIfDiskLost(settings: QueryingSettings & ServeSettings, log: 
   );
 }
 
-function notRestored({ name, dataDir }: ServeSettings, successor: string): CommandRefusedError {
-  return new CommandRefusedError(
+function notRestored({ name, dataDir }: ServeSettings, successor: string): CommandLineError {
+  return new CommandLineError(
     `Cannot start ${name} without data in ${dataDir}: ${successor} was restored from a snapshot, or forced, ` +
       `and ${name} was not.\nMove the directory away, and restore the same snapshot here. Or add this ` +
       'server (etcdctl member add), and start it with --initial-cluster-state existing.',
   );
 }
 
-function lostDisk({ dataDir }: ServeSettings, nodeId: string): CommandRefusedError {
-  return new CommandRefusedError(
+function lostDisk({ dataDir }: ServeSettings, nodeId: string): CommandLineError {
+  return new CommandLineError(
     `Cannot start ${nodeId} with the empty directory ${dataDir}: it has been running before, ` +
       'and the others rely on the data that it had.\nSet --data-dir to its previous directory; ' +
       'or remove it (etcdctl member remove), add it again ' +
@@ -245,8 +245,8 @@ function lostDisk({ dataDir }: ServeSettings, nodeId: string): CommandRefusedErr
  * The error for a removed server with an empty disk. It must not start: together with other removed servers,
  * it could bootstrap a second cluster.
  */
-function notMember({ name, dataDir, ownAddress }: ServeSettings): CommandRefusedError {
-  return new CommandRefusedError(
+function notMember({ name, dataDir, ownAddress }: ServeSettings): CommandLineError {
+  return new CommandLineError(
     `Cannot start ${name} with the empty directory ${dataDir}: its cluster exists already, and ${name} ` +
       'is not a member any more.\n' +
       'Start it with --initial-cluster-state existing. First add it, unless etcdctl member list has its ' +
@@ -254,24 +254,24 @@ function notMember({ name, dataDir, ownAddress }: ServeSettings): CommandRefused
   );
 }
 
-function nothingToForce({ name, dataDir }: ServeSettings): CommandRefusedError {
-  return new CommandRefusedError(
+function nothingToForce({ name, dataDir }: ServeSettings): CommandLineError {
+  return new CommandLineError(
     `Cannot force a new cluster of ${name}: ${dataDir} contains no server data. ` +
       'Correct --data-dir, or omit --force-new-cluster to start a cluster without data.',
   );
 }
 
-function cannotJoin(settings: ServeSettings, members: PeerMembers | undefined): CommandRefusedError {
+function cannotJoin(settings: ServeSettings, members: PeerMembers | undefined): CommandLineError {
   const { name, ownAddress } = settings;
   if (members !== undefined) {
     const known = members.flatMap(({ peerUrls }) => peerUrls).join(', ');
-    return new CommandRefusedError(
+    return new CommandLineError(
       `Cannot join the cluster: its members are at ${known}, and none is at ${urlOf(ownAddress)}.\n` +
         `Add this server first (etcdctl member add ${name} --peer-urls=${urlOf(ownAddress)}), then start ` +
         'it.',
     );
   }
-  return new CommandRefusedError(
+  return new CommandLineError(
     'Cannot join the cluster: none of its servers responds, or they have no leader ' +
       `(${othersIn(settings).map(urlOf).join(', ')}). Start more of them, or correct --initial-cluster.`,
   );

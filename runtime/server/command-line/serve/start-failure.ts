@@ -10,7 +10,7 @@ import {
   StorageFailedError,
 } from '../../../raft/storage/storage-errors.ts';
 import { TransportFailedError } from '../../../raft/transport/transport.ts';
-import { CommandRefusedError } from '../command-errors.ts';
+import { CommandLineError } from '../command-errors.ts';
 import type { ServeSettings } from '../settings/serve-settings.ts';
 
 const listenReasons: Readonly<Record<string, string>> = {
@@ -59,7 +59,7 @@ function listenStep(cause: unknown): string {
 /** The error for a client port that cannot be opened. */
 export function clientPortError(endpoint: Endpoint, cause: unknown, flag = '--listen-client-urls'): unknown {
   if (codeOf(cause) === '') return cause;
-  return new CommandRefusedError(
+  return new CommandLineError(
     `Cannot listen for clients on ${hostAndPort(endpoint)}: ${listenReason(cause)}. ` +
       `${listenStep(cause)} ${flag}.`,
     { cause },
@@ -80,7 +80,7 @@ export function startFailure(thrown: unknown, settings: ServeSettings): unknown 
 }
 
 function peerPortError(thrown: TransportFailedError, { name, listenPeers }: ServeSettings): RaftError {
-  return new CommandRefusedError(
+  return new CommandLineError(
     `Cannot listen for the other servers on ${hostAndPort(listenPeers)}: ${listenReason(thrown.cause)}. ` +
       `${listenStep(thrown.cause)} --listen-peer-urls, ` +
       `and the --initial-cluster entry for ${name} on every server.`,
@@ -89,7 +89,7 @@ function peerPortError(thrown: TransportFailedError, { name, listenPeers }: Serv
 }
 
 function foreignDataError(thrown: ForeignStorageError, { dataDir }: ServeSettings): RaftError {
-  return new CommandRefusedError(
+  return new CommandLineError(
     `Cannot use ${thrown.path} for ${thrown.expected}: it belongs to ${thrown.actual}. ` +
       `Use a --data-dir other than ${dataDir}, or start the program that has written this data.`,
     { cause: thrown },
@@ -112,7 +112,7 @@ export function stopText({ message, cause }: NodeStoppedError): string {
 export function dataDirError(thrown: Error, dataDir: string): RaftError {
   const cause = isError(thrown.cause) ? thrown.cause : thrown;
   const step = storageSteps[codeOf(cause)] ?? 'Correct that, then start again.';
-  return new CommandRefusedError(`Cannot use the data directory ${dataDir}: ${cause.message}. ${step}`, {
+  return new CommandLineError(`Cannot use the data directory ${dataDir}: ${cause.message}. ${step}`, {
     cause: thrown,
   });
 }

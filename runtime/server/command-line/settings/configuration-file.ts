@@ -5,18 +5,18 @@ import type { Document } from 'yaml';
 import { messageOf } from '../../../base/value-kinds.ts';
 import { moduleFile } from '../../../node/module-file.ts';
 import { readTextFile } from '../../../node/text-files/read-text-file.ts';
-import { CommandRefusedError } from '../command-errors.ts';
+import { CommandLineError } from '../command-errors.ts';
 
 /** Loaded on first use, because most servers have no configuration file. */
 const yaml = (): typeof import('yaml') => module.createRequire(moduleFile())('yaml');
 
-/** Throws CommandRefusedError if the file is missing or not text. */
+/** Throws CommandLineError if the file is missing or not text. */
 export function readConfiguration(path: string): string {
   try {
     return readTextFile(path);
   } catch (cause) {
     const reason = messageOf(cause);
-    throw new CommandRefusedError(
+    throw new CommandLineError(
       `Cannot read the configuration file ${path}: ${reason}. Correct --config-file, or the file.`,
       { cause },
     );
@@ -33,7 +33,7 @@ const sections: readonly string[] = [
 
 /**
  * Returns each key with its value as a string. Empty values are omitted, because they mean the default. Lists
- * are joined with commas, and a key in a section becomes `section.key`. Throws CommandRefusedError.
+ * are joined with commas, and a key in a section becomes `section.key`. Throws CommandLineError.
  */
 export function parseConfigurationFile(path: string, text: string): readonly (readonly [string, string])[] {
   return flattenSettings(parsedFile(path, text), path, '');
@@ -49,7 +49,7 @@ function flattenSettings(
     if (sections.includes(key) && isMap(value)) return flattenSettings(value, path, `${key}.`);
     const written = textOf(value);
     if (written !== undefined) return written === '' ? [] : [[key, written] as const];
-    throw new CommandRefusedError(
+    throw new CommandLineError(
       `Cannot use "${key}" in ${path}: its value is neither a string nor a list of strings. ` +
         'Write it as on the command line.',
     );
@@ -84,7 +84,7 @@ function parsedFile(path: string, text: string): object {
     return settingsIn(text);
   } catch (cause) {
     const reason = nonBreakingSpaceHint(text) ?? (cause as Error).message.split('\n', 1)[0];
-    throw new CommandRefusedError(
+    throw new CommandLineError(
       `Cannot use the configuration file ${path}: ${reason}. Write one setting per line, like "name: n1".`,
       { cause },
     );

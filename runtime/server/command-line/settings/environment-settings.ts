@@ -1,6 +1,6 @@
 /** Reads settings from the environment: RAFTCHART_DATA_DIR, or ETCD_DATA_DIR as for etcd. */
 
-import { CommandRefusedError } from '../command-errors.ts';
+import { CommandLineError } from '../command-errors.ts';
 import { closestVariable, describesService, nameOfVariable, settingNamed } from './setting-names.ts';
 import { ENVIRONMENT_PREFIX } from './setting-table.ts';
 import type { SettingNote, SettingValue } from './setting-value.ts';
@@ -21,7 +21,7 @@ const CLUSTER_VARIABLE = `${ENVIRONMENT_PREFIX}INITIAL_CLUSTER`;
 
 /**
  * Reads the environment variables with this prefix. An empty variable counts as unset. Throws
- * CommandRefusedError if a variable that configures the cluster is misspelt.
+ * CommandLineError if a variable that configures the cluster is misspelt.
  */
 export function settingsInEnvironment(environment: Environment, prefix: string): EnvironmentSettings {
   const settings = new Map<string, SettingValue>();
@@ -41,7 +41,7 @@ function notesOn(unknown: readonly string[], prefix: string): readonly SettingNo
   const notes = others.map((variable): SettingNote => {
     const closest = closestVariable(variable, prefix);
     if (closest?.startsWith(CLUSTER_VARIABLE))
-      throw new CommandRefusedError(
+      throw new CommandLineError(
         `Cannot use ${variable}: no setting has this name. Did you mean ${closest}?`,
       );
     const next = closest === null ? '' : ` Did you mean ${closest}?`;

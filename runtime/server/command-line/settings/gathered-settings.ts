@@ -3,7 +3,7 @@
  * the config file, and ETCD_… environment variables.
  */
 
-import { CommandRefusedError } from '../command-errors.ts';
+import { CommandLineError } from '../command-errors.ts';
 import { hasUnusedDocuments, parseConfigurationFile, readConfiguration } from './configuration-file.ts';
 import { type Environment, settingsInEnvironment } from './environment-settings.ts';
 import { etcdFlagGroupOf, requestsFeature } from './etcd-flags.ts';
@@ -21,7 +21,7 @@ export interface GatheredSettings {
 /** By flag name, without the dashes. */
 export type Flags = Readonly<Record<string, string | undefined>>;
 
-/** Throws CommandRefusedError if the file is invalid, or if ignoring a setting would be unsafe. */
+/** Throws CommandLineError if the file is invalid, or if ignoring a setting would be unsafe. */
 export function gatherSettings(flags: Flags, environment: Environment): GatheredSettings {
   const own = settingsInEnvironment(environment, ENVIRONMENT_PREFIX);
   const etcd = settingsInEnvironment(environment, 'ETCD_');
@@ -73,7 +73,7 @@ function notesOnDifferences(
   });
 }
 
-/** Parses the settings in a YAML file's content. Throws CommandRefusedError. */
+/** Parses the settings in a YAML file's content. Throws CommandLineError. */
 export function settingsInFile(path: string, text: string): readonly [string, SettingValue][] {
   return parseConfigurationFile(path, text).map(([key, written]) => {
     const name = settingNamed(nameOfKey(key));
@@ -82,12 +82,12 @@ export function settingsInFile(path: string, text: string): readonly [string, Se
     const closest = closestSetting(nameOfKey(key));
     const known = settingNames.filter((one) => one !== 'config-file').join(', ');
     const next = closest === null ? `Known are ${known}.` : `Did you mean ${closest}?`;
-    throw new CommandRefusedError(`Cannot use "${key}" in ${path}: no setting has this name. ${next}`);
+    throw new CommandLineError(`Cannot use "${key}" in ${path}: no setting has this name. ${next}`);
   });
 }
 
 /**
- * Throws CommandRefusedError if ignoring one of the settings would make the server less safe than configured.
+ * Throws CommandLineError if ignoring one of the settings would make the server less safe than configured.
  */
 function notesOnEtcdFlags(given: readonly (readonly [string, SettingValue])[]): readonly SettingNote[] {
   return given.flatMap(([name, { text, source }]): SettingNote[] => {
@@ -96,7 +96,7 @@ function notesOnEtcdFlags(given: readonly (readonly [string, SettingValue])[]): 
     const isRequested = requestsFeature(name, group, text);
     if (!isRequested && group.fate !== 'noEffect') return [];
     if (group.fate === 'refused')
-      throw new CommandRefusedError(`Cannot use ${source}: ${group.reason}. ${group.next}.`);
+      throw new CommandLineError(`Cannot use ${source}: ${group.reason}. ${group.next}.`);
     return [
       { level: isRequested ? 'warn' : 'info', text: `No effect here: ${source}. Reason: ${group.reason}.` },
     ];

@@ -5,10 +5,10 @@ import type { ClientPortOptions } from '../../../node/clients/open-client-port.t
 import { readTextFile } from '../../../node/text-files/read-text-file.ts';
 import { isSelfSigned, type TlsOptions } from '../../../node/tls/tls-options.ts';
 import { hostAndPort, isThisMachine, urlOf } from '../../../node/transport/endpoint.ts';
-import { CommandRefusedError } from '../command-errors.ts';
+import { CommandLineError } from '../command-errors.ts';
 import type { ParsedSettings } from './setting-table.ts';
 
-/** Null if there is no such port. Throws CommandRefusedError. */
+/** Null if there is no such port. Throws CommandLineError. */
 export function libraryPortOf(
   parsed: ParsedSettings,
   clientTls: TlsOptions | null,
@@ -16,14 +16,14 @@ export function libraryPortOf(
   const { 'listen-library-url': endpoint, 'library-secrets-file': secretsFile } = parsed;
   if (endpoint === undefined) {
     if (secretsFile === undefined) return null;
-    throw new CommandRefusedError(
+    throw new CommandLineError(
       'Cannot use --library-secrets-file: no port asks for these secrets. Add --listen-library-url.',
     );
   }
   const tls = endpoint.isTls === true ? clientTls : null;
   const hasCertificates = tls !== null && !isSelfSigned(tls) && tls.trustedCaFile !== undefined;
   if (secretsFile === undefined && !hasCertificates && !isThisMachine(endpoint.host))
-    throw new CommandRefusedError(
+    throw new CommandLineError(
       `Cannot listen on ${urlOf(endpoint)} without authentication: any machine that reaches it could change ` +
         'all locks and maps. Add --library-secrets-file, or use https:// with --trusted-ca-file.',
     );
@@ -41,7 +41,7 @@ function secretsIn(path: string): readonly string[] {
     if (secrets.length === 0) throw new Error('it is empty');
     return secrets;
   } catch (cause) {
-    throw new CommandRefusedError(
+    throw new CommandLineError(
       `Cannot use --library-secrets-file ${path}: ${messageOf(cause)}. Name a readable file with one secret per line.`,
       { cause },
     );

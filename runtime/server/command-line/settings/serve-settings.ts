@@ -4,7 +4,7 @@ import { type Endpoint, isThisMachine, sameEndpoint, urlOf } from '../../../node
 import { MAX_ENTRY_BYTES } from '../../../raft/requests/request-limits.ts';
 import { MAX_RAISED_OPERATIONS } from '../../../store/request-checks.ts';
 import type { AutoCompaction } from '../../api/etcd/background/auto-compactor.ts';
-import { CommandRefusedError } from '../command-errors.ts';
+import { CommandLineError } from '../command-errors.ts';
 import type { GatheredSettings } from './gathered-settings.ts';
 import { msOfDuration } from './go-duration.ts';
 import { libraryPortOf } from './library-port.ts';
@@ -21,7 +21,7 @@ const MIN_WATCH_PROGRESS_MS = 100;
 export type ServeSettings = ReturnType<typeof serveSettings>;
 
 /**
- * Throws CommandRefusedError, whose message names the setting as the user wrote it and says how to correct
+ * Throws CommandLineError, whose message names the setting as the user wrote it and says how to correct
  * it.
  */
 export function serveSettings(gathered: GatheredSettings) {
@@ -60,7 +60,7 @@ function parsedSettings(gathered: GatheredSettings): ParsedSettings {
 function requireLoopbackClients(clients: readonly Endpoint[]): void {
   const open = clients.find(({ host }) => !isThisMachine(host));
   if (open === undefined) return;
-  throw new CommandRefusedError(
+  throw new CommandLineError(
     `Cannot allow faults at ${urlOf(open)}: other machines may reach it, and could stop the cluster. ` +
       'Listen on http://127.0.0.1:port with --listen-client-urls, or omit --allow-faults.',
   );

@@ -12,7 +12,7 @@ import {
   urlOf,
 } from '../../../node/transport/endpoint.ts';
 import { preferredPeerUrl } from '../../api/peers/preferred-peer-url.ts';
-import { CommandRefusedError } from '../command-errors.ts';
+import { CommandLineError } from '../command-errors.ts';
 import type { ClusterList } from './cluster-list.ts';
 import type { GatheredSettings } from './gathered-settings.ts';
 import type { ParsedSettings } from './setting-table.ts';
@@ -24,7 +24,7 @@ export function isEveryAddress(host: string): boolean {
   return ['0.0.0.0', '::'].includes(canonicalHost(host));
 }
 
-/** Throws CommandRefusedError if the settings contradict each other. */
+/** Throws CommandLineError if the settings contradict each other. */
 export function addressesOf(gathered: GatheredSettings, parsed: ParsedSettings) {
   const { name } = parsed;
   const cluster = parsed['initial-cluster'];
@@ -68,10 +68,10 @@ function reachable(listens: Endpoint | undefined): Endpoint | undefined {
   return { ...listens, host: '127.0.0.1' };
 }
 
-function notListed(gathered: GatheredSettings, name: string, cluster: ClusterList): CommandRefusedError {
+function notListed(gathered: GatheredSettings, name: string, cluster: ClusterList): CommandLineError {
   const source = (setting: 'initial-cluster' | 'name') => gathered.get(setting)?.source ?? `--${setting}`;
   const known = [...cluster.keys()].join(', ');
-  return new CommandRefusedError(
+  return new CommandLineError(
     `Cannot start server "${name}": ${source('initial-cluster')} lists ${known}. ` +
       `Correct ${source('name')}, or add ${name}=http://host:port to the list on every server.`,
   );
@@ -80,7 +80,7 @@ function notListed(gathered: GatheredSettings, name: string, cluster: ClusterLis
 function checkSameAddress(own: string, advertised: readonly Endpoint[], listed: Endpoint | undefined): void {
   if (advertised.length === 0 || listed === undefined) return;
   if (advertised.some((url) => mayBeSame(url, listed))) return;
-  throw new CommandRefusedError(
+  throw new CommandLineError(
     `Cannot start server "${own}": --initial-advertise-peer-urls is ${advertised.map(urlOf)}, but ` +
       `--initial-cluster lists ${urlOf(listed)}. Make them the same, ` +
       'or leave out --initial-advertise-peer-urls.',
@@ -97,7 +97,7 @@ function checkDistinctAddresses(endpoints: readonly Endpoint[]): void {
   const fixed = endpoints.filter(({ port }) => port !== 0);
   const twice = fixed.find((one, at) => fixed.slice(0, at).some((other) => sameEndpoint(one, other)));
   if (twice === undefined) return;
-  throw new CommandRefusedError(
+  throw new CommandLineError(
     `Cannot listen on ${hostAndPort(twice)} twice. ` +
       'Give --listen-client-urls and --listen-peer-urls different ports.',
   );

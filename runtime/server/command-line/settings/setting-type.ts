@@ -5,7 +5,7 @@ import type { TlsVersion } from '../../../node/tls/tls-options.ts';
 import type { Endpoint } from '../../../node/transport/endpoint.ts';
 import { MAX_PRIORITY } from '../../../raft/option-ranges.ts';
 import { DEFAULT_TOKEN_EXPIRY, type TokenExpiry } from '../../api/etcd/auth/tokens.ts';
-import { CommandRefusedError } from '../command-errors.ts';
+import { CommandLineError } from '../command-errors.ts';
 import { ciphersOf } from './cipher-suites.ts';
 import { type ClusterList, clusterListOf, nameOf, peerUrlOf, urlOfText } from './cluster-list.ts';
 import { msOfDuration } from './go-duration.ts';
@@ -21,7 +21,7 @@ export interface SettingType<Value = unknown> {
 }
 
 /**
- * Throws CommandRefusedError. `source` is the flag, environment variable or config file key that supplied the
+ * Throws CommandLineError. `source` is the flag, environment variable or config file key that supplied the
  * value.
  */
 export function readSetting<Value>(
@@ -33,7 +33,7 @@ export function readSetting<Value>(
     return read(text);
   } catch (thrown) {
     if (!(thrown instanceof InvalidValueError)) throw thrown;
-    throw new CommandRefusedError(`Cannot use ${source}: ${thrown.message}.`);
+    throw new CommandLineError(`Cannot use ${source}: ${thrown.message}.`);
   }
 }
 

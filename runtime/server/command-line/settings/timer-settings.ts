@@ -1,6 +1,6 @@
 /** The relation between election timeout and heartbeat interval. */
 
-import { CommandRefusedError } from '../command-errors.ts';
+import { CommandLineError } from '../command-errors.ts';
 
 const DEFAULT_ELECTION_TIMEOUT_MS = 400;
 /** The number of heartbeats per election timeout, if only the heartbeat interval is given. */
@@ -11,7 +11,7 @@ const [SHORTEST_HEARTBEAT_MS, LONGEST_HEARTBEAT_MS] = [50, 100];
 
 /**
  * Derives the timers that were not given. Heartbeats are most of the work of an idle cluster, so by default
- * they are as rare as the election timeout allows. Throws CommandRefusedError.
+ * they are as rare as the election timeout allows. Throws CommandLineError.
  */
 export function timersFrom(givenElectionMs: number | undefined, givenHeartbeatMs: number | undefined) {
   const electionTimeoutMs =
@@ -24,12 +24,12 @@ export function timersFrom(givenElectionMs: number | undefined, givenHeartbeatMs
 }
 
 /**
- * Throws CommandRefusedError if the election timeout is too short for the heartbeat interval. One or two late
+ * Throws CommandLineError if the election timeout is too short for the heartbeat interval. One or two late
  * heartbeats should not cause an election. @paper §5.6
  */
 function validateTimers(electionTimeoutMs: number, heartbeatIntervalMs: number): void {
   if (electionTimeoutMs >= MIN_RATIO * heartbeatIntervalMs) return;
-  throw new CommandRefusedError(
+  throw new CommandLineError(
     `Cannot use an election timeout of ${electionTimeoutMs} ms with a heartbeat every ` +
       `${heartbeatIntervalMs} ms: a few late heartbeats would trigger an election.\n` +
       `Make --election-timeout at least ${MIN_RATIO * heartbeatIntervalMs}, five times ` +

@@ -2,7 +2,7 @@
 
 import type { TlsOptions, TlsProtocol } from '../../../node/tls/tls-options.ts';
 import { type Endpoint, isThisMachine, urlOf } from '../../../node/transport/endpoint.ts';
-import { CommandRefusedError } from '../command-errors.ts';
+import { CommandLineError } from '../command-errors.ts';
 import type { GatheredSettings } from './gathered-settings.ts';
 import type { ServerAddresses } from './server-addresses.ts';
 import type { ParsedSettings } from './setting-table.ts';
@@ -19,7 +19,7 @@ const restrictionSettings = {
   'peer-': ['peer-crl-file', 'peer-cert-allowed-cn', 'peer-cert-allowed-hostname'],
 } as const;
 
-/** Throws CommandRefusedError if the URL schemes and certificates are inconsistent. */
+/** Throws CommandLineError if the URL schemes and certificates are inconsistent. */
 export function tlsSettings(
   gathered: GatheredSettings,
   parsed: ParsedSettings,
@@ -86,7 +86,7 @@ function tlsOf(
     (name) => parsed[name],
   );
   if (needsCa !== undefined && trustedCaFile === undefined)
-    throw new CommandRefusedError(
+    throw new CommandLineError(
       `Cannot use --${needsCa}: it requires a CA, but none is configured. ` +
         `Give the CA certificate with --${side}trusted-ca-file.`,
     );
@@ -99,17 +99,17 @@ function tlsOf(
   if (certFile !== undefined && keyFile !== undefined)
     return { certFile, keyFile, trustedCaFile, ...restrictions, ...protocolOf(parsed) };
   if (certFile !== undefined || keyFile !== undefined)
-    throw new CommandRefusedError(
+    throw new CommandLineError(
       `Cannot use --${side}${certFile === undefined ? 'key' : 'cert'}-file alone: a certificate and its ` +
         `private key belong together. Add --${side}${certFile === undefined ? 'cert' : 'key'}-file.`,
     );
   if (!selfSigned)
-    throw new CommandRefusedError(
+    throw new CommandLineError(
       `Cannot listen on ${urlOf(secure)}: https:// needs a certificate. Give its files with ` +
         `--${side}cert-file and --${side}key-file, or generate one with --${side}auto-tls.`,
     );
   if (trustedCaFile === undefined) return { selfSigned, ...protocolOf(parsed) };
-  throw new CommandRefusedError(
+  throw new CommandLineError(
     `Cannot use --${side}trusted-ca-file with --${side}auto-tls: a self-signed certificate has no CA. ` +
       `Give a CA-issued one with --${side}cert-file and --${side}key-file.`,
   );
@@ -118,7 +118,7 @@ function tlsOf(
 function protocolOf(parsed: ParsedSettings): TlsProtocol {
   const { 'tls-min-version': minVersion, 'tls-max-version': maxVersion, 'cipher-suites': ciphers } = parsed;
   if (minVersion === 'TLSv1.3' && maxVersion === 'TLSv1.2')
-    throw new CommandRefusedError(
+    throw new CommandLineError(
       'Cannot use --tls-min-version TLS1.3 with --tls-max-version TLS1.2: no version is left. Remove one.',
     );
   return { minVersion, maxVersion, ciphers };
@@ -133,7 +133,7 @@ function throwIfTlsUnused(side: Side, gathered: GatheredSettings, parsed: Parsed
     (name) => parsed[name],
   );
   if (given === undefined) return;
-  throw new CommandRefusedError(
+  throw new CommandLineError(
     `Cannot use ${gathered.get(given)?.source ?? `--${given}`}: ` +
       `no URL in --${urlSettings[side]} begins with https://, ` +
       `so connections would not be protected. Write https:// there, or remove this setting.`,
@@ -145,7 +145,7 @@ function checkPeerSchemes(listenPeers: Endpoint, cluster: ReadonlyMap<string, En
   const other = [...cluster].find(([, { isTls }]) => isTls !== listenPeers.isTls);
   if (other === undefined) return;
   const [name, endpoint] = other;
-  throw new CommandRefusedError(
+  throw new CommandLineError(
     `Cannot listen for other servers on ${urlOf(listenPeers)}, because ${name} is at ${urlOf(endpoint)}: ` +
       'all servers of a cluster use TLS, or none does. Write https:// in --listen-peer-urls, ' +
       '--initial-advertise-peer-urls and --initial-cluster, or http:// in all of them.',

@@ -5,7 +5,7 @@ import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
 import { codeOf, isError } from '../../../base/value-kinds.ts';
-import { CommandRefusedError } from '../command-errors.ts';
+import { CommandLineError } from '../command-errors.ts';
 import { listenReason } from '../serve/start-failure.ts';
 import type { StartSettings } from './start-settings.ts';
 
@@ -21,7 +21,7 @@ const SUGGESTED_BASES = [23_790, 12_379, 32_379] as const;
 
 /**
  * Returns the first of the consecutive ports for a cluster, two per server, after checking that all are free.
- * Throws CommandRefusedError if a port from --base-port on is not free.
+ * Throws CommandLineError if a port from --base-port on is not free.
  */
 export async function firstPort({
   basePort,
@@ -108,7 +108,7 @@ function portInUseError({ port, cause }: TakenPort, freeBasePort: number): Error
   if (codeOf(cause) === '') return cause;
   const next =
     codeOf(cause) === 'EADDRINUSE' ? 'Stop that process, or choose other ports' : 'Choose other ports';
-  return new CommandRefusedError(
+  return new CommandLineError(
     `Cannot listen on port ${port}: ${listenReason(cause)}. ${next}, for example with --base-port ` +
       `${freeBasePort}.`,
     { cause },

@@ -7,7 +7,7 @@ import { type Identity, readIdentity } from '../../../node/identity/identity-fil
 import { makeDirectory } from '../../../node/storage/file-system.ts';
 import { systemEnvironment } from '../../../node/system/system-environment.ts';
 import type { User } from '../client/client-settings.ts';
-import { CommandRefusedError, EXIT_REFUSED, say } from '../command-errors.ts';
+import { CommandLineError, EXIT_REFUSED, say } from '../command-errors.ts';
 import { onHangUp } from '../hang-up.ts';
 import { notifyServiceManager } from '../notify-systemd.ts';
 import { throwIfEtcdData } from '../serve/etcd-data.ts';
@@ -54,7 +54,7 @@ const UNREAD_MS = 1000;
 
 /**
  * Runs until it is stopped by a signal or a server cannot be started. Resolves with the exit code. Rejects
- * with CommandRefusedError if no server could be started.
+ * with CommandLineError if no server could be started.
  */
 export async function startCluster(
   settings: StartSettings,
@@ -131,13 +131,13 @@ async function membersOnFreePorts(settings: StartSettings): Promise<readonly Mem
   }));
 }
 
-/** Throws CommandRefusedError if the data belongs to a cluster of another size. */
+/** Throws CommandLineError if the data belongs to a cluster of another size. */
 function checkClusterSize({ dataDir, nodes }: Pick<StartSettings, 'dataDir' | 'nodes'>): void {
   const initialVoters = identityIn(join(dataDir, 'n1'))?.initialVoters ?? [];
   // A restored server's list has an extra entry that identifies the snapshot.
   const known = serverNames(initialVoters.length).filter((name) => initialVoters.includes(name)).length;
   if (known === 0 || known === nodes) return;
-  throw new CommandRefusedError(
+  throw new CommandLineError(
     `Cannot start ${nodes} servers with the data in ${dataDir}: it belongs to a cluster of ${known}. ` +
       `Start it with --nodes ${known}, or choose another --data-dir.`,
   );
@@ -182,7 +182,7 @@ function prepareDirectory(path: string, flag: '--data-dir' | '--trace'): void {
     makeDirectory(path);
   } catch (cause) {
     const reason = messageOf(cause);
-    throw new CommandRefusedError(
+    throw new CommandLineError(
       `Cannot use the directory ${path}: ${reason}. ` +
         `Grant this user write access, or choose another with ${flag}.`,
       { cause },

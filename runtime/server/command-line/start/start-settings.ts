@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { urlOf } from '../../../node/transport/endpoint.ts';
 import { type UserFlags, userOf } from '../client/client-settings.ts';
-import { CommandRefusedError } from '../command-errors.ts';
+import { CommandLineError } from '../command-errors.ts';
 import { settingTable } from '../settings/setting-table.ts';
 import { path, readSetting, wholeNumber } from '../settings/setting-type.ts';
 import { timersFrom } from '../settings/timer-settings.ts';
@@ -26,7 +26,7 @@ export interface StartFlags extends UserFlags {
 
 export type StartSettings = ReturnType<typeof startSettings>;
 
-/** Throws CommandRefusedError. */
+/** Throws CommandLineError. */
 export function startSettings(flags: StartFlags) {
   const { allowFaults = false, view = 'health', json = false } = flags;
   const dataDir = readSetting(path('directory'), flags.dataDir, '--data-dir');
@@ -49,7 +49,7 @@ function timerOf(name: 'election-timeout' | 'heartbeat-interval', text: string |
 function checkPortRange(basePort: number, nodes: number): void {
   const highest = 65_536 - 2 * nodes;
   if (basePort <= highest) return;
-  throw new CommandRefusedError(
+  throw new CommandLineError(
     `Cannot use --base-port ${basePort}: ${nodes} servers need ${2 * nodes} ports from there. ` +
       `Choose at most ${highest}.`,
   );

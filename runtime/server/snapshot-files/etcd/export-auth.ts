@@ -11,21 +11,20 @@ import { PERMISSION_TYPES } from '../../../store/requests.ts';
 import { isBcrypt, isScrypt, Passwords } from '../../api/etcd/auth/passwords.ts';
 import type { Permission_Type } from '../../api/protocol/rpc_pb.ts';
 import { StoredRoleSchema, StoredUserSchema } from '../../api/protocol/storage_pb.ts';
-import { CommandRefusedError } from '../../command-line/command-errors.ts';
+import { CommandLineError } from '../../command-line/command-errors.ts';
 import type { Buckets, Entry } from '../bolt/bolt-writer.ts';
 import { progressOf } from '../progress.ts';
 import { AUTH_ENABLED, AUTH_REVISION, BUCKET, int64Bytes, quoted } from './etcd-schema.ts';
 
 type PasswordsByUser = ReadonlyMap<ByteString, string>;
 
-/** Reads lines of the form `user:password`. Throws CommandRefusedError, which quotes no password. */
+/** Reads lines of the form `user:password`. Throws CommandLineError, which quotes no password. */
 export function readPasswords(path: string): PasswordsByUser {
   const passwords = new Map<ByteString, string>();
   for (const [at, line] of readText(path).split(/\r?\n/).entries()) {
     if (line === '') continue;
     const colon = line.indexOf(':');
-    if (colon < 1)
-      throw new CommandRefusedError(`Cannot use line ${at + 1} of ${path}. Write user:password.`);
+    if (colon < 1) throw new CommandLineError(`Cannot use line ${at + 1} of ${path}. Write user:password.`);
     passwords.set(byteString(Buffer.from(line.slice(0, colon))), line.slice(colon + 1));
   }
   return passwords;
@@ -36,11 +35,11 @@ function readText(path: string): string {
     return new TextDecoder().decode(readFileSync(path));
   } catch (cause) {
     const text = `Cannot read ${path}: ${messageOf(cause)}. Correct --password-file.`;
-    throw new CommandRefusedError(text, { cause });
+    throw new CommandLineError(text, { cause });
   }
 }
 
-/** Rejects with CommandRefusedError if a password is wrong, or if root could not log in to etcd. */
+/** Rejects with CommandLineError if a password is wrong, or if root could not log in to etcd. */
 export async function authBuckets(auth: AuthContents, passwords: PasswordsByUser) {
   const users = [...auth.users].sort(([one], [other]) => (one < other ? -1 : 1));
   const lost = users.filter(([name, { password }]) => isScrypt(password) && !passwords.has(name));
@@ -72,7 +71,7 @@ async function rehash({ users }: AuthContents, passwords: PasswordsByUser) {
     if (!(await new Passwords().matches(password, user?.password))) {
       const reason =
         user === undefined ? 'the snapshot has no such user' : 'it is not the one in the snapshot';
-      throw new CommandRefusedError(
+      throw new CommandLineError(
         `Cannot use the password of ${quoted(name)}: ${reason}. Correct --password-file.`,
       );
     }
@@ -102,8 +101,8 @@ function roleEntry(name: ByteString, { roles }: AuthContents): Entry {
   return [role.name, toBinary(StoredRoleSchema, role)];
 }
 
-function rootPasswordNeeded(): CommandRefusedError {
-  return new CommandRefusedError(
+function rootPasswordNeeded(): CommandLineError {
+  return new CommandLineError(
     'Cannot export this snapshot: authentication is enabled, and etcd cannot verify the scrypt hash of ' +
       "root's password. Write a line root:PASSWORD into a file, and name it with --password-file.",
   );

@@ -9,7 +9,7 @@ import type { KeyValue } from '../../../store/results.ts';
 import { keyValueMessage } from '../../api/etcd/watch/watch-translation.ts';
 import { KeyValueSchema } from '../../api/protocol/kv_pb.ts';
 import { StoredLeaseSchema } from '../../api/protocol/storage_pb.ts';
-import { CommandRefusedError } from '../../command-line/command-errors.ts';
+import { CommandLineError } from '../../command-line/command-errors.ts';
 import { type Entry, writeBoltFile } from '../bolt/bolt-writer.ts';
 import { FileReader } from '../file-reader.ts';
 import { progressOf } from '../progress.ts';
@@ -34,11 +34,11 @@ export interface ExportOptions {
   readonly passwordFile: string | undefined;
 }
 
-/** Rejects with CommandRefusedError. */
+/** Rejects with CommandLineError. */
 export async function exportSnapshot({ from, to, passwordFile }: ExportOptions) {
   // The file may be the input, or the only backup from before a migration.
   if (existsSync(to))
-    throw new CommandRefusedError(`Cannot export to ${to}: it exists. Name another file, or move it away.`);
+    throw new CommandLineError(`Cannot export to ${to}: it exists. Name another file, or move it away.`);
   const passwords = passwordFile === undefined ? new Map<ByteString, string>() : readPasswords(passwordFile);
   const { state, warnings: ofSource } = readSnapshotFile({ path: from, skipsHashCheck: false });
   const { store, auth } = state;

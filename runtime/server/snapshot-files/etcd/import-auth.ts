@@ -5,7 +5,7 @@ import { type ByteString, byteString } from '../../../store/byte-string.ts';
 import { PERMISSION_TYPES, type Permission } from '../../../store/requests.ts';
 import { isBcrypt, isScrypt, LOCKED } from '../../api/etcd/auth/passwords.ts';
 import { StoredRoleSchema, StoredUserSchema } from '../../api/protocol/storage_pb.ts';
-import { CommandRefusedError } from '../../command-line/command-errors.ts';
+import { CommandLineError } from '../../command-line/command-errors.ts';
 import type { BoltEntry, BoltReader } from '../bolt/bolt-reader.ts';
 import { DamagedFileError } from '../file-reader.ts';
 import { AUTH_ENABLED, AUTH_REVISION, BUCKET, decodeRecord, quoted } from './etcd-schema.ts';
@@ -16,7 +16,7 @@ const FIRST_CHANGE = 2;
 /** Leaves room for more changes below 2^53 than any cluster will make. */
 const MAX_REVISION = 2 ** 52;
 
-/** Throws DamagedFileError, or CommandRefusedError if root could not log in afterwards. */
+/** Throws DamagedFileError, or CommandLineError if root could not log in afterwards. */
 export function readAuth(database: BoltReader): { auth: AuthState; warnings: string[] } {
   const { isEnabled, storedRevision } = readSettings(database);
   const { roles, warnings } = readRoles(database);
@@ -95,8 +95,8 @@ function nameOf({ key, position }: BoltEntry, name: Uint8Array): ByteString {
   throw new DamagedFileError(`the user or role at byte ${position} is stored under another name`);
 }
 
-function unusableRootPassword(): CommandRefusedError {
-  return new CommandRefusedError(
+function unusableRootPassword(): CommandLineError {
+  return new CommandLineError(
     'Cannot use this snapshot of etcd: root could not log in, because its password hash is not bcrypt with ' +
       'a cost of 4 to 14. Run etcd with --bcrypt-cost 10, set the password again, and save a new snapshot.',
   );

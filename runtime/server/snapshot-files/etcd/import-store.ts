@@ -35,7 +35,7 @@ interface StoredChange {
 /**
  * etcd stores changes in revision order, and the store is built in key order. So the first pass indexes the
  * records, and the second reads them again, key by key. Only the store itself holds values in memory. Throws
- * DamagedFileError or CommandRefusedError.
+ * DamagedFileError or CommandLineError.
  */
 export function readEtcdDatabase(file: FileReader): { state: MachineState; warnings: string[] } {
   const database = new BoltReader(file);

@@ -3,7 +3,7 @@
 import { cpSync, existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { Command, Option } from 'commander';
-import { CommandRefusedError } from '../../../../runtime/server/command-line/command-errors.ts';
+import { CommandLineError } from '../../../../runtime/server/command-line/command-errors.ts';
 import { repository } from '../../../build/repository.ts';
 import { StatusLine } from '../../../lib/terminal/status-line.ts';
 import { installPackages, type PackageSources, packPackages } from './npm.ts';
@@ -40,7 +40,7 @@ function packageName(given: string, folder: string): string {
     .replaceAll(/[^a-z0-9._-]+/g, '-')
     .replace(/^[^a-z0-9]+|-+$/g, '');
   const example = validName.test(suggestion) ? suggestion : 'my-protocol';
-  throw new CommandRefusedError(
+  throw new CommandLineError(
     `Cannot create a project in ${given}: "${name}" cannot be the name of a package. Use lowercase letters, digits ` +
       `and hyphens: raftchart new ${example}`,
   );
@@ -50,7 +50,7 @@ function packageName(given: string, folder: string): string {
 function assertEmptyFolder(given: string, folder: string): void {
   const present = existsSync(folder) ? readdirSync(folder).filter((name) => name !== '.git') : [];
   if (present.length === 0) return;
-  throw new CommandRefusedError(
+  throw new CommandLineError(
     `Cannot create a project in ${given}: the folder contains ${present[0]}` +
       `${present.length === 1 ? '' : ' and other files'}. Choose a new or an empty folder.`,
   );

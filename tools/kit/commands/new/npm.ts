@@ -3,7 +3,7 @@
 import { spawn } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { CommandRefusedError } from '../../../../runtime/server/command-line/command-errors.ts';
+import { CommandLineError } from '../../../../runtime/server/command-line/command-errors.ts';
 
 /** Error codes that indicate an unreachable registry. */
 const offline =
@@ -23,8 +23,7 @@ export async function packPackages(project: string, installed: readonly string[]
   mkdirSync(folder, { recursive: true });
   const packing = ['pack', '--silent', '--ignore-scripts', '--pack-destination', folder];
   const { succeeded, output } = await npm([...packing, ...installed], project);
-  if (!succeeded)
-    throw new CommandRefusedError(`Cannot pack raftchart for the project. npm says:\n${output}`);
+  if (!succeeded) throw new CommandLineError(`Cannot pack raftchart for the project. npm says:\n${output}`);
   return Object.fromEntries(
     installed.map((path) => {
       const { name, version } = JSON.parse(readFileSync(join(path, 'package.json'), 'utf8'));
@@ -40,7 +39,7 @@ export async function installPackages(project: string, shown: string): Promise<v
   const reason = offline.test(output)
     ? 'npm cannot reach its registry. Check the network connection'
     : `npm failed:\n${output}\nCorrect this`;
-  throw new CommandRefusedError(
+  throw new CommandLineError(
     `Created the project in ${shown}, but cannot install its packages: ${reason}, and then run: cd ${shown} && npm install`,
   );
 }
@@ -57,7 +56,7 @@ function npm(args: readonly string[], cwd: string): Promise<NpmResult> {
     const chunks: Buffer[] = [];
     for (const stream of [child.stdout, child.stderr])
       stream.on('data', (chunk: Buffer) => chunks.push(chunk));
-    child.once('error', (cause) => reject(new CommandRefusedError(noNpm(cause), { cause })));
+    child.once('error', (cause) => reject(new CommandLineError(noNpm(cause), { cause })));
     child.once('close', (code) => {
       const lines = Buffer.concat(chunks).toString('utf8').trim().split('\n');
       resolve({ succeeded: code === 0, output: lines.slice(-SHOWN_LINES).join('\n') });

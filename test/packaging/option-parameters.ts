@@ -30,7 +30,7 @@ const notOptions: ReadonlySet<string> = new Set([
  * seeds[]`.
  */
 export function optionParameters(): readonly string[] {
-  const project = new Project({ tsConfigFilePath: join(repository, 'runtime/server/tsconfig.json') });
+  const project = new Project({ tsConfigFilePath: join(repository, 'runtime/entry-points/tsconfig.json') });
   const index = project.getSourceFileOrThrow(join(repository, 'runtime/entry-points/node.ts'));
   const found = new Set<string>();
   for (const [name, declarations] of index.getExportedDeclarations()) {

@@ -32,10 +32,16 @@ export class NotLeaderError extends RaftError {
 }
 
 /**
+ * The base class of the errors that mean a full disk or a reached quota. The write was rejected, and can be
+ * repeated once there is space.
+ */
+export abstract class OutOfSpaceError extends RaftError {}
+
+/**
  * This server's disk is full. The command is not forwarded either, because this server could not persist and
  * apply it.
  */
-export class NoRoomError extends RaftError {
+export class NoRoomError extends OutOfSpaceError {
   override readonly name = 'NoRoomError';
   constructor() {
     super(
@@ -349,7 +355,7 @@ export class CommandRefusedError extends RaftError {
 }
 
 /** The maps and typed machines have reached the quota of the member that received the request. */
-export class StoreFullError extends RaftError {
+export class StoreFullError extends OutOfSpaceError {
   override readonly name = 'StoreFullError';
   constructor() {
     super(

@@ -1,8 +1,12 @@
 /// <reference types="node" preserve="true" />
 /** raftchart/client: typed machines, locks, jobs, maps and tables for a process that is not a member. */
 
-export * from '../base/errors.ts';
-export { AbortError, type CallOptions } from '../member/abort.ts';
+export { type ConnectOptions, connect } from '../node/clients/connect.ts';
+export { type CloseClientOptions, openTable, type RaftClient } from '../node/clients/raft-client.ts';
+
+// Typed machines, maps, tables, locks and named jobs.
+
+export type { CallOptions } from '../member/abort.ts';
 export type { LockInfo, LockSnapshot } from '../member/locks/lock-queues.ts';
 export type { Lock, LockJob, LockMode, LockOptions } from '../member/locks/locks.ts';
 export { defineMachine, map } from '../member/machines/define-machine.ts';
@@ -16,11 +20,57 @@ export {
   type SharedMap,
 } from '../member/maps/shared-map.ts';
 export type { NamedJobOptions } from '../member/named-job.ts';
-export { AccessDeniedError } from '../node/clients/access-denied.ts';
-export { type ConnectOptions, connect } from '../node/clients/connect.ts';
-export { type CloseClientOptions, openTable, type RaftClient } from '../node/clients/raft-client.ts';
 export type { Leadership } from '../raft/leadership/job-run.ts';
 export type { LeaderJob } from '../raft/leadership/leader-jobs.ts';
-export { SessionExpiredError } from '../raft/sessions/client-session.ts';
 export type { EntriesOptions, TableChange, TableData } from '../tables/table-data.ts';
+
+// Errors.
+
+export {
+  AnswerTooLargeError,
+  type ArgumentIssue,
+  BrokenInvariantError,
+  CommandFailedError,
+  CommandRefusedError,
+  DamagedSnapshotError,
+  EmptyCommandError,
+  InvalidOptionsError,
+  LeadershipLostError,
+  LockLostError,
+  NodeStoppedError,
+  NoLeaderError,
+  NoRoomError,
+  NotLeaderError,
+  type Outcome,
+  OutcomeUnknownError,
+  OutOfSpaceError,
+  QueryFailedError,
+  QueueFullError,
+  RaftError,
+  ReconfigurationRefusedError,
+  type RefusalDetails,
+  type RefusedEntry,
+  ReplayDivergedError,
+  RequestTimeoutError,
+  RequestTooLargeError,
+  RestoreFailedError,
+  type SnapshotDamage,
+  SnapshotRefusedError,
+  StoreFullError,
+  TransferRefusedError,
+  UnsupportedVersionError,
+  UnusableAnswerError,
+} from '../base/errors.ts';
+export { AbortError } from '../member/abort.ts';
+export { AccessDeniedError } from '../node/clients/access-denied.ts';
+export { SessionExpiredError } from '../raft/sessions/client-session.ts';
 export { DifferentPartsError, NoSpaceError, TableDroppedError } from '../tables/table-errors.ts';
+
+// Deprecated names, which stay because they were released.
+
+export {
+  /** @deprecated Internal to raftchart. */
+  invariantError,
+  /** @deprecated Use its base class, `OutcomeUnknownError`. */
+  MemberLeftError,
+} from '../base/errors.ts';

@@ -36,5 +36,5 @@ export const ServerByHand = ManualServer;
 export type ServerByHand = ManualServer;
 /** @deprecated Use `ManualServerOptions`. */
 export type ServerByHandOptions = ManualServerOptions;
-/** @deprecated Use `invariantError`. */
+/** @deprecated Internal to raftchart. */
 export const brokenGuarantee = invariantError;

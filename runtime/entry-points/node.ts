@@ -1,52 +1,29 @@
 /// <reference types="node" preserve="true" />
 /** raftchart/node: durable nodes in a Node process, and etcd's API in front of them. */
 
-export type { OpenGroupOptions, RaftHost } from '../groups/raft-host.ts';
-export { type BackUpOptions, type BackUpProgress, backUp } from '../node/backup/back-up.ts';
-export { type BackupOptions, type BackupProgress, backUpTable } from '../node/backup/back-up-table.ts';
-export type { BackupContents } from '../node/backup/backup-contents.ts';
-export { BackupFileError } from '../node/backup/backup-file.ts';
-export { type RestoreBackupOptions, restoreBackup } from '../node/backup/restore-backup.ts';
-export {
-  type RestoreOptions,
-  type RestoreProgress,
-  type RestoreResult,
-  restoreTable,
-} from '../node/backup/restore-table.ts';
+import type { BackUpTableOptions, BackUpTableProgress } from '../node/backup/back-up-table.ts';
+import type { RestoreTableOptions, RestoreTableResult } from '../node/backup/restore-table.ts';
+import type { EtcdBackend } from '../server/api/etcd/etcd-backend.ts';
+import { raftBackend } from '../server/raft-backend.ts';
+
+export * from './raftchart.ts';
+
+// Nodes.
+
 export type { ClientLimits } from '../node/clients/client-calls.ts';
 export type { AdminAccess } from '../node/clients/client-port.ts';
 export type { ClientPortOptions } from '../node/clients/open-client-port.ts';
-export type { ServedFaults } from '../node/faults.ts';
-export { type OpenHostOptions, openHost } from '../node/hosts/open-host.ts';
 export type { Standalone } from '../node/member-options.ts';
-export { hostHealth } from '../node/metrics/host-health.ts';
-export { type HostMetricsOptions, hostMetrics } from '../node/metrics/host-metrics.ts';
-export { nodeMetrics } from '../node/metrics/node-metrics.ts';
 export { type OpenNodeOptions, openNode } from '../node/open-node.ts';
-export { FileStorage, type FileStorageOptions } from '../node/storage/file-storage.ts';
-export { systemClock } from '../node/system/system-clock.ts';
 export type { HostedNode } from '../node/thread/hosted-node.ts';
 export { type OpenNodeInThreadOptions, openNodeInThread } from '../node/thread/open-node-in-thread.ts';
 export type { OpenedNode } from '../node/thread/opened-node.ts';
 export type { SelfSignedTls, TlsFiles, TlsOptions } from '../node/tls/tls-options.ts';
-export { LiveTrace, type WatchOptions } from '../node/trace/live-trace.ts';
-export { type NodeTrace, openTrace } from '../node/trace/open-trace.ts';
-export type { TraceFileOptions } from '../node/trace/trace-file.ts';
-export type { StreamSink } from '../node/trace/trace-stream.ts';
-export { TcpTransport } from '../node/transport/tcp-transport.ts';
-export type { TcpTransportOptions } from '../node/transport/tcp-transport-options.ts';
-export type { TransportProblem } from '../node/transport/transport-problem.ts';
-export type { ApiServerOptions } from '../server/api/api-server.ts';
-export type {
-  EtcdBackend,
-  ServedFollower,
-  ServedMember,
-  ServedNodeStatus,
-} from '../server/api/etcd/etcd-backend.ts';
-export type { ServedTrace } from '../server/api/pages/trace-page.ts';
-export { ApiServer } from '../server/lazy-api-server.ts';
-export { raftBackend, servedTrace } from '../server/raft-backend.ts';
-export * from '../server/released-names.ts';
+
+// Hosts, with their groups and tables.
+
+export type { OpenGroupOptions, RaftHost } from '../groups/raft-host.ts';
+export { type OpenHostOptions, openHost } from '../node/hosts/open-host.ts';
 export type { TableOptions } from '../tables/create-table.ts';
 export { dropTable } from '../tables/drop-table.ts';
 export {
@@ -67,4 +44,68 @@ export {
   type TablesStatus,
   tablesStatus,
 } from '../tables/tables-status.ts';
-export * from './raftchart.ts';
+
+// Backups.
+
+export { type BackUpOptions, type BackUpProgress, backUp } from '../node/backup/back-up.ts';
+export {
+  type BackUpTableOptions,
+  type BackUpTableProgress,
+  backUpTable,
+} from '../node/backup/back-up-table.ts';
+export type { BackupContents } from '../node/backup/backup-contents.ts';
+export { BackupFileError } from '../node/backup/backup-file.ts';
+export { type RestoreBackupOptions, restoreBackup } from '../node/backup/restore-backup.ts';
+export {
+  type RestoreProgress,
+  type RestoreTableOptions,
+  type RestoreTableResult,
+  restoreTable,
+} from '../node/backup/restore-table.ts';
+
+// Metrics and traces.
+
+export { hostHealth } from '../node/metrics/host-health.ts';
+export { type HostMetricsOptions, hostMetrics } from '../node/metrics/host-metrics.ts';
+export { nodeMetrics } from '../node/metrics/node-metrics.ts';
+export { LiveTrace, type WatchOptions } from '../node/trace/live-trace.ts';
+export { type NodeTrace, openTrace } from '../node/trace/open-trace.ts';
+export type { TraceFileOptions } from '../node/trace/trace-file.ts';
+export type { StreamSink } from '../node/trace/trace-stream.ts';
+
+// The dependencies of a `RaftNode`.
+
+export { FileStorage, type FileStorageOptions } from '../node/storage/file-storage.ts';
+export { systemClock } from '../node/system/system-clock.ts';
+export { TcpTransport } from '../node/transport/tcp-transport.ts';
+export type { TcpTransportOptions } from '../node/transport/tcp-transport-options.ts';
+export type { TransportProblem } from '../node/transport/transport-problem.ts';
+
+// etcd's API in front of a node.
+
+export type { ServedFaults } from '../node/faults.ts';
+export type { ApiServerOptions } from '../server/api/api-server.ts';
+export type {
+  EtcdBackend,
+  ServedFollower,
+  ServedMember,
+  ServedNodeStatus,
+} from '../server/api/etcd/etcd-backend.ts';
+export type { ServedTrace } from '../server/api/pages/trace-page.ts';
+export { ApiServer } from '../server/lazy-api-server.ts';
+export { raftBackend, servedTrace } from '../server/raft-backend.ts';
+
+// Deprecated names, which stay because they were released.
+
+/** @deprecated Use `BackUpTableOptions`. */
+export type BackupOptions = BackUpTableOptions;
+/** @deprecated Use `BackUpTableProgress`. */
+export type BackupProgress = BackUpTableProgress;
+/** @deprecated Use `RestoreTableOptions`. */
+export type RestoreOptions = RestoreTableOptions;
+/** @deprecated Use `RestoreTableResult`. */
+export type RestoreResult = RestoreTableResult;
+/** @deprecated Use `EtcdBackend`. */
+export type ServedNode = EtcdBackend;
+/** @deprecated Use `raftBackend`. */
+export const servedRaftNode = raftBackend;

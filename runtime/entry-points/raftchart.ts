@@ -1,12 +1,8 @@
 /** The exports of raftchart that run in any JavaScript environment, including browsers. */
 
-export type { Branch } from '../../generated/branch.ts';
-export { branches } from '../../generated/server/branches.ts';
-export type { Server, ServerRole, StepEffects, Timeout, TimerName } from '../../generated/server/role.ts';
-export { start, step } from '../../generated/server/step.ts';
-export * from '../../generated/vocabulary.ts';
-export * from '../base/errors.ts';
-export { AbortError, type CallOptions } from '../member/abort.ts';
+// Typed machines, maps, locks and leader jobs.
+
+export type { CallOptions } from '../member/abort.ts';
 export type { LockInfo, LockSnapshot } from '../member/locks/lock-queues.ts';
 export type { Lock, LockJob, LockMode, LockOptions, Locks } from '../member/locks/locks.ts';
 export { defineMachine, type Machine, type MachineOptions, map } from '../member/machines/define-machine.ts';
@@ -23,39 +19,286 @@ export {
   type SharedMap,
 } from '../member/maps/shared-map.ts';
 export type { NamedJobOptions } from '../member/named-job.ts';
-export { RaftNode } from '../member/raft-node.ts';
 export type { EntryRange } from '../member/store-keys.ts';
-export type { Clock, Random, RunningTimer } from '../raft/clock/clock.ts';
-export { VirtualClock } from '../raft/clock/virtual-clock.ts';
 export type { Leadership } from '../raft/leadership/job-run.ts';
 export type { KnownLeader } from '../raft/leadership/leader-changes.ts';
 export type { LeaderJob, WhileLeadingOptions } from '../raft/leadership/leader-jobs.ts';
-export { ManualServer, type ManualServerOptions, type SentMessage } from '../raft/manual-server.ts';
+
+// Errors.
+
+export {
+  AnswerTooLargeError,
+  type ArgumentIssue,
+  BrokenInvariantError,
+  CommandFailedError,
+  CommandRefusedError,
+  DamagedSnapshotError,
+  EmptyCommandError,
+  InvalidOptionsError,
+  LeadershipLostError,
+  LockLostError,
+  NodeStoppedError,
+  NoLeaderError,
+  NoRoomError,
+  NotLeaderError,
+  type Outcome,
+  OutcomeUnknownError,
+  OutOfSpaceError,
+  QueryFailedError,
+  QueueFullError,
+  RaftError,
+  ReconfigurationRefusedError,
+  type RefusalDetails,
+  type RefusedEntry,
+  ReplayDivergedError,
+  RequestTimeoutError,
+  RequestTooLargeError,
+  RestoreFailedError,
+  type SnapshotDamage,
+  SnapshotRefusedError,
+  StoreFullError,
+  TransferRefusedError,
+  UnsupportedVersionError,
+  UnusableAnswerError,
+} from '../base/errors.ts';
+export { AbortError } from '../member/abort.ts';
+export { NoSessionsError, SessionExpiredError } from '../raft/sessions/client-session.ts';
+export {
+  DamagedStorageError,
+  type DamageReport,
+  DiskFullError,
+  ForeignStorageError,
+  LostDataError,
+  OutdatedStorageError,
+  StorageFailedError,
+  StorageLockedError,
+} from '../raft/storage/storage-errors.ts';
+export { TransportFailedError } from '../raft/transport/transport.ts';
+
+// Nodes, and state machines on bytes.
+
+export { RaftNode } from '../member/raft-node.ts';
 export type { NodeProblem } from '../raft/node-problem.ts';
 export type { FollowerStatus, NodeStatus } from '../raft/node-status.ts';
 export type { CloseOptions, RaftNodeOptions } from '../raft/raft-node-options.ts';
 export type { LeaseReads } from '../raft/requests/lease-reads.ts';
 export type { RequestedChange } from '../raft/requests/requested-changes.ts';
-export { generatedCore, type ServerCore } from '../raft/server-core.ts';
 export {
   ClientSession,
-  NoSessionsError,
   openSession,
   type ProposingNode,
   type SessionCall,
-  SessionExpiredError,
 } from '../raft/sessions/client-session.ts';
 export { encodeSessionCommand, type SessionCommand } from '../raft/sessions/envelope.ts';
 export { SessionMachine, type SessionMachineOptions } from '../raft/sessions/session-machine.ts';
-export { stateHash } from '../raft/state-hash.ts';
 export type { SlicedWork, SnapshotSink, SnapshotSource, StateMachine } from '../raft/state-machine.ts';
+export { KeyValueMachine, type KeyValueMachineOptions } from '../store/key-value-machine.ts';
+
+// The dependencies of a `RaftNode`.
+
+export type { Clock, Random, RunningTimer } from '../raft/clock/clock.ts';
+export { VirtualClock } from '../raft/clock/virtual-clock.ts';
+export { generatedCore, type ServerCore } from '../raft/server-core.ts';
 export { MemoryStorage } from '../raft/storage/memory-storage.ts';
 export type { DiskImage, SaveBatch, Storage } from '../raft/storage/storage.ts';
-export * from '../raft/storage/storage-errors.ts';
-export type { TraceOutput } from '../raft/trace/tracing-core.ts';
-export { TracingCore, type TracingOptions } from '../raft/trace/tracing-core.ts';
+export { type TraceOutput, TracingCore, type TracingOptions } from '../raft/trace/tracing-core.ts';
 export { MemoryNetwork } from '../raft/transport/memory-transport.ts';
 export type { Transport, TransportEvents } from '../raft/transport/transport.ts';
-export { TransportFailedError } from '../raft/transport/transport.ts';
-export { KeyValueMachine, type KeyValueMachineOptions } from '../store/key-value-machine.ts';
-export * from './former-names.ts';
+
+// The protocol core, without I/O.
+
+export type { Branch } from '../../generated/branch.ts';
+export { branches } from '../../generated/server/branches.ts';
+export type { Server, ServerRole, StepEffects, Timeout, TimerName } from '../../generated/server/role.ts';
+export { start, step } from '../../generated/server/step.ts';
+export type {
+  Answer,
+  AppendEntriesRequest,
+  AppendEntriesResponse,
+  AppliedSinceSnapshot,
+  BatchLimits,
+  BootImage,
+  BrokenInvariant,
+  CandidateState,
+  CatchUpRoundBegan,
+  Child,
+  ChildCommands,
+  Children,
+  ClientProposal,
+  ClientRead,
+  CompactionLimits,
+  CompactionRequested,
+  Configuration,
+  DeepReadonly,
+  DiskFilled,
+  DiskFreed,
+  Effects,
+  ElectionRequested,
+  EntriesAppended,
+  EntriesApplied,
+  EntriesSaved,
+  EntryKind,
+  ExpressHeartbeatDue,
+  FlowLimits,
+  FollowerEvent,
+  FollowerProgress,
+  FollowerRole,
+  FollowerTimeout,
+  FollowerTimer,
+  ForwardRequest,
+  ForwardResponse,
+  HeartbeatDue,
+  HeartbeatRequested,
+  IncomingSnapshot,
+  InFlightEntries,
+  InstallSnapshotRequest,
+  InstallSnapshotResponse,
+  LeaderState,
+  LeaseLimits,
+  LeaseRound,
+  LeaseWish,
+  LogCompacted,
+  LogEntry,
+  LogIndex,
+  LogPosition,
+  MachineLagChanged,
+  MemberAddress,
+  MemberChange,
+  NodeId,
+  PeerGone,
+  PeerMessage,
+  PeerUnreachable,
+  PendingChange,
+  PendingProposal,
+  PendingRead,
+  PersistentState,
+  PlacedConfiguration,
+  PreferredServer,
+  PreVoteRequest,
+  PreVoteResponse,
+  Readiness,
+  ReadinessReported,
+  ReceivedTransfer,
+  ReconfigurationRequested,
+  Refusal,
+  RequestVoteRequest,
+  RequestVoteResponse,
+  RoundConfirmed,
+  ServerEffects,
+  ServerEvent,
+  ServerMessage,
+  ServerState,
+  SnapshotFailed,
+  SnapshotMetadata,
+  SnapshotSaved,
+  Term,
+  TimeoutNowRequest,
+  TimerLengths,
+  Transfer,
+  TransferRequested,
+  VolatileState,
+} from '../../generated/vocabulary.ts';
+export {
+  bootServerState,
+  changedConfiguration,
+  configurationAfterJoint,
+  copyServerState,
+  entryAt,
+  isMajority,
+  jointConfiguration,
+  lastLogIndex,
+  majorityIndex,
+  termAt,
+} from '../../generated/vocabulary.ts';
+export { ManualServer, type ManualServerOptions, type SentMessage } from '../raft/manual-server.ts';
+export { stateHash } from '../raft/state-hash.ts';
+
+// Deprecated names, which stay because they were released. Each tag is on the name in the list: an editor
+// ignores a tag on the statement, and one on the declaration would mark raftchart's own uses too.
+
+export {
+  /** @deprecated Internal to raftchart. */
+  becomesVoter,
+  /** @deprecated Internal to raftchart. */
+  bootBallot,
+  /** @deprecated Internal to raftchart. */
+  cannotBeReplaced,
+  /** @deprecated Internal to raftchart. */
+  claimedIndex,
+  /** @deprecated Internal to raftchart. */
+  committedConfiguration,
+  /** @deprecated Internal to raftchart. */
+  countsAsLearner,
+  /** @deprecated Internal to raftchart. */
+  type ForcedCluster,
+  /** @deprecated Internal to raftchart. */
+  followerMayRest,
+  /** @deprecated Internal to raftchart. */
+  forcedCluster,
+  /** @deprecated Internal to raftchart. */
+  formerMembers,
+  /** @deprecated Internal to raftchart. */
+  goalAfterRequest,
+  /** @deprecated Internal to raftchart. */
+  type hasFinishedItsWork,
+  /** @deprecated Internal to raftchart. */
+  hasRecovered,
+  /** @deprecated Internal to raftchart. */
+  isDroppedAtRest,
+  /** @deprecated Internal to raftchart. */
+  LogRecord,
+  /** @deprecated Internal to raftchart. */
+  leaderMayRest,
+  /** @deprecated Internal to raftchart. */
+  leadershipEndMs,
+  /** @deprecated Internal to raftchart. */
+  ledTerm,
+  /** @deprecated Internal to raftchart. */
+  mayEvaluateCommands,
+  /** @deprecated Internal to raftchart. */
+  membersOf,
+  /** @deprecated Internal to raftchart. */
+  type RecoveryGoal,
+  /** @deprecated Internal to raftchart. */
+  type RestPoint,
+  /** @deprecated Internal to raftchart. */
+  recoveryGoal,
+  /** @deprecated Internal to raftchart. */
+  roundIsConfirmed,
+  /** @deprecated Internal to raftchart. */
+  type StoredEntries,
+  /** @deprecated Internal to raftchart. */
+  type SurvivingDisk,
+  /** @deprecated Internal to raftchart. */
+  savedConfigurations,
+  /** @deprecated Internal to raftchart. */
+  simpleConfiguration,
+  /** @deprecated Internal to raftchart. */
+  timerLengthMs,
+  /** @deprecated Internal to raftchart. */
+  timerStretch,
+  /** @deprecated Internal to raftchart. */
+  verifiedCommit,
+} from '../../generated/vocabulary.ts';
+export {
+  /** @deprecated Internal to raftchart. */
+  invariantError,
+  /** @deprecated Use its base class, `OutcomeUnknownError`. */
+  MemberLeftError,
+} from '../base/errors.ts';
+export {
+  /** @deprecated Internal to raftchart. */
+  isFullDisk,
+} from '../raft/storage/storage-errors.ts';
+export {
+  brokenGuarantee,
+  type LogPlace,
+  type Nomination,
+  type Part,
+  type PartOrders,
+  type Parts,
+  ServerByHand,
+  type ServerByHandOptions,
+  type SinceSnapshot,
+  type SnapshotMark,
+} from './former-names.ts';

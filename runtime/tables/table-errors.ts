@@ -1,6 +1,6 @@
 /** The errors of a table's entries. A client exports them, and loads the rest of tables only on demand. */
 
-import { RaftError } from '../base/errors.ts';
+import { OutOfSpaceError, RaftError } from '../base/errors.ts';
 
 /** The keys are not guaranteed to be in one shard, so they cannot be changed atomically. Nothing changed. */
 export class DifferentPartsError extends RaftError {
@@ -19,7 +19,7 @@ export class TableDroppedError extends RaftError {
 }
 
 /** A host that stores the shard has reached its quota. Nothing was changed. */
-export class NoSpaceError extends RaftError {
+export class NoSpaceError extends OutOfSpaceError {
   override readonly name = 'NoSpaceError';
   override readonly outcome = 'refused';
 

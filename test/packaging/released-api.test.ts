@@ -3,7 +3,7 @@
  * member that programs use. A better name is added beside the old one.
  */
 
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, expectTypeOf, it, onTestFinished } from 'vitest';
 // biome-ignore format: one line per name would make this the longest file.
 import type {
   Answer, AnswerTooLargeError, ApiServer, ApiServerOptions, AppendEntriesRequest, AppendEntriesResponse,
@@ -236,6 +236,16 @@ it('a program written against the first release finds every value and every type
 
   expect(Object.keys(raftchart)).toEqual(expect.arrayContaining([...values]));
   expect(types).toBeNull();
+});
+
+it('the former names of the backup types mean what they did', () => {
+  type TableBackup = NonNullable<Parameters<typeof raftchart.backUpTable>[2]>;
+  type TableRestore = typeof raftchart.restoreTable;
+
+  expectTypeOf<raftchart.BackupOptions>().toEqualTypeOf<TableBackup>();
+  expectTypeOf<[raftchart.BackupProgress]>().toEqualTypeOf<Parameters<Required<TableBackup>['onProgress']>>();
+  expectTypeOf<raftchart.RestoreOptions>().toEqualTypeOf<NonNullable<Parameters<TableRestore>[3]>>();
+  expectTypeOf<raftchart.RestoreResult>().toEqualTypeOf<Awaited<ReturnType<TableRestore>>>();
 });
 
 it('a program may still wrap a node, a clock or a server of the core in a proxy', async () => {

@@ -20,7 +20,7 @@ import { environmentOf } from '../system/system-environment.ts';
 import { type BackupWriter, headerOf, writeBackup } from './backup-file.ts';
 import { markOfTables } from './take-mark.ts';
 
-export interface BackupProgress {
+export interface BackUpTableProgress {
   /** The keys that have been written so far, and their size in the file. */
   readonly keys: number;
   readonly bytes: number;
@@ -29,14 +29,14 @@ export interface BackupProgress {
   readonly totalParts: number;
 }
 
-export interface BackupOptions {
+export interface BackUpTableOptions {
   /** Ends the backup, which then rejects with the signal's reason. */
   readonly signal?: AbortSignal;
   /** Called after each page of up to 500 keys. */
-  readonly onProgress?: (progress: BackupProgress) => void;
+  readonly onProgress?: (progress: BackUpTableProgress) => void;
 }
 
-const backupOptions: TypesOf<BackupOptions> = { signal: 'any', onProgress: 'function' };
+const backUpTableOptions: TypesOf<BackUpTableOptions> = { signal: 'any', onProgress: 'function' };
 
 /** How often a backup reads one shard, or a restore sends one write, before it gives up. */
 export const MAX_ATTEMPTS = 5;
@@ -63,9 +63,9 @@ export function isTransient(cause: unknown): boolean {
 export async function backUpTable<Value>(
   table: Table<Value>,
   file: string,
-  options: BackupOptions = {},
+  options: BackUpTableOptions = {},
 ): Promise<{ readonly keys: number }> {
-  validateOptions('backUpTable', options, backupOptions);
+  validateOptions('backUpTable', options, backUpTableOptions);
   validateSignal('backUpTable', options.signal);
   if (!(table instanceof Table))
     throw invalidArgument(`Cannot back up ${kindOf(table)}. Pass the result of await openTable().`);
@@ -93,13 +93,13 @@ class Backup {
   readonly #table: TableAccess;
   readonly #writer: BackupWriter;
   readonly #clock: Clock;
-  readonly #options: BackupOptions;
+  readonly #options: BackUpTableOptions;
   /** The totals of the complete sections. */
   #done = { keys: 0, bytes: 0 };
   /** The first shard key that is not in a complete section. Null at the end. */
   #next: ByteString | null = '' as ByteString;
 
-  constructor(table: TableAccess, writer: BackupWriter, clock: Clock, options: BackupOptions) {
+  constructor(table: TableAccess, writer: BackupWriter, clock: Clock, options: BackUpTableOptions) {
     this.#table = table;
     this.#writer = writer;
     this.#clock = clock;
@@ -139,7 +139,7 @@ class Backup {
     this.#next = scan.position;
   }
 
-  #countShards(position: ByteString | null): Pick<BackupProgress, 'parts' | 'totalParts'> {
+  #countShards(position: ByteString | null): Pick<BackUpTableProgress, 'parts' | 'totalParts'> {
     const { parts } = this.#table.record();
     const current = position === null ? parts.length : parts.findLastIndex(({ start }) => start <= position);
     return { parts: current, totalParts: parts.length };

@@ -16,7 +16,7 @@ import {
 import type { GroupHeader, ItemName } from './backup-headers.ts';
 import { firstHeaders, mixtureIn } from './combine-files.ts';
 import { ancestorsAfter, markOf } from './lineage.ts';
-import { checkFiles, type RestoreOptions, sourcesOf, type TableSources } from './restore-table.ts';
+import { checkFiles, type RestoreTableOptions, sourcesOf, type TableSources } from './restore-table.ts';
 
 export interface BackupContents {
   /** When the backup began, in Unix milliseconds. Null for the files of single tables. */
@@ -56,7 +56,7 @@ export const contentsOf = ({ createdMs, history, items, missing }: Backup): Back
 export function checkBackup(
   environment: Environment,
   files: readonly string[],
-  options: RestoreOptions = {},
+  options: RestoreTableOptions = {},
 ): Promise<BackupContents> {
   return BackupReader.using(environment, files, async (readers) => {
     return contentsOf(await readBackup(readers, options));
@@ -68,7 +68,7 @@ export function saveBackup(
   environment: Environment,
   path: string,
   fill: (sink: BackupSink) => Promise<unknown>,
-  options: RestoreOptions = {},
+  options: RestoreTableOptions = {},
 ) {
   return replaceBackup(environment, path, async (sink, written): Promise<BackupContents> => {
     await fill(sink);
@@ -76,7 +76,10 @@ export function saveBackup(
   });
 }
 
-export async function readBackup(readers: readonly BackupReader[], options: RestoreOptions): Promise<Backup> {
+export async function readBackup(
+  readers: readonly BackupReader[],
+  options: RestoreTableOptions,
+): Promise<Backup> {
   const stored = await checkFiles(readers, options);
   const manifests = stored.flatMap(({ header }) => ('member' in header ? [header] : []));
   const [first] = manifests;

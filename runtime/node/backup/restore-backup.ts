@@ -14,9 +14,9 @@ import { VOTE_FILE, writeAll } from '../storage/file-system.ts';
 import { systemEnvironment } from '../system/system-environment.ts';
 import { type Backup, type BackupContents, contentsOf, readBackup } from './backup-contents.ts';
 import { BackupFileError, BackupReader } from './backup-file.ts';
-import type { RestoreOptions } from './restore-table.ts';
+import type { RestoreTableOptions } from './restore-table.ts';
 
-export type RestoreBackupOptions = Omit<RestoreOptions, 'copies'>;
+export type RestoreBackupOptions = Omit<RestoreTableOptions, 'copies'>;
 
 const restoreOptions: TypesOf<RestoreBackupOptions> = {
   allowMissing: 'flag',

@@ -32,7 +32,7 @@ export interface RestoreProgress {
   readonly totalBytes: number;
 }
 
-export interface RestoreOptions {
+export interface RestoreTableOptions {
   /** The number of replicas, from 1 to 7. Default: that of the original table. */
   readonly copies?: number;
   /** Restores the table even if the files lack some key ranges, which are then empty. Default: false. */
@@ -43,14 +43,14 @@ export interface RestoreOptions {
   readonly onProgress?: (progress: RestoreProgress) => void;
 }
 
-const restoreOptions: TypesOf<RestoreOptions> = {
+const restoreOptions: TypesOf<RestoreTableOptions> = {
   copies: { least: 1, most: 7, whole: true },
   allowMissing: 'flag',
   signal: 'any',
   onProgress: 'function',
 };
 
-export interface RestoreResult {
+export interface RestoreTableResult {
   readonly keys: number;
   /** The key ranges that no file had. `to` is exclusive. The bounds are written as in `tablesStatus`. */
   readonly missing: readonly { readonly from: string; readonly to: string | null }[];
@@ -74,8 +74,8 @@ export async function restoreTable(
   host: RaftHost,
   name: string,
   files: readonly string[],
-  options: RestoreOptions = {},
-): Promise<RestoreResult> {
+  options: RestoreTableOptions = {},
+): Promise<RestoreTableResult> {
   validateArguments(host, name, files, options);
   return await BackupReader.using(environmentOf(host), files, async (readers) => {
     const items = await checkFiles(readers, options);
@@ -88,7 +88,7 @@ export async function restoreTable(
   });
 }
 
-function validateArguments(host: unknown, name: string, files: unknown, options: RestoreOptions): void {
+function validateArguments(host: unknown, name: string, files: unknown, options: RestoreTableOptions): void {
   validateOptions('restoreTable', options, restoreOptions);
   validateSignal('restoreTable', options.signal);
   if (!(host instanceof RaftHost))
@@ -98,7 +98,10 @@ function validateArguments(host: unknown, name: string, files: unknown, options:
     throw invalidArgument(`Cannot restore from ${formatValue(files)}. Pass an array of one or more paths.`);
 }
 
-export async function checkFiles(readers: readonly BackupReader[], { signal, onProgress }: RestoreOptions) {
+export async function checkFiles(
+  readers: readonly BackupReader[],
+  { signal, onProgress }: RestoreTableOptions,
+) {
   const totalBytes = readers.reduce((sum, { size }) => sum + size, 0);
   let bytes = 0;
   const items: StoredItem[] = [];
@@ -115,7 +118,7 @@ export async function checkFiles(readers: readonly BackupReader[], { signal, onP
 }
 
 /** Where the files have each key range of a table. */
-export interface TableSources extends Pick<RestoreResult, 'missing'> {
+export interface TableSources extends Pick<RestoreTableResult, 'missing'> {
   readonly header: BackupHeader;
   readonly ranges: readonly Source[];
   /** The points in earlier histories from which the restored table continues. */
@@ -197,7 +200,7 @@ export async function fillTable(
   host: RaftHost,
   name: string,
   sources: TableSources,
-  options: RestoreOptions,
+  options: RestoreTableOptions,
 ) {
   const { header, ranges } = sources;
   const tables = await HostTables.of(host);
@@ -243,7 +246,7 @@ async function fill(
   { clock }: RaftHost,
   { access }: Table<unknown>,
   { ranges, bytes: totalBytes }: TableSources,
-  options: RestoreOptions,
+  options: RestoreTableOptions,
 ) {
   const waiting = [...ranges];
   const failures: unknown[] = [];
@@ -268,14 +271,14 @@ async function fill(
   return keys;
 }
 
-function describe(header: BackupHeader, { start, end }: ShardRange): RestoreResult['missing'][number] {
+function describe(header: BackupHeader, { start, end }: ShardRange): RestoreTableResult['missing'][number] {
   const slotOf = (bound: ByteString) => (bound === '' ? 0 : Buffer.from(bound, 'latin1').readUInt16BE());
   const textOf = (bound: ByteString) =>
     header.splitBy === 'range' ? textOfKey(bound) : slotOf(bound).toString(16).padStart(4, '0');
   return { from: textOf(start), to: end === null ? null : textOf(end) };
 }
 
-function missingRanges(name: string, missing: RestoreResult['missing']) {
+function missingRanges(name: string, missing: RestoreTableResult['missing']) {
   const shown = missing
     .slice(0, 5)
     .map(({ from, to }) => `from ${formatValue(from)} to ${to === null ? 'the end' : formatValue(to)}`);

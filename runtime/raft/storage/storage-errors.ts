@@ -1,7 +1,7 @@
 /** Errors of the storage. Only DiskFullError and ShortageError are ever retried. */
 
 import type { DiskLoss } from '../../../generated/disk-vocabulary.ts';
-import { RaftError } from '../../base/errors.ts';
+import { OutOfSpaceError, RaftError } from '../../base/errors.ts';
 import { codeOf, messageOf } from '../../base/value-kinds.ts';
 import { lossDescriptions } from './loss-descriptions.ts';
 
@@ -134,7 +134,7 @@ export class OutdatedStorageError extends RaftError {
  * The disk is full, or the process is out of file descriptors or memory. Acknowledged data is unaffected and
  * the storage still works, so the write can be retried.
  */
-export class DiskFullError extends RaftError {
+export class DiskFullError extends OutOfSpaceError {
   override readonly name = 'DiskFullError';
   readonly path: string;
 

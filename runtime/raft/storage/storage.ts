@@ -59,7 +59,8 @@ export interface Storage {
    * - DiskFullError: the term and vote are durable. The entries, and a `logStart` without `keepsRest`, were
    *   not written, and the log is unchanged. The batch, or a later one that supersedes it, can be retried
    *   once there is space. A batch with neither entries nor such a `logStart` never fails this way.
-   * - ShortageError: the log is unchanged, and the term and vote may not be durable. Repeat the call later.
+   * - ShortageError, which only FileStorage throws: the log is unchanged, and the term and vote may not be
+   *   durable. Repeat the call later.
    * - StorageFailedError: the contents of the disk are unknown. The storage accepts no more writes, and the
    *   process must stop. Do not retry.
    * - BrokenInvariantError: the entries would leave a gap or precede the start of the log, the log does not

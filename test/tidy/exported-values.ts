@@ -1,6 +1,6 @@
 /** Reads the entry points as text, which takes milliseconds where a type checker takes seconds. */
 
-import type { SourceFile } from '../tidy/source-file.ts';
+import type { SourceFile } from './source-file.ts';
 
 export interface ExportedValue {
   readonly name: string;

@@ -4,8 +4,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { repository } from '../../tools/build/repository.ts';
-import type { SourceFile } from '../tidy/source-file.ts';
 import { unlistedExports, valuesOf } from './exported-values.ts';
+import type { SourceFile } from './source-file.ts';
 
 const read = (path: string): SourceFile => ({ path, text: readFileSync(join(repository, path), 'utf8') });
 

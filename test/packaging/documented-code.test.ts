@@ -52,6 +52,17 @@ it.each([
   expect(status).toBe(0);
 });
 
+it("the README's example runs as it stands, and finds its data in a second run", () => {
+  const { path = '' } = programs.find(({ text }) => text.includes("name: 'seats'")) ?? {};
+  const run = () =>
+    spawnSync(process.execPath, [path.replace(/ts$/, 'js')], { cwd: folder, encoding: 'utf8' });
+
+  expect([run(), run()]).toMatchObject([
+    { status: 0, stdout: 'Ann\n' },
+    { status: 0, stdout: 'seats.book was refused: 7A is taken\nAnn\n' },
+  ]);
+});
+
 it('the example of a service is ready, has metrics, and ends when it gets SIGTERM', async () => {
   const port = await freePortRun(2);
   const code = readFileSync(join(folder, 'docs/library/service.js'), 'utf8')

@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { transformSync } from 'esbuild';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
-import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { installWine, WindowsCheckout, type WindowsProgram } from './wine.ts';
 
 const checkout = new WindowsCheckout();
@@ -35,32 +34,23 @@ it('generate --check names the one generated file that was changed', async () =>
   expect(check.output().match(/generated\/\S+\.\w+/g)).toEqual(['generated/server/step.ts']);
 });
 
-it("the README's example keeps its data when all its processes are killed", async () => {
+it("the README's example keeps its data when its process is killed", async () => {
   const readme = readFileSync(join(checkout.folder, 'README.md'), 'utf8');
-  const port = await freePortRun(3);
-  const example = (/```ts\n(import .*?)```/s.exec(readme)?.[1] ?? '')
-    .replace(/:700(\d)/g, (_, number) => `:${port + Number(number) - 1}`)
-    .replace(
-      "id: 'n1', dataDir: './data/seats-n1'",
-      "id: process.argv[2], dataDir: './data/' + process.argv[2]",
-    )
-    // Under Wine, the processes can start more than five seconds apart.
-    .replace('machines: [seats],', '$& requestLimits: { requestTimeoutMs: 200_000 },');
+  const example = (/```ts\n(import .*?)```/s.exec(readme)?.[1] ?? '').replace(
+    'await node.close();',
+    'setInterval(() => {}, 1000);',
+  );
   writeFileSync(join(checkout.folder, 'seats.js'), transformSync(example, { loader: 'ts' }).code);
-  const start = () => ['n1', 'n2', 'n3'].map((id) => checkout.node('seats.js', id));
-  const guestsOf = (members: WindowsProgram[]) =>
-    Promise.all(members.map((each) => printed(each, /^(n\d)$/m)));
-  const kill = (members: WindowsProgram[]) => Promise.all(members.map((each) => each.process.end()));
 
-  const first = start();
-  const guests = await guestsOf(first);
-  await printed(checkout.node('seats.js', 'n1'), /StorageLockedError: Cannot open/);
-  await kill(first);
-  const second = start();
+  const first = checkout.node('seats.js');
+  await printed(first, /^Ann$/m);
+  await printed(checkout.node('seats.js'), /StorageLockedError: Cannot open/);
+  await first.process.end();
+  const second = checkout.node('seats.js');
 
-  expect(new Set([...guests, ...(await guestsOf(second))]).size).toBe(1);
-  for (const member of second) expect(member.output()).toContain('7A is taken');
-  await kill(second);
+  await printed(second, /^Ann$/m);
+  expect([first, second].map((each) => each.output().includes('7A is taken'))).toEqual([false, true]);
+  await second.process.end();
 });
 
 it('start takes a put, pauses, kills and restarts a server, and stops at Ctrl-C', async () => {

@@ -6,6 +6,7 @@ import { type AddressInfo, connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createMachine } from 'xstate';
+import { packageVersion } from '../../runtime/base/package-version.ts';
 import { actorStore, openActors } from '../../runtime/entry-points/actors.ts';
 import { openMachine } from '../../runtime/member/machines/open-machine.ts';
 import { openMap } from '../../runtime/member/maps/shared-map.ts';
@@ -43,6 +44,16 @@ async function withKeys(...founders: string[]) {
 }
 
 describe('on nodes', () => {
+  it('reports the version of raftchart, as the status of a node does', async () => {
+    const { nodes, admin, json } = await withKeys('n1');
+
+    const { text } = await admin('status');
+
+    expect(text).toContain(`\nn1 runs raftchart ${packageVersion()}.\n`);
+    expect(await json('status')).toMatchObject({ raftchartVersion: packageVersion() });
+    expect(nodes[0].status().raftchartVersion).toBe(packageVersion());
+  });
+
   it('replaces a dead member, and refuses to remove a live one meanwhile', async () => {
     const { cluster, nodes, admin, json } = await withKeys('n1', 'n2', 'n3');
     await nodes[0].stop();

@@ -6,7 +6,7 @@
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { packageVersion } from '../../runtime/node/versions/package-version.ts';
+import { packageVersion } from '../../runtime/base/package-version.ts';
 import { newDirectory } from '../new-directory.ts';
 import { aloneFlags, RaftchartProcess, run } from './raftchart-process.ts';
 

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { type BuildOptions, build } from 'esbuild';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { packageVersion } from '../../runtime/node/versions/package-version.ts';
+import { packageVersion } from '../../runtime/base/package-version.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { repository } from '../../tools/build/repository.ts';
 

@@ -4,6 +4,7 @@ import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { LogEntry } from '../../generated/vocabulary.ts';
+import { packageVersion } from '../../runtime/base/package-version.ts';
 import { openTrace } from '../../runtime/node/trace/open-trace.ts';
 import { TraceFile } from '../../runtime/node/trace/trace-file.ts';
 import { logLines } from '../../runtime/raft/trace/trace-lines.ts';
@@ -294,7 +295,7 @@ describe('validation', () => {
       const { exitCode, said } = await validated(path);
 
       expect(said).toContain(
-        `n1.ndjson:${line}: cannot be judged: the chart 00000000 (raftchart 0.1.0) wrote it`,
+        `n1.ndjson:${line}: cannot be judged: the chart 00000000 (raftchart ${packageVersion()}) wrote it`,
       );
       expect(said).toMatch(
         /takes another step\. Validate it with the raftchart that wrote it\.\n {2}step \d+/,

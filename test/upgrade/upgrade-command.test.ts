@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { packageVersion } from '../../runtime/base/package-version.ts';
 import { settleIdentity } from '../../runtime/node/identity/identity-file.ts';
 import { systemEnvironment } from '../../runtime/node/system/system-environment.ts';
 import { ApiServer } from '../../runtime/server/api/api-server.ts';
@@ -49,6 +50,7 @@ it('raftchart upgrade shows the version, puts the next one on hold, and raises i
   expect(await run('--endpoints', endpoint)).toMatch(
     /^Version 1 is in use.*n1 +\d\S+ +version 2.*Version 2 is possible: it begins in 23 h 59 min/s,
   );
+  expect(await run('--endpoints', endpoint)).toContain(` ${packageVersion()} `);
   expect(await run('--endpoints', endpoint, '--hold')).toContain('n1 holds it back until');
   await Promise.all([...cluster.opened].map((node) => node.stop()));
   const again = await serve(cluster);

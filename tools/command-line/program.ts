@@ -1,7 +1,7 @@
 /** Defines all commands of `raftchart`, and runs one. */
 
 import { Command, CommanderError } from 'commander';
-import { packageVersion } from '../../runtime/node/versions/package-version.ts';
+import { packageVersion } from '../../runtime/base/package-version.ts';
 import { EXIT_USAGE } from '../../runtime/server/command-line/command-errors.ts';
 import { serveCommand, startCommand } from '../../runtime/server/command-line/server-commands.ts';
 import { addSnapshotCommands } from '../../runtime/server/snapshot-files/snapshot-commands.ts';

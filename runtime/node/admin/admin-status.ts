@@ -20,6 +20,8 @@ export interface AdminTarget {
 export interface AdminStatus extends Partial<Pick<TablesStatus, 'hosts' | 'tables' | 'isSettled'>> {
   /** The member that has responded. */
   readonly member: string;
+  /** The version of the package that it runs. Members of version 0.1.0 omit it. */
+  readonly raftchartVersion?: string;
   /** Null until the member knows it. Earlier releases omit it. */
   readonly history?: History | null;
   /** On hosts, the next four fields describe the group of locks, maps and typed machines. */
@@ -62,7 +64,7 @@ const FULL =
   'Maps and typed machines are at their quota, and refuse new data. Delete keys, or raise quotaBytes.';
 
 function statusOf(node: RaftNode): Omit<AdminStatus, 'problems'> {
-  const { leaderId, currentTerm, configuration, followers, lastLogIndex } = node.status();
+  const { leaderId, currentTerm, configuration, followers, lastLogIndex, raftchartVersion } = node.status();
   const leads = leaderId === node.id;
   const members = membersOf(configuration).map((id) => {
     const following = configuration.voters.includes(id) ? 'follower' : 'learner';
@@ -77,7 +79,7 @@ function statusOf(node: RaftNode): Omit<AdminStatus, 'problems'> {
     } as const;
   });
   const storeBytes = node.sharedStore.liveBytes;
-  return { member: node.id, leader: leaderId, term: currentTerm, storeBytes, members };
+  return { member: node.id, raftchartVersion, leader: leaderId, term: currentTerm, storeBytes, members };
 }
 
 function memberProblems(

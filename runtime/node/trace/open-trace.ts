@@ -1,10 +1,10 @@
 /** Writes the trace of a server to a file. */
 
 import { validateOptions } from '../../base/option-checks.ts';
+import { packageVersion } from '../../base/package-version.ts';
 import type { ServerCore } from '../../raft/server-core.ts';
 import { TracingCore } from '../../raft/trace/tracing-core.ts';
 import { withoutSecrets } from '../../store/auth/without-secrets.ts';
-import { packageVersion } from '../versions/package-version.ts';
 import { TraceFile, type TraceFileOptions, traceFileOptions } from './trace-file.ts';
 
 export interface NodeTrace {

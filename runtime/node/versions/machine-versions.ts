@@ -5,6 +5,7 @@
 
 import { membersOf, type NodeId } from '../../../generated/vocabulary.ts';
 import { RequestTimeoutError, UnsupportedVersionError } from '../../base/errors.ts';
+import { packageVersion } from '../../base/package-version.ts';
 import type { Clock, RunningTimer } from '../../raft/clock/clock.ts';
 import type { NodeStatus } from '../../raft/node-status.ts';
 import {
@@ -15,7 +16,6 @@ import {
   WITH_TOKEN_FLOOR,
   WITH_TYPED_MACHINES,
 } from './cluster-version.ts';
-import { packageVersion } from './package-version.ts';
 import type { VersionFile } from './version-file.ts';
 import {
   decodeVersionQuery,

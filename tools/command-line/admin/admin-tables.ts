@@ -55,6 +55,7 @@ export function statusLines(status: AdminStatus): string[] {
     `As ${member} sees it: term ${term}, ${leader === null ? 'no leader' : `${leader} leads`}, ` +
       `${bytesText(storeBytes)} in maps and machines`,
     ...historyLines(status.history),
+    ...versionLines(status),
     '',
     ...columns(['MEMBER', 'ROLE', 'ADDRESS', 'CONNECTED', 'LAG'], memberRows),
     ...(hostRows
@@ -71,6 +72,9 @@ export function statusLines(status: AdminStatus): string[] {
 /** The library's advice names its functions, which an operator cannot call. */
 export const withCommandNames = (advice: string) =>
   advice.replace(/\b(retire|remove)Host\b/g, '$1-host').replace('allowDataLoss: true', '--allow-data-loss');
+
+const versionLines = ({ member, raftchartVersion }: AdminStatus) =>
+  raftchartVersion === undefined ? [] : [visibleText(`${member} runs raftchart ${raftchartVersion}.`)];
 
 const historyLines = (history: History | null | undefined) =>
   history ? [`It has ${describeHistory(history)}.`] : [];

@@ -5,22 +5,46 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { manualFiles, ownManifest } from '../../tools/build/packages/manifest.ts';
 import { repository } from '../../tools/build/repository.ts';
-import { brokenLinks, brokenLinksIn, isWithin, typeScriptBlocks, withoutCodeBlocks } from './documents.ts';
+import { brokenLinks, brokenLinksIn, isWithin, typeScriptBlocks } from './documents.ts';
 import { floors } from './import-table.ts';
+import { missingPaths } from './named-paths.ts';
 import { repositoryFiles, type SourceFile } from './source-file.ts';
 
 const documents = repositoryFiles(repository, /\.md$/);
 const paths = repositoryFiles(repository, /./).map(({ path }) => path);
 const tree = { paths, documents };
-/** Readers create these, or the generator when it has to split a file. */
-const createdFiles = new Set(['job.ts', 'leader-2.ts']);
 
-/** The manual names files that are not shipped by their path, instead of linking to them. */
-function unknownFiles({ text }: SourceFile): readonly string[] {
-  const matches = withoutCodeBlocks(text).matchAll(/`(?:\.\.\/)*([\w./-]+\.(?:ts|md))`/g);
-  return Array.from(matches, ([, name = '']) => name).filter(
-    (name) => !createdFiles.has(name) && !paths.some((known) => `/${known}`.endsWith(`/${name}`)),
-  );
+/** Names that look like paths of the repository, and are not. */
+const exceptions = [
+  // The build and the tools write these.
+  ...['dist', 'dist/{inspect,stately}', '.cache', '.cache/**', 'node_modules/**', 'raftchart-*.tgz'],
+  ...['*.ndjson', 'coverage.html', '{accepted-differences,violations}.txt', 'leader-2.ts'],
+  // Data directories, and what is in them.
+  ...['data', 'data/*', '{disks,forced-cluster,history,identity,state-machine,version}.json'],
+  // Readers create these, or have them from etcd.
+  ...['{job,inventory}.{ts,js}', 'pod.js', '{setup,admin}.sh', 'dist/raftchart-thread.mjs', 'history.txt'],
+  ...['saved', 'saved/*', 'etcd.conf.yml', 'member/snap/db'],
+  ...['spec/{customer,shop}.machine.ts', 'generated/{actor,customer,shop}.ts'],
+  // Import paths, groups, keys, timers and gRPC methods.
+  ...['raftchart', 'raftchart/{actors,client,node,testing,thread}', 'raftchart/{5,batch,shared,tables}'],
+  ...['machines/{clocks,parts,progress,retries}**', 'app', 'order/a7', 'chart/id', 'probeRetry/n2'],
+  ...['grpc.health.v1.Health/Check', 'Auth/RotateSigningKey'],
+];
+
+const UPGRADE_GUIDE = 'docs/server/upgrades.md';
+
+/**
+ * Words of 7 to 12 or of 40 hexadecimal digits; the ids of members and clusters have 16. One without a letter
+ * is an ordinary number, unless it follows the word "commit", or the upgrade guide lists it as a release.
+ */
+function commitHashes({ text }: SourceFile): readonly string[] {
+  const guide = readFileSync(join(repository, UPGRADE_GUIDE), 'utf8');
+  const releases: readonly string[] = guide.match(/(?<=^\| )[\da-f]{7}/gm) ?? [];
+  const words = text.matchAll(/(commit\s+`?)?\b([\da-f]{7,12}|[\da-f]{40})\b/gi);
+  return Array.from(words).flatMap(([, label, word = '']) => {
+    const isMixed = /\d/.test(word) && /[a-f]/.test(word);
+    return isMixed || label !== undefined || releases.includes(word.slice(0, 7)) ? [word] : [];
+  });
 }
 
 /** The files whose excerpts differ from them in more than indentation. */
@@ -34,19 +58,45 @@ function outdatedExcerpts({ text }: SourceFile): readonly string[] {
 }
 
 it.each(documents)('$path refers to files and sections that exist', (document) => {
-  expect([...brokenLinks(document, tree), ...unknownFiles(document)]).toEqual([]);
+  expect([...brokenLinks(document, tree), ...missingPaths(document, paths, exceptions)]).toEqual([]);
 });
 
-it('a missing file, section, image or source is found', () => {
+it('a link to a missing file, section or image is found', () => {
   const links = '[a](missing.md) [b](README.md#missing) [c](README.md) <img src="missing.png" />';
-  const names = '`spec/missing.ts` `spec/missing.md` `spec/paper.md`';
 
   expect(brokenLinks({ path: 'a.md', text: links }, tree)).toEqual([
     'missing.md',
     'README.md#missing',
     'missing.png',
   ]);
-  expect(unknownFiles({ path: 'a.md', text: names })).toEqual(['spec/missing.ts', 'spec/missing.md']);
+});
+
+it.each([
+  ['`missing.yaml` and `alerts.yaml`', ['missing.yaml']],
+  ['`spec/missing.xyz`, `spec/paper.md:12` and `follower.hearing`', ['spec/missing.xyz']],
+  ['`missing/`, `lemmas/` and `spec/paper.md/`', ['missing/', 'spec/paper.md/']],
+  ['`node/missing`, `node/storage` and `node/stor`', ['node/missing', 'node/stor']],
+  ['`test/{paper,missing}/`', ['test/missing/']],
+  ['`spec/*.missing.ts` and `spec/**/*.machine.ts`', ['spec/*.missing.ts']],
+  ['`tools/paper.md`, although spec/paper.md exists', ['tools/paper.md']],
+  ['See tools/missing.', ['tools/missing']],
+  ['```sh\nnode dist/tools/missing.js dist/tools/generate/main.js\n```', ['dist/tools/missing.js']],
+  ['```\nspec/\n  missing/   a folder\n  rules/     another\n```', ['missing/']],
+  ['| In `test/` | Covers |\n|---|---|\n| `paper`, `lemmas` | `other` |', ['test/lemmas']],
+])('a missing path is found in %j', (text, missing) => {
+  expect(missingPaths({ path: 'a.md', text }, paths, exceptions)).toEqual(missing);
+});
+
+it('only the upgrade guide names commits', () => {
+  const others = documents.filter(({ path }) => path !== UPGRADE_GUIDE);
+
+  expect(others.flatMap((each) => commitHashes(each).map((hash) => `${each.path}: ${hash}`))).toEqual([]);
+});
+
+it('a commit hash is told from a number and from a word', () => {
+  const text = `--from 0a1b2c3, 22528746, commit 1234567, ${'a1'.repeat(20)}; 1000000 bytes were effaced`;
+
+  expect(commitHashes({ path: 'a.md', text })).toEqual(['0a1b2c3', '22528746', '1234567', 'a1'.repeat(20)]);
 });
 
 it('the documents that are shipped link only to files that are shipped', () => {

@@ -4,6 +4,7 @@
  */
 
 import { inspect, types } from 'node:util';
+import { isPlain, isScalar } from '../base/json-values.ts';
 import { NotDurableError } from './actor-errors.ts';
 import { classesOf, prototypeFor, prototypeOfCopy, prototypesOf } from './stored-classes.ts';
 
@@ -20,13 +21,6 @@ const LOST = Symbol('lost');
 
 /** The objects that are stored in part, like errors: what a promise has thrown, and what errors have held. */
 export const storedInPart = new WeakSet<object>();
-
-/** The prototype of a plain object has no prototype, in any realm. */
-export const isPlain = (value: object): boolean =>
-  Array.isArray(value) || Object.getPrototypeOf(Object.getPrototypeOf(value) ?? Object.prototype) === null;
-
-export const isScalar = (value: unknown): boolean =>
-  value === null || typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value);
 
 /** The second test finds a DOMException, such as the error of a `fetch` that has timed out. */
 export const isError = (value: object): value is Error =>

@@ -2,13 +2,12 @@
 
 import { types } from 'node:util';
 import type { StateValue } from 'xstate';
+import { isPlain, isScalar, MAX_JSON_DEPTH, TOO_DEEP } from '../base/json-values.ts';
 import { ChartChangedError, NotDurableError } from './actor-errors.ts';
 import { idIn } from './addresses.ts';
 import { classesOf, isRecord, prototypeFor } from './stored-classes.ts';
 import {
   isError,
-  isPlain,
-  isScalar,
   type PackedError,
   type PackedObject,
   packInPart,
@@ -21,7 +20,6 @@ import { matchesState } from './xstate.ts';
 /** Format 2 is written only for the values that format 1 refused, so earlier releases read all others. */
 const FORMAT = 2;
 const NEEDS_FORMAT_2 = /"\$":"(?:set|map|snapshot|record)"/;
-const MAX_DEPTH = 100;
 /** Escaping can double these sizes. A state with one message, or one task, must fit a result of 1 MiB. */
 const MAX_BYTES = { state: 128 * 1024, event: 128 * 1024, task: 384 * 1024 };
 
@@ -139,7 +137,7 @@ function pack(value: unknown, path: Path, locate: Locate | undefined): unknown {
   if (isScalar(value)) return value;
   if (value === undefined || typeof value === 'number') return { $: 'literal', text: String(value) };
   if (typeof value !== 'object' || value === null) return refuse(path, `a ${typeof value}`);
-  if (path.length > MAX_DEPTH) return refuse(path, `circular, or nested more than ${MAX_DEPTH} levels deep`);
+  if (path.length > MAX_JSON_DEPTH) return refuse(path, TOO_DEEP);
   if (isSnapshot(value)) return packSnapshot(value, path, locate);
   if (!isCopiedWhole(value)) return packInstance(value, path, locate);
   const isArray = Array.isArray(value);

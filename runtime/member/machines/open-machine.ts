@@ -1,6 +1,7 @@
 /** The caller's side of a typed machine. It needs only the machine's type, and a node or a client. */
 
 import { formatValue } from '../../base/format-value.ts';
+import { strictJson } from '../../base/json-values.ts';
 import { invalidArgument } from '../../base/option-checks.ts';
 import { kindOf, messageOf } from '../../base/value-kinds.ts';
 import { abortable, type CallOptions } from '../abort.ts';
@@ -10,7 +11,6 @@ import { isName, statePrefix } from '../store-keys.ts';
 import { type TypedCall, TypedSender } from './call-sender.ts';
 import { isReservedName } from './machine-handler.ts';
 import type { MachineDefinition, RemoteCalls, ValueIn } from './machine-signatures.ts';
-import { plainText } from './plain-json.ts';
 
 export interface OpenedMachine<Definition extends MachineDefinition> {
   /**
@@ -126,7 +126,7 @@ function callerOf(window: CallWindow<TypedCall, unknown>, fullName: string) {
 
 function encodeArgument(fullName: string, argument: unknown): string {
   try {
-    return plainText(argument, 'the argument');
+    return strictJson(argument, 'the argument');
   } catch (cause) {
     throw invalidArgument(`Cannot call ${fullName}: ${messageOf(cause)}`);
   }

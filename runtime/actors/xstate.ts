@@ -4,18 +4,17 @@
  */
 
 import module from 'node:module';
-import { isAbsolute } from 'node:path';
 // With XState 4, named imports would fail before the check, and name neither the cause nor the fix.
 import * as xstate from 'xstate';
+import { moduleFile } from '../node/module-file.ts';
 
 const OLDEST = '5.33.3';
 
 /** Undefined in a bundle, whose XState need not be the one that is installed beside it. */
 function installedVersion(): string | undefined {
   try {
-    const isCommonJs = typeof __filename === 'string' && isAbsolute(__filename);
-    const file = isCommonJs ? __filename : import.meta.url;
-    const isBundled = !/actors[/\\]xstate\.[jt]s$/.test(file);
+    const file = moduleFile();
+    const isBundled = !/node[/\\]module-file\.[jt]s$/.test(file);
     return isBundled ? undefined : module.createRequire(file)('xstate/package.json').version;
   } catch {
     return undefined;

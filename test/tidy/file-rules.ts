@@ -150,8 +150,7 @@ const anyRealm: FileRule = ({ path, text }) => {
 };
 
 const anyBundle: FileRule = ({ path, text }) => {
-  // Actors may not import runtime/node, and make the same distinction themselves.
-  if (!/^runtime\/.*\.ts$/.test(path) || /(node\/module-file|actors\/xstate)\.ts$/.test(path)) return [];
+  if (!/^runtime\/.*\.ts$/.test(path) || path === 'runtime/node/module-file.ts') return [];
   const isUsed = withoutStrings(text).includes('import.meta');
   return isUsed ? ['import.meta is empty in a CommonJS bundle: use runtime/node/module-file.ts'] : [];
 };

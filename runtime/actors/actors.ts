@@ -1,12 +1,12 @@
 /** Durable actors: many instances of one XState machine, by id. See docs/library/actors.md. */
 
 import type { AnyStateMachine, EventFromLogic, InputFrom, SnapshotFrom, StateValueFrom } from 'xstate';
+import { invalidArgument, validateOwnOptions } from '../base/option-checks.ts';
 import { AbortError, type CallOptions } from '../member/abort.ts';
 import { openMachine } from '../member/machines/open-machine.ts';
 import { ActorFinishedError } from './actor-errors.ts';
 import { addressOf, idIn, isWakeKey, taskIdIn, wakeKey } from './addresses.ts';
 import { type ActorsOptions, chartOf, checkNameIsFree, type StoredPosition } from './chart.ts';
-import { checkOptions, invalid } from './check-options.ts';
 import { Committer, type Store, unlessUnsupported } from './committer.ts';
 import { Draft } from './draft.ts';
 import { type ActorEnvironment, systemEnvironment } from './environment.ts';
@@ -71,10 +71,10 @@ export function openActorsIn<Machine extends AnyStateMachine>(
 /** Ignores the index that `ids.map(actors.stop)` would pass in the place of options. */
 function signalIn(call: string, options: unknown, others = {}): AbortSignal | undefined {
   if (options === undefined || typeof options === 'number') return undefined;
-  checkOptions(call, options, { signal: 'object', ...others });
+  validateOwnOptions(call, options, { signal: 'object', ...others });
   const { signal } = options as CallOptions;
   if (signal === undefined || typeof signal.addEventListener === 'function') return signal;
-  throw invalid(`Cannot use this signal in ${call}. Pass an AbortSignal.`);
+  throw invalidArgument(`Cannot use this signal in ${call}. Pass an AbortSignal.`);
 }
 
 /** For an operator. These methods never restore an actor, so any chart with the right name will do. */
@@ -110,12 +110,12 @@ export class Actors<Machine extends AnyStateMachine, Snapshot = SnapshotFrom<Mac
    * safe to retry. Rejects with NoSuchActorError, ActorFinishedError, ActorStuckError or NotDurableError.
    */
   async send(id: string, event: EventFromLogic<Machine>, options: SendOptions = {}): Promise<Snapshot> {
-    const signal = signalIn('send', options, { key: 'string' });
+    const signal = signalIn('send', options, { key: 'text' });
     // A missing header or field would otherwise make all later events look like retries.
-    if (options.key === '') throw invalid('Cannot use an empty key in send. Pass a unique one, or none.');
+    if (options.key === '') throw invalidArgument('Cannot use an empty key. Pass a unique one, or none.');
     // Such an event could pose as a timer or as the result of a promise.
     if (typeof event?.type !== 'string' || /^xstate\.(?!route$)/.test(event.type))
-      throw invalid('Cannot send the event. Give it a string as its type, without the prefix "xstate.".');
+      throw invalidArgument('Cannot send the event. Its type must be a string without the prefix "xstate.".');
     const delivery = { ...encodeEvent(event), key: options.key };
     const { draft, snapshot } = await this.#committer.deliver(this.#addressOf(id), delivery, signal);
     const last = draft.finalSnapshot();
@@ -133,7 +133,7 @@ export class Actors<Machine extends AnyStateMachine, Snapshot = SnapshotFrom<Mac
    * snapshots that are soon replaced. Rejects with NoSuchActorError or NodeStoppedError.
    */
   async *watch(id: string, options: CallOptions = {}): AsyncGenerator<Snapshot, void, undefined> {
-    checkOptions('watch', options, { signal: 'object' });
+    validateOwnOptions('watch', options, { signal: 'object' });
     for await (const { record, draft } of follow(this.#committer, this.#addressOf(id), options.signal))
       yield (draft?.finalSnapshot() as Snapshot) ?? this.#snapshotOf(id, record);
   }
@@ -153,7 +153,7 @@ export class Actors<Machine extends AnyStateMachine, Snapshot = SnapshotFrom<Mac
    * Yields the actors in the order of their ids: all, or those that match `state`. It reads all, in pages.
    */
   async *list(options: CallOptions & { state?: StateValueFrom<Machine> } = {}): AsyncGenerator<ListedActor> {
-    const signal = signalIn('list', options, { state: 'string or object' });
+    const signal = signalIn('list', options, { state: 'textOrObject' });
     for await (const { key, text } of this.#pages('actors', `${this.#committer.name}/`, signal)) {
       const { value, context, status } = decode<ActorState>(text as string).actor;
       if (options.state === undefined || matchesState(options.state, value))
@@ -204,7 +204,7 @@ export class Actors<Machine extends AnyStateMachine, Snapshot = SnapshotFrom<Mac
    * and rejects such a promise.
    */
   async skip(id: string, options?: CallOptions & { readonly name?: string | undefined }): Promise<void> {
-    const [address, signal] = [this.#addressOf(id), signalIn('skip', options, { name: 'string' })];
+    const [address, signal] = [this.#addressOf(id), signalIn('skip', options, { name: 'text' })];
     const { discardMail, skipAction, finish, resume } = this.#committer.store.commands;
     const discard = (draft: Draft, { problem, nowMs }: View) =>
       problem !== undefined && draft.discardPending(nowMs);

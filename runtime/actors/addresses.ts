@@ -1,6 +1,6 @@
 /** The names in the store. An address is `chart/id`, and the key of a task is `address NUL taskId`. */
 
-import { invalid } from './check-options.ts';
+import { invalidArgument } from '../base/option-checks.ts';
 
 const MAX_CHART_BYTES = 64;
 const MAX_ID_BYTES = 512;
@@ -15,7 +15,7 @@ export const isChartName = (name: string): boolean => isName(name, MAX_CHART_BYT
 export function addressOf(chart: string, id: unknown): string {
   if (isChartName(chart) && isName(id, MAX_ID_BYTES)) return `${chart}/${id}`;
   const address = `${chart}/${String(id)}`.slice(0, 100);
-  throw invalid(`Cannot address "${address}". Use an id of 1 to ${MAX_ID_BYTES} bytes, without NUL.`);
+  throw invalidArgument(`Cannot address "${address}". Use an id of 1 to ${MAX_ID_BYTES} bytes, without NUL.`);
 }
 
 export const chartIn = (address: string): string => address.slice(0, address.indexOf('/'));

@@ -1,10 +1,10 @@
 /** A user's machine with its options, after the check that it can be durable. */
 
 import type { AnyStateMachine, InspectionEvent, Observer, StateValue } from 'xstate';
+import { invalidArgument, validateOwnOptions, wholeNumber } from '../base/option-checks.ts';
 import { NotDurableError } from './actor-errors.ts';
 import { isChartName } from './addresses.ts';
 import { actorNames, eventsKnownTo, isMachine, obstaclesIn, statesOf } from './chart-parts.ts';
-import { checkOptions, invalid } from './check-options.ts';
 import type { ActorEnvironment } from './environment.ts';
 
 export interface StoredPosition {
@@ -56,6 +56,7 @@ export interface Chart extends ActorsOptions {
 }
 
 const DAY_MS = 86_400_000;
+const RETRY_TYPES = { attempts: wholeNumber(1, Number.POSITIVE_INFINITY), delayMs: wholeNumber(0) };
 
 /** Throws InvalidOptionsError or NotDurableError. */
 export function chartOf(
@@ -64,24 +65,26 @@ export function chartOf(
   options: ActorsOptions,
 ): Chart {
   if (!isMachine(machine))
-    throw invalid('Cannot open actors without a machine. Pass what createMachine returns.');
+    throw invalidArgument('Cannot open actors without a machine. Pass what createMachine returns.');
   const obstacles = new Set(obstaclesIn(machine));
   if (!isChartName(machine.id))
     obstacles.add('The machine needs an id of 1 to 64 bytes without "/", which names its stored actors.');
   if (obstacles.size > 0)
     throw new NotDurableError([`Cannot make "${machine.id}" durable:`, ...obstacles].join('\n- '));
 
-  const types = {
+  validateOwnOptions('openActors', options, {
     retries: 'object',
     migrate: 'function',
     migrateData: 'function',
-    inspect: 'function or object',
-  };
-  checkOptions('openActors', options, { ...types, retainMs: [60_000], version: [1] });
+    inspect: 'functionOrObject',
+    retainMs: wholeNumber(60_000),
+    version: wholeNumber(1),
+  });
   const { retries = {}, retainMs = DAY_MS, version = 1 } = options;
-  checkOptions('retries', retries, Object.fromEntries(actorNames(machine).map((name) => [name, 'object'])));
+  const policyTypes = Object.fromEntries(actorNames(machine).map((name) => [name, 'object' as const]));
+  validateOwnOptions('retries', retries, policyTypes);
   for (const [name, policy] of Object.entries(retries))
-    checkOptions(`retries.${name}`, policy, { attempts: [1, Number.POSITIVE_INFINITY], delayMs: [0] });
+    validateOwnOptions(`retries.${name}`, policy, RETRY_TYPES);
   return { ...options, environment, machine, retainMs, version, knows: eventsKnownTo(machine) };
 }
 

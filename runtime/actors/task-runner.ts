@@ -1,6 +1,7 @@
 /** Runs the work of one task that a worker has claimed: a promise, the actions of a step, or a message. */
 
 import type { AnyActorLogic, AnyEventObject, AnyStateMachine } from 'xstate';
+import { MAX_TIMER_MS } from '../raft/option-ranges.ts';
 import { ActorFinishedError, ChartChangedError, NoSuchActorError, NotDurableError } from './actor-errors.ts';
 import { addressIn, taskIdIn } from './addresses.ts';
 import { childLogic, findInlineAction, isMachine } from './chart-parts.ts';
@@ -25,7 +26,6 @@ import type { ClaimedTask } from './task-queue.ts';
 import { decode, encode } from './values.ts';
 
 const FIRST_BACKOFF_MS = 1000;
-const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /** What the task leaves for its actor's mailbox. */
 export type Ending = { readonly message?: string; readonly isEvent?: boolean };

@@ -3,10 +3,11 @@
 
 import { inspect } from 'node:util';
 import { NodeStoppedError } from '../base/errors.ts';
+import { validateOwnOptions, wholeNumber } from '../base/option-checks.ts';
 import type { RunningTimer } from '../raft/clock/clock.ts';
+import { MAX_TIMER_MS } from '../raft/option-ranges.ts';
 import { ChartChangedError } from './actor-errors.ts';
 import { addressIn, idIn, isWakeKey } from './addresses.ts';
-import { checkOptions } from './check-options.ts';
 import type { Committer, LocalWorker } from './committer.ts';
 import { type ActorEnvironment, pause } from './environment.ts';
 import { NEVER, PAGE_ITEMS, POLL_MS } from './store-maps.ts';
@@ -38,7 +39,6 @@ export interface ActorWorker {
 }
 
 const MAX_BACKOFF_MS = 3_600_000;
-const MAX_TIMER_MS = 2 ** 31 - 1;
 const MAX_WAKES = 100;
 const HAND_OVER_MS = 1000;
 
@@ -65,9 +65,13 @@ export class Worker implements ActorWorker, LocalWorker {
   poll = () => {};
 
   constructor(committer: Committer, options: WorkerOptions) {
-    const times = { leaseMs: [100, MAX_TIMER_MS], actionTimeoutMs: [1, MAX_TIMER_MS] } as const;
-    const ranges = { concurrency: [1, 1000], maxCrashes: [1], ...times } as const;
-    checkOptions('work', options, { ...ranges, onError: 'function' });
+    validateOwnOptions('work', options, {
+      concurrency: wholeNumber(1, 1000),
+      maxCrashes: wholeNumber(1),
+      leaseMs: wholeNumber(100, MAX_TIMER_MS),
+      actionTimeoutMs: wholeNumber(1, MAX_TIMER_MS),
+      onError: 'function',
+    });
     // An id is user text, which must be neither a format string nor commands for the terminal.
     const warn = (error: unknown, id = '') =>
       console.warn('%s failed:', inspect(`${committer.name}/${id}`).slice(1, -1), error);
@@ -91,7 +95,7 @@ export class Worker implements ActorWorker, LocalWorker {
   }
 
   async close(options: { readonly timeoutMs?: number } = {}): Promise<void> {
-    checkOptions('close', options, { timeoutMs: [0, MAX_TIMER_MS] });
+    validateOwnOptions('close', options, { timeoutMs: wholeNumber(0, MAX_TIMER_MS) });
     this.#closing.abort();
     this.#committer.workers.delete(this);
     this.poll();

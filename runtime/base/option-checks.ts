@@ -15,12 +15,17 @@ export interface Range {
 /** Any number >= `least`, including fractions and Infinity. */
 export const atLeast = (least: number): Range => ({ least, most: Number.POSITIVE_INFINITY, whole: false });
 
+/** Includes Infinity if that is `most`. */
+export const wholeNumber = (least: number, most = 2 ** 48): Range => ({ least, most, whole: true });
+
 /**
  * What an option accepts: a number in a range, a value of some type, or nested options. Options of type `any`
  * or `unlisted` are validated elsewhere. Error messages never suggest an `unlisted` option, such as a
  * deprecated one.
  */
-export type OptionType = Range | keyof typeof valueTypes | 'any' | 'unlisted' | OptionGroup;
+export type OptionType = Range | ValueType | 'any' | 'unlisted' | OptionGroup;
+
+type ValueType = keyof typeof valueTypes;
 
 /** An object of options, or a list of such objects. */
 interface OptionGroup {
@@ -40,13 +45,17 @@ export type TypesOf<Options> = { readonly [Name in keyof Required<Options>]: Opt
 
 const MAX_SHORT_LENGTH = 4;
 
+const objectOr = (type: string) => (value: unknown) => typeof value === type || isObject(value);
+
 const valueTypes = {
   bytes: { description: 'a Uint8Array', accepts: isBytes },
   flag: { description: 'true or false', accepts: (value: unknown) => typeof value === 'boolean' },
   function: { description: 'a function', accepts: (value: unknown) => typeof value === 'function' },
+  functionOrObject: { description: 'a function or an object', accepts: objectOr('function') },
   list: { description: 'a list', accepts: (value: unknown) => isObject(value) && Symbol.iterator in value },
   object: { description: 'an object', accepts: isObject },
   text: { description: 'a string', accepts: (value: unknown) => typeof value === 'string' },
+  textOrObject: { description: 'a string or an object', accepts: objectOr('string') },
 } as const;
 
 /** The position of the validator within the options of a call. */
@@ -68,6 +77,22 @@ export function validateOptions<Options extends object>(
   types: TypesOf<Options>,
 ): void {
   validateGroup({ call, root: types as OptionTypes, path: [] }, given, types as OptionTypes);
+}
+
+/**
+ * Like `validateOptions`, with the differences that actors were released with: it checks only own enumerable
+ * properties, and it also refuses null, and an unknown name whose value is undefined.
+ */
+export function validateOwnOptions(call: string, given: unknown, types: Record<string, Range | ValueType>) {
+  const scope = { call, root: types, path: [] };
+  if (!isObject(given)) throw notOptions(scope, given);
+  for (const [name, value] of Object.entries(given)) {
+    const type = Object.hasOwn(types, name) ? types[name] : undefined;
+    if (type === undefined) throw unknownOption(scope, name, types);
+    if (value === undefined) continue;
+    if (typeof type === 'string') validateType({ call, root: types, path: [name] }, type, value);
+    else validateNumber(`${call}.${name}`, value, type);
+  }
 }
 
 /** Throws one InvalidOptionsError that names all missing options. `example` shows a complete call. */
@@ -98,13 +123,7 @@ export function withDefaults<Options extends object>(
 }
 
 function validateGroup(scope: Scope, given: unknown, types: OptionTypes): void {
-  const { call, path } = scope;
-  if (!isObject(given)) {
-    const what = path.length === 0 ? `the options of ${call}` : path.join('.');
-    throw invalidArgument(
-      `Cannot use ${describe(given)} as ${what}: it is not an object of options. Correct it.`,
-    );
-  }
+  if (!isObject(given)) throw notOptions(scope, given);
   const unknown = Object.keys(given).find(
     (name) => !Object.hasOwn(types, name) && !isIgnored(optionIn(given, name), scope, types),
   );
@@ -140,7 +159,7 @@ function validateValue(scope: Scope, name: string, type: OptionType, value: unkn
   for (const element of value as Iterable<unknown>) validateGroup(inner, element, type.options);
 }
 
-function validateType({ call, path }: Scope, type: keyof typeof valueTypes, value: unknown): void {
+function validateType({ call, path }: Scope, type: ValueType, value: unknown): void {
   const { accepts, description } = valueTypes[type];
   if (accepts(value)) return;
   const option = `${path.join('.')} of ${call}`;
@@ -152,11 +171,18 @@ function validateType({ call, path }: Scope, type: keyof typeof valueTypes, valu
 /** Throws InvalidOptionsError. */
 export function validateNumber(option: string, value: unknown, { least, most, whole }: Range): void {
   const isInRange = typeof value === 'number' && value >= least && value <= most;
-  if (isInRange && (!whole || Number.isInteger(value))) return;
+  if (isInRange && (!whole || Math.floor(value) === value)) return;
   const kind = whole ? 'whole number' : 'number';
   const range = most === Number.POSITIVE_INFINITY ? `of at least ${least}` : `from ${least} to ${most}`;
   throw invalidArgument(
     `Cannot use ${describe(value)} as ${option}: it must be a ${kind} ${range}. Correct it, or leave it out.`,
+  );
+}
+
+function notOptions({ call, path }: Scope, given: unknown): InvalidOptionsError {
+  const what = path.length === 0 ? `the options of ${call}` : path.join('.');
+  return invalidArgument(
+    `Cannot use ${describe(given)} as ${what}: it is not an object of options. Correct it.`,
   );
 }
 

@@ -140,3 +140,22 @@ it('wrong ids, events and options are refused', async () => {
   for (const call of calls) await expect(call()).rejects.toMatchObject({ name: 'InvalidOptionsError' });
   await orders.start('ä'.repeat(256), { cents: 1 });
 });
+
+describe('unlike the options of a node,', () => {
+  const open = async (options: unknown) =>
+    openActors(await startCluster(), newShop().order, options as never);
+
+  it.each([{ retainMS: undefined }, { migrate: null }, { inspect: null }, { retries: { charge: null } }])(
+    'null and every unknown name are refused: %o',
+    async (options) => {
+      await expect(open(options)).rejects.toMatchObject({ name: 'InvalidOptionsError', outcome: 'refused' });
+    },
+  );
+
+  it.each([Object.create({ retainMs: 1 }), { retries: { charge: { attempts: Number.POSITIVE_INFINITY } } }])(
+    'inherited options are not checked, and a whole number may be infinite: %o',
+    async (options) => {
+      await expect(open(options)).resolves.toBeDefined();
+    },
+  );
+});

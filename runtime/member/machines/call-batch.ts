@@ -1,6 +1,6 @@
 /**
- * Commands that waited together travel as one call, and share one entry. The member and the leader may each
- * stop after any command. The caller sends the rest again. `README.md` has the format.
+ * Commands that waited together in their caller are sent as one call, and share one log entry. The receiving
+ * member and the leader may each cut the batch short, and the caller then sends the rest again.
  */
 
 import type { ByteString } from '../../store/byte-string.ts';
@@ -8,10 +8,13 @@ import { MAX_BATCH_CALLS } from '../call-window.ts';
 import { bytesOfText, textOfBytes } from '../store-keys.ts';
 import { type Effect, OUTCOMES } from './change-entry.ts';
 
-/** The name of a real command has a dot. */
+/** No command can have this name, because the full name of a command contains a dot. */
 export const BATCH_NAME = 'raftchart/batch' as ByteString;
 
-/** The time for the schemas of a batch, and that for its commands. Heartbeats and other callers wait. */
+/**
+ * How long the receiving member may spend on the schemas of a batch, and the leader on its commands. Both
+ * block the event loop, so heartbeats and other callers wait that long.
+ */
 export const BATCH_BUDGET_MS = 10;
 
 export interface BatchedCall {

@@ -20,14 +20,16 @@ import { missingCommand } from './machine-support.ts';
 import { decodePlain } from './plain-json.ts';
 
 export interface TypedCall extends BatchedCall {
-  /** True if a batch with this call was lost, so that the call may have been run once. */
+  /** True if the outcome of a batch with this call was lost, so the leader may have run the call once. */
   wasLost: boolean;
 }
 
-/** A cluster that has no batches is asked again after so many calls could have used them. */
+/** If the cluster does not support batches, the sender probes it again after this many calls. */
 const CALLS_BETWEEN_PROBES = 4096;
 
-/** These errors are about the size or the existence of a batch. Its calls may succeed alone. */
+/**
+ * With these, a member refuses a batch for its size, or because it knows none. The calls may succeed alone.
+ */
 const BATCH_REFUSALS = ['QueueFullError', 'RequestTooLargeError', 'CommandRefusedError'];
 
 export class TypedSender implements CallSender<TypedCall, unknown> {
@@ -57,8 +59,9 @@ export class TypedSender implements CallSender<TypedCall, unknown> {
   }
 
   /**
-   * An empty batch finds out. A real one could be lost on its way to a member without batches, and the
-   * refusal of its retry would then leave the outcome of all its calls unknown.
+   * Whether the cluster is known to support batches. Until then, this probes it with an empty batch. With a
+   * real batch, the outcome of the first attempt could be lost, and the retry be refused by a member without
+   * batches. The caller would then not know whether any of its calls had taken effect.
    */
   #hasBatches(): boolean {
     if (this.#callsUntilProbe === null) return true;
@@ -83,7 +86,8 @@ export class TypedSender implements CallSender<TypedCall, unknown> {
     throwIfRejected(response);
     const { isRefused, value } = response as CallResult;
     if (isRefused) {
-      // The leader never runs a batch again. One command may have stalled it, and only that is given up.
+      // The leader does not run a batch again after an unknown outcome, because one of its commands may have
+      // stalled a leader. The calls are now sent alone, as retries, so that only that command is abandoned.
       for (const each of calls) each.wasLost = (decodePlain(value) as Refusal).isAbandoned === true;
       return [];
     }

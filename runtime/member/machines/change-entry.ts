@@ -13,7 +13,7 @@ import { decodeCall, encodeRequest } from '../../store/request-encoding.ts';
 import type { CallRequest } from '../../store/requests.ts';
 import { hasPrefix, isForStore, withoutMark } from '../store-prefix.ts';
 
-/** Every command leaves this record, which identifies it as the predecessor of the next one. */
+/** Applying a command stores this record. The next change names it as its predecessor. */
 export interface Progress {
   readonly nowMs: number;
   /** The term of the leader that ran the command; 0 if the log holds its call. */
@@ -46,7 +46,7 @@ export interface Change {
   readonly partCount: number;
 }
 
-/** The name of a real command has a dot. */
+/** No command can have this name, because the full name of a command contains a dot. */
 const CHANGE_NAME = 'raftchart/5' as ByteString;
 
 /** The result of a change that did not apply. No result of the store is encoded like this. */
@@ -76,7 +76,7 @@ export function decodeEffect(bytes: Uint8Array): Effect {
   const value = reader.value();
   const writes = readItems(reader, () => {
     const [key, written] = [reader.key(), reader.value()];
-    // JSON is never empty.
+    // A value is JSON, which is never empty, so an empty one can stand for a deletion.
     return [key, written.length === 0 ? undefined : written] as const;
   });
   if (outcome === undefined || !reader.isFinished) throw malformed();

@@ -23,9 +23,12 @@ import { decodePlain, encodePlain } from './plain-json.ts';
 
 /** How long a poll waits for responses, in addition to twice the time that its request took. */
 const WAIT_MS = 500;
-/** It waits this much longer for a response that it cannot do without. */
+/** How much longer it waits if it still has too few responses to choose a time. */
 const LONG_WAIT_MS = 3000;
-/** Commands wait for a poll, so it must end also on a network that is always slow. */
+/**
+ * A poll is repeated if its responses are too few or too slow. Commands wait meanwhile, so on a network that
+ * is always slow it must give up, and use the readings that it has.
+ */
 const MAX_REQUESTS = 3;
 /** The pause after a request that was not committed, so that a full disk causes no busy loop. */
 const RETRY_MS = 50;
@@ -56,7 +59,8 @@ export class ClockPolls {
     const revision = localStore.readable?.latest(REQUEST)?.modRevision ?? 0;
     if (revision <= this.#respondedTo) return;
     this.#respondedTo = revision;
-    // The log is still being applied. If it has a later request, only that one gets a response.
+    // Respond only after the entries at hand are applied. A member that replays its log would otherwise
+    // propose a response to every old request in it.
     clock.defer(() => {
       const response = put(responseKey(id), encodePlain([revision, localStore.time.ownMs], 'The time'));
       if (revision === this.#respondedTo) store.attempt(response).catch(() => undefined);

@@ -19,13 +19,16 @@ import type { ReportProblem } from '../../raft/node-problem.ts';
 
 /** Clocks that differ by more than this are reported. */
 const MAX_SKEW_MS = 10_000;
-/** A call may have waited, while later ones were run. */
+/** A call may wait in a queue, so the time that its member gave it counts as skew only if it is this old. */
 const MAX_AGE_MS = 60_000;
-/** While `nowMs` is ahead it runs this much slower, as NTP slews a clock: durations stay nearly right. */
+/**
+ * While `nowMs` is ahead of the clock, it advances at this rate, as when NTP slews a clock. The clock then
+ * catches up, and durations stay nearly right.
+ */
 const SLEW_RATE = 0.9;
 /** A member whose clock a majority has not confirmed asks again after this time. */
 const DOUBT_MS = 10_000;
-/** Any other one asks again after this time, in which no working clock drifts by the tolerance. */
+/** A member whose clock was confirmed asks again after this time, before drift can exceed the tolerance. */
 const TRUST_MS = 600_000;
 /** After this time a member's latest poll says nothing any more, because its clock may have drifted since. */
 const EXPIRY_MS = 2 * TRUST_MS;
@@ -63,7 +66,10 @@ export class ClusterTime {
   readonly #dependencies: ClusterTimeDependencies;
   /** Null until the first poll has ended. */
   #comparison: Comparison | null = null;
-  /** The offset of the latest change when it was applied. The cluster's time cannot be earlier. */
+  /**
+   * The `nowMs` of the latest change, minus the monotonic clock when it was applied here. The cluster's time
+   * cannot be behind that, so a poll uses it as a lower bound.
+   */
   #floorOffset = Number.NEGATIVE_INFINITY;
   #polling: Promise<void> | undefined;
   /** How far the time of the latest change was behind this member's when it was applied. */
@@ -129,7 +135,8 @@ export class ClusterTime {
   }
 
   /**
-   * It follows the leader's time from behind, so that a query never sees a deadline pass before a command.
+   * The `nowMs` of a query. It subtracts the lag of the latest change, to stay behind the leader's clock.
+   * Otherwise a query could see a deadline as passed, and a later command see it as still ahead.
    */
   forQuery(lastMs: number): number {
     const isUnchecked = this.#comparison === null && lastMs > 0;
@@ -179,7 +186,10 @@ export class ClusterTime {
     this.#report("The cluster's time", correctionMs, remedy);
   }
 
-  /** The time never decreases. If it has been ahead, it would otherwise stand still until it is reached. */
+  /**
+   * Returns a time that is not before `lastMs`. If an earlier leader's clock was far ahead, simply taking the
+   * maximum would freeze `nowMs`, and all timers with it, until this clock gets there. So it slews instead.
+   */
   #after(lastMs: number, nowMs: number): number {
     if (lastMs <= nowMs + MAX_SKEW_MS) {
       this.#ahead = null;

@@ -16,7 +16,9 @@ const MAX_KEPT_BYTES = 64 * 1024 * 1024;
 export class KeptChanges {
   #snapshot: ServerState['snapshot'] = null;
 
-  /** Returns the last entry to drop, once for each snapshot. Null if the log keeps few enough. */
+  /**
+   * Returns the last entry to drop, once for each snapshot. Null if the kept entries are within the limit.
+   */
   excessIn(server: ServerState): LogIndex | null {
     const { snapshot, logStart } = server;
     if (snapshot === null || snapshot === this.#snapshot) return null;

@@ -37,13 +37,19 @@ import { ChangedState, type StoredState } from './state-draft.ts';
 
 /** An entry has at most 4 MiB, and a command may write 16 MiB. */
 const PART_BYTES = 3 * 1024 * 1024;
-/** If this leader fails too, each call whose retry it recorded is given up, whether it has run or not. */
+/**
+ * How many retry records may be uncommitted at once. If this leader fails too, the next one abandons every
+ * call that has a record, even one that has not run. Without a limit, one election could abandon hundreds.
+ */
 const MAX_UNCOMMITTED_RETRIES = 16;
 
 /** A batch ends after the command with which its results and writes reach this size. */
 const MAX_BATCH_EFFECT_BYTES = 1024 * 1024;
 
-/** For a duplicate of a call. It follows no command, so it gets the cached result or is a no-op. */
+/**
+ * The change for a call that is pending, or not new to its session. No command matches its predecessor, so it
+ * never writes: the session responds, as with the cached result, or else the call is evaluated again.
+ */
 const DUPLICATE: Change = {
   previous: { term: -1, count: 0, digest: 0 },
   version: 0,
@@ -73,7 +79,10 @@ export interface LeaderEvaluatorDependencies {
 export class LeaderEvaluator implements CallEvaluator {
   readonly #dependencies: LeaderEvaluatorDependencies;
   readonly #pending = new PendingChanges();
-  /** The calls whose retry this leader has recorded in `#term`, until they have a result or a slow run. */
+  /**
+   * The calls whose retry this leader has recorded in `#term`, and which it may therefore run. A call leaves
+   * the set when it has a result, or has used up its retry with a slow run.
+   */
   readonly #mayRetry = new Set<string | undefined>();
   #term = 0;
   #followsTransfer = false;
@@ -89,7 +98,8 @@ export class LeaderEvaluator implements CallEvaluator {
     const retries = this.#uncommittedRetries;
     if (this.#dependencies.store.time.check() !== undefined) return false;
     if (!this.#pending.hasRoom || retries >= MAX_UNCOMMITTED_RETRIES) return false;
-    // A call that needs no record would overtake those that wait for theirs.
+    // A retried call waits until its record is committed. A first attempt needs no record, so it would
+    // overtake retried calls that were made before it.
     return retries === 0 || lostRunsOf((callIn(command) as ReceivedCall).call) > 0;
   }
 
@@ -125,8 +135,10 @@ export class LeaderEvaluator implements CallEvaluator {
     let effect: Effect;
     if (lostRuns === 0 || callId === undefined) effect = this.#run(call, state, nowMs);
     else {
-      // The function may have cost the last leader its leadership, or its process. Record the second run
-      // before it starts, so that the call cannot go on from leader to leader.
+      // An earlier attempt had an unknown outcome, so the function may have stalled or crashed a leader.
+      // Commit a record of the retry before running it again. If it stalls this leader too, the next one
+      // finds the record and abandons the call. Otherwise the call would take down one leader after the
+      // other.
       if (!this.#hasUsedRetry(state.get(retryKey(callId)))) return this.#recordRetry(callId);
       const second = lostRuns === 1 && this.#mayRetry.has(callId) ? this.#run(call, state, nowMs) : ABANDONED;
       effect = { ...second, writes: [[retryKey(callId), undefined], ...second.writes] };
@@ -157,7 +169,10 @@ export class LeaderEvaluator implements CallEvaluator {
     return { commands, end };
   }
 
-  /** A record holds the term of its leader. If that one has handed over, the call has not stalled it. */
+  /**
+   * Whether the call has a retry record that counts. A record holds the term of the leader that wrote it. If
+   * that leader has transferred leadership to this one, the call did not stall it, and gets another retry.
+   */
   #hasUsedRetry(record: Uint8Array | undefined): boolean {
     return record !== undefined && !(this.#followsTransfer && decodePlain(record) === this.#term - 1);
   }
@@ -208,7 +223,8 @@ export class LeaderEvaluator implements CallEvaluator {
       return refusedWith({ reason: `The leader, ${id}, has no such command.`, lacking: id });
     const context = { nowMs, version: version() };
     const effect = store.runner.run(handler, state, { argument: call.argument, isStoreFull: false }, context);
-    // Small calls with large effects may all have been admitted before the first one has filled the store.
+    // `call.isStoreFull` is what the receiving member saw. It may have admitted many small calls with large
+    // effects before the first one filled the store, so the leader also checks its own quota.
     const isFull = call.isStoreFull || store.quota.isFull;
     const fits = store.quota.admits(resizesOf(effect, state), isFull, (key) =>
       isInSmallerMap(key, handler, state),
@@ -228,8 +244,10 @@ function isInSmallerMap(key: ByteString, { machine, maps }: Handler, state: Stor
 }
 
 /**
- * A slow run that has had no effect counts as lost. Otherwise nothing would count it: this leader would
- * repeat it after a no-op, and the caller would in a new session.
+ * Decides how a call continues once the core has responded. Normally the leader evaluates a call again after
+ * a no-op, and the caller sends it again if its session has expired. Neither counts as a retry, so a slow
+ * function could stall the leader any number of times. After a slow run, the caller therefore gets an unknown
+ * outcome ('lost'), which counts towards the limit of two runs.
  */
 function nextStep(result: MachineResult | null, wasSlow: boolean): ReturnType<Evaluation['end']> {
   if (wasSlow && (isNoOp(result) || isExpired(result))) return 'lost';
@@ -238,7 +256,10 @@ function nextStep(result: MachineResult | null, wasSlow: boolean): ReturnType<Ev
 
 const retryKey = (callId: string) => `machines/retries/${callId}` as ByteString;
 
-/** The start of a large effect is stored in keys first, so that a snapshot between its entries has it too. */
+/**
+ * Splits an effect that is too large for one entry. The leading parts are put into keys of the store. If a
+ * replica kept them only in memory, a snapshot that is taken between the entries would lack them.
+ */
 function entriesOf(head: Uint8Array, change: Change): Uint8Array[] {
   const parts: Uint8Array[] = [];
   let rest = change.effect;
@@ -258,9 +279,12 @@ const isNoOp = (result: MachineResult | null): boolean =>
 const isExpired = (result: MachineResult | null): boolean =>
   isBytes(result) && result.length === 1 && decodeSessionResponse(result).status === 'expired';
 
-/** A range or the size of a map takes time in proportion to the pending keys. */
+/** Limits the pending keys, because a command that reads a range or the size of a map scans them all. */
 const MAX_KEYS = 1024;
-/** A small call can write megabytes. The limit also lets compactions of the history in between. */
+/**
+ * Limits the pending bytes, because a small call can write megabytes. The limit also leaves gaps between
+ * large changes, in which a compaction of the store's history can enter the log.
+ */
 const MAX_BYTES = 8 * 1024 * 1024;
 
 interface PendingChange extends Pick<Change, 'previous' | 'progress'>, Pick<Effect, 'writes'> {
@@ -292,8 +316,8 @@ class PendingChanges {
   }
 
   /**
-   * The command that the next one follows. If another entry or a snapshot has overtaken the chain, none of
-   * its changes can apply, so the next command follows the applied one.
+   * The predecessor of the next change: normally the last pending one. If a command outside the chain was
+   * applied, or a snapshot restored, all pending changes will be no-ops, so it is the applied command.
    */
   tipAfter(applied: Progress): Progress {
     if (this.#start === undefined || this.#end === undefined) return applied;
@@ -318,7 +342,10 @@ class PendingChanges {
     }
   }
 
-  /** Call this when the core has responded to the change. Unless it was applied, its successors cannot be. */
+  /**
+   * Call this when the core has responded to the change. If it was not applied, the later changes lack their
+   * predecessor and will be no-ops, so the whole chain is discarded.
+   */
   remove(change: PendingChange, applied: Progress): void {
     const { progress, callId, writes, bytes } = change;
     this.#bytes -= bytes;

@@ -67,6 +67,6 @@ export class LoggedCalls {
   }
 }
 
-/** Does not read from the disk, which may fail. */
+/** An entry that is only on disk counts as a call, because reading it could fail. */
 const mayBeCall = (entry: LogEntry): boolean =>
   entry.kind === 'command' && ((entry instanceof LogRecord && entry.isOnDisk) || isCall(entry.command));

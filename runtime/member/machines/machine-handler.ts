@@ -10,7 +10,7 @@ import { decodePlain, encodePlain } from './plain-json.ts';
 import { DraftMap, type StateDraft } from './state-draft.ts';
 
 export interface CallContext {
-  /** Unix time in milliseconds, from the member that received the call. Never before an earlier command's. */
+  /** The cluster's time, as Unix time in milliseconds. Never before that of an earlier command. */
   readonly nowMs: number;
   /** The `machineVersion` that is active in the cluster. */
   readonly version: number;

@@ -150,7 +150,10 @@ export class MachineStore extends KeyValueMachine {
     return this.#write(store, effect, progress);
   }
 
-  /** A refused command has seen the time too, so it also records its progress. Returns the response. */
+  /**
+   * Applies the effect, and returns the response. A refusal records its progress too: it may depend on
+   * `nowMs`, so no later command may get an earlier time.
+   */
   #write(store: KeyValueStore, effect: Effect, progress: Progress): Uint8Array {
     const response = responseOf(effect, store.revision);
     for (const [key, value] of effect.writes) {
@@ -158,7 +161,8 @@ export class MachineStore extends KeyValueMachine {
       else store.putPlain(key, value);
     }
     const { nowMs, count, digest, term } = progress;
-    // After a call, the record must have the same bytes as on a member of the previous release.
+    // After a logged call, the term is left out. Members at cluster version 4 write no term, and the replicas
+    // would otherwise differ.
     store.putPlain(PROGRESS, bytesOfText(`[${nowMs},${count},${digest}${term === 0 ? '' : `,${term}`}]`));
     this.#progress = progress;
     return response;
@@ -274,7 +278,8 @@ class CallRunner {
     const draft = new StateDraft(state, handler.kind === 'command' ? 'write' : 'read', call.isLogged);
     try {
       const value = this.time(handler, () => runHandler(handler, draft, call.argument, context));
-      // Logged calls are replayed by this rule, so it must not change. A leader asks `StoreQuota` instead.
+      // The quota rule for logged calls. If it changed, a replay could refuse a call that other replicas have
+      // applied. A leader that evaluates a call passes false here, and asks `StoreQuota` instead.
       if (call.isStoreFull && draft.growthBytes > 0) return NO_SPACE;
       return { outcome: 'done', value, writes: draft.sortedChanges };
     } catch (cause) {
@@ -284,7 +289,10 @@ class CallRunner {
     }
   }
 
-  /** Once a minute for each function. A stack has this member's paths, so it must not enter the refusal. */
+  /**
+   * Reports a bug once a minute for each function. The stack goes only to `onProblem`: it has this member's
+   * file paths, and the refusal is replicated and sent to the caller.
+   */
   #noteBug(handler: Handler, thrown: unknown): void {
     const nowMs = this.#clock.nowMs();
     if (nowMs - (this.#bugReportedAtMs.get(handler) ?? -Infinity) < REPORT_INTERVAL_MS) return;
@@ -309,7 +317,10 @@ class CallRunner {
     }
   }
 
-  /** Reports each function once a minute. A short pause must not hide a much longer one that follows it. */
+  /**
+   * Reports each function once a minute, and sooner if it takes twice as long as in the last report.
+   * Otherwise a harmless pause would hide a stall that follows it.
+   */
   #noteSlowCall(handler: Handler, atMs: number, tookMs: number): void {
     this.slowCalls += 1;
     const last = this.#reported.get(handler);

@@ -24,7 +24,9 @@ const RETRY_MS = 50;
 /** Announced with the commands by every build that can apply changes. */
 const CHANGES = 'raftchart/5';
 
-/** Raises the versions that typed machines need. Both reject with UnsupportedVersionError. */
+/**
+ * Raises the versions that typed machines need. The `require` methods reject with UnsupportedVersionError.
+ */
 export interface VersionNegotiation {
   /** True once the cluster version has locked out the builds without changes and salted sessions. */
   allowsChanges(): boolean;
@@ -71,8 +73,10 @@ export class MachineSupport {
   }
 
   /**
-   * Whether a leader logs what commands did, instead of their calls. Without a cluster version, nothing locks
-   * out a member that is rolled back later, but it stops at the first change.
+   * Whether a leader logs what commands did, instead of their calls. A node that the application has
+   * assembled has no cluster version, and goes by the members' announcements. Nothing then locks out a member
+   * that is later rolled back to a build without changes, but it stops at the first one, and so cannot
+   * diverge.
    */
   get logsChanges(): boolean {
     const { versions, localStore, configuration } = this.#dependencies;
@@ -87,7 +91,10 @@ export class MachineSupport {
     return this.#waitingCount === 0 && (versions?.allowsChanges() ?? localStore.progress.term > 0);
   }
 
-  /** False while the state rests on logged calls, and has not been compared with the leader's. */
+  /**
+   * False while this replica's state comes from logged calls, and its digest has not yet been compared with
+   * the leader's.
+   */
   get isReplayChecked(): boolean {
     const { count, term } = this.#dependencies.localStore.progress;
     return this.#hasCompared || count === 0 || term > 0;
@@ -102,7 +109,11 @@ export class MachineSupport {
     });
   }
 
-  /** No entry holds the digest of the last logged call, so the leader's result has to supply it. */
+  /**
+   * Announces this member's commands, and checks its replay. A logged call carries only the digest of calls
+   * before it, so no entry would reveal that the last call had another effect here. The transaction therefore
+   * also reads the leader's digest.
+   */
   async #announceOnce(): Promise<void> {
     const { id, handlers, store, localStore } = this.#dependencies;
     if (handlers.size === 0) return;
@@ -131,7 +142,7 @@ export class MachineSupport {
   async require(fullName: string): Promise<void> {
     this.#enabling ??= this.#enable().catch((cause) => {
       this.#enabling = null;
-      // The command has not been sent, whatever has become of the read.
+      // The unknown outcome is that of a read in `#enable`. The command was not sent, so a retry is safe.
       const isUnknown = cause instanceof RaftError && cause.outcome === 'unknown';
       throw isUnknown ? new RequestTimeoutError(cause.message, 'refused') : cause;
     });
@@ -150,7 +161,10 @@ export class MachineSupport {
     if (!(await this.#waitUntil(() => lacking().length === 0))) throw missingCommand(fullName, lacking());
   }
 
-  /** Tells an upgrade that has not reached this member from a misspelled name. */
+  /**
+   * For a command that this member lacks. If another member has announced it, a deploy is under way, and this
+   * throws UnsupportedVersionError. Otherwise it returns, and the name is reported as unknown.
+   */
   throwIfOthersHave(fullName: string): void {
     const { id: ownId, configuration } = this.#dependencies;
     const members = membersOf(configuration());
@@ -161,8 +175,9 @@ export class MachineSupport {
   async #enable(): Promise<void> {
     const { id: ownId, configuration, isReachable, localStore, versions } = this.#dependencies;
     const hasAnnounced = (id: NodeId) => this.#commandsOf(id) !== undefined;
-    // A member that is down and has never announced anything is not waited for, or a new cluster would need
-    // all its members for its first command. If it returns without the machine, only a minority stops.
+    // Once a majority has announced its commands, this does not wait for members that are down. Otherwise a
+    // new cluster would need all its members for its first command. If such a member returns without the
+    // machine, it stops at the first call, but the majority carries on.
     const awaited = () => {
       if (versions?.allowsChanges() === true) return [];
       const members = membersOf(configuration());

@@ -84,7 +84,8 @@ export function openMachine<Definition extends MachineDefinition>(
 
 /** An object with a property for every name, except that it is an ordinary object for reserved names. */
 function byName(create: (name: string) => unknown): object {
-  // A loop reads the same property for each call, and a waiting call keeps what it has got.
+  // Cache the latest property. A loop reads the same one for each call, and would otherwise create a function
+  // each time, which stays in memory while its call waits.
   let latest: { readonly name: string; readonly value: unknown } | undefined;
   const get = (target: object, name: string | symbol) => {
     if (name === latest?.name) return latest.value;
@@ -107,7 +108,7 @@ function checkMapName(machine: string, name: string, known: readonly string[] | 
   );
 }
 
-/** It is not asynchronous, because a program may make a hundred thousand calls in one turn. */
+/** The function is not `async`, which would cost a promise more for each call of a large burst. */
 function callerOf(window: CallWindow<TypedCall, unknown>, fullName: string) {
   return (argument: unknown, options?: unknown): Promise<unknown> => {
     try {

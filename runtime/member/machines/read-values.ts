@@ -11,7 +11,10 @@ interface ReadObject {
   readonly values: readonly unknown[];
 }
 
-/** A call that pages through a large map must not keep all of it. Earlier objects are frozen instead. */
+/**
+ * Only the latest objects are tracked, or a call that pages through a large map would hold all of it in
+ * memory. Earlier ones are checked once more, and then frozen.
+ */
 const KEPT_OBJECTS = 5000;
 
 const keysOf = (object: object) => (Array.isArray(object) ? null : Object.keys(object));

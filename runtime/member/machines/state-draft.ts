@@ -77,7 +77,10 @@ export class ChangedState implements StoredState {
 export class StateDraft extends ChangedState {
   access: 'write' | 'read' | 'ended';
 
-  /** Null for a logged call. Its values are frozen, because its replay must end as it did in any release. */
+  /**
+   * Null for a logged call, which gets frozen values instead, as it did when it was first run. `ReadValues`
+   * could refuse a call that succeeded then, and the replay would diverge.
+   */
   readonly readValues: ReadValues | null;
 
   constructor(stored: StoredState, access: 'write' | 'read', isLogged = false) {

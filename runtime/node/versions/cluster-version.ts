@@ -84,8 +84,8 @@ export function clusterVersionWith(layout: number): number | null {
 
 export class ClusterVersion {
   /**
-   * The version that a new machine version needs. A higher one would lock out builds before the delay for a
-   * rollback has passed.
+   * The cluster version to which the leader raises the cluster before it raises the machine version. It is
+   * not the latest one, which would lock out earlier builds while an operator may still want to roll back.
    */
   readonly wanted: number;
   #current = 1;

@@ -50,13 +50,15 @@ export interface MachineVersionsOptions {
   readonly hasNeverRun?: (peer: NodeId) => boolean;
   /** True if this server is no founder of its cluster. */
   readonly hasJoined?: boolean | undefined;
-  /** The peers to poll for a later cluster version. Null while this server leaves that to another one. */
+  /** The peers to poll for a later cluster version. Null if this server should not poll now. */
   readonly peersToPoll?: () => readonly NodeId[] | null;
-  /** False while a replay of the log may still stop this server. */
+  /** False while this server is replaying its log. The replay may fail, and then call for a rollback. */
   readonly hasReplayed?: () => boolean;
-  /** Adds the servers that are no members, but that a later cluster version would lock out too. */
+  /**
+   * Adds the outsiders: servers that are not members, but that a later cluster version would lock out too.
+   */
   readonly withOutsiders?: (members: readonly MemberVersion[]) => Promise<readonly MemberVersion[]>;
-  /** Every build that knows this cluster version supports that machine version. */
+  /** Every build that supports this `clusterVersion` also supports the machine version `supported`. */
   readonly implied?: Pick<SupportedVersion, 'clusterVersion' | 'supported'>;
   readonly clusterVersion: ClusterVersion;
   readonly clock: Clock;
@@ -124,7 +126,9 @@ export class MachineVersions {
     if (peers === null) return;
     const polled = await this.#poll(peers);
     const all = [this.#own, ...((await withOutsiders?.(polled)) ?? polled)];
-    // Those who have joined a new cluster have no earlier build to go back to.
+    // A member normally gets `delayMs` in which it can be rolled back. If the founders began with the latest
+    // version, a member that joined them has no earlier build to return to, so its delay is skipped. It is
+    // still awaited while it replays its log, or if an operator has put it on hold.
     const isNew = (oldestFounderOf(all) ?? 1) >= LATEST_CLUSTER_VERSION;
     const awaited = all.filter(
       ({ latestForMs, foundedWith, isHeld }) =>
@@ -204,19 +208,22 @@ export class MachineVersions {
   }
 
   /**
-   * Raises the cluster version to that of the founders, and at least to WITH_TYPED_MACHINES, on any server.
-   * That needs no log entry: a peer learns the version from the handshake before it receives a message, so no
-   * earlier build gets a typed command. Rejects with UnsupportedVersionError.
+   * Raises the cluster version for the first typed command: in a new cluster to that of its founders,
+   * otherwise at least to WITH_TYPED_MACHINES. Any server may do so, without a log entry: a peer learns the
+   * version from the handshake before it receives a message, so no earlier build gets a typed command.
+   * Rejects with UnsupportedVersionError. docs/internals/versions.md has a table of the cases.
    */
   async requireTypedMachines(peers: readonly NodeId[], hasAnnounced: (id: NodeId) => boolean): Promise<void> {
     const { clusterVersion, delayMs, hasNeverRun, withOutsiders } = this.#options;
     if (this.allowsChanges()) return;
-    // An outsider may have run without this server ever having reached it.
+    // A peer that has never run has no data, so locking out its build loses nothing. That is never assumed of
+    // an outsider, which may have run although this server has never reached it.
     const hasNoData = (id: NodeId) => peers.includes(id) && hasNeverRun?.(id);
     const notStarted = peers.filter(hasNoData);
     const polled = await this.#poll(peers);
     const all = (await withOutsiders?.(polled)) ?? polled;
-    // A member of a new cluster that has started during the poll has missed its query, but can respond now.
+    // A peer that started during the poll may have missed the query, and no longer counts as having no data.
+    // It would get the command refused, so poll again.
     if (!notStarted.every(hasNoData)) return await this.requireTypedMachines(peers, hasAnnounced);
     const silent = all.filter(({ supported }) => supported === 0);
     const oldest = oldestFounderOf([this.#own, ...all]) ?? WITH_CHANGES;
@@ -226,19 +233,22 @@ export class MachineVersions {
       );
       return this.#raiseCluster([{ latestClusterVersion: Math.min(oldest, ...known) }]);
     }
-    // A silent member would be locked out if it returned with an earlier build, so it counts as lacking the
-    // version, unless it is known to have it, or has no data to lose.
+    // A member that does not respond may have an earlier build, which the new version would lock out with its
+    // data. So it blocks the command, unless it has announced typed commands, or has never run.
     const lacking = all.filter(({ id, supported, latestClusterVersion = 1 }) =>
       supported === 0 ? !hasAnnounced(id) && !hasNoData(id) : latestClusterVersion < WITH_TYPED_MACHINES,
     );
     if (lacking.length > 0 && clusterVersion.current < WITH_TYPED_MACHINES)
       throw new UnsupportedVersionError('a raftchart with typed machines', lacking);
-    // Calls in the log would bind the application to the code of its commands, so avoid them unless
-    // it has asked for time to roll back.
+    // Below WITH_CHANGES the log holds calls, which every restart runs again, so the application could no
+    // longer edit its commands. Go to the latest common version, unless a delay or a hold keeps a rollback
+    // open.
     const started = [this.#own, ...all.filter(({ id }) => !hasNoData(id))];
     if (started.every(({ latestForMs = 0, isHeld }) => latestForMs >= delayMs && !isHeld))
       this.#raiseCluster(started);
-    // Only the silent members know whether the cluster is new, and a logged call cannot be taken back.
+    // No member that responded shows that the cluster began below WITH_CHANGES, so it may be new, and then
+    // must never log a call. Only the silent members can tell. Refuse: the caller can retry, but a logged
+    // call stays.
     if (oldest >= WITH_CHANGES && silent.length > 0 && !this.allowsChanges())
       throw new UnsupportedVersionError('a raftchart with typed machines', silent);
     this.#raiseCluster([{ latestClusterVersion: WITH_TYPED_MACHINES }]);
@@ -279,14 +289,15 @@ export class MachineVersions {
     };
   }
 
-  /** Whether the member no longer needs a rollback to an earlier build. */
+  /** Whether the member's time for a rollback is over: its delay has passed, and it is not on hold. */
   #mayLeaveBehind({ latestForMs = -1, isHeld }: SupportedVersion): boolean {
     return latestForMs >= this.#options.delayMs && !isHeld;
   }
 
   #raiseCluster(members: readonly Pick<SupportedVersion, 'latestClusterVersion'>[]): void {
     const versions = members.map(({ latestClusterVersion = 1 }) => latestClusterVersion);
-    // The directory may have been unlocked during the poll.
+    // Raising writes to the data directory. If the node was closed during the poll, it no longer has the
+    // lock.
     if (!this.#isClosed) this.#options.clusterVersion.raise(Math.min(LATEST_CLUSTER_VERSION, ...versions));
   }
 
@@ -333,7 +344,10 @@ export class MachineVersions {
     await node.raiseMachineVersion(version, ids);
   }
 
-  /** A member that is lost must not hold back the version that is needed to replace it. */
+  /**
+   * The members, where one that does not respond counts as supporting the `implied` version if the cluster
+   * version guarantees that. Otherwise a lost host would block the very version that is needed to remove it.
+   */
   async #supportersOf(node: VersionedNode): Promise<readonly MemberVersion[]> {
     const { implied, clusterVersion } = this.#options;
     const members = await this.#membersOf(node);
@@ -360,7 +374,8 @@ export class MachineVersions {
 
 /** Whether the members prove that their cluster began with WITH_CHANGES or a later version. */
 function isNewCluster(members: readonly SupportedVersion[]): boolean {
-  // One founder proves nothing: it may have started late, in a cluster that runs an earlier build.
+  // A majority must respond. A single founder may have first started late, with a new build, while the others
+  // have long been running an earlier one.
   const hasMajority = 2 * members.filter(({ supported }) => supported > 0).length > members.length;
   return hasMajority && (oldestFounderOf(members) ?? 1) >= WITH_CHANGES;
 }

@@ -17,11 +17,19 @@ interface VersionRecord {
   readonly sinceMs: number;
   readonly isHeld: boolean;
   readonly clusterVersion: number;
-  /** 0 if the server has founded its cluster with this version, so that there is nothing to go back to. */
+  /**
+   * The Unix time since which this server has supported `clusterVersion`. 0 if it founded its cluster with
+   * that version: it has no earlier build to roll back to, so any delay counts as over.
+   */
   readonly clusterSinceMs: number;
-  /** The `clusterVersion` at the first start of a founder; 1 for other servers, and for any below 5. */
+  /**
+   * The `clusterVersion` at a founder's first start. 1 if that was below 5, or if this server is no founder.
+   */
   readonly foundedWith: number;
-  /** The number of this build's last start. Earlier builds count their starts, but leave this file alone. */
+  /**
+   * The directory's start count when this file was written. Builds up to cluster version 4 raise that count
+   * but do not update this field, so a gap shows that the server was rolled back to one in between.
+   */
   readonly startCount: number;
 }
 
@@ -57,8 +65,9 @@ export class VersionFile {
   /**
    * Call this at each start, once the directory is locked. Returns for how many milliseconds this server has
    * supported each version, so that restarts do not reset the upgrade delay. The delay starts now if the file
-   * is missing or unusable, and for the cluster version also after a rollback. Throws StorageFailedError at
-   * the first start of a founder, which no later start could make up for.
+   * is missing or unusable, and for the cluster version also after a rollback that `startCount` shows. Throws
+   * StorageFailedError if the write fails at a founder's first start, because a later start no longer knows
+   * that it is a founder.
    */
   noteStart(supported: number): StartRecord {
     const nowMs = this.#environment.clock.unixMs();
@@ -75,7 +84,7 @@ export class VersionFile {
     try {
       if (!isDeepStrictEqual(this.#record, known)) this.#write(this.#record);
     } catch (cause) {
-      // Otherwise ignore the error: the next log write reports a full or failing disk.
+      // Any other server can start without the file. Its next log write reports a full or failing disk.
       if (this.#isFounder) throw cause;
     }
     const forMs = Math.max(0, nowMs - machine.sinceMs);
@@ -92,7 +101,7 @@ export class VersionFile {
     try {
       const content = JSON.parse(this.#environment.files.readAll(this.#path).toString('utf8'));
       const { supported, sinceMs, isHeld, clusterVersion = 0, clusterSinceMs = 0, startCount = 0 } = content;
-      // Commit fae4b2ef marks a founder only by the time 0.
+      // Builds with cluster version 5 write no `foundedWith`. They mark a founder by a `clusterSinceMs` of 0.
       const { foundedWith = content.clusterSinceMs === 0 ? clusterVersion : 1 } = content;
       const numbers = { supported, sinceMs, clusterVersion, clusterSinceMs, foundedWith, startCount };
       return Object.values(numbers).every(Number.isFinite) ? { ...numbers, isHeld: isHeld === true } : null;

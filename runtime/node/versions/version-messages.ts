@@ -24,8 +24,8 @@ export interface SupportedVersion {
    */
   readonly latestForMs?: number | undefined;
   /**
-   * The highest cluster version of the build with which it has founded its cluster; 1 for any below 5. Null
-   * if it has joined later. Commit fae4b2ef and earlier builds omit it.
+   * The highest cluster version of the build with which the server founded its cluster, or 1 if that was
+   * below 5. Null if it joined later. Builds up to cluster version 5 omit it.
    */
   readonly foundedWith?: number | null;
   /** For how many milliseconds the server has supported its highest machine version. */
@@ -61,10 +61,13 @@ export async function supportedVersionOf(response: Promise<Uint8Array>): Promise
   }
 }
 
-/** No delay has run for 30 years: a founder counts its time from 1970. */
+/** A founder reports `latestForMs` as the time since 1970. No other server can report more than 30 years. */
 const FOUNDER_FOR_MS = 1e12;
 
-/** `foundedWith`, also for the builds that omit it. Null if the member tells nothing about its cluster. */
+/**
+ * `foundedWith`, which is inferred for the builds that omit it. Null if the member has joined later, does not
+ * respond, or is such a build and still replays its log.
+ */
 export function foundingVersionOf(member: SupportedVersion): number | null {
   const { supported, foundedWith, latestClusterVersion = 1, latestForMs } = member;
   if (supported === 0) return null;

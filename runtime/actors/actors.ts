@@ -31,7 +31,7 @@ export interface ActorMetrics {
   readonly stored: Readonly<Record<'actors' | 'tasks' | 'messages' | 'problems', number>>;
   /** How long the oldest due timer, message or task of this chart has waited for a worker. */
   readonly overdueMs: number;
-  /** Counted in this process since `openActors`: its commits, and those that another process has preceded. */
+  /** Counted in this process since `openActors`: its commits, and the attempts that lost a conflict. */
   readonly steps: number;
   readonly conflicts: number;
 }
@@ -60,7 +60,8 @@ export function openActorsIn<Machine extends AnyStateMachine>(
   machine: Machine,
   options: ActorsOptions,
 ): Actors<Machine> {
-  // A worker would lose its tasks if its renewals waited behind a backlog of steps.
+  // Lease renewals have their own queue. Behind a backlog of steps they would come too late, and other
+  // workers would take over tasks that are still running.
   const { renew } = openMachine(cluster, actorStore, 'renewals').commands;
   const store = { ...openMachine(cluster, actorStore), renew };
   const chart = chartOf(environment, machine, options);
@@ -111,7 +112,8 @@ export class Actors<Machine extends AnyStateMachine, Snapshot = SnapshotFrom<Mac
    */
   async send(id: string, event: EventFromLogic<Machine>, options: SendOptions = {}): Promise<Snapshot> {
     const signal = signalIn('send', options, { key: 'text' });
-    // A missing header or field would otherwise make all later events look like retries.
+    // An empty key usually comes from a missing header or field. All such events would share it, and all but
+    // the first would be ignored as retries.
     if (options.key === '') throw invalidArgument('Cannot use an empty key. Pass a unique one, or none.');
     // Such an event could pose as a timer or as the result of a promise.
     if (typeof event?.type !== 'string' || /^xstate\.(?!route$)/.test(event.type))

@@ -3,7 +3,7 @@
 import type { ActorEnvironment } from './environment.ts';
 import type { Change, Committed } from './store.ts';
 
-/** This keeps a command within a few milliseconds. A larger change travels alone. */
+/** Limits a batch, so that the leader runs it in a few milliseconds. A larger change is sent alone. */
 const MAX_WEIGHT = 256 * 1024;
 /** Each record, task or message costs about as much as this many characters. */
 const ITEM_WEIGHT = 2048;
@@ -54,7 +54,8 @@ export class Batcher {
       const results = await this.#send(batch.map(({ change }) => change));
       for (const [index, { resolve }] of batch.entries()) resolve(results[index] ?? null);
     } catch (error) {
-      // The reserve of a full store admits only small commands, so each change gets a chance of its own.
+      // A full store still admits small commands, so that actors can finish and free space. The batch may
+      // have been too large for that, so retry each change alone.
       const isSplit = batch.length > 1 && (error as Error).name === 'StoreFullError';
       for (const waiting of batch) {
         if (isSplit) void this.#run([waiting]);

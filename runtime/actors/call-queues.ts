@@ -11,8 +11,8 @@ export class Call<Request, Result> {
   /** True if it must not share its commit. */
   isAlone = false;
   /**
-   * The time of its first read. What becomes due later does not hold it up, or a busy mailbox would starve
-   * it.
+   * The cluster's time when the actor was first read for this call. Only the messages and timers that were
+   * due by then go before it. Otherwise a mailbox that never empties would starve the call.
    */
   readMs: number | undefined;
   #settle: (outcome: Promise<Result> | Result) => void = () => {};
@@ -60,7 +60,8 @@ export class CallQueues<Waiting extends Pick<Call<unknown, never>, 'hasEnded' | 
   readonly #serve: (address: string, queue: readonly Waiting[]) => Promise<void>;
 
   /**
-   * `serve` works on the first calls of a queue, which may grow meanwhile. If it rejects, so does the first.
+   * `serve` handles calls at the head of a queue, which may grow meanwhile. If it rejects, the first call
+   * fails.
    */
   constructor(serve: (address: string, queue: readonly Waiting[]) => Promise<void>) {
     this.#serve = serve;

@@ -9,7 +9,10 @@ export interface Restoring {
   readonly address: string;
   readonly machine: AnyStateMachine;
   readonly isNewVersion: boolean;
-  /** In a rolling deploy, a chart that lacks something may be the older one, and must leave it alone. */
+  /**
+   * Whether stored timers, children and histories that the chart lacks may be dropped. In a rolling deploy
+   * this process may have the older chart, and would destroy what the newer one has stored.
+   */
   readonly mayDrop: boolean;
 }
 
@@ -54,7 +57,10 @@ export function fitTimers(restoring: Restoring, from: AnyActor, stored: readonly
   return timers;
 }
 
-/** All timers of a state start together, so the only doubt after an edit is which of them have fired. */
+/**
+ * Matches a state's stored timers (`own`) with those of its edited chart (`wanted`). All timers of a state
+ * start at its entry, so the start time carries over. What may be unclear is which of them have fired.
+ */
 function fitEditedDelays(restoring: Restoring, node: AnyStateNode, own: Timer[], wanted: Timer[]): Timer[] {
   const removed = own.filter((timer) => !wanted.includes(timer));
   const added = wanted.filter((timer) => !own.includes(timer));
@@ -82,7 +88,10 @@ export function purposeOf({ id, from }: Timer): NonNullable<Timer['firedAs']> {
   return [targets, hashOf(transitions.map(({ actions }) => actions))];
 }
 
-/** If a reminder that has fired was replaced by a deadline, that would never fire. */
+/**
+ * A timer that has fired does not fire again. If an edit has given it another purpose, as when a reminder
+ * becomes a deadline, the actor would never time out. So this throws, or rearms the timer in a new version.
+ */
 function unlessReplaced({ address, isNewVersion }: Restoring, timer: Timer, hasSameDelay: boolean): Timer {
   if (!timer.isSpent || timer.firedAs === undefined) return timer;
   const [targets, actions] = purposeOf(timer);
@@ -106,7 +115,10 @@ function takeRenamed({ address }: Restoring, timers: Timer[], { id, delayMs }: T
   return timers.splice(timers.indexOf(first), 1)[0];
 }
 
-/** XState names an `invoke` after its state and position, so after an edit an id may mean another child. */
+/**
+ * Matches the stored children with the chart's `invoke`s by their source. XState names an `invoke` after its
+ * state and position, so after an edit the same id may mean another child.
+ */
 export function fitChildren(
   restoring: Restoring,
   nodes: AnyStateNode[],

@@ -46,20 +46,23 @@ function branchesOf(node: AnyStateNode): (readonly [trigger: string, branches: r
 
 /** How another process recognizes an inline action. */
 export interface InlineAction {
-  /** Its place in the chart. */
+  /** Its location in the chart: the state, the trigger and the position. */
   readonly name: string;
   /** A hash of its source; null unless that is unique. */
   readonly hash: string | null;
-  /** A hash of the guards and the inline actions of its trigger. */
+  /** A hash of the guards and the inline actions of its trigger. It survives edits of named actions. */
   readonly among: string;
-  /** A hash of the guards and all other actions of its trigger. */
+  /** A hash of the guards and all other actions of its trigger. It survives edits of this action. */
   readonly around: string;
 }
 
 /** XState's own actions are functions with the property `resolve`. */
 const isInline = (action: unknown) => typeof action === 'function' && !('resolve' in action);
 
-/** XState's own guards and actions differ only in their properties. These ones are its code. */
+/**
+ * XState's built-in guards and actions of one kind have the same source, so `hashOf` hashes their properties
+ * instead. It leaves out these, which are XState's own code.
+ */
 const XSTATE_METHODS = ['resolve', 'retryResolve', 'execute', 'check'];
 
 /** A hash of the source of a part of a chart. */
@@ -78,10 +81,11 @@ export function hashOf(part: unknown): string {
 
 function inlineActionsIn(node: AnyStateNode): [unknown, InlineAction][] {
   return branchesOf(node).flatMap(([trigger, branches]) => {
-    // Parameters are left out, because they may come from the environment of a process.
+    // Parameters are not hashed. They may come from environment variables, and so differ between processes.
     const kindOf = (part: unknown) => Object(part).type ?? part;
     const kinds = branches.map(({ guard }) => kindOf(guard));
-    // Only their parameters tell such branches apart, whose actions would be confused after a swap.
+    // The exception is a guard that several branches use. Without its parameters, swapping those branches
+    // would not change the hash, and a worker would run the action of the wrong one.
     const guardOf = (guard: unknown) =>
       kinds.indexOf(kindOf(guard)) === kinds.lastIndexOf(kindOf(guard)) ? kindOf(guard) : guard;
     const hashWith = (select: (actions: readonly unknown[]) => readonly unknown[]) =>
@@ -113,8 +117,9 @@ export function inlineActionsOf(machine: AnyStateMachine): ReadonlyMap<unknown, 
 }
 
 /**
- * Finds an action by its source. If it shares that with others, or if only it was edited, its place decides.
- * After any other edit, the place may belong to another action.
+ * Finds a stored inline action in this process's chart, by the hash of its source. If that is not unique or
+ * was edited, it takes the action at the same location, provided that `among` or `around` still matches.
+ * After a larger edit, that location may hold another action, which must not run instead.
  */
 export function findInlineAction(machine: AnyStateMachine, wanted: InlineAction): unknown {
   const all = [...inlineActionsOf(machine)];

@@ -27,7 +27,7 @@ import { toObserver } from './xstate.ts';
 type Opened = OpenedMachine<typeof actorStore>;
 export type Store = Opened & Pick<Opened['commands'], 'renew'>;
 
-/** What a worker in this process offers, so that it needs no command to learn of a step. */
+/** A worker in this process. A commit claims its new tasks for it, which saves a separate claim command. */
 export interface LocalWorker {
   /** Keeps room for up to `count` tasks. Undefined if it has none. */
   reserve(count: number): Change['claim'];
@@ -57,7 +57,10 @@ export class Committer {
   /** Emits each committed `Step`, under the address of its actor. */
   readonly steps: EventEmitter = new EventEmitter().setMaxListeners(0);
   readonly counts = { steps: 0, conflicts: 0 };
-  /** New actors have their own batches, or they would use a full store's reserve along with the others. */
+  /**
+   * Starts are batched apart from steps. A full store admits a command as a whole, so new actors that shared
+   * one with steps would use up the reserve that existing actors need to finish.
+   */
   readonly #batchers: Record<'starts' | 'steps', Batcher>;
   /** What this process has last committed for each actor. It may be outdated. */
   readonly #cache = new Map<string, ActorRecord>();
@@ -77,7 +80,8 @@ export class Committer {
 
   async load(address: string, signal?: AbortSignal): Promise<View> {
     const view = await this.store.queries.load(address, { signal });
-    // A test has moved the clock, and should not have to wait for the next poll.
+    // A timer is due, so have the local workers fire it now. A test that has advanced the cluster's clock
+    // would otherwise wait for their next poll.
     if ((view.record?.dueMs ?? Number.POSITIVE_INFINITY) <= view.nowMs)
       for (const worker of this.workers) worker.poll();
     return view;
@@ -129,26 +133,33 @@ export class Committer {
     if (guessed !== undefined && (await this.#carryOut(guessed, undefined))) return;
     let turnId: string | undefined;
     for (let conflicts = 1; ; conflicts += 1) {
-      // A call that is made during the read may come after a timer or message that the read does not show.
+      // Choose the calls before the read. One that is made during the read could otherwise overtake a timer
+      // or message that came before it, but too late for the read to show.
       const calls = queue.slice(0, MAX_SHARED_EVENTS);
       const view = await this.#loadFor(address, queue);
       if (queue[0]?.hasEnded) return;
       if (view.line !== undefined || conflicts >= ATTEMPTS_BEFORE_TURN) turnId ??= environment.randomUUID();
       const position = view.line?.indexOf(turnId as string) ?? -1;
-      // All others wait for the one whose turn it is, so it must not be asleep then.
+      // Other callers are ahead in line. Pause only a millisecond for each: once this caller's turn begins,
+      // no other can commit, so oversleeping would block the actor.
       if (position > 0) {
         await pause(environment, position);
         continue;
       }
       const turn = turnId === undefined ? undefined : { id: turnId, readMs: view.nowMs };
       if (await this.#carryOut(planFor(this.chart, address, view, calls), turn)) return;
-      // A leader of an earlier release keeps no line.
+      // A leader of an earlier release, whose view lacks `isIdle`, grants no turns. Back off at random
+      // instead.
       if (view.isIdle === undefined)
         await pause(environment, environment.random() * Math.min(2 ** conflicts, MAX_CONFLICT_PAUSE_MS));
     }
   }
 
-  /** A guess saves the read. Only a commit confirms it, so any other outcome is computed again. */
+  /**
+   * Plans without reading the actor: from the cached record or, for a start, assuming that there is none.
+   * That may be stale, and only a commit checks it. So an error, or a plan that commits nothing, is
+   * discarded, and the call is planned again after a read.
+   */
   #guess(address: string, queue: readonly ActorCall[]): Plan | undefined {
     const { request, readMs } = queue[0] as ActorCall;
     // A call that has read before has found messages or timers, and there may be more.
@@ -186,7 +197,8 @@ export class Committer {
       }
       return committed !== null;
     } catch (error) {
-      // The reserve of a full store admits only small commands, so each event gets a chance of its own.
+      // A full store still admits small commands. These events may have been too large together, so retry
+      // each in a commit of its own.
       const isSplit = calls.length > 1 && (error as Error).name === 'StoreFullError';
       for (const [call] of calls) {
         if (isSplit) Object.assign(call, { isSent: false, isAlone: true });

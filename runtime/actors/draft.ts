@@ -80,7 +80,9 @@ export class Draft {
 
   start(input: unknown): void {
     this.#state.baseVersion = this.#chart.version;
-    // Older actors may send it messages, and it has no context to show whether `migrate` changes their shape.
+    // Actors of an older version may send messages to this one. It has no old context on which `migrate`
+    // could show whether the data has changed shape, so assume that it has: such messages then need
+    // `migrateData`.
     if (this.#chart.migrate !== undefined) this.#state.reshapedIn = this.#chart.version;
     this.#tree = new ActorTree(this.#chart.environment, this.#address, this.#chart.machine, { input });
   }
@@ -91,7 +93,8 @@ export class Draft {
    */
   prepareNext(): boolean {
     const tree = this.#restored();
-    // So the ids of the tasks, which are idempotency keys, do not depend on which events share a change.
+    // Create this event's tasks now, as if it were committed alone. Otherwise their ids, which are
+    // idempotency keys, would depend on which events happen to share a change.
     this.#collectEffects(tree, { savesState: tree.hasNewPromise });
     const hasDueTimer = tree.timers.some(({ sinceMs, delayMs }) => sinceMs === undefined && delayMs === 0);
     const hasOwnMail = this.#messages.some(({ address }) => address === this.#address);
@@ -112,7 +115,8 @@ export class Draft {
     const tree = this.#restored();
     const first = this.#firstDue(tree.timers, untilMs);
     if (first === undefined) return undefined;
-    // Edited timers are stored first. If the step then throws, `discardPending` finds the same first one.
+    // An edit of the chart has changed the timers, so commit them first, in an empty step. `discardPending`
+    // sees only stored timers: if the real step threw, `skip` could otherwise discard the wrong one.
     if (this.#hasOtherTimers) return () => {};
     return typeof first === 'string' ? () => this.#receive(first) : () => tree.endTimer(first);
   }
@@ -196,7 +200,7 @@ export class Draft {
     return [...(isKnown ? [] : restored), ...step].map((event) => ({ ...event, rootId: this.#address }));
   }
 
-  /** A string is a message. */
+  /** The timer or encoded message that was due first, if any was by `untilMs`. */
   #firstDue(timers: readonly Timer[], untilMs: number): Timer | string | undefined {
     const { mail } = this.#view;
     const firstMs = Math.min(...timers.map(dueMsOf));
@@ -213,17 +217,22 @@ export class Draft {
     );
   }
 
-  /** XState would ignore an event that the chart does not know. But a newer chart may, so it is kept. */
+  /**
+   * Delivers the first message of the mailbox. XState would drop an event that the chart does not know.
+   * During a deploy a newer chart may know it, so it is set aside as a task, which such a worker posts again.
+   */
   #receive(text: string): void {
     this.#takesMail = true;
     const message = decode<Message>(text);
     if ('task' in message) return this.#settle(message);
     const { path, version, isKnown } = message;
     const from = { version, kind: 'event', name: message.event.type } as const;
-    // The events of other charts are an interface, like those of `send`, which no version describes.
+    // Only an event from the same chart has a version. The version of another chart says nothing about this
+    // one, so its events are delivered unconverted, like those of `send`.
     const event = version === undefined ? message.event : this.converted(message.event, from);
     if (this.#restored().send(event, path) || this.#chart.knows(event.type)) return;
-    // The sender's version of this chart knows the event, so a process that has it must deliver it in order.
+    // The sender has the same version and knows the event, so this process has an outdated edit of the chart.
+    // Leave the message to an updated process. If it were set aside, later messages would overtake it.
     if (isKnown === true && (version ?? this.#chart.version) === this.#chart.version)
       throw new ChartChangedError(
         `Cannot deliver "${event.type}" to ${this.#address}: this process's chart has no transition for it, unlike that of its sender. Deploy the newer chart here, or call skip().`,
@@ -287,9 +296,11 @@ export class Draft {
       return { ...before, value, context };
     };
     const isNewVersion = version < chart.version;
-    // Earlier releases needed no new version to remove a timer or a child.
+    // Dropping a timer or child that the chart lacks needs a higher version. An actor without `baseVersion`
+    // is exempt: an earlier release has stored it, under which a deploy could remove them without one.
     const mayDrop = isNewVersion || state.baseVersion === undefined;
-    // If it has nothing pending, work without a version can only come from the processes that run now.
+    // Earlier releases store tasks and results without a version. If the actor has any pending, they date
+    // from its stored version. If it has none, any that appear later come from the processes that run now.
     state.baseVersion ??= this.#view.isIdle ? chart.version : version;
     const from = { actor, timers, mayDrop, convert: isNewVersion ? convert : undefined };
     const delays = delaysOf(timers);

@@ -23,7 +23,10 @@ export function finishedChildren(
   return finished.length === 0 ? undefined : finished.slice(-REMEMBERED_CHILDREN);
 }
 
-/** During the transition, the snapshot has a placeholder for each. Removes those that the chart stops. */
+/**
+ * Runs the transition with a placeholder in the snapshot for each finished child. Removes the children that
+ * the chart stops from `finished`, in place.
+ */
 export function withFinishedChildren(
   { children }: AnyMachineSnapshot,
   finished: FinishedChild[] | undefined,

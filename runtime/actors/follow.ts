@@ -5,10 +5,13 @@ import { NoSuchActorError } from './actor-errors.ts';
 import type { Committer, Step } from './committer.ts';
 import { NEVER } from './store-maps.ts';
 
-/** A watch costs as much as several steps, and is rarely needed while this process runs the actor's tasks. */
+/**
+ * While this process runs the actor's tasks, it commits most steps itself, and reports them directly. A watch
+ * costs as much as several steps, so it is then opened only after this delay.
+ */
 const WATCH_DELAY_MS = 1000;
 
-/** Without a record, as after a deletion, the actor must be read. */
+/** A step, or the error of the watch. If it has neither, as after a deletion, `latest` reads the actor. */
 type Report = Partial<Step> & { readonly error?: unknown };
 
 const isLater = ({ record }: Report, other: Report) => (record?.atMs ?? 0) > (other.record?.atMs ?? NEVER);
@@ -20,7 +23,8 @@ export async function* follow(committer: Committer, address: string, signal: Abo
   let onReport = () => {};
   const wake = () => onReport();
   const unsubscribe = subscribe(committer, address, (report) => {
-    // The two sources can overtake each other.
+    // Local commits and the watch can overtake each other. If this report is not clearly the later one, drop
+    // both records, so that `latest` reads the actor.
     if (unread === undefined || isLater(report, unread)) unread = report;
     else unread = { error: unread.error ?? report.error };
     wake();
@@ -46,7 +50,10 @@ export async function* follow(committer: Committer, address: string, signal: Abo
   }
 }
 
-/** A member that lags can report a record that is older than the `last` one. In doubt, this reads. */
+/**
+ * The step to yield after a report. A member that lags can report a record that is older than the `last` one,
+ * so unless the report is clearly later, this reads the actor.
+ */
 async function latest(committer: Committer, address: string, report: Report, last?: Step): Promise<Step> {
   if (report.error !== undefined) throw report.error;
   if (last !== undefined && report.record?.etag === last.record.etag) return last;

@@ -63,9 +63,15 @@ export class ActorTree {
   readonly #restored: Restored | undefined;
   /** By a machine, its children that have finished and are no longer stored. */
   readonly #finished = new Map<unknown, FinishedChild[]>();
-  /** XState turns a throw into the status `error`, which would end the actor for good. */
+  /**
+   * The first error that the chart has thrown in this step. XState turns it into the status `error`, and
+   * committing that would end the actor for good. `#throwIfFailed` throws it instead, so nothing is stored.
+   */
   #failure: { error: unknown } | undefined;
-  /** The machines that have got the error of a child, and have no transition for it. That is no throw. */
+  /**
+   * The machines that have ended because they have no transition for a child's error. They have the status
+   * `error` too, but the chart has not thrown, so their step is committed.
+   */
   readonly #ended = new Set<unknown>();
   /** The actors that have started or taken a transition since the last check. */
   readonly #touched = new Set<AnyActor>();
@@ -104,7 +110,10 @@ export class ActorTree {
     return this.#root.getSnapshot();
   }
 
-  /** Ends the step. The children in the snapshot are for reading, since nothing would store their events. */
+  /**
+   * Ends the step. Afterwards `send` throws on every actor in the snapshot, because nothing would store the
+   * event.
+   */
   finalSnapshot(): AnyMachineSnapshot {
     for (const [actor, { self }] of this.#members) actor.send = () => self.send();
     return this.#root.getSnapshot();
@@ -247,7 +256,9 @@ export class ActorTree {
     this.inspected.step.push(event);
   };
 
-  /** It counts for the whole tree, because a parent and a child can also answer each other without end. */
+  /**
+   * Counts for the whole tree, because a parent and a child can also send events to each other without end.
+   */
   #countMicrostep({ machine }: AnyMachineSnapshot): void {
     this.#microsteps += 1;
     if (this.#microsteps <= MAX_MICROSTEPS + (machine.config.options?.maxIterations ?? 0)) return;
@@ -256,7 +267,10 @@ export class ActorTree {
     );
   }
 
-  /** XState announces each actor before it first uses the logic, so this reaches inline `invoke`s too. */
+  /**
+   * Takes over an actor that XState has just created, by replacing its logic. XState reports each actor to
+   * the inspector before it first uses the logic, so this also works for inline `invoke`s.
+   */
   #adopt(actor: AnyActor): void {
     const parent = this.#members.get(actor._parent as AnyActor);
     // XState's default id comes from a counter, which another process would repeat.
@@ -282,7 +296,8 @@ export class ActorTree {
         get(id) ?? (id === chartIn(this.#address) ? this.#members.keys().next().value : referenceTo(id)),
       _relay: (from: unknown, to: unknown, event: AnyEventObject) => {
         if (to instanceof Reference) this.messages.push({ to, event });
-        // A child that is restored tells its parent again of its snapshot, or of its end.
+        // A restored child sends its snapshot or its end to its parent again. The parent has handled that in
+        // an earlier step, so it is dropped.
         else if (!this.#isRestoring) _relay(from, to, event);
       },
       scheduler: {
@@ -337,7 +352,7 @@ export class ActorTree {
 
   #record({ type, params, info, exec }: Action, actor: AnyActor): void {
     const { logic, source, self } = this.#members.get(actor) as Member & { logic: AnyStateMachine };
-    // The child has already stopped.
+    // The chart stops a child that has ended and is only a reference now, so there is nothing to stop.
     if (type === 'xstate.stopChild' && params instanceof Reference) return;
     if (type.startsWith('xstate.') && type !== 'xstate.emit') return exec?.(info, params);
     const reason = whyNotDurable(logic, type, exec);

@@ -28,7 +28,9 @@ export function post(state: State, { address, message, isResult, version }: Lett
   const wake = state.wakes.get(key) ?? { dueMs: nowMs };
   const [first, end] = wake.mailbox ?? [0, 0];
   state.mail.set(mailKey(address, end), { atMs: nowMs, message, isResult });
-  // An owner finds the message when it commits, and a message must not cut a backoff short.
+  // A new message normally makes the wake task due. But if a worker has the task, `dueMs` is the end of its
+  // lease, and the worker learns of the message when it commits. If the task has failed, `dueMs` is the end
+  // of its backoff, and each message would otherwise cause another failing attempt.
   const keepsTime = wake.owner !== undefined || hasFailed(wake);
   const dueMs = !hasReceiver ? NEVER : keepsTime ? wake.dueMs : Math.min(wake.dueMs, nowMs);
   const mailbox = [first, end + 1] as const;

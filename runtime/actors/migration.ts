@@ -38,8 +38,9 @@ const hasPayload = (event: AnyEventObject) =>
   Object.entries(event).some(([key, value]) => value !== undefined && key !== 'type' && key !== 'actorId');
 
 /**
- * Without `migrateData`, data passes only if it was stored in `reshapedIn` or later. The context had another
- * shape before, so the data that was derived from it probably had too.
+ * Converts data that an earlier version has stored. If the chart has no `migrateData`, data from before
+ * `reshapedIn` is refused: `migrate` changed the shape of the context in that version, so data that was
+ * derived from the older context is probably outdated too.
  */
 export function migrateData<Data>(
   chart: Chart,

@@ -28,16 +28,17 @@ export type Done = {
 };
 export type ActorCall = Call<Request, Done>;
 
-/**
- * What to commit, if anything, and the calls that this ends. It ends none if it is for a message or timer.
- */
+/** What to commit, if anything, and the calls that this completes: none if it delivers a message or timer. */
 export interface Plan {
   readonly draft: Draft;
   readonly change: Change | undefined;
   readonly calls: readonly (readonly [ActorCall, AnyMachineSnapshot?])[];
 }
 
-/** An actor remembers this many keys, which must cover all events whose commit has an unknown outcome. */
+/**
+ * The most events in one commit. It must not exceed the number of keys that an actor remembers: after an
+ * unknown outcome, callers may retry all these events, and one whose key was forgotten would apply twice.
+ */
 export const MAX_SHARED_EVENTS = 100;
 
 /** Throws the error of the first call. */
@@ -54,12 +55,14 @@ export function planFor(chart: Chart, address: string, view: View, queue: readon
   let draft = new Draft(chart, address, view);
   const before = planBefore(address, draft, view, first);
   if (before !== undefined) return before;
-  // A later call may have been made after a message or timer that the first one need not wait for.
+  // A message or timer has become due since the first call read the actor. That call may go before it, but
+  // later calls may have been made after it, and must not overtake it.
   const isAlone = first.isAlone || draft.pending(view.nowMs) !== undefined;
   const firstCalls = queue.slice(0, isAlone ? 1 : MAX_SHARED_EVENTS);
   const end = firstCalls.findIndex(({ request }) => 'edit' in request);
   const calls = firstCalls.slice(0, end < 0 ? undefined : end).filter(({ hasEnded }) => !hasEnded);
-  // A draft is spoilt once it has thrown. So try fewer events, until the one that is at fault comes first.
+  // A draft cannot be used after it has thrown. So start again with fewer events: those before the faulty one
+  // are committed, and that one fails only its own call, once it is first in the queue.
   for (let count = calls.length; ; draft = new Draft(chart, address, view)) {
     const delivered: [ActorCall, AnyMachineSnapshot][] = [];
     try {
@@ -71,13 +74,17 @@ export function planFor(chart: Chart, address: string, view: View, queue: readon
   }
 }
 
-/** Returns what must happen instead of a delivery: nothing if it is a repetition, or the step that is due. */
+/**
+ * The plan that replaces the first call's delivery, if any: no change if its key shows that it is a retry, or
+ * else the step for a message or timer that is due before it.
+ */
 function planBefore(address: string, draft: Draft, view: View, first: ActorCall): Plan | undefined {
   const { record, nowMs, problem, isParked, isGuess } = view;
   if (record === undefined) throw new NoSuchActorError(address);
   if (draft.hasKey((first.request as Delivery).key)) return { draft, change: undefined, calls: [[first]] };
   if (record.isFinished) throw new ActorFinishedError('send to', address);
-  // The event that has killed the workers would kill this process too.
+  // Workers have died repeatedly on the actor's next message or timer, and have given up. This call would
+  // have to deliver that first, which could kill this process too.
   if (isParked) throw new ActorStuckError(address, problem);
   if (!isGuess) first.readMs ??= nowMs;
   const step = draft.pending(first.readMs ?? nowMs);

@@ -60,7 +60,10 @@ export type Turns = {
   readonly untilMs: number;
 };
 
-/** Wake tasks have their own lane, or promises that hang would keep their timeouts from firing. */
+/**
+ * A section of the queue. Wake tasks have their own, with separate capacity in each worker. Otherwise
+ * promises that hang could fill all workers, and none would fire the timeouts that abort them.
+ */
 export type Lane = 'wake' | 'work' | 'expiry';
 
 export const maps = {
@@ -68,7 +71,7 @@ export const maps = {
   mail: map<Mail>(),
   tasks: map<Task>(),
   wakes: map<Task>(),
-  /** It is kept apart from its task, which each renewal writes again. */
+  /** The work of a task, if it is large. In the task, it would be written again with each lease renewal. */
   largeWork: map<string>(),
   problems: map<string>(),
   queue: map<0>(),

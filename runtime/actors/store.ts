@@ -101,7 +101,10 @@ export type View = {
 
 const LANES: readonly Lane[] = ['wake', 'work', 'expiry'];
 const MAX_INLINE_CHARACTERS = 1024;
-/** A turn must last for two reads and commits. If its holder has died, the actor waits that long. */
+/**
+ * The bounds of a turn. It must be long enough for its holder to read and commit twice. But if the holder has
+ * died, no other caller can change the actor until the turn is over.
+ */
 const [MIN_TURN_MS, MAX_TURN_MS] = [200, 5000];
 /** A finished actor that has problems is looked at again after this time. */
 const KEPT_MS = 86_400_000;
@@ -140,8 +143,9 @@ function isOutdated(state: State, { address, expected, isGuess }: Change, nowMs:
 }
 
 /**
- * Returns false after a conflict. A caller that is further away than the others would lose every conflict, so
- * it gets in line, and in its turn all other changes of the actor are turned down.
+ * Returns false after a conflict. On a busy actor, a caller with a higher latency than the others would lose
+ * every conflict. So a caller that passes `turn` gets in line, and during its turn the store rejects the
+ * changes of all other callers.
  */
 function admit(state: State, change: Change, nowMs: number): boolean {
   const { address, turn } = change;
@@ -194,10 +198,10 @@ function expire(
     if (keysUnder(problems, `${address}\0`).length > 0)
       queue.set(queueKey(address, nowMs + KEPT_MS, 'expiry'), 0);
     else {
-      // Only earlier releases leave messages without a problem.
+      // This release reports unread messages as a problem, so these were left by an earlier one.
       const unread = keysUnder(mail, `${address}\0`);
       for (const key of unread) mail.delete(key);
-      // A mailbox can be of any size, so the next call continues.
+      // That was only one page of the mailbox. The actor stays in the queue, so the next call continues.
       if (unread.length > 0) return;
       actors.delete(address);
       turns.delete(address);

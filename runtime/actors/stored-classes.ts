@@ -77,7 +77,10 @@ export function prototypeFor(classes: readonly string[]): object {
   return standIn;
 }
 
-/** Its methods may need private fields, which a copy lacks. The copy can still be logged and serialized. */
+/**
+ * The prototype for a stored copy of an instance. The class's own `toJSON` and `inspect` may use private
+ * fields, which the copy lacks, and would throw. So they are replaced by ones that show the stored fields.
+ */
 export function prototypeOfCopy(classes: readonly string[]): object {
   const original = prototypeFor(classes);
   const methods = { toJSON: { value: ownFields }, ...inspectable };
@@ -92,7 +95,10 @@ function ownFields(this: object): object {
   return { ...this };
 }
 
-/** Between getting this method and calling it, `console.log` uses `instanceof`, which must not throw. */
+/**
+ * `console.log` gets this method, uses `instanceof` on the value, and then calls the method. `isInspecting`
+ * is set meanwhile, or logging a value with a stand-in would throw in `refusingInstanceOf`.
+ */
 const inspectable = {
   [inspect.custom]: {
     get() {
@@ -105,7 +111,11 @@ const inspectable = {
   },
 };
 
-/** For a class that is no error, `instanceof` cannot be answered by name. It must not be false in silence. */
+/**
+ * The base of a stand-in for a class that is not an error. `withStoredClasses` can hook `instanceof` only for
+ * errors. For this class it would be false, and the chart would silently take the wrong transition. So during
+ * a step, walking up the prototype chain throws.
+ */
 function refusingInstanceOf(name: string | undefined): object {
   const getPrototypeOf = () => {
     if (!isInStep || isInspecting) return Object.prototype;
@@ -120,13 +130,14 @@ function hasInstance(this: () => void, value: unknown): boolean {
   let prototype = Object.getPrototypeOf(Object(value));
   for (; byName.has(prototype); prototype = Object.getPrototypeOf(prototype))
     if (prototype.constructor.name === this.name) return true;
-  // A record is no error, whatever its class.
+  // A proxy comes from `refusingInstanceOf`. The value is then no error, and the default test would throw.
   return !types.isProxy(prototype) && Function.prototype[Symbol.hasInstance].call(this, value);
 }
 
 /**
  * Runs code of a chart. Meanwhile, `instanceof` recognizes an error with a stand-in by its class's name. With
- * `isStrict`, it throws for a record with a stand-in. So would many drivers, and `encode`.
+ * `isStrict`, it throws for any other value with a stand-in. Promises and actions run without `isStrict`:
+ * database drivers and `encode` walk prototype chains too, and would throw.
  */
 export function withStoredClasses<Result>(run: () => Result, { isStrict }: { isStrict: boolean }): Result {
   if (!hasAnyByName) return run();

@@ -1,6 +1,6 @@
 /**
  * Stores an error so that guards decide as they would in memory: by its class, its cause, or a nested field.
- * An error often holds sockets and circular data, so it is stored in part. To read what was left out throws.
+ * An error often holds sockets and circular data, so only part is stored. Reading an omitted field throws.
  */
 
 import { inspect, types } from 'node:util';
@@ -31,7 +31,7 @@ const MAX_DESCRIPTION_LENGTH = 1000;
 export const describeError = (error: unknown): string =>
   (types.isNativeError(error) ? String(error) : inspect(error)).slice(0, MAX_DESCRIPTION_LENGTH);
 
-/** A set or a map would need format 2. */
+/** Sets and maps are left out too: they need format 2, so earlier releases could not read the error. */
 const isNeverKept = (value: unknown) =>
   typeof value === 'string'
     ? value.length > MAX_FIELD_CHARACTERS / 4
@@ -90,7 +90,8 @@ function fieldsOf(object: object, pack: PackField): Fields {
   const inherited = prototypesOf(object)
     .flatMap((prototype) => Object.entries(Object.getOwnPropertyDescriptors(prototype)))
     .flatMap(([key, { value }]) => (typeof value === 'function' || key === 'constructor' ? [] : key));
-  // The internals of a socket or a request are large, and may include credentials. A `_tag` is neither.
+  // Leave out the `_` fields of instances such as sockets and requests, which are large and may hold
+  // credentials. Short scalars stay, because guards test fields such as `_tag`.
   const isInternal = (key: string, value: unknown) =>
     key[0] === '_' &&
     !(isError(object) || isPlain(object)) &&
@@ -104,7 +105,8 @@ function fieldsOf(object: object, pack: PackField): Fields {
       const value = Reflect.get(object, key);
       if (!isInternal(key, value)) packed = pack(value, key);
     } catch {
-      // A getter has thrown, as that of a field that was lost before does, or the value is of no known kind.
+      // The field counts as lost: its value cannot be stored, or its getter has thrown, as that of a field
+      // does which was lost when the error was stored before.
     }
     if (packed === LOST) lost.push(key);
     else entries.push([key, packed]);

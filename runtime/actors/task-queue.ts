@@ -39,7 +39,10 @@ type Claim = Lease & { chart: string; lane: Lane; limit: number; maxCrashes: num
 
 const fits = (task: Task, { version = Number.POSITIVE_INFINITY }: Lease) => (task.version ?? 1) <= version;
 
-/** A promise is late from a tenth of the time that it had, until its actor has fired that timer. */
+/**
+ * A promise is late once it has waited in the queue for a tenth of the time until its actor's first timer,
+ * which is probably its timeout. It stays late until the actor has fired that timer.
+ */
 function isLate(state: State, key: string, nowMs: number): boolean {
   const { dueMs, deadlineMs } = tasksFor(state, key).get(key) as Task;
   if (deadlineMs === undefined) return false;
@@ -48,8 +51,8 @@ function isLate(state: State, key: string, nowMs: number): boolean {
 }
 
 /**
- * Takes the oldest tasks, but of the late ones the newest. Otherwise a backlog would never drain: each
- * promise would start just before its timeout, be aborted, and queue again.
+ * Takes the oldest tasks that are not late, and then the newest ones. In strict FIFO order a backlog would
+ * never drain: each promise would start just before its timeout, be aborted, and queue again.
  */
 function choose(state: State, request: Claim, nowMs: number): string[] {
   const limit = Math.min(request.limit, PAGE_ITEMS);
@@ -60,7 +63,7 @@ function choose(state: State, request: Claim, nowMs: number): string[] {
   const oldest = due(0, limit);
   if (oldest.every(isFirstChoice)) return oldest;
   const chosen = new Set(due(0, SCANNED_TASKS).filter(isFirstChoice));
-  // The queue can only be read forwards, so look ever further back.
+  // The queue can only be read forwards, so find its newest entries by reading ever longer spans up to now.
   for (let spanMs = 4, fromMs = nowMs; chosen.size < limit && fromMs > 0; spanMs *= 4) {
     fromMs = Math.max(0, nowMs - spanMs);
     const keys = due(fromMs, SCANNED_TASKS);
@@ -96,7 +99,8 @@ export function claim(state: State, request: Claim, { nowMs }: CallContext): Cla
     const hasCrashed = task.owner !== undefined && task.owner !== owner;
     const crashes = hasCrashed ? (task.crashes ?? 0) + 1 : task.crashes;
     if (hasCrashed && crashes !== undefined && crashes >= Math.min(2, maxCrashes)) {
-      // A task that kills its worker takes others with it. Spread them out, so that it fails alone.
+      // A task that kills its worker also counts as a crash for the worker's other tasks. Retry them at
+      // different times, so that the culprit runs alone, and only it reaches `maxCrashes`.
       const spreadMs = Math.ceil((index / all.length) * leaseMs * 2 ** Math.min(crashes, 8));
       const dueMs = crashes < maxCrashes ? nowMs + spreadMs : NEVER;
       putTask(state, key, { ...task, owner: undefined, isBlocked: undefined, crashes, dueMs }, nowMs);
@@ -120,7 +124,10 @@ export function renew(
   });
 }
 
-/** Each action has attempts and problems of its own, or `skip` would discard it for an earlier one. */
+/**
+ * Moves the task's cursor. If it advances, the failures and the problem are cleared, because they belong to
+ * an earlier action. Otherwise `skip` would discard the current action for that one's failure.
+ */
 function movedTo(state: State, key: string, task: Task, cursor: number | undefined): Task {
   // A task of an earlier release has no cursor, without which `skip` would discard all its actions.
   if (cursor === undefined || cursor <= (task.cursor ?? 0)) return { ...task, cursor: task.cursor ?? cursor };
@@ -193,7 +200,10 @@ export function finish(state: State, request: Finish, { nowMs }: CallContext): C
   return undefined;
 }
 
-/** Makes the task due now, unless a worker has it. An actor without a timer wakes too: it may need one. */
+/**
+ * Makes the task due now, unless a worker has it. An active actor without a wake task gets one, because an
+ * edit of its chart may have added a delay, and only a step starts that timer.
+ */
 export function resume(state: State, key: string, { nowMs }: CallContext): void {
   const record = isWakeKey(key) ? state.actors.get(addressIn(key)) : undefined;
   if (isWakeKey(key) && (record === undefined || record.isFinished)) return;

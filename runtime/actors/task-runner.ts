@@ -37,7 +37,7 @@ export class TaskRun {
   readonly controller = new AbortController();
   /** The pause after its first failure. With NEVER, it waits for `resume` or `skip`. */
   backoffMs = FIRST_BACKOFF_MS;
-  /** How often the current promise or action has failed or was not understood. */
+  /** How often the current promise or action has failed, or could not start in a worker's chart. */
   setbacks: number;
   /** For actions: how many are done. */
   cursor: number | undefined;
@@ -66,12 +66,14 @@ export class TaskRun {
     for (this.cursor = this.#task.cursor ?? 0; this.cursor < work.actions.length; this.cursor += 1) {
       const call = work.actions[this.cursor] as ActionCall;
       [this.name, this.hasStarted] = [call.type, false];
-      // If it kills its worker again, the problem names it, and `skip` discards no other action.
+      // A worker has died on this task before, so store which action runs next. If that kills this worker
+      // too, the problem names it, and `skip` discards only that action.
       if (this.#task.crashes !== undefined) {
         const progress = { key: this.key, owner, cursor: this.cursor, name: this.name };
         await this.#committer.store.commands.advance(progress).catch(unlessUnsupported);
       }
-      // Without a pause, the first action starts before the promises of its step, as in XState.
+      // Await the conversion only if it is needed. Any `await` here would let the promises of the same step
+      // start before the first action, unlike in XState.
       const isCurrent = work.version === this.#committer.chart.version;
       await this.#runAction(
         isCurrent ? call : await this.#convertedAction(call, work.version),
@@ -122,13 +124,17 @@ export class TaskRun {
     const { signal } = this.controller;
     this.isBlocked = true;
     const { draft } = await this.#committer.deliver(address, {}, signal).catch(unlessGone);
-    // The task ends now, so the stored actor must not go on waiting for it.
+    // This chart has dropped the promise, but only in memory. Its task ends now, so commit the drop.
+    // Otherwise a process whose chart still has the promise would wait forever for its result.
     if (draft?.hasDropped(task)) await this.#committer.change(address, (next) => next.snapshot, signal);
     this.isBlocked = false;
     return draft?.awaits(task) ? draft : undefined;
   }
 
-  /** An action has the context of its own step, and may outlive its actor. So it is converted on its own. */
+  /**
+   * Converts an action that an earlier version has stored. It carries the context of its own step, and may
+   * run after its actor has finished, so migrating the actor does not cover it.
+   */
   async #convertedAction(call: ActionCall, stored: number | undefined): Promise<ActionCall> {
     const { chart } = this.#committer;
     const address = addressIn(this.key);

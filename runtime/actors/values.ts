@@ -65,8 +65,9 @@ export function encode(kind: keyof typeof MAX_BYTES, value: object, locate?: Loc
 }
 
 /**
- * The process that sends an event also runs its step. So a field that is an instance of a class with methods,
- * such as an entity, can be lent to the step. It is refused only if the step tries to store it.
+ * Encodes an event of `send`. A field that is an instance of a class with methods, such as an entity, cannot
+ * be encoded. But the sender runs the step itself, so the field is lent: the step gets the object itself, and
+ * fails only if it tries to store it.
  */
 export function encodeEvent(event: object): { message: string; lent?: () => object } {
   const [copied, lent] = [false, true].map((isLent) =>
@@ -86,7 +87,10 @@ export function encodeEvent(event: object): { message: string; lent?: () => obje
   return { message, lent: borrow };
 }
 
-/** Only the top level, and the lengths of lists: an entity may lead to a whole graph of others. */
+/**
+ * What is compared to detect that a lent object has changed: its own fields, and the lengths of arrays among
+ * them. A deep comparison could walk a whole graph of entities.
+ */
 const fieldsOf = (lent: object): unknown[] =>
   Object.values(lent)
     .flatMap((instance) => Object.values(Object.getOwnPropertyDescriptors(instance)))
@@ -95,7 +99,8 @@ const fieldsOf = (lent: object): unknown[] =>
 function hasMethods(value: unknown): boolean {
   if (typeof value !== 'object' || value === null || isCopiedWhole(value) || isRecord(value)) return false;
   const isStorable = [types.isDate, types.isSet, types.isMap, isError].some((isKind) => isKind(value));
-  // A reference is stored. An actor of this process would get events from steps that are never committed.
+  // Actors are not lent. A `Reference` can be stored, and a live XState actor must be refused, because it
+  // would get events from steps that are never committed.
   const isActor = 'getSnapshot' in value;
   return !(isStorable || isActor || storedInPart.has(value) || types.isArrayBufferView(value));
 }
@@ -129,7 +134,10 @@ const isSnapshot = (value: object): value is Record<string, unknown> =>
 /** The keys that lead to a value, for error messages. */
 type Path = (string | number)[];
 
-/** Below these keys, a property that is undefined differs from a missing one. Our own fields save room. */
+/**
+ * Below these keys is the application's data, where an undefined property is stored, because it differs from
+ * a missing one. Elsewhere it is left out, to save space.
+ */
 const USER_DATA: Path = ['context', 'event', 'input', 'output', 'error', 'params'];
 
 /** Returns JSON, in which the property `$` marks other values. */

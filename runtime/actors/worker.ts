@@ -158,7 +158,8 @@ export class Worker implements ActorWorker, LocalWorker {
 
   async #serve(): Promise<void> {
     while (!this.#closing.signal.aborted) {
-      // A poll during the claim counts too, because its task may have come too late for the query.
+      // Listen before claiming. A task may be added just after the query, and if its `poll` were missed, it
+      // would wait for the timer.
       const polled = new Promise<void>((resolve) => {
         this.poll = resolve;
       });
@@ -176,10 +177,12 @@ export class Worker implements ActorWorker, LocalWorker {
     let isSlow = false;
     const timer = this.#environment.clock.startTimer(this.#lease.leaseMs / 2, () => (isSlow = true));
     const dueInMs = await store.queries.dueInMs(chart).finally(() => timer.cancel());
-    // The cluster was down. Let the workers that are alive renew their leases, before any are taken over.
+    // A slow query suggests that the cluster was down, so that no worker could renew its leases. Give them
+    // time for that, or this worker would take over tasks that are still running.
     if (isSlow) await pause(this.#environment, POLL_MS, this.#closing.signal);
     if (dueInMs.expiry <= 0) await store.commands.expire(chart);
-    // A claim that gets nothing may still have moved the queue on, past actions that wait for earlier ones.
+    // A claim can return nothing and yet make progress, by postponing actions that wait for earlier ones. If
+    // the head of the queue has changed, claim again without the backoff.
     if (dueInMs.firstWork !== this.#firstWork) this.#emptyWaitMs = 0;
     this.#firstWork = dueInMs.firstWork;
     let waitMs = Math.min(POLL_MS, dueInMs.expiry);
@@ -214,7 +217,7 @@ export class Worker implements ActorWorker, LocalWorker {
       const runs = all.splice(0, PAGE_ITEMS);
       const keys = runs.map(({ key }) => key);
       const lost = (await renew({ keys, ...this.#lease }).catch((error) => this.report(error))) ?? [];
-      // A task that was lost may have been claimed again meanwhile.
+      // This worker may have claimed a lost task again during the renewal. That new run must not be aborted.
       for (const key of lost) if (runs.includes(this.#executing.get(key) as TaskRun)) this.cancel(key);
     }
     this.#isRenewing = false;
@@ -247,13 +250,17 @@ export class Worker implements ActorWorker, LocalWorker {
     return untilAborted(run.controller.signal, perform).finally(() => this.#executing.delete(run.key));
   }
 
-  /** Keeps the result through an outage, so that the effect is not repeated. */
+  /**
+   * Commits the result of a task. It retries through an outage: if it gave up, the lease would expire, and
+   * another worker would repeat the effect.
+   */
   async #finish(
     { key, cursor, controller: { signal } }: TaskRun,
     { message, isEvent }: Ending,
   ): Promise<void> {
     const { store, chart } = this.#committer;
-    // After any error, the result waits in the mailbox. If the chart is at fault, the wake task reports that.
+    // Try to deliver the result directly, as the actor's next step. If that fails for any reason, `finish`
+    // puts it in the mailbox. If the chart throws on it, the wake task then reports the problem.
     if (
       message &&
       !isEvent &&

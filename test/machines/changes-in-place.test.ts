@@ -44,9 +44,9 @@ it.each([
   expect([...entries]).toEqual([['ann', before]]);
 });
 
-it('a call that reads many values keeps only the latest, and freezes the others', () => {
+it('a query that reads many values keeps only the latest, and freezes the others', () => {
   const values = Array.from({ length: 20_000 }, () => ({ cents: 1 }));
-  const read = new ReadValues();
+  const read = new ReadValues('read');
 
   for (const value of values) read.add('accounts', value);
   (values.at(-5000) as { cents: number }).cents = 2;
@@ -55,9 +55,19 @@ it('a call that reads many values keeps only the latest, and freezes the others'
   expect(() => read.throwIfChanged()).toThrow('in place');
 });
 
+it('a command notices a change however much it has read since', () => {
+  const sum = { cents: 0 };
+  const read = new ReadValues('write');
+
+  for (const value of [sum, ...Array.from({ length: 20_000 }, () => ({}))]) read.add('accounts', value);
+  Reflect.set(sum, 'cents', 1);
+
+  expect(() => read.throwIfChanged()).toThrow('in place');
+});
+
 it('a value is not frozen because it is large itself', () => {
   const account = { cents: 1, entries: Array.from({ length: 20_000 }, () => ({})) };
-  const read = new ReadValues();
+  const read = new ReadValues('read');
 
   for (const value of [account, {}]) read.add('accounts', value);
   account.cents = 2;

@@ -188,7 +188,7 @@ export class MachineStore extends KeyValueMachine {
       `The first ${count} typed commands have made other changes on this member than on another. A command ` +
       'is not deterministic, or its code was changed while the log still holds its calls. Start this member with ' +
       'the commands that wrote the log, or else replace it: see "Upgrade from cluster version 4" in ' +
-      'docs/library/machines.md';
+      'docs/server/upgrades.md';
     this.#dependencies.onProblem({ kind: 'replicasDiverged', peer: null, detail });
     throw new ReplayDivergedError(detail);
   }
@@ -300,7 +300,7 @@ class CallRunner {
     if (stack === undefined) return;
     this.#bugReportedAtMs.set(handler, nowMs);
     const detail =
-      `The ${handler.kind} ${handler.fullName} has thrown ${formatThrown(thrown)}. The call was refused. ` +
+      `The ${handler.kind} ${handler.fullName} has thrown ${formatThrown(thrown).replace(/\.$/, '')}. The call was refused. ` +
       'Fix the function, or throw a plain Error if the refusal is deliberate.';
     this.#onProblem({ kind: 'machineBug', peer: null, detail, stack });
   }

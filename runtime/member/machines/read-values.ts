@@ -12,10 +12,10 @@ interface ReadObject {
 }
 
 /**
- * Only the latest objects are tracked, or a call that pages through a large map would hold all of it in
- * memory. Earlier ones are checked once more, and then frozen.
+ * A query that pages through a large map must not keep all of it, so its earlier values are frozen instead.
+ * A command keeps every value, because a change that was ignored there would be a lost write.
  */
-const KEPT_OBJECTS = 5000;
+const KEPT_OBJECTS = { read: 5000, write: Number.POSITIVE_INFINITY };
 
 const keysOf = (object: object) => (Array.isArray(object) ? null : Object.keys(object));
 
@@ -39,7 +39,12 @@ function throwIfChanged(objects: readonly ReadObject[]): void {
 export class ReadValues {
   /** The objects of each value that was read, oldest first. A value is kept or frozen as a whole. */
   readonly #values: (readonly ReadObject[])[] = [];
+  readonly #keptCount: number;
   #objectCount = 0;
+
+  constructor(access: keyof typeof KEPT_OBJECTS) {
+    this.#keptCount = KEPT_OBJECTS[access];
+  }
 
   /** Remembers the fields of each object and array in a decoded value. Throws like `throwIfChanged`. */
   add(mapName: string, value: unknown): void {
@@ -47,7 +52,7 @@ export class ReadValues {
     const objects = collect(mapName, value, []);
     this.#values.push(objects);
     this.#objectCount += objects.length;
-    while (this.#objectCount - (this.#values[0]?.length ?? 0) > KEPT_OBJECTS) {
+    while (this.#objectCount - (this.#values[0]?.length ?? 0) > this.#keptCount) {
       const oldest = this.#values[0] ?? [];
       throwIfChanged(oldest);
       for (const { object } of oldest) Object.freeze(object);

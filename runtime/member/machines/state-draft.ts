@@ -86,7 +86,7 @@ export class StateDraft extends ChangedState {
   constructor(stored: StoredState, access: 'write' | 'read', isLogged = false) {
     super(stored, new Map());
     this.access = access;
-    this.readValues = isLogged ? null : new ReadValues();
+    this.readValues = isLogged ? null : new ReadValues(access);
   }
 
   /** By how many bytes the changes would grow the keys and values. Negative if they would shrink. */

@@ -135,8 +135,8 @@ export class Actors<Machine extends AnyStateMachine, Snapshot = SnapshotFrom<Mac
    * snapshots that are soon replaced. Rejects with NoSuchActorError or NodeStoppedError.
    */
   async *watch(id: string, options: CallOptions = {}): AsyncGenerator<Snapshot, void, undefined> {
-    validateOwnOptions('watch', options, { signal: 'object' });
-    for await (const { record, draft } of follow(this.#committer, this.#addressOf(id), options.signal))
+    const signal = signalIn('watch', options);
+    for await (const { record, draft } of follow(this.#committer, this.#addressOf(id), signal))
       yield (draft?.finalSnapshot() as Snapshot) ?? this.#snapshotOf(id, record);
   }
 

@@ -4,6 +4,8 @@
 import { inspect } from 'node:util';
 import { NodeStoppedError } from '../base/errors.ts';
 import { validateOwnOptions, wholeNumber } from '../base/option-checks.ts';
+import { messageOf } from '../base/value-kinds.ts';
+import { visibleLines, visibleText } from '../base/visible-text.ts';
 import type { RunningTimer } from '../raft/clock/clock.ts';
 import { MAX_TIMER_MS } from '../raft/option-ranges.ts';
 import { ChartChangedError } from './actor-errors.ts';
@@ -72,9 +74,11 @@ export class Worker implements ActorWorker, LocalWorker {
       actionTimeoutMs: wholeNumber(1, MAX_TIMER_MS),
       onError: 'function',
     });
-    // An id is user text, which must be neither a format string nor commands for the terminal.
-    const warn = (error: unknown, id = '') =>
-      console.warn('%s failed:', inspect(`${committer.name}/${id}`).slice(1, -1), error);
+    // An id or a message may be stored text, which must neither control the terminal nor forge a line.
+    const warn = (error: unknown, id = '') => {
+      const report = inspect(error).replaceAll(messageOf(error), visibleText);
+      console.warn('%s failed: %s', visibleText(`${committer.name}/${id}`), visibleLines(report));
+    };
     const {
       concurrency = 100,
       leaseMs = 10_000,

@@ -100,9 +100,11 @@ export class VersionFile {
   #read(): VersionRecord | null {
     try {
       const content = JSON.parse(this.#environment.files.readAll(this.#path).toString('utf8'));
-      const { supported, sinceMs, isHeld, clusterVersion = 0, clusterSinceMs = 0, startCount = 0 } = content;
+      const { supported, sinceMs, isHeld, clusterSinceMs = 0, startCount = 0 } = content;
       // Builds with cluster version 5 write no `foundedWith`. They mark a founder by a `clusterSinceMs` of 0.
-      const { foundedWith = content.clusterSinceMs === 0 ? clusterVersion : 1 } = content;
+      const { foundedWith = content.clusterSinceMs === 0 ? (content.clusterVersion ?? 0) : 1 } = content;
+      // After a rollback they keep the later version in the file, although they do not support it.
+      const clusterVersion = Math.min(content.clusterVersion ?? 0, 'foundedWith' in content ? Infinity : 5);
       const numbers = { supported, sinceMs, clusterVersion, clusterSinceMs, foundedWith, startCount };
       return Object.values(numbers).every(Number.isFinite) ? { ...numbers, isHeld: isHeld === true } : null;
     } catch {

@@ -58,7 +58,7 @@ export function validateTraceCommand(end: (exitCode: number) => void): Command {
 function explainMissingXState(cause: unknown): null {
   const reason = cause instanceof Error ? cause.message : String(cause);
   const isMissing = /Cannot find package 'xstate'/.test(reason);
-  const isOther = /module 'xstate.*does not provide an export/.test(reason);
+  const isOther = /module 'xstate.*does not provide an export|Cannot find module '.*xstate/.test(reason);
   if (!isMissing && !isOther) throw cause;
   say(
     'Cannot replay a trace: the statechart is an XState machine, and ' +

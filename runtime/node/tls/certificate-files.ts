@@ -87,6 +87,7 @@ export function reloading<Loaded>(
   onProblem: (message: string) => void,
 ): () => Loaded {
   const paths = [certFile, keyFile, trustedCaFile, crlFile].filter((path) => path !== undefined);
+  const others = crlFile === undefined ? '' : ', and so does the previous revocation list';
   let versions = paths.map(versionOf);
   let loadedVersions = versions;
   let reportedVersions = versions;
@@ -107,7 +108,7 @@ export function reloading<Loaded>(
       const lacksResources = isShortage(thrown) || isShortage(cause);
       if (!lacksResources && reportedVersions.join() !== versions.join()) {
         reportedVersions = versions;
-        onProblem(`${messageOf(thrown)} Until then the previous certificate stays in use.`);
+        onProblem(`${messageOf(thrown)} Until then the previous certificate stays in use${others}.`);
       }
       // The same files may work later, so the next connection tries again.
       if (lacksResources || codeOf(cause) === NOT_YET_VALID) versions = previous;

@@ -145,9 +145,9 @@ const forcedText = (forced: string, former: string) =>
 const differenceText = (peer: string, own: Bootstrap, theirs: Bootstrap) =>
   `This server and ${peer} refuse each other, because their clusters began with different servers, and ` +
   `each list could elect a leader. This server began with ${listed(own)}, and the other one with ` +
-  `${listed(theirs)}. Only the first start uses the list. Stop each server with a wrong one, correct ` +
-  'its peers (--initial-cluster), and start it with a new data directory. A server that was added later ' +
-  'also needs joinExisting (--initial-cluster-state existing).';
+  `${listed(theirs)}. Only the first start uses the list. Keep the side that has your data. Stop the ` +
+  'servers of the other, correct their peers (--initial-cluster), and start them with new data directories. ' +
+  'A server that was added later also needs joinExisting (--initial-cluster-state existing).';
 
 /** Never suggests a new data directory: servers that start with one form a cluster without data or users. */
 const restoredText = (peer: string, own: Bootstrap, theirs: Bootstrap) =>

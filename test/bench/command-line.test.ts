@@ -24,6 +24,8 @@ test.each([
   [['--etcd', '--clients', '1,x'], /--clients takes a whole number of at least 1, and not "x"/],
   [['--watched', '5', '6'], /too many arguments/],
   [['--against', '0d10d03f'], /--against belongs to --machines/],
+  [['--keys', '--load-client', 'go'], /--load-client belongs to --etcd and --compare/],
+  [['--etcd', '--load-client', 'rust'], /Allowed choices are go, node/],
   [['5'], /"5" belongs to no flag/],
 ])('%j is refused before anything is measured', (words, reason) => {
   expect(() => readCommandLine(words)).toThrow(reason);

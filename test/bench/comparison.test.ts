@@ -37,7 +37,9 @@ test('the table has a line for each program, and names failed requests', () => {
   const lines = linesOfComparison({ rounds: 3, rows, leaderMemoryBytes });
 
   const withSingleSpaces = lines.map((line) => line.trim().replace(/ +/g, ' '));
-  expect(withSingleSpaces).toContain('Watched transactions of 2 KB, 8 clients, 200/s (txn:8@200)');
+  expect(withSingleSpaces).toContain(
+    'Watched transactions of 2 KB, 8 clients, 200/s (txn:8@200), Node.js client',
+  );
   expect(withSingleSpaces).toContain('raftchart 3,000 8.0 50 3 failed');
   expect(withSingleSpaces).toContain('etcd 1,000 8.0 80 2.50 1.20');
   expect(withSingleSpaces.at(-1)).toBe('etcd 1 MiB 3.00×');

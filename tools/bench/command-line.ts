@@ -1,6 +1,6 @@
 /** The command line of `npm run bench`. */
 
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { scriptCommand } from '../lib/script-command.ts';
 
 /** Benchmarks that run only on request, with the default of their argument N. */
@@ -41,6 +41,12 @@ export function benchCommand(): Command {
     .option('--etcd', 'raftchart and an installed etcd side by side, with mutual TLS, in N rounds (3)')
     .option('--compare <version>', 'puts and reads of a built checkout or a commit; also with --etcd')
     .option('--rows <names>', 'what --etcd, --compare and --keys measure, such as txn:64,list,starved:20')
+    .addOption(
+      new Option(
+        '--load-client <name>',
+        'for --etcd and --compare: the client of etcd (the default of --etcd, if installed) or of this benchmark',
+      ).choices(['go', 'node']),
+    )
     .option('--memory', 'memory of the leader after N puts (700000), compared with etcd; also with --compare')
     .option('--keys', 'puts with N keys (1000000), compared with 10000 keys')
     .option('--groups', 'N groups (1000) in three processes: idle, busy, after a kill and after a restart')
@@ -80,6 +86,8 @@ export function readCommandLine(words: readonly string[], command = benchCommand
     );
   if (flags.against !== undefined && name !== 'machines')
     throw new Error('--against belongs to --machines. Add that flag, or use --compare.');
+  if (flags.loadClient !== undefined && name !== 'etcd' && name !== 'compare')
+    throw new Error('--load-client belongs to --etcd and --compare. Add one of these flags.');
   return {
     isQuick: quick === true,
     isJson: json === true,
@@ -89,6 +97,7 @@ export function readCommandLine(words: readonly string[], command = benchCommand
     rows: typeof flags.rows === 'string' ? flags.rows.split(',') : null,
     /** A checkout or a commit of raftchart to compare with. */
     other: compare as string | null,
+    loadClient: (flags.loadClient ?? null) as 'go' | 'node' | null,
     redlock: (flags.redlock ?? null) as string | null,
     against: (flags.against ?? null) as string | null,
     megabytes: countOf('--megabytes', String(flags.megabytes)),

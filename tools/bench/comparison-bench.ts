@@ -23,6 +23,7 @@ export interface ProgramFigures extends Measurement {
 export interface ComparisonRow {
   readonly name: string;
   readonly title: string;
+  readonly client?: Workload['client'];
   /** The first program is compared with each of the others. */
   readonly programs: readonly ProgramFigures[];
 }
@@ -33,6 +34,8 @@ export interface ComparisonOptions {
   readonly rounds: number;
   readonly rows: readonly string[];
   readonly isQuick: boolean;
+  /** The path of the built Go client. Default: all rows use the Node.js client. */
+  readonly goClient?: string | undefined;
 }
 
 const CLIENTS_FOR_WARMUP = 64;
@@ -70,13 +73,13 @@ export async function compareClusters<Cluster>(
 ): Promise<ComparisonRow[]> {
   const rows: ComparisonRow[] = [];
   for (const workload of workloads) {
-    const { name, title, rounds = options.rounds } = workload;
+    const { name, title, client, rounds = options.rounds } = workload;
     const measure = (cluster: Cluster) => workload.measure(cluster, timingOf(options));
     const results = await inTurns(name, rounds, [...clusters.values()], measure);
     const programs = [...clusters.keys()].map((program, at) =>
       programFigures(program, results[at] ?? [], results[0] ?? []),
     );
-    rows.push({ name, title, programs });
+    rows.push({ name, title, client, programs });
   }
   return rows;
 }
@@ -85,11 +88,16 @@ export const byName = <Named extends { readonly name: string }>(clusters: readon
   new Map(clusters.map((cluster) => [cluster.name, cluster]));
 
 /** Writes every key of the small calls once, and runs the workload until V8 has optimized its code. */
-export async function warmUp(cluster: ComparedCluster, row: string, durationMs: number): Promise<void> {
+export async function warmUp(
+  cluster: ComparedCluster,
+  row: string,
+  durationMs: number,
+  goClient?: string,
+): Promise<void> {
   const load = new GrpcLoad((await cluster.leader()).endpoint, CLIENTS_FOR_WARMUP, 'put', cluster.tls);
   await load.send();
   load.close();
-  await workloadNamed(row).measure(cluster, { warmupMs: 0, durationMs });
+  await workloadNamed(row, goClient).measure(cluster, { warmupMs: 0, durationMs });
 }
 
 const proposing = (clients: number): Workload<BenchCluster> => ({
@@ -118,12 +126,12 @@ async function comparePropose(
 export async function benchComparison(programs: readonly ComparedProgram[], options: ComparisonOptions) {
   const networks = networkWorkloads(options.isQuick).filter(({ name }) => options.rows.includes(name));
   const isLoad = (row: string) => !PROPOSE_ROW.test(row) && !networks.some(({ name }) => name === row);
-  const workloads = options.rows.filter(isLoad).map(workloadNamed);
+  const workloads = options.rows.filter(isLoad).map((row) => workloadNamed(row, options.goClient));
   const proposers = options.rows.flatMap((name) => PROPOSE_ROW.exec(name)?.[1] ?? []).map(Number);
   progress(`starting three servers each of ${programs.map(({ name }) => name).join(', ')}`);
   const { rows, memory } = await withClusters(programs, async (clusters) => {
     for (const cluster of clusters)
-      await warmUp(cluster, `txn:${CLIENTS_FOR_WARMUP}`, options.isQuick ? 1000 : 5000);
+      await warmUp(cluster, `txn:${CLIENTS_FOR_WARMUP}`, options.isQuick ? 1000 : 5000, options.goClient);
     return {
       rows: await compareClusters(byName(clusters), workloads, options),
       memory: await Promise.all(

@@ -8,6 +8,7 @@ import {
   type ComparisonRow,
   type ProgramFigures,
 } from './comparison-bench.ts';
+import { goClientFor } from './go-client.ts';
 import { benchKeys, benchMemory } from './growth-bench.ts';
 import { NETWORK_METHOD, networkWorkloads } from './network-workloads.ts';
 
@@ -51,13 +52,14 @@ function defaultRows(programs: readonly ComparedProgram[], settings: BenchSettin
 export async function reportComparison(rounds: number, settings: BenchSettings): Promise<Report> {
   const programs = await programsWith(settings.single?.name === 'etcd', settings.other);
   const rows = settings.rows ?? defaultRows(programs, settings);
-  const figures = await benchComparison(programs, { rounds, rows, isQuick: settings.isQuick });
+  const goClient = await goClientFor(settings);
+  const figures = await benchComparison(programs, { rounds, rows, isQuick: settings.isQuick, goClient });
   return { figures, lines: linesOfComparison(figures) };
 }
 
 export async function reportMemory(puts: number, { other }: BenchSettings): Promise<Report> {
   const figures = await benchMemory(await programsWith(true, other), puts);
-  const title = `Memory of the leader after ${puts.toLocaleString('en-US')} puts`;
+  const title = `Memory of the leader after ${puts.toLocaleString('en-US')} puts of the Node.js client`;
   return { figures, lines: linesOfMemory(title, figures.leaderMemoryBytes) };
 }
 
@@ -104,7 +106,10 @@ function linesOfRows(rounds: number, rows: readonly ComparisonRow[]): string[] {
     ...(rows.some(({ programs }) => programs[0]?.timeMs !== undefined) ? NETWORK_METHOD : []),
     '',
     ' '.repeat(NAME_WIDTH) + columns.map(([, title]) => title.padStart(FIGURE_WIDTH)).join(''),
-    ...rows.flatMap(({ name, title, programs }) => [`${title} (${name})`, ...programs.map(lineOf)]),
+    ...rows.flatMap(({ name, title, client, programs }) => [
+      `${title} (${name})${client ? `, ${client} client` : ''}`,
+      ...programs.map(lineOf),
+    ]),
   ];
 }
 

@@ -10,13 +10,12 @@ import {
   warmUp,
 } from './comparison-bench.ts';
 import { GrpcCaller, putKeys } from './grpc-caller.ts';
-import { GrpcLoad, KEYS } from './grpc-load.ts';
+import { GrpcLoad, KEYS, VALUE_BYTES } from './grpc-load.ts';
 import { progress } from './progress.ts';
 import { workloadNamed } from './workloads.ts';
 
 const CLIENTS = 256;
 const FILLING_CONNECTIONS = 4;
-const VALUE_BYTES = 256;
 
 /** Puts values of 256 bytes to 10,000 keys, without compaction. One program runs at a time. */
 export async function benchMemory(programs: readonly ComparedProgram[], puts: number) {
@@ -50,7 +49,7 @@ async function fill(cluster: ComparedCluster, keys: number): Promise<void> {
 
 /** Compares put performance between a cluster with `keys` keys and one with 10,000. */
 export async function benchKeys(keys: number, options: ComparisonOptions): Promise<readonly ComparisonRow[]> {
-  const workloads = options.rows.map(workloadNamed);
+  const workloads = options.rows.map((row) => workloadNamed(row));
   const sizes = [keys, KEYS];
   const number = new Intl.NumberFormat('en-US');
   const programs = sizes.map((size) => ({ ...raftchart, name: `${number.format(size)} keys` }));

@@ -8,20 +8,23 @@ import { type LoadFigures, type LoadOptions, runLoad } from './load.ts';
 export const KEYS = 10_000;
 export const KEY_RANGE = { key: Buffer.from('bench/'), rangeEnd: Buffer.from('bench0') };
 export const MAX_CONNECTIONS = 10;
-const value = new Uint8Array(256).fill(120);
+export const VALUE_BYTES = 256;
+const value = new Uint8Array(VALUE_BYTES).fill(120);
 
-const keys = Array.from({ length: KEYS }, (_, at) => Buffer.from(`bench/${String(at).padStart(4, '0')}`));
+export const smallKeys = Array.from({ length: KEYS }, (_, at) =>
+  Buffer.from(`bench/${String(at).padStart(4, '0')}`),
+);
 
 /** The requests are encoded before the measurement, so that the client uses less CPU time. */
 const operations = {
   put: {
     path: '/etcdserverpb.KV/Put',
-    messages: keys.map((key) => grpcMessage(PutRequestSchema, { key, value })),
+    messages: smallKeys.map((key) => grpcMessage(PutRequestSchema, { key, value })),
   },
   /** Linearizable, which is etcd's default. */
   read: {
     path: '/etcdserverpb.KV/Range',
-    messages: keys.map((key) => grpcMessage(RangeRequestSchema, { key })),
+    messages: smallKeys.map((key) => grpcMessage(RangeRequestSchema, { key })),
   },
 } as const;
 

@@ -7,6 +7,8 @@ export interface LoadFigures {
   readonly p99Ms: number;
   /** The number of failed requests. The result is valid only if it is 0. */
   readonly failed: number;
+  /** The number of requests that were sent, if the client counts them. */
+  readonly requests?: number;
 }
 
 export interface LoadOptions {
@@ -99,7 +101,7 @@ export async function measureLoad(
   // Unless the rate is limited, each client's last request completes after the measured interval. The
   // throughput omits it, but the CPU time includes it.
   const late = options.perSecond === undefined ? clients : 0;
-  const requests = (figures.putsPerSecond * durationMs) / 1000 + late;
+  const requests = figures.requests ?? (figures.putsPerSecond * durationMs) / 1000 + late;
   const [leader = 0, ...followers] = after.map((time, at) => (time - (before[at] ?? 0)) / requests);
   const ofFollowers = followers.reduce((sum, time) => sum + time, 0);
   return { ...figures, leaderMicroseconds: leader, followerMicroseconds: ofFollowers / followers.length };

@@ -145,7 +145,7 @@ async function reportAll(isQuick: boolean): Promise<Report> {
     '',
     table('Durable puts of 256 bytes, three processes: propose in the leader’s process', cluster.propose),
     '',
-    table('Durable puts of 256 bytes, three processes: gRPC at the leader', cluster.grpc),
+    table('Durable puts of 256 bytes, three processes: the Node.js client at the leader', cluster.grpc),
   ];
   return { figures: { machine, core, cluster }, lines };
 }

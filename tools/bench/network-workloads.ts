@@ -30,6 +30,7 @@ export function networkWorkloads(isQuick: boolean): Workload<ComparedProgram>[] 
   const row = (name: string, title: string, options: ClusterOptions, run: Run) => ({
     name,
     title,
+    client: 'Node.js' as const,
     // A round with relays takes long, and its time depends on the link more than on the machine.
     ...(options.startRelay && { rounds: 1 }),
     measure: (program: ComparedProgram) =>

@@ -3,9 +3,10 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { Subprocess } from '../lib/subprocess.ts';
 import { type ComparedCluster, withClusters } from './compared-cluster.ts';
+import { measureGoClient } from './go-client.ts';
 import { GrpcCaller } from './grpc-caller.ts';
-import { GrpcLoad, KEY_RANGE, MAX_CONNECTIONS, type Operation } from './grpc-load.ts';
-import { Collection, PAGE_KEYS, pages, updates, Watchers } from './kubernetes-load.ts';
+import { GrpcLoad, KEY_RANGE, MAX_CONNECTIONS, type Operation, smallKeys, VALUE_BYTES } from './grpc-load.ts';
+import { Collection, OBJECT_BYTES, PAGE_KEYS, pages, updates, Watchers } from './kubernetes-load.ts';
 import { type LoadOptions, type MeasuredLoad, measureLoad, runLoad, type Send } from './load.ts';
 
 /** The result of one round. A row has only the figures that make sense for it. */
@@ -26,6 +27,8 @@ export interface Measurement {
 export interface Workload<Cluster = ComparedCluster> {
   readonly name: string;
   readonly title: string;
+  /** What sends the requests. Undefined if the row has no client. */
+  readonly client?: 'Go' | 'Node.js' | undefined;
   /** Default: the rounds of the comparison. */
   readonly rounds?: number;
   measure(cluster: Cluster, timing: Timing): Promise<Measurement>;
@@ -39,42 +42,71 @@ const LOW_RATE = { clients: 8, perSecond: 200 };
 const pods = new Collection('/registry/pods/', 2000);
 const configMaps = new Collection('/registry/configmaps/', 10_000);
 
+/** What the Go client sends for a row. */
+interface GoLoad {
+  readonly operation: Operation | 'txn' | 'list';
+  /** Default: the keys of the small calls. */
+  readonly objects?: Collection;
+  readonly watchers?: number;
+}
+
 interface Kind {
   /** `count` is the N of the row's name. */
   title(count: number): string;
   measure(cluster: ComparedCluster, options: LoadOptions): Promise<Measurement>;
+  /** The same requests as those of `measure`. Without it, the row never uses the Go client. */
+  readonly goLoad?: GoLoad;
+  readonly hasNoClient?: true;
+  /** Each round starts a cluster of its own, whose code V8 has not optimized yet. */
+  readonly hasNewServers?: true;
 }
 
 const clientsText = (count: number) => `${count} ${count === 1 ? 'client' : 'clients'}`;
+
+const txn: Kind = {
+  title: (count) => `Watched transactions of 2 KB, ${clientsText(count)}`,
+  measure: measureUpdates,
+  goLoad: { operation: 'txn', objects: pods, watchers: 1 },
+};
 
 const kinds: Readonly<Record<string, Kind>> = {
   put: {
     title: (count) => `Puts of 256 bytes, ${clientsText(count)}`,
     measure: (cluster, options) => measureSmallCalls(cluster, options, 'put'),
+    goLoad: { operation: 'put' },
   },
   read: {
     title: (count) => `Linearizable reads of 256 bytes, ${clientsText(count)}`,
     measure: (cluster, options) => measureSmallCalls(cluster, options, 'read'),
+    goLoad: { operation: 'read' },
   },
-  txn: { title: (count) => `Watched transactions of 2 KB, ${clientsText(count)}`, measure: measureUpdates },
+  txn,
+  fresh: { ...txn, title: (count) => `${txn.title(count)}, new servers`, hasNewServers: true },
   list: {
     title: (count) => `Pages of ${PAGE_KEYS} values of 2 KB, ${clientsText(count)}`,
     measure: measurePages,
+    goLoad: { operation: 'list', objects: configMaps },
   },
   fanout: {
     title: (count) => `Puts of 256 bytes to ${WATCHERS} watchers, ${clientsText(count)}`,
     measure: measureFanOut,
+    goLoad: { operation: 'put', watchers: WATCHERS },
   },
-  idle: { title: () => 'One second without clients', measure: measureIdle },
-  start: { title: () => 'The start of a single server, until it leads', measure: measureStart },
+  idle: { title: () => 'One second without clients', measure: measureIdle, hasNoClient: true },
+  start: {
+    title: () => 'The start of a single server, until it leads',
+    measure: measureStart,
+    hasNoClient: true,
+  },
+  // This row counts the requests that fail in an election. The Go client would end at the first one.
   starved: {
     title: (count) => `${LOW_RATE.perSecond} watched transactions/s beside ${count} busy processes`,
     measure: measureStarved,
   },
 };
 
-/** Throws an Error that lists the valid names. */
-export function workloadNamed(name: string): Workload {
+/** `goClient` is the path of the built Go client. Throws an Error that lists the valid names. */
+export function workloadNamed(name: string, goClient?: string): Workload {
   const [, kindName = '', count = '1', rate] = /^([a-z]+)(?::([1-9]\d*))?(?:@([1-9]\d*))?$/.exec(name) ?? [];
   const kind = Object.hasOwn(kinds, kindName) ? kinds[kindName] : undefined;
   if (kind === undefined)
@@ -83,13 +115,22 @@ export function workloadNamed(name: string): Workload {
         `The kinds are ${Object.keys(kinds).join(', ')}. tools/bench/README.md lists all rows.`,
     );
   const clients = Number(count);
-  if (kindName === 'txn' && clients > pods.size)
+  if (kind.measure === measureUpdates && clients > pods.size)
     throw new Error(`Cannot measure ${name}: each client needs a key. Use at most ${pods.size} clients.`);
   const pace = rate === undefined ? {} : { perSecond: Number(rate) };
+  const { goLoad } = kind;
+  const usesGo = goClient !== undefined && goLoad !== undefined;
+  const measure: Workload['measure'] = (cluster, timing) => {
+    const options = { ...timing, ...pace, clients };
+    return usesGo ? measureWithGo(cluster, options, goLoad, goClient) : kind.measure(cluster, options);
+  };
+  const onNewServers: Workload['measure'] = ({ program }, timing) =>
+    withClusters([program], ([cluster]) => measure(cluster as ComparedCluster, timing));
   return {
     name,
     title: kind.title(clients) + (rate === undefined ? '' : `, ${rate}/s`),
-    measure: (cluster, timing) => kind.measure(cluster, { ...timing, ...pace, clients }),
+    ...(!kind.hasNoClient && { client: usesGo ? 'Go' : 'Node.js' }),
+    measure: kind.hasNewServers ? onNewServers : measure,
   };
 }
 
@@ -175,6 +216,35 @@ function measureFanOut(cluster: ComparedCluster, options: LoadOptions): Promise<
       new Watchers(callers, WATCHERS, { ...KEY_RANGE, prevKv: false }),
     ),
   );
+}
+
+/** The keys are created before, and the store is compacted after, exactly as for the Node.js client. */
+async function measureWithGo(
+  cluster: ComparedCluster,
+  options: LoadOptions,
+  { operation, objects, watchers = 0 }: GoLoad,
+  goClient: string,
+): Promise<Measurement> {
+  const revisions =
+    objects && (await withCallers(cluster, 1, ([caller]) => objects.fill(caller as GrpcCaller)));
+  const keys = objects ? Array.from({ length: objects.size }, (_, at) => objects.keyOf(at)) : smallKeys;
+  const setup = {
+    endpoint: (await cluster.leader()).endpoint,
+    ...cluster.tls,
+    operation,
+    connections: operation === 'list' ? 1 : Math.min(Math.max(options.clients, watchers), MAX_CONNECTIONS),
+    prefix: String((objects?.range ?? KEY_RANGE).key),
+    keys: keys.map(String),
+    revisions: revisions?.map(Number),
+    valueBytes: objects ? OBJECT_BYTES : VALUE_BYTES,
+    pageKeys: PAGE_KEYS,
+    watchers,
+  };
+  const { lagMs, ...load } = await measureGoClient([goClient], setup, options, () =>
+    cluster.cpuMicroseconds(),
+  );
+  if (operation === 'put' || operation === 'txn') await cluster.compact();
+  return { ...measurementOf(load), ...(watchers > 0 && { lagMs }) };
 }
 
 const totalOf = async (cluster: ComparedCluster) =>

@@ -19,7 +19,7 @@ const pay: Pay = ({ paid }, cents) => {
 };
 
 async function start(bank: Bank) {
-  const cluster = await testCluster({ machines: [bank] });
+  const cluster = await testCluster({ machines: [bank], onProblem() {} });
   onTestFinished(() => cluster.close());
   const { commands } = openMachine(cluster, bank);
   return { cluster, call: (name: string, cents = 100) => commands[name]?.(cents) };

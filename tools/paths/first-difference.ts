@@ -1,18 +1,28 @@
 /** Describes the first difference between two values, or returns null if they are equal. */
 
 export function firstDifference(left: unknown, right: unknown, location = ''): string | null {
-  if (Object.is(left, right)) return null;
-  if (left instanceof Map && right instanceof Map) return firstDifference([...left], [...right], location);
-  if (left instanceof Set && right instanceof Set) return firstDifference([...left], [...right], location);
+  // Nearly all values are equal, so locations are built only once a difference is known.
+  if (areEqual(left, right)) return null;
+  if (areCollections(left, right)) return firstDifference(itemsOf(left), itemsOf(right), location);
   if (!isObject(left) || !isObject(right) || !areAlike(left, right)) {
     return `${location === '' ? 'value' : location}: ${show(left)} in the chart, ${show(right)} in generated code`;
   }
-  for (const key in left) {
-    const found = firstDifference(left[key], right[key], location === '' ? key : `${location}.${key}`);
-    if (found !== null) return found;
-  }
-  return null;
+  const key = Object.keys(left).find((each) => !areEqual(left[each], right[each])) ?? '';
+  return firstDifference(left[key], right[key], location === '' ? key : `${location}.${key}`);
 }
+
+function areEqual(left: unknown, right: unknown): boolean {
+  if (Object.is(left, right)) return true;
+  if (areCollections(left, right)) return areEqual(itemsOf(left), itemsOf(right));
+  if (!isObject(left) || !isObject(right) || !areAlike(left, right)) return false;
+  for (const key of Object.keys(left)) if (!areEqual(left[key], right[key])) return false;
+  return true;
+}
+
+const areCollections = (left: unknown, right: unknown) =>
+  (left instanceof Map && right instanceof Map) || (left instanceof Set && right instanceof Set);
+
+const itemsOf = (collection: unknown) => [...(collection as Iterable<unknown>)];
 
 /** True if both have the same constructor and keys. */
 function areAlike(left: object, right: object): boolean {

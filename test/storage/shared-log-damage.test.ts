@@ -231,6 +231,38 @@ describe('damage in a shared log', () => {
       }
   });
 
+  it('opens again after a compaction, if it has lost a second copy at the start of a segment', async () => {
+    const storageOn = (files: MemoryDisk) =>
+      new FileStorage({
+        ...identity,
+        segmentBytes: 4 * BLOCK_BYTES,
+        directory: '/data',
+        codec: plainEntryCodec,
+        files,
+      });
+    const disk = new MemoryDisk('/data');
+    const killed = storageOn(disk);
+    await killed.open();
+    await killed.write(voting(vote(1, null), entries(1, 1)));
+    for (const index of [2, 3]) await killed.write(saving(entries(index, 1)));
+    // The first segment is full, so the start after a kill repeats the last batch in the second.
+    const restartedDisk = new MemoryDisk('/data', disk.files());
+    const restarted = storageOn(restartedDisk);
+    await restarted.open();
+    for (const index of [4, 5]) await restarted.write(saving(entries(index, 1)));
+    await Promise.all([killed.close(), restarted.close()]);
+
+    const files = withDamage(restartedDisk, [1], segment.replace('1', '2'));
+    const [damaged, again] = [storageOn(files), storageOn(files)];
+    await damaged.open();
+    await takeSnapshot(damaged, mark(3, 1), new Uint8Array(10));
+    await damaged.write(starting(3, 1, { keepsRest: true }));
+    await damaged.close();
+
+    expect((await again.open()).log.at(-1)?.index).toBe(5);
+    await again.close();
+  });
+
   it('does not resurrect a removed group', async () => {
     const { disk, opened } = await written(['a', 'b']);
     const log = await openLog(disk);

@@ -40,7 +40,7 @@ export interface ReplayedSegment {
   /** The log format of the segment; null if it has no valid header. */
   readonly version: number | null;
   readonly hasBatches: boolean;
-  /** True if batches are lost directly before its first readable one, or if it has none. */
+  /** True if something is lost directly before its first readable batch, or if it has none. */
   readonly followsGap: boolean;
   /** The offset after the last batch, or after the header if there is none. */
   readonly end: number;
@@ -241,7 +241,7 @@ export class LogReplay {
       const lostCount = this.#lostCount;
       const found = this.#findBatch(segment, end, unitBytes);
       if (found === null) return end;
-      if (end === unitBytes) this.#followsGap = this.#lostCount > lostCount;
+      if (end === unitBytes) this.#followsGap = found.offset > unitBytes || this.#lostCount > lostCount;
       const { header, offset } = found;
       const reason = this.#truncateFor(header) ?? this.#applyEntries(segment, found);
       if (reason !== null) throw new DamagedStorageError({ path, offset, ...reason });

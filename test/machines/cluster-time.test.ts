@@ -237,7 +237,7 @@ it('nor does the very last one, if a third clock responds within 3 s', async () 
   expect(await errors(['n2'])).toEqual([0]);
 });
 
-it('a follower does not rely on an old comparison, because its clock may have drifted since', async () => {
+it.each(['n1', 'n3'])('after %s is lost, a follower does not rely on an old comparison', async (lost) => {
   const { cluster, errors } = await start();
   await errors();
   const passedMs = 10 * 86_400_000;
@@ -245,8 +245,8 @@ it('a follower does not rely on an old comparison, because its clock may have dr
   await errors(['n1']);
   await cluster.wait(200);
 
-  await cluster.node('n1').stop();
-  await cluster.elect('n2');
+  await cluster.node(lost).stop();
+  if (lost === 'n1') await cluster.elect('n2');
 
   expect(await errors(['n2'])).toEqual([passedMs / 1000]);
 });

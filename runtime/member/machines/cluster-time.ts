@@ -108,7 +108,7 @@ export class ClusterTime {
   /** Like `check`. Without a leader a poll would not end, so a member that has a time waits only briefly. */
   checkForQuery(clock: Clock): Promise<void> | undefined {
     const polling = this.check();
-    if (polling === undefined || this.#comparison === null) return polling;
+    if (polling === undefined || this.#knownOffset === undefined) return polling;
     return settledWithin(clock, QUERY_WAIT_MS, polling);
   }
 
@@ -139,7 +139,7 @@ export class ClusterTime {
    * Otherwise a query could see a deadline as passed, and a later command see it as still ahead.
    */
   forQuery(lastMs: number): number {
-    const isUnchecked = this.#comparison === null && lastMs > 0;
+    const isUnchecked = this.#knownOffset === undefined && lastMs > 0;
     return isUnchecked ? lastMs : this.#after(lastMs, this.#trustedMs - this.#lagMs);
   }
 

@@ -4,7 +4,7 @@
 import { inspect } from 'node:util';
 import { NodeStoppedError } from '../base/errors.ts';
 import { validateOwnOptions, wholeNumber } from '../base/option-checks.ts';
-import { messageOf } from '../base/value-kinds.ts';
+import { isError } from '../base/value-kinds.ts';
 import { visibleLines, visibleText } from '../base/visible-text.ts';
 import type { RunningTimer } from '../raft/clock/clock.ts';
 import { MAX_TIMER_MS } from '../raft/option-ranges.ts';
@@ -76,7 +76,7 @@ export class Worker implements ActorWorker, LocalWorker {
     });
     // An id or a message may be stored text, which must neither control the terminal nor forge a line.
     const warn = (error: unknown, id = '') => {
-      const report = inspect(error).replaceAll(messageOf(error), visibleText);
+      const report = messagesIn(error).reduce(escapeIn, inspect(error));
       console.warn('%s failed: %s', visibleText(`${committer.name}/${id}`), visibleLines(report));
     };
     const {
@@ -325,3 +325,13 @@ export class Worker implements ActorWorker, LocalWorker {
     queueMicrotask(() => this.#options.onError(error, key && idIn(addressIn(key))));
   }
 }
+
+/** The messages of an error and of its first causes. `inspect` escapes all other strings itself. */
+function messagesIn(error: unknown, depth = 0): readonly string[] {
+  if (!isError(error) || typeof error.message !== 'string' || depth > 3) return [];
+  return [error.message, ...messagesIn(error.cause, depth + 1)];
+}
+
+/** `inspect` indents the lines of a cause by two spaces for each level. */
+const escapeIn = (report: string, message: string, depth: number) =>
+  report.replaceAll(message.replaceAll('\n', `\n${'  '.repeat(depth)}`), () => visibleText(message));

@@ -102,7 +102,7 @@ export function reloading<Loaded>(
       const changed = paths.filter((_, at) => versions[at] !== loadedVersions[at]);
       const cut = changed.find((path) => OPEN_BLOCK.test(textOf(readFileSync(path))));
       if (cut !== undefined) throw new Error(`The last PEM block of ${cut} has no end. Copy the file again.`);
-      [current, loadedVersions] = [loaded, versions];
+      [current, loadedVersions, reportedVersions] = [loaded, versions, versions];
     } catch (thrown) {
       const { cause } = Object(thrown);
       const lacksResources = isShortage(thrown) || isShortage(cause);
@@ -170,7 +170,8 @@ function checkValidityPeriod(file: PemFile, { validFrom, validTo }: X509Certific
   if (!isEarly && Date.parse(validTo) >= Date.now()) return;
   const reason = isEarly ? `it is valid only from ${validFrom}` : `it expired on ${validTo}`;
   const cause = isEarly ? Object.assign(new Error(reason), { code: NOT_YET_VALID }) : undefined;
-  throw unusable(file, reason, 'Renew it, or correct the clock of this machine', cause);
+  const next = `${isEarly ? 'Wait until then' : 'Renew it'}, or correct the clock of this machine`;
+  throw unusable(file, reason, next, cause);
 }
 
 interface PemFile {

@@ -5,15 +5,19 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
-import { prepareTools } from '../../../tools/kit/commands/raft/raft-tools.ts';
+import { prepareTools, runRaftTool } from '../../../tools/kit/commands/raft/raft-tools.ts';
 import { newDirectory } from '../../new-directory.ts';
+import { linkPackage } from '../../packaging/packed-package.ts';
 
-function earlierProject(): string {
+function earlierProject(explorer = 'tools/check/explore/main.ts'): string {
   const project = newDirectory();
   for (const name of ['spec', 'package', 'packages']) mkdirSync(join(project, name));
-  const sources = gzipSync(JSON.stringify({ 'tools/generate/main.ts': 'earlier' }));
+  const sources = gzipSync(
+    JSON.stringify({ 'tools/generate/main.ts': 'earlier', [explorer]: 'process.exitCode = 7;' }),
+  );
   writeFileSync(join(project, 'package/raft-sources.json.gz'), sources);
   execFileSync('tar', ['-czf', 'packages/raftchart-kit-0.1.0.tgz', 'package'], { cwd: project });
+  linkPackage(project, 'tsx');
   return project;
 }
 
@@ -27,6 +31,13 @@ it('runs with the tools of the kit that created it, also once that is replaced',
   rmSync(join(project, 'packages'), { recursive: true });
   expect(generatorOf(project)).toBe('earlier');
 });
+
+it.each(['check', 'cluster'])(
+  'runs a tool in tools/%s, without the steps that its kit lacks',
+  async (folder) => {
+    expect(await runRaftTool(earlierProject(`tools/${folder}/explore/main.ts`), 'explore', [])).toBe(7);
+  },
+);
 
 it('names the kit that it needs, if that is gone', () => {
   const project = earlierProject();

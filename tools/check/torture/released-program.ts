@@ -1,10 +1,13 @@
 /** Builds the binaries of an earlier commit, so that servers of two versions can run in one cluster. */
 
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdirSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, symlinkSync } from 'node:fs';
 import { join, parse } from 'node:path';
 import { build } from 'esbuild';
 import { repository } from '../../build/repository.ts';
+
+/** The source of `raftchart/node`. `buildReleasedProgram` also finds it where version 0.1.0 has it. */
+export const NODE_ENTRY_POINT = 'runtime/entry-points/node.ts';
 
 /**
  * Writes the files of a commit to `directory`, and bundles one of its modules with the packages of this
@@ -18,7 +21,8 @@ export async function buildReleasedProgram(
   mkdirSync(directory, { recursive: true });
   if (source.endsWith('.tgz')) execFileSync('tar', ['-xzf', source, '-C', directory]);
   else checkOut(source, directory);
-  return await bundleProgram(directory, module);
+  const isReleasedEntryPoint = module === NODE_ENTRY_POINT && !existsSync(join(directory, module));
+  return await bundleProgram(directory, isReleasedEntryPoint ? 'runtime/server/index.ts' : module);
 }
 
 /**
@@ -30,6 +34,9 @@ export function buildWithLibrary(commit: string | null, directory: string, modul
   if (commit !== null) checkOut(commit, directory);
   for (const path of commit === null ? SOURCES : ['tools'])
     cpSync(join(repository, path), join(directory, path), { recursive: true });
+  const member = join(directory, 'runtime/member');
+  // Up to version 0.1.0, the folder has another name.
+  if (!existsSync(member)) symlinkSync(join(directory, 'runtime/shared'), member, 'junction');
   return bundleProgram(directory, module);
 }
 

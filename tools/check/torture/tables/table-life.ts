@@ -9,7 +9,7 @@ import type { TablesStatus } from '../../../../runtime/tables/tables-status.ts';
 import { describeData } from '../data-clients.ts';
 import { drive, type Run, type TortureTest } from '../driver.ts';
 import { eventually } from '../eventually.ts';
-import { buildReleasedProgram } from '../released-program.ts';
+import { buildReleasedProgram, NODE_ENTRY_POINT } from '../released-program.ts';
 import { TableCluster, type TableHost, type TableRunOptions } from './table-cluster.ts';
 import type { TableHostOptions } from './table-host.ts';
 
@@ -33,8 +33,7 @@ const CRASH_INTERVAL_MS = 20_000;
 export const tableLife = (options: TableLifeOptions) =>
   drive(options, async (run) => {
     const { from } = options;
-    const released =
-      from && (await buildReleasedProgram(from, run.path('release'), 'runtime/server/index.ts'));
+    const released = from && (await buildReleasedProgram(from, run.path('release'), NODE_ENTRY_POINT));
     return new TableLifeTest(run, options, await freePortRun(NAMES.length), released);
   });
 

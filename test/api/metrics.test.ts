@@ -10,6 +10,7 @@ import { describe, expect, it, onTestFinished, test } from 'vitest';
 import { NoLeaderError } from '../../runtime/base/errors.ts';
 import { diskSyncs, timedFileSystem } from '../../runtime/node/storage/disk-syncs.ts';
 import { nodeFileSystem } from '../../runtime/node/storage/file-system.ts';
+import { isWindows } from '../../runtime/node/system/windows.ts';
 import { Lease } from '../../runtime/server/api/protocol/lease_pb.ts';
 import { KV } from '../../runtime/server/api/protocol/rpc_pb.ts';
 import { busyFollower, memberOf, n1 } from './fake-node.ts';
@@ -124,7 +125,9 @@ describe('the metrics for etcd’s alerts:', () => {
 
     expect(numberIn(lines, 'etcd_server_proposals_failed_total')).toBe(2);
     expect(numberIn(lines, 'etcd_mvcc_db_total_size_in_use_in_bytes')).toBeGreaterThan(2);
-    expect(numberIn(lines, 'process_open_fds')).toBeLessThan(numberIn(lines, 'process_max_fds'));
+    // Windows has no limit of descriptors to report.
+    if (!isWindows())
+      expect(numberIn(lines, 'process_open_fds')).toBeLessThan(numberIn(lines, 'process_max_fds'));
   });
 
   it('clients rejected at the connection limit', async () => {

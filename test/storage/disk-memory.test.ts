@@ -1,5 +1,6 @@
 /** What a server remembers about its peers' disks, and how it detects that one has lost data. */
 
+import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { DiskDescription } from '../../generated/disk-vocabulary.ts';
 import type { LogIndex, Term } from '../../generated/vocabulary.ts';
@@ -87,8 +88,8 @@ describe('a remembered disk', () => {
 describe('the identity file of a directory', () => {
   it('records each start, and keeps its disk id', () => {
     const files = new MemoryDisk('/data');
-    const first = new DiskFile({ ...systemEnvironment, files: files }, '/data').noteStart();
-    const second = new DiskFile({ ...systemEnvironment, files: files }, '/data').noteStart();
+    const first = new DiskFile({ ...systemEnvironment, files: files }, resolve('/data')).noteStart();
+    const second = new DiskFile({ ...systemEnvironment, files: files }, resolve('/data')).noteStart();
 
     expect(second?.diskId).toBe(first?.diskId);
     expect(second?.starts).toEqual([first?.starts[0], expect.any(String)]);
@@ -98,28 +99,30 @@ describe('the identity file of a directory', () => {
   it('keeps the latest 500 starts', () => {
     const files = new MemoryDisk('/data');
     for (let start = 0; start < 501; start += 1)
-      new DiskFile({ ...systemEnvironment, files: files }, '/data').noteStart();
+      new DiskFile({ ...systemEnvironment, files: files }, resolve('/data')).noteStart();
 
-    expect(new DiskFile({ ...systemEnvironment, files: files }, '/data').noteStart()).toMatchObject({
+    expect(new DiskFile({ ...systemEnvironment, files: files }, resolve('/data')).noteStart()).toMatchObject({
       startCount: 502,
     });
-    expect(new DiskFile({ ...systemEnvironment, files: files }, '/data').noteStart()?.starts).toHaveLength(
-      500,
-    );
+    expect(
+      new DiskFile({ ...systemEnvironment, files: files }, resolve('/data')).noteStart()?.starts,
+    ).toHaveLength(500);
   });
 
   it('does not prevent a start on a full disk', () => {
     const files = new MemoryDisk('/data');
-    const before = new DiskFile({ ...systemEnvironment, files: files }, '/data').noteStart();
+    const before = new DiskFile({ ...systemEnvironment, files: files }, resolve('/data')).noteStart();
     files.capacityBytes = 0;
 
-    expect(new DiskFile({ ...systemEnvironment, files: files }, '/data').noteStart()).toEqual(before);
+    expect(new DiskFile({ ...systemEnvironment, files: files }, resolve('/data')).noteStart()).toEqual(
+      before,
+    );
   });
 
   it.each(['', '{}', 'null', '{"diskId":1}'])('is rejected if it contains %j', (text) => {
     const files = new MemoryDisk('/data', new Map([['disks.json', Buffer.from(text)]]));
 
-    expect(() => new DiskFile({ ...systemEnvironment, files: files }, '/data').noteStart()).toThrow(
+    expect(() => new DiskFile({ ...systemEnvironment, files: files }, resolve('/data')).noteStart()).toThrow(
       /disks\.json.*move the file away/s,
     );
   });

@@ -1,5 +1,6 @@
 /** On startup, a server rewrites the last batch. The disk may have no space for this. */
 
+import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import type { FileStorageOptions } from '../../runtime/node/storage/file-storage.ts';
 import { DiskFullError } from '../../runtime/raft/storage/storage-errors.ts';
@@ -42,7 +43,7 @@ it('a server with a full disk starts, and writes again when it has free space', 
 
 it('a server with a full disk does not start after a failed sync, and says what to do', async () => {
   const disk = await filledDisk();
-  disk.remove('/data/synced');
+  disk.remove(resolve('/data/synced'));
 
   const storage = storageIn('/data', { files: disk, segmentBytes });
 
@@ -55,7 +56,7 @@ it('a server with a full disk does not start after a failed sync, and says what 
 
 async function unsyncedDisk(options: Partial<FileStorageOptions> = {}): Promise<MemoryDisk> {
   const disk = await filledDisk(options);
-  disk.remove('/data/synced');
+  disk.remove(resolve('/data/synced'));
   return disk;
 }
 
@@ -70,7 +71,7 @@ it.each([
   const options = { files: disk, segmentBytes: MEBIBYTE };
 
   const refusal = await storageIn('/data', options).open().then(String, String);
-  const [, needed] = /\/data needs (\d+) MiB of free space, and 0\.0 MiB are free/.exec(refusal) ?? [];
+  const [, needed] = /data needs (\d+) MiB of free space, and 0\.0 MiB are free/.exec(refusal) ?? [];
   expect(Number(needed)).toBeGreaterThan(1);
   disk.capacityBytes = usedBytes + Number(needed) * MEBIBYTE;
   const storage = storageIn('/data', options);

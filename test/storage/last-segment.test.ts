@@ -1,5 +1,6 @@
 /** An interrupted write in a new segment must not hide damage to acknowledged batches in the previous one. */
 
+import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { DISK_BLOCK_BYTES, SECTOR_BYTES } from '../../runtime/node/storage/sectors.ts';
 import { DamagedStorageError } from '../../runtime/raft/storage/storage-errors.ts';
@@ -21,7 +22,7 @@ async function cutOffInNextSegment(): Promise<Files> {
   await storage.open();
   await storage.write({ termAndVote: vote(1, 'n1'), logStart: null, entries: [] });
   for (const each of entries(1, 3, { bytes: 1500 })) await storage.write(saving([each]));
-  const synced = memory.readAll('/data/synced');
+  const synced = memory.readAll(resolve('/data/synced'));
   await storage.write(saving(entries(4, 1, { bytes: 1500 })));
   const files = withFile(memory.files(), 'synced', synced);
   await storage.close();
@@ -49,7 +50,7 @@ describe('an interrupted write in a new segment', () => {
 
   it('does not hide that the last acknowledged batch is unreadable', async () => {
     const memory = new MemoryDisk('/data', await cutOffInNextSegment());
-    memory.unreadable.set(`/data/${first}`, [lastBatchAt, lastBatchAt + 1]);
+    memory.unreadable.set(resolve(`/data/${first}`), [lastBatchAt, lastBatchAt + 1]);
 
     const opening = storageIn('/data', { segmentBytes, files: memory }).open();
 

@@ -4,13 +4,18 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { nodeFileSystem } from '../../runtime/node/storage/file-system.ts';
+import { isWindows } from '../../runtime/node/system/windows.ts';
 import { StorageLockedError } from '../../runtime/raft/storage/storage-errors.ts';
 import { STORAGE_WRITER } from '../../tools/build/built-program.ts';
 import { newDirectory } from '../new-directory.ts';
 import { TestProcess } from '../test-process.ts';
 import { imageIn, storageIn } from './storage-directory.ts';
 
-const lockNames = (directory: string) => readdirSync(directory).filter((name) => /^(lock|claim)-/.test(name));
+const lockNames = (directory: string) =>
+  readdirSync(directory).filter((name) => /^(lock-[1-9]|claim-)/.test(name));
+
+/** On Windows, `lock-0` keeps others out first. It names no holder, and cannot be deleted while it is held. */
+const itWithGenerations = it.skipIf(isWindows());
 
 describe('a directory lock', () => {
   it('keeps a second storage out, names the holder, and is free after close', async () => {
@@ -23,7 +28,7 @@ describe('a directory lock', () => {
       .catch((cause: unknown) => cause);
 
     expect(refusal).toBeInstanceOf(StorageLockedError);
-    expect(refusal).toMatchObject({ pid: process.pid, path: directory });
+    expect(refusal).toMatchObject({ pid: isWindows() ? 0 : process.pid, path: directory });
     await holder.close();
     expect((await imageIn(directory)).log).toEqual([]);
     expect(lockNames(directory)).toHaveLength(1);
@@ -52,40 +57,46 @@ describe('a directory lock', () => {
     await Promise.all(storages.map((storage) => storage.close()));
   });
 
-  it('is reported as the cause if another storage opens the directory concurrently', async () => {
-    const directory = newDirectory();
-    let winner: Promise<unknown> | null = null;
-    const quicker = storageIn(directory);
-    const link = (from: string, to: string) => {
-      winner ??= quicker.open();
-      nodeFileSystem.link(from, to);
-    };
+  itWithGenerations(
+    'is reported as the cause if another storage opens the directory concurrently',
+    async () => {
+      const directory = newDirectory();
+      let winner: Promise<unknown> | null = null;
+      const quicker = storageIn(directory);
+      const link = (from: string, to: string) => {
+        winner ??= quicker.open();
+        nodeFileSystem.link(from, to);
+      };
 
-    const opening = storageIn(directory, { files: { ...nodeFileSystem, link } }).open();
+      const opening = storageIn(directory, { files: { ...nodeFileSystem, link } }).open();
 
-    await expect(opening).rejects.toBeInstanceOf(StorageLockedError);
-    await winner;
-    await quicker.close();
-  });
+      await expect(opening).rejects.toBeInstanceOf(StorageLockedError);
+      await winner;
+      await quicker.close();
+    },
+  );
 
-  it('is acquired intact by a successor that opens the directory during the release', async () => {
-    const directory = newDirectory();
-    const successor = storageIn(directory);
-    let opening: Promise<unknown> | null = null;
-    const truncate = (path: string, byteLength: number) => {
-      nodeFileSystem.truncate(path, byteLength);
-      if (/lock-\d+$/.test(path)) opening ??= successor.open();
-    };
-    const holder = storageIn(directory, { files: { ...nodeFileSystem, truncate } });
-    await holder.open();
-    await holder.close();
-    await opening;
+  itWithGenerations(
+    'is acquired intact by a successor that opens the directory during the release',
+    async () => {
+      const directory = newDirectory();
+      const successor = storageIn(directory);
+      let opening: Promise<unknown> | null = null;
+      const truncate = (path: string, byteLength: number) => {
+        nodeFileSystem.truncate(path, byteLength);
+        if (/lock-\d+$/.test(path)) opening ??= successor.open();
+      };
+      const holder = storageIn(directory, { files: { ...nodeFileSystem, truncate } });
+      await holder.open();
+      await holder.close();
+      await opening;
 
-    for (const name of lockNames(directory)) rmSync(join(directory, name));
+      for (const name of lockNames(directory)) rmSync(join(directory, name));
 
-    await expect(storageIn(directory).open()).rejects.toBeInstanceOf(StorageLockedError);
-    await successor.close();
-  });
+      await expect(storageIn(directory).open()).rejects.toBeInstanceOf(StorageLockedError);
+      await successor.close();
+    },
+  );
 
   it('is taken over if the pid of the holder now belongs to another process', async () => {
     const directory = newDirectory();
@@ -95,7 +106,8 @@ describe('a directory lock', () => {
     const mark: Record<string, unknown> = JSON.parse(readFileSync(join(directory, name), 'utf8'));
     await holder.close();
     for (const older of [
-      { ...mark, start: '1' },
+      // A system without start times, such as macOS, finds that the holder does not respond.
+      { ...mark, start: mark.start && '1' },
       { ...mark, boot: 'another boot' },
     ]) {
       const [current = ''] = lockNames(directory);

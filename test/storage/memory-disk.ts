@@ -1,5 +1,6 @@
 /** An in-memory file system that simulates the capacity limit and the power failures of a disk. */
 
+import { resolve } from 'node:path';
 import { DISK_BLOCK_BYTES, SECTOR_BYTES } from '../../runtime/node/storage/sectors.ts';
 import { failure, type MemoryFile, MemoryFileSystem } from '../../tools/check/fuzz/memory-file-system.ts';
 
@@ -27,7 +28,7 @@ export class MemoryDisk extends MemoryFileSystem {
   constructor(directory: string, files: ReadonlyMap<string, Buffer> = new Map()) {
     super(directory, files);
     for (const [name, flushed] of files)
-      this.#saved.set(this.names.get(`${directory}/${name}`) as MemoryFile, { flushed, dirty: new Set() });
+      this.#saved.set(this.names.get(resolve(directory, name)) as MemoryFile, { flushed, dirty: new Set() });
     this.#flushedNames = new Map(this.names);
   }
 

@@ -1,5 +1,6 @@
 /** If syncs are slow, the storage does not block the event loop, takes few syncs, and reports them. */
 
+import { resolve } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { GroupStorage } from '../../runtime/node/storage/shared-log/group-storage.ts';
@@ -18,7 +19,7 @@ import { plainEntryCodec } from './plain-entry-codec.ts';
 import { imageIn, recovered, storageIn } from './storage-directory.ts';
 
 const MIB = 1024 * 1024;
-const VOTE_PATH = `/data/${VOTE_FILE}`;
+const VOTE_PATH = resolve(`/data/${VOTE_FILE}`);
 
 /** A disk whose syncs take virtual time, or hang. */
 class SlowDisk extends MemoryDisk {
@@ -112,7 +113,11 @@ describe('the vote file', () => {
       await written;
 
       for (const files of crashes) expect([1, 2]).toContain((await recovered(files)).image?.currentTerm);
-      const votes = VoteFile.open(new MemoryDisk('/data', disk.flushedFiles()), '/data', () => undefined);
+      const votes = VoteFile.open(
+        new MemoryDisk('/data', disk.flushedFiles()),
+        resolve('/data'),
+        () => undefined,
+      );
       expect([votes.clusterVersion, votes.record.votedFor]).toEqual([2, 'n2']);
     },
   );
@@ -150,7 +155,7 @@ describe('the vote file', () => {
   it('of a group is created in the background, and so is a vote saved on a full disk', async () => {
     const disk = new SlowDisk();
     const identity = { clusterId: 'orchard', nodeId: 'n1' };
-    const location = { directory: '/data', files: disk };
+    const location = { directory: resolve('/data'), files: disk };
     const options = { ...location, ...identity, segmentBytes: 65_536, synchronousBytes: 0 };
     const log = new SharedLog({ ...options, codec: plainEntryCodec, clock: systemClock });
     await log.open();
@@ -166,7 +171,7 @@ describe('the vote file', () => {
     await group.write(voting(vote(2, 'n2')));
 
     expect([whileOpening, disk.blockingSyncs]).toEqual([[], []]);
-    expect(VoteFile.read(disk, '/data/group-1').votedFor).toBe('n2');
+    expect(VoteFile.read(disk, resolve('/data/group-1')).votedFor).toBe('n2');
   });
 });
 
@@ -238,7 +243,7 @@ describe('slowDisk', () => {
     const problems: NodeProblem[] = [];
     const files = watchSyncs(disk, disk.clock, (problem) => problems.push(problem));
     const reports = () => problems.map(({ detail }) => /directory (.* ms)/.exec(detail)?.[1]);
-    return { disk, files, file: files.open('/data/file', 'create'), reports };
+    return { disk, files, file: files.open(resolve('/data/file'), 'create'), reports };
   }
 
   it.each(['flush', 'flushSync'] as const)(
@@ -266,7 +271,7 @@ describe('slowDisk', () => {
 
   it('is reported while a sync hangs, and when that returns', async () => {
     const { disk, files, file, reports } = watched();
-    const hung = disk.hang('/data/file');
+    const hung = disk.hang(resolve('/data/file'));
     const synced = files.flush(file);
     const resume = await hung;
 

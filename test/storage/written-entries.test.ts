@@ -1,5 +1,6 @@
 /** Entries that were written long ago are read from the disk. */
 
+import { resolve } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { crc32 } from 'node:zlib';
@@ -16,7 +17,7 @@ import { storageIn } from './storage-directory.ts';
 
 const codec = sealedEntryCodec(createPeerCodec((bytes, start, end) => crc32(bytes.subarray(start, end))));
 const segmentBytes = 1 << 19;
-const firstSegment = '/data/log-000000000001.segment';
+const firstSegment = resolve('/data/log-000000000001.segment');
 
 const commandOf = (index: number) => Buffer.alloc(3000, `command ${index} `);
 
@@ -93,7 +94,7 @@ it('an old entry that is corrupt or unreadable causes an error, and never return
   const file = memory.open(firstSegment, 'existing');
   memory.writeSync(file, Buffer.from([7]), 4096 + 5000);
   memory.close(file);
-  memory.unreadable.set('/data/log-000000000002.segment', [0, segmentBytes]);
+  memory.unreadable.set(resolve('/data/log-000000000002.segment'), [0, segmentBytes]);
 
   const [first, other, second] = [log[0], log[10], log[200]] as LogEntry[];
 

@@ -5,6 +5,7 @@ import { request } from 'node:https';
 import { connect, type DetailedPeerCertificate } from 'node:tls';
 import { Etcd3, type IOptions } from 'etcd3';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { isWindows } from '../../runtime/node/system/windows.ts';
 import { type IssuedCertificate, issueCertificate } from '../../runtime/node/tls/certificate.ts';
 import { readTrustedAuthority } from '../../runtime/node/tls/certificate-files.ts';
 import type { TlsOptions } from '../../runtime/node/tls/tls-options.ts';
@@ -204,21 +205,25 @@ describe('a TLS port', () => {
     await expect(serve({ tls })).rejects.toMatchObject({ name: 'InvalidOptionsError' });
   });
 
-  it('keeps its certificate if the path can no longer be followed, and reports that once', async () => {
-    const { certFile, keyFile } = certificateDirectory(authority);
-    const warnings: string[] = [];
-    const tls = { certFile, keyFile };
-    const { server } = await serve({ tls, onWarning: (warning) => warnings.push(warning) });
+  // Windows lets few users create symbolic links.
+  it.skipIf(isWindows())(
+    'keeps its certificate if the path can no longer be followed, and reports that once',
+    async () => {
+      const { certFile, keyFile } = certificateDirectory(authority);
+      const warnings: string[] = [];
+      const tls = { certFile, keyFile };
+      const { server } = await serve({ tls, onWarning: (warning) => warnings.push(warning) });
 
-    // Like a directory without permissions, which a test that runs as root could still enter.
-    rmSync(certFile);
-    symlinkSync(certFile, certFile);
-    const names = [await certificateAt(server.address), await certificateAt(server.address)];
+      // Like a directory without permissions, which a test that runs as root could still enter.
+      rmSync(certFile);
+      symlinkSync(certFile, certFile);
+      const names = [await certificateAt(server.address), await certificateAt(server.address)];
 
-    expect(names.map(({ subject }) => subject.CN)).toEqual(['n1', 'n1']);
-    expect(warnings).toEqual([expect.stringMatching(/^Cannot read the certificate .*ELOOP/)]);
-    await expect(serve({ tls })).rejects.toMatchObject({ name: 'InvalidOptionsError' });
-  });
+      expect(names.map(({ subject }) => subject.CN)).toEqual(['n1', 'n1']);
+      expect(warnings).toEqual([expect.stringMatching(/^Cannot read the certificate .*ELOOP/)]);
+      await expect(serve({ tls })).rejects.toMatchObject({ name: 'InvalidOptionsError' });
+    },
+  );
 });
 
 it('a plaintext port rejects a TLS client, and the operator is told why', async () => {

@@ -3,7 +3,7 @@
  * fault injection.
  */
 
-import { relative } from 'node:path';
+import { relative, resolve } from 'node:path';
 import { type MemoryFile, MemoryFiles } from '../../../runtime/node/testing/memory-files.ts';
 
 export { failure, type MemoryFile } from '../../../runtime/node/testing/memory-files.ts';
@@ -18,8 +18,10 @@ export class MemoryFileSystem extends MemoryFiles {
 
   constructor(directory: string, files: ReadonlyMap<string, Buffer> = new Map()) {
     super();
-    this.directory = directory;
-    for (const [name, bytes] of files) this.names.set(`${directory}/${name}`, { bytes: Buffer.from(bytes) });
+    // The storage resolves its directory, which adds a drive on Windows.
+    this.directory = resolve(directory);
+    for (const [name, bytes] of files)
+      this.names.set(resolve(directory, name), { bytes: Buffer.from(bytes) });
   }
 
   get openCount(): number {

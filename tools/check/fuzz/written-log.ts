@@ -2,6 +2,7 @@
  * Writes the directory of a server with the production storage, and opens it with the production recovery.
  */
 
+import { resolve } from 'node:path';
 import { createPeerCodec } from '../../../generated/messages/peer-codec.ts';
 import {
   type LogEntry,
@@ -29,7 +30,7 @@ import { put } from './key-value-requests.ts';
 import { MemoryFileSystem } from './memory-file-system.ts';
 import { mustHold } from './target.ts';
 
-export const directory = '/data';
+export const directory = resolve('/data');
 export const voters = ['n1', 'n2', 'n3'] as const;
 
 export type Files = ReadonlyMap<string, Buffer>;

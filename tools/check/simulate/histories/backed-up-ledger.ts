@@ -1,5 +1,6 @@
 /** Clients that append to a ledger under a lock, and the nightly job that backs it up. */
 
+import { resolve } from 'node:path';
 import { RaftHost } from '../../../../runtime/groups/raft-host.ts';
 import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
 import { askCluster } from '../../../../runtime/node/admin/admin-client.ts';
@@ -12,7 +13,7 @@ import { ignoreRaftError } from '../restore-check.ts';
 import type { SiteMachine } from './site-machine.ts';
 
 const LEDGER = 'ledger';
-const NIGHTLY = '/nightly.backup';
+const NIGHTLY = resolve('/nightly.backup');
 const MAX_THINK_TICKS = 300;
 
 /** A file has values as JSON, whether they are of a map or of a table. */

@@ -1,5 +1,6 @@
 /** A machine at one of two sites. Its supervisor starts whatever member the operator has last set up. */
 
+import { resolve } from 'node:path';
 import type { RaftHost } from '../../../../runtime/groups/raft-host.ts';
 import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import { restoreBackupIn } from '../../../../runtime/node/backup/restore-backup.ts';
@@ -19,7 +20,7 @@ export interface Setup {
   readonly joinExisting: boolean;
 }
 
-const BACKUP = '/restore.backup';
+const BACKUP = resolve('/restore.backup');
 const RESTART_TICKS = 500;
 
 export class SiteMachine extends SimulatedMachine {

@@ -1,6 +1,6 @@
 /** The files of a machine. Syncs take time, calls can fail, and a power loss drops unsynced data. */
 
-import { dirname } from 'node:path';
+import { dirname, parse, resolve } from 'node:path';
 import type { BackupFiles } from '../../../../runtime/node/environment.ts';
 import { SECTOR_BYTES } from '../../../../runtime/node/storage/sectors.ts';
 import { failure, type MemoryFile, MemoryFiles } from '../../../../runtime/node/testing/memory-files.ts';
@@ -8,7 +8,7 @@ import type { SeededRandom } from '../../../lib/seeded-random.ts';
 import type { Life } from '../life.ts';
 import type { BasicPlan, World } from '../world.ts';
 
-export const DATA_DIRECTORY = '/data';
+export const DATA_DIRECTORY = resolve('/data');
 
 /** ENOSPC: nothing can be created or grow. EMFILE: nothing can be opened. EIO: no file can be synced. */
 export type DiskError = 'ENOSPC' | 'EMFILE' | 'EIO';
@@ -191,7 +191,7 @@ export class SimulatedFiles extends MemoryFiles {
     const directories = new Set([...this.names.keys(), ...syncedNames.keys()].map(dirname));
     for (const directory of directories) if (!random.chance(drawLoss())) this.#syncNames(directory);
     for (const path of [...syncedNames.keys()].sort()) {
-      if (dirname(path) !== '/' && !syncedNames.has(dirname(path))) syncedNames.delete(path);
+      if (dirname(path) !== parse(path).root && !syncedNames.has(dirname(path))) syncedNames.delete(path);
       else this.#tear(syncedNames.get(path) as MemoryFile, drawLoss());
     }
     unsynced.clear();

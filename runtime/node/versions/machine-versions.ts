@@ -1,6 +1,6 @@
 /**
  * Raises the machine version and the cluster version, each once all members support a later one. See
- * docs/internals/versions.md.
+ * README.md.
  */
 
 import { membersOf, type NodeId } from '../../../generated/vocabulary.ts';
@@ -211,7 +211,7 @@ export class MachineVersions {
    * Raises the cluster version for the first typed command: in a new cluster to that of its founders,
    * otherwise at least to WITH_TYPED_MACHINES. Any server may do so, without a log entry: a peer learns the
    * version from the handshake before it receives a message, so no earlier build gets a typed command.
-   * Rejects with UnsupportedVersionError. docs/internals/versions.md has a table of the cases.
+   * Rejects with UnsupportedVersionError. README.md has a table of the cases.
    */
   async requireTypedMachines(peers: readonly NodeId[], hasAnnounced: (id: NodeId) => boolean): Promise<void> {
     const { clusterVersion, delayMs, hasNeverRun, withOutsiders } = this.#options;

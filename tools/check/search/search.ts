@@ -152,7 +152,7 @@ class Search {
     const finding = safety ?? (isDeep ? (liveness ?? lemma) : (lemma ?? liveness));
     const inQuorums = () => (charts.includes('server') ? searchQuorums(this.#random) : null);
     return {
-      finding: modelFinding ?? (finding === undefined ? inQuorums() : this.#shortened(finding)),
+      finding: modelFinding ?? (finding === undefined ? inQuorums() : this.#simplified(finding)),
       brokenInvariants: finding
         ? []
         : [...this.#brokenInvariants.values()].map((one) => this.#shortened(one)),
@@ -195,6 +195,19 @@ class Search {
 
   #shortened(finding: Finding): Finding {
     return shorten(finding, (fewer) => repeat(fewer, this.#context));
+  }
+
+  /** A run may spend most of its steps on adding voters. Without them it often needs only its last steps. */
+  #simplified(finding: Finding): Finding {
+    const shortest = this.#shortened(finding);
+    const { actions, settings } = shortest;
+    if (settings.voters === settings.size) return shortest;
+    const allVoters = { ...settings, voters: settings.size, firstVoter: 0 };
+    for (let from = actions.length - 1; from > 0; from -= 1) {
+      const found = repeat({ ...shortest, settings: allVoters, actions: actions.slice(from) }, this.#context);
+      if (found !== null) return this.#shortened(found);
+    }
+    return shortest;
   }
 
   /** An empty run, or one that ends at a divergence, at an affected transition, or a few actions before. */

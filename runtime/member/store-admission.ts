@@ -72,7 +72,13 @@ export class StoreAdmission {
     const { submit } = this.#dependencies;
     const call = decodeCall(withoutMark(query));
     if (call === undefined) return submit('query', query, abort);
-    return this.#admitCall('query', call).then((admitted) => submit('query', forStore(admitted), abort));
+    const hasCommands = () => this.#dependencies.machine.localStore.progress.count > 0;
+    const run = () =>
+      this.#admitCall('query', call).then((admitted) => submit('query', forStore(admitted), abort));
+    if (hasCommands()) return run();
+    // After a start, the read may be what waits for the replay of the log. If that finds commands, the query
+    // has run without a comparison of the clocks, and could miss a deadline that passed during the outage.
+    return run().then((response) => (hasCommands() ? run() : response));
   }
 
   #proposeMapPut({ key, value }: PutRequest, isConditional: boolean, submit: () => Promise<Uint8Array>) {

@@ -267,3 +267,28 @@ it('while the clocks agree, only a new leader compares them', async () => {
   expect(await addedEntries()).toBeGreaterThan(IDS.length);
   expect(await addedEntries()).toBe(IDS.length);
 });
+
+it('the first query after a restart of all members does not get the time of the last command', async () => {
+  const { cluster, restart, errors } = await start();
+  await errors(['n1']);
+  await cluster.wait(20_000);
+  for (const id of IDS) await cluster.node(id).stop();
+  for (const id of IDS) await restart(id);
+
+  const nowMs = await cluster.until(openMachine(cluster.node('n2'), timer).queries.read());
+
+  expect(EPOCH_MS + cluster.clock.nowMs() - nowMs).toBeLessThan(2000);
+});
+
+it('while no poll can be committed, the time of queries goes on from the latest command', async () => {
+  const { cluster, errors } = await start();
+  await errors(['n1']);
+  const passedMs = 3_600_000;
+  Object.assign(cluster.gainedMs, { n1: passedMs, n2: passedMs, n3: passedMs });
+  await cluster.wait(500);
+
+  for (const [id, storage] of cluster.storages) storage.isFull = id !== 'n1';
+  const nowMs = await cluster.until(openMachine(cluster.node('n1'), timer).queries.read());
+
+  expect(Math.abs(EPOCH_MS + passedMs + cluster.clock.nowMs() - nowMs)).toBeLessThan(2000);
+});

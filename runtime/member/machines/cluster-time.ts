@@ -139,8 +139,10 @@ export class ClusterTime {
    * Otherwise a query could see a deadline as passed, and a later command see it as still ahead.
    */
   forQuery(lastMs: number): number {
-    const isUnchecked = this.#knownOffset === undefined && lastMs > 0;
-    return isUnchecked ? lastMs : this.#after(lastMs, this.#trustedMs - this.#lagMs);
+    if (this.#knownOffset !== undefined || lastMs === 0)
+      return this.#after(lastMs, this.#trustedMs - this.#lagMs);
+    // No poll could be committed, as on full disks. The time goes on from the latest change.
+    return Math.max(lastMs, Math.floor(this.#floorOffset + this.#dependencies.clock.nowMs()));
   }
 
   /** The wall clock minus the monotonic clock. */

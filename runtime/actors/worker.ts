@@ -4,7 +4,6 @@
 import { inspect } from 'node:util';
 import { NodeStoppedError } from '../base/errors.ts';
 import { validateOwnOptions, wholeNumber } from '../base/option-checks.ts';
-import { isError } from '../base/value-kinds.ts';
 import { visibleLines, visibleText } from '../base/visible-text.ts';
 import type { RunningTimer } from '../raft/clock/clock.ts';
 import { MAX_TIMER_MS } from '../raft/option-ranges.ts';
@@ -74,10 +73,11 @@ export class Worker implements ActorWorker, LocalWorker {
       actionTimeoutMs: wholeNumber(1, MAX_TIMER_MS),
       onError: 'function',
     });
-    // An id or a message may be stored text, which must neither control the terminal nor forge a line.
+    // An id or an error may hold stored text. It must not control the terminal, and the indentation keeps it
+    // from forging a line of the log.
     const warn = (error: unknown, id = '') => {
-      const report = messagesIn(error).reduce(escapeIn, inspect(error));
-      console.warn('%s failed: %s', visibleText(`${committer.name}/${id}`), visibleLines(report));
+      const report = visibleLines(inspect(error)).replaceAll('\n', '\n  | ');
+      console.warn('%s failed: %s', visibleText(`${committer.name}/${id}`), report);
     };
     const {
       concurrency = 100,
@@ -325,13 +325,3 @@ export class Worker implements ActorWorker, LocalWorker {
     queueMicrotask(() => this.#options.onError(error, key && idIn(addressIn(key))));
   }
 }
-
-/** The messages of an error and of its first causes. `inspect` escapes all other strings itself. */
-function messagesIn(error: unknown, depth = 0): readonly string[] {
-  if (!isError(error) || typeof error.message !== 'string' || depth > 3) return [];
-  return [error.message, ...messagesIn(error.cause, depth + 1)];
-}
-
-/** `inspect` indents the lines of a cause by two spaces for each level. */
-const escapeIn = (report: string, message: string, depth: number) =>
-  report.replaceAll(message.replaceAll('\n', `\n${'  '.repeat(depth)}`), () => visibleText(message));

@@ -4,8 +4,12 @@ import { openActors } from '../../runtime/entry-points/actors.ts';
 import { startCluster } from './opened-actors.ts';
 
 it.each([
-  ['its message', new Error('to \u001b[2J\nforged'), 'Error: to \\u001b[2J\\nforged'],
-  ['that of its cause', new Error('It failed.', { cause: new Error('to\nforged') }), 'Error: to\\nforged'],
+  ['its message', new Error('to \u001b[2J\nforged'), 'Error: to \\u001b[2J\n  | forged'],
+  [
+    'that of its cause',
+    new Error('It failed.', { cause: new Error('to\nforged') }),
+    'Error: to\n  |   forged',
+  ],
   ['an object without a prototype', Object.assign(Object.create(null), { to: '\n' }), "to: '\\n'"],
 ])('the default warning of a worker escapes the id, and of the error %s', async (_, error, shown) => {
   const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});

@@ -72,13 +72,22 @@ export class StoreAdmission {
     const { submit } = this.#dependencies;
     const call = decodeCall(withoutMark(query));
     if (call === undefined) return submit('query', query, abort);
-    const hasCommands = () => this.#dependencies.machine.localStore.progress.count > 0;
-    const run = () =>
-      this.#admitCall('query', call).then((admitted) => submit('query', forStore(admitted), abort));
-    if (hasCommands()) return run();
-    // After a start, the read may be what waits for the replay of the log. If that finds commands, the query
-    // has run without a comparison of the clocks, and could miss a deadline that passed during the outage.
-    return run().then((response) => (hasCommands() ? run() : response));
+    if (!this.#dependencies.machine.localStore.time.isKnown) return this.#queryWithoutTime(call, abort);
+    return this.#admitCall('query', call).then((admitted) => submit('query', forStore(admitted), abort));
+  }
+
+  /**
+   * A query can run without a comparison of the clocks: if the log had not been replayed when it began, or if
+   * its poll found no leader. It could then miss a deadline that passed during the outage. Its response shows
+   * that both obstacles are gone, so it runs once more.
+   */
+  async #queryWithoutTime(call: CallRequest, abort?: Abort): Promise<Uint8Array> {
+    const { machine, submit } = this.#dependencies;
+    const admitted = await this.#admitCall('query', call);
+    const hadTime = machine.localStore.time.isKnown;
+    const response = await submit('query', forStore(admitted), abort);
+    if (hadTime || machine.localStore.progress.count === 0) return response;
+    return await submit('query', forStore(await this.#admitCall('query', call)), abort);
   }
 
   #proposeMapPut({ key, value }: PutRequest, isConditional: boolean, submit: () => Promise<Uint8Array>) {

@@ -292,3 +292,30 @@ it('while no poll can be committed, the time of queries goes on from the latest 
 
   expect(Math.abs(EPOCH_MS + passedMs + cluster.clock.nowMs() - nowMs)).toBeLessThan(2000);
 });
+
+it('a query whose poll has found no leader does not take the time of the last command', async () => {
+  const { cluster, restart, errors } = await start();
+  await errors(['n1']);
+  await cluster.wait(20_000);
+  await restart('n2');
+  await cluster.wait(500);
+  cluster.isolate('n2');
+  cluster.clock.startTimer(6000, () => (cluster.isLost = () => false));
+
+  const nowMs = await cluster.until(openMachine(cluster.node('n2'), timer).queries.read());
+
+  expect(EPOCH_MS + cluster.clock.nowMs() - nowMs).toBeLessThan(2000);
+});
+
+it('the queries of a leader are not behind because it has replayed a recent command', async () => {
+  const { cluster, restart } = await start();
+  await cluster.until(openMachine(cluster.node('n1'), timer).commands.time());
+  await cluster.wait(1000);
+  await restart('n2');
+  await cluster.wait(200);
+  await cluster.elect('n2');
+
+  const nowMs = await cluster.until(openMachine(cluster.node('n2'), timer).queries.read());
+
+  expect(EPOCH_MS + cluster.clock.nowMs() - nowMs).toBeLessThan(500);
+});

@@ -87,6 +87,11 @@ export class ClusterTime {
     return Math.floor(this.#dependencies.unixMs());
   }
 
+  /** True if this member has compared its clock recently. */
+  get isKnown(): boolean {
+    return this.#knownOffset !== undefined;
+  }
+
   /** Call it before `next` and `forQuery`, and wait for the promise if it returns one. Never rejects. */
   check(): Promise<void> | undefined {
     if (this.#polling !== undefined) return this.#polling;
@@ -108,7 +113,7 @@ export class ClusterTime {
   /** Like `check`. Without a leader a poll would not end, so a member that has a time waits only briefly. */
   checkForQuery(clock: Clock): Promise<void> | undefined {
     const polling = this.check();
-    if (polling === undefined || this.#knownOffset === undefined) return polling;
+    if (polling === undefined || !this.isKnown) return polling;
     return settledWithin(clock, QUERY_WAIT_MS, polling);
   }
 
@@ -135,14 +140,16 @@ export class ClusterTime {
   }
 
   /**
-   * The `nowMs` of a query. It subtracts the lag of the latest change, to stay behind the leader's clock.
+   * The `nowMs` of a query. A follower subtracts the lag of the latest change, to stay behind the leader.
    * Otherwise a query could see a deadline as passed, and a later command see it as still ahead.
    */
   forQuery(lastMs: number): number {
-    if (this.#knownOffset !== undefined || lastMs === 0)
-      return this.#after(lastMs, this.#trustedMs - this.#lagMs);
-    // No poll could be committed, as on full disks. The time goes on from the latest change.
-    return Math.max(lastMs, Math.floor(this.#floorOffset + this.#dependencies.clock.nowMs()));
+    const lagMs = this.ledTerm() === null ? this.#lagMs : 0;
+    if (this.isKnown || lastMs === 0) return this.#after(lastMs, this.#trustedMs - lagMs);
+    // No poll could be committed, as on full disks. The time goes on from the latest change or snapshot.
+    const atMs = this.#dependencies.clock.nowMs();
+    this.#floorOffset = Math.max(this.#floorOffset, lastMs - atMs);
+    return Math.round(this.#floorOffset + atMs);
   }
 
   /** The wall clock minus the monotonic clock. */

@@ -8,7 +8,7 @@ type FileRule = (file: SourceFile) => readonly string[];
 const isTypeScript = (path: string) => path.endsWith('.ts');
 const isPure = (path: string) => /^(spec|generated)\//.test(path);
 const isBrowserSafe = (path: string) =>
-  isPure(path) || (/^runtime\//.test(path) && !/^runtime\/(node|server|actors|entry-points)\//.test(path));
+  isPure(path) || (/^runtime\//.test(path) && !/^runtime\/(node|server|actors)\//.test(path));
 const isCompiledElsewhere = (path: string) => path.endsWith('_pb.ts');
 
 function withoutComments(text: string): string {
@@ -33,7 +33,8 @@ const purity: FileRule = ({ path, text }) => {
 /** The real machine itself, and what works only there: TLS, threads, traces, metrics and offline tools. */
 const outsideEnvironment = new RegExp(
   `^runtime/(actors/environment|node/(${[
-    '(system|text-files|tls|thread|trace|metrics)/.*|testing/running-clock|transport/host-lookup',
+    'system/(system-.*|windows|open-files|space-limits)|text-files/(read-text-.*|packed-files)',
+    '(tls|thread|trace|metrics)/.*|testing/running-clock|transport/host-lookup',
     'storage/(file-system|disk-syncs|lock/.*|read-directory|shared-log/read-group|value-files)',
     'backup/(save-tables|replay-replica)',
   ].join('|')}))\\.ts$`,

@@ -9,7 +9,7 @@ import type {
 } from '../../generated/vocabulary.ts';
 import { InvalidOptionsError } from '../base/errors.ts';
 import { formatValue } from '../base/format-value.ts';
-import { type Range, type TypesOf, validateNumber } from '../base/option-checks.ts';
+import { type Range, type TypesOf, validateNumber, wholeNumber } from '../base/option-checks.ts';
 import type { TimerLengths } from './effects/chart-timers.ts';
 import type { LeaseReads } from './requests/lease-reads.ts';
 import type { RequestLimits } from './requests/request-limits.ts';
@@ -26,7 +26,6 @@ const MAX_BATCH_ENTRIES = 65_536;
 /** The largest LogEntry.command that every release can read. */
 const MAX_REQUEST_BYTES = 4 * MEBIBYTE;
 
-const counted = (least: number, most: number): Range => ({ least, most, whole: true });
 const duration = (most: number): Range => ({ least: MIN_TIMER_MS, most, whole: false });
 
 const timerRanges: TypesOf<TimerLengths> = {
@@ -34,33 +33,33 @@ const timerRanges: TypesOf<TimerLengths> = {
   heartbeatIntervalMs: duration(MAX_TIMER_MS),
 };
 const batchRanges: TypesOf<BatchLimits> = {
-  maxBatchBytes: counted(0, MAX_BATCH_BYTES),
-  maxBatchEntries: counted(1, MAX_BATCH_ENTRIES),
+  maxBatchBytes: wholeNumber(0, MAX_BATCH_BYTES),
+  maxBatchEntries: wholeNumber(1, MAX_BATCH_ENTRIES),
 };
 const flowRanges: TypesOf<Omit<FlowLimits, 'hasExpressConnection'>> = {
   // A chart may take at most 1000 transitions per event, and filling the in-flight window takes one
   // transition per message.
-  maxInFlightMessages: counted(1, 512),
-  maxInFlightBytes: counted(1, Number.MAX_SAFE_INTEGER),
-  maxUncommittedBytes: counted(0, Number.MAX_SAFE_INTEGER),
+  maxInFlightMessages: wholeNumber(1, 512),
+  maxInFlightBytes: wholeNumber(1, Number.MAX_SAFE_INTEGER),
+  maxUncommittedBytes: wholeNumber(0, Number.MAX_SAFE_INTEGER),
 };
 const compactionRanges: TypesOf<CompactionLimits> = {
-  maxEntries: counted(1, Number.MAX_SAFE_INTEGER),
-  maxBytes: counted(1, Number.MAX_SAFE_INTEGER),
-  keptEntries: counted(0, Number.MAX_SAFE_INTEGER),
-  pieceBytes: counted(1, MEBIBYTE),
+  maxEntries: wholeNumber(1, Number.MAX_SAFE_INTEGER),
+  maxBytes: wholeNumber(1, Number.MAX_SAFE_INTEGER),
+  keptEntries: wholeNumber(0, Number.MAX_SAFE_INTEGER),
+  pieceBytes: wholeNumber(1, MEBIBYTE),
 };
 const requestRanges: TypesOf<RequestLimits> = {
-  maxOpenRequests: counted(1, Number.MAX_SAFE_INTEGER),
-  maxOpenBytes: counted(1, Number.MAX_SAFE_INTEGER),
-  maxRequestBytes: counted(1, MAX_REQUEST_BYTES),
+  maxOpenRequests: wholeNumber(1, Number.MAX_SAFE_INTEGER),
+  maxOpenBytes: wholeNumber(1, Number.MAX_SAFE_INTEGER),
+  maxRequestBytes: wholeNumber(1, MAX_REQUEST_BYTES),
   requestTimeoutMs: duration(MAX_TIMER_MS),
 };
 
 const leaseRanges = { clockDrift: { least: 0, most: 0.5, whole: false } } satisfies TypesOf<LeaseReads>;
 
 /** A machine version is stored in the log as a uint32. */
-export const versionRange = counted(1, 2 ** 32 - 1);
+export const versionRange = wholeNumber(1, 2 ** 32 - 1);
 
 /** The options of a node that are groups of numbers. */
 export const numericOptions = {

@@ -141,3 +141,9 @@ it('a revocation list that was cut is refused at the start', () => {
 
   expect(() => new TlsCredentials({ ...files, crlFile }, () => {})).toThrow('its last PEM block has no end');
 });
+
+it.each([{}, { certFile: 'cert.pem' }])('the options %j are refused, and both files are named', (options) => {
+  expect(() => new TlsCredentials(options as never, () => {})).toThrow(
+    'Set both tls.certFile and tls.keyFile',
+  );
+});

@@ -23,7 +23,8 @@ it('each server reports both lists, and what to do (§6)', async () => {
   expect(found('n1')).toEqual([{ kind: 'otherFounders', peer: 'n2', detail: expect.any(String) }]);
   expect(found('n1')[0]?.detail).toContain('This server began with n1, n2, n3, and the other one with n2.');
   expect(found('n2')[0]?.detail).toContain('This server began with n2, and the other one with n1, n2, n3.');
-  for (const id of ['n1', 'n2']) expect(found(id)[0]?.detail).toContain('Keep the side that has your data.');
+  for (const id of ['n1', 'n2'])
+    expect(found(id)[0]?.detail).toMatch(/Keep the side that has your data\..*with new data directories\./);
 });
 
 it('a restored server and one that was not restored both advise a restore, not a new directory', async () => {

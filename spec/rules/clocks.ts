@@ -49,6 +49,15 @@ export function clockHasJumped(comparison: ClockComparison, ownOffset: number): 
   return Math.abs(ownOffset - comparison.ownOffset) > CLOCK_TOLERANCE_MS;
 }
 
+/**
+ * How far a server keeps the time of its queries behind its clock. `appliedLagMs` is how old the latest
+ * command was by that clock when the server applied it. A follower subtracts it, or its query could see a
+ * deadline as passed that the leader's next command sees as still ahead. @paper §5.6
+ */
+export function queryLagMs(appliedLagMs: number, ledTerm: number | null): number {
+  return ledTerm === null ? appliedLagMs : 0;
+}
+
 /** @paper §5.6 */
 export function majorityHasReadClock({ configuration, readings }: ClockPoll): boolean {
   return isMajority(configuration, new Set(readings.keys()));

@@ -7,6 +7,7 @@ import {
   mustCompareClocks,
   pollHasEnoughClocks,
   pollIsConclusive,
+  queryLagMs,
   timeBefore,
 } from '../../spec/rules/clocks.ts';
 import { simpleConfiguration } from '../../spec/rules/membership.ts';
@@ -90,4 +91,9 @@ test('a server compares clocks again after a jump or its election, but not when 
   expect(mustCompareClocks(comparison, 0, null)).toBe(false);
   expect(mustCompareClocks(comparison, -3000, 1)).toBe(true);
   expect(mustCompareClocks(comparison, 0, 2)).toBe(true);
+});
+
+test('the queries of a follower keep behind the clock of the leader, whose own need not (§5.6)', () => {
+  expect(queryLagMs(300, null)).toBe(300);
+  expect(queryLagMs(300, 1)).toBe(0);
 });

@@ -12,6 +12,7 @@ import {
   clockHasJumped,
   majorityConfirmsTime,
   mustCompareClocks,
+  queryLagMs,
   timeBefore,
 } from '../../../generated/vocabulary.ts';
 import { type Clock, settledWithin } from '../../raft/clock/clock.ts';
@@ -139,12 +140,9 @@ export class ClusterTime {
     return this.#after(lastMs, nowMs);
   }
 
-  /**
-   * The `nowMs` of a query. A follower subtracts the lag of the latest change, to stay behind the leader.
-   * Otherwise a query could see a deadline as passed, and a later command see it as still ahead.
-   */
+  /** The `nowMs` of a query. */
   forQuery(lastMs: number): number {
-    const lagMs = this.ledTerm() === null ? this.#lagMs : 0;
+    const lagMs = queryLagMs(this.#lagMs, this.ledTerm());
     if (this.isKnown || lastMs === 0) return this.#after(lastMs, this.#trustedMs - lagMs);
     // No poll could be committed, as on full disks. The time goes on from the latest change or snapshot.
     const atMs = this.#dependencies.clock.nowMs();

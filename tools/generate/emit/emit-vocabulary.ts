@@ -33,6 +33,7 @@ export {
   pollHasEnoughClocks,
   pollIsConclusive,
   pollIsDecided,
+  queryLagMs,
   timeBefore,
 } from '../spec/rules/clocks.ts';
 export { committedConfiguration } from '../spec/rules/configurations.ts';

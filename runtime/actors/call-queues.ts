@@ -11,8 +11,14 @@ export class Call<Request, Result> {
   /** True if it must not share its commit. */
   isAlone = false;
   /**
-   * The cluster's time when the actor was first read for this call. Only the messages and timers that were
-   * due by then go before it. Otherwise a mailbox that never empties would starve the call.
+   * True once a commit that began after this call has ended, even in a conflict. A follower's read may be
+   * behind the leader's clock, but not behind a commit. So only a later read shows all that was due before
+   * the call was made.
+   */
+  isDated = false;
+  /**
+   * The cluster's time of the first such read. Only the messages and timers that were due by then go before
+   * the call. Otherwise a mailbox that never empties would starve it.
    */
   readMs: number | undefined;
   #settle: (outcome: Promise<Result> | Result) => void = () => {};

@@ -130,7 +130,7 @@ export class Committer {
   async #serve(address: string, queue: readonly ActorCall[]): Promise<void> {
     const { environment } = this.chart;
     const guessed = this.#guess(address, queue);
-    if (guessed !== undefined && (await this.#carryOut(guessed, undefined))) return;
+    if (guessed !== undefined && (await this.#carryOut(guessed, queue))) return;
     let turnId: string | undefined;
     for (let conflicts = 1; ; conflicts += 1) {
       // Choose the calls before the read. One that is made during the read could otherwise overtake a timer
@@ -147,7 +147,7 @@ export class Committer {
         continue;
       }
       const turn = turnId === undefined ? undefined : { id: turnId, readMs: view.nowMs };
-      if (await this.#carryOut(planFor(this.chart, address, view, calls), turn)) return;
+      if (await this.#carryOut(planFor(this.chart, address, view, calls), queue, turn)) return;
       // A leader of an earlier release, whose view lacks `isIdle`, grants no turns. Back off at random
       // instead.
       if (view.isIdle === undefined)
@@ -162,7 +162,7 @@ export class Committer {
    */
   #guess(address: string, queue: readonly ActorCall[]): Plan | undefined {
     const { request, readMs } = queue[0] as ActorCall;
-    // A call that has read before has found messages or timers, and there may be more.
+    // A call that has a `readMs` has found messages or timers, and there may be more.
     const record = readMs === undefined ? this.#cache.get(address) : undefined;
     const view = 'edit' in request ? request.guess : record && { record, nowMs: record.atMs, isGuess: true };
     try {
@@ -187,10 +187,13 @@ export class Committer {
   }
 
   /** Returns false after a conflict. */
-  async #carryOut({ draft, change, calls }: Plan, turn: Change['turn']): Promise<boolean> {
+  async #carryOut(plan: Plan, queue: readonly ActorCall[], turn?: Change['turn']): Promise<boolean> {
+    const { draft, change, calls } = plan;
+    const earlier = change === undefined ? [] : queue.slice(0, MAX_SHARED_EVENTS);
     for (const [call] of calls) call.isSent = change !== undefined;
     try {
       const committed = change && (await this.#commit({ turn, ...change }, draft));
+      for (const call of earlier) call.isDated = true;
       for (const [call, snapshot] of calls) {
         if (committed === null) call.isSent = false;
         else call.resolve({ draft, snapshot, isDue: committed?.isDue === true });

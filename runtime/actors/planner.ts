@@ -55,23 +55,31 @@ export function planFor(chart: Chart, address: string, view: View, queue: readon
   let draft = new Draft(chart, address, view);
   const before = planBefore(address, draft, view, first);
   if (before !== undefined) return before;
+  // Unless the read shows what was due before the first call, the store checks that on the leader's clock.
+  // After one such attempt the call goes without the check, which on a busy actor could fail every time.
+  const isGuess = view.isGuess === true || !first.isDated;
   // A message or timer has become due since the first call read the actor. That call may go before it, but
   // later calls may have been made after it, and must not overtake it.
   const isAlone = first.isAlone || draft.pending(view.nowMs) !== undefined;
-  const firstCalls = queue.slice(0, isAlone ? 1 : MAX_SHARED_EVENTS);
-  const end = firstCalls.findIndex(({ request }) => 'edit' in request);
-  const calls = firstCalls.slice(0, end < 0 ? undefined : end).filter(({ hasEnded }) => !hasEnded);
+  const calls = callsToShare(queue.slice(0, isAlone ? 1 : MAX_SHARED_EVENTS), isGuess);
   // A draft cannot be used after it has thrown. So start again with fewer events: those before the faulty one
   // are committed, and that one fails only its own call, once it is first in the queue.
   for (let count = calls.length; ; draft = new Draft(chart, address, view)) {
     const delivered: [ActorCall, AnyMachineSnapshot][] = [];
     try {
-      return { draft, change: deliverAll(draft, calls.slice(0, count), delivered), calls: delivered };
+      const change = deliverAll(draft, calls.slice(0, count), delivered);
+      return { draft, change: change && { ...change, isGuess }, calls: delivered };
     } catch (error) {
       if (delivered.length === 0 || count === 1) throw error;
       count = delivered.length < count ? delivered.length : count >> 1;
     }
   }
+}
+
+/** The deliveries at the head of the queue. One that is not dated needs a commit that the store checks. */
+function callsToShare(queue: readonly ActorCall[], isChecked: boolean): ActorCall[] {
+  const end = queue.findIndex(({ request, isDated }) => 'edit' in request || !(isChecked || isDated));
+  return queue.slice(0, end < 0 ? undefined : end).filter(({ hasEnded }) => !hasEnded);
 }
 
 /**
@@ -86,7 +94,7 @@ function planBefore(address: string, draft: Draft, view: View, first: ActorCall)
   // Workers have died repeatedly on the actor's next message or timer, and have given up. This call would
   // have to deliver that first, which could kill this process too.
   if (isParked) throw new ActorStuckError(address, problem);
-  if (!isGuess) first.readMs ??= nowMs;
+  if (!isGuess && first.isDated) first.readMs ??= nowMs;
   const step = draft.pending(first.readMs ?? nowMs);
   try {
     step?.();

@@ -52,7 +52,7 @@ export type Change = {
   readonly address: string;
   /** The etag that the record must have. Undefined if it must not exist. */
   readonly expected: string | undefined;
-  /** The caller has not read the actor, so the change must not overtake a message or a due timer. */
+  /** The caller may not know what is due, so the change must not overtake a message or a due timer. */
   readonly isGuess: boolean;
   readonly etag: string;
   readonly state: string;

@@ -235,3 +235,48 @@ it('an event that is sent during the read of an earlier one does not overtake a 
 
   expect((await bid)?.snapshot?.value).toBe('expired');
 });
+
+/** Its reads are as far behind as those of a follower can be: they have the time of the latest command. */
+async function laggingAuction() {
+  const cluster = await startCluster();
+  const states = { open: { after: { [DAY_MS]: 'expired' }, on: { bid: 'sold' } }, sold: {}, expired: {} };
+  const machine = createMachine({ id: 'm', initial: 'open', states });
+  const { commands, queries } = openMachine(cluster, actorStore);
+  await openActors(cluster, machine).start('a');
+  let { nowMs } = await queries.load('m/a');
+  const hooks = { afterCommit: async () => {} };
+  const commit: typeof commands.commit = async (changes) => {
+    const results = await commands.commit(changes);
+    ({ nowMs } = await queries.load('m/a'));
+    await hooks.afterCommit();
+    return results;
+  };
+  const load = async (address: string) => ({ ...(await queries.load(address)), nowMs });
+  const store = { commands: { commit }, queries: { load } } as never;
+  const committer = new Committer(store, chartOf(systemEnvironment, machine, {}));
+  const send = async (type: string) =>
+    (await committer.deliver('m/a', { message: encode('event', { event: { type } }) })).snapshot?.value;
+  return { cluster, machine, hooks, send };
+}
+
+it('an event does not overtake a timer that its read has not seen as due', async () => {
+  const { cluster, send } = await laggingAuction();
+  await cluster.advance(2 * DAY_MS);
+
+  expect(await send('bid')).toBe('expired');
+});
+
+it('nor does an event that could share the commit of an earlier one, after a conflict', async () => {
+  const { cluster, machine, hooks, send } = await laggingAuction();
+  await send('look');
+  await openActors(cluster, machine).send('a', { type: 'look' });
+  let bid: ReturnType<typeof send> | undefined;
+  hooks.afterCommit = async () => {
+    if (bid === undefined) await cluster.advance(2 * DAY_MS);
+    bid ??= send('bid');
+  };
+
+  expect(await send('look')).toBe('open');
+
+  expect(await bid).toBe('expired');
+});

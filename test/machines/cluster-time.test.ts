@@ -319,3 +319,37 @@ it('the queries of a leader are not behind because it has replayed a recent comm
 
   expect(EPOCH_MS + cluster.clock.nowMs() - nowMs).toBeLessThan(500);
 });
+
+it('while no poll can be committed, only the first of a stream of queries waits for one', async () => {
+  const { cluster, errors } = await start();
+  await errors(['n1']);
+  Object.assign(cluster.gainedMs, { n1: 3_600_000, n2: 3_600_000, n3: 3_600_000 });
+  await cluster.wait(500);
+  for (const [id, storage] of cluster.storages) storage.isFull = id !== 'n1';
+  const { read } = openMachine(cluster.node('n1'), timer).queries;
+  await cluster.until(read());
+
+  for (let count = 0; count < 10; count += 1) {
+    await cluster.wait(3000);
+    const beganMs = cluster.clock.nowMs();
+    await cluster.until(read());
+
+    expect(cluster.clock.nowMs() - beganMs).toBeLessThan(500);
+  }
+});
+
+it('a query still waits for a poll if the one before it has only lacked a leader', async () => {
+  const { cluster, restart, errors } = await start();
+  await errors(['n1']);
+  await cluster.wait(20_000);
+  await restart('n2');
+  await cluster.wait(500);
+  cluster.isolate('n2');
+  const { read } = openMachine(cluster.node('n2'), timer).queries;
+  await expect(cluster.until(read())).rejects.toThrow();
+  cluster.isLost = () => false;
+
+  const nowMs = await cluster.until(read());
+
+  expect(EPOCH_MS + cluster.clock.nowMs() - nowMs).toBeLessThan(2000);
+});

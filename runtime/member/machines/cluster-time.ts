@@ -35,6 +35,8 @@ const TRUST_MS = 600_000;
 const EXPIRY_MS = 2 * TRUST_MS;
 /** How long a query waits for a poll, if its member already has a time. */
 const QUERY_WAIT_MS = 2000;
+/** After a poll that could not be committed although queries work, they wait for no poll for this long. */
+const NO_WAIT_MS = 10_000;
 const REPORT_INTERVAL_MS = 60_000;
 
 interface Comparison extends ClockComparison {
@@ -77,6 +79,9 @@ export class ClusterTime {
   #lagMs = 0;
   /** Null unless `nowMs` is ahead: its latest value, and when that was on the monotonic clock. */
   #ahead: { readonly nowMs: number; readonly atMs: number } | null = null;
+  /** When the latest query ran, and until when queries wait for no poll, on the monotonic clock. */
+  #queriedMs = Number.NEGATIVE_INFINITY;
+  #noWaitUntilMs = Number.NEGATIVE_INFINITY;
   #reportedMs = Number.NEGATIVE_INFINITY;
 
   constructor(dependencies: ClusterTimeDependencies) {
@@ -99,12 +104,17 @@ export class ClusterTime {
     const comparison = this.#comparison;
     const ownOffset = this.#offset;
     const ledTerm = this.ledTerm();
-    const isDue = comparison === null || this.#dependencies.clock.nowMs() >= comparison.dueMs;
+    const { clock } = this.#dependencies;
+    const beganMs = clock.nowMs();
+    const isDue = comparison === null || beganMs >= comparison.dueMs;
     if (!isDue && !mustCompareClocks(comparison, ownOffset, ledTerm)) return undefined;
     const polling = this.poll(this.#knownOffset);
     if (polling === undefined) this.#adopt({ ownOffset, ledTerm }, ownOffset, TRUST_MS);
     this.#polling = polling?.then((poll) => {
       if (poll !== null) this.#accept({ ownOffset, ledTerm }, poll);
+      // The cluster reads but cannot write, as on full disks. If every query waited for a poll that fails,
+      // they would queue up without end.
+      else if (this.#queriedMs >= beganMs - QUERY_WAIT_MS) this.#noWaitUntilMs = clock.nowMs() + NO_WAIT_MS;
       this.#polling = undefined;
       this.onSettled();
     });
@@ -114,6 +124,7 @@ export class ClusterTime {
   /** Like `check`. Without a leader a poll would not end, so a member that has a time waits only briefly. */
   checkForQuery(clock: Clock): Promise<void> | undefined {
     const polling = this.check();
+    if (clock.nowMs() < this.#noWaitUntilMs) return undefined;
     if (polling === undefined || !this.isKnown) return polling;
     return settledWithin(clock, QUERY_WAIT_MS, polling);
   }
@@ -142,10 +153,11 @@ export class ClusterTime {
 
   /** The `nowMs` of a query. */
   forQuery(lastMs: number): number {
+    const atMs = this.#dependencies.clock.nowMs();
+    this.#queriedMs = atMs;
     const lagMs = queryLagMs(this.#lagMs, this.ledTerm());
     if (this.isKnown || lastMs === 0) return this.#after(lastMs, this.#trustedMs - lagMs);
     // No poll could be committed, as on full disks. The time goes on from the latest change or snapshot.
-    const atMs = this.#dependencies.clock.nowMs();
     this.#floorOffset = Math.max(this.#floorOffset, lastMs - atMs);
     return Math.round(this.#floorOffset + atMs);
   }

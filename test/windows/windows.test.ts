@@ -25,6 +25,15 @@ async function printed(program: WindowsProgram, pattern: RegExp): Promise<string
   return pattern.exec(program.output())?.[1] ?? '';
 }
 
+async function post(url: string | URL, body: string): Promise<string> {
+  const response = await fetch(url, { method: 'POST', body, headers: { connection: 'close' } });
+  const text = await response.text();
+  expect(response.status, text).toBe(200);
+  return text;
+}
+
+const [key, value] = [btoa('fruit'), btoa('pear')];
+
 it('generate --check names the one generated file that was changed', async () => {
   appendFileSync(join(checkout.folder, 'generated/server/step.ts'), '// changed\n');
 
@@ -58,16 +67,9 @@ it('start takes a put, pauses, kills and restarts a server, and stops at Ctrl-C'
   const cluster = checkout.node('dist/tools/command-line/main.js', 'start', ...flags);
   const inspector = await printed(cluster, /"event":"inspector","url":"(.*?)"/);
   const endpoint = await printed(cluster, /"endpoint":"(.*?)"/);
-  const post = async (url: string | URL, body: string) => {
-    const response = await fetch(url, { method: 'POST', body, headers: { connection: 'close' } });
-    const text = await response.text();
-    expect(response.status, text).toBe(200);
-    return text;
-  };
   // The inspector takes commands only while a page is open.
   await once(new WebSocket(`${inspector}/inspect?watch=essentials`), 'open');
   const press = (button: string) => post(new URL('/commands', inspector), `${button} n1`);
-  const [key, value] = [btoa('fruit'), btoa('pear')];
 
   await post(`${endpoint}/v3/kv/put`, JSON.stringify({ key, value }));
   await press('pause');
@@ -87,4 +89,18 @@ it('start takes a put, pauses, kills and restarts a server, and stops at Ctrl-C'
 
   expect([code, cluster.output().trim().split('\n').at(-1)]).toEqual([0, '{"event":"stopped"}']);
   expect(readFileSync(join(checkout.folder, 'cluster/n1.log'), 'utf8')).toContain('parent process has ended');
+});
+
+it('three servers replicate a put', async () => {
+  const flags = ['--json', '--base-port', '0', '--data-dir', 'three'];
+  const cluster = checkout.node('dist/tools/command-line/main.js', 'start', ...flags);
+  await printed(cluster, /("endpoint":.*){3}/s);
+  const endpoints = [...cluster.output().matchAll(/"endpoint":"(.*?)"/g)].map(([, endpoint]) => endpoint);
+
+  await post(`${endpoints[0]}/v3/kv/put`, JSON.stringify({ key, value }));
+
+  expect(new Set(endpoints).size).toBe(3);
+  for (const endpoint of endpoints)
+    expect(await post(`${endpoint}/v3/kv/range`, JSON.stringify({ key }))).toContain(value);
+  expect((await cluster.process.end('SIGINT')).code).toBe(0);
 });

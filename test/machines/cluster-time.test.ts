@@ -320,7 +320,7 @@ it('the queries of a leader are not behind because it has replayed a recent comm
   expect(EPOCH_MS + cluster.clock.nowMs() - nowMs).toBeLessThan(500);
 });
 
-it('while no poll can be committed, only the first of a stream of queries waits for one', async () => {
+it('while no poll can be committed, only the first of a stream of queries waits until one fails', async () => {
   const { cluster, errors } = await start();
   await errors(['n1']);
   Object.assign(cluster.gainedMs, { n1: 3_600_000, n2: 3_600_000, n3: 3_600_000 });
@@ -334,7 +334,7 @@ it('while no poll can be committed, only the first of a stream of queries waits 
     const beganMs = cluster.clock.nowMs();
     await cluster.until(read());
 
-    expect(cluster.clock.nowMs() - beganMs).toBeLessThan(500);
+    expect(cluster.clock.nowMs() - beganMs).toBeLessThan(2500);
   }
 });
 
@@ -347,9 +347,31 @@ it('a query still waits for a poll if the one before it has only lacked a leader
   cluster.isolate('n2');
   const { read } = openMachine(cluster.node('n2'), timer).queries;
   await expect(cluster.until(read())).rejects.toThrow();
-  cluster.isLost = () => false;
+  cluster.delayMs = 10;
+  cluster.clock.startTimer(3000, () => (cluster.isLost = () => false));
 
   const nowMs = await cluster.until(read());
 
   expect(EPOCH_MS + cluster.clock.nowMs() - nowMs).toBeLessThan(2000);
+});
+
+it.each([1500, 8000, 60_000])('%i ms after a full disk has room, a query has the right time', async (ms) => {
+  const { cluster, restart, errors } = await start();
+  await errors(['n1']);
+  await cluster.wait(20_000);
+  // Without a delay, even a query that did not wait for the poll would come after it.
+  cluster.delayMs = 10;
+  await restart('n2');
+  await cluster.wait(1000);
+  const fill = (isFull: boolean) => Object.assign(cluster.storages.get('n2') ?? {}, { isFull });
+  const { read } = openMachine(cluster.node('n2'), timer).queries;
+  const lagMs = async () => -(await cluster.until(read())) + EPOCH_MS + cluster.clock.nowMs();
+  fill(true);
+  await cluster.wait(2000);
+  expect(await lagMs()).toBeGreaterThan(20_000);
+
+  fill(false);
+  await cluster.wait(ms);
+
+  expect(await lagMs()).toBeLessThan(2000);
 });

@@ -33,10 +33,8 @@ const DOUBT_MS = 10_000;
 const TRUST_MS = 600_000;
 /** After this time a member's latest poll says nothing any more, because its clock may have drifted since. */
 const EXPIRY_MS = 2 * TRUST_MS;
-/** How long a query waits for a poll, if its member already has a time. */
+/** How long after the start of a poll queries still wait for it, if they can do without it. */
 const QUERY_WAIT_MS = 2000;
-/** After a poll that could not be committed although queries work, they wait for no poll for this long. */
-const NO_WAIT_MS = 10_000;
 const REPORT_INTERVAL_MS = 60_000;
 
 interface Comparison extends ClockComparison {
@@ -79,9 +77,11 @@ export class ClusterTime {
   #lagMs = 0;
   /** Null unless `nowMs` is ahead: its latest value, and when that was on the monotonic clock. */
   #ahead: { readonly nowMs: number; readonly atMs: number } | null = null;
-  /** When the latest query ran, and until when queries wait for no poll, on the monotonic clock. */
+  /** When the latest poll began, and when the latest query ran, on the monotonic clock. */
+  #polledMs = Number.NEGATIVE_INFINITY;
   #queriedMs = Number.NEGATIVE_INFINITY;
-  #noWaitUntilMs = Number.NEGATIVE_INFINITY;
+  /** True if the latest poll has failed although queries ran: the cluster reads, but cannot write. */
+  #isStalled = false;
   #reportedMs = Number.NEGATIVE_INFINITY;
 
   constructor(dependencies: ClusterTimeDependencies) {
@@ -104,29 +104,31 @@ export class ClusterTime {
     const comparison = this.#comparison;
     const ownOffset = this.#offset;
     const ledTerm = this.ledTerm();
-    const { clock } = this.#dependencies;
-    const beganMs = clock.nowMs();
+    const beganMs = this.#dependencies.clock.nowMs();
     const isDue = comparison === null || beganMs >= comparison.dueMs;
     if (!isDue && !mustCompareClocks(comparison, ownOffset, ledTerm)) return undefined;
+    this.#polledMs = beganMs;
     const polling = this.poll(this.#knownOffset);
     if (polling === undefined) this.#adopt({ ownOffset, ledTerm }, ownOffset, TRUST_MS);
     this.#polling = polling?.then((poll) => {
       if (poll !== null) this.#accept({ ownOffset, ledTerm }, poll);
-      // The cluster reads but cannot write, as on full disks. If every query waited for a poll that fails,
-      // they would queue up without end.
-      else if (this.#queriedMs >= beganMs - QUERY_WAIT_MS) this.#noWaitUntilMs = clock.nowMs() + NO_WAIT_MS;
+      this.#isStalled = poll === null && this.#queriedMs >= beganMs - QUERY_WAIT_MS;
       this.#polling = undefined;
       this.onSettled();
     });
     return this.#polling;
   }
 
-  /** Like `check`. Without a leader a poll would not end, so a member that has a time waits only briefly. */
+  /**
+   * Like `check`. Without a leader, or on full disks, a poll ends only at its time limit, and queries that
+   * waited for each would queue up. So they wait only as long as a poll that succeeds would take, if this
+   * member has a time, or if it has seen that it cannot get one.
+   */
   checkForQuery(clock: Clock): Promise<void> | undefined {
     const polling = this.check();
-    if (clock.nowMs() < this.#noWaitUntilMs) return undefined;
-    if (polling === undefined || !this.isKnown) return polling;
-    return settledWithin(clock, QUERY_WAIT_MS, polling);
+    if (polling === undefined || !(this.isKnown || this.#isStalled)) return polling;
+    const waitMs = this.#polledMs + QUERY_WAIT_MS - clock.nowMs();
+    return waitMs > 0 ? settledWithin(clock, waitMs, polling) : undefined;
   }
 
   /** Call for each change that is applied. */

@@ -31,6 +31,9 @@ import { growthOf } from './store-quota.ts';
 /** Takes the place of a call that has not been validated. */
 const callOfNothing = callOf(keyOfText(''), new Uint8Array(0));
 
+/** A poll may be lost with its leader, so a query waits for a second one. */
+const MAX_POLLS = 2;
+
 interface StoreAdmissionDependencies {
   readonly machine: NodeMachine;
   readonly support: () => MachineSupport;
@@ -72,22 +75,26 @@ export class StoreAdmission {
     const { submit } = this.#dependencies;
     const call = decodeCall(withoutMark(query));
     if (call === undefined) return submit('query', query, abort);
-    if (!this.#dependencies.machine.localStore.time.isKnown) return this.#queryWithoutTime(call, abort);
-    return this.#admitCall('query', call).then((admitted) => submit('query', forStore(admitted), abort));
+    const run = () =>
+      this.#admitCall('query', call).then((admitted) => submit('query', forStore(admitted), abort));
+    return this.#dependencies.machine.localStore.time.isCurrent ? run() : this.#runAfterPoll(run);
   }
 
   /**
-   * A query can run without a comparison of the clocks: if the log had not been replayed when it began, or if
-   * its poll found no leader. It could then miss a deadline that passed during the outage. Its response shows
-   * that both obstacles are gone, so it runs once more.
+   * Without a comparison of the clocks, a query could miss a deadline that passed during an outage. But a
+   * wait for one is wasted while there is no leader, or the log has not been replayed. A first run of the
+   * query shows that both obstacles are gone, so the wait comes after that, and then another run.
    */
-  async #queryWithoutTime(call: CallRequest, abort?: Abort): Promise<Uint8Array> {
-    const { machine, submit } = this.#dependencies;
-    const admitted = await this.#admitCall('query', call);
-    const hadTime = machine.localStore.time.isKnown;
-    const response = await submit('query', forStore(admitted), abort);
-    if (hadTime || machine.localStore.progress.count === 0) return response;
-    return await submit('query', forStore(await this.#admitCall('query', call)), abort);
+  async #runAfterPoll(run: () => Promise<Uint8Array>): Promise<Uint8Array> {
+    const { clock, machine } = this.#dependencies;
+    const { localStore } = machine;
+    for (let pollCount = 0; ; pollCount += 1) {
+      const hasTime = localStore.time.isCurrent;
+      const response = await run();
+      // Before its first command, a machine has no deadlines that a wrong clock could pass.
+      if (hasTime || localStore.progress.count === 0 || pollCount === MAX_POLLS) return response;
+      await localStore.time.checkForQuery(clock);
+    }
   }
 
   #proposeMapPut({ key, value }: PutRequest, isConditional: boolean, submit: () => Promise<Uint8Array>) {
@@ -125,9 +132,6 @@ export class StoreAdmission {
     const handler = this.#handlerOf(kind, fullName);
     const argument = await localStore.runner.time(handler, () => validArgument(handler, call.argument));
     if (kind === 'command' && !support.isSettled) await support.require(fullName);
-    // Before its first command, a machine has no deadlines that a wrong clock could pass.
-    if (kind === 'query' && localStore.progress.count > 0)
-      await localStore.time.checkForQuery(this.#dependencies.clock);
     if (handler.since > machine.version) await versions?.require?.(handler.since);
     return this.#stamped(call, argument);
   }

@@ -293,14 +293,14 @@ it('while no poll can be committed, the time of queries goes on from the latest 
   expect(Math.abs(EPOCH_MS + passedMs + cluster.clock.nowMs() - nowMs)).toBeLessThan(2000);
 });
 
-it('a query whose poll has found no leader does not take the time of the last command', async () => {
+it('a query that has to wait for a leader does not take the time of the last command', async () => {
   const { cluster, restart, errors } = await start();
   await errors(['n1']);
   await cluster.wait(20_000);
   await restart('n2');
   await cluster.wait(500);
   cluster.isolate('n2');
-  cluster.clock.startTimer(6000, () => (cluster.isLost = () => false));
+  cluster.clock.startTimer(4500, () => (cluster.isLost = () => false));
 
   const nowMs = await cluster.until(openMachine(cluster.node('n2'), timer).queries.read());
 
@@ -320,22 +320,19 @@ it('the queries of a leader are not behind because it has replayed a recent comm
   expect(EPOCH_MS + cluster.clock.nowMs() - nowMs).toBeLessThan(500);
 });
 
-it('while no poll can be committed, only the first of a stream of queries waits until one fails', async () => {
+it('while no poll can be committed, queries do not queue up', async () => {
   const { cluster, errors } = await start();
   await errors(['n1']);
   Object.assign(cluster.gainedMs, { n1: 3_600_000, n2: 3_600_000, n3: 3_600_000 });
   await cluster.wait(500);
   for (const [id, storage] of cluster.storages) storage.isFull = id !== 'n1';
   const { read } = openMachine(cluster.node('n1'), timer).queries;
-  await cluster.until(read());
+  const beganMs = cluster.clock.nowMs();
 
-  for (let count = 0; count < 10; count += 1) {
-    await cluster.wait(3000);
-    const beganMs = cluster.clock.nowMs();
-    await cluster.until(read());
+  await cluster.until(Promise.all(Array.from({ length: 1000 }, () => read())));
 
-    expect(cluster.clock.nowMs() - beganMs).toBeLessThan(2500);
-  }
+  // One poll that fails, and the shorter wait for the next.
+  expect(cluster.clock.nowMs() - beganMs).toBeLessThan(11_000);
 });
 
 it('a query still waits for a poll if the one before it has only lacked a leader', async () => {
@@ -347,7 +344,6 @@ it('a query still waits for a poll if the one before it has only lacked a leader
   cluster.isolate('n2');
   const { read } = openMachine(cluster.node('n2'), timer).queries;
   await expect(cluster.until(read())).rejects.toThrow();
-  cluster.delayMs = 10;
   cluster.clock.startTimer(3000, () => (cluster.isLost = () => false));
 
   const nowMs = await cluster.until(read());
@@ -359,8 +355,6 @@ it.each([1500, 8000, 60_000])('%i ms after a full disk has room, a query has the
   const { cluster, restart, errors } = await start();
   await errors(['n1']);
   await cluster.wait(20_000);
-  // Without a delay, even a query that did not wait for the poll would come after it.
-  cluster.delayMs = 10;
   await restart('n2');
   await cluster.wait(1000);
   const fill = (isFull: boolean) => Object.assign(cluster.storages.get('n2') ?? {}, { isFull });
@@ -374,4 +368,64 @@ it.each([1500, 8000, 60_000])('%i ms after a full disk has room, a query has the
   await cluster.wait(ms);
 
   expect(await lagMs()).toBeLessThan(2000);
+});
+
+it('after a jump of all clocks, a query that has to wait for a leader has the new time', async () => {
+  const { cluster, offsets, errors } = await start();
+  await errors();
+  cluster.isolate('n2');
+  await cluster.wait(1000);
+  for (const id of IDS) offsets[id] = 3_600_000;
+  cluster.clock.startTimer(4500, () => (cluster.isLost = () => false));
+
+  const nowMs = await cluster.until(openMachine(cluster.node('n2'), timer).queries.read());
+
+  expect(EPOCH_MS + 3_600_000 + cluster.clock.nowMs() - nowMs).toBeLessThan(2000);
+});
+
+it('a query whose first poll fails waits for another', async () => {
+  const { cluster, restart, errors } = await start();
+  await errors(['n1']);
+  await cluster.wait(20_000);
+  await restart('n2');
+  await cluster.wait(500);
+  const storage = cluster.storages.get('n2') ?? {};
+  Object.assign(storage, { isFull: true });
+  await cluster.wait(2000);
+  const query = openMachine(cluster.node('n2'), timer).queries.read();
+  await cluster.wait(20);
+  Object.assign(storage, { isFull: false });
+
+  const nowMs = await cluster.until(query);
+
+  expect(EPOCH_MS + cluster.clock.nowMs() - nowMs).toBeLessThan(2000);
+});
+
+const partitions = ['n1', 'n2'].flatMap((id) =>
+  [0, 20, 40, 60, 80].flatMap((atMs) => [500, 3000, 5500].map((forMs) => [id, atMs, forMs] as const)),
+);
+
+it.each(partitions)('queries after a restart, while %s is cut off at %i ms for %i ms', async (...cut) => {
+  const [id, atMs, forMs] = cut;
+  const { cluster, restart, errors } = await start();
+  await errors(['n1']);
+  await cluster.wait(5000);
+  Object.assign(cluster, { bytesPerMs: 1_000_000, delayMs: 10 });
+  await restart('n2');
+  await cluster.wait(500);
+  cluster.clock.startTimer(atMs, () => cluster.isolate(id));
+  cluster.clock.startTimer(atMs + forMs, () => (cluster.isLost = () => false));
+  const { read } = openMachine(cluster.node('n2'), timer).queries;
+  const calls: Promise<number | null>[] = [];
+
+  for (let count = 0; count < 20; count += 1) {
+    const beganMs = EPOCH_MS + cluster.clock.nowMs();
+    const lagOf = (nowMs: number) => beganMs - nowMs;
+    calls.push(read().then(lagOf, () => null));
+    await cluster.wait(400);
+  }
+
+  const lags = (await cluster.until(Promise.all(calls))).filter((lagMs) => lagMs !== null);
+  expect(lags.length).toBeGreaterThan(10);
+  expect(Math.max(...lags)).toBeLessThan(2000);
 });

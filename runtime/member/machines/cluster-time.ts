@@ -33,8 +33,8 @@ const DOUBT_MS = 10_000;
 const TRUST_MS = 600_000;
 /** After this time a member's latest poll says nothing any more, because its clock may have drifted since. */
 const EXPIRY_MS = 2 * TRUST_MS;
-/** How long after the start of a poll queries still wait for it, if they can do without it. */
-const QUERY_WAIT_MS = 2000;
+/** How long queries wait for a poll that follows a failed one. It covers the wait for a third clock. */
+const QUERY_WAIT_MS = 4000;
 const REPORT_INTERVAL_MS = 60_000;
 
 interface Comparison extends ClockComparison {
@@ -73,15 +73,13 @@ export class ClusterTime {
    */
   #floorOffset = Number.NEGATIVE_INFINITY;
   #polling: Promise<void> | undefined;
+  /** What queries wait for during `#polling`. */
+  #queryWait: Promise<void> | undefined;
+  #hasPollFailed = false;
   /** How far the time of the latest change was behind this member's when it was applied. */
   #lagMs = 0;
   /** Null unless `nowMs` is ahead: its latest value, and when that was on the monotonic clock. */
   #ahead: { readonly nowMs: number; readonly atMs: number } | null = null;
-  /** When the latest poll began, and when the latest query ran, on the monotonic clock. */
-  #polledMs = Number.NEGATIVE_INFINITY;
-  #queriedMs = Number.NEGATIVE_INFINITY;
-  /** True if the latest poll has failed although queries ran: the cluster reads, but cannot write. */
-  #isStalled = false;
   #reportedMs = Number.NEGATIVE_INFINITY;
 
   constructor(dependencies: ClusterTimeDependencies) {
@@ -93,42 +91,39 @@ export class ClusterTime {
     return Math.floor(this.#dependencies.unixMs());
   }
 
-  /** True if this member has compared its clock recently. */
-  get isKnown(): boolean {
-    return this.#knownOffset !== undefined;
+  /** False if this member is comparing the clocks, or should do so. */
+  get isCurrent(): boolean {
+    const comparison = this.#comparison;
+    if (this.#polling !== undefined || comparison === null) return false;
+    const isDue = this.#dependencies.clock.nowMs() >= comparison.dueMs;
+    return !isDue && !mustCompareClocks(comparison, this.#offset, this.ledTerm());
   }
 
-  /** Call it before `next` and `forQuery`, and wait for the promise if it returns one. Never rejects. */
+  /** Call it before `next`, and wait for the promise if it returns one. Never rejects. */
   check(): Promise<void> | undefined {
-    if (this.#polling !== undefined) return this.#polling;
-    const comparison = this.#comparison;
-    const ownOffset = this.#offset;
-    const ledTerm = this.ledTerm();
-    const beganMs = this.#dependencies.clock.nowMs();
-    const isDue = comparison === null || beganMs >= comparison.dueMs;
-    if (!isDue && !mustCompareClocks(comparison, ownOffset, ledTerm)) return undefined;
-    this.#polledMs = beganMs;
+    if (this.#polling !== undefined || this.isCurrent) return this.#polling;
+    const asked = { ownOffset: this.#offset, ledTerm: this.ledTerm() };
     const polling = this.poll(this.#knownOffset);
-    if (polling === undefined) this.#adopt({ ownOffset, ledTerm }, ownOffset, TRUST_MS);
+    if (polling === undefined) this.#adopt(asked, asked.ownOffset, TRUST_MS);
     this.#polling = polling?.then((poll) => {
-      if (poll !== null) this.#accept({ ownOffset, ledTerm }, poll);
-      this.#isStalled = poll === null && this.#queriedMs >= beganMs - QUERY_WAIT_MS;
+      if (poll !== null) this.#accept(asked, poll);
       this.#polling = undefined;
+      this.#queryWait = undefined;
+      this.#hasPollFailed = poll === null;
       this.onSettled();
     });
     return this.#polling;
   }
 
   /**
-   * Like `check`. Without a leader, or on full disks, a poll ends only at its time limit, and queries that
-   * waited for each would queue up. So they wait only as long as a poll that succeeds would take, if this
-   * member has a time, or if it has seen that it cannot get one.
+   * Like `check`, for queries. On full disks they work although every poll fails at its time limit, and they
+   * would queue up. So after a failure they share one shorter wait, and those that come after it do not wait.
    */
   checkForQuery(clock: Clock): Promise<void> | undefined {
     const polling = this.check();
-    if (polling === undefined || !(this.isKnown || this.#isStalled)) return polling;
-    const waitMs = this.#polledMs + QUERY_WAIT_MS - clock.nowMs();
-    return waitMs > 0 ? settledWithin(clock, waitMs, polling) : undefined;
+    if (!this.#hasPollFailed) return polling;
+    this.#queryWait ??= polling && settledWithin(clock, QUERY_WAIT_MS, polling);
+    return this.#queryWait;
   }
 
   /** Call for each change that is applied. */
@@ -155,11 +150,10 @@ export class ClusterTime {
 
   /** The `nowMs` of a query. */
   forQuery(lastMs: number): number {
-    const atMs = this.#dependencies.clock.nowMs();
-    this.#queriedMs = atMs;
     const lagMs = queryLagMs(this.#lagMs, this.ledTerm());
-    if (this.isKnown || lastMs === 0) return this.#after(lastMs, this.#trustedMs - lagMs);
+    if (this.#knownOffset !== undefined || lastMs === 0) return this.#after(lastMs, this.#trustedMs - lagMs);
     // No poll could be committed, as on full disks. The time goes on from the latest change or snapshot.
+    const atMs = this.#dependencies.clock.nowMs();
     this.#floorOffset = Math.max(this.#floorOffset, lastMs - atMs);
     return Math.round(this.#floorOffset + atMs);
   }

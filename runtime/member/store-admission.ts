@@ -75,24 +75,24 @@ export class StoreAdmission {
     const { submit } = this.#dependencies;
     const call = decodeCall(withoutMark(query));
     if (call === undefined) return submit('query', query, abort);
-    const run = () =>
-      this.#admitCall('query', call).then((admitted) => submit('query', forStore(admitted), abort));
-    return this.#dependencies.machine.localStore.time.isCurrent ? run() : this.#runAfterPoll(run);
+    return this.#admitCall('query', call).then((admitted) => {
+      const run = () => submit('query', forStore(admitted), abort);
+      return this.#dependencies.machine.localStore.time.isCurrent ? run() : this.#getTime(abort).then(run);
+    });
   }
 
   /**
    * Without a comparison of the clocks, a query could miss a deadline that passed during an outage. But a
-   * wait for one is wasted while there is no leader, or the log has not been replayed. A first run of the
-   * query shows that both obstacles are gone, so the wait comes after that, and then another run.
+   * wait for one is wasted while there is no leader, or the log has not been replayed. So a read comes first,
+   * which shows that both obstacles are gone. It is not the query itself, which may be slow.
    */
-  async #runAfterPoll(run: () => Promise<Uint8Array>): Promise<Uint8Array> {
-    const { clock, machine } = this.#dependencies;
+  async #getTime(abort: Abort | undefined): Promise<void> {
+    const { clock, machine, submit } = this.#dependencies;
     const { localStore } = machine;
-    for (let pollCount = 0; ; pollCount += 1) {
-      const hasTime = localStore.time.isCurrent;
-      const response = await run();
+    for (let pollCount = 0; pollCount < MAX_POLLS && !localStore.time.isCurrent; pollCount += 1) {
+      await submit('query', forStore(encodeRequest({ kind: 'size' })), abort);
       // Before its first command, a machine has no deadlines that a wrong clock could pass.
-      if (hasTime || localStore.progress.count === 0 || pollCount === MAX_POLLS) return response;
+      if (localStore.progress.count === 0) return;
       await localStore.time.checkForQuery(clock);
     }
   }

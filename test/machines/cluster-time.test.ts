@@ -11,11 +11,17 @@ const EPOCH_MS = 50 * YEAR_MS;
 const IDS = ['n1', 'n2', 'n3'] as const;
 type Offsets = Partial<Record<(typeof IDS)[number], number>>;
 
+let readCount = 0;
 const timer = defineMachine({
   name: 'timer',
   state: { unused: map() },
   commands: { time: (_state, _argument, { nowMs }) => nowMs },
-  queries: { read: (_state, _argument, { nowMs }) => nowMs },
+  queries: {
+    read(_state, _argument, { nowMs }) {
+      readCount += 1;
+      return nowMs;
+    },
+  },
 });
 
 /** n1 leads. `offsets` may be changed later. */
@@ -428,4 +434,16 @@ it.each(partitions)('queries after a restart, while %s is cut off at %i ms for %
   const lags = (await cluster.until(Promise.all(calls))).filter((lagMs) => lagMs !== null);
   expect(lags.length).toBeGreaterThan(10);
   expect(Math.max(...lags)).toBeLessThan(2000);
+});
+
+it('a query that needs a comparison runs once, and reports no clock after a jump of all', async () => {
+  const { cluster, offsets, errors } = await start();
+  await errors();
+  for (const id of IDS) offsets[id] = 120_000;
+  await cluster.until(openMachine(cluster.node('n1'), timer).commands.time());
+  const countBefore = readCount;
+
+  await cluster.until(openMachine(cluster.node('n2'), timer).queries.read());
+
+  expect([readCount - countBefore, cluster.problems]).toEqual([1, []]);
 });

@@ -129,11 +129,12 @@ export class RaftNode extends RaftServer {
 
   /**
    * @internal The server's state, if it is idle and may be quiesced. Null if it is not running, or if a
-   * request, job or lock depends on its timers.
+   * request, job, lock or poll of the clocks depends on its timers.
    */
   get unusedState(): ServerState | null {
     if (this.running === null || this.hasLeaderJobs || this.locks.isUsed) return null;
-    if (this.loggedCalls.isCompacting) return null;
+    const { time } = (this.settings.stateMachine as NodeMachine).localStore;
+    if (this.loggedCalls.isCompacting || time.isPolling) return null;
     return this.sharedStore.isWaiting || this.status().openRequests > 0 ? null : this.running.server;
   }
 

@@ -447,3 +447,20 @@ it('a query that needs a comparison runs once, and reports no clock after a jump
 
   expect([readCount - countBefore, cluster.problems]).toEqual([1, []]);
 });
+
+it('a member that waits for a third clock is not idle, or its host would stop the timer', async () => {
+  const { cluster, offsets, restart, errors } = await start();
+  await errors();
+  cluster.isolate('n3');
+  offsets.n2 = 5000;
+  await restart('n2');
+  await cluster.wait(500);
+  const query = openMachine(cluster.node('n2'), timer).queries.read();
+  await cluster.wait(1500);
+
+  expect(cluster.node('n2').status().openRequests).toBe(0);
+  expect(cluster.node('n2').unusedState).toBeNull();
+
+  await cluster.until(query);
+  expect(cluster.node('n2').unusedState).not.toBeNull();
+});

@@ -91,17 +91,21 @@ export class ClusterTime {
     return Math.floor(this.#dependencies.unixMs());
   }
 
+  get isPolling(): boolean {
+    return this.#polling !== undefined;
+  }
+
   /** False if this member is comparing the clocks, or should do so. */
   get isCurrent(): boolean {
     const comparison = this.#comparison;
-    if (this.#polling !== undefined || comparison === null) return false;
+    if (this.isPolling || comparison === null) return false;
     const isDue = this.#dependencies.clock.nowMs() >= comparison.dueMs;
     return !isDue && !mustCompareClocks(comparison, this.#offset, this.ledTerm());
   }
 
   /** Call it before `next`, and wait for the promise if it returns one. Never rejects. */
   check(): Promise<void> | undefined {
-    if (this.#polling !== undefined || this.isCurrent) return this.#polling;
+    if (this.isPolling || this.isCurrent) return this.#polling;
     const asked = { ownOffset: this.#offset, ledTerm: this.ledTerm() };
     const polling = this.poll(this.#knownOffset);
     if (polling === undefined) this.#adopt(asked, asked.ownOffset, TRUST_MS);

@@ -13,7 +13,7 @@ import type { GeneratedFile } from './printer.ts';
 export function emitSpecDigest(sources: Iterable<readonly [string, string]>): GeneratedFile {
   const inputs = [...sources]
     // Nothing is generated from the proof.
-    .filter(([path]) => !path.startsWith('spec/lemmas/'))
+    .filter(([path]) => !/^spec\/(lemmas|proof)\//.test(path))
     // Git and editors may add carriage returns and a byte order mark.
     .map(([path, text]) => `${path}\0${text.replace(/^\uFEFF|\r/g, '')}`);
   const digest = createHash('sha256').update(inputs.sort().join('\0')).digest('hex');

@@ -73,19 +73,22 @@ export function impureWords(
 }
 
 export function impureCode(sources: Sources): readonly Refusal[] {
-  return [...sources].flatMap(([path, text]) => {
-    const code = withoutComments(text);
-    // Skip spec/machines, because its XState adapters are allowed to throw.
-    const words = path.startsWith('spec/machines/') ? [] : impureWords(text);
-    const names = words.map(({ at, problem, fix }) => ({ ...positionAt(path, text, at), problem, fix }));
-    const imports = [...code.matchAll(/^(?:import|export)\s(?:[\w$*{},\s]+\sfrom\s)?'([^']+)'/gm)].flatMap(
-      ({ 1: target = '', index }) => {
-        const refused = refuseImport(path, target);
-        return refused === null ? [] : [{ ...positionAt(path, text, index), ...refused }];
-      },
-    );
-    return [...imports, ...names];
-  });
+  // No server runs the model, which refuses an action by throwing.
+  return [...sources]
+    .filter(([path]) => !path.startsWith('spec/proof/'))
+    .flatMap(([path, text]) => {
+      const code = withoutComments(text);
+      // Skip spec/machines, because its XState adapters are allowed to throw.
+      const words = path.startsWith('spec/machines/') ? [] : impureWords(text);
+      const names = words.map(({ at, problem, fix }) => ({ ...positionAt(path, text, at), problem, fix }));
+      const imports = [...code.matchAll(/^(?:import|export)\s(?:[\w$*{},\s]+\sfrom\s)?'([^']+)'/gm)].flatMap(
+        ({ 1: target = '', index }) => {
+          const refused = refuseImport(path, target);
+          return refused === null ? [] : [{ ...positionAt(path, text, index), ...refused }];
+        },
+      );
+      return [...imports, ...names];
+    });
 }
 
 /**

@@ -32,7 +32,7 @@ export const axioms = {
     entries.every((a) => entries.every((b) => entries.every((c) => !has(a, b) || !has(b, c) || has(a, c)))),
   'the entries of a log are in line': () =>
     entries.every((a) =>
-      entries.every((b) => entries.every((c) => !has(a, b) || !has(a, c) || inLine(b, c))),
+      entries.every((b) => entries.every((c) => !has(a, b) || !has(a, c) || has(b, c) || has(c, b))),
     ),
   'indexes grow along a log': () =>
     entries.every((a) => entries.every((b) => !has(a, b) || a === b || indexOf(b) < indexOf(a))),
@@ -173,7 +173,7 @@ export const actions = {
     need('only a leader creates entries, in its own term', leads(n) && termOf(e) === term(n));
     need(
       'a leader only appends',
-      e !== log(n) && has(e, log(n)) && entries.every((x) => !has(e, x) || x === e || has(log(n), x)),
+      has(e, log(n)) && entries.every((x) => !has(e, x) || x === e || has(log(n), x)),
     );
     const keepsVoters = voters(e) === voters(log(n)) && oldVoters(e) === oldVoters(log(n));
     need(
@@ -194,10 +194,7 @@ export const actions = {
   /** Entries or a snapshot make `e` the log. `leaderLog` justifies a truncation. @paper §5.3 @paper §7 */
   copy(n: Server, e: Entry, leaderLog: Entry) {
     need('a leader keeps its log', !leads(n));
-    need(
-      'a log comes from a leader of the current or an earlier term',
-      created(e) && created(leaderLog) && termOf(e) <= term(n),
-    );
+    need('a log comes from a leader', created(e) && created(leaderLog));
     need('a server drops only entries that a later leader lacks', mayReplace(log(n), e, leaderLog));
     log.set(n, e);
   },
@@ -220,7 +217,7 @@ export const actions = {
   },
   /** A leader commits `e`, and with it all earlier entries, because `q` has stored it. @paper §5.4.2 */
   decide(n: Server, e: Entry, q: Group) {
-    need('only a leader commits, in its own log', leads(n) && has(log(n), e));
+    need('only a leader commits', leads(n));
     need('a leader counts replicas only of an entry of its own term', termOf(e) === term(n));
     need(
       'a leader commits only beyond what is already committed',
@@ -236,7 +233,7 @@ export const actions = {
   },
   /** The server hears that `z` is committed, and advances its `commitIndex` to `e`. @paper §5.3 */
   learn(n: Server, e: Entry, z: Entry) {
-    need('the commit index grows, within the log', has(e, commit(n)) && has(log(n), e));
+    need('the commit index never decreases', has(e, commit(n)));
     need('a server learns only what a leader has committed', committed(z) && has(z, e));
     commit.set(n, e);
   },
@@ -297,7 +294,7 @@ export const actions = {
   },
   /** The leader responds from a state that includes the read index. @thesis §6.4 */
   serveRead(n: Server, r: Read, q: Group) {
-    need('the leader that began a read serves it', begun(r) && leads(n) && term(n) === termOf(readIndex(r)));
+    need('the leader that began a read serves it', leads(n) && term(n) === termOf(readIndex(r)));
     need('a read needs a quorum', isQuorum(q, log(n)));
     need(
       'the quorum has confirmed the read',

@@ -39,18 +39,19 @@ export function perform(
       return cluster.reconfigure(command.server, command.changes);
     case 'unreachable':
       return cluster.step(command.server, { type: 'PeerUnreachable', peer: command.peer as NodeId });
+    case 'event':
+      return cluster.step(command.server, command.event);
     case 'transfer':
       return cluster.transfer(command.server, command.target);
     case 'read':
       return cluster.read(command.server, command.atMs);
     case 'given':
       return cluster.given(command.server, command.term, command.terms);
-    case 'add':
-      return cluster.add(command.server);
     case 'snapshotted':
       return cluster.snapshotted(command.server, command.failing);
     case 'crash':
       return cluster.crash(command.server, command.losingUnsynced);
+    case 'add':
     case 'pause':
     case 'resume':
     case 'restart':

@@ -1,9 +1,11 @@
 /** Parses scenario commands. README.md in this folder lists them. */
 
 import { delays } from '../../../generated/delays.ts';
+import { chartEvents, eventFields } from '../../../generated/event-fields.ts';
 import { visibleText } from '../../../runtime/base/visible-text.ts';
-import type { MemberChange } from '../../../spec/events.ts';
+import type { MemberChange, ServerEvent } from '../../../spec/events.ts';
 import type { NodeId } from '../../../spec/vocabulary.ts';
+import { decodeEvent } from '../../trace/decode-event.ts';
 import { type Expectation, readExpectations } from './expectations.ts';
 import type { Limits } from './scenario-disk.ts';
 
@@ -50,6 +52,7 @@ export type Command =
       readonly terms: readonly number[];
     }
   | { readonly verb: 'unreachable'; readonly server: string; readonly peer: string }
+  | { readonly verb: 'event'; readonly server: string; readonly event: ServerEvent }
   | { readonly verb: 'transfer'; readonly server: string; readonly target: string | null }
   | { readonly verb: 'heal' | 'settle' }
   | { readonly verb: 'expect'; readonly server: string; readonly expectations: readonly Expectation[] };
@@ -178,6 +181,7 @@ const readers: Readonly<Record<string, Reader>> = {
     isName(server) && isName(peer) && more.length === 0
       ? { verb: 'unreachable', server, peer }
       : 'unreachable n1 n2',
+  event: readEvent,
   transfer: ([server, target = null, ...more]) => {
     if (!isName(server) || (target !== null && !isName(target)) || more.length > 0) return 'transfer n1 [n2]';
     return { verb: 'transfer', server, target };
@@ -189,6 +193,19 @@ const readers: Readonly<Record<string, Reader>> = {
     return isName(server) && expectations !== null ? { verb: 'expect', server, expectations } : usage;
   },
 };
+
+/** The fields are written as in a trace. */
+function readEvent([server, type = '', ...fields]: readonly string[]): Command | string {
+  const types: readonly string[] = chartEvents.server;
+  if (!isName(server) || !types.includes(type)) return `event n1 ${types.join('|')} [{"field": 1}]`;
+  try {
+    const event = decodeEvent({ ...JSON.parse(fields.join(' ') || '{}'), type }) as ServerEvent;
+    return { verb: 'event', server, event };
+  } catch (cause) {
+    const names = Object.keys(eventFields[type] ?? {}).map((name) => `"${name}": …`);
+    return `event n1 ${type} {${names.join(', ')}}; ${visibleText((cause as Error).message)}`;
+  }
+}
 
 const areStrings = (words: readonly (string | null)[]): words is readonly string[] => !words.includes(null);
 

@@ -1,7 +1,7 @@
 /** A Raft project of an earlier kit, whose spec lacks rules that the present runtime calls. */
 
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
@@ -38,6 +38,16 @@ it.each(['check', 'cluster'])(
     expect(await runRaftTool(earlierProject(`tools/${folder}/explore/main.ts`), 'explore', [])).toBe(7);
   },
 );
+
+it('runs with its own tools if its spec has the properties, but not the proved model', () => {
+  const project = earlierProject();
+  const kitOf = (version: string) => join(project, `packages/raftchart-kit-${version}.tgz`);
+  renameSync(kitOf('0.1.0'), kitOf('0.2.0'));
+  mkdirSync(join(project, 'spec/properties'));
+  writeFileSync(join(project, 'spec/properties/invariant-checker.ts'), '');
+
+  expect(generatorOf(project)).toBe('earlier');
+});
 
 it('names the kit that it needs, if that is gone', () => {
   const project = earlierProject();

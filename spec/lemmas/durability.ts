@@ -17,14 +17,8 @@ import {
   voteIn,
 } from '../properties/cluster-view.ts';
 import type { LogIndex, NodeId, Term } from '../vocabulary.ts';
-import { commonPrefix, contains, type EntryNode, formatNode } from './entry-tree.ts';
-import {
-  acknowledgedIn,
-  type DiskImage,
-  type History,
-  type RecordedStep,
-  type TermHistory,
-} from './history.ts';
+import { type EntryNode, formatNode } from './entry-tree.ts';
+import { acknowledgedIn, type History, type RecordedStep } from './history.ts';
 import { firstOf, type Guarantee } from './lemma.ts';
 import { isCommitQuorum } from './quorums.ts';
 
@@ -39,7 +33,6 @@ export const durability: Guarantee = {
         'The term of a server never decreases, and its vote in a term never changes, even after a crash.',
       paper: '§5.1, §5.2',
       check: termAndVoteNeverRegress,
-      checkHistory: queuedBallotsNeverRegress,
     },
     {
       id: 'I14',
@@ -49,29 +42,6 @@ export const durability: Guarantee = {
       paper: '§5.1, Figure 2',
       check: persistBeforeSend,
       checkHistory: acknowledgementsWait,
-    },
-    {
-      id: 'I31',
-      name: 'memory is the disk plus the queued writes',
-      meaning: 'When the queued writes are done, the disk has the term, the vote and the log of the server.',
-      paper: 'Figure 2',
-      checkHistory: everythingIsSaved,
-    },
-    {
-      id: 'I32',
-      name: 'durableIndex survives a crash',
-      meaning: 'Every state in which a crash can leave the disk has the log up to durableIndex.',
-      paper: 'thesis §10.2.1',
-      checkHistory: durableIndexSurvives,
-    },
-    {
-      id: 'I33',
-      name: 'acknowledged entries stay',
-      meaning:
-        'A server keeps an entry that it has acknowledged, in memory and through every crash, unless a ' +
-        'later leader was elected without it.',
-      paper: '§5.3, §5.4.3',
-      checkHistory: acknowledgedEntriesStay,
     },
     {
       id: 'I73',
@@ -108,17 +78,6 @@ function termAndVoteNeverRegress(
   if (running && before.running && regressed(own, ownBefore))
     return `It went from ${ballotText(ownBefore)} to ${ballotText(own)}.`;
   return secondVote(step, past);
-}
-
-function queuedBallotsNeverRegress({ images }: RecordedStep): string | null {
-  let before: Ballot | null = null;
-  for (const { ballot } of images) {
-    const next = { term: ballot.currentTerm, votedFor: ballot.votedFor };
-    if (before !== null && regressed(next, before))
-      return `A queued write takes the disk from ${ballotText(before)} to ${ballotText(next)}.`;
-    before = next;
-  }
-  return null;
 }
 
 type Ballot = { readonly term: Term; readonly votedFor: NodeId | null };
@@ -215,57 +174,12 @@ function acknowledgementsWait({ produced, claims }: RecordedStep): string | null
   });
 }
 
-function everythingIsSaved({ images, currentTerm, votedFor, log }: RecordedStep): string | null {
-  const { ballot, log: saved } = images.at(-1) as DiskImage;
-  if (ballot.currentTerm !== currentTerm || ballot.votedFor !== votedFor)
-    return `It has term ${currentTerm} and votedFor ${votedFor}, but does not save them.`;
-  if (saved === undefined || images.some((image) => image.log === undefined))
-    return 'A write does not continue the log on its disk.';
-  return saved === log
-    ? null
-    : `Its log ends at ${formatNode(log)}, but it saves one up to ${formatNode(saved)}.`;
-}
-
-function durableIndexSurvives({ state, disk, log, images }: RecordedStep, { tree }: History): string | null {
-  const durable = log.path[state.durableIndex] as EntryNode;
-  const isKept = images.every((image) =>
-    contains(tree.surviving(image.log as EntryNode, disk.snapshot), durable),
-  );
-  return isKept ? null : `A crash can lose ${formatNode(durable)}, which it counts as durable.`;
-}
-
-function acknowledgedEntriesStay(step: RecordedStep, history: History): string | null {
-  const { id, own, disk, pendingSnapshot, log, images } = step;
-  const { tree, terms, committed } = history;
-  const nextSnapshot = pendingSnapshot?.isWhole ? pendingSnapshot.mark : disk.snapshot;
-  const lossOf = (node: EntryNode) => {
-    const survives = (image: DiskImage) =>
-      contains(tree.surviving(image.log as EntryNode, disk.snapshot), node) &&
-      contains(tree.surviving(image.log as EntryNode, nextSnapshot), node);
-    if (!contains(log, node)) return `It has acknowledged ${formatNode(node)}, which is not in its log.`;
-    return images.every(survives) ? null : `It has acknowledged ${formatNode(node)}, which a crash can lose.`;
-  };
-  for (let term = 1; term < terms.length; term += 1) {
-    const { testimonies, log: ofLeader } = terms[term] as TermHistory;
-    const index = testimonies.get(id)?.acknowledged ?? 0;
-    if (index === 0) continue;
-    let owed = ofLeader?.path[index];
-    if (owed === undefined) return `It acknowledges index ${index}, which the leader of term ${term} lacks.`;
-    for (let later = term + 1; later < terms.length; later += 1)
-      owed = commonPrefix(owed, terms[later]?.electedWith ?? owed);
-    const loss = lossOf(owed);
-    if (loss !== null) return loss;
-  }
-  const installed = committed.path[own.installed];
-  return installed === undefined ? 'It reports an uncommitted snapshot as installed.' : lossOf(installed);
-}
-
 /** Asks the server in advance, because runs rarely crash between a snapshot and the removal of the log. */
 function restartContinuesSnapshot(step: RecordedStep, { tree }: History): string | null {
-  const { disk, pendingSnapshot, images, claims } = step;
+  const { disk, pendingSnapshot, claims } = step;
   if (!pendingSnapshot?.isWhole || pendingSnapshot.mark.lastIncludedIndex <= disk.logStart.index) return null;
   const { mark } = pendingSnapshot;
-  const expected = tree.surviving(images[0]?.log as EntryNode, mark);
+  const expected = tree.surviving(tree.endOf(disk) as EntryNode, mark);
   return tree.endOf(claims.logAfterRestart(mark)) === expected
     ? null
     : `With the snapshot through ${mark.lastIncludedIndex}, it would not restart with the log up to ${formatNode(expected)}.`;

@@ -9,20 +9,13 @@ import {
 } from '../properties/cluster-view.ts';
 import { votingServers } from '../properties/majorities.ts';
 import type { RecordedStep } from './history.ts';
-import { firstOf, type Guarantee } from './lemma.ts';
+import type { Guarantee } from './lemma.ts';
 import { isElectionQuorum } from './quorums.ts';
 
 export const electionSafety: Guarantee = {
   name: 'election safety',
   meaning: 'At most one leader is elected in a term.',
   lemmas: [
-    {
-      id: 'I34',
-      name: 'a candidate counts only real votes',
-      meaning: 'A candidate counts only durable votes for itself in its current term.',
-      paper: '§5.2',
-      checkHistory: countedVotesAreReal,
-    },
     {
       id: 'I20',
       name: 'a leader has the votes of a majority',
@@ -40,17 +33,6 @@ export const electionSafety: Guarantee = {
     },
   ],
 };
-
-function countedVotesAreReal({ id, role, state, disk, term }: RecordedStep): string | null {
-  if (!role.startsWith('candidate')) return null;
-  if (state.votedFor !== id) return `It is a candidate, but has voted for ${state.votedFor}.`;
-  const hasOwn = disk.currentTerm === state.currentTerm && disk.votedFor === id;
-  return firstOf(state.votesGranted, (voter) =>
-    (voter === id ? hasOwn : term.votes.get(voter) === id)
-      ? null
-      : `It counts ${voter}, which has no durable vote for it in term ${state.currentTerm}.`,
-  );
-}
 
 /** True if the server became leader of this term in this step. */
 export const hasWon = (own: ServerView, before: Readonly<PreviousView>) =>

@@ -24,8 +24,7 @@ import {
 import { votingServers } from '../properties/majorities.ts';
 import type { LogIndex, NodeId } from '../vocabulary.ts';
 import { hasWon } from './election-safety.ts';
-import { formatNode, isUpToDate } from './entry-tree.ts';
-import { decides, type History, type RecordedStep } from './history.ts';
+import type { RecordedStep } from './history.ts';
 import { firstOf, type Guarantee } from './lemma.ts';
 import { isElectionQuorum } from './quorums.ts';
 
@@ -47,28 +46,6 @@ export const leaderCompleteness: Guarantee = {
       meaning: 'After a lost connection or a removal, a follower gets a session with a new number.',
       paper: '§5.3, §6',
       checkHistory: sessionsAreNew,
-    },
-    {
-      id: 'I40',
-      name: 'the commit rule',
-      meaning:
-        'A commit is decided by a leader, for an entry of its term that a quorum acknowledged in that term.',
-      paper: '§5.4.2, Figure 8',
-      checkHistory: commitHasQuorum,
-    },
-    {
-      id: 'I41',
-      name: 'candidates do not overstate their logs',
-      meaning: 'A request for a vote claims no log that is more up-to-date than that of the candidate.',
-      paper: '§5.4.1',
-      checkHistory: candidatesAreHonest,
-    },
-    {
-      id: 'I42',
-      name: 'the election restriction',
-      meaning: 'A server votes only for a candidate of its term whose log is as up-to-date as its own.',
-      paper: '§5.4.1',
-      checkHistory: votesAreRestricted,
     },
     {
       id: 'I21',
@@ -152,42 +129,6 @@ function sessionsAreNew({ newSessions, term }: RecordedStep): string | null {
     term.of(id).session > before ? null : `It continues with ${id} in session ${term.of(id).session}.`,
   );
 }
-
-function commitHasQuorum(step: RecordedStep, { committed }: History): string | null {
-  const { id, currentTerm, term, committedBefore } = step;
-  if (committed === committedBefore) return null;
-  const commit = `It commits ${formatNode(committed)}`;
-  if (term.leader !== id) return `${commit}, which no leader has committed.`;
-  if (committed.term !== currentTerm)
-    return `${commit} in term ${currentTerm}, without an entry of that term.`;
-  const isAcknowledged = decides(step, (voter) => term.of(voter).acknowledged >= committed.index);
-  return isAcknowledged ? null : `${commit}, which no quorum has acknowledged in this term.`;
-}
-
-function candidatesAreHonest({ id, log, produced }: RecordedStep): string | null {
-  return firstOf(produced, (message) => {
-    if (message.type !== 'RequestVoteRequest') return null;
-    const claimed = { index: message.lastLogIndex, term: message.lastLogTerm };
-    if (message.candidateId !== id) return `It requests votes for ${message.candidateId}.`;
-    return isUpToDate(log, claimed) ? null : `It claims ${formatNode(claimed)}, but has ${formatNode(log)}.`;
-  });
-}
-
-function votesAreRestricted(step: RecordedStep): string | null {
-  const candidate = newVoteIn(step);
-  // A vote for the elected leader decides nothing.
-  if (candidate === null || candidate === step.id || candidate === step.term.leader) return null;
-  const claimed = step.term.candidates.get(candidate);
-  if (claimed === undefined)
-    return `It votes for ${candidate}, which is no candidate in term ${step.currentTerm}.`;
-  return isUpToDate(claimed, step.log)
-    ? null
-    : `It has ${formatNode(step.log)}, but votes for ${candidate}, whose log ends at ${formatNode(claimed)}.`;
-}
-
-/** The candidate for which the server has voted in this step, or null. */
-export const newVoteIn = ({ currentTerm, votedFor, before }: RecordedStep): NodeId | null =>
-  before.currentTerm === currentTerm && before.votedFor === votedFor ? null : votedFor;
 
 /** A majority of replicas is not enough: Figure 8 shows one that a later leader could replace. */
 function committedIsUnelectable(

@@ -14,7 +14,6 @@ import {
 import type { Configuration, NodeId } from '../vocabulary.ts';
 import { commonPrefix, type EntryNode } from './entry-tree.ts';
 import { configurationAt, type History, promiseEndMs, type RecordedStep } from './history.ts';
-import { newVoteIn } from './leader-completeness.ts';
 import { firstOf, type Guarantee } from './lemma.ts';
 import { isCommitQuorum, isElectionQuorum } from './quorums.ts';
 
@@ -81,6 +80,10 @@ function promisesAreKept(step: RecordedStep, history: History): string | null {
   });
 }
 
+/** The candidate for which the server has voted in this step, or null. */
+const newVoteIn = ({ currentTerm, votedFor, before }: RecordedStep): NodeId | null =>
+  before.currentTerm === currentTerm && before.votedFor === votedFor ? null : votedFor;
+
 function onlyNomineesDisrupt({ id, state, produced }: RecordedStep, history: History): string | null {
   if (state.leaseLimits === null || history.isLeaseOverruled) return null;
   return firstOf(produced, (message) =>
@@ -95,10 +98,10 @@ function onlyNomineesDisrupt({ id, state, produced }: RecordedStep, history: His
 /** Asks the server what it would claim just after the promises have ended. */
 function leaseEndsInTime(step: RecordedStep, history: History): string | null {
   const { id, state, isLeader, term, nowMs, claims } = step;
-  if (isLeader && voteIsNeeded(step, history)) return null;
   const isPromised = isLeader && term.nominees.size === 0 && term.promisedUntilMs > nowMs;
   const endMs = (isPromised ? term.promisedUntilMs : nowMs) + ROUNDING_MS;
   const isRelying = claims.isSureToLeadAt(endMs);
+  if (isLeader && voteIsNeeded(step, history)) return null;
   const isAlone = isCommitQuorum(state.configuration, (voter) => voter === id);
   if (!isRelying && (!isLeader || isAlone || !claims.readsLocallyAt(endMs))) return null;
   const reliance = isRelying ? 'It is sure to lead' : 'It would serve a read without a quorum';

@@ -1,4 +1,4 @@
-/** The form of the safety proof: guarantees, and the lemmas on which they rest. */
+/** The form of the safety argument: guarantees, and the lemmas on which they rest. */
 
 import type { Check } from '../properties/cluster-view.ts';
 import type { History, RecordedStep } from './history.ts';
@@ -12,7 +12,7 @@ export interface Lemma {
   /** The lemma in a sentence. */
   readonly meaning: string;
   readonly paper: string;
-  /** Reads the states of the servers. The search, the simulator, the explorer and the scenarios run it. */
+  /** Reads the states of the servers. README.md says which tools run it. */
   readonly check?: Check;
   /**
    * Also reads queued writes, clocks and all earlier messages, which only the search records. It runs after

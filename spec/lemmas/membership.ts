@@ -14,10 +14,10 @@ import {
 } from '../properties/cluster-view.ts';
 import { votingServers } from '../properties/majorities.ts';
 import type { Configuration, LogEntry, NodeId } from '../vocabulary.ts';
-import { commonPrefix, contains, contrast, type EntryNode, sameConfiguration } from './entry-tree.ts';
+import { contrast, type EntryNode, sameConfiguration } from './entry-tree.ts';
 import { configurationAt, type History, type RecordedStep } from './history.ts';
 import { firstOf, type Guarantee } from './lemma.ts';
-import { quorumsMeet, sameIds } from './quorums.ts';
+import { quorumsMeet } from './quorums.ts';
 
 export const membership: Guarantee = {
   name: 'safe membership changes',
@@ -37,15 +37,6 @@ export const membership: Guarantee = {
       meaning: 'A membership change ends before the next one begins.',
       paper: '§6',
       check: oneChangeAtATime,
-    },
-    {
-      id: 'I47',
-      name: 'consecutive configurations overlap',
-      meaning:
-        'A configuration follows a committed one: by a step of joint consensus, or with overlapping quorums ' +
-        'after the leader has committed an entry of its term.',
-      paper: '§6, thesis §4.1',
-      checkHistory: configurationsOverlap,
     },
     {
       id: 'I10',
@@ -126,33 +117,6 @@ function oneChangeAtATime(
   const open = state.configurations.filter(({ index }) => index > committed).map(({ index }) => index);
   return open.length < 2 ? null : `The configurations at ${open.join(' and ')} are not committed.`;
 }
-
-function configurationsOverlap(step: RecordedStep, { committed }: History): string | null {
-  return firstOf(step.created, (node) => {
-    const next = node.entry?.configuration;
-    if (!next) return null;
-    const parent = node.path[node.index - 1] as EntryNode;
-    const last = configurationAt(step, parent);
-    const change = `It goes from ${nameOf(last)} to ${nameOf(next)}`;
-    if (!contains(committed, node.path[parent.configurationIndex] as EntryNode))
-      return `${change} before the first is committed.`;
-    if (next.voters.length === 0) return `${change}, which has no voters.`;
-    if (keepsVoters(last, next) || isJointStep(last, next)) return null;
-    if (!quorumsMeet(last, next)) return `${change}, whose quorums need not overlap.`;
-    // Otherwise a leader of an earlier term may have begun another change from the same configuration.
-    const isTermCommitted = commonPrefix(node, committed).term === node.term;
-    return isTermCommitted ? null : `${change} directly, before an entry of its term is committed.`;
-  });
-}
-
-const keepsVoters = (last: Configuration, next: Configuration) =>
-  sameIds(last.voters, next.voters) && sameIds(last.oldVoters, next.oldVoters);
-
-/** From C-old to C-old,new, or from there to C-new. @paper §6 */
-const isJointStep = (last: Configuration, next: Configuration) =>
-  last.oldVoters.length === 0
-    ? sameIds(next.oldVoters, last.voters)
-    : next.oldVoters.length === 0 && sameIds(next.voters, last.voters);
 
 function majoritiesIntersect(
   own: ServerView,

@@ -1,4 +1,4 @@
-/** The guarantees, each after those that it assumes. README.md has the outline of the proof. */
+/** The guarantees, each after those that it assumes. README.md has the outline of the argument. */
 
 import { durability } from './durability.ts';
 import { electionSafety } from './election-safety.ts';

@@ -26,7 +26,7 @@ export const quiescence: Guarantee = {
       paper: '§5.1',
       checkHistory: ({ sent, claims }) =>
         firstOf(sent, ({ message }) =>
-          message.type !== 'AppendEntriesResponse' && claims.isDroppedAtRest(message)
+          claims.isDroppedAtRest(message) && message.type !== 'AppendEntriesResponse'
             ? `A quiesced server would drop its ${message.type}.`
             : null,
         ),

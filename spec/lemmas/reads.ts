@@ -12,14 +12,6 @@ export const linearizableReads: Guarantee = {
   meaning: 'A read sees every write that was committed before it began.',
   lemmas: [
     {
-      id: 'I50',
-      name: 'a read waits for earlier commits and a new round',
-      meaning:
-        'A pending read waits for all that was committed up to this term, and for a round sent after it.',
-      paper: 'thesis §6.4',
-      checkHistory: readsWaitLongEnough,
-    },
-    {
       id: 'I51',
       name: 'confirmed rounds were received',
       meaning:
@@ -38,18 +30,6 @@ export const linearizableReads: Guarantee = {
     },
   ],
 };
-
-function readsWaitLongEnough({ state, isLeader, term }: RecordedStep, { requests }: History): string | null {
-  if (isLeader && state.readRound < term.sentRound)
-    return `Its readRound is ${state.readRound}, but it has sent round ${term.sentRound}.`;
-  if (!isLeader && state.pendingReads.length > 0) return 'It keeps a read, although it no longer leads.';
-  return firstOf(state.pendingReads, ({ token, count, readIndex, round }) => {
-    const { committedUpToTerm, sentRound } = requests.get(token + count - 1) as ClientRequest;
-    if (readIndex < committedUpToTerm)
-      return `A read waits for index ${readIndex}, but ${committedUpToTerm} was committed before it.`;
-    return round > sentRound ? null : `A read waits for round ${round}, which was sent before it arrived.`;
-  });
-}
 
 function roundsWereReceived({ id, state, term, sent }: RecordedStep, history: History): string | null {
   for (const { message } of sent) {

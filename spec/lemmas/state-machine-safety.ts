@@ -7,7 +7,7 @@ import {
   type PreviousView,
   type ServerView,
 } from '../properties/cluster-view.ts';
-import { contains, contrast, type EntryNode, formatNode, sameConfiguration } from './entry-tree.ts';
+import { contrast, sameConfiguration } from './entry-tree.ts';
 import type { History, RecordedStep } from './history.ts';
 import { firstOf, type Guarantee } from './lemma.ts';
 
@@ -21,13 +21,6 @@ export const stateMachineSafety: Guarantee = {
       meaning: 'A server applies only committed entries, and commits only entries that it has.',
       paper: 'Figure 2',
       check: indexesAreInOrder,
-    },
-    {
-      id: 'I43',
-      name: 'commitIndex covers only committed entries',
-      meaning: 'Up to its commitIndex, every log is a prefix of the committed log.',
-      paper: '§5.3, Figure 2',
-      checkHistory: commitIndexIsTrue,
     },
     {
       id: 'I44',
@@ -81,12 +74,6 @@ function indexesAreInOrder({ running, state }: ServerView): string | null {
     if (confirmedRound > readRound) return `For ${id}: confirmedRound ${confirmedRound} of ${readRound}.`;
   }
   return null;
-}
-
-function commitIndexIsTrue({ state, log, committedBefore }: RecordedStep): string | null {
-  const own = log.path[state.commitIndex] as EntryNode;
-  const isOnePath = contains(committedBefore, own) || contains(own, committedBefore);
-  return isOnePath ? null : `It commits ${formatNode(own)}, but ${formatNode(committedBefore)} is committed.`;
 }
 
 function appliedIndexesAreTrue({ state, own, machineIndex }: RecordedStep): string | null {
@@ -158,7 +145,7 @@ function snapshotsAreStored({ state, disk, queue, pendingSnapshot }: RecordedSte
 
 function recoveryIsComplete({ state: { lastApplied }, own, claims }: RecordedStep): string | null {
   const needed = Math.max(own.appliedBeforeStart, own.firstRequest.leaderCommit);
-  return lastApplied < needed && claims.hasRecovered()
+  return claims.hasRecovered() && lastApplied < needed
     ? `It counts as recovered, but has applied ${lastApplied} of ${needed} entries.`
     : null;
 }

@@ -1,4 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { delays } from '../../generated/delays.ts';
+import { chartEvents } from '../../generated/event-fields.ts';
 import type { NodeId, Term } from '../../spec/vocabulary.ts';
 import { ScenarioCluster } from '../../tools/check/scenario/scenario-cluster.ts';
 import { play, revise } from './play.ts';
@@ -15,7 +17,10 @@ describe('the scenario language', () => {
   });
 
   test.each([
-    ['timeout n1 elections', 'timeout n1 electionTimeout|minimumElectionTimeout|heartbeatInterval'],
+    ['timeout n1 elections', `timeout n1 ${Object.keys(delays.server).join('|')}`],
+    ['event n1 Gone', `event n1 ${chartEvents.server.join('|')}`],
+    ['event n1 PeerGone {"peer": 2}', 'event n1 PeerGone {"peer": …, "uptimeMs": …'],
+    ['event n1 DiskFilled {', 'event n1 DiskFilled {'],
     ['deliver n1 n2', 'deliver n1->n2 [AppendEntriesRequest [2]]; * stands for any server'],
     ['propose n1 x', 'propose n1 "x" "y"'],
     ['propose n1 "a\\q"', 'propose n1 "x" "y"'],
@@ -39,6 +44,20 @@ describe('the scenario language', () => {
     const playing = () => play(script, 'a.scenario.txt');
 
     expect(playing).toThrow(`a.scenario.txt:2: Usage: ${usage}`);
+  });
+
+  test('`event` gives a server an event that has no command of its own', () => {
+    const script = 'cluster n1 n2 n3\nelect n1\nsettle\nevent n2 PeerGone {"peer": "n1", "uptimeMs": 5}';
+
+    expect(play(script, 'a.scenario.txt').split('PeerGone')[1]).toContain('n2: follower.hearing => ');
+  });
+
+  test('a step that the model forbids is named in the transcript', () => {
+    const lie = 'event n1 EntriesSaved {"index": 0, "term": 0, "currentTerm": 1}';
+
+    expect(play(`cluster n1 n2 n3\nelect n1\n${lie}`, 'a.scenario.txt')).toContain(
+      'n1 violates model (a candidate counts only durable votes of its term)',
+    );
   });
 
   test('an indented line without a command is refused with its place', () => {

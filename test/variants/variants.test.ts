@@ -4,7 +4,6 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { SpecCopy } from '../../tools/check/bugs/spec-copy.ts';
 import { readVariants } from '../../tools/check/bugs/variants.ts';
 import { severityOf } from '../../tools/check/search/finding.ts';
-import { SEARCH_PHASES } from '../../tools/check/verify/safety/search-safety.ts';
 import { isExpected, plantedEdits } from '../../tools/check/verify/self-check/planted-edits.ts';
 import { EditPlanter } from '../../tools/check/verify/self-check/search-edit.ts';
 import { ruleProblems } from '../../tools/generate/type-check.ts';
@@ -59,6 +58,7 @@ it('the rules of every variant compile', async () => {
 
 /** A safe variant is searched for this long. */
 const SAFE_PHASES = 3_000;
+const SEARCH_PHASES = 20_000;
 
 describe('the generator accepts the variant, and the verdict of the pages is right for', () => {
   const planter = new EditPlanter();
@@ -67,15 +67,19 @@ describe('the generator accepts the variant, and the verdict of the pages is rig
   const planted = plantedEdits.filter(({ id }) => names.has(id));
 
   it.each(planted)('$id $name', async (edit) => {
-    const phases = edit.verdict === 'safe, but different' ? SAFE_PHASES : SEARCH_PHASES;
+    const isSafe = edit.verdict.startsWith('safe');
+    const phases = isSafe ? SAFE_PHASES : SEARCH_PHASES;
     const search = await planter.plant(edit);
 
     const { finding } = search({
       seed: 1,
-      phasesAfterFinding: 0,
+      phasesAfterFinding: isSafe ? phases : 0,
       mayContinue: (taken) => taken < phases,
     });
 
-    expect(isExpected(edit.verdict, finding && severityOf(finding)), finding?.violation.seen).toBe(true);
+    expect(
+      isExpected(edit.verdict, finding && severityOf(finding), finding?.violation.id ?? null),
+      finding?.violation.seen,
+    ).toBe(true);
   });
 });

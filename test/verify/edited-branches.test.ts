@@ -1,16 +1,7 @@
 /** Finds the transitions that an edit affects, in repositories that the tests make. */
 
 import { execFileSync } from 'node:child_process';
-import {
-  cpSync,
-  existsSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -19,8 +10,6 @@ import { compareCharts } from '../../tools/check/verify/safety/chart-changes.ts'
 import { findEditedBranches } from '../../tools/check/verify/safety/edited-branches.ts';
 import { rulesOf } from '../../tools/check/verify/safety/rules-of-branch.ts';
 import { describeBaseline, findSpecEdit } from '../../tools/check/verify/safety/spec-edit.ts';
-import { testsOfFunctions } from '../../tools/check/verify/safety/tests-of-functions.ts';
-import { testsOfUncoveredFiles } from '../../tools/check/verify/safety/uncovered-files.ts';
 import { allBranches } from '../../tools/lib/chart/all-branches.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -71,7 +60,7 @@ it('an edited entry or exit action affects the transitions that enter or leave i
   edit('spec/rules/elections.ts', 'state.votedFor = state.id;', 'state.votedFor = null;');
   edit('spec/rules/replication.ts', 'state.readRound = 0;', '');
 
-  const { affected, unsearched } = findEditedBranches(folder, allBranches);
+  const { affected } = findEditedBranches(folder, allBranches);
 
   const named = [...affected].map((number) => {
     const { state, on, target } = allBranches[number] as (typeof allBranches)[number];
@@ -81,7 +70,6 @@ it('an edited entry or exit action affects the transitions that enter or leave i
   expect(named).toContain('follower, TimeoutNowRequest: candidate.nominee');
   expect(named).toContain('leader, DiskFilled: follower');
   expect(named).not.toContain('follower, after electionTimeout: preCandidate');
-  expect(unsearched).toEqual([]);
 });
 
 it('a reordered condition of a chart affects only its own transition', () => {
@@ -194,18 +182,6 @@ it.each([
 });
 
 it.each([
-  ['log-record.ts', 'this.#start = start;', 'this.#start = 0;', ['spec/log-record.ts']],
-  ['machines/migration.machine.ts', "'sealSource'", "'copyRows'", []],
-  ['machines/lift-plain-rules.ts', '{ ...context }', 'context', ['spec/machines/lift-plain-rules.ts']],
-  ['rules/membership.ts', 'learners.includes(id) ||', '', ['countsAsLearner']],
-  ['disks.ts', 'startsSince >= 0 &&', '', []],
-])('an edit of %s names the code that no run executes', (path, from, to, expected) => {
-  edit(`spec/${path}`, from, to);
-
-  expect(findEditedBranches(folder, searchedBranches).unsearched).toEqual(expected);
-});
-
-it.each([
   ['machines/migration.machine.ts', "entry: 'sealSource'", "entry: 'copyRows'", ['migration']],
   ['rules/migration.ts', 'targetEpoch >= number', 'targetEpoch > number', ['migration']],
   ['rules/locks.ts', 'effects.abortJob();', '', ['lock request']],
@@ -221,16 +197,6 @@ it.each([
 
 it('without an edit, all charts are checked', () => {
   expect(findEditedBranches(folder, searchedBranches).charts).toEqual(allCharts);
-});
-
-it('each file that no lemma covers exists, and gets all of its tests', () => {
-  const lifts = readdirSync(join(root, 'spec/machines')).filter((name) => name.startsWith('lift'));
-
-  for (const name of lifts) expect(testsOfUncoveredFiles.has(`spec/machines/${name}`), name).toBe(true);
-  for (const [path, tests] of testsOfUncoveredFiles) {
-    expect(existsSync(join(root, path)), path).toBe(true);
-    expect(testsOfFunctions(root, { unsearched: [path], reached: new Set() })).toEqual(tests.toSorted());
-  }
 });
 
 it('a comment in a chart affects no transition', () => {
@@ -264,36 +230,6 @@ it('an edit is found in a project below the root of its repository', () => {
   expect(findEditedBranches(project, allBranches).functions).toEqual(pending);
 });
 
-it('transitions that are edited in the same way form one group', () => {
-  edit('spec/machines/server-setup.ts', '        adoptTerm,', '        takeTerm: adoptTerm,');
-  for (const file of ['server.machine.ts', 'follower.ts']) {
-    const path = join(folder, 'spec/machines', file);
-    writeFileSync(path, readFileSync(path, 'utf8').replaceAll("'adoptTerm'", "'takeTerm'"));
-  }
-  edit('spec/machines/leader.ts', ", actions: 'haltOnSecondLeader' }", ' }');
-
-  const { editedGroups } = findEditedBranches(folder, allBranches);
-
-  const renamed = allBranches.filter((branch) => rulesOf(branch).includes('adoptTerm'));
-  expect(editedGroups.map(({ length }) => length)).toEqual([renamed.length, 1]);
-});
-
-it('a guard is known to be of a new event if no other event uses it', () => {
-  const added = "    Resigned: { guard: and(['termIsCurrent', 'isOwnLeader']), actions: 'forgetLeader' },\n";
-  edit('spec/machines/follower.ts', '    TimeoutNowRequest: [', `${added}    TimeoutNowRequest: [`);
-
-  expect(findEditedBranches(folder, allBranches).guardsOfNewEvents).toEqual(new Set(['isOwnLeader']));
-});
-
-it('an edited limit of a field is named, and a new one is not', () => {
-  edit('spec/vocabulary.ts', '@maxBytes 10485760', '@maxBytes 65536');
-  edit('spec/messages.ts', 'from 1. */', 'from 1. @minimum 1 */');
-
-  expect(findEditedBranches(folder, allBranches).editedLimits).toEqual([
-    expect.stringContaining('spec/vocabulary.ts: the limit `@maxBytes 10485760`'),
-  ]);
-});
-
 it('an edit of a helper of the lemmas is an edit of the proof', () => {
   edit('spec/properties/majorities.ts', ' || oldVoters.includes(id)', '');
 
@@ -324,8 +260,8 @@ it('the baseline is named, and so is a commit that stands for the edit', () => {
   git('commit', '--all', '--quiet', '--message', 'edited');
   git('commit', '--allow-empty', '--quiet', '--message', 'elsewhere');
 
-  expect(pending).toMatch(/^Comparing the uncommitted changes of spec\/ with commit \w+ "before"\.$/);
-  expect(describeBaseline(folder)).toMatch(/^spec\/ has no uncommitted edit, .*\n {2}\w+ "edited"$/);
+  expect(pending).toMatch(/^the uncommitted changes of spec\/ since \w+ "before"$/);
+  expect(describeBaseline(folder)).toMatch(/^the last commit that changed spec\/, \w+ "edited"$/);
 });
 
 it('the lock file of Emacs is no edit, and does not hide the charts before one', () => {

@@ -169,10 +169,10 @@ it('of two long values, the parts with the first difference are shown', async ()
 });
 
 it('a broken lemma is explained with its source and its guarantee, and cannot be accepted', async () => {
-  const { lines } = await describe((violation) => ({ ...violation, id: 'I42' }), undefined, 'lemma');
+  const { lines } = await describe((violation) => ({ ...violation, id: 'I39' }), undefined, 'lemma');
 
   expect(lines[0]).toBe(
-    'NOT SHOWN TO BE SAFE. The edit breaks lemma I42, "the election restriction" (§5.4.1):',
+    'NOT SHOWN TO BE SAFE. The edit breaks lemma I39, "sessions are not reused" (§5.3, §6):',
   );
   expect(lines[2]).toMatch(/^The guarantee of leader completeness rests on it/);
   expect(lines.join('\n')).toContain('countVote (spec/rules/elections.ts');
@@ -206,12 +206,17 @@ it('if a server fails, the edited function is named first', async () => {
   );
 });
 
-it('edited transitions that no run has taken are named', () => {
-  const safety = { phases: 5000, branches: new Set([1, 2]) };
-  const edited = { affected: new Set([1, 3]), charts: ['server'] } as const;
+it('a step that the model forbids is outside the proof, and its condition is named', async () => {
+  const broken = { id: 'model', name: 'a commit needs a quorum' };
 
-  const text = describeSafety(safety, edited).join('\n');
+  const { lines } = await describe((violation) => ({ ...violation, ...broken }), undefined, 'lemma');
 
-  expect(text).toContain('5,000 random phases');
-  expect(text).toContain('Not checked, because no run took these transitions');
+  expect(lines[0]).toMatch(/^NOT SHOWN TO BE SAFE\. The chart is outside the proof\./);
+  expect(lines[1]).toBe('  The model requires that a commit needs a quorum.');
+});
+
+it('the extent of a search is given with its limits', () => {
+  const text = describeSafety({ phases: 5000, branches: new Set([1, 2]) });
+
+  expect(text).toMatch(/5,000 random phases.* 2 of \d+ transitions.*can miss bugs/s);
 });

@@ -18,6 +18,7 @@ const foundNothing: SearchedEdit = {
   severity: null,
   seen: null,
   seed: 2,
+  isNearEdit: false,
   seconds: 15,
   phases: 100_000,
 };
@@ -43,7 +44,8 @@ describe('the self-check', () => {
     ['B20', foundNothing, 'hidden'],
     ['witness', foundStall, 'found'],
     ['witness', foundStaleRead, 'missed'],
-    ['flexible-quorums', foundNothing, 'silent'],
+    ['unedited', foundNothing, 'silent'],
+    ['flexible-quorums', { ...foundNothing, violation: 'model', severity: 'lemma' }, 'silent'],
     ['flexible-quorums', foundStaleRead, 'false alarm'],
     ['unedited', foundStall, 'false alarm'],
   ] as const)('judges %s with %o: %s', (id, found, judgement) => {
@@ -119,6 +121,22 @@ describe('the search soon finds', () => {
 
     expect(found).toContain(id);
     expect(found).not.toContain(undefined);
+  });
+
+  it.each([
+    ['exercises/forget-vote', 'a server keeps its vote throughout the term'],
+    ['exercises/count-every-vote', 'a candidate counts only durable votes of its term'],
+    ['exercises/read-at-commit-index', /^a read .* term/],
+    ['commit-old-terms', /only of an entry of its own term/],
+  ])('the condition of the model that %s breaks, without knowing the edit', async (id, condition) => {
+    const search = await planter.plant(editOf(id));
+
+    const { finding } = search(
+      { seed: 1, phasesAfterFinding: 0, mayContinue: (phases) => phases < PHASES },
+      false,
+    );
+
+    expect(finding?.violation).toMatchObject({ id: 'model', name: expect.stringMatching(condition) });
   });
 
   it('a majority that is too small only for six or more voters', async () => {

@@ -87,7 +87,7 @@ function firstSightings(): (key: string) => boolean {
 }
 
 /** Returns a function that counts a state and gives its key, or null if it is known or beyond the bounds. */
-function admissionTo<State, Image>({ model, bounds }: BoundedModel<State, Image>) {
+export function admissionTo<State, Image>({ model, bounds }: BoundedModel<State, Image>) {
   const isNew = firstSightings();
   const counts = new Map<string, number>();
   return (role: string, state: State): string | null => {

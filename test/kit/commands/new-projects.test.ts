@@ -257,9 +257,11 @@ describe('a project made from Raft', () => {
   if (changes?.length === 1 && changes[0]?.kind === 'update') return state.pendingChange !== null;`;
     edit(path, 'changeIsUnderWay(state: ServerState): boolean {', updatesOverlap);
 
-    const { code, text } = runRaftchart(raft, ['verify']);
+    const { code, text } = runRaftchart(raft, ['verify', '--json']);
 
-    expect(text).toMatch(/SAFETY VIOLATION in a scenario.*overlapping-promotion.*also breaks lemma/s);
+    // The search's trace shows another run.
+    expect(text).not.toContain('"trace":');
+    expect(text).toMatch(/SAFETY VIOLATION in a scenario.*overlapping-promotion.*also broken/s);
     expect(code).toBe(1);
   });
 

@@ -1,6 +1,7 @@
 /** Loads the random search with an edited spec. */
 
 import type { generatedCore } from '../../../runtime/raft/server-core.ts';
+import type { deriveCorePaths } from '../../paths/server/core-paths.ts';
 import type { search } from '../search/search.ts';
 import type { searchedBranches } from '../search/searched-branches.ts';
 import type { Overlay } from './bundle.ts';
@@ -8,6 +9,7 @@ import { loadEdited } from './edited-modules.ts';
 
 export interface EditedSearch {
   readonly search: typeof search;
+  readonly deriveCorePaths: typeof deriveCorePaths;
   readonly generatedCore: typeof generatedCore;
   readonly searchedBranches: typeof searchedBranches;
 }
@@ -15,6 +17,7 @@ export interface EditedSearch {
 const entries = [
   'tools/check/search/search.ts',
   'tools/check/search/searched-branches.ts',
+  'tools/paths/server/core-paths.ts',
   'runtime/raft/server-core.ts',
 ];
 

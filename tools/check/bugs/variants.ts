@@ -9,7 +9,7 @@ export interface Variant {
   readonly name: string;
   /** Relative to the root of the repository. */
   readonly patch: string;
-  readonly verdict: 'unsafe' | 'stuck' | 'safe, but different';
+  readonly verdict: 'unsafe' | 'stuck' | 'safe, but different' | 'safe, but outside the proof';
 }
 
 const folder = 'spec/variants';
@@ -21,7 +21,9 @@ export function readVariants(): readonly Variant[] {
 /** Reads the variants from those table rows of a Markdown page that contain a verdict. */
 function variantsIn(page: string, prefix: string): readonly Variant[] {
   const text = readFileSync(join(repository, folder, page), 'utf8');
-  const rows = text.matchAll(/^\| \[?`([\w-]+)`.*\| (unsafe|stuck|safe, but different) \|/gm);
+  const rows = text.matchAll(
+    /^\| \[?`([\w-]+)`.*\| (unsafe|stuck|safe, but (?:different|outside the proof)) \|/gm,
+  );
   return [...rows].map(([, name, verdict]) => ({
     name: `${prefix}${name}`,
     patch: `${folder}/${prefix}${name}.patch`,

@@ -3,9 +3,11 @@
 import type { Timeout, TimerName } from '../../../generated/server/role.ts';
 import type { MemberChange, ServerEvent } from '../../../spec/events.ts';
 import type { FollowerTimer } from '../../../spec/followers.ts';
+import { type RefinedStep, Refinement } from '../../../spec/proof/refinement.ts';
 import { nameOfEvent, type StepView } from '../../../spec/properties/cluster-view.ts';
 import { InvariantChecker } from '../../../spec/properties/invariant-checker.ts';
 import { invariants, type Violation } from '../../../spec/properties/invariants.ts';
+import { simpleConfiguration } from '../../../spec/rules/membership.ts';
 import type { NodeId } from '../../../spec/vocabulary.ts';
 import { formatMessage, formatSnapshot } from '../../trace/format-message.ts';
 import { captureBefore, firstTokens, formatChanges, formatEffects, formatLog } from './format-transcript.ts';
@@ -35,6 +37,8 @@ export class ScenarioCluster {
     new InvariantChecker(internalInvariants),
     new InvariantChecker(safetyProperties),
   ]);
+  /** Null once a step has left the model, or a command has replaced a disk, which the model cannot do. */
+  #refinement: Refinement | null;
   /** The last entry with an effect that any server has applied, and so may have shown to a client. */
   #shownIndex = 0;
   /** By the token of each read, the index that it must see. @thesis §6.4 */
@@ -51,6 +55,7 @@ export class ScenarioCluster {
     this.#limits = limits;
     this.#observer = observer;
     const voters = ids.slice().sort() as NodeId[];
+    this.#refinement = observer.checksModel ? new Refinement(simpleConfiguration(voters)) : null;
     for (const id of voters) this.servers.set(id, this.#server(id, voters));
     for (const id of voters) this.#start(id);
   }
@@ -75,6 +80,7 @@ export class ScenarioCluster {
   add(id: string): void {
     if (this.servers.get(id as NodeId)?.running)
       throw new ImpossibleCommand(`${id} is running: crash it first.`);
+    if (this.servers.has(id as NodeId)) this.#refinement = null;
     for (const checker of this.#checkers) checker.forget(id as NodeId);
     this.servers.set(id as NodeId, this.#server(id as NodeId, []));
     this.#start(id);
@@ -84,6 +90,7 @@ export class ScenarioCluster {
   given(id: string, term: number, terms: readonly number[]): void {
     const one = this.get(id);
     one.crash(true);
+    this.#refinement = null;
     for (const checker of this.#checkers) checker.forget(one.id);
     one.disk.fill(term, terms);
     this.restart(id);
@@ -114,7 +121,7 @@ export class ScenarioCluster {
 
   step(id: string, event: ServerEvent | Timeout): void {
     const one = this.#awake(id);
-    this.#runStep(one, nameOfEvent(event), () => one.step(event));
+    this.#runStep(one, nameOfEvent(event), () => one.step(event), event.type === 'ClientRead' ? event : null);
   }
 
   propose(id: string, texts: readonly string[]): void {
@@ -287,12 +294,18 @@ export class ScenarioCluster {
   }
 
   /** Runs one step of a server, adds it to the transcript, checks the invariants and sends the messages. */
-  #runStep(one: ScenarioServer, event: string | null, act: () => void): void {
+  #runStep(
+    one: ScenarioServer,
+    event: string | null,
+    act: () => void,
+    read: RefinedStep['read'] = null,
+  ): void {
     const before = captureBefore(one.running ? one.server : { ...one.server, role: 'down' });
     act();
     if (one.running) this.#recordStep(one, before, event);
     const sent = one.effects.flatMap((effect) => (effect.kind === 'left' ? [effect] : []));
     const applied = one.effects.flatMap((effect) => (effect.kind === 'applied' ? effect.entries : []));
+    if (one.running) this.#checkModel(one, { isStart: event === null, read, sent, applied });
     this.#checkInvariants({ server: one.id, event, sent, applied, touchedTimers: one.touchedTimers });
     for (const { kind, index } of applied)
       if (kind !== 'noop') this.#shownIndex = Math.max(this.#shownIndex, index);
@@ -325,6 +338,25 @@ export class ScenarioCluster {
         safetyProperties.some(({ id }) => id === violation.id),
       );
     }
+  }
+
+  #checkModel(
+    { server, disk, effects }: ScenarioServer,
+    step: Pick<RefinedStep, 'isStart' | 'read' | 'sent' | 'applied'>,
+  ): void {
+    const held = effects.filter((effect) => effect.kind === 'held');
+    const answers = effects.flatMap((effect) => (effect.kind === 'answered' ? effect.answer : []));
+    const violation = this.#refinement?.check({
+      state: server,
+      role: server.role,
+      disk,
+      held,
+      answers,
+      ...step,
+    });
+    if (!violation) return;
+    this.#refinement = null;
+    this.#report(violation, false);
   }
 
   #checkReads({ id: server, effects }: ScenarioServer): void {

@@ -6,6 +6,8 @@ import type { NodeId } from '../../../spec/vocabulary.ts';
 import type { InFlight } from './scenario-network.ts';
 
 export interface ScenarioObserver {
+  /** Also checks each step against the proved model, whose memory grows with the run. */
+  readonly checksModel?: boolean;
   /** Called for each server, and again if a server is added to replace another. */
   coreOf(id: NodeId): ServerCore;
   onLost(one: InFlight, why: string): void;
@@ -23,6 +25,7 @@ export class SafetyViolationError extends Error {
 
 /** A safety violation ends the scenario. A broken internal invariant only adds a line to the transcript. */
 export const defaultObserver: ScenarioObserver = {
+  checksModel: true,
   coreOf: () => generatedCore,
   onLost: () => undefined,
   onViolation({ id, name, server, seen }, isSafetyViolation) {

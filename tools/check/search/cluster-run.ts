@@ -321,7 +321,7 @@ export class Run {
   /** A leader's lease must not be valid once another server leads a later term. */
   #checkLeases(server: SearchedServer, event: ServerEvent | Timeout | null, isNew: boolean): void {
     const { live } = server;
-    if (this.settings.limits.leaseLimits !== null) {
+    if (this.settings.limits.leaseLimits) {
       const beganMs = event?.type === 'HeartbeatRequested' ? event.atMs : undefined;
       server.rounds = roundsAfterStep(server, beganMs);
     }

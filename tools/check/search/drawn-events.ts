@@ -85,7 +85,9 @@ function proposalFor(drawing: Drawing): ServerAction {
   const { random } = drawing;
   // Only with three commands can a response for several of them leave others pending.
   const commands = Array.from({ length: random.chance(0.2) ? random.between(2, 3) : 1 }, () =>
-    random.chance(0.05) ? new Uint8Array(0) : Uint8Array.of(random.below(256)),
+    random.chance(0.05)
+      ? new Uint8Array(0)
+      : new Uint8Array(random.chance(0.1) ? 2 : 1).fill(random.below(256)),
   );
   return eventFor(drawing, { type: 'ClientProposal', token: 0, commands });
 }

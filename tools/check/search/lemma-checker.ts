@@ -1,4 +1,4 @@
-/** Checks the lemmas of spec/lemmas after every step of a run. It must observe the run from its start. */
+/** Checks every step of a run against the model and the lemmas. It must observe the run from its start. */
 
 import type { StepEffects } from '../../../generated/server/role.ts';
 import {
@@ -21,6 +21,7 @@ import {
 import { History } from '../../../spec/lemmas/history.ts';
 import { lemmas } from '../../../spec/lemmas/proof.ts';
 import type { ServerClaims } from '../../../spec/lemmas/step.ts';
+import { Refinement } from '../../../spec/proof/refinement.ts';
 import {
   type LogView,
   nameOfEvent,
@@ -29,14 +30,17 @@ import {
 } from '../../../spec/properties/cluster-view.ts';
 import { InvariantChecker } from '../../../spec/properties/invariant-checker.ts';
 import { type Invariant, invariants, type Violation } from '../../../spec/properties/invariants.ts';
-import type { ObservedStep, Run } from './cluster-run.ts';
+import { firstConfiguration, type ObservedStep, type Run } from './cluster-run.ts';
 import { serverTimers } from './cluster-settings.ts';
 import { RunEffects } from './run-effects.ts';
 import { isSureToLead, type SearchedServer } from './searched-server.ts';
 
+/** The model replaces the `check` of these lemmas. It remains for the simulator and the explorer. */
+const inModel = ['I2', 'I3', 'I5', 'I6', 'I8', 'I10', 'I11', 'I14', 'I20', 'I21'];
+
 /** In the order of `invariants`, which reports first what explains a run best. */
 const stateLemmas = lemmas
-  .filter((lemma): lemma is Invariant => lemma.check !== undefined)
+  .filter((lemma): lemma is Invariant => lemma.check !== undefined && !inModel.includes(lemma.id))
   .sort((one, other) => rankOf(one) - rankOf(other));
 const historyLemmas = lemmas.filter(({ checkHistory }) => checkHistory !== undefined);
 
@@ -50,7 +54,7 @@ export const designInvariants = invariants.filter(
 );
 
 export class LemmaChecker {
-  /** The first broken lemma. Nothing is checked after it. */
+  /** The first broken lemma, or condition of the model. Nothing is checked after it. */
   brokenLemma: Violation | null = null;
   brokenInvariant: Violation | null = null;
   /** True while the steps are known to keep the lemmas. The costly ones, on the history, are skipped. */
@@ -60,6 +64,7 @@ export class LemmaChecker {
   readonly #history = new History();
   readonly #views = new Map<NodeId, ServerView>();
   readonly #goals = new Map<NodeId, RecoveryGoal>();
+  #refinement: Refinement | null = null;
 
   /** `checked` are design invariants to check as well. */
   constructor(checked: readonly Invariant[] = []) {
@@ -67,6 +72,7 @@ export class LemmaChecker {
   }
 
   stepped(run: Run, step: ObservedStep): void {
+    this.brokenLemma ??= this.#checkModel(run, step);
     if (this.brokenLemma !== null) return;
     const {
       server,
@@ -93,6 +99,21 @@ export class LemmaChecker {
       sent: [],
       applied: [],
       touchedTimers: false,
+    });
+  }
+
+  #checkModel({ settings }: Run, { server: { live, disk }, event, sent, effects }: ObservedStep) {
+    this.#refinement ??= new Refinement(firstConfiguration(settings, settings.firstVoter ?? 0));
+    return this.#refinement.check({
+      state: live,
+      role: live.role,
+      disk: disk.contents,
+      isStart: event === null,
+      read: event?.type === 'ClientRead' ? event : null,
+      held: disk.orders.filter((order) => order.kind === 'message'),
+      sent,
+      applied: effects.applied,
+      answers: effects.answers,
     });
   }
 

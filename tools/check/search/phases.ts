@@ -378,7 +378,7 @@ export function deliver(run: Run, index: number, slowness: Slowness = 0): void {
 }
 
 /** One literal, because V8 gives each `{ ...fields, more }` a hidden class of its own, which is slow. */
-function arrivalOf(run: Run, index: number, isOld: boolean, slowness: Slowness): Action {
+export function arrivalOf(run: Run, index: number, isOld: boolean, slowness: Slowness): Action {
   const messages = isOld ? run.sent : run.messages;
   const {
     to,

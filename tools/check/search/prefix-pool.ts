@@ -34,12 +34,12 @@ export class PrefixPool {
   }
 
   /**
-   * Keeps the run if its state class is new for steps with this transition. Returns true if the pool has
+   * Keeps the run if its state class is new for steps with this feature. Returns true if the pool has
    * grown; once a kind is full, a new run replaces an old one.
    */
-  add(run: Run, branch: number, { eventMix }: Round): boolean {
+  add(run: Run, feature: number, { eventMix }: Round): boolean {
     const { settings, hasInventions } = run;
-    const key = `${branch} ${settings.limits.leaseLimits !== null} ${hasInventions}`;
+    const key = `${feature} ${Boolean(settings.limits.leaseLimits)} ${hasInventions}`;
     const kind: Kind = this.#kinds.get(key) ?? { stateClasses: new Set(), prefixes: [], hasInventions };
     const { stateClasses, prefixes } = kind;
     const { coarse } = classOfState(run);

@@ -42,7 +42,7 @@ export function drawRound(random: SeededRandom, editedTypes: readonly string[] =
   const [size, voters] = random.pick(sizes);
   const hasSpare = voters < size;
   const limits = drawLimits(random, size);
-  const hasLeases = limits.limits.leaseLimits !== null;
+  const hasLeases = Boolean(limits.limits.leaseLimits);
   const shareOf = (kind: string) => {
     if (kind === 'version') return 0.2;
     if (kind === 'crash' || kind === 'slow') return 0.6;
@@ -94,21 +94,24 @@ export function drawLimits(
   const rateOf = (index: number) => (index === slowest ? 1 - clockDrift : 1 + clockDrift);
   // As in the runtime, the field is absent unless it is true.
   const yielding = hasLeases && random.chance(0.25) ? { yieldsToOperator: true } : {};
+  const preferred = random.pick([[1], [1, 1], [1, 2]]);
   return {
     clockRates: Array.from({ length: size }, (_, index) => (hasLeases ? rateOf(index) : 1)),
     limits: {
-      leaseLimits: hasLeases ? { minimumElectionTimeoutMs: TIMEOUT_MS, clockDrift, ...yielding } : null,
-      priorities: random.chance(0.3) ? [{ id: nameOfServer(0), priority: 1 }] : [],
+      ...(hasLeases && { leaseLimits: { minimumElectionTimeoutMs: TIMEOUT_MS, clockDrift, ...yielding } }),
+      ...(random.chance(0.3) && {
+        priorities: preferred.map((priority, index) => ({ id: nameOfServer(index), priority })),
+      }),
       batchLimits: { maxBatchBytes: random.pick([1, 1024, 1024]), maxBatchEntries: random.pick([1, 16]) },
       flowLimits: {
         maxInFlightMessages: random.pick([1, 2, 8]),
         maxInFlightBytes: random.pick([2, 1024]),
         maxUncommittedBytes: random.pick([2, 1024]),
-        hasExpressConnection: random.chance(0.4),
+        ...(random.chance(0.4) && { hasExpressConnection: true }),
       },
       compactionLimits: {
         maxEntries: random.chance(0.2) ? 3 : 1000,
-        maxBytes: 1_000_000,
+        maxBytes: random.chance(0.05) ? 2 : 1_000_000,
         keptEntries: random.pick([0, 0, 1, 2]),
         pieceBytes: snapshotBytes / random.pick([1, 2, 3]),
       },

@@ -38,7 +38,9 @@ export function describeCluster(settings: ClusterSettings): readonly string[] {
   const rest = others.length > 0 ? `; not members: ${others.join(' ')}` : '';
   const members = [
     `At the start: ${membersIn(first)}${rest}.`,
-    ...(limits.priorities ?? []).map(({ id }) => `${id} has a higher priority, so leaders transfer to it.`),
+    ...(limits.priorities ?? []).map(
+      ({ id, priority }) => `${id} has priority ${priority}, so leaders with a lower one transfer to it.`,
+    ),
   ];
   if (!limits.leaseLimits) return members;
   const rates = names.map((id, index) => `${id} ${clockRates[index]}`);

@@ -5,9 +5,11 @@
 
 import type { ServerCore } from '../../../runtime/raft/server-core.ts';
 import { SeededRandom } from '../../lib/seeded-random.ts';
+import type { CorePaths } from '../../paths/server/core-paths.ts';
 import { listActions } from './actions.ts';
 import { CheckedRuns } from './checked-runs.ts';
 import { Run, type RunContext } from './cluster-run.ts';
+import { FeatureCounts } from './feature-counts.ts';
 import {
   checkFailures,
   checkLiveness,
@@ -20,6 +22,7 @@ import {
   repeat,
   repeatActions,
 } from './finding.ts';
+import { followPath } from './follow-path.ts';
 import { messageTypeOf } from './invented-messages.ts';
 import { type Lead, LeadPool } from './lead-pool.ts';
 import { designInvariants, LemmaChecker } from './lemma-checker.ts';
@@ -28,6 +31,7 @@ import { type ModelFinding, searchModels, searchQuorums } from './models.ts';
 import { type Comparison, PhaseComparison } from './phase-comparison.ts';
 import { replayVaried, restartAll, takePhase } from './phases.ts';
 import { type Prefix, PrefixPool } from './prefix-pool.ts';
+import { takeOutcomes } from './probe.ts';
 import { drawDeepMix, drawLimits, drawRound, messageTypes, type Round } from './rounds.ts';
 import { RunEffects } from './run-effects.ts';
 import { RunPool } from './run-pool.ts';
@@ -50,15 +54,15 @@ export interface SearchOptions {
   readonly mayContinue: (phases: number) => boolean;
   /** The core from before the edit. The search continues from steps in which the two differ. */
   readonly oldCore?: ServerCore | null;
-  /** Transitions of the charts that an edit affects. Runs that have taken one are continued more often. */
+  /** Runs that have taken one of these transitions are continued more often. Default: the rare ones. */
   readonly affectedBranches?: ReadonlySet<number>;
+  /** The paths of the model-based tests, which servers follow now and then. */
+  readonly paths?: CorePaths;
   /**
    * After a broken lemma or a liveness violation, the search looks for a safety violation for at most this
    * many phases. Default: 20,000.
    */
   readonly phasesAfterFinding?: number;
-  /** Called when the first lemma breaks. */
-  readonly onBrokenLemma?: () => void;
 }
 
 export interface SearchResult {
@@ -69,6 +73,8 @@ export interface SearchResult {
   readonly phases: number;
   /** The transitions that were taken, by their numbers in searched-branches.ts. */
   readonly branches: ReadonlySet<number>;
+  /** The outcomes of the probes that have occurred: see probe.ts. */
+  readonly outcomes: ReadonlySet<number>;
   /** How often transitions were taken that the edit affects. */
   readonly affectedCount: number;
   /** Null without an old core. */
@@ -81,6 +87,8 @@ const RUN_PHASES = 30;
 const EXPLORED_PHASES = 300;
 /** The phases that a checked run adds to a prefix. */
 const CONTINUED_PHASES = 10;
+/** The share of the phases that end with a path of the model-based tests. */
+const PATH_SHARE = 0.2;
 /** The runs of each model per round, which take a few milliseconds, and if the edit is in its chart. */
 const MODEL_RUNS = 20;
 const EDITED_MODEL_RUNS = 400;
@@ -115,12 +123,12 @@ class Search {
   readonly #editedTypes: string[];
   readonly #comparison: PhaseComparison | null;
   readonly #checked = new CheckedRuns();
-  readonly #taken = new Set<number>();
-  /** The number of phases that have taken each affected transition. */
-  readonly #affectedPhases = new Map<number, number>();
+  readonly #features = new FeatureCounts();
+  /** The transitions to which paths lead: the affected ones, if there are any. */
+  readonly #pathGoals: readonly number[];
   /** Runs up to a step in which the cores diverge. */
   readonly #divergences: PrefixPool;
-  /** Runs up to an affected transition. A divergence may be only a few steps away from them. */
+  /** Runs up to an affected transition or a rare feature. A faulty step may be close to them. */
   readonly #approaches: PrefixPool;
   /** Null until a lemma breaks, or a deep search gives up waiting for that. */
   #leads: LeadPool | null = null;
@@ -140,6 +148,8 @@ class Search {
     this.#divergences = new PrefixPool(this.#random);
     this.#approaches = new PrefixPool(this.#random);
     this.#affected = options.affectedBranches ?? new Set();
+    const goals = this.#affected.size > 0 ? this.#affected : searchedBranches.keys();
+    this.#pathGoals = [...goals].filter((branch) => options.paths?.has(branch));
     const events = [...this.#affected].map((branch) => searchedBranches[branch]?.on);
     this.#editedTypes = messageTypes.filter((type) => events.includes(type));
     this.#comparison = options.oldCore ? new PhaseComparison(options.oldCore, options.core) : null;
@@ -150,14 +160,18 @@ class Search {
     const modelFinding = this.#runRounds(charts);
     const { safety, lemma, liveness } = this.#findings;
     const finding = safety ?? (isDeep ? (liveness ?? lemma) : (lemma ?? liveness));
-    const inQuorums = () => (charts.includes('server') ? searchQuorums(this.#random) : null);
+    const isQuiet = modelFinding === null && finding === undefined;
+    this.#forgetFeatures();
+    const inQuorums = isQuiet && charts.includes('server') ? searchQuorums(this.#random) : null;
+    this.#countFeatures();
     return {
-      finding: modelFinding ?? (finding === undefined ? inQuorums() : this.#simplified(finding)),
+      finding: modelFinding ?? (finding === undefined ? inQuorums : this.#simplified(finding)),
       brokenInvariants: finding
         ? []
         : [...this.#brokenInvariants.values()].map((one) => this.#shortened(one)),
       phases: this.#phases,
-      branches: this.#taken,
+      branches: this.#features.branches,
+      outcomes: this.#features.outcomes,
       affectedCount: this.#affectedCount,
       comparison: this.#comparison && {
         steps: this.#comparison.steps,
@@ -172,7 +186,9 @@ class Search {
     const runs = edited.some((chart) => chart !== 'server') ? EDITED_MODEL_RUNS : MODEL_RUNS;
     let found: ModelFinding | null = null;
     while (this.#mayContinue()) {
-      found = searchModels(charts, { random: this.#random, runs, taken: this.#taken }) ?? found;
+      this.#forgetFeatures();
+      found = searchModels(charts, { random: this.#random, runs, taken: this.#features.branches }) ?? found;
+      this.#countFeatures();
       if (found !== null && !(this.#options.isDeep && found.isLemma)) break;
       if (found !== null) this.#phases += FURTHER_RUNS;
       else if (charts.includes('server')) this.#searchClusters();
@@ -241,15 +257,20 @@ class Search {
     const observer = new LemmaChecker(
       isReal ? designInvariants.filter(({ id }) => !this.#brokenInvariants.has(id)) : [],
     );
+    this.#forgetFeatures();
     const run = this.#replay(prefix, observer);
+    // A prefix was counted when it was new.
+    if (prefix.actions.length === 0) this.#countFeatures();
+    const affected: number[] = [];
     let phases = prefix.actions.length === 0 ? RUN_PHASES : CONTINUED_PHASES;
     let finding = findingOf(run, observer);
     for (; phases > 0 && finding === null && this.#mayContinue(); phases -= 1) {
-      this.#phases += 1;
-      takePhase(run, random, prefix.eventMix);
+      this.#takePhase(run, prefix.eventMix);
+      const features = this.#countFeatures();
+      affected.push(...features);
+      if (this.#affected.size === 0) this.#keepApproaches(run, features, prefix);
       finding = findingOf(run, observer) ?? checkSuccession(run);
     }
-    const affected = this.#countBranches();
     const { brokenInvariant } = observer;
     if (brokenInvariant !== null) this.#record(findingIn(run, 'invariant', brokenInvariant), prefix);
     if (isReal) finding ??= this.#checkProgress(run);
@@ -257,9 +278,23 @@ class Search {
     this.#checked.add(run);
     if (this.#isCompared(affected)) this.#compare(repeatActions(prefix, this.#context), run, prefix);
     // Frequent crashes would keep runs from getting far, but at the end they cost nothing.
+    this.#forgetFeatures();
     restartAll(run, random);
+    this.#countFeatures();
     const afterRestart = findingOf(run, observer);
     if (afterRestart !== null) this.#record(afterRestart, prefix);
+  }
+
+  #takePhase(run: Run, eventMix: Round['eventMix']): void {
+    const random = this.#random;
+    this.#phases += 1;
+    this.#forgetFeatures();
+    takePhase(run, random, eventMix);
+    if (this.#pathGoals.length === 0 || !random.chance(PATH_SHARE)) return;
+    const rarest = Array.from({ length: 4 }, () => random.pick(this.#pathGoals)).reduce((one, other) =>
+      this.#features.countOf(one) <= this.#features.countOf(other) ? one : other,
+    );
+    followPath(run, random, this.#options.paths?.get(rarest) ?? []);
   }
 
   #replay(prefix: Prefix, observer: LemmaChecker): Run {
@@ -283,21 +318,19 @@ class Search {
     const random = this.#random;
     const pool = new RunPool(repeatActions(prefix, this.#context), random, this.#affected);
     for (let phase = 0; phase < EXPLORED_PHASES && this.#mayContinue(); phase += 1) {
-      this.#phases += 1;
       const before = pool.draw();
       const run = before.copy();
-      takePhase(run, random, prefix.eventMix);
+      this.#takePhase(run, prefix.eventMix);
       const isRare =
         run.safety.violation === null && pool.add(run, this.#context.effects.branches) && this.#isRare(run);
-      const affected = this.#countBranches();
+      const affected = this.#countFeatures();
       const finding = findingOf(run) ?? (isRare ? this.#checkRare(run) : null);
       if (finding !== null) this.#record(finding, prefix);
-      this.#countBranches();
       if (finding !== null) continue;
       if (isRare) this.#follow(run, prefix, 'nothing');
-      this.#keepApproaches(run, affected, prefix);
+      const isNewApproach = this.#keepApproaches(run, affected, prefix) && this.#comparison === null;
       const isNewDivergence = this.#isCompared(affected) && this.#compare(before, run, prefix);
-      if (isNewDivergence || (isRare && random.chance(0.05)))
+      if (isNewApproach || isNewDivergence || (isRare && random.chance(0.05)))
         this.#check({ ...prefix, actions: listActions(run.lastAction) });
     }
   }
@@ -332,7 +365,6 @@ class Search {
       if (finding !== null) this.#record(finding, round);
       // Most lemmas need the history of a run, which only a replay has.
       else if (random.chance(0.005)) this.#check({ ...round, actions: listActions(run.lastAction) });
-      this.#countBranches();
     }
   }
 
@@ -362,9 +394,10 @@ class Search {
       this.#phases += 1;
       const before = run;
       run = before.copy(this.#context);
+      this.#forgetFeatures();
       takePhase(run, random, eventMix);
       if (run.safety.violation !== null) break;
-      if (this.#countBranches().length > 0 && random.chance(0.5))
+      if (this.#countFeatures().length > 0 && random.chance(0.5))
         this.#compare(before, run, { settings: run.settings, eventMix });
       leads.add({ run, eventMix, cause, age: age + phase });
     }
@@ -377,8 +410,9 @@ class Search {
       this.#leads?.add({ run, eventMix: { ...eventMix, inventions: 0 }, cause, age: 0 });
   }
 
-  #keepApproaches(run: Run, affected: readonly number[], round: Round): void {
-    for (const branch of affected) this.#approaches.add(run, branch, round);
+  /** Returns true if the run reaches one of the features in a way that is new. */
+  #keepApproaches(run: Run, features: readonly number[], round: Round): boolean {
+    return features.filter((feature) => this.#approaches.add(run, feature, round)).length > 0;
   }
 
   /** Most classes recur in many rounds, so only their first occurrences and a sample count as rare. */
@@ -392,7 +426,7 @@ class Search {
   /** `affected` are the transitions of the phase. Once many divergences are known, few phases add one. */
   #isCompared(affected: readonly number[]): boolean {
     if (this.#comparison === null) return false;
-    if (affected.some((branch) => (this.#affectedPhases.get(branch) ?? 0) <= RARE_COUNT)) return true;
+    if (affected.some((branch) => this.#features.countOf(branch) <= RARE_COUNT)) return true;
     const isWanted = affected.length > 0 && this.#divergences.size < WANTED_DIVERGENCES;
     return this.#random.chance(isWanted ? 0.5 : 0.1);
   }
@@ -408,30 +442,29 @@ class Search {
     return isNew;
   }
 
-  /** Returns the affected transitions that were taken since the last call, each once. */
-  #countBranches(): readonly number[] {
-    const { branches } = this.#context.effects;
-    const affected: number[] = [];
-    for (const branch of branches) {
-      this.#taken.add(branch);
-      if (!this.#affected.has(branch)) continue;
-      this.#affectedCount += 1;
-      if (affected.includes(branch)) continue;
-      affected.push(branch);
-      this.#affectedPhases.set(branch, (this.#affectedPhases.get(branch) ?? 0) + 1);
-    }
-    branches.length = 0;
-    return affected;
+  /** Counts what has run since `#forgetFeatures`. Returns the features from which runs should continue. */
+  #countFeatures(): readonly number[] {
+    const branches = this.#context.effects.branches.splice(0);
+    const rare = this.#features.add(new Set(branches), this.#phases);
+    if (this.#affected.size === 0) return rare;
+    const affected = branches.filter((branch) => this.#affected.has(branch));
+    this.#affectedCount += affected.length;
+    return [...new Set(affected)];
+  }
+
+  /** Code does not count as exercised if it has only run in a liveness check, where no lemma sees it. */
+  #forgetFeatures(): void {
+    this.#context.effects.branches.length = 0;
+    takeOutcomes();
   }
 
   #record(finding: Finding, round: Round): void {
     const { severity, violation } = finding;
     if (severity === 'invariant') return void this.#brokenInvariants.set(violation.id, finding);
     const known = this.#findings[severity];
-    const { isDeep, phasesAfterFinding = PHASES_AFTER_FINDING, onBrokenLemma } = this.#options;
+    const { isDeep, phasesAfterFinding = PHASES_AFTER_FINDING } = this.#options;
     const further = isFinal(finding) ? 0 : isDeep ? Infinity : phasesAfterFinding;
     this.#maxPhases = Math.min(this.#maxPhases, this.#phases + further);
-    if (severity === 'lemma' && known === undefined) onBrokenLemma?.();
     // A run without invented messages shows best what the edit does.
     const isReal = severity === 'lemma' && !hasInventions(finding);
     const isFirstReal = isReal && (known === undefined || hasInventions(known));

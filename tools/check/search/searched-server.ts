@@ -93,6 +93,5 @@ export function roundsAfterStep({ live, rounds }: SearchedServer, beganMs: numbe
 
 /** True if a job may run on the server. `nowMs` is the time on its clock. */
 export function isSureToLead({ live, rounds: { confirmed } }: SearchedServer, nowMs: number): boolean {
-  if (cannotBeReplaced(live)) return true;
-  return confirmed !== null && nowMs < leadershipEndMs(live, confirmed);
+  return (confirmed !== null && nowMs < leadershipEndMs(live, confirmed)) || cannotBeReplaced(live);
 }

@@ -1,89 +1,37 @@
-/**
- * The verdict on an edit for which no violation was found. Random runs never prove safety, so no verdict says
- * "safe".
- */
+/** The verdicts. The chart is only tested against the proved model, so no verdict says "safe". */
 
-import type { Branch } from '../../../generated/branch.ts';
-import type { Comparison } from '../search/phase-comparison.ts';
+import { UNCHECKED_LIST, type Unchecked } from './safety/unchecked-list.ts';
 
-export type Verdict =
-  | 'invalid'
-  | 'unsafe'
-  | 'stuck'
-  | 'not checked'
-  | 'uncertain'
-  | 'different'
-  | 'untidy'
-  | 'searched'
-  | 'no difference'
-  | 'unchanged';
+const DEEP = 'npm run verify -- --deep';
 
-/** What the search shows. */
-export interface SearchEvidence {
-  /** The transitions that the edit affects. */
-  readonly affected: readonly Branch[];
-  /** The affected transitions that no run took. */
-  readonly missed: readonly Branch[];
-  /** One line for each piece of edited code that the runs have not exercised in full. */
-  readonly unexercised: readonly string[];
-  /** Edited functions and files that no lemma covers, because the search never runs them. */
-  readonly unsearched: readonly string[];
-  /** The edited files with lemmas or invariants. */
-  readonly lemmaFiles: readonly string[];
-  /** The number of random phases. */
-  readonly runs: number;
-  /** How often the runs took an affected transition. */
-  readonly affectedCount: number;
-  /** The comparison with the core before the edit. Only some of the steps are compared. */
-  readonly comparison: Comparison | null;
-}
+/** Each verdict has a group, and a next step. The exit code is 0 only for 'no objection'. */
+export const verdicts = {
+  unsafe: ['unsafe', 'follow the run above to its first wrong step, and correct that rule.'],
+  stuck: ['unsafe', 'read above why no server makes progress, and correct that rule.'],
+  invalid: ['undecided', 'correct the errors above.'],
+  'not checked': ['undecided', `let the runs reach this code, or test it and enter it in ${UNCHECKED_LIST}.`],
+  uncertain: ['undecided', `undo the edit, or search for a violation with ${DEEP}`],
+  different: ['undecided', 'if the changes are intended, record them with npm run verify -- --accept'],
+  untidy: ['undecided', 'correct what the failed checks report.'],
+  searched: ['no objection', 'run the tests too, with npm run verify'],
+  'no difference': ['no objection', 'npm test'],
+  unchanged: ['no objection', `npm test and, before you rely on an edit, ${DEEP}`],
+} as const;
 
-export interface Evidence extends SearchEvidence {
-  /** The tests of what is `unsearched`. */
-  readonly ownTests: readonly string[];
-  /** The number of tests and scenarios whose result changed. */
+export type Verdict = keyof typeof verdicts;
+
+/** What is known if no run has broken a property, a lemma or the model. */
+export interface Evidence {
+  readonly isProved: boolean;
+  readonly unchecked: readonly Unchecked[];
+  /** The number of tests, scenarios and internal invariants whose result changed. */
   readonly differences: number;
-  /** How many of the `differences` are safety-critical. */
+  /** The number of failing tests that are safety-critical. */
   readonly unsafeDifferences: number;
-  /** How many of the `differences` are failing tests. */
-  readonly failedTests: number;
-  readonly passesChecks: boolean;
-}
-
-interface Judgement {
-  readonly verdict: Verdict;
-  readonly text: string;
-}
-
-/** The text names what the lemmas do not cover, whatever the verdict is. */
-export function verdictOf(evidence: Evidence): Judgement {
-  const { unsearched, ownTests } = evidence;
-  const { verdict, text } = judge(evidence);
-  const lines = [text];
-  const tests =
-    ownTests.length === 0 ? 'No test imports it either.' : `Only its tests ran: ${ownTests.join(', ')}.`;
-  if (unsearched.length > 0) lines.push(`No lemma covers ${unsearched.join(', ')}. ${tests}`);
-  return { verdict, text: [...lines, ...proofNotes(evidence)].join('\n') };
-}
-
-function proofNotes({ lemmaFiles }: SearchEvidence): readonly string[] {
-  const note = `The edit changes the proof itself: ${lemmaFiles.join(', ')}. Nothing checks that the lemmas still imply the guarantees: see spec/lemmas/README.md.`;
-  return lemmaFiles.length === 0 ? [] : [note];
-}
-
-/** The verdict of `--search-only`. `brokenRules` are internal invariants. */
-export function verdictOfSearch(evidence: SearchEvidence, brokenRules: readonly string[]): Judgement {
-  const unchecked = uncheckedPart({ ...evidence, failedTests: 0 });
-  const skipped = 'The tests, the simulation and the static checks did not run: omit --search-only.';
-  const judgement = (verdict: Verdict, ...lines: string[]) => ({
-    verdict,
-    text: [...lines, ...proofNotes(evidence), skipped].join('\n'),
-  });
-  if (unchecked !== null) return judgement('not checked', `NOT CHECKED: ${unchecked}`);
-  const extent = [extentOf(evidence), NO_PROOF];
-  if (brokenRules.length === 0) return judgement('searched', 'NO VIOLATION FOUND BY THE SEARCH.', ...extent);
-  const broken = brokenRules.map((rule) => `An internal invariant now fails. ${rule}`);
-  return judgement('different', 'NO VIOLATION FOUND, BUT BEHAVIOUR CHANGED.', ...broken, ...extent);
+  /** Null with `--search-only`. */
+  readonly passesChecks: boolean | null;
+  /** The number of steps that were compared with the core before the edit; 0 if any differed. */
+  readonly identicalSteps: number;
 }
 
 /**
@@ -91,82 +39,30 @@ export function verdictOfSearch(evidence: SearchEvidence, brokenRules: readonly 
  * afterwards, so that a user who has checked the edit in another way can update the tests.
  */
 export function acceptanceOf(evidence: Evidence): 'offered' | 'tolerated' | 'refused' {
-  if (evidence.unsafeDifferences > 0 || changesUnreachedBehaviour(evidence)) return 'refused';
-  return uncheckedPart(evidence) === null ? 'offered' : 'tolerated';
+  if (evidence.unsafeDifferences > 0 || !evidence.isProved) return 'refused';
+  return evidence.unchecked.length === 0 ? 'offered' : 'tolerated';
 }
 
-type Tested = SearchEvidence & Pick<Evidence, 'failedTests'>;
-
-/** Tests show a change that no run has met, so the lemmas have said nothing about it. */
-function changesUnreachedBehaviour({ failedTests, comparison }: Tested): boolean {
-  return failedTests > 0 && comparison?.differences === 0;
+export function verdictOf(evidence: Evidence): readonly [verdict: Verdict, text: string] {
+  const { isProved, unchecked, differences, unsafeDifferences, passesChecks, identicalSteps } = evidence;
+  if (!isProved) return ['uncertain', 'NOT SHOWN TO BE SAFE: the proof of the model fails, as shown above.'];
+  if (unsafeDifferences > 0) {
+    const tests = `${unsafeDifferences} test${unsafeDifferences === 1 ? '' : 's'}`;
+    const text = `no violation was found, but the spec fails ${tests} on which the safety of Raft depends.`;
+    return ['uncertain', `NOT SHOWN TO BE SAFE: ${text}`];
+  }
+  if (unchecked.length > 0) return ['not checked', describeUnchecked(unchecked)];
+  if (differences > 0) return ['different', 'NO VIOLATION FOUND, BUT BEHAVIOUR CHANGED.'];
+  if (passesChecks === null) return ['searched', 'NO VIOLATION FOUND BY THE SEARCH.'];
+  if (!passesChecks) return ['untidy', 'NO VIOLATION FOUND, BUT STATIC CHECKS OR COVERAGE FAILED.'];
+  if (identicalSteps === 0) return ['unchanged', 'NO VIOLATION FOUND, and all tests and scenarios pass.'];
+  const steps = `${identicalSteps.toLocaleString('en')} steps`;
+  return ['no difference', `NO DIFFERENCE FOUND: ${steps} were identical before and after the edit.`];
 }
 
-/** Why the lemmas say nothing about some part of the edit; null if they cover all of it. */
-function uncheckedPart(evidence: Tested): string | null {
-  const { affected, missed, unsearched, unexercised } = evidence;
-  if (affected.length > 0 && missed.length === affected.length)
-    return `no run exercised ${transitionsOf(evidence)}.`;
-  if (unsearched.length > 0) return `no run exercised ${unsearched.join(', ')}.`;
-  if (unexercised.length > 0)
-    return ['the runs exercised only part of the edit, and the rest may be unsafe.', ...unexercised].join(
-      '\n  ',
-    );
-  return changesUnreachedBehaviour(evidence)
-    ? 'tests show changed behaviour that no run reached. If it is safe, change the tests by hand.'
-    : null;
+function describeUnchecked(unchecked: readonly Unchecked[]): string {
+  return [
+    `NOT CHECKED: neither the runs nor ${UNCHECKED_LIST} account for this code, so it may be unsafe.`,
+    ...unchecked.flatMap(({ name, lines }) => [`  ${name}`, ...lines.map((line) => `    ${line}`)]),
+  ].join('\n');
 }
-
-function judge(evidence: Evidence): Judgement {
-  const { missed, comparison, differences, unsafeDifferences, passesChecks } = evidence;
-  const isSame = comparison !== null && comparison.differences === 0;
-  const rest =
-    missed.length === 0 ? '' : ` Not checked: ${counted(missed.length, 'transition')}, listed above.`;
-  if (unsafeDifferences > 0)
-    return {
-      verdict: 'uncertain',
-      text:
-        'NOT SHOWN TO BE SAFE: no violation was found, but the edit breaks ' +
-        `${counted(unsafeDifferences, 'test')} on which the safety of Raft depends.${rest}`,
-    };
-  const unchecked = uncheckedPart(evidence);
-  if (unchecked !== null) return { verdict: 'not checked', text: `NOT CHECKED: ${unchecked}` };
-  const extent = `${extentOf(evidence)}${rest}\n${NO_PROOF}`;
-  if (differences > 0)
-    return { verdict: 'different', text: `NO VIOLATION FOUND, BUT BEHAVIOUR CHANGED.\n${extent}` };
-  if (!passesChecks)
-    return {
-      verdict: 'untidy',
-      text: `NO VIOLATION FOUND, BUT STATIC CHECKS OR COVERAGE FAILED.\n${extent}`,
-    };
-  if (isSame && missed.length === 0)
-    return {
-      verdict: 'no difference',
-      text: `NO DIFFERENCE FOUND: ${comparison.steps.toLocaleString('en')} steps were identical before and after the edit.`,
-    };
-  return {
-    verdict: 'unchanged',
-    text: `NO VIOLATION FOUND, and all tests and scenarios pass.\n${extent}`,
-  };
-}
-
-const NO_PROOF = 'This does not prove that the edit is safe: a random search can miss bugs.';
-
-/** How thoroughly the edit was searched. */
-function extentOf({ runs, affectedCount, comparison }: SearchEvidence): string {
-  const number = (count: number) => count.toLocaleString('en');
-  const taken = affectedCount === 0 ? '' : ` took edited transitions ${number(affectedCount)} times`;
-  const differed =
-    comparison === null || comparison.differences === 0
-      ? ''
-      : ` ${taken === '' ? '' : 'and '}differed at least ${number(comparison.differences)} times from the protocol before the edit`;
-  return `${number(runs)} random phases${taken}${differed}${taken + differed === '' ? ' found no violation' : ''}.`;
-}
-
-function transitionsOf({ affected }: SearchEvidence): string {
-  return affected.length === 1
-    ? 'the transition that the edit affects'
-    : `any of the ${affected.length} transitions that the edit affects`;
-}
-
-const counted = (count: number, name: string) => `${count} ${name}${count === 1 ? '' : 's'}`;

@@ -1,28 +1,42 @@
-/** Checks an edited specification. Each part of the verdict is printed as soon as it is known. */
+/**
+ * Judges the specification as it is in the files. What git knows of an edit only adds searches, and explains
+ * findings. Each part of the verdict is printed as soon as it is known.
+ */
 
-import { chartOf, nameOfBranch, searchedBranches } from '../search/searched-branches.ts';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { chartOf, searchedBranches } from '../search/searched-branches.ts';
 import { acceptDifferences, readAcceptedFailures, testKey } from './differences/accepted-failures.ts';
 import { type Difference, isSafetyCritical, titleOf } from './differences/difference.ts';
 import { findDifferences, findViolatedScenarios } from './differences/find-differences.ts';
 import { reportDifferences } from './differences/format-differences.ts';
-import {
-  acceptanceOf,
-  type Evidence,
-  type SearchEvidence,
-  type Verdict,
-  verdictOf,
-  verdictOfSearch,
-} from './edit-verdict.ts';
+import { acceptanceOf, type Evidence, type Verdict, verdictOf } from './edit-verdict.ts';
+import type { ProofOutcome } from './run-proof.ts';
 import { type Outcome, runSteps, stepRunner } from './run-steps.ts';
-import { insertProbes } from './safety/edit-probes.ts';
+import { ProtocolCode } from './safety/code-units.ts';
 import { type EditedBranches, findEditedBranches } from './safety/edited-branches.ts';
-import { describeCounterexample, describeSafety, meaningOf } from './safety/format-safety.ts';
+import {
+  describeCounterexample,
+  describeNearEdit,
+  describeSafety,
+  meaningOf,
+} from './safety/format-safety.ts';
 import { judgeSimulation } from './safety/judge-simulation.ts';
 import { type DeepOptions, type DeepSearch, searchDeeply } from './safety/search-deeply.ts';
-import { type PreparedSearch, prepareSearch, type Safety, searchSafety } from './safety/search-safety.ts';
-import type { ReportedFinding } from './safety/search-worker.ts';
-import { describeBaseline, findSpecEdit } from './safety/spec-edit.ts';
-import { testsOfFunctions } from './safety/tests-of-functions.ts';
+import {
+  merged,
+  type PreparedSearch,
+  prepareSearch,
+  type Result,
+  type Safety,
+  SearchProcess,
+  searchesNear,
+  searchesOfTree,
+  searchSafety,
+} from './safety/search-safety.ts';
+import type { ReportedFinding, SearchPlan } from './safety/search-worker.ts';
+import { baseOfEdit, describeBaseline } from './safety/spec-edit.ts';
+import { findUnchecked, readList, UNCHECKED_LIST, type Unchecked } from './safety/unchecked-list.ts';
 import { qualityChecks, simulation, testStep } from './steps.ts';
 
 export interface VerifyOptions {
@@ -39,15 +53,8 @@ export interface VerifyOptions {
 
 /** How many lines of a failed step's output are shown. */
 const MAX_LINES = 40;
-const NO_BASELINE =
-  'git has no earlier version of spec/, so the edit is unknown: it does not guide the search, and parts of it ' +
-  'that no run exercises go unnoticed. Commit the unedited spec first.';
-
-const ONLY_MIGRATION =
-  'The simulation, the scenarios and test/paper have no tables, so they are skipped. ' +
-  '`npm run test:system` runs real migrations.';
-
-const affectsRaft = ({ charts }: EditedBranches) => charts.some((chart) => chart !== 'migration');
+/** It searches every interleaving of a migration, within small bounds. */
+const MIGRATION_SEARCH = 'test/groups/migration-chart.test.ts';
 
 export interface VerifyResult {
   readonly verdict: Verdict;
@@ -57,82 +64,103 @@ export interface VerifyResult {
   readonly searches?: readonly DeepSearch[];
 }
 
-export async function judgeEdit(options: VerifyOptions): Promise<VerifyResult> {
-  const { root, deep, onlySearches, print } = options;
-  print(`${describeBaseline(root) ?? NO_BASELINE}\n`);
-  const edit = findSpecEdit(root);
-  const edited = findEditedBranches(root, searchedBranches, edit);
-  const prepared = await prepareSearch(root, edited, insertProbes(root, edit, edited.guardsOfNewEvents));
-  const searched = await searchAndSimulate(options, prepared, edited);
-  const { safety } = searched;
-  const { counterexample } = safety;
-  if (counterexample?.severity === 'lemma' && (await violatesScenario(options, counterexample, edited)))
-    return { verdict: 'unsafe', finding: counterexample, ...(deep && { searches: [] }) };
-  if (counterexample === null) print(describeSafety(safety, edited).join('\n'));
-  const judgeWithoutFinding = onlySearches ? judgeSearch : judgeRest;
+export async function judgeEdit(options: VerifyOptions, proof: Promise<ProofOutcome>): Promise<VerifyResult> {
+  const { root, deep, print } = options;
+  const edited = findEditedBranches(root, searchedBranches);
+  print('Checking all of spec/.');
+  if (isEdit(edited)) print(`"The edit" below is ${describeBaseline(root)}.`);
+  if (edited.lemmaFiles.length > 0 && baseOfEdit(root) === 'HEAD')
+    print(`The checks themselves have changed, so review them: ${edited.lemmaFiles.join(', ')}.`);
+  print('');
+  const code = new ProtocolCode(root);
+  const prepared = await prepareSearch(root, edited, code.probes.sources);
+  const processes = searchesOfTree.map(() => new SearchProcess(prepared));
+  const searched = await searchAndSimulate(options, processes, code, edited).finally(() => {
+    for (const one of processes) one.kill();
+  });
+  const { counterexample } = searched.safety;
+  if (counterexample?.severity === 'lemma' && (await violatesScenario(options, counterexample)))
+    return { verdict: 'unsafe', ...(deep && { searches: [] }) };
   const verdict = await (counterexample
     ? printCounterexample(options, counterexample, edited)
-    : judgeWithoutFinding(options, searched, edited));
+    : judgeWithoutFinding(options, searched, edited, await proof));
   if (deep !== null && verdict !== 'unsafe')
     return judgeDeeply({ ...options, deep }, { prepared, edited, first: counterexample, verdict });
-  if (verdict !== 'unsafe' && verdict !== 'stuck')
-    print('Search for a violation:   npm run verify -- --deep');
   return { verdict, finding: counterexample, ...(deep && { searches: [] }) };
 }
 
+const isEdit = ({ affected, functions }: EditedBranches) => affected.size + functions.size > 0;
+
 interface Searched {
+  /** Of all searches together. */
   readonly safety: Safety;
-  /** It may still be running. Undefined after a counterexample, and if nothing is to be simulated. */
-  readonly simulated?: Promise<Outcome> | undefined;
+  readonly unchecked: readonly Unchecked[];
+  /** What was searched, and what is listed as not searched. */
+  readonly extent: readonly string[];
+  /** It may still be running. Undefined with `--search-only`. */
+  readonly simulated: Promise<Outcome> | undefined;
 }
 
-/**
- * The simulation starts halfway through the search. Earlier, it would delay most counterexamples. Later, it
- * would end alone, while the other cores are idle.
- */
 async function searchAndSimulate(
   { root, onlySearches, printProgress }: VerifyOptions,
-  prepared: PreparedSearch,
+  processes: readonly SearchProcess[],
+  code: ProtocolCode,
   edited: EditedBranches,
 ): Promise<Searched> {
+  const list = readList(root);
   const needless = new AbortController();
-  let simulated: Promise<Outcome> | undefined;
-  const simulate = () => {
-    if (affectsRaft(edited) && !onlySearches) simulated ??= stepRunner(root, needless.signal)(simulation);
-    return simulated;
+  // It has a core to itself while this process derives the paths for the search.
+  const simulated = onlySearches ? undefined : stepRunner(root, needless.signal)(simulation);
+  const results: Result[] = [];
+  const searchUnlessFound = async (title: string, plans: readonly SearchPlan[]) => {
+    if (merged(results).counterexample !== null) return [];
+    const more = await searchSafety(processes, plans, (done) =>
+      printProgress(`searching ${title}: ${percent(done)}`),
+    );
+    results.push(...more);
+    return more;
   };
-  const safety = await searchSafety(prepared, (done) => {
-    printProgress(`searching for violations: ${percent(done)}`);
-    if (done >= 0.5) void simulate();
-  });
-  if (safety.counterexample === null) return { safety, simulated: simulate() };
-  needless.abort();
-  return { safety };
+  const stillUnchecked = () => findUnchecked(code.units(merged(results)), list);
+
+  await searchUnlessFound('for violations', searchesOfTree);
+  const gaps = code.branchesNear(stillUnchecked().map(({ name }) => name));
+  if (gaps.length > 0) await searchUnlessFound('near unchecked code', searchesNear(gaps));
+  // Taken now: what only the searches near the edit reach would be unchecked after the next commit.
+  const unchecked = stillUnchecked();
+  const extent = [describeSafety(merged(results))];
+  if (isEdit(edited))
+    extent.push(describeNearEdit(merged(await searchUnlessFound('near the edit', searchesNear('edit')))));
+  extent.push(
+    `LISTED: ${UNCHECKED_LIST} has ${list.length} entries of code that the search does not check in full.`,
+  );
+  const safety = merged(results);
+  if (safety.counterexample !== null) needless.abort();
+  return { safety, unchecked, extent, simulated };
 }
 
 /** Scenarios take runs that are too rare for the search, and may show where a broken lemma leads. */
 async function violatesScenario(
   { root, onlySearches, print, printProgress }: VerifyOptions,
   { violation, trace }: ReportedFinding,
-  edited: EditedBranches,
 ): Promise<boolean> {
-  if (onlySearches || !affectsRaft(edited)) return false;
+  if (onlySearches) return false;
   printProgress('running the scenarios');
   const violated = await findViolatedScenarios(root);
   if (violated.length === 0) return false;
   print(`SAFETY VIOLATION in a scenario.\n\n${reportDifferences(root, violated)}`);
-  print(`\nThe edit also breaks lemma ${violation.id}: ${meaningOf(violation)}`);
+  print(`\nThe search has also broken this condition: ${meaningOf(violation)}`);
   if (trace !== null) print(`Open a short run that breaks it: npm run inspect -- ${trace}`);
   return true;
 }
 
 /** Prints the counterexample, and returns its verdict. */
 async function printCounterexample(
-  { root, print }: VerifyOptions,
+  { root, accepts, print }: VerifyOptions,
   finding: ReportedFinding,
   edited: EditedBranches,
 ): Promise<Verdict> {
   print((await describeCounterexample(root, finding, edited)).join('\n'));
+  if (accepts) print('\nThis cannot be accepted, so --accept has recorded nothing.');
   return finding.severity === 'safety' ? 'unsafe' : finding.severity === 'liveness' ? 'stuck' : 'uncertain';
 }
 
@@ -171,53 +199,64 @@ async function judgeDeeply(
   return { verdict: await judged, finding: worst, searches };
 }
 
-function judgeSearch({ root, print }: VerifyOptions, { safety }: Searched, edited: EditedBranches): Verdict {
-  const accepted = readAcceptedFailures(root);
-  const broken = brokenRulesOf(safety).filter((rule) => !accepted.has(testKey(RULES, rule)));
-  const { verdict, text } = verdictOfSearch(evidenceOfSearch(safety, edited), broken);
+async function judgeWithoutFinding(
+  options: VerifyOptions,
+  searched: Searched,
+  edited: EditedBranches,
+  proof: ProofOutcome,
+): Promise<Verdict> {
+  const { root, onlySearches, print } = options;
+  const { safety, unchecked, extent } = searched;
+  if (!/^(NOT )?PROVED/.test(proof.output)) throw new Error(`The proof could not run:\n${proof.output}`);
+  print([proof.output, ...extent].join('\n'));
+  const { comparison } = safety;
+  const isSame = edited.isComparable && comparison?.differences === 0 && baseOfEdit(root) === 'HEAD';
+  const ofSearch: Evidence = {
+    isProved: proof.isPassed === true,
+    unchecked,
+    differences: 0,
+    unsafeDifferences: 0,
+    passesChecks: null,
+    identicalSteps: isSame ? comparison.steps : 0,
+  };
+  const evidence = onlySearches
+    ? withoutTests(options, safety, ofSearch)
+    : await withTests(options, searched, edited, ofSearch);
+  if (evidence === 'unsafe') return evidence;
+  const [verdict, text] = verdictOf(evidence);
   print(`\n${text}`);
   return verdict;
+}
+
+function withoutTests({ root, print }: VerifyOptions, safety: Safety, evidence: Evidence): Evidence {
+  const broken = unaccepted(root, brokenRulesOf(safety));
+  for (const rule of broken) print(`An internal invariant fails. ${titleOf(rule)}`);
+  print('The tests, the simulation and the static checks did not run: omit --search-only.');
+  return { ...evidence, differences: broken.length };
 }
 
 const brokenRulesOf = ({ brokenInvariants }: Safety) =>
   brokenInvariants.map(({ violation }) => `${violation.id}: ${meaningOf(violation)}`);
 
-function evidenceOfSearch(safety: Safety, edited: EditedBranches): SearchEvidence {
-  const affected = searchedBranches.filter(({ number }) => edited.affected.has(number));
-  return {
-    affected,
-    missed: affected.filter(({ number }) => !safety.branches.has(number)),
-    unexercised: [...untakenEdits(edited, safety), ...safety.unexercised, ...edited.editedLimits],
-    unsearched: edited.unsearched,
-    lemmaFiles: edited.lemmaFiles,
-    runs: safety.phases,
-    affectedCount: safety.affectedCount,
-    comparison: edited.isComparable ? safety.comparison : null,
-  };
-}
-
 /** Runs the protocol tests and the static checks concurrently, and awaits the simulation. */
-async function judgeRest(
+async function withTests(
   options: VerifyOptions,
-  { safety, simulated }: Searched,
-  edited: EditedBranches,
-): Promise<Verdict> {
+  { safety, unchecked, simulated }: Searched,
+  { affected }: EditedBranches,
+  ofSearch: Evidence,
+): Promise<Evidence | 'unsafe'> {
   const { root, print, printProgress } = options;
-  if (!affectsRaft(edited)) print(ONLY_MIGRATION);
-  const searchEvidence = evidenceOfSearch(safety, edited);
-  const { affected, missed } = searchEvidence;
-  const editsMigration = affected.map(chartOf).includes('migration');
-  const ownTests = testsOfFunctions(root, { ...edited, editsMigration });
-  // `findDifferences` runs those in test/paper.
-  const moreTests = ownTests.filter((path) => !path.startsWith('test/paper/'));
-  const tests = moreTests.length === 0 ? null : testStep(moreTests);
-  // Deriving all paths takes longer than everything else, and `npm test` does it too. It is worth that time
-  // only if a transition may have become unreachable.
-  const checksPaths = edited.changesPaths && missed.length > 0;
-  const others = [...(tests === null ? [] : [tests]), ...qualityChecks(root, checksPaths)];
+  const ownTests = new Set(unchecked.flatMap(({ tests }) => tests));
+  if (searchedBranches.some((branch) => affected.has(branch.number) && chartOf(branch) === 'migration'))
+    ownTests.add(MIGRATION_SEARCH);
+  // `findDifferences` runs those in test/paper. A project created from the Raft template lacks some others.
+  const moreTests = [...ownTests].filter(
+    (path) => !path.startsWith('test/paper/') && existsSync(join(root, path)),
+  );
+  const others = [...(moreTests.length === 0 ? [] : [testStep(moreTests)]), ...qualityChecks(root)];
   const steps = runSteps(others, stepRunner(root), () => undefined);
   const onProgress = (fraction: number) => printProgress(`running the tests: ${percent(fraction)}`);
-  const found = affectsRaft(edited) ? await findDifferences(root, { onProgress }) : [];
+  const found = await findDifferences(root, { onProgress });
   printProgress(`waiting for: ${others.map(({ name }) => name).join(', ')}`);
   const checked = await steps;
   const { violation, brokenRules } = judgeSimulation(await simulated);
@@ -225,18 +264,19 @@ async function judgeRest(
     for (const line of ['', 'SAFETY VIOLATION', ...violation]) print(line);
     return 'unsafe';
   }
-  const differences = withBrokenRules(found, [...brokenRulesOf(safety), ...brokenRules]);
+  const differences = [
+    ...unaccepted(root, [...brokenRulesOf(safety), ...brokenRules]),
+    // An accepted invariant is not outdated just because this search has not broken it.
+    ...found.filter(({ path }) => path !== RULES),
+  ];
   const unsafe = differences.filter(
-    (one) => isSafetyCritical(one) || (one.kind === 'test' && ownTests.includes(one.path)),
+    (one) => isSafetyCritical(one) || (one.kind === 'test' && ownTests.has(one.path)),
   );
-  const failsOwnTests = tests !== null && checked[0]?.isPassed === false;
+  const failsOwnTests = moreTests.length > 0 && checked[0]?.isPassed === false;
   const failedChecks = checked.filter(({ isPassed }) => isPassed === false);
   const evidence: Evidence = {
-    ...searchEvidence,
-    ownTests,
-    differences: differences.length,
+    ...ofSearch,
     unsafeDifferences: unsafe.length + (failsOwnTests ? 1 : 0),
-    failedTests: differences.filter(({ kind }) => kind === 'test').length,
     passesChecks: failedChecks.length === 0,
   };
   if (differences.length > 0) print(`\nCHANGED BEHAVIOUR:\n\n${reportDifferences(root, differences)}`);
@@ -247,17 +287,7 @@ async function judgeRest(
   if (unsafe.length > 0) for (const line of describeCritical(unsafe)) print(line);
   const remaining = accept(options, differences, acceptanceOf(evidence));
   for (const outcome of failedChecks) print(`\nFAILED: ${outcome.name}\n${lastLines(outcome)}`);
-  const { verdict, text } = verdictOf({ ...evidence, differences: remaining.length });
-  print(`\n${text}`);
-  return verdict;
-}
-
-/** The transitions with an edit of a chart that no run has tried, on them or on another transition. */
-function untakenEdits({ editedGroups }: EditedBranches, { branches }: Safety): readonly string[] {
-  const untaken = editedGroups.filter((group) => !group.some((number) => branches.has(number))).flat();
-  return searchedBranches
-    .filter(({ number }) => untaken.includes(number))
-    .map((branch) => `the edited transition "${nameOfBranch(branch)}" was never taken`);
+  return { ...evidence, differences: remaining.length };
 }
 
 function describeCritical(unsafe: readonly Difference[]): readonly string[] {
@@ -285,16 +315,11 @@ export function accept(
 /** A violated internal invariant is reported, and can be accepted, as a failing test with this file path. */
 const RULES = 'spec/properties/invariants.ts';
 
-function withBrokenRules(found: readonly Difference[], broken: readonly string[]): readonly Difference[] {
-  const accepted = found.flatMap((one) =>
-    one.kind === 'outdated' && one.path === RULES ? [one.testName] : [],
-  );
-  const isKnown = (one: Difference) =>
-    one.kind === 'outdated' && one.path === RULES && broken.includes(one.testName);
-  const added = broken
-    .filter((testName) => !accepted.includes(testName))
-    .map((testName): Difference => ({ kind: 'test', path: RULES, testName, line: null, changes: [] }));
-  return [...added, ...found.filter((one) => !isKnown(one))];
+function unaccepted(root: string, brokenRules: readonly string[]): readonly Difference[] {
+  const accepted = readAcceptedFailures(root);
+  return brokenRules
+    .filter((rule) => !accepted.has(testKey(RULES, rule)))
+    .map((testName) => ({ kind: 'test', path: RULES, testName, line: null, changes: [] }));
 }
 
 const percent = (fraction: number) => `${Math.round(100 * fraction)} %`;

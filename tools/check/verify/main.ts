@@ -1,10 +1,11 @@
-/** `npm run verify` checks an edit of `spec/` for violations. */
+/** `npm run verify` checks `spec/` for violations. */
 
 import { fileURLToPath } from 'node:url';
 import { Option } from 'commander';
 import { reportFailure, scriptCommand, wholeNumber } from '../../lib/script-command.ts';
 import { checkShare, ONLY_SHARD, type Shard, shardOption } from '../../lib/shard.ts';
 import { StatusLine } from '../../lib/terminal/status-line.ts';
+import { verdicts } from './edit-verdict.ts';
 import { runStaticChecks } from './static-checks.ts';
 import { verify } from './verify.ts';
 
@@ -13,8 +14,8 @@ const DEEP_PHASES = 100_000;
 
 const command = scriptCommand('verify')
   .description(
-    'Searches for safety and liveness violations in an edited specification, and reports changed behaviour. ' +
-      'Exit code 0: no violation was found, and the tests that ran pass. 1: any other verdict. ' +
+    'Proves the model, tests the specification against it in random runs, and reports changed behaviour. ' +
+      'Exit code 0: no objection. 1: unsafe, or undecided. ' +
       '2: verify itself failed.',
   )
   .addOption(
@@ -64,6 +65,11 @@ async function main(words: readonly string[]): Promise<void> {
     process.exitCode = (await selfCheck(json)) ? 0 : 1;
     return;
   }
+  await printVerdict(flags);
+}
+
+async function printVerdict(flags: Flags): Promise<void> {
+  const { deep, json, phases, shard = ONLY_SHARD } = flags;
   const began = performance.now();
   const lines: string[] = [];
   const status = new StatusLine();
@@ -80,14 +86,16 @@ async function main(words: readonly string[]): Promise<void> {
     print,
     printProgress: (line) => status.show(line),
   });
-  status.clear();
+  const [group, next] = verdicts[verdict];
+  print(`\nResult: ${group}. Next: ${next}`);
   const seconds = (performance.now() - began) / 1000;
-  if (!['unchanged', 'no difference', 'searched'].includes(verdict)) process.exitCode ||= 1;
+  if (group !== 'no objection') process.exitCode ||= 1;
   const { violation, trace } = finding ?? {};
   console.log(
     json
       ? JSON.stringify({
           verdict,
+          group,
           violation,
           trace,
           shard: flags.shard,

@@ -108,10 +108,10 @@ export const testStep = (paths: readonly string[]): Step => ({
   command: ['vitest', 'run', '--config=test/vitest.config.ts', '--root=.', '--reporter=dot', ...paths],
 });
 
-const coverage: Step = {
-  name: 'coverage',
-  question: 'Does a path test take every transition?',
-  command: ['tsx', 'tools/paths/main.ts'],
+export const proof: Step = {
+  name: 'proof',
+  question: 'Does the model keep its guarantees?',
+  command: [process.execPath, '--import', 'tsx', 'tools/check/prove/main.ts'],
 };
 
 /**
@@ -130,9 +130,8 @@ const protocolStyle: Step = { ...lint, command: ['biome', 'check', 'spec', 'gene
  * The checks whose failure gives the verdict `untidy`. Style and unused code are not checked in projects
  * created from the Raft template, which have their own conventions.
  */
-export function qualityChecks(root: string, checksPaths: boolean): readonly Step[] {
-  const steps = existsSync(join(root, '.biome.json')) ? [types, protocolStyle, unusedCode] : [protocolTypes];
-  return checksPaths ? [coverage, ...steps] : steps;
+export function qualityChecks(root: string): readonly Step[] {
+  return existsSync(join(root, '.biome.json')) ? [types, protocolStyle, unusedCode] : [protocolTypes];
 }
 
 /** Node runs these itself. On Windows, those in `node_modules/.bin` are batch files, which need a shell. */

@@ -1,10 +1,21 @@
 /** Compiles an edited specification and checks it. */
 
 import type { VerifyOptions, VerifyResult } from './judge-edit.ts';
+import { type ProofOutcome, runProof } from './run-proof.ts';
 import { stepRunner } from './run-steps.ts';
 import { generate } from './steps.ts';
 
 export async function verify(options: VerifyOptions): Promise<VerifyResult> {
+  // The proof takes the core that the generator leaves idle. A counterexample does not wait for it.
+  const needless = new AbortController();
+  const proof = runProof(options.root, needless.signal).catch((cause) => ({
+    isPassed: false,
+    output: `${cause}`,
+  }));
+  return compileAndJudge(options, proof).finally(() => needless.abort());
+}
+
+async function compileAndJudge(options: VerifyOptions, proof: Promise<ProofOutcome>): Promise<VerifyResult> {
   const { root, print, printProgress } = options;
   printProgress('compiling the specification');
   // The parser for the probes takes a moment to load, and this process is idle meanwhile.
@@ -15,5 +26,5 @@ export async function verify(options: VerifyOptions): Promise<VerifyResult> {
   }
   // Imported late, because it loads the code that was just generated.
   const { judgeEdit } = await import('./judge-edit.ts');
-  return judgeEdit(options);
+  return judgeEdit(options, proof);
 }

@@ -1,6 +1,7 @@
 /** Differences between the behaviour that the tests expect and the behaviour of the edited protocol. */
 
 import { lemmas } from '../../../../spec/lemmas/proof.ts';
+import { OUTSIDE_MODEL } from '../../../../spec/proof/refinement.ts';
 
 /** An expected value and the actual one. */
 export interface Change {
@@ -56,8 +57,27 @@ export interface OutdatedDifference extends InFile {
 
 export type Difference = TestDifference | ScenarioDifference | FailureDifference | OutdatedDifference;
 
-/** The paper's §5.4 (Safety), Figure 3 (the safety properties) and Figure 8 (an unsafe commit). */
-const SAFETY_CITATION = /§5\.4|Figure [38]\b/;
+/**
+ * Of the paper: §5.4 (safety), §6 (membership), and Figures 3 and 8. Of the thesis: §3.8 (persisted state),
+ * §4 (membership), §6.3 (sessions) and §6.4 (reads and leases).
+ */
+const SAFETY_CITATION = /§(3\.8|4|5\.4|6(?!\.[12]))|Figure [38]\b/;
+/** Durability has no section of its own, and not every test cites one. */
+const SAFETY_WORDS = /\b(leases?|promises?|reads?|durable|crash|(a|its) restart|keeps its vote|written)\b/;
+/** The files of test/paper in which every test counts. */
+const SAFETY_FILES = [
+  /\/(lease|leadership|needed-vote|locks|clocks|reads|evaluation)/,
+  /\/((re)?configuration|member-changes|removed-members|future-voters|forced-cluster)/,
+  /\/(durability|commitment|stale-answers|recovery|boot-with-snapshot|installed-snapshot|dropped-entries)/,
+];
+
+const lemmaIds = [OUTSIDE_MODEL, ...lemmas.map(({ id }) => id)];
+
+export function isSafetyTest(path: string, testName: string): boolean {
+  if (lemmaIds.some((id) => testName.startsWith(`${id}:`))) return true;
+  const isInFile = SAFETY_FILES.some((pattern) => pattern.test(path.replaceAll('\\', '/')));
+  return isInFile || SAFETY_CITATION.test(testName) || SAFETY_WORDS.test(testName);
+}
 
 /**
  * True if the difference breaks a lemma, or a test of something that Raft's safety depends on. `--accept`
@@ -65,10 +85,8 @@ const SAFETY_CITATION = /§5\.4|Figure [38]\b/;
  */
 export function isSafetyCritical(difference: Difference): boolean {
   if (difference.kind === 'scenario')
-    return lemmas.some(({ id }) => difference.after.includes(` violates ${id} `));
-  if (difference.kind !== 'test') return false;
-  const { testName } = difference;
-  return SAFETY_CITATION.test(testName) || lemmas.some(({ id }) => testName.startsWith(`${id}:`));
+    return lemmaIds.some((id) => difference.after.includes(` violates ${id} `));
+  return difference.kind === 'test' && isSafetyTest(difference.path, difference.testName);
 }
 
 export const titleOf = (difference: Difference) =>

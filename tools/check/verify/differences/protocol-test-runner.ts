@@ -15,7 +15,12 @@ import {
   testKey,
 } from './accepted-failures.ts';
 import { type DescribedFailure, describeFailure, type ExpectationError } from './describe-failure.ts';
-import type { FailureDifference, OutdatedDifference, ScenarioDifference } from './difference.ts';
+import {
+  type FailureDifference,
+  isSafetyTest,
+  type OutdatedDifference,
+  type ScenarioDifference,
+} from './difference.ts';
 
 /** The details of a failed test, which `findDifferences` turns into a `Difference` of the same `kind`. */
 export type TestFailure =
@@ -59,7 +64,8 @@ export default class ProtocolTestRunner extends TestRunner {
   async runTask(test: RunnerTestCase): Promise<void> {
     const path = relative(this.config.root, test.file.filepath);
     const key = testKey(path, testNameOf(test));
-    const accepted = this.#accepted.get(key)?.join('\n');
+    // The file may have been edited by hand, or written by an older version.
+    const accepted = isSafetyTest(path, testNameOf(test)) ? undefined : this.#accepted.get(key)?.join('\n');
     const error = await errorOf(TestRunner.getTestFn(test));
     if (error === null) {
       if (accepted === undefined) return;

@@ -40,15 +40,10 @@ interface Chart {
 
 export interface ChartChanges {
   readonly transitions: readonly Transition[];
-  /**
-   * New transitions, and those whose condition, target, actions or delay were edited. The values are equal
-   * for transitions that were edited in the same way, as by renaming a rule.
-   */
-  readonly edited: ReadonlyMap<Transition, string>;
+  /** New transitions, and those whose condition, target, actions or delay were edited. */
+  readonly edited: readonly Transition[];
   /** Transitions that take over from another one, because that one or its guard was edited or removed. */
   readonly takingOver: ReadonlySet<Transition>;
-  /** The events that no chart handled before. */
-  readonly newEvents: ReadonlySet<string>;
 }
 
 /** `changedFunctions` are the edited functions and their callers. */
@@ -63,30 +58,13 @@ export function compareCharts(
   const textOf = ({ state, on, condition, effect }: Transition) =>
     `${state} ${on} ${conditionText(condition)} ${effect}`;
   const oldTransitions = oldCharts.flatMap((chart) => chart.transitions);
-  const oldEvents = new Set(oldTransitions.map(({ on }) => on));
   const known = new Set(oldTransitions.map(textOf));
   const transitions = charts.flatMap((chart) => chart.transitions);
-  const current = new Set(transitions.map(textOf));
-  const replaced = [...known].filter((text) => !current.has(text));
-  const edited = transitions.filter((transition) => !known.has(textOf(transition)));
   return {
     transitions,
-    edited: new Map(edited.map((transition) => [transition, changeOf(textOf(transition), replaced)])),
+    edited: transitions.filter((transition) => !known.has(textOf(transition))),
     takingOver: new Set(charts.flatMap((chart, at) => takingOver(chart, oldCharts[at], changedFunctions))),
-    newEvents: new Set(transitions.map(({ on }) => on).filter((on) => !oldEvents.has(on))),
   };
-}
-
-/** The words in which the text differs from the most similar of the replaced ones. */
-function changeOf(text: string, replaced: readonly string[]): string {
-  const wordsOnlyIn = (one: string, other: string) => {
-    const others: readonly string[] = other.match(/\w+/g) ?? [];
-    return [...new Set(one.match(/\w+/g))].filter((word) => !others.includes(word));
-  };
-  const changes = replaced.map((old) => [...wordsOnlyIn(old, text), 'to', ...wordsOnlyIn(text, old)]);
-  const [smallest = []] = changes.sort((one, other) => one.length - other.length);
-  // A change of the order, as of two actions, is not comparable to one elsewhere.
-  return smallest.length > 1 ? smallest.join(' ') : text;
 }
 
 /** Tries all values of the guards in all states. A changed guard may have had the other value before. */

@@ -4,15 +4,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Branch } from '../../../../generated/branch.ts';
 import { guarantees, lemmas } from '../../../../spec/lemmas/proof.ts';
+import { OUTSIDE_MODEL } from '../../../../spec/proof/refinement.ts';
 import { invariants, type Violation } from '../../../../spec/properties/invariants.ts';
 import { drawTrace } from '../../../trace/drawing/draw-trace.ts';
-import {
-  type ChartName,
-  chartOf,
-  eventOfBranch,
-  nameOfBranch,
-  searchedBranches,
-} from '../../search/searched-branches.ts';
+import { eventOfBranch, nameOfBranch, searchedBranches } from '../../search/searched-branches.ts';
 import { aroundDifference } from '../differences/difference.ts';
 import type { EditedBranches } from './edited-branches.ts';
 import type { FirstEffect } from './first-effect.ts';
@@ -97,11 +92,16 @@ export async function describeCounterexample(
 }
 
 const LEMMA_ADVICE = [
-  'No run has turned this into a violation that users would see, but the safety proof no longer holds.',
-  'If the edit is safe for another reason, change the lemma as well: see spec/lemmas/README.md.',
+  'The search went on, and no run has turned this into a violation that users would see.',
+  'If the edit is safe for another reason, it needs its own argument: see docs/spec/proof.md.',
 ];
 
 function describeLemma(violation: Violation): readonly string[] {
+  if (violation.id === OUTSIDE_MODEL)
+    return [
+      'NOT SHOWN TO BE SAFE. The chart is outside the proof. It takes a step that the model in spec/proof forbids:',
+      `  The model requires that ${violation.name}.`,
+    ];
   const lemma = lemmas.find(({ id }) => id === violation.id);
   const guarantee = guarantees.find((one) => lemma !== undefined && one.lemmas.includes(lemma));
   if (lemma === undefined || guarantee === undefined)
@@ -232,27 +232,19 @@ function locatorFor(root: string): Locate {
   };
 }
 
-const subjects: Readonly<Record<ChartName, string>> = {
-  server: 'clusters with 2 to 5 servers',
-  'lock request': 'processes that compete for a lock',
-  migration: 'a migration with two leaders',
-};
+const counted = (count: number) => count.toLocaleString('en');
 
-/** Describes the extent of the search, and the edited code that no run exercised. */
-export function describeSafety(
-  { phases, branches }: Pick<Safety, 'phases' | 'branches'>,
-  { affected, charts }: Pick<EditedBranches, 'affected' | 'charts'>,
-): readonly string[] {
-  const ofCharts = searchedBranches.filter((branch) => charts.includes(chartOf(branch)));
-  const missed = searchedBranches.filter(({ number }) => affected.has(number) && !branches.has(number));
-  const more = missed.length > MAX_TRANSITIONS ? [`  … ${missed.length - MAX_TRANSITIONS} more`] : [];
-  return [
-    `No lemma or property broke in ${phases.toLocaleString('en')} random phases of ${charts.map((chart) => subjects[chart]).join(', and of ')}. ` +
-      `${branches.size} of ${ofCharts.length} transitions were taken.`,
-    ...(missed.length === 0
-      ? []
-      : ['Not checked, because no run took these transitions, which the edit affects:']),
-    ...missed.slice(0, MAX_TRANSITIONS).map((branch) => `  ${nameOfBranch(branch)}`),
-    ...more,
-  ];
+/** Describes the extent of the searches that depend only on the files. */
+export function describeSafety({ phases, branches }: Pick<Safety, 'phases' | 'branches'>): string {
+  return (
+    `SEARCHED: ${counted(phases)} random phases of clusters with 2 to 5 servers, and runs of locks and migrations.\n` +
+    `  They took ${branches.size} of ${searchedBranches.length} transitions, and broke neither the model nor a lemma. ` +
+    'A random search can miss bugs.'
+  );
+}
+
+export function describeNearEdit({ phases, affectedCount, comparison }: Safety): string {
+  const differed =
+    comparison === null ? '' : `, and ${counted(comparison.differences)} compared steps differed`;
+  return `  ${counted(phases)} more phases near the edit took its transitions ${counted(affectedCount)} times${differed}.`;
 }

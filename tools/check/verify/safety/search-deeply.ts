@@ -3,11 +3,10 @@
  * independent, so any machine can run any of them.
  */
 
-import type { ChildProcess } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { type Shard, shareOf } from '../../../lib/shard.ts';
 import { isFinal, type Severity } from '../../search/finding.ts';
-import { type PreparedSearch, runWorker } from './search-safety.ts';
+import { type PreparedSearch, SearchProcess } from './search-safety.ts';
 import type { ReportedFinding } from './search-worker.ts';
 
 export interface DeepOptions {
@@ -44,7 +43,10 @@ export async function searchDeeply(
   { onProgress, onFinding }: DeepEvents,
 ): Promise<readonly DeepSearch[]> {
   const searches: DeepSearch[] = [];
-  const children: ChildProcess[] = [];
+  const children = Array.from(
+    { length: Math.min(availableParallelism(), options.searches) },
+    () => new SearchProcess(prepared),
+  );
   const done = new Map<number, number>();
   const indexes = shareOf(options.searches, options.shard);
   const count = (index: number, phases: number) =>
@@ -53,13 +55,10 @@ export async function searchDeeply(
     indexes.return();
     for (const child of children) child.kill();
   };
-  const runSearches = async () => {
+  const runSearches = async (child: SearchProcess) => {
     for (const index of indexes) {
-      const task = { seed: index + 1, phases: options.phases, isDeep: true };
-      const result = await runWorker(prepared, task, {
-        onStart: (child) => children.push(child),
-        onProgress: (phases) => count(index, phases),
-      });
+      const task = { seed: index + 1, phases: options.phases, isDeep: true, near: 'edit' } as const;
+      const result = await child.run(task, (phases) => count(index, phases));
       if (result === null) return;
       const { phases, branches, counterexample: found } = result;
       count(index, phases);
@@ -81,7 +80,7 @@ export async function searchDeeply(
   };
   process.on('SIGINT', stop).on('SIGTERM', abort);
   try {
-    await Promise.all(Array.from({ length: availableParallelism() }, runSearches));
+    await Promise.all(children.map(runSearches));
   } finally {
     stop();
     process.off('SIGINT', stop).off('SIGTERM', abort);

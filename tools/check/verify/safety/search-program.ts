@@ -3,9 +3,12 @@
  * starts seconds faster than one that compiles hundreds.
  */
 
+import { realpathSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { build, type Plugin } from 'esbuild';
+import type { Overlay } from '../../bugs/bundle.ts';
 import { SIMULATOR } from '../steps.ts';
+import { PROBE_MODULE } from './insert-probes.ts';
 import { baseOfEdit, gitIn, pathsIn } from './spec-edit.ts';
 
 /** Paths relative to the root. */
@@ -22,21 +25,40 @@ export interface SearchProgram {
  */
 const folder = '.cache/search';
 
-/** `probed` replaces files of the spec in the worker, by their real paths. */
-export async function bundleSearch(
-  root: string,
-  probed: ReadonlyMap<string, string>,
-): Promise<SearchProgram> {
+/** `probed` replaces files of the spec in the worker. */
+export async function bundleSearch(root: string, probed: Overlay): Promise<SearchProgram> {
   const worker = `${folder}/search-worker.mjs`;
-  const before = sourcesBefore(root);
-  const oldCore = before && `${folder}/old-core.mjs`;
-  await Promise.all([
-    bundle(root, 'tools/check/verify/safety/search-worker.ts', worker, [loading(probed)]),
+  const sources = new Map(
+    Object.entries(probed).map(([path, text]) => [realpathSync(join(root, path)), text]),
+  );
+  const [oldCore] = await Promise.all([
+    // The verdict must not depend on whether an earlier commit compiles.
+    bundleOldCore(root).catch(() => null),
+    bundle(root, 'tools/check/verify/safety/search-worker.ts', worker, [
+      findingProbes(root),
+      loading(sources),
+    ]),
     bundle(root, 'tools/check/simulate/main.ts', SIMULATOR, []),
-    oldCore && bundle(root, 'generated/server/step.ts', oldCore, [withoutExistenceCheck, loading(before)]),
   ]);
   return { worker, oldCore };
 }
+
+async function bundleOldCore(root: string): Promise<string | null> {
+  const before = sourcesBefore(root);
+  if (before === null) return null;
+  const path = `${folder}/old-core.mjs`;
+  await bundle(root, 'generated/server/step.ts', path, [withoutExistenceCheck, loading(before)]);
+  return path;
+}
+
+/** Where `spec/` is a symlink, a relative path does not lead from it to the tools. */
+const findingProbes = (root: string): Plugin => ({
+  name: 'probes',
+  setup(builder) {
+    const path = realpathSync(join(root, PROBE_MODULE));
+    builder.onResolve({ filter: /\/search\/probe\.ts$/ }, () => ({ path }));
+  },
+});
 
 async function bundle(
   root: string,
@@ -76,7 +98,12 @@ function sourcesBefore(root: string): ReadonlyMap<string, string> | null {
     'spec',
     'generated',
   );
-  return new Map(pathsIn(changed).map((path) => [join(root, path), git('show', `${base}:./${path}`)]));
+  return new Map(
+    pathsIn(changed).map((path) => [
+      join(realpathSync(join(root, 'spec')), '..', path),
+      git('show', `${base}:./${path}`),
+    ]),
+  );
 }
 
 /** The edit may have removed a file that the old core imports. */

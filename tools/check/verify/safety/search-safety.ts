@@ -1,33 +1,37 @@
-/**
- * Searches in several processes. The first safety violation stops all of them. A broken lemma stops those
- * that have not broken one themselves, and so are not close to a safety violation.
- */
+/** Searches in several processes. */
 
 import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
+import { deriveCorePaths } from '../../../paths/server/core-paths.ts';
+import type { Overlay } from '../../bugs/bundle.ts';
 import type { Severity } from '../../search/finding.ts';
 import type { Comparison } from '../../search/phase-comparison.ts';
-import { describeUnexercised, type EditProbes } from './edit-probes.ts';
+import type { Exercised } from './code-units.ts';
 import type { EditedBranches } from './edited-branches.ts';
 import { bundleSearch } from './search-program.ts';
-import type { ReportedFinding, SearchTask, WorkerReport } from './search-worker.ts';
+import type { ReportedFinding, SearchPlan, SearchTask, WorkerReport } from './search-worker.ts';
 
-/**
- * The phases of each of the two searches that give the first verdict. A safe edit waits for all of them. Most
- * known bugs need fewer than 5,000, and `--deep` is for the rare ones.
- */
-export const SEARCH_PHASES = 20_000;
-export const SEARCH_SEEDS = [1, 2];
+/** A safe edit waits for all phases. Most known bugs need fewer than 5,000, and `--deep` is for the rare ones. */
+export const searchesOfTree: readonly SearchPlan[] = [1, 2].map((seed) => ({
+  seed,
+  phases: 13_000,
+  near: [],
+}));
+export const searchesNear = (near: SearchPlan['near']): readonly SearchPlan[] =>
+  (near === 'edit' ? [3, 4] : [5, 6]).map((seed) => ({
+    seed,
+    phases: near === 'edit' ? 4000 : 10_000,
+    near,
+  }));
 
 /** A search for one edit, which any number of processes can run. */
 export interface PreparedSearch {
   readonly root: string;
   readonly worker: string;
-  readonly probes: EditProbes;
-  readonly task: Omit<SearchTask, 'seed' | 'phases' | 'isDeep'>;
+  readonly task: Omit<SearchTask, keyof SearchPlan | 'paths'>;
 }
 
-export interface Safety {
+export interface Safety extends Exercised {
   readonly counterexample: ReportedFinding | null;
   /** The shortest run for each internal invariant that was violated without a safety violation. */
   readonly brokenInvariants: readonly ReportedFinding[];
@@ -36,14 +40,10 @@ export interface Safety {
    * the messages that follow from it, so each phase counts as a new run.
    */
   readonly phases: number;
-  /** The transitions that were taken, by their numbers. */
-  readonly branches: ReadonlySet<number>;
   /** How often an affected transition was taken. */
   readonly affectedCount: number;
   /** Null if there is no core from before the edit. */
   readonly comparison: Comparison | null;
-  /** One line for each piece of edited code that the runs have not exercised in full. */
-  readonly unexercised: readonly string[];
 }
 
 /** Where traces are written, relative to the root. */
@@ -61,73 +61,47 @@ export const SEARCH_V8_OPTIONS = [
   '--no-lazy-feedback-allocation',
 ] as const;
 
-type Result = Extract<WorkerReport, { kind: 'result' }>;
+export type Result = Extract<WorkerReport, { kind: 'result' }>;
 
 export async function prepareSearch(
   root: string,
   { affected, charts }: Pick<EditedBranches, 'affected' | 'charts'>,
-  probes: EditProbes,
+  probed: Overlay,
 ): Promise<PreparedSearch> {
-  const { worker, oldCore } = await bundleSearch(root, probes.sources);
+  const { worker, oldCore } = await bundleSearch(root, probed);
   const task = { affectedBranches: [...affected], charts, folder: TRACE_FOLDER, oldCore };
-  return { root, worker, probes, task };
+  return { root, worker, task };
 }
 
 /**
- * Deterministic, except that the processes race to report the first violation. `onProgress` gets the
- * completed fraction, from 0 to 1.
+ * Only a safety violation stops the other processes, so their speed cannot change the verdict. `onProgress`
+ * gets the completed fraction, from 0 to 1.
  */
 export async function searchSafety(
-  prepared: PreparedSearch,
+  processes: readonly SearchProcess[],
+  plans: readonly SearchPlan[],
   onProgress: (fraction: number) => void,
-): Promise<Safety> {
-  const tasks = SEARCH_SEEDS.map((seed) => ({ seed, phases: SEARCH_PHASES, isDeep: false }));
-  const done = tasks.map(() => 0);
-  const children: ChildProcess[] = [];
-  const withBrokenLemma = new Set<number>();
-  const kill = (spared: ReadonlySet<number> = new Set()) => {
-    for (const [index, child] of children.entries())
-      if (child.exitCode === null && !spared.has(index)) child.kill();
-  };
-  const searches = Promise.all(
-    tasks.map((task, index) =>
-      runWorker(prepared, task, {
-        onStart: (child) => children.push(child),
-        onProgress: (phases) => {
-          done[index] = phases / SEARCH_PHASES;
-          onProgress(Math.min(1, ...done));
-        },
-        onBrokenLemma: () => withBrokenLemma.add(index),
-        onFinding: (severity) => {
-          if (severity !== 'liveness') kill(severity === 'lemma' ? withBrokenLemma : undefined);
-        },
-      }),
-    ),
-  );
-  try {
-    return merged(
-      (await searches).filter((result) => result !== null),
-      prepared.probes,
-    );
-  } finally {
-    kill();
-  }
+): Promise<readonly Result[]> {
+  const done = plans.map(() => 0);
+  const searches = plans.map(async (plan, index) => {
+    const result = await processes[index]?.run(plan, (phases) => {
+      done[index] = phases / plan.phases;
+      onProgress(Math.min(1, ...done));
+    });
+    if (result?.counterexample?.severity === 'safety') for (const one of processes) one.kill();
+    return result ?? [];
+  });
+  return (await Promise.all(searches)).flat();
 }
 
-interface WorkerEvents {
-  readonly onStart: (child: ChildProcess) => void;
-  readonly onProgress: (phases: number) => void;
-  readonly onBrokenLemma?: () => void;
-  readonly onFinding?: (severity: Severity) => void;
-}
+/** Runs one search after another. A new process would spend seconds on compiling the same code again. */
+export class SearchProcess {
+  readonly #task: PreparedSearch['task'];
+  readonly #child: ChildProcess;
+  /** Resolves when the process has ended: with null if it was killed, or else with what it has printed. */
+  readonly #ended: Promise<string | null>;
 
-/** Returns null if the process was killed because another one found a violation, or by Ctrl-C. */
-export function runWorker(
-  { root, worker, task: shared }: PreparedSearch,
-  task: Pick<SearchTask, 'seed' | 'phases' | 'isDeep'>,
-  events: WorkerEvents,
-): Promise<Result | null> {
-  return new Promise((resolve, reject) => {
+  constructor({ root, worker, task }: PreparedSearch) {
     const child = fork(join(root, worker), {
       cwd: root,
       execArgv: [...SEARCH_V8_OPTIONS],
@@ -135,29 +109,41 @@ export function runWorker(
       serialization: 'advanced',
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
     });
-    const output: Buffer[] = [];
-    let result: Result | null = null;
-    events.onStart(child);
-    child.stderr?.on('data', (chunk: Buffer) => output.push(chunk));
-    child.on('message', (report: WorkerReport) => {
-      if (report.kind === 'progress') return events.onProgress(report.phases);
-      if (report.kind === 'broken lemma') return events.onBrokenLemma?.();
-      result = report;
-      if (report.counterexample !== null) events.onFinding?.(report.counterexample.severity);
-    });
-    child.once('error', reject);
-    child.once('close', () => {
-      if (result !== null || child.killed || child.signalCode === 'SIGINT') resolve(result);
-      else reject(new Error(`The search process failed:\n${Buffer.concat(output).toString('utf8')}`));
-    });
-    child.send({ ...shared, ...task });
-  });
+    const output: unknown[] = [];
+    child.stderr?.on('data', (chunk) => output.push(chunk));
+    child.on('error', (error) => output.push(error));
+    this.#task = task;
+    this.#child = child;
+    this.#ended = new Promise((resolve) =>
+      child.once('close', () =>
+        resolve(child.killed || child.signalCode === 'SIGINT' ? null : output.join('')),
+      ),
+    );
+  }
+
+  /** Returns null if the process was killed because another one found a violation, or by Ctrl-C. */
+  async run(plan: SearchPlan, onProgress: (phases: number) => void): Promise<Result | null> {
+    const reported = new Promise<Result>((resolve) =>
+      this.#child.on('message', (report: WorkerReport) =>
+        report.kind === 'progress' ? onProgress(report.phases) : resolve(report),
+      ),
+    );
+    this.#child.send({ ...this.#task, ...plan, paths: deriveCorePaths() });
+    const result = await Promise.race([reported, this.#ended]);
+    this.#child.removeAllListeners('message');
+    if (typeof result === 'string') throw new Error(`The search process failed:\n${result}`);
+    return result;
+  }
+
+  kill(): void {
+    this.#child.kill();
+  }
 }
 
 const bySeverity: readonly Severity[] = ['safety', 'lemma', 'liveness'];
 
 /** Merges the results of all processes, and keeps the shortest run for each internal invariant. */
-function merged(results: readonly Result[], probes: EditProbes): Safety {
+export function merged(results: readonly Result[]): Safety {
   const rules = new Map<string, ReportedFinding>();
   for (const rule of results.flatMap(({ brokenInvariants }) => brokenInvariants)) {
     const known = rules.get(rule.violation.id);
@@ -176,9 +162,7 @@ function merged(results: readonly Result[], probes: EditProbes): Safety {
     branches: new Set(results.flatMap(({ branches }) => branches)),
     affectedCount: results.reduce((sum, { affectedCount }) => sum + affectedCount, 0),
     comparison: results.reduce((sum: Comparison | null, { comparison }) => added(sum, comparison), null),
-    unexercised: describeUnexercised(probes, (probe) =>
-      results.reduce((bits, { outcomes }) => bits | (outcomes[probe] ?? 0), 0),
-    ),
+    outcomes: new Set(results.flatMap(({ outcomes }) => outcomes)),
   };
 }
 

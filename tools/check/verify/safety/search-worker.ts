@@ -7,6 +7,7 @@ import type { Branch } from '../../../../generated/branch.ts';
 import { generatedCore, type ServerCore } from '../../../../runtime/raft/server-core.ts';
 import type { Violation } from '../../../../spec/properties/invariants.ts';
 import { repository } from '../../../build/repository.ts';
+import type { CorePaths } from '../../../paths/server/core-paths.ts';
 import { explainLivenessViolation } from '../../search/explain-liveness.ts';
 import { type Finding, LIVENESS, type Severity, severityOf } from '../../search/finding.ts';
 import type { ModelFinding } from '../../search/models.ts';
@@ -17,14 +18,23 @@ import { describeCluster } from '../../search/run-notes.ts';
 import { search } from '../../search/search.ts';
 import { type ChartName, searchedBranches } from '../../search/searched-branches.ts';
 import { type FirstEffect, firstEffectOf } from './first-effect.ts';
-import { outcomes } from './probe.ts';
 
-/** What to search. Sent to the worker once. */
-export interface SearchTask {
+export interface SearchPlan {
   readonly seed: number;
   /** The budget. It is work and not time, so a seed gives the same result on every machine. */
   readonly phases: number;
-  readonly isDeep: boolean;
+  readonly isDeep?: boolean;
+  /**
+   * The transitions to favour, or none for the rare ones. Only with 'edit' does the search use what git
+   * knows. Otherwise that serves only to describe a finding.
+   */
+  readonly near: readonly number[] | 'edit';
+}
+
+/** The worker gets the next one only after its result. */
+export interface SearchTask extends SearchPlan {
+  readonly paths: CorePaths;
+  /** What the edit affects. */
   readonly charts: readonly ChartName[];
   readonly affectedBranches: readonly number[];
   /** The folder for traces. */
@@ -62,7 +72,6 @@ export interface TakenBranch {
 }
 
 export type WorkerReport =
-  | { readonly kind: 'broken lemma' }
   | { readonly kind: 'progress'; readonly phases: number }
   | {
       readonly kind: 'result';
@@ -78,15 +87,12 @@ export type WorkerReport =
       readonly outcomes: readonly number[];
     };
 
-/** The objection is certain by then, so the user should not wait long for a stronger one. */
-const PHASES_AFTER_FINDING = 5000;
-
 const PHASES_PER_REPORT = 500;
 
 const report = (message: WorkerReport) => process.send?.(message);
 
 async function runTask(task: SearchTask): Promise<void> {
-  const { seed, isDeep, charts, affectedBranches, folder } = task;
+  const { seed, isDeep = false, near, paths, charts, affectedBranches, folder } = task;
   const context = { core: generatedCore, effects: new RunEffects() };
   const oldCore: ServerCore | null =
     task.oldCore === null ? null : await import(pathToFileURL(join(repository, task.oldCore)).href);
@@ -121,14 +127,12 @@ async function runTask(task: SearchTask): Promise<void> {
   };
   const found = search({
     core: generatedCore,
-    oldCore,
     seed,
-    affectedBranches: new Set(affectedBranches),
-    charts,
+    paths,
+    affectedBranches: new Set(near === 'edit' ? affectedBranches : near),
+    ...(near === 'edit' && { oldCore, charts }),
     mayContinue: within(task.phases),
     isDeep,
-    phasesAfterFinding: PHASES_AFTER_FINDING,
-    onBrokenLemma: () => report({ kind: 'broken lemma' }),
   });
   report({
     kind: 'result',
@@ -138,7 +142,7 @@ async function runTask(task: SearchTask): Promise<void> {
     branches: [...found.branches],
     affectedCount: found.affectedCount,
     comparison: found.comparison,
-    outcomes,
+    outcomes: [...found.outcomes],
   });
 }
 
@@ -164,6 +168,4 @@ function takenIn(branches: readonly (readonly number[])[]): readonly TakenBranch
   });
 }
 
-process.once('message', (task: SearchTask) => {
-  void runTask(task).then(() => process.disconnect());
-});
+process.on('message', runTask);

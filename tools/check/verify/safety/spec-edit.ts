@@ -14,7 +14,7 @@ export interface SpecEdit {
   readonly lemmaFiles: readonly string[];
 }
 
-const isLemmaFile = (path: string) => /^spec\/(lemmas|properties)\//.test(path);
+const isLemmaFile = (path: string) => /^spec\/(lemmas|proof|properties)\//.test(path);
 
 /**
  * True for files that are compared function by function. This excludes the charts, which are compared
@@ -68,14 +68,13 @@ function findEdited(root: string): Edited | null {
 /** The commit before the edit. Null if there is no git history. */
 export const baseOfEdit = (root: string): string | null => findEdited(root)?.base ?? null;
 
-/** Says which two versions of `spec/` are compared. Null if there is no git history. */
+/** Says what is taken as the edit. Null if there is no git history. */
 export function describeBaseline(root: string): string | null {
   const base = baseOfEdit(root);
   if (base === null) return null;
   const titleOf = (commit: string) => gitIn(root)('log', '-1', '--format=%h "%s"', commit).trim();
-  if (base === 'HEAD') return `Comparing the uncommitted changes of spec/ with commit ${titleOf(base)}.`;
-  const last = titleOf(base.replace(/~1$/, ''));
-  return `spec/ has no uncommitted edit, so the edit is the last commit that changed it, compared with its parent:\n  ${last}`;
+  if (base === 'HEAD') return `the uncommitted changes of spec/ since ${titleOf(base)}`;
+  return `the last commit that changed spec/, ${titleOf(base.replace(/~1$/, ''))}`;
 }
 
 /** Compares `spec/` with its version before the edit. The edit is empty if there is no git history. */
@@ -116,12 +115,14 @@ export const pathsIn = (list: string) => list.split('\n').filter(isSourceFile);
 export const textOf = (root: string, path: string) =>
   existsSync(join(root, path)) ? readFileSync(join(root, path), 'utf8') : '';
 
+export const withoutComments = (text: string) => text.replaceAll(/\/\*[\s\S]*?\*\/|(?:^|\s)\/\/.*$/gm, '');
+
 /**
  * The functions, constants and classes of a file, without comments and white space. An import under another
  * name counts as a constant, so that its users are found to depend on what it imports.
  */
 export function functionsIn(text: string): ReadonlyMap<string, string> {
-  const code = text.replaceAll(/\/\*[\s\S]*?\*\/|(?:^|\s)\/\/.*$/gm, '');
+  const code = withoutComments(text);
   const parts = code.split(/^(?=(?:export )?(?:function|const|let|class|interface|type|import)\b)/m);
   return new Map(
     parts.flatMap((part): (readonly [string, string])[] => {
@@ -134,10 +135,17 @@ export function functionsIn(text: string): ReadonlyMap<string, string> {
   );
 }
 
-/** The functions of the protocol, with the file of each. */
-export function protocolFunctions(root: string): readonly ProtocolFunction[] {
+/** Sorted, because the order of the probes steers the search. */
+export function specFiles(root: string): readonly string[] {
   return readdirSync(join(root, 'spec'), { recursive: true, encoding: 'utf8' })
     .map((name) => `spec/${name.replaceAll('\\', '/')}`)
+    .filter(isSourceFile)
+    .sort();
+}
+
+/** The functions of the protocol, with the file of each. */
+export function protocolFunctions(root: string): readonly ProtocolFunction[] {
+  return specFiles(root)
     .filter(hasFunctions)
     .flatMap((path) => [...functionsIn(textOf(root, path))].map(([name, code]) => ({ name, path, code })));
 }

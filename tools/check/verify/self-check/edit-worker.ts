@@ -3,16 +3,15 @@
 import { serveTasks } from '../../../lib/worker-pool.ts';
 import { cpuClock } from '../../search/cpu-budget.ts';
 import { type Severity, severityOf } from '../../search/finding.ts';
+import type { SearchPlan } from '../safety/search-worker.ts';
 import { plantedEdits } from './planted-edits.ts';
 import { EditPlanter } from './search-edit.ts';
 
 export interface EditTask {
   /** The index in `plantedEdits`. */
   readonly index: number;
-  /** One search per seed, until a violation is found. */
-  readonly seeds: readonly number[];
-  /** Of each search. */
-  readonly phases: number;
+  /** They run until a violation is found. */
+  readonly plans: readonly SearchPlan[];
 }
 
 export interface SearchedEdit {
@@ -23,6 +22,8 @@ export interface SearchedEdit {
   readonly seen: string | null;
   /** The seed of the last search. */
   readonly seed: number;
+  /** True if the last search knew the edit, as `verify` does only from git. */
+  readonly isNearEdit: boolean;
   /** CPU time of the last search. */
   readonly seconds: number;
   /** Random phases in the last search. */
@@ -31,23 +32,28 @@ export interface SearchedEdit {
 
 const planter = new EditPlanter();
 
-async function searchEdit({ index, seeds, phases: budget }: EditTask): Promise<SearchedEdit> {
-  const search = await planter.plant(plantedEdits[index] as (typeof plantedEdits)[number]);
+async function searchEdit({ index, plans }: EditTask): Promise<SearchedEdit> {
+  const edit = plantedEdits[index] as (typeof plantedEdits)[number];
+  const search = await planter.plant(edit);
   let last: SearchedEdit | null = null;
-  for (const seed of seeds) {
+  for (const { seed, phases: budget, near } of plans) {
     const spentSeconds = cpuClock();
-    // The first finding decides the judgement.
-    const { finding, phases } = search({
-      seed,
-      phasesAfterFinding: 0,
-      mayContinue: (done) => done < budget,
-    });
+    const { finding, phases } = search(
+      {
+        seed,
+        // The first finding decides, unless it is expected and must not lead to a violation.
+        phasesAfterFinding: edit.verdict === 'safe, but outside the proof' ? budget : 0,
+        mayContinue: (done) => done < budget,
+      },
+      near === 'edit',
+    );
     const { id = null, seen = null } = finding?.violation ?? {};
     last = {
       violation: id,
       severity: finding && severityOf(finding),
       seen,
       seed,
+      isNearEdit: near === 'edit',
       seconds: spentSeconds(),
       phases,
     };

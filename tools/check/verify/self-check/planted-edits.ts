@@ -2,6 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { OUTSIDE_MODEL } from '../../../../spec/proof/refinement.ts';
 import { repository } from '../../../build/repository.ts';
 import { namedBugs } from '../../bugs/all-bugs.ts';
 import type { Overlay } from '../../bugs/bundle.ts';
@@ -20,11 +21,13 @@ export interface PlantedEdit {
   readonly plant: (copy: SpecCopy) => Promise<Overlay>;
 }
 
-/**
- * True if the finding of a search matches the expected verdict. For an unsafe edit, any finding does. A safe
- * edit may need another proof, but must then come with it.
- */
-export function isExpected(verdict: PlantedEdit['verdict'], severity: Severity | null): boolean {
+/** True if the finding of a search matches the expected verdict. For an unsafe edit, any finding does. */
+export function isExpected(
+  verdict: PlantedEdit['verdict'],
+  severity: Severity | null,
+  id: string | null,
+): boolean {
+  if (verdict === 'safe, but outside the proof') return id === OUTSIDE_MODEL;
   if (verdict === 'safe, but different') return severity === null;
   return verdict === 'stuck' ? severity === 'liveness' : severity !== null;
 }

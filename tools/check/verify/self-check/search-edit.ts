@@ -6,24 +6,31 @@ import { SpecCopy } from '../../bugs/spec-copy.ts';
 
 import type { SearchOptions, SearchResult } from '../../search/search.ts';
 import { findEditedBranches } from '../safety/edited-branches.ts';
+import { insertProbes } from '../safety/insert-probes.ts';
 import type { PlantedEdit } from './planted-edits.ts';
 
 type SearchEdit = (
   options: Pick<SearchOptions, 'seed' | 'isDeep' | 'mayContinue' | 'phasesAfterFinding'>,
+  isNearEdit?: boolean,
 ) => SearchResult;
 
 export class EditPlanter {
   readonly #copy = new SpecCopy();
 
-  /** Loads the edited protocol. The search prefers the transitions that the edit affects. */
+  /** Loads the edited protocol. By default, the search prefers the transitions that the edit affects. */
   async plant(edit: PlantedEdit): Promise<SearchEdit> {
     try {
       const overlay = await edit.plant(this.#copy);
-      const { search, searchedBranches, generatedCore } = await loadEditedSearch(overlay);
+      const { sources } = insertProbes(this.#copy.folder);
+      const { search, searchedBranches, generatedCore, deriveCorePaths } = await loadEditedSearch({
+        ...overlay,
+        ...sources,
+      });
       const { affected, charts } = findEditedBranches(this.#copy.folder, searchedBranches);
-
-      return (options) =>
-        search({ ...options, core: generatedCore, oldCore, charts, affectedBranches: affected });
+      const paths = deriveCorePaths();
+      const guidance = { oldCore, charts, affectedBranches: affected };
+      return (options, isNearEdit = true) =>
+        search({ ...options, core: generatedCore, paths, ...(isNearEdit && guidance) });
     } finally {
       this.#copy.restore();
     }

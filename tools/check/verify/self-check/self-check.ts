@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { repository } from '../../../build/repository.ts';
 import { StatusLine } from '../../../lib/terminal/status-line.ts';
 import { runTasks } from '../../../lib/worker-pool.ts';
-import { SEARCH_PHASES, SEARCH_SEEDS, SEARCH_V8_OPTIONS } from '../safety/search-safety.ts';
+import { SEARCH_V8_OPTIONS, searchesNear, searchesOfTree } from '../safety/search-safety.ts';
 import type { EditTask, SearchedEdit } from './edit-worker.ts';
 import { hiddenBugs } from './hidden-bugs.ts';
 import { isExpected, otherBugs, type PlantedEdit, plantedEdits } from './planted-edits.ts';
@@ -29,8 +29,7 @@ const startWorker = () =>
 export async function selfCheck(json: boolean): Promise<boolean> {
   const tasks: EditTask[] = plantedEdits.map((_, index) => ({
     index,
-    seeds: SEARCH_SEEDS,
-    phases: SEARCH_PHASES,
+    plans: [...searchesOfTree, ...searchesNear('edit')],
   }));
   const status = new StatusLine();
   const found = await runTasks<SearchedEdit>(tasks, {
@@ -49,16 +48,13 @@ export async function selfCheck(json: boolean): Promise<boolean> {
 
 export function judged({ id, name, verdict }: PlantedEdit, found: SearchedEdit): JudgedEdit {
   const reason = hiddenBugs.get(id) ?? null;
-  return { id, name, verdict, ...found, reason, judgement: judge(verdict, found.severity, reason !== null) };
+  return { id, name, verdict, ...found, reason, judgement: judge(verdict, found, reason !== null) };
 }
 
-function judge(
-  verdict: PlantedEdit['verdict'],
-  severity: SearchedEdit['severity'],
-  isHidden: boolean,
-): Judgement {
-  if (isExpected(verdict, severity)) return severity === null ? 'silent' : 'found';
-  if (verdict === 'safe, but different') return 'false alarm';
+function judge(verdict: PlantedEdit['verdict'], found: SearchedEdit, isHidden: boolean): Judgement {
+  const isRight = isExpected(verdict, found.severity, found.violation);
+  if (verdict.startsWith('safe')) return isRight ? 'silent' : 'false alarm';
+  if (isRight) return 'found';
   return isHidden ? 'hidden' : 'missed';
 }
 
@@ -78,6 +74,10 @@ export function describeSelfCheck(edits: readonly JudgedEdit[], notPlanted: numb
     ...section(
       'FALSE ALARMS',
       alarms.map((edit) => `${titleOf(edit)}\n    ${edit.seen}`),
+    ),
+    ...section(
+      'Found only near the edit, which needs git',
+      found.filter(({ isNearEdit }) => isNearEdit).map(titleOf),
     ),
     ...section('MISSED', missed.map(titleOf)),
     ...section('Found, although hidden-bugs.ts lists them as undetectable', outdated.map(titleOf)),

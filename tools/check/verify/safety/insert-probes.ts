@@ -1,14 +1,15 @@
 /**
- * Measures the coverage of an edit. The runs are small, so they take the transition that evaluates
+ * Measures the coverage of the rules. The runs are small, so they take the transition that evaluates
  * `log.length > 1000`, but never the path behind it, and no lemma can object to that path.
  */
 
-import { realpathSync } from 'node:fs';
-import { join } from 'node:path';
+import { posix } from 'node:path';
+import type { Overlay } from '../../bugs/bundle.ts';
 import { type Edit, nodesIn, Source, snippet, ts } from '../../bugs/syntax.ts';
-import { FALSE, TRUE } from './probe.ts';
-import { hasFunctions, protocolFunctions, type SpecEdit, textOf } from './spec-edit.ts';
-import { testsOfUncoveredFiles } from './uncovered-files.ts';
+import { outcomeOf } from '../../search/probe.ts';
+import { hasFunctions, specFiles, textOf } from './spec-edit.ts';
+
+export const PROBE_MODULE = 'tools/check/search/probe.ts';
 
 /**
  * An `expression` must run. A `condition` must be true and false. A `bound`, such as `Math.min(4, n)` or
@@ -18,6 +19,8 @@ type Kind = 'expression' | 'condition' | 'bound';
 
 interface Probe {
   readonly kind: Kind;
+  /** `spec/rules/quorum.ts: majority`. */
+  readonly owner: string;
   /** `spec/rules/quorum.ts:10`. */
   readonly location: string;
   readonly code: string;
@@ -27,68 +30,47 @@ interface Probe {
   readonly outer: readonly number[];
 }
 
-export interface EditProbes {
+export interface Probes {
   readonly probes: readonly Probe[];
-  /** The files with the calls of probe.ts, by their real paths. */
-  readonly sources: ReadonlyMap<string, string>;
+  /** The files with the calls of probe.ts. */
+  readonly sources: Overlay;
 }
 
 interface Site {
   readonly kind: Kind;
   readonly node: ts.Node;
-  /** The kind, and the code without comments and formatting. */
-  readonly key: string;
 }
 
-/** Inserts a probe wherever the edit has added code, or changed a constant that the code uses. */
-export function insertProbes(
-  root: string,
-  edit: SpecEdit,
-  guardsOfNewEvents: ReadonlySet<string> = new Set(),
-): EditProbes {
-  const constants = [...edit.functions].filter(isConstantName);
-  const usesConstant = (code: string) => constants.some((name) => code.includes(name));
-  const users = protocolFunctions(root).filter(({ code }) => usesConstant(code));
-  const paths = [...new Set([...edit.before.keys(), ...users.map(({ path }) => path)])].filter(
-    (path) => hasFunctions(path) && !testsOfUncoveredFiles.has(path),
-  );
-  const files = paths.map((path) => sitesIn(path, textOf(root, path)));
-  const oldFiles = paths.map((path, at) =>
-    edit.before.has(path) ? sitesIn(path, edit.before.get(path) ?? '') : (files[at] as SourceSites),
-  );
-  // Counted over all files, because code that has only moved is not new.
-  const counts = new Map<string, number>();
-  for (const { key } of files.flatMap(({ sites }) => sites)) counts.set(key, (counts.get(key) ?? 0) + 1);
-  for (const { key } of oldFiles.flatMap(({ sites }) => sites)) counts.set(key, (counts.get(key) ?? 0) - 1);
-  const isNew = ({ key, node }: Site) =>
-    usesConstant(key) || ((counts.get(key) as number) > 0 && edit.functions.has(functionOf(node)));
+/** Inserts probes into all functions of the protocol. */
+export function insertProbes(root: string, guardsOfNewEvents: ReadonlySet<string> = new Set()): Probes {
   const probes: Probe[] = [];
-  const sources = new Map<string, string>();
-  for (const { source, sites } of files) {
-    const added = sites.filter(isNew);
-    if (added.length > 0)
-      sources.set(
-        realpathSync(join(root, source.path)),
-        withProbes(source, added, probes, guardsOfNewEvents),
-      );
+  const sources: Record<string, string> = {};
+  for (const path of specFiles(root).filter(hasFunctions)) {
+    const source = new Source(path, textOf(root, path));
+    sources[path] = withProbes(source, sitesIn(source), probes, guardsOfNewEvents);
   }
   return { probes, sources };
 }
 
-/** One line for each piece of edited code that the runs have not exercised in full. */
-export function describeUnexercised(
-  { probes }: EditProbes,
-  outcomesOf: (probe: number) => number,
-): readonly string[] {
-  const lines = probes.flatMap(({ kind, location, code, mayStayTrue, outer }, number) => {
-    const seen = outcomesOf(number);
-    if (seen === 0)
-      return outer.every((one) => outcomesOf(one) !== 0) ? `${location}: \`${code}\` never ran` : [];
-    if (kind === 'bound') return seen & TRUE ? [] : `${location}: \`${code}\` never reached its bound`;
-    if (kind === 'expression' || seen === (TRUE | FALSE) || (seen === TRUE && mayStayTrue)) return [];
-    return `${location}: \`${code}\` was always ${seen === TRUE}`;
-  });
-  return [...new Set(lines)];
+/** By their owner, one line for each piece of code that the runs have not exercised in full. */
+export function findUnexercised(
+  { probes }: Probes,
+  outcomes: ReadonlySet<number>,
+): Map<string, readonly string[]> {
+  const was = (number: number, isTrue: boolean) => outcomes.has(outcomeOf(number, isTrue));
+  const hasRun = (number: number) => was(number, true) || was(number, false);
+  const gapOf = ({ kind, mayStayTrue, outer }: Probe, number: number) => {
+    if (!hasRun(number)) return outer.every(hasRun) ? 'never ran' : null;
+    if (!was(number, true)) return kind === 'bound' ? 'never reached its bound' : 'was always false';
+    return kind !== 'condition' || mayStayTrue || was(number, false) ? null : 'was always true';
+  };
+  const lines = new Map<string, readonly string[]>();
+  for (const [number, probe] of probes.entries()) {
+    const { owner, location, code } = probe;
+    const gap = gapOf(probe, number);
+    if (gap !== null) lines.set(owner, [...(lines.get(owner) ?? []), `${location}: \`${code}\` ${gap}`]);
+  }
+  return lines;
 }
 
 /** Appends the probes of the file to `probes`. `sites` has outer nodes before inner ones. */
@@ -107,7 +89,8 @@ function withProbes(
       .flatMap((other, position) => (other.node.end >= node.end ? first + position : []));
     const location = `${source.path}:${source.lineOf(node.getStart())}`;
     const mayStayTrue = guards.has(functionOf(node)) && isConjunct(node);
-    probes.push({ kind, location, code: snippet(source.textOf(node)), mayStayTrue, outer });
+    const owner = `${source.path}: ${functionOf(node)}`;
+    probes.push({ kind, owner, location, code: snippet(source.textOf(node)), mayStayTrue, outer });
     calls.push([kind, number, node]);
     if (kind === 'bound') calls.push(['input', number, operandOfBound(node) as ts.Node]);
   }
@@ -119,32 +102,20 @@ function withProbes(
       insertion(node.getStart(), ` $probe.${name}(${number}, (`),
       insertion(node.end, '))'),
     ]);
-  const module = JSON.stringify(join(import.meta.dirname, 'probe.ts'));
+  const module = JSON.stringify(posix.relative(posix.dirname(source.path), PROBE_MODULE));
   return `import { probe as $probe } from ${module};\n${source.with(edits)}`;
 }
 
-interface SourceSites {
-  readonly source: Source;
-  readonly sites: readonly Site[];
-}
-
-function sitesIn(path: string, text: string): SourceSites {
-  const source = new Source(path, text);
-  const sites = nodesIn(source.tree).flatMap((node) => {
+function sitesIn({ tree }: Source): readonly Site[] {
+  return nodesIn(tree).flatMap((node) => {
+    // Code outside of functions runs once, whatever the search does.
+    if (ts.findAncestor(node.parent, ts.isFunctionLike) === undefined) return [];
     const kinds: Kind[] = [];
     if (isCondition(node)) kinds.push('condition');
     else if (startsPath(node)) kinds.push('expression');
     if (operandOfBound(node) !== undefined) kinds.push('bound');
-    return kinds.map((kind) => ({ kind, node, key: `${kind} ${tokensOf(node)}` }));
+    return kinds.map((kind) => ({ kind, node }));
   });
-  return { source, sites };
-}
-
-function tokensOf(node: ts.Node): string {
-  const children = node
-    .getChildren()
-    .filter((child) => child.kind !== Syntax.CommaToken && !ts.isJSDoc(child));
-  return children.length === 0 ? node.getText() : children.map(tokensOf).join(' ');
 }
 
 /** The name of the top-level declaration around the node. */
@@ -175,6 +146,8 @@ const isCompound = (node: ts.Node) =>
   (ts.isPrefixUnaryExpression(node) && node.operator === Syntax.ExclamationToken);
 
 function isCondition(node: ts.Node): boolean {
+  // As in `...(isLast && { done: true })`, where it is a value.
+  if (ts.isObjectLiteralExpression(node)) return false;
   return comparisons.has(operatorOf(node)) || (ts.isExpression(node) && !isCompound(node) && isTested(node));
 }
 
@@ -182,7 +155,14 @@ function isTested(node: ts.Node): boolean {
   const { parent } = node;
   if (ts.isParenthesizedExpression(parent)) return isTested(parent);
   if (ts.isConditionalExpression(parent)) return parent.condition === node;
-  return isCompound(parent) || ts.isIfStatement(parent);
+  return isCompound(parent) || ts.isIfStatement(parent) || isBooleanResult(node);
+}
+
+/** The chart tests the result of a guard, and has no probes of its own. */
+function isBooleanResult({ kind, parent }: ts.Node): boolean {
+  if (!ts.isReturnStatement(parent) || kind === Syntax.TrueKeyword || kind === Syntax.FalseKeyword)
+    return false;
+  return ts.findAncestor(parent, ts.isFunctionLike)?.type?.kind === Syntax.BooleanKeyword;
 }
 
 /** True for `a` and `b` in `return a && b`. */

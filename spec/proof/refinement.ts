@@ -1,0 +1,274 @@
+/**
+ * Explains each step of a server as actions of the model. It changes the model only through them, so a wrong
+ * explanation can only cause a false alarm. It is trusted to report every leader, applied entry and read.
+ */
+
+import type { ClientRead } from '../events.ts';
+import type { Step } from '../lemmas/step.ts';
+import type { AppendEntriesResponse, ServerMessage } from '../messages.ts';
+import type { SentMessage } from '../properties/cluster-view.ts';
+import type { Violation } from '../properties/invariants.ts';
+import type { Configuration, LogEntry } from '../vocabulary.ts';
+import {
+  actions,
+  campaigns,
+  commit,
+  committed,
+  confirmed,
+  diskLog,
+  diskTerm,
+  isQuorum,
+  leads,
+  log,
+  readIndex,
+  sentAck,
+  sentVote,
+  served,
+  term,
+  vote,
+} from './model.ts';
+import { Numbering } from './numbering.ts';
+import {
+  type Entry,
+  empty,
+  enter,
+  has,
+  indexOf,
+  need,
+  nobody,
+  type Read,
+  Refused,
+  type Server,
+  type Term,
+  termOf,
+} from './world.ts';
+
+/** The id of a violation that is a step which the model does not allow. */
+export const OUTSIDE_MODEL = 'model';
+
+export interface RefinedStep extends Pick<Step, 'state' | 'role' | 'disk' | 'sent' | 'answers'> {
+  readonly isStart: boolean;
+  /** The event, if it is a read. Of all others, the model sees only the effects. */
+  readonly read: ClientRead | null;
+  /** The messages that wait for the disk. */
+  readonly held: readonly SentMessage[];
+  readonly applied: readonly LogEntry[];
+}
+
+/** It must see all steps of a cluster that has started with empty disks. */
+export class Refinement {
+  readonly #numbering: Numbering;
+  /** By term: the latest log of its leader, and the log with which each candidate has campaigned. */
+  readonly #leaderLogs: Entry[] = [];
+  readonly #claims: Entry[][] = [];
+  #latestCommit = empty;
+  readonly #produced = new Set<ServerMessage>();
+  /** By token. */
+  readonly #openReads = new Map<number, { readonly r: Read; readonly mayUseLease: boolean }>();
+
+  constructor(first: Configuration) {
+    this.#numbering = new Numbering(first);
+  }
+
+  /** A violation has the broken condition as its name. No further step can be checked after one. */
+  check(step: RefinedStep): Violation | null {
+    const { id, currentTerm } = step.state;
+    const { world } = this.#numbering;
+    const n = this.#numbering.serverOf(id);
+    world.lastTerm = Math.max(world.lastTerm, currentTerm);
+    enter(world);
+    try {
+      this.#follow(n, step);
+      return null;
+    } catch (cause) {
+      if (!(cause instanceof Refused)) throw cause;
+      const seen = `Its step as ${step.role} in term ${currentTerm} breaks the condition "${cause.message}".`;
+      return { id: OUTSIDE_MODEL, name: cause.message, server: id, seen };
+    }
+  }
+
+  #follow(n: Server, step: RefinedStep): void {
+    const { state, role, isStart, held, sent, applied } = step;
+    const numbering = this.#numbering;
+    this.#followDisk(n, step);
+    if (isStart) actions.restart(n);
+    this.#followElection(n, step);
+    this.#beginRead(n, step);
+    const target = numbering.logOf(state);
+    // A leader may commit, append and serve reads in the step in which it steps down.
+    if (leads(n)) this.#followLeader(n, target, step);
+    this.#serveReads(n, step, true);
+    if (leads(n) && !role.startsWith('leader')) actions.stepDown(n);
+    this.#followLog(n, target, step);
+    for (const one of held) this.#produce(n, one);
+    for (const one of sent) this.#send(n, one);
+    // A vote that is never sent, as one for the elected leader, decides nothing.
+    const votedFor = numbering.serverOf(state.votedFor);
+    need('a server keeps its vote throughout the term', votedFor !== nobody || vote(n) === nobody);
+    if (votedFor !== vote(n)) actions.grantVote(n, votedFor, log(n));
+    for (const entry of applied)
+      actions.apply(n, numbering.after(numbering.at(target, entry.index - 1), entry));
+    if (state.snapshot !== null) actions.apply(n, numbering.snapshotOf(state.snapshot));
+  }
+
+  #followDisk(n: Server, { disk }: RefinedStep): void {
+    const numbering = this.#numbering;
+    actions.saveBallot(n, disk.currentTerm, numbering.serverOf(disk.votedFor));
+    const written = numbering.logOf(disk);
+    const snapshot = numbering.snapshotOf(disk.snapshot);
+    // A restart discards a log that does not contain the end of the snapshot. @paper §7
+    const saved = has(written, snapshot) ? written : snapshot;
+    if (saved !== diskLog(n)) actions.saveLog(n, saved, this.#overruling(diskLog(n), saved));
+  }
+
+  /** The log of the latest leader that lacks what a server drops in going from one log to the other. */
+  #overruling(from: Entry, to: Entry): Entry {
+    const dropped = this.#numbering.pathOf(from).find((e) => !has(to, e));
+    if (dropped === undefined) return to;
+    return this.#leaderLogs.findLast((end) => end !== undefined && !has(end, dropped)) ?? to;
+  }
+
+  #followElection(n: Server, { state, role }: RefinedStep): void {
+    const t = state.currentTerm;
+    if (t !== term(n) && state.votedFor === state.id) {
+      actions.campaign(n, t);
+      actions.grantVote(n, n, log(n));
+      this.#claims[t] ??= [];
+      this.#claims[t][n] = log(n);
+    } else if (t !== term(n)) actions.adoptTerm(n, t);
+    // A candidate sends itself no message. Its own vote counts once it is durable.
+    if (campaigns(n) && diskTerm(n) === t) actions.sendVote(n, t, n, this.#claimOf(t, n));
+    const hasVoted = (v: Server) => sentVote(v, t, n, this.#claimOf(t, n));
+    if (role.startsWith('leader') && !leads(n)) actions.win(n, this.#numbering.groupOf(hasVoted));
+    if (!role.startsWith('candidate')) return;
+    // These two would otherwise show only in an election that they decide.
+    need('a candidate begins a new term, and votes for itself', campaigns(n));
+    for (const id of state.votesGranted)
+      need('a candidate counts only durable votes of its term', hasVoted(this.#numbering.serverOf(id)));
+  }
+
+  #claimOf(t: Term, candidate: Server): Entry {
+    const claim = this.#claims[t]?.[candidate];
+    need('a vote is for a candidate of its term', claim !== undefined);
+    return claim as Entry;
+  }
+
+  /** One step may commit a configuration, append the next, and commit that too, each with another quorum. */
+  #followLeader(n: Server, target: Entry, step: RefinedStep): void {
+    const { commitIndex } = step.state;
+    need('a leader only appends', has(target, log(n)));
+    for (const next of this.#numbering.pathOf(target).slice(indexOf(log(n)) + 1)) {
+      for (let index = Math.min(commitIndex, indexOf(log(n))); index > indexOf(commit(n)); index -= 1)
+        this.#decide(n, index, false);
+      this.#serveReads(n, step, false);
+      actions.append(n, next, this.#numbering.pathOf(log(n)).findLast((e) => committed(e)) ?? empty);
+    }
+    if (commitIndex > indexOf(commit(n))) this.#decide(n, commitIndex, true);
+    this.#leaderLogs[term(n)] = target;
+  }
+
+  /** Unless the step `isOver`, a missing quorum may be that of a configuration which is still to be appended. */
+  #decide(n: Server, index: number, isOver: boolean): void {
+    const e = this.#numbering.at(log(n), index);
+    // A snapshot that was received before the election may become durable only now.
+    if (has(this.#latestCommit, e)) return actions.learn(n, e, this.#latestCommit);
+    // The leader sends itself no acknowledgement. Its own copy counts once it is durable.
+    if (termOf(e) === term(n) && has(diskLog(n), e)) {
+      actions.acknowledge(n, e);
+      actions.sendAck(n, e);
+    }
+    const q = this.#numbering.groupOf((v) => sentAck(v, e));
+    if (!isOver && !(termOf(e) === term(n) && isQuorum(q, log(n)))) return;
+    actions.decide(n, e, q);
+    if (index > indexOf(this.#latestCommit)) this.#latestCommit = e;
+  }
+
+  #followLog(n: Server, target: Entry, { state }: RefinedStep): void {
+    if (target !== log(n)) {
+      const isSnapshot = state.log.length === 0 && has(this.#latestCommit, target);
+      const source = isSnapshot ? this.#latestCommit : (this.#leaderLogs[term(n)] ?? empty);
+      need('a log follows the current leader, or a committed snapshot', has(source, target));
+      actions.copy(n, target, this.#overruling(log(n), target));
+    }
+    need('a log has no entry of a later term than its server', termOf(target) <= term(n));
+    if (state.commitIndex !== indexOf(commit(n)))
+      actions.learn(n, this.#numbering.at(target, state.commitIndex), this.#latestCommit);
+  }
+
+  #beginRead(n: Server, { state, read: event, answers }: RefinedStep): void {
+    if (event === null) return;
+    const isThis = ({ token, count }: { token: number; count: number }) =>
+      token <= event.token && event.token < token + count;
+    const answer = answers.find(isThis);
+    const index = answer?.outcome === 'readable' ? answer.index : state.pendingReads.find(isThis)?.readIndex;
+    if (index === undefined) return;
+    const r = this.#numbering.world.readCount++;
+    actions.beginRead(n, r, this.#numbering.at(log(n), index));
+    actions.confirmRead(n, r);
+    const mayUseLease = state.leaseLimits !== null && event.atMs !== undefined;
+    for (let offset = 0; offset < event.count; offset += 1)
+      this.#openReads.set(event.token + offset, { r, mayUseLease });
+  }
+
+  #serveReads(n: Server, { state, answers }: RefinedStep, isOver: boolean): void {
+    for (const answer of answers) {
+      if (answer.outcome !== 'readable') continue;
+      for (let token = answer.token; token < answer.token + answer.count; token += 1)
+        this.#serveRead(n, token, Math.min(answer.index, state.lastApplied), isOver);
+    }
+  }
+
+  #serveRead(n: Server, token: number, visibleIndex: number, isOver: boolean): void {
+    const read = this.#openReads.get(token);
+    if (read === undefined) throw new Refused('a read is served once, after a leader has begun it');
+    const { r, mayUseLease } = read;
+    need('a read sees the entries up to its read index', visibleIndex >= indexOf(readIndex(r)));
+    if (isOver) this.#openReads.delete(token);
+    // The model has no time. The lemmas on leases and reads cover a read under a lease.
+    if (mayUseLease || served(r)) return;
+    const q = this.#numbering.groupOf((v) => confirmed(r, v));
+    if (isOver || isQuorum(q, log(n))) actions.serveRead(n, r, q);
+  }
+
+  /** A response states what is true when the server produces it, but may leave much later. */
+  #produce(n: Server, { to, message }: SentMessage): void {
+    if (this.#produced.has(message)) return;
+    this.#produced.add(message);
+    if (message.type === 'RequestVoteRequest') {
+      const own = log(n);
+      const excess = message.lastLogTerm - termOf(own) || message.lastLogIndex - indexOf(own);
+      need('a candidate does not overstate its log', excess <= 0);
+    }
+    if (message.type === 'RequestVoteResponse' && message.voteGranted) {
+      const candidate = this.#numbering.serverOf(to);
+      actions.grantVote(n, candidate, this.#claimOf(message.term, candidate));
+    }
+    if (message.type === 'AppendEntriesResponse')
+      for (const e of this.#acknowledgedBy(n, message)) actions.acknowledge(n, e);
+    if (message.type === 'AppendEntriesResponse' || message.type === 'InstallSnapshotResponse')
+      for (const { r } of this.#openReads.values())
+        if (termOf(readIndex(r)) === term(n)) actions.confirmRead(n, r);
+  }
+
+  #send(n: Server, sent: SentMessage): void {
+    const { to, message } = sent;
+    this.#produce(n, sent);
+    if (message.type === 'RequestVoteResponse' && message.voteGranted) {
+      const candidate = this.#numbering.serverOf(to);
+      actions.sendVote(n, message.term, candidate, this.#claimOf(message.term, candidate));
+    }
+    if (message.type !== 'AppendEntriesResponse') return;
+    // An entry or a snapshot of a later leader may replace the entry before the response leaves. The model
+    // loses that acknowledgement, and so refuses any commit that counts it.
+    const isLate = message.term < term(n);
+    for (const e of this.#acknowledgedBy(n, message))
+      if (!isLate || has(diskLog(n), e)) actions.sendAck(n, e);
+  }
+
+  /** The entries of its own term that the leader will count for the first time. */
+  #acknowledgedBy(n: Server, { success, term: t, matchIndex }: AppendEntriesResponse): readonly Entry[] {
+    if (!success) return [];
+    const last = this.#numbering.at(this.#leaderLogs[t] ?? empty, matchIndex);
+    return this.#numbering.pathOf(last).filter((e) => termOf(e) === t && !sentAck(n, e));
+  }
+}

@@ -17,7 +17,7 @@ import {
   voteIn,
 } from '../properties/cluster-view.ts';
 import type { LogIndex, NodeId, Term } from '../vocabulary.ts';
-import { type EntryNode, formatNode } from './entry-tree.ts';
+import { commonPrefix, type EntryNode, formatNode } from './entry-tree.ts';
 import { acknowledgedIn, type History, type RecordedStep } from './history.ts';
 import { firstOf, type Guarantee } from './lemma.ts';
 import { isCommitQuorum } from './quorums.ts';
@@ -174,15 +174,31 @@ function acknowledgementsWait({ produced, claims }: RecordedStep): string | null
   });
 }
 
-/** Asks the server in advance, because runs rarely crash between a snapshot and the removal of the log. */
-function restartContinuesSnapshot(step: RecordedStep, { tree }: History): string | null {
-  const { disk, pendingSnapshot, claims } = step;
-  if (!pendingSnapshot?.isWhole || pendingSnapshot.mark.lastIncludedIndex <= disk.logStart.index) return null;
-  const { mark } = pendingSnapshot;
-  const expected = tree.surviving(tree.endOf(disk) as EntryNode, mark);
-  return tree.endOf(claims.logAfterRestart(mark)) === expected
-    ? null
-    : `With the snapshot through ${mark.lastIncludedIndex}, it would not restart with the log up to ${formatNode(expected)}.`;
+/**
+ * Asks the server in advance, because runs rarely crash between a snapshot and the removal of the log. The
+ * snapshot may be the pending one, or end wherever the log of some leader differs from that on the disk.
+ */
+function restartContinuesSnapshot(step: RecordedStep, { tree, terms }: History): string | null {
+  const { state, disk, event, pendingSnapshot, claims } = step;
+  if (event?.type !== 'EntriesSaved' && !pendingSnapshot?.isWhole) return null;
+  const written = tree.endOf(disk) as EntryNode;
+  const conflicts = terms.flatMap(({ log }) => {
+    const entry = log?.path[commonPrefix(log, written).index + 1]?.entry;
+    if (!entry || entry.index >= written.index) return [];
+    return {
+      lastIncludedIndex: entry.index,
+      lastIncludedTerm: entry.term,
+      configuration: state.configuration,
+      bytes: 1,
+    };
+  });
+  return firstOf(pendingSnapshot?.isWhole ? [pendingSnapshot.mark, ...conflicts] : conflicts, (mark) => {
+    const { lastIncludedIndex: index, lastIncludedTerm: term } = mark;
+    const expected = tree.surviving(written, mark);
+    return index <= disk.logStart.index || tree.endOf(claims.logAfterRestart(mark)) === expected
+      ? null
+      : `With a snapshot through ${index}@${term}, it would not restart with the log up to ${formatNode(expected)}.`;
+  });
 }
 
 /** If the server that made the step still holds the known entry, nothing can have become worse. */

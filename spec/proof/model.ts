@@ -1,6 +1,7 @@
 /**
  * Raft with joint consensus, slow disks, crashes, snapshots and ReadIndex, without timers and flow control.
  * `npm run prove` translates this text for a solver, and `npm run verify` runs it beside the chart.
+ * An `Entry` also stands for the log that ends with it: see the vocabulary at the top of world.ts.
  */
 
 import type { Entry, Group, Name, Read, Server, Term, Voters } from './world.ts';

@@ -171,7 +171,7 @@ export class Refinement {
   #decide(n: Server, index: number, isOver: boolean): void {
     const e = this.#numbering.at(log(n), index);
     // A snapshot that was received before the election may become durable only now.
-    if (has(this.#latestCommit, e)) return actions.learn(n, e, this.#latestCommit);
+    if (termOf(e) < term(n) && has(this.#latestCommit, e)) return actions.learn(n, e, this.#latestCommit);
     // The leader sends itself no acknowledgement. Its own copy counts once it is durable.
     if (termOf(e) === term(n) && has(diskLog(n), e)) {
       actions.acknowledge(n, e);

@@ -53,6 +53,7 @@ describe('a server that starts with a snapshot', () => {
 
   test.each([
     ['has another entry at its end', entriesOf([1, 1, 1, 1])],
+    ['has an entry of a later term at its end', entriesOf([1, 1, 3, 3])],
     ['ends before it', entriesOf([1, 1])],
     ['begins before it and ends before it', entriesOf([1], 1)],
   ])('drops a log that %s, because it belongs to another history (§7, Figure 13)', (_what, log) => {

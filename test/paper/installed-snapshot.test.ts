@@ -29,6 +29,15 @@ describe('a durable snapshot from the leader', () => {
     expect(server.server).toMatchObject({ lastApplied: 4, durableIndex: 6 });
   });
 
+  test('replaces a log that has an entry of a later term at its end (§7, Figure 13)', () => {
+    const server = follower({ term: 3, log: [1, 1, 1, 2, 2] });
+
+    for (const offset of [0, 10, 20]) server.step(installSnapshot(mark, offset, { term: 3 }));
+    server.step(snapshotSaved(mark));
+
+    expect(server.server).toMatchObject({ log: [], durableIndex: 4 });
+  });
+
   test('leaves a log that ends with its last entry unchanged (§7, Figure 13)', () => {
     const server = received(follower({ term: 1, log: [1, 1, 1, 1] })).step(snapshotSaved(mark));
 

@@ -172,6 +172,13 @@ describe('npm run prove, with CRLF, a linked spec/ and an unusual path,', () => 
     expect(stdout).toMatch(/ term: n1 → 1\n.*After adoptTerm\(n1, 0\):\n {2}term: n1 → 0\n/s);
   });
 
+  test('does not pass if the running model breaks an axiom', () => {
+    const { status, stdout } = runProve(checkout(edited('world', '> sizeOf(of)', '>= sizeOf(of)')));
+
+    expect(status).toBe(1);
+    expect(stdout).toMatch(/^NOT PROVED: .*the axiom "two majorities share a server"/);
+  });
+
   test('does not pass at the time limit', () => {
     const { status, stdout } = runProve(checkout(texts), '--limit', '1');
 

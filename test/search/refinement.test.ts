@@ -12,6 +12,7 @@ import { RunEffects } from '../../tools/check/search/run-effects.ts';
 import { nameOfBranch, searchedBranches } from '../../tools/check/search/searched-branches.ts';
 import { SeededRandom } from '../../tools/lib/seeded-random.ts';
 import { deriveCorePaths } from '../../tools/paths/server/core-paths.ts';
+import { play } from '../scenarios/play.ts';
 
 const limits = {
   batchLimits: { maxBatchBytes: 100, maxBatchEntries: 10 },
@@ -72,6 +73,13 @@ it('a snapshot of a later term may replace an entry before its acknowledgement l
   expect(run.servers[1]?.live.logStart).toEqual({ index: 2, term: 2 });
   expect(run.messages[0]?.message).toMatchObject({ term: 1, matchIndex: 2 });
   expect(observer.brokenLemma).toBeNull();
+});
+
+it('a deposed leader may commit a joint configuration that its successor has committed before', () => {
+  const change = ['cluster n1 n2 n3', 'elect n1', 'settle', 'reconfigure n1 remove n1', 'saved n1'];
+  const takeover = ['pause n1', 'settle', 'elect n2', 'settle', 'resume n1', 'settle'];
+
+  expect(play([...change, ...takeover].join('\n'), 'a.scenario.txt')).not.toContain('violates');
 });
 
 it('a path of the model-based tests leads a server of a cluster to its rare transition', () => {

@@ -9,6 +9,7 @@ it('an earlier proof does not stand for a model that has been weakened since', a
   const root = newDirectory();
   const model = join(root, 'spec/proof/model.ts');
   cpSync(join(repository, 'spec/proof'), join(root, 'spec/proof'), { recursive: true });
+  cpSync(join(repository, 'package.json'), join(root, 'package.json'));
   for (const name of ['tools', 'node_modules'])
     symlinkSync(join(repository, name), join(root, name), 'junction');
 

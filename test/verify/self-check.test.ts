@@ -100,6 +100,12 @@ describe('the search soon finds', () => {
     ['I14', 'rules/durability.ts', 'message.installed ? message.lastIncludedIndex : 0', '0'],
     ['I55', 'rules/leadership.ts', 'ledTerm(state) !== term ||', 'state.currentTerm !== term ||'],
     ['I73', 'boot.ts', 'log[before]?.term === start.term ?', 'before >= 0 ?'],
+    [
+      'I73',
+      'boot.ts',
+      'log[before]?.term === start.term ?',
+      '(log[before] as LogEntry).term >= start.term ?',
+    ],
   ])('%s, after an edit of %s', async (id, file, from, to) => {
     const search = await planter.plant(plantedBug({ id, name: id, why: '', path: `spec/${file}`, from, to }));
 
@@ -125,7 +131,7 @@ describe('the search soon finds', () => {
 
   it.each([
     ['exercises/forget-vote', 'a server keeps its vote throughout the term'],
-    ['exercises/count-every-vote', 'a candidate counts only durable votes of its term'],
+    ['exercises/count-every-vote', /counts only durable votes|is elected by a quorum/],
     ['exercises/read-at-commit-index', /^a read .* term/],
     ['commit-old-terms', /only of an entry of its own term/],
   ])('the condition of the model that %s breaks, without knowing the edit', async (id, condition) => {

@@ -72,7 +72,7 @@ it('each input of the fuzzer belongs to one shard', async () => {
 });
 
 it('verify --deep', async () => {
-  const edited = { affected: new Set<number>(), charts: ['server'] } as const;
+  const edited = { affected: new Set<number>(), charts: ['migration'] } as const;
   const prepared = await prepareSearch(repository, edited, {});
   const searchesOf = (shard: typeof whole) =>
     searchDeeply(prepared, { searches: 4, phases: 600, shard }, { onProgress() {}, onFinding() {} });
@@ -83,6 +83,8 @@ it('verify --deep', async () => {
 
   expect(parts.map((searches) => searches.map(({ seed }) => seed))).toEqual([[1, 4], [2], [3]]);
   expect(parts.flat().sort((one, other) => one.seed - other.seed)).toEqual(all);
+  // The edit is in the migration chart, which has far fewer transitions than the server's.
+  expect(all[0]?.transitions).toBeGreaterThan(100);
   expect(new Set(all.map(({ transitions }) => transitions)).size).toBeGreaterThan(1);
 });
 

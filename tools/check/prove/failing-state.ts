@@ -23,7 +23,7 @@ export function describeState(solver: Solver, step: Step, goal: string, sizes: S
   for (const name of ['has', 'isIn', 'nameOf', 'termOf', 'indexOf']) used.delete(`world.${name}`);
   const shown = step.theory.signatures.filter((one) => used.has(one.name) && (one.initial || one.keys[0]));
   return [
-    'The state, which need not be reachable ([a@1] is a log with one entry of term 1):',
+    'The state, which need not be reachable ([a@1] is a log with one entry of term 1, and [] the empty log):',
     ...shown.map((one) => table(one, step.kind === 'start' ? step.after.get(one) : one.name)),
     ...(step.kind === 'action'
       ? [

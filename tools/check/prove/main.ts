@@ -7,6 +7,7 @@ import { StatusLine } from '../../lib/terminal/status-line.ts';
 import { negation, type Step, stepsOf } from './obligations.ts';
 import { Untranslatable } from './proof-syntax.ts';
 import { firstFailure } from './prove.ts';
+import { brokenAxiom } from './run-axioms.ts';
 import { openSolver } from './solver.ts';
 import { readTexts, Theory } from './theory.ts';
 
@@ -26,12 +27,14 @@ function save(steps: readonly Step[], folder: string): void {
 
 try {
   const options = command.parse().opts<{ save?: string; limit: number }>();
-  const steps = stepsOf(new Theory(readTexts('.')));
+  const theory = new Theory(readTexts('.'));
+  const steps = stepsOf(theory);
   if (options.save !== undefined) save(steps, options.save);
   const status = new StatusLine();
-  const failure = firstFailure(steps, await openSolver(options.limit), (step) =>
-    status.show(`Proving ${steps.indexOf(step) + 1} of ${steps.length}: ${step.name}`),
-  );
+  const failure =
+    firstFailure(steps, await openSolver(options.limit), (step) =>
+      status.show(`Proving ${steps.indexOf(step) + 1} of ${steps.length}: ${step.name}`),
+    ) ?? (await brokenAxiom(theory));
   status.clear();
   const count = steps.flatMap(({ obligations }) => obligations).length;
   const success = [
@@ -43,7 +46,7 @@ try {
 } catch (cause) {
   if (cause instanceof Untranslatable) {
     console.log(
-      `NOT PROVED: ${cause.message}\nRewrite it with the constructs that the rest of spec/proof/ uses.`,
+      `NOT PROVED: ${cause.message}\nRewrite it. docs/spec/proof.md lists the constructs that can be translated.`,
     );
     process.exitCode = 1;
   } else reportFailure(command, cause);

@@ -46,6 +46,7 @@ function explain(step: Step, failed: Obligation, solver: Solver): string[] {
   return [
     title,
     ...state,
+    'The claim is a step towards the guarantees. Names that the model lacks are from spec/proof/invariants.ts.',
     'If the state is reachable, fix spec/proof/model.ts. Otherwise, exclude it in spec/proof/invariants.ts.',
   ];
 }

@@ -90,7 +90,7 @@ const CONTINUED_PHASES = 10;
 /** The share of the phases that end with a path of the model-based tests. */
 const PATH_SHARE = 0.2;
 /** The runs of each model per round, which take a few milliseconds, and if the edit is in its chart. */
-const MODEL_RUNS = 20;
+const MODEL_RUNS = 50;
 const EDITED_MODEL_RUNS = 400;
 /** Until this many divergences are known, half of the phases with an affected transition are compared. */
 const WANTED_DIVERGENCES = 300;
@@ -230,9 +230,7 @@ class Search {
   #drawPrefix(mayInvent = this.#findings.lemma === undefined): Prefix {
     const random = this.#random;
     const known = this.#divergences.draw(0.5, mayInvent) ?? this.#approaches.draw(0.3, mayInvent);
-    const { actions, ...round } = known
-      ? this.#remixed(known)
-      : { ...drawRound(random, this.#editedTypes), actions: [] };
+    const { actions, ...round } = known ? this.#remixed(known) : this.#emptyPrefix();
     return {
       // The same divergence may matter only with other limits, for example with leases.
       settings:
@@ -241,6 +239,17 @@ class Search {
           : round.settings,
       eventMix: { ...round.eventMix, inventions: mayInvent ? random.pick([0, 0.3, 0.6]) : 0 },
       actions: actions.slice(0, Math.max(0, actions.length - random.pick([0, 0, 1, 4, 16]))),
+    };
+  }
+
+  /** Only a deep mix makes logs as in the paper's Figure 8, where an entry of a later term is replaced. */
+  #emptyPrefix(): Prefix {
+    const random = this.#random;
+    const { settings, eventMix } = drawRound(random, this.#editedTypes);
+    return {
+      settings,
+      eventMix: random.chance(0.25) ? drawDeepMix(random, this.#editedTypes) : eventMix,
+      actions: [],
     };
   }
 

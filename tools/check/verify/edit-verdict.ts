@@ -9,8 +9,14 @@ export const verdicts = {
   unsafe: ['unsafe', 'follow the run above to its first wrong step, and correct that rule.'],
   stuck: ['unsafe', 'read above why no server makes progress, and correct that rule.'],
   invalid: ['undecided', 'correct the errors above.'],
-  'not checked': ['undecided', `let the runs reach this code, or test it and enter it in ${UNCHECKED_LIST}.`],
-  uncertain: ['undecided', `undo the edit, or search for a violation with ${DEEP}`],
+  'not checked': [
+    'undecided',
+    `let the runs reach this code, or test it and put its new entry in ${UNCHECKED_LIST}.`,
+  ],
+  uncertain: [
+    'undecided',
+    `undo the edit, show why it is safe (docs/spec/proof.md), or search on with ${DEEP}`,
+  ],
   different: ['undecided', 'if the changes are intended, record them with npm run verify -- --accept'],
   untidy: ['undecided', 'correct what the failed checks report.'],
   searched: ['no objection', 'run the tests too, with npm run verify'],

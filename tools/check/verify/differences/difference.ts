@@ -63,11 +63,12 @@ export type Difference = TestDifference | ScenarioDifference | FailureDifference
  */
 const SAFETY_CITATION = /§(3\.8|4|5\.4|6(?!\.[12]))|Figure [38]\b/;
 /** Durability has no section of its own, and not every test cites one. */
-const SAFETY_WORDS = /\b(leases?|promises?|reads?|durable|crash|(a|its) restart|keeps its vote|written)\b/;
+const SAFETY_WORDS =
+  /\b(leases?|promises?|reads?|durable|crash|(a|its) restart|keeps its vote|written|halts)\b/;
 /** The files of test/paper in which every test counts. */
 const SAFETY_FILES = [
   /\/(lease|leadership|needed-vote|locks|clocks|reads|evaluation)/,
-  /\/((re)?configuration|member-changes|removed-members|future-voters|forced-cluster)/,
+  /\/((re)?configuration|member-changes|removed-members|future-voters|forced-cluster|well-formed)/,
   /\/(durability|commitment|stale-answers|recovery|boot-with-snapshot|installed-snapshot|dropped-entries)/,
 ];
 

@@ -79,7 +79,7 @@ export class ProtocolCode {
       const words = new Set(part.match(/\w+/g));
       for (const one of constants) if (words.has(one.name)) parts.add(one.code);
     }
-    return digestOf([...parts].sort().join());
+    return digestOf([...parts].join());
   }
 }
 

@@ -130,7 +130,9 @@ async function runTask(task: SearchTask): Promise<void> {
     seed,
     paths,
     affectedBranches: new Set(near === 'edit' ? affectedBranches : near),
-    ...(near === 'edit' && { oldCore, charts }),
+    oldCore: near === 'edit' ? oldCore : null,
+    // A deep search is about the whole tree, and the latest edit may not be the faulty one.
+    ...(near === 'edit' && !isDeep && { charts }),
     mayContinue: within(task.phases),
     isDeep,
   });

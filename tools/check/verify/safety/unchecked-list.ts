@@ -72,6 +72,6 @@ function objectionsTo({ name, digest, reason }: ListEntry, unit: CodeUnit | unde
   return [
     `It has changed since it was listed with this reason: ${reason.replaceAll(/\s+/g, ' ').trim()}`,
     ...unit.gaps,
-    `If the reason still holds, its entry is now: ${unit.digest} ${name}`,
+    `If the reason still holds and its tests pass, replace its entry. It is now: ${unit.digest} ${name}`,
   ];
 }

@@ -25,7 +25,6 @@ const plant = (file: string, from: string, to: string) =>
 it.each([
   {
     name: 'a lease returns after a failed transfer',
-    seed: 5,
     edit: [
       'transfer.ts',
       '  if (transfer.token !== null) effects',
@@ -34,7 +33,6 @@ it.each([
   },
   {
     name: 'a snapshot replaces the configurations after it',
-    seed: 1,
     edit: [
       'install-snapshot.ts',
       'forgetConfigurationsBefore(state, index);',
@@ -43,7 +41,6 @@ it.each([
   },
   {
     name: 'an entry of an earlier term commits once all voters have it',
-    seed: 1,
     edit: [
       'commitment.ts',
       'index > state.commitIndex && termAt(state, index) === state.currentTerm;',
@@ -54,18 +51,22 @@ it.each([
   },
 ] as const)(
   'if $name, a lemma breaks first, and the deep search finds a safety violation',
-  async ({ edit, seed }) => {
+  async ({ edit }) => {
     const [file, from, to] = edit;
     const searchEdit = await plant(file, from, to);
-    // One search of `verify --deep`. About half the seeds miss the first violation, and one in four each other.
-    const options = { seed, mayContinue: (phases: number) => phases < PHASES };
+    const severityWith = (seed: number, isDeep: boolean) => {
+      const { finding } = searchEdit({
+        seed,
+        isDeep,
+        phasesAfterFinding: 0,
+        mayContinue: (phases) => phases < PHASES,
+      });
+      return finding && severityOf(finding);
+    };
 
-    const findings = [
-      searchEdit({ ...options, phasesAfterFinding: 0 }),
-      searchEdit({ ...options, isDeep: true }),
-    ];
-
-    expect(findings.map(({ finding }) => finding && severityOf(finding))).toEqual(['lemma', 'safety']);
+    expect(severityWith(1, false)).toBe('lemma');
+    // The searches of `verify --deep 6`. A single one misses such a violation up to half of the time.
+    expect([1, 2, 3, 4, 5, 6].some((seed) => severityWith(seed, true) === 'safety')).toBe(true);
   },
 );
 

@@ -1,6 +1,6 @@
 /**
  * The solver knows the functions of world.ts only by the axioms. If their bodies break one, as when half of
- * the voters count as a majority, the chart would be tested against another model than the one that is proved.
+ * the voters count as a majority, the chart would be tested against another model than the proved one.
  */
 
 import { pathToFileURL } from 'node:url';

@@ -139,7 +139,10 @@ export class Refinement {
     // A candidate sends itself no message. Its own vote counts once it is durable.
     if (campaigns(n) && diskTerm(n) === t) actions.sendVote(n, t, n, this.#claimOf(t, n));
     const hasVoted = (v: Server) => sentVote(v, t, n, this.#claimOf(t, n));
-    if (role.startsWith('leader') && !leads(n)) actions.win(n, this.#numbering.groupOf(hasVoted));
+    // The role does not show a leader that steps down in the step of its election, but its entry does.
+    const isFirstInTerm = state.log.at(-1)?.term === t && this.#leaderLogs[t] === undefined;
+    if ((role.startsWith('leader') || isFirstInTerm) && !leads(n))
+      actions.win(n, this.#numbering.groupOf(hasVoted));
     if (!role.startsWith('candidate')) return;
     // These two would otherwise show only in an election that they decide.
     need('a candidate begins a new term, and votes for itself', campaigns(n));

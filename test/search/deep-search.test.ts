@@ -68,6 +68,8 @@ it.each([
     // The searches of `verify --deep 6`. A single one misses such a violation up to half of the time.
     expect([1, 2, 3, 4, 5, 6].some((seed) => severityWith(seed, true) === 'safety')).toBe(true);
   },
+  // The usual limit against a hang is for one search.
+  6 * 900_000,
 );
 
 it.each([

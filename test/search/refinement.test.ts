@@ -82,6 +82,38 @@ it('a deposed leader may commit a joint configuration that its successor has com
   expect(play([...change, ...takeover].join('\n'), 'a.scenario.txt')).not.toContain('violates');
 });
 
+it('a removed server may win an election and step down in one step', () => {
+  const script = `cluster n1 n2 n3 keeping 0
+elect n1
+settle
+reconfigure n1 remove n3
+settle
+reconfigure n1 addLearner n3
+saved n1
+deliver n1->n3
+deliver n3->n1
+cut n3->n1
+settle
+crash n3
+restart n3
+heal
+snapshot n1
+snapshotted n1
+deliver n1->n3 InstallSnapshotRequest
+crash n1
+restart n1
+timeout n2 minimumElectionTimeout
+timeout n3 minimumElectionTimeout
+timeout n3 electionTimeout
+snapshotted n3
+settle`;
+
+  const transcript = play(script, 'a.scenario.txt');
+
+  expect(transcript).toContain('n3 writes 5@2 noop');
+  expect(transcript).not.toContain('violates');
+});
+
 it('a path of the model-based tests leads a server of a cluster to its rare transition', () => {
   const goal = searchedBranches
     .map(nameOfBranch)

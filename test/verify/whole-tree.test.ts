@@ -20,6 +20,9 @@ import { newDirectory } from '../new-directory.ts';
 
 const copied = ['spec', 'generated', 'runtime', 'tools', 'test', 'package.json', 'tsconfig.json'];
 
+/** The usual limit against a hang, for each of four runs. */
+const HANG_MS = 4 * 900_000;
+
 const git = (cwd: string, ...words: string[]) =>
   execFileSync('git', ['-c', 'user.name=test', '-c', 'user.email=test@localhost', ...words], { cwd });
 
@@ -72,27 +75,35 @@ it('the unedited spec is told what was proved, what was searched, and how long t
   expect(result).toMatchObject({ code: 0, verdict: 'searched' });
 });
 
-it('a second vote behind a long log is not checked, with any history', async () => {
-  const root = newCopy();
-  const isSame = 'state.votedFor === event.candidateId';
-  edit(join(root, 'spec/rules/elections.ts'), isSame, `${isSame} || state.log.length > 1000`);
+it(
+  'a second vote behind a long log is not checked, with any history',
+  async () => {
+    const root = newCopy();
+    const isSame = 'state.votedFor === event.candidateId';
+    edit(join(root, 'spec/rules/elections.ts'), isSame, `${isSame} || state.log.length > 1000`);
 
-  const results = await resultsWithEachHistory(root, '--search-only');
+    const results = await resultsWithEachHistory(root, '--search-only');
 
-  const text = expect.stringContaining('`state.log.length > 1000` was always false');
-  expect(results).toMatchObject(Array(4).fill({ code: 1, verdict: 'not checked', text }));
-});
+    const text = expect.stringContaining('`state.log.length > 1000` was always false');
+    expect(results).toMatchObject(Array(4).fill({ code: 1, verdict: 'not checked', text }));
+  },
+  HANG_MS,
+);
 
-it('a promise that a restart can end is objected to with any history, and cannot be accepted', async () => {
-  const root = newCopy();
-  const path = join(root, 'spec/rules/takeover.ts');
-  const isEarly = 'uptimeMs < leaseLimits.minimumElectionTimeoutMs';
-  edit(path, '{ leaseLimits, leaseWish }', '{ leaseLimits, leaseWish, log, logStart, currentTerm }');
-  edit(path, isEarly, `(${isEarly} && (log.at(-1) ?? logStart).term === currentTerm)`);
+it(
+  'a promise that a restart can end is objected to with any history, and cannot be accepted',
+  async () => {
+    const root = newCopy();
+    const path = join(root, 'spec/rules/takeover.ts');
+    const isEarly = 'uptimeMs < leaseLimits.minimumElectionTimeoutMs';
+    edit(path, '{ leaseLimits, leaseWish }', '{ leaseLimits, leaseWish, log, logStart, currentTerm }');
+    edit(path, isEarly, `(${isEarly} && (log.at(-1) ?? logStart).term === currentTerm)`);
 
-  const results = await resultsWithEachHistory(root, '--accept');
+    const results = await resultsWithEachHistory(root, '--accept');
 
-  expect(results[0]?.verdict).toMatch(/^(uncertain|unsafe)$/);
-  expect(results).toMatchObject(Array(4).fill({ code: 1, verdict: results[0]?.verdict }));
-  expect(existsSync(join(root, ACCEPTED_FAILURES))).toBe(false);
-});
+    expect(results[0]?.verdict).toMatch(/^(uncertain|unsafe)$/);
+    expect(results).toMatchObject(Array(4).fill({ code: 1, verdict: results[0]?.verdict }));
+    expect(existsSync(join(root, ACCEPTED_FAILURES))).toBe(false);
+  },
+  HANG_MS,
+);

@@ -193,7 +193,16 @@ function isLimit(node: ts.Node): boolean {
   if (ts.isIdentifier(node)) return isConstantName(node.text);
   if (ts.isPrefixUnaryExpression(node)) return isLimit(node.operand);
   if (ts.isParenthesizedExpression(node)) return isLimit(node.expression);
-  return ts.isBinaryExpression(node) && isLimit(node.left) && isLimit(node.right);
+  const sides = ts.isBinaryExpression(node) ? [node.left, node.right] : [];
+  return sides.some(isLimit) && sides.every((side) => isLimit(side) || ts.isNumericLiteral(side));
+}
+
+/** True for `start + 64` and `end - MAX_LAG`. */
+function isWindow(node: ts.Node): boolean {
+  if (ts.isParenthesizedExpression(node) || ts.isAsExpression(node)) return isWindow(node.expression);
+  const isSum =
+    ts.isBinaryExpression(node) && [Syntax.PlusToken, Syntax.MinusToken].includes(operatorOf(node));
+  return isSum && [node.left, node.right].some((side) => isLimit(side) || isWindow(side));
 }
 
 /** The `x` of `x % 256`, `x & 0xff`, `Math.min(x, 4)`, `Math.max(x, 50)` or `x.slice(0, 64)`. */
@@ -204,7 +213,8 @@ function operandOfBound(node: ts.Node): ts.Node | undefined {
   }
   if (!ts.isCallExpression(node) || !ts.isPropertyAccessExpression(node.expression)) return undefined;
   const { name, expression: receiver } = node.expression;
-  if (!node.arguments.some(isLimit)) return undefined;
-  if (name.text === 'slice') return receiver;
-  return ['min', 'max'].includes(name.text) ? node.arguments.find((one) => !isLimit(one)) : undefined;
+  const isBound = [isLimit, isWindow].find((fits) => node.arguments.some(fits));
+  if (isBound === undefined) return undefined;
+  if (name.text === 'slice') return isBound === isLimit ? receiver : undefined;
+  return ['min', 'max'].includes(name.text) ? node.arguments.find((one) => !isBound(one)) : undefined;
 }

@@ -1,15 +1,19 @@
 /** Plays the script of a scenario, command by command. */
 
+import { Refinement } from '../../spec/proof/refinement.ts';
 import type { NodeId } from '../../spec/vocabulary.ts';
 import { type Expectation, revised } from '../../tools/check/scenario/expectations.ts';
 import { perform } from '../../tools/check/scenario/perform.ts';
 import { ScenarioCluster } from '../../tools/check/scenario/scenario-cluster.ts';
+import { defaultObserver, type ScenarioObserver } from '../../tools/check/scenario/scenario-observer.ts';
 import { ImpossibleCommand, ScenarioError } from '../../tools/check/scenario/script.ts';
 import { parseScript, type ScriptLine } from '../../tools/check/scenario/script-lines.ts';
 import type { Condition } from '../../tools/check/scenario/task-conditions.ts';
 
 type GuideLine = Extract<ScriptLine, { readonly kind: 'guide' }>;
 type CommandLine = Extract<ScriptLine, { readonly kind: 'command' }>;
+
+const observer: ScenarioObserver = { ...defaultObserver, refinementOf: (first) => new Refinement(first) };
 
 /** Returns the script with the trace that it leaves. Throws ScenarioError where it cannot go on. */
 export const play = (text: string, file: string) => playLines(text, file, false);
@@ -80,7 +84,7 @@ function attempt(
 /** Throws ScenarioError with the error as its cause. */
 function carryOut(cluster: ScenarioCluster | null, { command, location }: CommandLine): ScenarioCluster {
   try {
-    if (command.verb === 'cluster') return new ScenarioCluster(command.servers, command.limits);
+    if (command.verb === 'cluster') return new ScenarioCluster(command.servers, command.limits, observer);
     if (cluster === null) throw new Error('A scenario begins with: cluster n1 n2 n3');
     perform(cluster, command);
     return cluster;

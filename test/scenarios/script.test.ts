@@ -19,7 +19,7 @@ describe('the scenario language', () => {
   test.each([
     ['timeout n1 elections', `timeout n1 ${Object.keys(delays.server).join('|')}`],
     ['event n1 Gone', `event n1 ${chartEvents.server.join('|')}`],
-    ['event n1 PeerGone {"peer": 2}', 'event n1 PeerGone {"peer": …, "uptimeMs": …'],
+    ['event n1 PeerGone {"peer": 2}', 'event n1 PeerGone {"peer": string, "uptimeMs": number'],
     ['event n1 DiskFilled {', 'event n1 DiskFilled {'],
     ['deliver n1 n2', 'deliver n1->n2 [AppendEntriesRequest [2]]; * stands for any server'],
     ['propose n1 x', 'propose n1 "x" "y"'],
@@ -50,6 +50,13 @@ describe('the scenario language', () => {
     const script = 'cluster n1 n2 n3\nelect n1\nsettle\nevent n2 PeerGone {"peer": "n1", "uptimeMs": 5}';
 
     expect(play(script, 'a.scenario.txt').split('PeerGone')[1]).toContain('n2: follower.hearing => ');
+  });
+
+  test('`event` reads bytes as base64', () => {
+    const proposal = 'event n1 ClientProposal {"token": 1, "commands": [{"base64": "eA=="}]}';
+    const script = `cluster n1\nelect n1\nsettle\n${proposal}\nsettle\nexpect n1 machine x`;
+
+    expect(() => play(script, 'a.scenario.txt')).not.toThrow();
   });
 
   test('a step that the model forbids is named in the transcript', () => {

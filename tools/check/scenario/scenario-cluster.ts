@@ -3,7 +3,7 @@
 import type { Timeout, TimerName } from '../../../generated/server/role.ts';
 import type { MemberChange, ServerEvent } from '../../../spec/events.ts';
 import type { FollowerTimer } from '../../../spec/followers.ts';
-import { type RefinedStep, Refinement } from '../../../spec/proof/refinement.ts';
+import type { RefinedStep, Refinement } from '../../../spec/proof/refinement.ts';
 import { nameOfEvent, type StepView } from '../../../spec/properties/cluster-view.ts';
 import { InvariantChecker } from '../../../spec/properties/invariant-checker.ts';
 import { invariants, type Violation } from '../../../spec/properties/invariants.ts';
@@ -55,7 +55,7 @@ export class ScenarioCluster {
     this.#limits = limits;
     this.#observer = observer;
     const voters = ids.slice().sort() as NodeId[];
-    this.#refinement = observer.checksModel ? new Refinement(simpleConfiguration(voters)) : null;
+    this.#refinement = observer.refinementOf?.(simpleConfiguration(voters)) ?? null;
     for (const id of voters) this.servers.set(id, this.#server(id, voters));
     for (const id of voters) this.#start(id);
   }

@@ -1,13 +1,14 @@
 /** Observes a scenario, and provides the core of each server. */
 
 import { generatedCore, type ServerCore } from '../../../runtime/raft/server-core.ts';
+import type { Refinement } from '../../../spec/proof/refinement.ts';
 import type { Violation } from '../../../spec/properties/invariants.ts';
-import type { NodeId } from '../../../spec/vocabulary.ts';
+import type { Configuration, NodeId } from '../../../spec/vocabulary.ts';
 import type { InFlight } from './scenario-network.ts';
 
 export interface ScenarioObserver {
-  /** Also checks each step against the proved model, whose memory grows with the run. */
-  readonly checksModel?: boolean;
+  /** Checks each step against the proved model. The inspector does without it, and need not load it. */
+  refinementOf?(first: Configuration): Refinement;
   /** Called for each server, and again if a server is added to replace another. */
   coreOf(id: NodeId): ServerCore;
   onLost(one: InFlight, why: string): void;
@@ -25,7 +26,6 @@ export class SafetyViolationError extends Error {
 
 /** A safety violation ends the scenario. A broken internal invariant only adds a line to the transcript. */
 export const defaultObserver: ScenarioObserver = {
-  checksModel: true,
   coreOf: () => generatedCore,
   onLost: () => undefined,
   onViolation({ id, name, server, seen }, isSafetyViolation) {

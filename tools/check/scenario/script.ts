@@ -1,12 +1,12 @@
 /** Parses scenario commands. README.md in this folder lists them. */
 
 import { delays } from '../../../generated/delays.ts';
-import { chartEvents, eventFields } from '../../../generated/event-fields.ts';
+import { chartEvents } from '../../../generated/event-fields.ts';
 import { visibleText } from '../../../runtime/base/visible-text.ts';
 import type { MemberChange, ServerEvent } from '../../../spec/events.ts';
 import type { NodeId } from '../../../spec/vocabulary.ts';
-import { decodeEvent } from '../../trace/decode-event.ts';
 import { type Expectation, readExpectations } from './expectations.ts';
+import { readEvent } from './read-event.ts';
 import type { Limits } from './scenario-disk.ts';
 
 /** The command cannot be carried out in the current state of the cluster. It has changed nothing. */
@@ -181,7 +181,12 @@ const readers: Readonly<Record<string, Reader>> = {
     isName(server) && isName(peer) && more.length === 0
       ? { verb: 'unreachable', server, peer }
       : 'unreachable n1 n2',
-  event: readEvent,
+  event: ([server, type = '', ...fields]) => {
+    const types: readonly string[] = chartEvents.server;
+    if (!isName(server) || !types.includes(type)) return `event n1 ${types.join('|')} [{"field": 1}]`;
+    const event = readEvent(type, fields.join(' ') || '{}');
+    return typeof event === 'string' ? `event ${server} ${type} ${event}` : { verb: 'event', server, event };
+  },
   transfer: ([server, target = null, ...more]) => {
     if (!isName(server) || (target !== null && !isName(target)) || more.length > 0) return 'transfer n1 [n2]';
     return { verb: 'transfer', server, target };
@@ -193,19 +198,6 @@ const readers: Readonly<Record<string, Reader>> = {
     return isName(server) && expectations !== null ? { verb: 'expect', server, expectations } : usage;
   },
 };
-
-/** The fields are written as in a trace. */
-function readEvent([server, type = '', ...fields]: readonly string[]): Command | string {
-  const types: readonly string[] = chartEvents.server;
-  if (!isName(server) || !types.includes(type)) return `event n1 ${types.join('|')} [{"field": 1}]`;
-  try {
-    const event = decodeEvent({ ...JSON.parse(fields.join(' ') || '{}'), type }) as ServerEvent;
-    return { verb: 'event', server, event };
-  } catch (cause) {
-    const names = Object.keys(eventFields[type] ?? {}).map((name) => `"${name}": …`);
-    return `event n1 ${type} {${names.join(', ')}}; ${visibleText((cause as Error).message)}`;
-  }
-}
 
 const areStrings = (words: readonly (string | null)[]): words is readonly string[] => !words.includes(null);
 

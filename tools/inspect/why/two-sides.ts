@@ -173,7 +173,7 @@ function itemValue(list: string, name: string, value: string): Value | null {
 /** 'maxInFlightBytes 1000000' becomes 'limit 1 MB'. */
 function measured(name: string, value: string): Value {
   const [, limit = '', unit = ''] = /^(max)?\w*?(bytes|entries|messages|ms)$/i.exec(name) ?? [];
-  if (/^\d+$/.test(value) && unit !== '')
+  if (/^\d+(\.\d+)?$/.test(value) && unit !== '')
     return named(
       limit === '' ? name.slice(0, -unit.length) : 'limit',
       amount(Number(value), unit.toLowerCase()),

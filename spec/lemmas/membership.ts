@@ -8,11 +8,12 @@ import {
   type ClusterView,
   entryIn,
   holds,
+  isCandidate,
   type PreviousView,
   type ServerView,
   sameMembers,
 } from '../properties/cluster-view.ts';
-import { votingServers } from '../properties/majorities.ts';
+import { hasVote, votingServers } from '../properties/majorities.ts';
 import type { Configuration, LogEntry, NodeId } from '../vocabulary.ts';
 import { contrast, type EntryNode, sameConfiguration } from './entry-tree.ts';
 import { configurationAt, type History, type RecordedStep } from './history.ts';
@@ -21,7 +22,9 @@ import { quorumsMeet } from './quorums.ts';
 
 export const membership: Guarantee = {
   name: 'safe membership changes',
-  meaning: 'No two groups of servers can decide independently, and every member understands every command.',
+  meaning:
+    'No two groups of servers can decide independently, no learner or removed server is elected, and ' +
+    'every member understands every command.',
   lemmas: [
     {
       id: 'I30',
@@ -44,6 +47,13 @@ export const membership: Guarantee = {
       meaning: 'Any two majorities of the configurations in use have a server in common.',
       paper: '§6',
       check: majoritiesIntersect,
+    },
+    {
+      id: 'I24',
+      name: 'a candidate has a vote',
+      meaning: 'A server campaigns only if it is a voter, or its removal may not be committed.',
+      paper: '§6, thesis §4.2',
+      check: candidatesAreVoters,
     },
     {
       id: 'I48',
@@ -152,6 +162,21 @@ function latestCommitted({ running, state }: ServerView, past: ClusterHistory): 
 
 const nameOf = ({ voters, oldVoters }: Configuration) =>
   [...(oldVoters.length === 0 ? [] : [...oldVoters, 'to']), ...voters].join(' ');
+
+/**
+ * Checked when a server becomes a candidate: it has a vote in the last configuration that it knows to be
+ * committed, or in a later one. A snapshot that arrives afterwards may change that. The model lets any server
+ * campaign, because Figure 3 holds even then. @paper §6, @thesis §4.2.2
+ */
+function candidatesAreVoters(own: ServerView, before: PreviousView): string | null {
+  if (!isCandidate(own) || isCandidate(before)) return null;
+  const { id, configurations, commitIndex } = own.state;
+  const committed = configurations.findLastIndex(({ index }) => index <= commitIndex);
+  const deciding = configurations.slice(Math.max(0, committed));
+  return deciding.some(({ configuration }) => hasVote(configuration, id))
+    ? null
+    : 'It is a candidate, but has no vote.';
+}
 
 function versionIsSupported(step: RecordedStep): string | null {
   const { event, created } = step;

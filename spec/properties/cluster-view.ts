@@ -117,6 +117,10 @@ export const isLeader = ({ running, role }: Pick<ServerView, 'running' | 'role'>
   running && role.startsWith('leader');
 export const formatPosition = (index: number, term: Term) => `${index}@${term}`;
 
+/** Includes the pre-vote. */
+export const isCandidate = ({ running, role }: Pick<ServerView, 'running' | 'role'>) =>
+  running && (role.startsWith('candidate') || role.startsWith('preCandidate'));
+
 /** The log that a server continues with: after a crash, the one on its disk. */
 export const logOf = ({ running, state, disk }: ServerView): LogView =>
   running ? state : survivingLog(disk);

@@ -49,6 +49,7 @@ const readsById: Readonly<Record<string, number>> = {
   I28: roleAndTerm | leaderState,
   I29: roleAndTerm | indexes | configurations,
   I30: roleAndTerm | log | configurations,
+  I75: roleAndTerm,
 };
 
 /** Returns the aspects as bits; ALL_ASPECTS for an unknown invariant. */

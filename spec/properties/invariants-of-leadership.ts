@@ -2,7 +2,7 @@
 
 import type { PlacedConfiguration } from '../state.ts';
 import type { LogEntry } from '../vocabulary.ts';
-import { type Check, entryIn, isLeader, lastIndexOf, type ServerView } from './cluster-view.ts';
+import { type Check, entryIn, isCandidate, isLeader, lastIndexOf, type ServerView } from './cluster-view.ts';
 import { hasVote } from './majorities.ts';
 
 type Progress = ServerView['state']['followers'] extends ReadonlyMap<unknown, infer One> ? One : never;
@@ -95,24 +95,11 @@ export const noStaleLeaderState: Check = (own) => {
   return isLeader(own) ? miscounted(own.state) : staleLeaderState(own.state);
 };
 
-const isCandidate = ({ running, role }: Pick<ServerView, 'running' | 'role'>) =>
-  running && (role.startsWith('candidate') || role.startsWith('preCandidate'));
-
-/**
- * Checked when a server becomes a candidate: it has a vote in the last configuration that it knows to be
- * committed, or in a later one. A snapshot that arrives afterwards may change that. @paper §6, @thesis §4.2.2
- */
-export const candidatesAreVoters: Check = (own, before) => {
-  if (!isCandidate(own)) return null;
-  const { id, leaderId, configurations, commitIndex } = own.state;
-  if (leaderId !== null) return `It is a candidate, but knows ${leaderId} as leader.`;
-  if (isCandidate(before)) return null;
-  const committed = configurations.findLastIndex(({ index }) => index <= commitIndex);
-  const deciding = configurations.slice(Math.max(0, committed));
-  return deciding.some(({ configuration }) => hasVote(configuration, id))
-    ? null
-    : 'It is a candidate, but has no vote.';
-};
+/** It would send clients to a leader that it takes for dead. @thesis §9.6 */
+export const candidatesFollowNoLeader: Check = (own) =>
+  isCandidate(own) && own.state.leaderId !== null
+    ? `It is a candidate, but knows ${own.state.leaderId} as leader.`
+    : null;
 
 /** A leader first becomes a follower. @paper Figure 4 */
 export const leadersDoNotBecomeCandidates: Check = (own, before) =>

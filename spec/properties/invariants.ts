@@ -7,7 +7,7 @@ import { lemmas } from '../lemmas/proof.ts';
 import type { NodeId } from '../vocabulary.ts';
 import { type Check, entryIn, isLeader, lastIndexOf, sameEntry, unchangedThrough } from './cluster-view.ts';
 import {
-  candidatesAreVoters,
+  candidatesFollowNoLeader,
   heartbeatsReachAllFollowers,
   leaderIsMember,
   leadersDoNotBecomeCandidates,
@@ -151,11 +151,11 @@ const properties: readonly Invariant[] = [
     check: noStaleLeaderState,
   },
   {
-    id: 'I24',
-    name: 'a candidate has a vote',
-    meaning: 'A candidate is a voter, and follows no leader.',
-    paper: '§5.2, thesis §4.2',
-    check: candidatesAreVoters,
+    id: 'I75',
+    name: 'a candidate follows no leader',
+    meaning: 'A candidate follows no leader.',
+    paper: '§5.2, thesis §9.6',
+    check: candidatesFollowNoLeader,
   },
   {
     id: 'I25',

@@ -31,12 +31,12 @@ describe('a candidate', () => {
     expect(late.violated('n1')).toBe('I24');
   });
 
-  test('I24 finds a candidate that still knows a leader (thesis §9.6)', () => {
+  test('I75 finds a candidate that still knows a leader (thesis §9.6)', () => {
     const cluster = new PlantedCluster();
 
     cluster.plant('n1', { ...standing, leaderId: 'n2' });
 
-    expect(cluster.violated('n1')).toBe('I24');
+    expect(cluster.violated('n1')).toBe('I75');
   });
 
   test('I25 finds a leader that becomes a candidate directly (Figure 4)', () => {

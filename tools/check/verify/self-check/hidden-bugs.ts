@@ -4,10 +4,9 @@ const disturbs =
   'It only causes needless elections. The search checks whether the cluster recovers, not when.';
 const needsFault =
   'The cluster stalls only while a link or a disk fails. The liveness check has no such faults.';
-const isNoVoter = 'The new leader has the votes of a majority. Only an internal invariant is violated.';
 
 export const hiddenBugs: ReadonlyMap<string, string> = new Map([
-  ['B11b', isNoVoter],
+  ['B11b', 'The runs do not reach it: a leader sends TimeoutNow only to a voter that has its whole log.'],
   ['B15a', disturbs],
   ['B17a', disturbs],
   ['B18', 'The transfer does not complete, but the old leader keeps leading.'],

@@ -93,7 +93,7 @@ const projects = [
       'test/kit/compiler/{ordinary-charts,ordinary-refusals,project-files,random-charts}.test.ts',
       'test/proof/{failures,hypotheses,needed-conditions,translation}.test.ts',
       'test/model/child-chart.test.ts',
-      'test/model/server/{cluster-sizes,path-to-target,random-walks}.test.ts',
+      'test/model/server/{cluster-sizes,path-to-target,random-walks,single-paths}.test.ts',
     ],
     globalSetup: bundledThread,
     setupFiles: pacedClock,

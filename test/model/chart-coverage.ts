@@ -24,6 +24,6 @@ export function reportCoverage(
   for (const { state } of paths.flatMap(({ steps }) => steps)) coverage.record(state.trace);
   const rows = coverageRows(transitions, coverage, impossible);
   const missed = rows.filter(isMissed).map(({ transition }) => `never: ${transition.title}`);
-  meta.chartCoverage = { [name]: [summaryOf(rows), ...missed] };
+  meta.chartCoverage = { ...meta.chartCoverage, [name]: [summaryOf(rows), ...missed] };
   return missed;
 }

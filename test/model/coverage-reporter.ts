@@ -14,7 +14,7 @@ const FIX = 'Fix: correct the guard, or see "Cover a new transition" in docs/spe
 export default class CoverageReporter extends QuietReporter {
   override onTestRunStart(files: readonly TestSpecification[]): void {
     super.onTestRunStart(files);
-    this.log('@xstate/test explores the charts. That takes about half a minute.\n');
+    this.log('@xstate/test explores the charts. For all paths, that takes about half a minute.\n');
   }
 
   override onTestModuleEnd(file: TestModule): void {

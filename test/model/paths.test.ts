@@ -3,43 +3,29 @@
  * every transition, and each path is a test.
  */
 
-import { describe, expect, test } from 'vitest';
-import { differenceFrom, notStarted } from '../../tools/paths/lockstep.ts';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { machines } from '../../tools/paths/machines.ts';
-import { Survey } from '../../tools/paths/survey.ts';
-import { pathsTo } from '../../tools/paths/transition-paths.ts';
+import { PathTests, testNameOf } from '../../tools/paths/transition-paths.ts';
 import { reportCoverage } from './chart-coverage.ts';
 
 for (const machine of machines) {
-  // A model is the chart with some events to try. The survey sees every edge that the library explores.
-  const survey = new Survey(machine);
-  const derived = Array.from(survey.models(), (model) => model.getShortestPaths()).flat();
-
-  for (const chart of machine.charts) {
-    describe(chart.name, () => {
-      const paths = pathsTo(chart.transitions, derived);
-
-      for (const path of paths) {
-        test(path.description, () => {
-          let code = notStarted;
-          const send = ({ event }: { event: { type: string } }) => {
-            code = machine.lockstep.take(code.live, event);
-          };
-
-          path.testSync({
-            events: Object.fromEntries(path.steps.map(({ event }) => [event.type, send])),
-            states: { '*': (state) => expect(differenceFrom(state, code)).toBeNull() },
-          });
-        });
-      }
-
-      test('these paths take every possible transition', ({ task }) => {
-        expect(reportCoverage(task.meta, chart, paths, machine.impossibleTransitions)).toEqual([]);
-      });
-    });
-  }
+  const paths = new PathTests(machine);
+  const { survey } = paths;
 
   describe(`the graphs of ${machine.name}`, () => {
+    // It does not run if `-t` selects only paths. Each of those then explores just what it needs.
+    beforeAll(() => void paths.exploreAll());
+
+    test('have a path to every possible transition', ({ task }) => {
+      const derived = [...paths.exploreAll().values()];
+
+      const missed = machine.charts.flatMap((chart) =>
+        reportCoverage(task.meta, chart, derived, machine.impossibleTransitions),
+      );
+
+      expect(missed).toEqual([]);
+    });
+
     test('agree with the generated code on every edge', () => {
       expect(survey.difference).toBeNull();
     });
@@ -54,4 +40,11 @@ for (const machine of machines) {
       expect(survey.guards.problems(machine.impossibleDecisions ?? [])).toEqual([]);
     });
   });
+
+  for (const { name, transitions } of machine.charts) {
+    describe(name, () => {
+      for (const transition of transitions.filter((one) => paths.isPossible(one)))
+        test(testNameOf(transition), () => paths.run(transition));
+    });
+  }
 }

@@ -25,6 +25,7 @@ import { bootImages } from './server/images.ts';
 import { impossibleDecisions, impossibleTransitions } from './server/impossible.ts';
 import { typesFor, withSamples } from './server/sampled-events.ts';
 import { serverLockstep } from './server/server-model.ts';
+import { shortcutTo } from './server/shortcut.ts';
 import type { TestedMachine } from './survey.ts';
 import { transitionsOf } from './transitions.ts';
 
@@ -42,6 +43,7 @@ export const server: TestedMachine<ServerState, BootImage> = {
   lockstep: serverLockstep(),
   graphs: mainGraphs,
   fallbacks: topicGraphs.map((graph) => (events) => withSamples(graph, typesFor(events))),
+  shortcutTo,
   impossibleTransitions,
   impossibleDecisions,
 };

@@ -6,7 +6,7 @@ import { BranchCoverage, type Impossible } from './branch-coverage.ts';
 import { GuardCoverage } from './guard-coverage.ts';
 import type { Edge, Lockstep } from './lockstep.ts';
 import type { Graph } from './state-graph.ts';
-import { type ChartModel, testModelOf } from './test-model.ts';
+import { type ChartModel, type TestPath, testModelOf } from './test-model.ts';
 import { keysTaken, type Transition } from './transitions.ts';
 
 export interface TestedChart {
@@ -27,6 +27,8 @@ export interface TestedMachine<State extends object = object, Image = unknown> {
   readonly graphs: readonly Graph<State, Image>[];
   /** Tried in turn while coverage is incomplete. Each gets the events of whatever is not covered. */
   readonly fallbacks?: readonly ((events: readonly string[]) => Graph<State, Image>)[];
+  /** Finds a path to one transition without exploring the graphs, if it can. */
+  shortcutTo?(transition: Transition): TestPath<Image> | undefined;
   readonly impossibleTransitions?: readonly Impossible[];
   readonly impossibleDecisions?: readonly Impossible[];
 }

@@ -111,6 +111,26 @@ describe('the picture of Figure 2', () => {
   });
 });
 
+describe('the picture of Figure 4', () => {
+  const picture = readFileSync(new URL('../../generated/figure-4.svg', import.meta.url), 'utf8');
+
+  it('has a start, and an arrow for a newer term from each role but the follower', () => {
+    const roles = [...picture.matchAll(/data-state="(\w+)"/g)].map(([, role]) => role);
+
+    expect(picture).toContain('class="dot"');
+    expect(roles).toEqual(expect.arrayContaining(['follower', 'candidate', 'leader']));
+    expect(wordsIn(picture).filter(({ text }) => text.includes('termIsNewer'))).toHaveLength(
+      roles.length - 1,
+    );
+  });
+
+  it('has letters of at least 10 pixels in a README that is 830 pixels wide', () => {
+    const [, width, fontSize] = /viewBox="0 0 (\d+).*?font:([\d.]+)px/s.exec(picture) ?? [];
+
+    expect((Number(fontSize) * 830) / Number(width)).toBeGreaterThanOrEqual(10);
+  });
+});
+
 interface Area {
   readonly left: number;
   readonly right: number;

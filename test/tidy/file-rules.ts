@@ -9,7 +9,7 @@ const isTypeScript = (path: string) => path.endsWith('.ts');
 const isPure = (path: string) => /^(spec|generated)\//.test(path);
 const isBrowserSafe = (path: string) =>
   isPure(path) || (/^runtime\//.test(path) && !/^runtime\/(node|server|actors)\//.test(path));
-const isCompiledElsewhere = (path: string) => path.endsWith('_pb.ts');
+const isCompiledElsewhere = (path: string) => path.endsWith('_pb.ts') || path.startsWith('generated/xstate/');
 
 function withoutComments(text: string): string {
   return text.replace(/\/\*[\s\S]*?\*\//g, '').replace(/(^|\s)\/\/.*$/gm, '$1');

@@ -6,14 +6,17 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { guardText } from '../lib/chart/guard.ts';
+import { drawMermaid } from './chart/draw-mermaid.ts';
 import {
   type AnyChart,
   type Branch,
   type BranchList,
+  type Chart,
   type ChartState,
   stateKey,
   triggerKey,
 } from './chart.ts';
+import { kebab } from './emit/names.ts';
 import type { GeneratedFile } from './printer.ts';
 import type { Doc } from './spec-source.ts';
 
@@ -23,14 +26,26 @@ export function writeStately(folder: string, charts: readonly AnyChart[]): void 
   for (const { path, text } of charts.map(emitStately)) writeFileSync(join(folder, path), text);
 }
 
+/** The chart for other tools, in generated/xstate/: as code, as JSON, and as a Mermaid diagram. */
+export function emitExports(chart: Chart): readonly GeneratedFile[] {
+  const path = `xstate/${kebab(chart.name)}`;
+  return [
+    { path: `${path}.machine.ts`, text: emitStately(chart).text },
+    { path: `${path}.json`, text: `${JSON.stringify(configOf(chart), withoutEmpty, 2)}\n` },
+    { path: `${path}.mmd`, text: drawMermaid(chart) },
+  ];
+}
+
+const configOf = (chart: AnyChart) => ({ id: chart.name, ...stateIn(chart, chart.root) });
+const withoutEmpty = (key: string, value: Value) => (isEmpty(value, key) ? undefined : value);
+
 export function emitStately(chart: AnyChart): GeneratedFile {
-  const machine = { id: chart.name, ...stateIn(chart, chart.root) };
   const text = [
     `// Generated from ${chart.source}. Open it in the editor of stately.ai; changes here have no effect.`,
     '',
     "import { createMachine } from 'xstate';",
     '',
-    `export const ${chart.name} = createMachine(${print(machine, 0)});`,
+    `export const ${chart.name} = createMachine(${print(configOf(chart), 0)});`,
     '',
   ].join('\n');
   return { path: `${chart.name}.ts`, text };

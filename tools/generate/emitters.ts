@@ -4,6 +4,7 @@ import { emitCharts } from './chart/emit-chart.ts';
 import { emitCodec } from './codec/emit-codec.ts';
 import { emitEventFields } from './emit/emit-event-fields.ts';
 import { emitVocabularies } from './emit/emit-vocabulary.ts';
+import { emitExports } from './emit-stately.ts';
 import type { Emitter } from './generate.ts';
 import { emitSpecDigest } from './spec-digest.ts';
 
@@ -12,6 +13,7 @@ export const emitters: readonly Emitter[] = [
   async () => emitVocabularies(),
   async (source, charts) => [emitEventFields(source, charts)],
   (_source, charts) => emitCharts(charts),
+  async (_source, charts) => charts.flatMap(emitExports),
   // Hash the texts that were read, because a file may have been saved again since.
   async (source) => {
     const files = [...source.files, ...source.chartFiles];

@@ -1,4 +1,4 @@
-/** Formats generated TypeScript and Markdown with Biome, in one run and in a temporary folder. */
+/** Formats generated TypeScript, JSON and Markdown with Biome, in one run and in a temporary folder. */
 
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -31,7 +31,7 @@ class FormatterFailed extends Error {
 export function format(files: readonly GeneratedFile[]): readonly GeneratedFile[] {
   const folder = mkdtempSync(join(tmpdir(), 'raftchart-format-'));
   try {
-    const written = files.filter((file) => /\.(ts|md)$/.test(file.path));
+    const written = files.filter((file) => /\.(ts|json|md)$/.test(file.path));
     writeFiles(folder, [...written, { path: 'biome.json', text: JSON.stringify(configuration) }]);
     runBiome(folder);
     const read = (file: GeneratedFile) => ({ ...file, text: readFileSync(join(folder, file.path), 'utf8') });

@@ -60,7 +60,12 @@ export function generatedProblems(
   const real = realpathSync(root);
   mkdirSync(join(real, '.cache'), { recursive: true });
   return withCopy(join(real, '.cache'), { real, files }, async (folder) => {
-    const problems = await check(folder, { rootDir: real, include: ['generated/**/*.ts'] });
+    // Nothing imports the exported charts, and XState's types take seconds.
+    const problems = await check(folder, {
+      rootDir: real,
+      include: ['generated/**/*.ts'],
+      exclude: ['generated/xstate'],
+    });
     return problems.filter(({ path }) => path.startsWith('generated/'));
   });
 }

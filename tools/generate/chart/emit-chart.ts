@@ -3,15 +3,16 @@
 import type { Chart } from '../chart.ts';
 import type { GeneratedFile } from '../printer.ts';
 import { drawSvg } from './draw-svg.ts';
-import { readFigure2 } from './figure-2.ts';
+import { readFigure2, readFigure4 } from './figure-2.ts';
 import { layOut } from './lay-out.ts';
 import { readDrawing } from './read-drawing.ts';
 
-/** Returns one diagram per machine, named after the machine's id, and one of Figure 2. */
+/** Returns one diagram per machine, named after the machine's id, and the paper's Figures 2 and 4. */
 export async function emitCharts(charts: readonly Chart[]): Promise<readonly GeneratedFile[]> {
   const drawings = new Map(charts.map((chart) => [`${chart.name}.svg`, readDrawing(chart)]));
   const server = charts.find(({ name }) => name === 'server');
-  if (server !== undefined) drawings.set('figure-2.svg', readFigure2(server));
+  if (server !== undefined)
+    drawings.set('figure-2.svg', readFigure2(server)).set('figure-4.svg', readFigure4(server));
   return Promise.all(
     [...drawings].map(async ([path, each]) => ({ path, text: drawSvg(await layOut(each)) })),
   );

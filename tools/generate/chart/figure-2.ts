@@ -1,6 +1,6 @@
 /**
- * Selects the transitions that cite Figure 2 of the paper, for a diagram of basic Raft. As in the paper, a
- * role has no substates.
+ * Selects the transitions that cite Figure 2 of the paper, for two diagrams of basic Raft. As in the paper,
+ * a role has no substates.
  */
 
 import { type Branch, type Chart, type ChartState, citationOf, lineage, triggerKey } from '../chart.ts';
@@ -43,6 +43,28 @@ export function readFigure2(server: Chart): Drawing {
   });
   const arrows = merge(branches.filter(isArrow).map(arrowOf));
   return { name: server.name, boxes: [...children, ...boxes], arrows, layoutOptions };
+}
+
+/** The lifecycle, as in the paper's Figure 4: the roles without their rules. */
+export function readFigure4(server: Chart): Drawing {
+  const figure2 = readFigure2(server);
+  const roles = figure2.boxes.filter(({ isEverywhere }) => !isEverywhere);
+  const shared = taggedIn(server)
+    .map(betweenRoles)
+    .filter(({ source, target }) => source === server.root && target !== undefined);
+  // What all roles share becomes an arrow from each. Messages with the same guard share a label.
+  const byGuard = new Map(shared.map((branch) => [guardText(branch.guard), arrowOf(branch)]));
+  const inherited = [...byGuard].flatMap(([guard, { to, lines }]) =>
+    roles
+      .filter(({ id }) => id !== to)
+      .map(({ id }) => ({ from: id, to, lines: lines.map((line) => ({ ...line, text: `RPC ${guard}` })) })),
+  );
+  const boxes = roles.map((role) => ({
+    ...role,
+    isInitial: role.id === server.root.initial?.path,
+    lines: [],
+  }));
+  return { ...figure2, boxes, arrows: merge([...figure2.arrows, ...inherited]) };
 }
 
 /** A transition between substates does not re-enter its role, so it shows their entry actions instead. */

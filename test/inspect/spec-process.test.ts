@@ -4,8 +4,9 @@ import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { runTool } from '../../tools/inspect/watch/spec-process.ts';
+import { GeneratorProcess, runTool } from '../../tools/inspect/watch/spec-process.ts';
 import { newDirectory } from '../new-directory.ts';
+import { CopiedSpec } from './copied-spec.ts';
 
 /** A program that starts another one, which returns all that it receives from this port. */
 function programWithChild(port: number): string {
@@ -36,4 +37,20 @@ it('a process ends together with those that it has started, such as the compiler
 
   await expect(running).rejects.toThrow('aborted');
   expect(await isAnswering(socket.resume())).toBe(false);
+});
+
+it('a generator that hangs in an older save is replaced', async () => {
+  const spec = new CopiedSpec('copied');
+  const generator = new GeneratorProcess(spec.folder);
+  onTestFinished(() => generator.close().then(() => spec.remove()));
+  const loop = 'while (raft);\nexport const follower';
+  spec.edit('spec/machines/follower.ts', 'export const follower', loop);
+  const abort = new AbortController();
+  const hanging = generator.run('generate', abort.signal);
+
+  abort.abort();
+
+  await expect(hanging).rejects.toThrow('SIGKILL');
+  spec.edit('spec/machines/follower.ts', loop, 'export const follower');
+  expect(await generator.run('generate', new AbortController().signal)).toMatchObject({ isSuccess: true });
 });

@@ -55,8 +55,9 @@ export async function generate(
   root: string,
   emitters: readonly Emitter[] = [],
   areTyped: (files: readonly GeneratedFile[]) => boolean = () => false,
+  Source = SpecSource,
 ): Promise<readonly GeneratedFile[]> {
-  const source = new SpecSource(root);
+  const source = new Source(root);
   const charts = await readCharts(source);
   let files: readonly GeneratedFile[];
   do files = format(await print(source, charts, emitters));

@@ -1,12 +1,13 @@
 /** One run of the generator: updates generated/, or reports how it differs from spec/. */
 
 import { join } from 'node:path';
+import type { ExplainOptions } from './diagnostics/diagnose.ts';
 import type { Emitter } from './generate.ts';
 import type { GeneratedFile } from './printer.ts';
 import type { CachedRun, RunCache } from './run-cache.ts';
 import { differenceLines, differences, isSame, writeFiles } from './write-files.ts';
 
-export interface Run {
+export interface Run extends Pick<ExplainOptions, 'Source'> {
   /** The folder that contains spec/ and generated/. */
   readonly root: string;
   /** Only compare: write nothing, and fail if there is a difference. */
@@ -47,7 +48,7 @@ export async function run(options: Run): Promise<0 | 1> {
   return 1;
 }
 
-async function generateAndSave({ root, isCheck, emitters, cache }: Run): Promise<CachedRun> {
+async function generateAndSave({ root, isCheck, emitters, cache, Source }: Run): Promise<CachedRun> {
   // Loading these modules takes longer than a whole cached run.
   const { generateOrExplain } = await import('./diagnostics/diagnose.ts');
   const { ChartRefused, textOf } = await import('./refusal.ts');
@@ -59,7 +60,7 @@ async function generateAndSave({ root, isCheck, emitters, cache }: Run): Promise
     isTypeCheckSkipped = isCheck && isSame(differences(join(root, 'generated'), made));
     return isTypeCheckSkipped;
   };
-  const { files, unfinished } = await generateOrExplain({ root, emitters, areTyped });
+  const { files, unfinished } = await generateOrExplain({ root, emitters, areTyped, Source });
   if (isCheck && unfinished.length > 0) throw new ChartRefused(unfinished);
   const result = { files, unfinished: unfinished.length > 0 ? textOf(unfinished) : '' };
   if (cache === undefined) return result;

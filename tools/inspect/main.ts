@@ -8,6 +8,7 @@ import { inspectCommand, readCommandLine } from './serve/command-line.ts';
 import { InspectorServer } from './serve/inspector-server.ts';
 import { builtPage } from './serve/page-files.ts';
 import { statelyNotice } from './serve/stately.ts';
+import type { SpecEdit } from './watch/edit-progress.ts';
 
 const command = inspectCommand();
 
@@ -35,7 +36,7 @@ async function main(words: readonly string[]): Promise<void> {
       : '';
   console.log(`The inspector ${shown} at ${server.url}${opened}`);
   if (settings.stately) console.log(statelyNotice(server.url, settings.statelyValues));
-  if (spec !== null) console.log('Save a file in spec/ to see the edited chart and verify it.');
+  if (spec !== null) console.log('Save a file in spec/. The results appear here, and in the inspector.');
   const [kind, addresses] =
     settings.hosts.length > 0 ? ['Hosts', settings.hosts] : ['Servers', settings.endpoints];
   console.log(`${kind}: ${addresses.join(', ') || 'none'}. Press Ctrl-C to stop.`);
@@ -49,8 +50,12 @@ async function main(words: readonly string[]): Promise<void> {
 async function watchOwnSpec() {
   const { SpecWatch } = await import('./watch/spec-watch.ts');
   const watch = new SpecWatch(repository);
-  watch.listen(({ output }) => {
-    if (output !== '') console.log(`\n${output.trim()}`);
+  let last: SpecEdit | undefined;
+  watch.listen((edit) => {
+    if (edit.id !== last?.id) console.log(`\n─── spec/ was saved at ${new Date().toLocaleTimeString()} ───`);
+    for (const part of ['paths', 'output'] as const)
+      if (edit[part] && edit[part] !== last?.[part]) console.log(`\n${edit[part].trim()}`);
+    last = edit;
   });
   return watch;
 }

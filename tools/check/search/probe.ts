@@ -1,5 +1,7 @@
 /** Records what the code of the spec does during a search. `verify` inserts the calls. */
 
+export const PROBE_MODULE = 'tools/check/search/probe.ts';
+
 /** The number of one of the two outcomes of a probe. */
 export const outcomeOf = (probe: number, isTrue: boolean) => 2 * probe + (isTrue ? 1 : 0);
 

@@ -1,5 +1,6 @@
 /** The verdicts. The chart is only tested against the proved model, so no verdict says "safe". */
 
+import type { Severity } from '../search/finding.ts';
 import { UNCHECKED_LIST, type Unchecked } from './safety/unchecked-list.ts';
 
 const DEEP = 'npm run verify -- --deep';
@@ -25,6 +26,9 @@ export const verdicts = {
 } as const;
 
 export type Verdict = keyof typeof verdicts;
+
+export const verdictOfFinding = ({ severity }: { readonly severity: Severity }): Verdict =>
+  severity === 'safety' ? 'unsafe' : severity === 'liveness' ? 'stuck' : 'uncertain';
 
 /** What is known if no run has broken a property, a lemma or the model. */
 export interface Evidence {

@@ -10,7 +10,7 @@ import { acceptDifferences, readAcceptedFailures, testKey } from './differences/
 import { type Difference, isSafetyCritical, titleOf } from './differences/difference.ts';
 import { findDifferences, findViolatedScenarios } from './differences/find-differences.ts';
 import { reportDifferences } from './differences/format-differences.ts';
-import { acceptanceOf, type Evidence, type Verdict, verdictOf } from './edit-verdict.ts';
+import { acceptanceOf, type Evidence, type Verdict, verdictOf, verdictOfFinding } from './edit-verdict.ts';
 import type { ProofOutcome } from './run-proof.ts';
 import { type Outcome, runSteps, stepRunner } from './run-steps.ts';
 import { ProtocolCode } from './safety/code-units.ts';
@@ -161,7 +161,7 @@ async function printCounterexample(
 ): Promise<Verdict> {
   print((await describeCounterexample(root, finding, edited)).join('\n'));
   if (accepts) print('\nThis cannot be accepted, so --accept has recorded nothing.');
-  return finding.severity === 'safety' ? 'unsafe' : finding.severity === 'liveness' ? 'stuck' : 'uncertain';
+  return verdictOfFinding(finding);
 }
 
 interface FirstJudgement {

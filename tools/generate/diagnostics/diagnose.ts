@@ -7,6 +7,7 @@ import { checkEventTypes } from '../check/check-names.ts';
 import { type Emitter, generate } from '../generate.ts';
 import type { GeneratedFile } from '../printer.ts';
 import { ChartRefused, type Refusal, Refusals } from '../refusal.ts';
+import type { SpecSource } from '../spec-source.ts';
 import { specProblems, type TypeProblem } from '../type-check.ts';
 import { changedLayouts } from './changed-layouts.ts';
 import { isNameError, refuseSyntaxError, refuseTypeErrors } from './compiler-errors.ts';
@@ -20,6 +21,8 @@ export interface ExplainOptions {
   readonly emitters: readonly Emitter[];
   /** Returns true if the caller knows that these files compile. */
   readonly areTyped?: (files: readonly GeneratedFile[]) => boolean;
+  /** Reads and loads the specification. */
+  readonly Source?: typeof SpecSource | undefined;
   /** The type errors, if the caller has already run the compiler. */
   readonly problems?: readonly TypeProblem[];
 }
@@ -32,7 +35,7 @@ export interface Generated {
 
 /** Throws ChartRefused if the specification has errors. Writes nothing. */
 export async function generateOrExplain(options: ExplainOptions): Promise<Generated> {
-  const { root, emitters, areTyped } = options;
+  const { root, emitters, areTyped, Source } = options;
   const sources = readSources(root);
   const problems = options.problems ?? (await specProblems(root));
   const errors = problems.filter((problem) => !isUnusedName(problem));
@@ -44,7 +47,7 @@ export async function generateOrExplain(options: ExplainOptions): Promise<Genera
   throwIfAny(syntaxRefusals(sources, errors));
   throwIfAny(sourceRefusals(sources, errors));
   const inRules = typeRefusals(errors.filter(({ path }) => !path.startsWith('spec/machines/')));
-  const files = await generate(root, emitters, areTyped).catch((cause: unknown) => {
+  const files = await generate(root, emitters, areTyped, Source).catch((cause: unknown) => {
     // A type error in the spec can make the generator fail in arbitrary ways, so report type errors first.
     throwIfAny(cause instanceof ChartRefused ? merged(cause, inRules) : inRules);
     if (!(cause instanceof ChartRefused)) throwIfAny(typeRefusals(errors));

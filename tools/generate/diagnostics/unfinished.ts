@@ -51,8 +51,10 @@ function unusedRules(
   files: readonly GeneratedFile[],
 ): readonly Refusal[] {
   const all = [...sources.values(), ...files.map(({ text }) => text)].join('\n');
+  const counts = new Map<string, number>();
+  for (const word of all.match(/\w+/g) ?? []) counts.set(word, (counts.get(word) ?? 0) + 1);
   return rules
-    .filter(({ name }) => all.split(new RegExp(`\\b${name}\\b`)).length === 2)
+    .filter(({ name }) => counts.get(name) === 1)
     .map(({ name, location }) => ({
       location,
       problem: `The rule '${name}' is not used.`,

@@ -47,10 +47,7 @@ export function inspectCommand(): Command {
       "also show the charts in Stately's inspector, which is hosted by stately.ai and receives states and event names.",
     )
     .option('--stately-values', 'like --stately, but also send all keys, values and other payloads')
-    .option(
-      '--watch',
-      'after each save in spec/, show the edited chart, run verify and open its counterexample',
-    )
+    .option('--watch', 'after each save in spec/, regenerate, run the path tests of the edit, and verify it')
     .option(
       '--allow-faults',
       'allow cutting links and triggering elections from the browser. The servers need the same flag.',

@@ -1,4 +1,4 @@
-/** `--watch`: after each save in spec/, runs the generator, bundles the edited spec, and runs `verify`. */
+/** `--watch`: after each save in spec/, runs the generator, path tests, a short search, and `verify`. */
 
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
@@ -8,27 +8,37 @@ import { build } from 'esbuild';
 import { type Watch, watchSpec } from '../../generate/watch.ts';
 import { isEditorFile } from '../../lib/source-file.ts';
 import type { SpecBuild, SpecEdit } from './edit-progress.ts';
-import { runTool } from './spec-process.ts';
+import { GeneratorProcess, runTool } from './spec-process.ts';
 
 type Listener = (edit: SpecEdit) => void;
-type Progress = Omit<SpecEdit, 'id'>;
+type Report = (progress: Partial<SpecEdit>) => void;
+
+const PATH_TESTS = 'tools/inspect/watch/edited-paths.ts';
 
 export class SpecWatch {
   readonly #root: string;
   readonly #listeners = new Set<Listener>();
+  readonly #generator: GeneratorProcess;
   #watch: Watch;
   /** The sources of the last edit. Editors also write swap files, which must not restart the check. */
   #sources: Readonly<Record<string, string>>;
   #latest: SpecEdit | null = null;
   #abort = new AbortController();
   /** Resolves when the last check has finished and its processes have exited. Never rejects. */
-  #checking = Promise.resolve();
+  #checking: Promise<unknown>;
 
   /** `root` contains spec/, generated/ and tools/. */
   constructor(root: string) {
     this.#root = root;
-    this.#sources = filesIn(root, 'spec', '.ts');
+    this.#sources = sourcesIn(root);
     this.#watch = this.#startWatching();
+    this.#generator = new GeneratorProcess(root);
+    // Both do work now that they would otherwise do after the first save.
+    const { signal } = this.#abort;
+    this.#checking = Promise.allSettled([
+      this.#generator.run('warm up', signal),
+      runTool(root, [PATH_TESTS], signal),
+    ]);
   }
 
   /** Calls the listener at once with the latest edit, if there is one. Returns a function that removes it. */
@@ -42,6 +52,7 @@ export class SpecWatch {
   async close(): Promise<void> {
     this.#watch.close();
     this.#abort.abort();
+    await this.#generator.close();
     await this.#checking;
   }
 
@@ -59,7 +70,7 @@ export class SpecWatch {
   }
 
   #checkIfEdited(): void {
-    const sources = filesIn(this.#root, 'spec', '.ts');
+    const sources = sourcesIn(this.#root);
     if (isDeepStrictEqual(sources, this.#sources)) return;
     // The edit may have added or replaced folders, and each folder needs its own watcher.
     const watch = this.#startWatching();
@@ -70,36 +81,58 @@ export class SpecWatch {
     this.#abort.abort();
     this.#abort = new AbortController();
     const { signal } = this.#abort;
-    const id = randomUUID();
-    const report = (progress: Progress) => {
+    let edit: SpecEdit = { id: randomUUID(), status: 'generating', output: '' };
+    const report: Report = (progress) => {
       if (signal.aborted) return;
-      this.#latest = { id, ...progress };
-      for (const listener of this.#listeners) listener(this.#latest);
+      edit = { ...edit, ...progress };
+      this.#latest = edit;
+      for (const listener of this.#listeners) listener(edit);
     };
-    report({ status: 'generating', output: '' });
+    report({});
     // Waits for the cancelled check, so that two generators never write generated/ at the same time.
     this.#checking = this.#checking
-      .then(() => check(this.#root, signal, report))
+      .then(() => this.#check(signal, report))
       .catch((cause: unknown) => report({ status: 'failed', output: String(cause) }));
+  }
+
+  async #check(signal: AbortSignal, report: Report): Promise<void> {
+    const root = this.#root;
+    const { isSuccess, stdout: output } = await this.#generator.run('generate', signal);
+    signal.throwIfAborted();
+    if (!isSuccess) return report({ status: 'invalid', output });
+    report({ status: 'verifying', output, build: await buildSpec(root) });
+    const paths = runTool(root, [PATH_TESTS], signal).then(({ isSuccess, stdout, stderr }) =>
+      report({ paths: isSuccess ? stdout : `✕ The path tests could not run.\n${stderr}` }),
+    );
+    const tasks = [paths, judge(root, signal, report)];
+    await Promise.all(tasks).finally(() => Promise.allSettled(tasks));
   }
 }
 
-async function check(root: string, signal: AbortSignal, report: (progress: Progress) => void): Promise<void> {
-  // `verify` runs the generator too, but the edited chart should appear long before the verdict.
-  const generated = await runTool(root, ['tools/generate/main.ts'], signal);
-  if (!generated.isSuccess) return report({ status: 'invalid', output: generated.stdout + generated.stderr });
-  const build = await buildSpec(root);
-  report({ status: 'verifying', output: '', build });
+/** The verdict depends on lists such as unchecked.txt, too. */
+const sourcesIn = (root: string) => ({ ...filesIn(root, 'spec', '.ts'), ...filesIn(root, 'spec', '.txt') });
 
-  const { stdout, stderr } = await runTool(root, ['tools/check/verify/main.ts', '--json'], signal);
+async function judge(root: string, signal: AbortSignal, report: Report): Promise<void> {
+  const first = await verdictFrom(root, ['tools/inspect/watch/first-verdict.ts'], signal);
+  if (first.status === 'unsafe') return report(first);
+  report({ ...first, output: `${first.output}\n\nnpm run verify is running. That takes about a minute.` });
+  const last = await verdictFrom(root, ['tools/check/verify/main.ts', '--json'], signal);
+  // `verify` has other seeds, and may miss what the first search has found.
+  const rankOf = (status: string) => ['uncertain', 'stuck', 'unsafe'].indexOf(status);
+  if (rankOf(last.status) >= rankOf(first.status)) report(last);
+  else report({ output: `${first.output}\n\nnpm run verify has found nothing worse.` });
+}
+
+async function verdictFrom(root: string, command: readonly string[], signal: AbortSignal) {
+  const { stdout, stderr } = await runTool(root, command, signal);
   // Rules may write to standard output. The result is the last line.
   const result = stdout.trimEnd().split('\n').at(-1) ?? '';
-  if (!result.startsWith('{')) return report({ status: 'failed', output: stdout + stderr, build });
+  if (!result.startsWith('{')) return { status: 'failed', output: stdout + stderr };
   const { verdict, text }: { readonly verdict: string; readonly text: string } = JSON.parse(result);
   // If the trace cannot be read, the verdict is still reported: its text has the commands that reproduce the
   // violation.
   const counterexample = await counterexampleOf(root, text, signal).catch(() => null);
-  report({ status: verdict, output: text, build, ...(counterexample === null ? {} : { counterexample }) });
+  return { status: verdict, output: text, counterexample };
 }
 
 async function buildSpec(root: string): Promise<SpecBuild> {

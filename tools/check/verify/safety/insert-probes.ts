@@ -6,10 +6,8 @@
 import { posix } from 'node:path';
 import type { Overlay } from '../../bugs/bundle.ts';
 import { type Edit, nodesIn, Source, snippet, ts } from '../../bugs/syntax.ts';
-import { outcomeOf } from '../../search/probe.ts';
+import { outcomeOf, PROBE_MODULE } from '../../search/probe.ts';
 import { hasFunctions, specFiles, textOf } from './spec-edit.ts';
-
-export const PROBE_MODULE = 'tools/check/search/probe.ts';
 
 /**
  * An `expression` must run. A `condition` must be true and false. A `bound`, such as `Math.min(4, n)` or

@@ -7,8 +7,8 @@ import { realpathSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { build, type Plugin } from 'esbuild';
 import type { Overlay } from '../../bugs/bundle.ts';
+import { PROBE_MODULE } from '../../search/probe.ts';
 import { SIMULATOR } from '../steps.ts';
-import { PROBE_MODULE } from './insert-probes.ts';
 import { baseOfEdit, gitIn, pathsIn } from './spec-edit.ts';
 
 /** Paths relative to the root. */

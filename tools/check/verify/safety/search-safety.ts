@@ -122,13 +122,17 @@ export class SearchProcess {
   }
 
   /** Returns null if the process was killed because another one found a violation, or by Ctrl-C. */
-  async run(plan: SearchPlan, onProgress: (phases: number) => void): Promise<Result | null> {
+  async run(
+    plan: SearchPlan,
+    onProgress: (phases: number) => void,
+    paths = deriveCorePaths(),
+  ): Promise<Result | null> {
     const reported = new Promise<Result>((resolve) =>
       this.#child.on('message', (report: WorkerReport) =>
         report.kind === 'progress' ? onProgress(report.phases) : resolve(report),
       ),
     );
-    this.#child.send({ ...this.#task, ...plan, paths: deriveCorePaths() });
+    this.#child.send({ ...this.#task, ...plan, paths });
     const result = await Promise.race([reported, this.#ended]);
     this.#child.removeAllListeners('message');
     if (typeof result === 'string') throw new Error(`The search process failed:\n${result}`);

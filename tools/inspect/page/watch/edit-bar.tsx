@@ -13,15 +13,16 @@ import { editedSpec, showError } from '../view-state.ts';
 /** By `SpecEdit.status`. */
 const summaries: Readonly<Record<string, string>> = {
   generating: 'Compiling your edit…',
-  verifying: 'Showing the edited chart. npm run verify is running…',
+  verifying: 'Showing the edited chart. Searching for a violation…',
+  searched: 'A short search found no violation. npm run verify is running…',
   failed: '✕ The check failed.',
   invalid: '✕ The spec does not compile.',
   unsafe: '✕ verify found a safety violation.',
   stuck: '✕ verify found a liveness violation.',
-  'not checked': '! Not checked: no run reached the edited code.',
-  uncertain: '! Not shown to be safe: the edit breaks a test of a safety property.',
+  'not checked': '! Not checked: no run reached some code of the spec.',
+  uncertain: '! Not shown to be safe: the edit leaves the proof, or breaks a lemma or a safety test.',
   different: '! No violation found, but tests or scenarios behave differently.',
-  untidy: '! No violation found, but a check of types, style or coverage fails.',
+  untidy: '! No violation found, but a check of types, style or unused code fails.',
   'no difference': '✓ No difference found.',
   unchanged: '✓ No violation found.',
 };
@@ -31,15 +32,17 @@ const isDisconnected = signal(false);
 
 export function EditBar({ route }: { readonly route: string }) {
   useEffect(() => followEdits(route), []);
-  const { status, output = '' } = latest.value ?? {};
+  const { status, output = '', paths = '' } = latest.value ?? {};
   return (
     <section class="edit-bar" aria-label="Edit of the spec">
-      <p role="status">{summary()}</p>
+      <p role="status">
+        {summary()} {paths.split('\n')[0]}
+      </p>
       {output !== '' && (
         <details open={status === 'invalid' || status === 'failed'}>
           <summary>Details</summary>
           {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it. */}
-          <pre tabIndex={0}>{output.trim()}</pre>
+          <pre tabIndex={0}>{`${output.trim()}\n\n${paths}`.trim()}</pre>
         </details>
       )}
     </section>
@@ -66,16 +69,15 @@ function followEdits(route: string): void {
 
 async function show(edit: SpecEdit): Promise<void> {
   const previous = latest.value?.id === edit.id ? latest.value : null;
-  // After a reconnect, the server repeats its last message.
-  if (previous?.status === edit.status) return;
   latest.value = edit;
+  // Each message repeats what is known so far.
   if (edit.build !== undefined && previous?.build === undefined) {
     editedSpec.value = await load(edit.build);
     // Opens a cluster that waits for commands. A self-running one would freeze the page if the edit put an
     // endless loop into a rule.
     simulate(['cluster n1 n2 n3']);
   }
-  if (edit.counterexample !== undefined)
+  if (edit.counterexample && edit.counterexample !== previous?.counterexample)
     await openTraceFiles([new File([edit.counterexample], 'Counterexample')]);
 }
 

@@ -20,6 +20,10 @@ describe('the scenario language', () => {
     ['timeout n1 elections', `timeout n1 ${Object.keys(delays.server).join('|')}`],
     ['event n1 Gone', `event n1 ${chartEvents.server.join('|')}`],
     ['event n1 PeerGone {"peer": 2}', 'event n1 PeerGone {"peer": string, "uptimeMs": number'],
+    [
+      'event n1 ReconfigurationRequested {}',
+      'event n1 ReconfigurationRequested {"token": number, "changes": [{"kind": "',
+    ],
     ['event n1 DiskFilled {', 'event n1 DiskFilled {'],
     ['deliver n1 n2', 'deliver n1->n2 [AppendEntriesRequest [2]]; * stands for any server'],
     ['propose n1 x', 'propose n1 "x" "y"'],
@@ -53,7 +57,8 @@ describe('the scenario language', () => {
   });
 
   test('`event` reads bytes as base64', () => {
-    const proposal = 'event n1 ClientProposal {"token": 1, "commands": [{"base64": "eA=="}]}';
+    const proposal =
+      'event n1 ClientProposal {"type": "ClientProposal", "token": 1, "commands": [{"base64": "eA=="}]}';
     const script = `cluster n1\nelect n1\nsettle\n${proposal}\nsettle\nexpect n1 machine x`;
 
     expect(() => play(script, 'a.scenario.txt')).not.toThrow();

@@ -7,17 +7,24 @@ import { bytesOf } from '../../trace/base64.ts';
 /** `json` has the fields, as in a trace. If they do not fit, the result describes those that would. */
 export function readEvent(type: string, json: string): ServerEvent | string {
   const fields = eventFields[type] ?? {};
-  const usage = `{${Object.entries(fields)
-    .map(([name, { kind }]) => `"${name}": ${kind}`)
-    .join(', ')}}`;
+  const usage = usageOf({ kind: 'record', fields });
   try {
-    const given = JSON.parse(json, (_, value) =>
+    const { type: named = type, ...given } = JSON.parse(json, (_, value) =>
       value?.base64 === undefined ? value : bytesOf(value.base64),
     );
-    return hasFields(given, fields) ? { type, ...given } : usage;
+    return named === type && hasFields(given, fields) ? { type, ...given } : usage;
   } catch {
     return usage;
   }
+}
+
+function usageOf(type: FieldType): string {
+  if (type.kind === 'choice') return type.values.map((value) => `"${value}"`).join('|');
+  if (type.kind === 'list') return `[${usageOf(type.item)}]`;
+  if ('item' in type) return `${type.kind} ${usageOf(type.item)}`;
+  if (type.kind !== 'record') return type.kind;
+  const fields = Object.entries(type.fields).map(([name, field]) => `"${name}": ${usageOf(field)}`);
+  return `{${fields.join(', ')}}`;
 }
 
 function hasFields(value: unknown, fields: Fields): boolean {

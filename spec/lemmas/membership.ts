@@ -23,8 +23,8 @@ import { quorumsMeet } from './quorums.ts';
 export const membership: Guarantee = {
   name: 'safe membership changes',
   meaning:
-    'No two groups of servers can decide independently, no learner or removed server is elected, and ' +
-    'every member understands every command.',
+    'No two groups of servers can decide independently, no server begins a campaign once it knows that ' +
+    'it has no vote, and every member understands every command.',
   lemmas: [
     {
       id: 'I30',

@@ -8,7 +8,7 @@ export const outcomeOf = (probe: number, isTrue: boolean) => 2 * probe + (isTrue
 const latest: number[] = [];
 /** Faster than a set. An outcome beyond its end would only be listed repeatedly. */
 const isListed = new Uint8Array(1 << 16);
-const inputs: unknown[] = [];
+const inputs: unknown[][] = [];
 
 function record(probe: number, isTrue: boolean): void {
   const outcome = outcomeOf(probe, isTrue);
@@ -33,13 +33,14 @@ export const probe = {
     record(number, Boolean(value));
     return value;
   },
-  /** Gets the operand of a bound, before `bound` gets the result. */
+  /** Gets each operand of a bound, before `bound` gets the result. */
   input(number: number, value: unknown): unknown {
-    inputs[number] = sizeOf(value);
+    inputs[number] ??= [];
+    inputs[number].push(sizeOf(value));
     return value;
   },
   bound(number: number, value: unknown): unknown {
-    record(number, sizeOf(value) !== inputs[number]);
+    record(number, !inputs[number]?.splice(0).includes(sizeOf(value)));
     return value;
   },
 };

@@ -90,7 +90,7 @@ function withProbes(
     const owner = `${source.path}: ${functionOf(node)}`;
     probes.push({ kind, owner, location, code: snippet(source.textOf(node)), mayStayTrue, outer });
     calls.push([kind, number, node]);
-    if (kind === 'bound') calls.push(['input', number, operandOfBound(node) as ts.Node]);
+    if (kind === 'bound') for (const operand of operandsOfBound(node)) calls.push(['input', number, operand]);
   }
   const insertion = (start: number, text: string): Edit => ({ start, end: start, text });
   // Of several insertions at one offset, the last ends up first.
@@ -111,7 +111,7 @@ function sitesIn({ tree }: Source): readonly Site[] {
     const kinds: Kind[] = [];
     if (isCondition(node)) kinds.push('condition');
     else if (startsPath(node)) kinds.push('expression');
-    if (operandOfBound(node) !== undefined) kinds.push('bound');
+    if (operandsOfBound(node).length > 0) kinds.push('bound');
     return kinds.map((kind) => ({ kind, node }));
   });
 }
@@ -190,7 +190,7 @@ function isLimit(node: ts.Node): boolean {
   if (ts.isNumericLiteral(node)) return Number(node.text) > 1;
   if (ts.isIdentifier(node)) return isConstantName(node.text);
   if (ts.isPrefixUnaryExpression(node)) return isLimit(node.operand);
-  if (ts.isParenthesizedExpression(node)) return isLimit(node.expression);
+  if (ts.isParenthesizedExpression(node) || ts.isAsExpression(node)) return isLimit(node.expression);
   const sides = ts.isBinaryExpression(node) ? [node.left, node.right] : [];
   return sides.some(isLimit) && sides.every((side) => isLimit(side) || ts.isNumericLiteral(side));
 }
@@ -203,16 +203,16 @@ function isWindow(node: ts.Node): boolean {
   return isSum && [node.left, node.right].some((side) => isLimit(side) || isWindow(side));
 }
 
-/** The `x` of `x % 256`, `x & 0xff`, `Math.min(x, 4)`, `Math.max(x, 50)` or `x.slice(0, 64)`. */
-function operandOfBound(node: ts.Node): ts.Node | undefined {
+/** The `x` of `x % 256`, `x & 0xff`, `Math.min(x, 4)` or `x.slice(0, 64)`. `Math.max(x, y, 50)` has two. */
+function operandsOfBound(node: ts.Node): readonly ts.Node[] {
   if (ts.isBinaryExpression(node)) {
     const wraps = [Syntax.PercentToken, Syntax.AmpersandToken].includes(node.operatorToken.kind);
-    return wraps && isLimit(node.right) ? node.left : undefined;
+    return wraps && isLimit(node.right) ? [node.left] : [];
   }
-  if (!ts.isCallExpression(node) || !ts.isPropertyAccessExpression(node.expression)) return undefined;
+  if (!ts.isCallExpression(node) || !ts.isPropertyAccessExpression(node.expression)) return [];
   const { name, expression: receiver } = node.expression;
   const isBound = [isLimit, isWindow].find((fits) => node.arguments.some(fits));
-  if (isBound === undefined) return undefined;
-  if (name.text === 'slice') return isBound === isLimit ? receiver : undefined;
-  return ['min', 'max'].includes(name.text) ? node.arguments.find((one) => !isBound(one)) : undefined;
+  if (isBound === undefined || node.arguments.some(ts.isSpreadElement)) return [];
+  if (name.text === 'slice') return isBound === isLimit ? [receiver] : [];
+  return ['min', 'max'].includes(name.text) ? node.arguments.filter((one) => !isBound(one)) : [];
 }

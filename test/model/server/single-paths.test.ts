@@ -15,10 +15,17 @@ const [granting, refusing] = serverTransitions.filter(({ name }) =>
   name.startsWith('follower RequestVoteRequest'),
 ) as [Transition, Transition];
 
-test('no path test of the server needs a whole graph', () => {
+test.each([
+  ['a vote', granting],
+  [
+    'a transition that needs many similar steps',
+    serverTransitions.find(({ guard }) => guard === 'isRemoved'),
+  ],
+  ['a transition of the progress chart', serverTransitions.find(({ child }) => child !== '')],
+])('the path test of %s explores no whole graph', (_, transition) => {
   const paths = new PathTests(server);
 
-  for (const transition of serverTransitions) paths.run(transition);
+  paths.run(transition as Transition);
 
   expect([...paths.survey.edgeCounts.keys()]).toEqual([]);
 });

@@ -53,12 +53,10 @@ export function readFigure4(server: Chart): Drawing {
     .map(betweenRoles)
     .filter(({ source, target }) => source === server.root && target !== undefined);
   // What all roles share becomes an arrow from each. Messages with the same guard share a label.
-  const byGuard = new Map(shared.map((branch) => [guardText(branch.guard), arrowOf(branch)]));
-  const inherited = [...byGuard].flatMap(([guard, { to, lines }]) =>
-    roles
-      .filter(({ id }) => id !== to)
-      .map(({ id }) => ({ from: id, to, lines: lines.map((line) => ({ ...line, text: `RPC ${guard}` })) })),
-  );
+  const inherited = merge(shared.map(arrowOf)).flatMap(({ to, lines }) => {
+    const short = lines.map((line) => ({ ...line, text: line.text.replace(/^(\w+, )+\w+/, 'RPC') }));
+    return roles.filter(({ id }) => id !== to).map(({ id }) => ({ from: id, to, lines: short }));
+  });
   const boxes = roles.map((role) => ({
     ...role,
     isInitial: role.id === server.root.initial?.path,

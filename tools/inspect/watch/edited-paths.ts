@@ -26,8 +26,8 @@ const tests = machines.flatMap((machine) => {
   );
   return inOrder.map((transition) => ({ paths, transition }));
 });
-const { affected } = findEditedBranches(repository, searchedBranches);
-const isEdit = baseOfEdit(repository) === 'HEAD' && affected.size > 0;
+const { affected, isEverywhere } = findEditedBranches(repository, searchedBranches);
+const isEdit = baseOfEdit(repository) === 'HEAD' && affected.size > 0 && !isEverywhere;
 const results = tests
   .filter(
     ({ paths, transition }, number) => paths.isPossible(transition) && (!isEdit || affected.has(number)),

@@ -117,10 +117,15 @@ async function judge(root: string, signal: AbortSignal, report: Report): Promise
   if (first.status === 'unsafe') return report(first);
   report({ ...first, output: `${first.output}\n\nnpm run verify is running. That takes about a minute.` });
   const last = await verdictFrom(root, ['tools/check/verify/main.ts', '--json'], signal);
-  // `verify` has other seeds, and may miss what the first search has found.
-  const rankOf = (status: string) => ['uncertain', 'stuck', 'unsafe'].indexOf(status);
-  if (rankOf(last.status) >= rankOf(first.status)) report(last);
-  else report({ output: `${first.output}\n\nnpm run verify has found nothing worse.` });
+  report(finalVerdict(first, last));
+}
+
+type Judged = Pick<SpecEdit, 'status' | 'output' | 'counterexample'>;
+
+/** `verify` has other seeds, and may miss what the first search has found. */
+export function finalVerdict(first: Judged, last: Judged): Judged {
+  if (!['uncertain', 'stuck'].includes(first.status) || last.status === 'unsafe') return last;
+  return { ...first, output: `${last.output}\n\nThe finding of the first search stands:\n\n${first.output}` };
 }
 
 async function verdictFrom(root: string, command: readonly string[], signal: AbortSignal) {

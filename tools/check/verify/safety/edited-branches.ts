@@ -54,6 +54,8 @@ export interface EditedBranches {
    * others, or take over from a branch whose condition was edited.
    */
   readonly affected: ReadonlySet<number>;
+  /** True if the edit affects so many branches that `affected` has only those which it affects directly. */
+  readonly isEverywhere: boolean;
   /** See `SpecEdit`. */
   readonly lemmaFiles: readonly string[];
   /** The functions whose own code was edited. Constants and classes count as functions. */
@@ -85,6 +87,7 @@ export function findEditedBranches(
   return {
     charts: edit.lemmaFiles.length > 0 ? allCharts : chartsUsing([...edit.before.keys(), ...paths]),
     affected: new Set(affected.flatMap(numberOf).sort((one, other) => one - other)),
+    isEverywhere,
     lemmaFiles: edit.lemmaFiles,
     functions: edit.functions,
     isComparable:

@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { createWebSocketInspector } from '@statelyai/inspect';
 import type { Browser } from 'playwright-core';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
-import { type AnyStateMachine, createActor } from 'xstate';
+import { type AnyStateMachine, createActor, createMachine } from 'xstate';
 import { InspectorServer } from '../../tools/inspect/serve/inspector-server.ts';
 import { desk } from '../inspect/programs/desk.ts';
 import { factory, factoryEvents, WORKERS } from '../inspect/programs/factory.ts';
@@ -69,6 +69,19 @@ it('shows two actors by name, with the messages between them and the guards that
   for (const key of ['2', '?']) await page.keyboard.press(key);
   await eventually(() => page.locator('dialog.help').innerText()).toContain('one step forward');
   expect(await page.locator('body').innerText()).not.toMatch(/\b(leader|heartbeats?|votes?|terms?|log)\b/i);
+  expect(errors).toEqual([]);
+});
+
+it('draws a machine without states, under the name of its actor', async () => {
+  const { actor, page, errors } = await shown(
+    createMachine({ id: 'till', on: { PAY: { actions: 'book' } } }),
+  );
+
+  actor.send({ type: 'PAY' });
+
+  await eventually(() => page.locator('[aria-label=Why]').textContent()).toContain('till gets PAY');
+  expect(await page.locator('.program-charts h2').allTextContents()).toEqual(['Chart of till']);
+  await page.locator('.chart-picture [data-taken]', { hasText: 'book' }).waitFor();
   expect(errors).toEqual([]);
 });
 

@@ -33,7 +33,8 @@ export function machineOf(timeline: Timeline, actor: string): StateOutline | nul
   if (definition === null) return null;
   const machine = machines.get(definition) ?? outlineOf(definition);
   machines.set(definition, machine);
-  return machine === null || machine.children.length === 0 ? null : machine;
+  // A machine needs no states: it may handle all events at its root.
+  return machine === null || machine.children.length + machine.transitions.length === 0 ? null : machine;
 }
 
 /** The transitions that the step at this moment tried. Empty if it is not a step of a machine. */

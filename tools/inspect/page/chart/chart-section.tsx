@@ -26,7 +26,7 @@ export function ChartSection() {
           </Button>
         )}
       </header>
-      {isProgram(id) ? <ShownChart /> : <RoleChart server={id} />}
+      {isProgram(id) ? <ShownChart id={id} /> : <RoleChart server={id} />}
       {isWhole && <AllTransitions server={id} onClose={() => setWhole(false)} />}
     </section>
   );

@@ -40,7 +40,7 @@ export function ChartView({ svg, name, state, taken, isSelected, chosen = -1, on
       ref={view}
       class={isSelected ? 'chart-picture is-selected' : 'chart-picture'}
       role="img"
-      aria-label={`The chart of ${name} is in ${inner.join(' and ')}.`}
+      aria-label={`The chart of ${name} is in ${inner.join(' and ') || 'its only state'}.`}
       onClick={({ target }) => onChoose?.(branchesOf((target as Element).closest('[data-branch]')))}
       dangerouslySetInnerHTML={{ __html: html }}
     />

@@ -43,7 +43,10 @@ export function ProgramView() {
       </ul>
       <div class="program-charts">
         {charts.map((id) => (
-          <ActorChart key={id} id={id} />
+          <div key={id}>
+            <h2>Chart of {id}</h2>
+            <ActorChart id={id} />
+          </div>
         ))}
       </div>
       <ol class="program-events" aria-label="Last events">
@@ -96,8 +99,7 @@ function stateText(value: StateValue): string {
 }
 
 /** For the panel below the timeline. A promise has no chart, so its parent's chart is shown. */
-export function ShownChart() {
-  const id = shownActor.value;
+export function ShownChart({ id }: { readonly id: string }) {
   return <ActorChart id={hasStates(id) ? id : (timeline.value.actor(id)?.parent ?? id)} />;
 }
 
@@ -154,7 +156,7 @@ export function ProgramGuards({ moment }: { readonly moment: number }) {
 function withoutTransition(moment: number): string {
   const { actor, event, snapshot } = timeline.value.moment(moment) ?? {};
   if (!hasStates(actor ?? '')) return NO_STATES;
-  const [state, type] = [stateText(snapshot?.value ?? ''), event?.type ?? 'xstate.init'];
+  const [state, type] = [stateText(snapshot?.value ?? '') || 'the root state', event?.type ?? 'xstate.init'];
   if (type === 'xstate.init') return `Its initial state is ${state}.`;
   if (type === 'xstate.stop') return `It was stopped while it was in ${state}.`;
   if (snapshot?.status === 'error') return `${state} does not handle this error, so ${actor} fails, too.`;

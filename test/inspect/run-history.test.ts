@@ -54,6 +54,20 @@ describe('the words of a run', () => {
     ]);
   });
 
+  it('do not call a put at a follower refused, because a real server forwards it', () => {
+    const { history } = historyOf([
+      'cluster n1 n2 n3',
+      'propose n2 "x=1"',
+      ...elected.slice(1),
+      'propose n2 "x=2"',
+    ]);
+
+    expect(wordsOf(history).filter((text) => text.includes('x='))).toEqual([
+      'n2 knows no leader for x=1',
+      'n2 redirects x=2 to the leader, n1',
+    ]);
+  });
+
   it('say why a server refuses its vote', () => {
     const behind = ['crash n3', 'propose n1 "x=3"', 'settle', 'restart n3', 'crash n1', 'elect n3', 'settle'];
     const { history } = historyOf([...elected, ...behind]);

@@ -58,6 +58,8 @@ const MAX_KEYS = 3;
 
 function responseText({ server, kind, outcome, text, respondedIn }: ClientRequest): string {
   const name = kind === 'read' ? 'the read' : text;
+  const [response] = timeline.value.moment(respondedIn ?? -1)?.facts?.responses ?? [];
+  if (outcome === 'refused' && response?.reason === 'notLeader') return `${name} needs the leader`;
   if (outcome === 'refused') return `${name} is refused`;
   if (outcome === 'unknown') return `${name}: the outcome is unknown`;
   if (kind !== 'read') return `${name}: done`;

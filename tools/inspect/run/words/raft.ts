@@ -60,14 +60,12 @@ function responseWords(id: string, completed: readonly ClientRequest[], response
   const verb = completed.length === 1 ? 'is' : 'are';
   if (response.outcome === 'unknown') return [`${id} cannot tell whether ${names} ${verb} done`, 'step'];
   if (response.outcome !== 'refused') return [`${id} responds to the client: ${names} ${verb} done`, 'step'];
-  // On a live cluster, a rejected read is routine: the server then forwards it to the leader.
-  const isRead = completed[0]?.kind === 'read';
-  return [`${id} refuses ${names}: ${reasonOf(response)}`, isRead ? 'routine' : 'step'];
-}
-
-function reasonOf({ reason = '', leaderId = null }: StepResponse): string {
-  if (reason === 'notLeader') return leaderId === null ? 'it knows no leader' : `${leaderId} leads`;
-  return reasons[reason] ?? reason;
+  const { reason = '', leaderId = null } = response;
+  const weight = completed[0]?.kind === 'read' ? 'routine' : 'step';
+  if (reason !== 'notLeader') return [`${id} refuses ${names}: ${reasons[reason] ?? reason}`, weight];
+  // The request has not failed: a real server forwards it, and waits for a leader if it knows none.
+  if (leaderId === null) return [`${id} knows no leader for ${names}`, weight];
+  return [`${id} redirects ${names} to the leader, ${leaderId}`, weight];
 }
 
 /** 'x=1 and y=2', 'a read', '12 reads'. */

@@ -1,6 +1,8 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { InspectorServer } from '../../tools/inspect/serve/inspector-server.ts';
 import { putKey } from '../server/gateway-client.ts';
 import { eventually } from './eventually.ts';
+import { leavePage, sharedBrowser } from './opened-page.ts';
 import { ShownCluster } from './shown-cluster.ts';
 
 let cluster: ShownCluster;
@@ -75,7 +77,7 @@ describe('the page of a running cluster', () => {
 
   it('shows a put as an entry, as committed, and as an answer to the client', async () => {
     const { page, errors } = await cluster.open();
-    await page.locator('[data-log] .entry.committed').first().waitFor();
+    await page.locator('[data-log] :is(.older, .entry.committed)').first().waitFor();
 
     await putKey(cluster.endpoint, 'seen', 'today');
 
@@ -83,6 +85,28 @@ describe('the page of a running cluster', () => {
     await eventually(() => entry.count()).toBe(3);
     await eventually(() => page.locator('.client').textContent()).toContain('seen');
     expect(errors).toEqual([]);
+  });
+
+  it('does not offer to explain an election that it has not seen', async () => {
+    const { page, leader } = await cluster.open();
+    const endpoint = cluster.endpointOf(leader);
+    await leavePage(await sharedBrowser());
+    // Only the leader is watched, so the run begins with its state.
+    const server = await InspectorServer.start({
+      port: 0,
+      servers: [{ endpoint }],
+      isAlwaysOn: false,
+      stately: false,
+    });
+    onTestFinished(() => server.close());
+
+    await page.goto(`${server.url}#view=now`);
+    await page.locator('.why-section').waitFor();
+
+    expect(await page.textContent('.why-section')).not.toContain('lead term');
+    await page.locator('output[data-moment]:not([data-moment="0"])').waitFor();
+    await page.keyboard.press('Home');
+    await eventually(() => page.textContent('.why-section')).toContain('were not recorded');
   });
 
   it('says how to allow actions', async () => {

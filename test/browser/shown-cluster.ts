@@ -81,6 +81,10 @@ export class ShownCluster {
     return String(this.#process.events.find(({ event }) => event === 'node')?.endpoint);
   }
 
+  endpointOf(name: string): string {
+    return String(this.#process.events.find((said) => said.event === 'node' && said.name === name)?.endpoint);
+  }
+
   async end(): Promise<void> {
     await leavePage(this.#browser);
     for (const end of this.#endings.toReversed()) await end();

@@ -58,6 +58,8 @@ export class Explainer {
   }
 
   #explain(moment: number): Explanation | string {
+    if (this.#timeline.moment(moment)?.event?.type === 'Gap')
+      return 'The server reports its state here. The steps that led to it were not recorded.';
     const step = this.#steps.get(moment);
     const before = step === undefined ? undefined : this.#replays.get(step.server)?.before(step);
     if (before === undefined) return 'This moment is not a step of a Raft server.';

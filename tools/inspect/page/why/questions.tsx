@@ -113,8 +113,9 @@ export function StepQuestions({ path }: { readonly path: Path }) {
 function aboutLeader(path: Path) {
   const latest = run.value.leaderAt(shownMoment.value);
   if (latest === null || path.includes(latest.since)) return [];
-  // Without the leader's own trace, there is no step to link to.
-  if (timeline.value.moment(latest.since)?.actor !== latest.leader) return [];
+  // There is no step to link to without the leader's own trace, or if that begins after the election.
+  const { actor, event } = timeline.value.moment(latest.since) ?? {};
+  if (actor !== latest.leader || event?.type === 'Gap') return [];
   return [{ text: `Why does ${latest.leader} lead term ${latest.term}?`, moment: latest.since }];
 }
 

@@ -43,20 +43,17 @@ export function notableStep(server: string, moment: number): number {
 }
 
 const DEBOUNCE_MS = 90;
-/**
- * Longer than a heartbeat interval, so that a live cluster does not count as settled between two heartbeats.
- */
-const LIVE_DEBOUNCE_MS = 600;
 
 /** The selected moment, debounced. Null while the selection advances by itself. */
 export function useSettledMoment(): number | null {
   const moment = shownMoment.value;
-  const isLive = isFollowingLive.value;
-  const [settled, setResting] = useState(moment);
+  // A Raft cluster never comes to rest, however long it pauses between two steps. Another program does.
+  const isMoving = isPlaying.value || (isFollowingLive.value && !state.isProgram(explainedActor.value));
+  const [settled, setSettled] = useState<number | null>(moment);
   useEffect(() => {
-    if (isPlaying.value || moment === settled) return;
-    const timer = setTimeout(() => setResting(moment), isLive ? LIVE_DEBOUNCE_MS : DEBOUNCE_MS);
+    if (isMoving) return setSettled(null);
+    const timer = setTimeout(() => setSettled(moment), DEBOUNCE_MS);
     return () => clearTimeout(timer);
-  }, [moment, isPlaying.value]);
-  return isPlaying.value || (isLive && moment !== settled) ? null : settled;
+  }, [moment, isMoving]);
+  return isMoving ? null : settled;
 }

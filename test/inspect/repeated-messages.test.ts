@@ -1,14 +1,21 @@
 import { expect, it } from 'vitest';
-import type { Inspection } from '../../tools/inspect/protocol/inspection.ts';
+import type { Inspection, TracedStep } from '../../tools/inspect/protocol/inspection.ts';
 import { RepeatedMessages } from '../../tools/inspect/timeline/repeated-messages.ts';
 import { liveTraffic } from './live-traffic.ts';
 
-it('after a lost connection, a page only takes the messages that it does not have', () => {
-  const { beginning, cycle } = liveTraffic();
-  const messages = [...beginning, ...cycle].map((text) => JSON.parse(text) as Inspection);
+const messagesIn = (texts: readonly string[]) => texts.map((text) => JSON.parse(text) as Inspection);
+const stepsIn = (texts: readonly string[]) =>
+  texts.flatMap((text): TracedStep => JSON.parse(text).raft ?? []);
+
+it.each([
+  ['messages', messagesIn],
+  ['steps', stepsIn],
+])('after a lost connection, a page only takes the %s that it does not have', (_, parse) => {
+  const { beginning, cycle } = liveTraffic(5000);
+  const messages = parse([...beginning, ...cycle]);
   const repeated = new RepeatedMessages();
-  const isNew = (message: Inspection) => !repeated.has(message);
-  const before = messages.slice(0, beginning.length);
+  const isNew = (message: Inspection | TracedStep) => !repeated.has(message);
+  const before = parse(beginning);
 
   const first = before.filter(isNew);
   repeated.expect();
@@ -17,6 +24,6 @@ it('after a lost connection, a page only takes the messages that it does not hav
   expect(first).toEqual(before);
   expect(second).toEqual(messages.slice(-second.length));
   expect(second.length).toBeGreaterThan(0);
-  expect(second.length).toBeLessThanOrEqual(cycle.length);
+  expect(second.length).toBeLessThanOrEqual(parse(cycle).length);
   expect(repeated.has(second.at(-1) as Inspection)).toBe(false);
 });

@@ -17,8 +17,10 @@ import { HealthWatch } from '../health/health-watch.ts';
 import { HostPoller } from '../health/hosts/host-poller.ts';
 import { ServerPoller } from '../health/server-poller.ts';
 import type { SpecWatch } from '../watch/spec-watch.ts';
+import { BatchingSocket, REORDER_MS } from './batching-socket.ts';
 import { InspectionHub } from './inspection-hub.ts';
 import { LiveServer } from './live-server.ts';
+import type { PageSocket } from './page-connection.ts';
 import { builtPage, sendFile } from './page-files.ts';
 import { ProgramIds } from './program-ids.ts';
 import { MAX_WAIT_MS, ProgramSteps, readMessage } from './program-steps.ts';
@@ -57,7 +59,7 @@ export interface InspectorOptions {
 
 const PAGE_NOT_BUILT = 'The inspector is not built yet. Run `npm run build`, and reload this page.\n';
 /** These tags tell the web app which features the server has, and their routes. */
-const WATCH_META = '<meta name="watch" content="inspect?watch" />';
+const WATCH_META = '<meta name="watch" content="inspect?watch=batches" />';
 const HEALTH_META = '<meta name="health" content="health" />';
 const COMMANDS_META = '<meta name="commands" content="commands" />';
 const EDITS_META = '<meta name="edits" content="edits" />';
@@ -158,13 +160,23 @@ export class InspectorServer {
     this.#sockets.handleUpgrade(request, socket, head, (connection) => {
       connection.on('error', () => connection.terminate());
       if (watches === null) this.#addProgram(connection);
+      else if (watches === 'batches') this.#addWebApp(connection);
       else this.#addPage(connection, watches === 'essentials' ? 'essentials' : 'everything');
     });
   }
 
-  #addPage(connection: WebSocket, wants: 'everything' | 'essentials'): void {
+  #addWebApp(connection: WebSocket): void {
+    const batching = new BatchingSocket(connection);
+    this.#addPage(connection, 'everything', batching);
+    // The backlog does not wait.
+    batching.sendDue(Number.POSITIVE_INFINITY);
+    const timer = setInterval(() => batching.sendDue(), REORDER_MS);
+    connection.on('close', () => clearInterval(timer));
+  }
+
+  #addPage(connection: WebSocket, wants: 'everything' | 'essentials', socket: PageSocket = connection): void {
     const isStately = wants === 'essentials' && this.#options.statelyValues !== true;
-    const page = this.#hub.addPage(isStately ? withoutValues(connection) : connection, wants);
+    const page = this.#hub.addPage(isStately ? withoutValues(socket) : socket, wants);
     if (this.#liveServers.length === 0) this.#followServers();
     connection.on('close', () => {
       this.#hub.removePage(page);

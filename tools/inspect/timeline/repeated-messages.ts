@@ -1,6 +1,6 @@
 /** After a reconnect, the inspector's server resends its buffered messages. This detects the duplicates. */
 
-import type { Inspection } from '../protocol/inspection.ts';
+import type { Inspection, TracedStep } from '../protocol/inspection.ts';
 
 export class RepeatedMessages {
   /** The time of the newest message, by server or program. */
@@ -16,10 +16,10 @@ export class RepeatedMessages {
   }
 
   /** True if this message was received before. */
-  has(message: Inspection): boolean {
-    const isNote = message.type === '@raftchart.note';
-    const from = isNote ? '' : (message.rootId ?? message.sessionId);
-    const timeMs = isNote ? message.timeMs : Number(message.createdAt);
+  has(message: Inspection | TracedStep): boolean {
+    const server = message.type === '@raftchart.step' ? message.server : '';
+    const from = 'timeMs' in message ? server : (message.rootId ?? message.sessionId);
+    const timeMs = 'timeMs' in message ? message.timeMs : Number(message.createdAt);
     const knownMs = this.#known.get(from);
     if (knownMs !== undefined && timeMs <= knownMs) return true;
     // Deduplication ends here, so that a clock that is set back later does not hide new messages.

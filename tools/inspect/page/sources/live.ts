@@ -1,6 +1,6 @@
 /** Follows a live cluster, or any XState program, over a WebSocket to the inspector's server. */
 
-import type { Inspection } from '../../protocol/inspection.ts';
+import type { Inspection, TracedStep } from '../../protocol/inspection.ts';
 import { RepeatedMessages } from '../../timeline/repeated-messages.ts';
 import { Timeline } from '../../timeline/timeline.ts';
 import { errorMessage, timelineChanged } from '../view-state.ts';
@@ -25,10 +25,11 @@ export function openLive(route: string): void {
     if (connection === 'over') return;
     socket = new WebSocket(new URL(route, location.href.replace(/^http/, 'ws')));
     socket.onmessage = ({ data }: MessageEvent<string>) => {
-      const message = JSON.parse(data) as Inspection;
-      if (repeated.has(message)) return;
-      timeline.countCharacters(data.length);
-      timeline.take(message);
+      const batch = JSON.parse(data) as readonly (Inspection | TracedStep)[];
+      for (const message of batch.filter((one) => !repeated.has(one))) {
+        timeline.countCharacters(data.length / batch.length);
+        timeline.take(message);
+      }
       if (isDue) return;
       isDue = true;
       requestAnimationFrame(() => {

@@ -30,6 +30,8 @@ export interface Source {
   readonly spec?: EditedSpec | undefined;
   /** For a trace in an old format: a notice about what it lacks. */
   readonly formatNotice?: string | null;
+  /** Sends commands to a live cluster. */
+  send?(commands: readonly string[]): Promise<void>;
   stop?(): void;
 }
 

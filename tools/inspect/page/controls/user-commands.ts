@@ -7,8 +7,6 @@ import {
   actorInView,
   chosenActor,
   errorMessage,
-  explainedServer,
-  goTo,
   isPlaying,
   shownMoment,
   source,
@@ -37,7 +35,7 @@ export function perform(...commands: readonly string[]): void {
   // Keeps the action bar on the server that the user acted on, whichever step is shown next.
   if (commands.some((one) => /^(crash|restart|pause|resume|elect) /.test(one)))
     chosenActor.value ??= actorInView.value;
-  if (source.value?.kind === 'live') return void sendCommands(commands);
+  if (source.value?.send !== undefined) return void source.value.send(commands);
   errorMessage.value = null;
   const isPast = shownMoment.value < timeline.value.last;
   if (isPast && source.value?.playground != null) forkHere();
@@ -68,26 +66,6 @@ export function forkHere(): void {
     if (timeline.value.moment(number)?.note?.kind === 'command') count += 1;
   const forkTitle = `${title.replace(/ \(fork\)$/, '')} (fork)`;
   openSimulation({ title: forkTitle, isFork: true, spec }, (onMoment) => playground.fork(count, onMoment));
-}
-
-/** Sends the commands one at a time, and jumps to the newest moment, to which they apply. */
-async function sendCommands(commands: readonly string[]): Promise<void> {
-  errorMessage.value = null;
-  goTo(timeline.value.last);
-  // The chart of a killed server no longer changes, so show that of the leader, or of its successor.
-  if (commands.some((command) => command.startsWith('crash '))) explainedServer.value = null;
-  for (const command of commands) {
-    errorMessage.value = await rejectionOf(command);
-    if (errorMessage.value !== null) return;
-  }
-}
-
-/** Sends a command to the inspector's server. Resolves with the error message, or with null on success. */
-async function rejectionOf(command: string): Promise<string | null> {
-  return await fetch('commands', { method: 'POST', body: command }).then(
-    async (response) => (response.ok ? null : await response.text()),
-    () => 'The inspector does not respond. Check that its process is running.',
-  );
 }
 
 /** The content of the client's input field. */

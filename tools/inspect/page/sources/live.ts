@@ -3,6 +3,7 @@
 import type { Inspection, TracedStep } from '../../protocol/inspection.ts';
 import { RepeatedMessages } from '../../timeline/repeated-messages.ts';
 import { Timeline } from '../../timeline/timeline.ts';
+import { sendCommands } from '../controls/live-commands.ts';
 import { errorMessage, timelineChanged } from '../view-state.ts';
 import { showSource } from './source.ts';
 
@@ -55,5 +56,5 @@ export function openLive(route: string): void {
     connection = 'over';
     socket.close();
   };
-  showSource({ kind: 'live', playground: null, stop }, timeline);
+  showSource({ kind: 'live', playground: null, send: sendCommands, stop }, timeline);
 }

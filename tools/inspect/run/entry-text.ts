@@ -34,7 +34,12 @@ export function commandText(base64: string | null): string {
 }
 
 /** True if a server, not a client, issued the command. */
-export const isServerCommand = (base64: string) => isInternalCommand(bytesOf(base64.slice(0, 4)));
+export function isServerCommand(base64: string): boolean {
+  // The kind of a command and its first key are at its beginning.
+  const head = bytesOf(base64.slice(0, 96));
+  if (hasPrefix(head)) return isForStore(head) && printable(head).includes('clients/addresses/');
+  return head[0] === ANNOUNCE || head[0] === TAKE_EXPIRY_TOKEN;
+}
 
 /** Describes the membership change: '+n4', '-n1', 'n4: voter'. */
 function configurationText(now: Configuration, previous: TracedEntry | null): string {
@@ -102,9 +107,6 @@ const names: Readonly<Record<number, string>> = {
   14: 'end of lease',
   [TAKE_EXPIRY_TOKEN]: 'lease token',
 };
-
-/** True for commands that the servers issue themselves. */
-const isInternalCommand = (bytes: Uint8Array) => bytes[0] === ANNOUNCE || bytes[0] === TAKE_EXPIRY_TOKEN;
 
 /** Describes a command of the key-value store. Null if the bytes are not such a command. */
 function keyValueText(bytes: Uint8Array): string | null {

@@ -5,7 +5,7 @@ import { computed } from '@preact/signals';
 import { branches as ownBranches } from '../../../../generated/server/branches.ts';
 import { edgeLabel, type RoleEdge, reasonOf, roleOf, roleOutline } from '../../protocol/role-outline.ts';
 import { termStyle } from '../palette.ts';
-import { isPlaying, shownMoment, source, timeline } from '../view-state.ts';
+import { isMoving, shownMoment, source, timeline } from '../view-state.ts';
 import { lastTransitions, type TakenTransition } from './taken-transitions.ts';
 
 /** The branches of the edited spec if the run uses one, or else those of the built-in spec. */
@@ -28,8 +28,8 @@ export function RoleChart({ server }: { readonly server: string }) {
   const isRunning = timeline.value.isRunningAt(server, shownMoment.value);
   const active = isRunning ? roles.find((role) => role === roleOf(path)) : undefined;
   const { change, stay } = active === undefined ? {} : lastTransitions(server, branches.value);
-  // Self-transitions are hidden during playback, because one would flash up at every heartbeat.
-  const loop = isPlaying.value ? undefined : stay;
+  // Self-transitions are hidden while the run moves, because one would flash up at every heartbeat.
+  const loop = isMoving.value ? undefined : stay;
   const status = `${server} ${isRunning ? `has ${roleOf(path)}` : 'is down'}`;
   const how = change === undefined ? '' : ` It was a ${change.from} before. ${change.branch.why}`;
   const step = loop === undefined ? '' : ` The selected step handles ${loop.branch.on}, and keeps the role.`;

@@ -2,7 +2,7 @@
 
 import './logs.css';
 import { computed } from '@preact/signals';
-import { entryText } from '../../run/entry-text.ts';
+import { entryText, isServerCommand } from '../../run/entry-text.ts';
 import { entryAt, type TracedEntry } from '../../timeline/traced-log.ts';
 import { pixels } from '../lanes/pixels.ts';
 import { termStyle } from '../palette.ts';
@@ -16,7 +16,7 @@ import { positionOf, shortened, stage, textWidth } from './stage.ts';
 /**
  * The oldest index that fits. It advances in jumps, so that a growing log does not shift with every entry.
  */
-const firstShown = computed(() => {
+const firstFitting = computed(() => {
   const { servers, lastIndex } = cluster.value;
   const { width, logLeft, isSlim } = stage.value;
   // `older` is the space for 'snapshot to 120'.
@@ -25,11 +25,26 @@ const firstShown = computed(() => {
   let first = lastIndex + 1;
   for (; first > 1; first -= 1) {
     const entries = servers.flatMap((server) => entryAt(server.last, first - 1) ?? []);
-    space -= Math.max(26, ...entries.map((entry) => textWidth(shortened(entryText(entry))) + padding));
+    space -= Math.max(26, ...entries.map((entry) => textWidth(labelOf(entry)) + padding));
     if (space < (first === 2 ? 0 : older)) break;
   }
   const step = Math.max(1, Math.round((lastIndex - first) / 4));
   return first === 1 ? 1 : Math.min(lastIndex, Math.ceil((first - 1) / step) * step + 1);
+});
+
+const isHousekeeping = ({ base64 }: TracedEntry) => isServerCommand(base64 ?? '');
+const labelOf = (entry: TracedEntry) => (isHousekeeping(entry) ? '…' : shortened(entryText(entry)));
+
+/** The committed housekeeping before the first change by a user is folded away, with the older entries. */
+const firstShown = computed(() => {
+  const { servers, commitIndex } = cluster.value;
+  let first = firstFitting.value;
+  for (let index = first; index <= commitIndex; index += 1) {
+    const entries = servers.flatMap((server) => entryAt(server.last, index) ?? []);
+    if (entries.some((entry) => !isHousekeeping(entry) && !/^(no-op|config)$/.test(entryText(entry)))) break;
+    if (entries.some(isHousekeeping)) first = index + 1;
+  }
+  return first;
 });
 
 /** The grid column of a log index. The first column stands for all entries before `firstShown`. */
@@ -120,7 +135,7 @@ function olderEntriesOf({ snapshotIndex, lastIndex }: ServerNow) {
   return (
     <span class="older" style={{ gridColumn: `1 / ${columnOf(snapshotIndex) + 1}` }}>
       {snapshotIndex > 0 ? <span>{`snapshot to ${snapshotIndex.toLocaleString('en')}`}</span> : null}
-      {count > 0 ? <span>{`${count.toLocaleString('en')} more`}</span> : null}
+      {count > 0 ? <span>{`${count.toLocaleString('en')} older`}</span> : null}
     </span>
   );
 }
@@ -145,7 +160,7 @@ function entryOf(server: ServerNow, index: number) {
       onKeyPress={({ key }) => key === 'Enter' && askAbout()}
       {...sign(words, `${kind} ${state}`)}
     >
-      {shortened(text)}
+      {entry === null ? text : labelOf(entry)}
     </span>
   );
 }

@@ -4,7 +4,7 @@ import type { PlaygroundMessage } from '../../playground/playground-view.ts';
 import { type BriefMessage, sentMessage } from '../../timeline/brief-message.ts';
 import type { Flight } from '../../timeline/flights.ts';
 import { run } from '../run-state.ts';
-import { shownMoment, source, timeline } from '../view-state.ts';
+import { liveLeader, shownMoment, source, timeline } from '../view-state.ts';
 import { firstLiveMoment } from './cluster-now.ts';
 
 export interface MessageNow extends Pick<Flight, 'from' | 'to'> {
@@ -33,10 +33,7 @@ export function messagesInFlight(): readonly MessageNow[] {
   return all.filter(isAwaited).slice(-MAX_MESSAGES);
 }
 
-/**
- * What a live cluster has just sent. Heartbeats are too frequent to draw, so their links are darkened
- * instead.
- */
+/** What a live cluster has just sent, except heartbeats. */
 export function liveMessages(): readonly MessageNow[] {
   return run.value
     .messagesBetween(firstLiveMoment(), shownMoment.value)
@@ -46,6 +43,15 @@ export function liveMessages(): readonly MessageNow[] {
       const key = `${flight.sentIn} ${flight.to} ${flight.message.type} ${entries[0] ?? index}`;
       return { ...flight, key, entries, fraction: 0.5 };
     });
+}
+
+/** Heartbeats are too frequent to draw each: one stands for all that a follower has just received. */
+export function liveHeartbeats(): readonly Flight[] {
+  const received = run.value
+    .messagesBetween(firstLiveMoment(), shownMoment.value)
+    .flatMap(({ kind, isResponse, flight }) => (kind === 'heartbeat' && !isResponse ? [flight] : []))
+    .filter(({ from, endedIn, isLost }) => from === liveLeader.value && endedIn !== null && !isLost);
+  return [...new Map(received.map((flight) => [flight.to, flight])).values()];
 }
 
 const isCutAtOnce = ({ from, to, sentIn }: Flight) =>

@@ -5,10 +5,10 @@ import { useId } from 'preact/hooks';
 import { Button, setting } from '../button.tsx';
 import { perform } from '../controls/user-commands.ts';
 import { termStyle } from '../palette.ts';
-import { isPlaying, source, timeline } from '../view-state.ts';
+import { isPlaying, source, timeline, timelineVersion } from '../view-state.ts';
 import { cluster } from './cluster-now.ts';
 import { type Arrow, boxBehind, MessageLayout } from './message-layout.ts';
-import { liveMessages, type MessageNow, messagesInFlight } from './messages-now.ts';
+import { liveHeartbeats, liveMessages, type MessageNow, messagesInFlight } from './messages-now.ts';
 import { roving, useTabStop } from './roving.ts';
 import { curveBetween, pathOf, pointOn, shortened, stage, styleAt } from './stage.ts';
 
@@ -24,7 +24,10 @@ const hasLink = ({ from, to }: { readonly from: string | null; readonly to: stri
 export function Messages() {
   useTabStop('messages');
   if (source.value?.kind === 'live' && cluster.value.moment === timeline.value.last)
-    return liveMessages().filter(hasLink).map(liveArrowOf);
+    return [
+      ...liveHeartbeats().filter(hasLink).map(heartbeatOf),
+      ...liveMessages().filter(hasLink).map(liveArrowOf),
+    ];
   const layout = new MessageLayout();
   const arrival = isPlaying.value ? null : arrivalIn(layout);
   const placed = messagesInFlight()
@@ -76,6 +79,16 @@ function liveArrowOf(flight: MessageNow) {
       style={{ offsetPath: `path('${pathOf(curve)}')`, ...termStyle(message.term ?? 0) }}
     >
       <Sign angle={pointOn(curve, 0.5).angle} text={text} isRejection={message.isRejection} />
+    </span>
+  );
+}
+
+/** A heartbeat advances only when the page is redrawn: an endless animation would keep a processor busy. */
+function heartbeatOf({ from, to, message }: Pick<MessageNow, 'from' | 'to' | 'message'>) {
+  const arrow = pointOn(curveBetween(from, to), 0.56 + 0.07 * (timelineVersion.value % 3));
+  return (
+    <span key={to} class="arrival heartbeat" style={{ ...styleAt(arrow), ...termStyle(message.term ?? 0) }}>
+      <Sign angle={arrow.angle} text={stage.value.isSlim ? '' : 'heartbeat'} isRejection={false} />
     </span>
   );
 }

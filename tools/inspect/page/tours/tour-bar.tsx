@@ -3,11 +3,13 @@
 import './tour.css';
 import { signal } from '@preact/signals';
 import type { ComponentChildren, RenderableProps } from 'preact';
-import { useEffect } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
+import { electionSteps, liveSuggestion } from '../../playground/live-suggestion.ts';
 import type { Playground } from '../../playground/playground.ts';
 import { situationAt } from '../../playground/situation.ts';
 import {
   nextSuggestion,
+  readingMs,
   type Seen,
   type ShownSuggestion,
   suggestionFor,
@@ -15,9 +17,21 @@ import {
 import { guidedTours } from '../../playground/tour-titles.ts';
 import type { Tour, TourTask } from '../../playground/tours.ts';
 import { Button, CloseButton, setting } from '../button.tsx';
+import { areActionsPossible } from '../controls/user-commands.ts';
+import { cluster } from '../now/cluster-now.ts';
 import { run } from '../run-state.ts';
 import { startTour } from '../sources/open.ts';
-import { chosenActor, isPlaying, shownMoment, source, timeline, timelineVersion } from '../view-state.ts';
+import {
+  chosenActor,
+  isFollowing,
+  isPlaying,
+  selectionCount,
+  selectStep,
+  shownMoment,
+  source,
+  timeline,
+  timelineVersion,
+} from '../view-state.ts';
 import { usePointing, useQuestion } from './point-at.ts';
 import {
   currentStep,
@@ -36,10 +50,11 @@ const isIntroductionOpen = signal(true);
 export function TourBar() {
   const { tour, playground } = source.value ?? {};
   const phase = tourPhase.value;
-  if (tour === undefined)
-    return playground?.options.hasClient && isIntroductionOpen.value ? (
-      <Introduction playground={playground} />
-    ) : null;
+  if (tour === undefined) {
+    if (!isIntroductionOpen.value || !areActionsPossible()) return null;
+    if (playground == null) return areVotersShown() ? <LiveIntroduction /> : null;
+    return playground.options.hasClient ? <Introduction playground={playground} /> : null;
+  }
   if (typeof phase === 'number')
     return (
       <Bar story={`This is your own run. The tour waits for you at step ${phase + 1}.`}>
@@ -134,6 +149,43 @@ function Introduction({ playground }: { readonly playground: Playground }) {
   return (
     <Bar aria-label="Introduction" story={text} data-welcome>
       <TourButton name={tour ?? guidedTours[0] ?? ''} text={tour === undefined ? 'Take a tour' : 'See why'} />
+      <CloseButton label="Close the introduction" onClick={setting(isIntroductionOpen, false)} />
+    </Bar>
+  );
+}
+
+/** The captions count majorities among the shown servers, which is wrong unless these are the voters. */
+const areVotersShown = () =>
+  cluster.value.servers.some(({ view }, _, all) => view?.configuration?.voters.length === all.length);
+
+/** What to try next on a live cluster, and its last election in slow motion. */
+function LiveIntroduction() {
+  const moment = shownMoment.value;
+  const steps = electionSteps(run.value, moment);
+  const position = isFollowing.value ? -1 : steps.findIndex((one) => one.moment === moment);
+  const [step, next] = [steps[position], steps[position + 1]];
+  // Slow motion ends as soon as anything else selects a moment.
+  const [ownSelection, setOwnSelection] = useState(-1);
+  const isSlowMotion = ownSelection === selectionCount.value;
+  const playNext = () => {
+    if (next !== undefined) selectStep(next.moment);
+    setOwnSelection(selectionCount.value);
+  };
+  useEffect(() => {
+    if (!isSlowMotion || step === undefined) return;
+    const timer = setTimeout(playNext, readingMs(step.text));
+    return () => clearTimeout(timer);
+  }, [isSlowMotion, step?.moment]);
+  const story =
+    step?.text ?? liveSuggestion(situationAt(timeline.value, run.value, moment), run.value, moment);
+  return (
+    <Bar aria-label="Introduction" story={story}>
+      {step && <span>{`${position + 1} of ${steps.length}`}</span>}
+      {next && (
+        <Button class="main" onClick={step ? () => selectStep(next.moment) : playNext}>
+          {step ? 'Next' : 'See the election in slow motion'}
+        </Button>
+      )}
       <CloseButton label="Close the introduction" onClick={setting(isIntroductionOpen, false)} />
     </Bar>
   );

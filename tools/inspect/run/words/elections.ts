@@ -43,7 +43,9 @@ function candidateWords({ id, after, moment }: Step): Words {
   return [`${id} ${election}`, 'step'];
 }
 
-function preCandidateWords({ id, before, silenceMs }: Step): Words {
+function preCandidateWords({ id, before, moment, silenceMs }: Step): Words {
+  if (moment.event?.type === 'PeerGone')
+    return [`${id} finds the leader gone and asks for pre-votes`, 'step'];
   if (roleOf(before?.role ?? '') === 'candidate')
     return [`${id} gets no majority and asks for pre-votes`, 'step'];
   const silence =

@@ -59,8 +59,9 @@ export async function generate(
 ): Promise<readonly GeneratedFile[]> {
   const source = new Source(root);
   const charts = await readCharts(source);
+  const others = await emitOthers(source, charts, emitters);
   let files: readonly GeneratedFile[];
-  do files = format(await print(source, charts, emitters));
+  do files = format([...print(charts), ...others]);
   while (moveFunctions(charts, files));
   const problems = areTyped(files) ? [] : await generatedProblems(root, files);
   if (problems.length > 0) throw new GeneratedCodeIsWrong(problems);
@@ -75,18 +76,21 @@ export async function translate(
   source: SpecSource,
   emitters: readonly Emitter[] = [],
 ): Promise<readonly GeneratedFile[]> {
-  return print(source, await readCharts(source), emitters);
+  const charts = await readCharts(source);
+  return [...print(charts), ...(await emitOthers(source, charts, emitters))];
 }
 
-async function print(source: SpecSource, charts: readonly Chart[], emitters: readonly Emitter[]) {
-  const others = await Promise.all(emitters.map((emit) => emit(source, charts)));
+function print(charts: readonly Chart[]): readonly GeneratedFile[] {
   return [
     ...charts.flatMap(emitChart),
     ...emitShared(charts),
     emitChartDigests(charts),
     emitTransitions(charts),
-    ...others.flat(),
   ];
+}
+
+async function emitOthers(source: SpecSource, charts: readonly Chart[], emitters: readonly Emitter[]) {
+  return (await Promise.all(emitters.map((emit) => emit(source, charts)))).flat();
 }
 
 /** Reads and checks all machines. Throws ChartRefused if one has an error. */

@@ -23,6 +23,7 @@ import {
 } from './safety/format-safety.ts';
 import { judgeSimulation } from './safety/judge-simulation.ts';
 import { type DeepOptions, type DeepSearch, searchDeeply } from './safety/search-deeply.ts';
+import { bundleSimulator } from './safety/search-program.ts';
 import {
   merged,
   type PreparedSearch,
@@ -73,7 +74,10 @@ export async function judgeEdit(options: VerifyOptions, proof: Promise<ProofOutc
     print(`The checks themselves have changed, so review them: ${edited.lemmaFiles.join(', ')}.`);
   print('');
   const code = new ProtocolCode(root);
-  const prepared = await prepareSearch(root, edited, code.probes.sources);
+  const [prepared] = await Promise.all([
+    prepareSearch(root, edited, code.probes.sources),
+    bundleSimulator(root),
+  ]);
   const processes = searchesOfTree.map(() => new SearchProcess(prepared));
   const searched = await searchAndSimulate(options, processes, code, edited).finally(() => {
     for (const one of processes) one.kill();

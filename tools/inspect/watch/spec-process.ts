@@ -2,6 +2,7 @@
 
 import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
+import { GENERATOR_V8_OPTIONS } from '../../check/verify/steps.ts';
 import { Subprocess } from '../../lib/subprocess.ts';
 
 const loader = pathToFileURL(createRequire(import.meta.url).resolve('tsx')).href;
@@ -13,7 +14,8 @@ export interface ToolResult {
 }
 
 function startTool(root: string, command: readonly string[], ...channel: 'ipc'[]): Subprocess {
-  return new Subprocess([process.execPath, '--import', loader, ...command], {
+  const options = command[0]?.endsWith('.ts') ? [...GENERATOR_V8_OPTIONS, '--import', loader] : [];
+  return new Subprocess([process.execPath, ...options, ...command], {
     cwd: root,
     // Starts a new process group. Windows has none.
     detached: process.platform !== 'win32',

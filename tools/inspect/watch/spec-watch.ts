@@ -5,6 +5,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { build } from 'esbuild';
+import { bundleProgram } from '../../check/verify/safety/search-program.ts';
 import { type Watch, watchSpec } from '../../generate/watch.ts';
 import { isEditorFile } from '../../lib/source-file.ts';
 import type { SpecBuild, SpecEdit } from './edit-progress.ts';
@@ -100,11 +101,16 @@ export class SpecWatch {
     const { isSuccess, stdout: output } = await this.#generator.run('generate', signal);
     signal.throwIfAborted();
     if (!isSuccess) return report({ status: 'invalid', output });
-    report({ status: 'verifying', output, build: await buildSpec(root) });
-    const paths = runTool(root, [PATH_TESTS], signal).then(({ isSuccess, stdout, stderr }) =>
+    const [build, pathTests, firstSearch] = await Promise.all([
+      buildSpec(root),
+      bundleProgram(root, PATH_TESTS),
+      bundleProgram(root, 'tools/inspect/watch/first-verdict.ts'),
+    ]);
+    report({ status: 'verifying', output, build });
+    const paths = runTool(root, [pathTests], signal).then(({ isSuccess, stdout, stderr }) =>
       report({ paths: isSuccess ? stdout : `✕ The path tests could not run.\n${stderr}` }),
     );
-    const tasks = [paths, judge(root, signal, report)];
+    const tasks = [paths, judge(root, firstSearch, signal, report)];
     await Promise.all(tasks).finally(() => Promise.allSettled(tasks));
   }
 }
@@ -112,8 +118,8 @@ export class SpecWatch {
 /** The verdict depends on lists such as unchecked.txt, too. */
 const sourcesIn = (root: string) => ({ ...filesIn(root, 'spec', '.ts'), ...filesIn(root, 'spec', '.txt') });
 
-async function judge(root: string, signal: AbortSignal, report: Report): Promise<void> {
-  const first = await verdictFrom(root, ['tools/inspect/watch/first-verdict.ts'], signal);
+async function judge(root: string, firstSearch: string, signal: AbortSignal, report: Report): Promise<void> {
+  const first = await verdictFrom(root, [firstSearch], signal);
   if (first.status === 'unsafe') return report(first);
   report({ ...first, output: `${first.output}\n\nnpm run verify is running. That takes about a minute.` });
   const last = await verdictFrom(root, ['tools/check/verify/main.ts', '--json'], signal);

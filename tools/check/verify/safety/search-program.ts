@@ -4,7 +4,7 @@
  */
 
 import { realpathSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { build, type Plugin } from 'esbuild';
 import type { Overlay } from '../../bugs/bundle.ts';
 import { PROBE_MODULE } from '../../search/probe.ts';
@@ -38,9 +38,17 @@ export async function bundleSearch(root: string, probed: Overlay): Promise<Searc
       findingProbes(root),
       loading(sources),
     ]),
-    bundle(root, 'tools/check/simulate/main.ts', SIMULATOR, []),
   ]);
   return { worker, oldCore };
+}
+
+export const bundleSimulator = (root: string) => bundle(root, 'tools/check/simulate/main.ts', SIMULATOR, []);
+
+/** Bundles any other program. Returns the path of the bundle. */
+export async function bundleProgram(root: string, entry: string): Promise<string> {
+  const path = `${folder}/${basename(entry, '.ts')}.mjs`;
+  await bundle(root, entry, path, []);
+  return path;
 }
 
 async function bundleOldCore(root: string): Promise<string | null> {

@@ -1,6 +1,7 @@
 /** Formats generated TypeScript, JSON and Markdown with Biome, in one run and in a temporary folder. */
 
 import { execFileSync } from 'node:child_process';
+import { hash } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
@@ -28,14 +29,18 @@ class FormatterFailed extends Error {
   }
 }
 
+/** Most files are formatted again unchanged: after a long one was split, and in each run of `--watch`. */
+const formatted = new Map<string, string>();
+const keyOf = ({ path, text }: GeneratedFile) => hash('sha256', `${path}\0${text}`);
+
 export function format(files: readonly GeneratedFile[]): readonly GeneratedFile[] {
   const folder = mkdtempSync(join(tmpdir(), 'raftchart-format-'));
   try {
-    const written = files.filter((file) => /\.(ts|json|md)$/.test(file.path));
+    const written = files.filter((file) => /\.(ts|json|md)$/.test(file.path) && !formatted.has(keyOf(file)));
     writeFiles(folder, [...written, { path: 'biome.json', text: JSON.stringify(configuration) }]);
     runBiome(folder);
-    const read = (file: GeneratedFile) => ({ ...file, text: readFileSync(join(folder, file.path), 'utf8') });
-    return files.map((file) => (written.includes(file) ? read(file) : file));
+    for (const file of written) formatted.set(keyOf(file), readFileSync(join(folder, file.path), 'utf8'));
+    return files.map((file) => ({ ...file, text: formatted.get(keyOf(file)) ?? file.text }));
   } finally {
     rmSync(folder, { recursive: true });
   }

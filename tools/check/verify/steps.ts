@@ -24,10 +24,7 @@ export interface Step {
 const checkers = Math.min(4, Math.ceil(availableParallelism() / 2));
 
 /** They save the generator a fifth of its time. */
-export const GENERATOR_V8_OPTIONS = [
-  '--min-semi-space-size=32',
-  '--max-inlined-bytecode-size-cumulative=200',
-];
+const GENERATOR_V8_OPTIONS = ['--min-semi-space-size=32', '--max-inlined-bytecode-size-cumulative=200'];
 
 /** Runs the generator with `node --import tsx`, because the `tsx` command would start a second process. */
 const generator = [

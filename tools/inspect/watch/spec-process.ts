@@ -2,7 +2,6 @@
 
 import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
-import { GENERATOR_V8_OPTIONS } from '../../check/verify/steps.ts';
 import { Subprocess } from '../../lib/subprocess.ts';
 
 const loader = pathToFileURL(createRequire(import.meta.url).resolve('tsx')).href;
@@ -14,7 +13,7 @@ export interface ToolResult {
 }
 
 function startTool(root: string, command: readonly string[], ...channel: 'ipc'[]): Subprocess {
-  const options = command[0]?.endsWith('.ts') ? [...GENERATOR_V8_OPTIONS, '--import', loader] : [];
+  const options = command[0]?.endsWith('.ts') ? ['--import', loader] : [];
   return new Subprocess([process.execPath, ...options, ...command], {
     cwd: root,
     // Starts a new process group. Windows has none.

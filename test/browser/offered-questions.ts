@@ -13,6 +13,7 @@ const answers: readonly (readonly [RegExp, string])[] = [
   [/Why does (n\d) not win\?/, '^$1 has [01] of 3 (pre-)?votes; 2 are needed'],
   [/Why is there no leader\?/, '^No server has asked for votes yet|^n. has [01] of 3 (pre-)?votes; 2 are'],
   [/Why is .* not committed\?/, '^. of 3 servers ha(s|ve) it|^Only a leader commits'],
+  [/Why does the client get no response\?/, 'responds when|must first apply'],
 ];
 
 /** Stops at the shown moment, and returns to it after each answer. Resolves with the questions. */

@@ -68,6 +68,12 @@ describe('the words of a run', () => {
     ]);
   });
 
+  it('do not blame the majority if a leader steps down for another reason', () => {
+    const { history } = historyOf([...elected, 'event n1 DiskFilled {}']);
+
+    expect(wordsOf(history, 'headline').at(-1)).toBe('n1 no longer leads');
+  });
+
   it('say why a server refuses its vote', () => {
     const behind = ['crash n3', 'propose n1 "x=3"', 'settle', 'restart n3', 'crash n1', 'elect n3', 'settle'];
     const { history } = historyOf([...elected, ...behind]);

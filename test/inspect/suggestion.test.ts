@@ -59,7 +59,7 @@ describe('the sentences of the opening page', () => {
       'without a majority',
       [...replaced, 'crash n3', 'crash n2'],
       everything,
-      'Two of five servers are not a majority: they can neither elect a leader nor commit. Start n1 again.',
+      'Two of five servers are not a majority: they can neither elect a leader nor commit. Start or resume n1.',
     ],
     [
       'with a majority again',

@@ -50,6 +50,8 @@ export class ServerRecord {
       this.isBack = this.view !== null;
       this.heardMs = null;
     }
+    // What it has heard during a gap is unknown, so its silence counts from here.
+    if (event?.type === 'Gap' && this.heardMs !== null) this.heardMs = timeMs;
     this.view = view;
     if (roleOf(view.role) === 'leader') {
       this.isBack = false;

@@ -32,6 +32,7 @@ import {
   timeline,
   timelineVersion,
 } from '../view-state.ts';
+import { lastChoice } from '../why/asked-question.ts';
 import { usePointing, useQuestion } from './point-at.ts';
 import {
   currentStep,
@@ -164,9 +165,10 @@ function LiveIntroduction() {
   const steps = electionSteps(run.value, moment);
   const position = isFollowing.value ? -1 : steps.findIndex((one) => one.moment === moment);
   const [step, next] = [steps[position], steps[position + 1]];
-  // Slow motion ends as soon as anything else selects a moment.
+  // Slow motion ends as soon as anything else selects a moment, or the user asks a question.
   const [ownSelection, setOwnSelection] = useState(-1);
   const isSlowMotion = ownSelection === selectionCount.value;
+  useEffect(() => setOwnSelection(-1), [lastChoice.value]);
   const playNext = () => {
     if (next !== undefined) selectStep(next.moment);
     setOwnSelection(selectionCount.value);

@@ -15,20 +15,22 @@ export function roleWords(step: Step): Words | null {
   const { id, before, after, moment } = step;
   const [was, is] = [roleOf(before?.role ?? ''), roleOf(after.role)];
   const term = after.currentTerm;
+  // The steps before a gap are unknown, and so is the reason for a new role. It may have been a restart.
+  if (moment.event?.type === 'Gap' && before !== null && was !== is && !['leader', 'halted'].includes(is))
+    return [`${id} reports that it is a ${is}`, 'step'];
   if (is === 'candidate' && (was !== is || before?.currentTerm !== term)) return candidateWords(step);
   if (was === is) return is === 'preCandidate' && isTimeout(step) ? retryWords(step) : null;
   if (is === 'leader') return [`${id} leads term ${term}`, 'headline'];
   if (is === 'halted') return [`${id} halts, because an invariant is violated`, 'headline'];
   if (is === 'preCandidate') return preCandidateWords(step);
-  if (was === 'leader') {
-    const isOld = before?.currentTerm !== term;
-    return [`${id} no longer leads: ${isOld ? `term ${term} is newer` : 'it hears no majority'}`, 'headline'];
-  }
+  const reason = before?.currentTerm === term ? '' : `: term ${term} is newer`;
+  if (was === 'leader')
+    return [`${id} no longer leads${isTimeout(step) ? ': it hears no majority' : reason}`, 'headline'];
   // If the step also casts a vote, `voteWords` describes that instead.
   if (before === null || is !== 'follower' || moment.facts?.vote != null) return null;
   if (after.leaderId !== null && after.leaderId === moment.from)
     return [`${id} gives up and follows ${moment.from}`, 'step'];
-  return [`${id} gives up: term ${term} is newer`, 'step'];
+  return [`${id} gives up${reason}`, 'step'];
 }
 
 const isTimeout = ({ moment }: Step) => moment.event?.type === 'Timeout';

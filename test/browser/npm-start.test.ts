@@ -69,6 +69,10 @@ it('every question has its answer: at first, after a put at a follower, and in a
   await eventually(() => caption(page)).toContain('hello=world is committed');
   expect(await page.textContent('body')).not.toMatch(/refuses hello|is refused/);
   await askEveryQuestion(page);
+  await page.getByRole('slider', { name: 'Moment' }).blur();
+  while (!/gets hello/.test(await page.innerText('output[data-moment]')))
+    await page.keyboard.press('ArrowLeft');
+  expect((await askEveryQuestion(page)).join()).toMatch(/hello=world not committed|no response/);
 
   await page.click(`[data-server=${leader}]`);
   await button(page, 'Kill').click();

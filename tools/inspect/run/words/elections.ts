@@ -23,11 +23,17 @@ export function roleWords(step: Step): Words | null {
   if (is === 'leader') return [`${id} leads term ${term}`, 'headline'];
   if (is === 'halted') return [`${id} halts, because an invariant is violated`, 'headline'];
   if (is === 'preCandidate') return preCandidateWords(step);
+  return followerWords(step);
+}
+
+function followerWords(step: Step): Words | null {
+  const { id, before, after, moment } = step;
+  const term = after.currentTerm;
   const reason = before?.currentTerm === term ? '' : `: term ${term} is newer`;
-  if (was === 'leader')
+  if (roleOf(before?.role ?? '') === 'leader')
     return [`${id} no longer leads${isTimeout(step) ? ': it hears no majority' : reason}`, 'headline'];
   // If the step also casts a vote, `voteWords` describes that instead.
-  if (before === null || is !== 'follower' || moment.facts?.vote != null) return null;
+  if (before === null || roleOf(after.role) !== 'follower' || moment.facts?.vote != null) return null;
   if (after.leaderId !== null && after.leaderId === moment.from)
     return [`${id} gives up and follows ${moment.from}`, 'step'];
   return [`${id} gives up${reason}`, 'step'];

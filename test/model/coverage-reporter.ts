@@ -33,6 +33,10 @@ export default class CoverageReporter extends QuietReporter {
       .filter((file) => file.endsWith(SUFFIX))
       .map((file) => file.slice(0, -SUFFIX.length));
     const width = Math.max(...charts.map(({ length }) => length));
+    if (reason === 'passed' && tests.every((test) => test.result().state === 'skipped')) {
+      this.log('No test has this name. Use a state or an event, as in generated/transitions.md.');
+      process.exitCode = 1;
+    }
     // A run that selects tests by name measures nothing.
     if (reported.size === 0 && reason === 'passed') return;
     this.log('Coverage of transitions:');

@@ -16,16 +16,19 @@ export function liveSuggestion(now: Situation, run: RunHistory, moment: number):
     ({ kind, outcome, respondedIn }) => kind === 'put' && outcome === 'done' && Number(respondedIn) <= moment,
   );
   if (change?.result && fault.test(change.cause.text) && change.result.moment > (put?.arrivedIn ?? -1))
-    return `${change.cause.text}, and ${change.result.server} wins the election that follows. Why?`;
+    return `${change.cause.text.replace(' is ', ' was ')}, and ${change.result.server} won the election that followed. Why?`;
+  const next =
+    reached.length > quorum ? `Now kill the leader, ${leader}.` : 'One more failure would leave no majority.';
   return put === undefined
     ? `${leader} leads, because a majority has voted for it, and sends heartbeats to stay leader. Press Put to write a value.`
-    : `${put.text} is committed, because a majority of the servers has stored it. Now kill the leader, ${leader}.`;
+    : `${put.text} is committed, because a majority of the servers has stored it. ${next}`;
 }
 
 /** The rule behind each step of an election, by the step's description. @paper §5.2 @thesis §9.6 */
 const rules: readonly (readonly [RegExp, string])[] = [
   [fault, 'The others no longer hear from it.'],
-  [/ asks for pre-votes/, 'It begins a new term only if a majority would vote for it.'],
+  [/ restarts| is (started|resumed)| reports that /, 'It takes part again.'],
+  [/ asks for pre-votes$/, 'It begins a new term only if a majority would vote for it.'],
   [/ would vote for /, 'It hears no leader either, and its own log is not newer.'],
   [/ asks for votes /, 'It is now a candidate in a new term. Its own vote counts once it is on disk.'],
   [/ votes for /, 'A server has one vote per term, for a candidate whose log is not older than its own.'],

@@ -66,7 +66,7 @@ function withoutMajority({ servers, running, isAnyLinkCut }: Situation): Suggest
   const [stopped] = servers.filter((id) => !running.includes(id));
   const left = capitalized(`${share(running, servers)} servers`);
   return {
-    text: `${left} are not a majority: they can neither elect a leader nor commit. Start or resume ${stopped}.`,
+    text: `${left} ${running.length === 1 ? 'is not a majority: it' : 'are not a majority: they'} can neither elect a leader nor commit. Start or resume ${stopped}.`,
     server: stopped,
   };
 }

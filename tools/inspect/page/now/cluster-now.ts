@@ -94,7 +94,7 @@ function membershipOf(server: ServerNow): string | null {
 export function voteWords({ id, role, view }: ServerNow): string {
   const { votedFor = null, votesGranted, configuration } = view ?? {};
   if ((role === 'candidate' || role === 'preCandidate') && votesGranted !== undefined)
-    return `${votesGranted.length} of ${configuration?.voters.length ?? '?'} votes`;
+    return `${votesGranted.length} of ${configuration?.voters.length ?? '?'} ${role === 'candidate' ? 'votes' : 'pre-votes'}`;
   if (votedFor === null) return 'no vote';
   return `voted for ${votedFor === id ? 'itself' : votedFor}`;
 }

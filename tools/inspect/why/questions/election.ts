@@ -67,7 +67,7 @@ function withoutCandidate(cluster: AskedCluster): Answer {
   const lacksMajority = running.length < needed;
   const text = lacksMajority
     ? `Only ${running.length} of ${voters.length} servers are up; a leader needs ${needed} votes.`
-    : 'No server has asked for votes yet. The first one whose election timer expires does.';
+    : 'No server has asked for votes yet. The first one does when its election timer expires, or when it finds the leader gone.';
   return { text, more: '', servers, rule: lacksMajority ? GUARD : null };
 }
 

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { electionSteps } from '../../tools/inspect/playground/live-suggestion.ts';
 import { Playground } from '../../tools/inspect/playground/playground.ts';
 import { RunHistory } from '../../tools/inspect/run/run-history.ts';
 import type { Weight } from '../../tools/inspect/run/what-happened.ts';
@@ -66,6 +67,14 @@ describe('the words of a run', () => {
       'n2 knows no leader for x=1',
       'n2 redirects x=2 to the leader, n1',
     ]);
+  });
+
+  it('replay a whole election, although the kill is reported in its middle', () => {
+    const { history, timeline } = historyOf([...elected, 'elect n2', 'crash n1', 'settle']);
+
+    const captions = electionSteps(history, timeline.last).map(({ text }) => text);
+
+    expect(captions.join()).toMatch(/asks for votes in term 2.*n1 is killed.*n3 votes.*n2 leads term 2/);
   });
 
   it('do not blame the majority if a leader steps down for another reason', () => {

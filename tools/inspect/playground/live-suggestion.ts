@@ -38,9 +38,9 @@ const rules: readonly (readonly [RegExp, string])[] = [
 
 /** The steps of the last election up to this moment, each with its caption. Empty if the run has none. */
 export function electionSteps(run: RunHistory, moment: number): readonly RunEvent[] {
-  const change = run.leaderChanges.findLast(({ cause }) => cause.moment <= moment);
+  const change = run.leaderChanges.findLast(({ since }) => since <= moment);
   if (change?.result == null) return [];
-  return run.eventsBetween(change.cause.moment, change.result.moment, 'step').flatMap((event) => {
+  return run.eventsBetween(change.since, change.result.moment, 'step').flatMap((event) => {
     const rule = rules.find(([pattern]) => pattern.test(event.text))?.[1];
     return rule === undefined ? [] : [{ ...event, text: `${event.text}. ${rule}` }];
   });

@@ -24,7 +24,12 @@ export class LeaderChanges {
   upTo(nowMs: number): readonly LeaderChange[] {
     const disruption = this.#disruptions.get(this.#newest?.leader ?? '');
     if (disruption === undefined || disruption.sinceMs === null) return this.#all;
-    const open = { cause: disruption.event, result: null, withoutLeaderMs: nowMs - disruption.sinceMs };
+    const open = {
+      cause: disruption.event,
+      since: disruption.event.moment,
+      result: null,
+      withoutLeaderMs: nowMs - disruption.sinceMs,
+    };
     return [...this.#all, open];
   }
 
@@ -48,7 +53,8 @@ export class LeaderChanges {
     const sinceMs = disruption?.sinceMs ?? candidacy?.sinceMs ?? nowMs;
     this.#disruptions.clear();
     if (old === null) return;
-    this.#all.push({ cause, result, withoutLeaderMs: Math.max(0, nowMs - sinceMs) });
+    const since = Math.min(cause.moment, candidacy?.event.moment ?? Infinity);
+    this.#all.push({ cause, since, result, withoutLeaderMs: Math.max(0, nowMs - sinceMs) });
   }
 
   forgetBefore(moment: number): void {

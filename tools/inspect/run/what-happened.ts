@@ -77,6 +77,8 @@ export interface Leadership {
 export interface LeaderChange {
   /** The event that led to the change: 'n2 is killed'. */
   readonly cause: RunEvent;
+  /** The moment of the cause, or of the winner's candidacy: the report of a kill may come after that. */
+  readonly since: number;
   /** The election of the new leader: 'n4 leads term 4'. Null if there is no new leader yet. */
   readonly result: RunEvent | null;
   /** How long the cluster had no leader. Without a `result`, it counts up to the newest moment. */

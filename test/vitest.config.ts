@@ -49,7 +49,7 @@ const projects = [
       'test/groups/{hosts,migration,quiescer,snapshot-throttle,table-limits,tables}.test.ts',
       'test/groups/{host-operations,internal-groups,migration-chart,planner}.test.ts',
       'test/groups/{host-space,joined-hosts,outages,shared-group,table-backup}.test.ts',
-      'test/storage/{format-5,format-6,format-7,released-cluster}.test.ts',
+      'test/storage/{format-5,format-6,formats-7-and-8,released-cluster}.test.ts',
       'test/storage/{lock-namespaces,shared-log-sizes,writer-limits}.test.ts',
       // These try damage at every byte, or a crash at every step.
       'test/storage/{log-damage,snapshot-crash,snapshot-damage,torn-write,vote-damage}.test.ts',

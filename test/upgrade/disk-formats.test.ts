@@ -36,21 +36,27 @@ import {
   voting,
   wholeSnapshot,
 } from '../storage/entries.ts';
-import { ask, del, grant, key, put } from '../store/kv-driver.ts';
+import { ask, del, grant, key, put, txn } from '../store/kv-driver.ts';
 import { releasedSource } from './released-source.ts';
 
 /**
- * Digests of what commit 22528746 writes in these tests. Never change one. With a release that has a new
- * cluster version or store version, add a row.
+ * Digests of what the releases write in these tests: commit 22528746 up to version 2, and then 3375d153.
+ * Never change one. With a release that has a new cluster version or store version, add a row.
  */
 const RELEASED_DIRECTORIES = [
   { clusterVersion: 1, vote: 'dcdcc587e4c7df74', log: '2ebb368688195596', snapshot: 'af6d4fe36b113134' },
   { clusterVersion: 2, vote: 'b887725728f1c2cf', log: '2ebb368688195596', snapshot: 'af6d4fe36b113134' },
+  { clusterVersion: 3, vote: '214602c697f3d6dc', log: '2ebb368688195596', snapshot: 'af6d4fe36b113134' },
+  { clusterVersion: 4, vote: '3c16399468bd99c3', log: '2ebb368688195596', snapshot: 'af6d4fe36b113134' },
+  { clusterVersion: 5, vote: '30144f4adbac6e48', log: '2ebb368688195596', snapshot: 'af6d4fe36b113134' },
+  { clusterVersion: 6, vote: '821e583390ef2f75', log: '2ebb368688195596', snapshot: 'af6d4fe36b113134' },
 ];
 const RELEASED_HOST = { vote: '372757beb77daf4d', log: 'afbe8e4e46588453', snapshot: 'af6d4fe36b113134' };
 const RELEASED_STORE_SNAPSHOTS = [
   { storeVersion: 1, digest: 'f000f0d596c001f2' },
   { storeVersion: 2, digest: 'd8a8019103ac30e6' },
+  { storeVersion: 3, digest: 'c31cff43c88b15f3' },
+  { storeVersion: 4, digest: 'c31cff43c88b15f3' },
 ];
 
 const hint = 'A rollback could not read this. See "Introduce a disk format" in docs/internals/versions.md';
@@ -165,6 +171,8 @@ it.each(RELEASED_STORE_SNAPSHOTS)(
 
     for (const request of [grant(7n), put('a', '1'), put('b', '2', { lease: 7n }), del('a')])
       ask(machine, request);
+    // The keys are out of order, so the snapshot lists this revision.
+    if (storeVersion >= 3) ask(machine, txn([], [put('d', '3'), put('c', '4')]));
     // Version 1 rejects these.
     for (const change of changes) ask(machine, { kind: 'auth', change });
 

@@ -43,7 +43,7 @@ it('a generator that hangs in an older save is replaced', async () => {
   const spec = new CopiedSpec('copied');
   const generator = new GeneratorProcess(spec.folder);
   onTestFinished(() => generator.close().then(() => spec.remove()));
-  const loop = 'while (raft);\nexport const follower';
+  const loop = 'while (Number.isFinite(1));\nexport const follower';
   spec.edit('spec/machines/follower.ts', 'export const follower', loop);
   const abort = new AbortController();
   const hanging = generator.run('generate', abort.signal);

@@ -3,6 +3,7 @@
 
 /** The lengths of all timers, as setup() declares them: by machine, and then in the order of the chart. */
 export const delays = {
+  admission: {},
   followerProgress: { probeRetry: 3, snapshotPatience: 10 },
   lockRequest: { leaderTimeout: 1 },
   migration: {},

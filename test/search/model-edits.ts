@@ -1,4 +1,4 @@
-/** Plausible edits of the rules of locks, migrations, lost disks and forced clusters. */
+/** Plausible edits of the rules of locks, migrations, admission, lost disks and forced clusters. */
 
 export interface ModelEdit {
   readonly name: string;
@@ -178,6 +178,26 @@ const migrationChart = inFile('machines/migration.machine.ts', [
   ],
 ]);
 
+const admissionRules = inFile('rules/admission.ts', [
+  ['a server that has met a member founds', 'secondCluster', 'isFounded && !state.isRestored', 'false'],
+  [
+    'a forgotten member blocks a restore',
+    'admissionStandstill',
+    'isFounded && !state.isRestored',
+    'isFounded',
+  ],
+  ['a new member inherits no disks', 'wipedDisk', 'effects.replaceDisks(peer.disks)', 'void peer'],
+  ['a running majority is not counted', 'secondCluster', 'alive.length > 0 &&', 'false &&'],
+]);
+
+const cards = inFile('rules/cards.ts', [
+  ['ids are not compared', 'stoppedByStranger', 'return one.history.id === other.history.id', 'return true'],
+  ['plans are not compared', 'overwritten', 'one.plan === other.plan', 'true'],
+  ['a new server votes before it has asked its peers', 'secondCluster', "state.phase === 'probing' ||", ''],
+  ['electors are not compared', 'overwritten', '|| haveSameElectors(member, server)', '|| true'],
+  ['a wiped member is invited', 'wipedDisk', 'if (hasLostDisk(server, member)) return false;', ''],
+]);
+
 export const modelEdits: readonly ModelEdit[] = [
   ...lockRules,
   ...lockChart,
@@ -185,4 +205,6 @@ export const modelEdits: readonly ModelEdit[] = [
   ...forcedClusters,
   ...migrationRules,
   ...migrationChart,
+  ...admissionRules,
+  ...cards,
 ];

@@ -1,4 +1,6 @@
-/** The random runs of locks, migrations, lost disks and forced clusters, with and without edits. */
+/**
+ * The random runs of locks, migrations, admission, lost disks and forced clusters, with and without edits.
+ */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,14 +11,16 @@ import { lostDisks } from '../../spec/lemmas/lost-disks.ts';
 import { repository } from '../../tools/build/repository.ts';
 import { type LoadedModules, loadEdited } from '../../tools/check/bugs/edited-modules.ts';
 import { touchesChart, withGenerated } from '../../tools/check/bugs/regenerate.ts';
+import { admissionModel } from '../../tools/check/search/models/admission-model.ts';
 import { diskModel } from '../../tools/check/search/models/disk-model.ts';
 import { forcedClusterModel } from '../../tools/check/search/models/forced-cluster-model.ts';
 import { lockModel } from '../../tools/check/search/models/lock-model.ts';
 import { migrationModel } from '../../tools/check/search/models/migration-model.ts';
 import { quorumModel } from '../../tools/check/search/models/quorum-model.ts';
 import { play, type RandomModel, searchModel } from '../../tools/check/search/models/random-runs.ts';
-import { chartOf, searchedBranches } from '../../tools/check/search/searched-branches.ts';
+import { allCharts, chartOf, searchedBranches } from '../../tools/check/search/searched-branches.ts';
 import { SeededRandom } from '../../tools/lib/seeded-random.ts';
+import { machines } from '../../tools/paths/machines.ts';
 import { type ModelEdit, modelEdits } from './model-edits.ts';
 
 type AnyModel = RandomModel<unknown, unknown>;
@@ -31,7 +35,7 @@ async function modelWith({ path, from, to }: ModelEdit): Promise<AnyModel> {
   expect(text).toContain(from);
   const sources = { [`spec/${path}`]: text.replace(from, to) };
   const overlay = touchesChart(sources) ? await withGenerated(sources) : sources;
-  const name = /lock|disk|forced-cluster|migration/.exec(path)?.[0];
+  const name = /lock|disk|forced-cluster|migration/.exec(path)?.[0] ?? 'admission';
   const exported = await loadEdited(overlay, [`tools/check/search/models/${name}-model.ts`], kept);
   return Object.values(exported)[0];
 }
@@ -45,7 +49,7 @@ const searchEdit = async (name: string) =>
 it('the specification breaks no lemma, and the runs take every transition that does something', () => {
   const taken = new Set<number>();
 
-  for (const model of [lockModel, migrationModel, diskModel, forcedClusterModel, quorumModel])
+  for (const model of [lockModel, migrationModel, admissionModel, diskModel, forcedClusterModel, quorumModel])
     expect(search(model as AnyModel, 3 * RUNS, taken)).toBeNull();
 
   const acting = searchedBranches.filter(({ target, actions }) => target !== null || actions.length > 0);
@@ -63,6 +67,10 @@ it.each(modelEdits)('$path: $name: $expected', async (edit) => {
   }
 
   expect(found).toBe(edit.expected);
+});
+
+it('the path tests list the charts in the order of the search, which --watch relies on', () => {
+  expect(machines.map(({ name }) => name.replace('-', ' '))).toEqual(allCharts);
 });
 
 it('every lemma is broken by one of the edits', () => {

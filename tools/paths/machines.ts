@@ -1,22 +1,28 @@
 /** The machines of spec/, with what the path tests need to run each. */
 
+import { branches as admissionBranches } from '../../generated/admission/branches.ts';
+import * as admissionCode from '../../generated/admission/step.ts';
 import { chartEvents, eventFields } from '../../generated/event-fields.ts';
 import { branches as lockBranches } from '../../generated/lock-request/branches.ts';
 import * as lockCode from '../../generated/lock-request/step.ts';
 import { branches as migrationBranches } from '../../generated/migration/branches.ts';
 import * as migrationCode from '../../generated/migration/step.ts';
+import type { AdmissionState } from '../../spec/admission.ts';
 import { type BootImage, bootServerState } from '../../spec/boot.ts';
 import type { LockRequestState } from '../../spec/locks.ts';
+import { admissionMachine } from '../../spec/machines/admission.machine.ts';
 import { lockRequestMachine } from '../../spec/machines/lock-request.machine.ts';
 import { migrationMachine } from '../../spec/machines/migration.machine.ts';
 import { followers } from '../../spec/machines/server-setup.ts';
 import type { MigrationState } from '../../spec/migration.ts';
+import * as admissionRules from '../../spec/rules/admission.ts';
 import * as lockRules from '../../spec/rules/locks.ts';
 import * as migrationRules from '../../spec/rules/migration.ts';
 import type { ServerState } from '../../spec/state.ts';
 import { BranchTable } from '../lib/chart/branch-table.ts';
 import { objectsWith } from '../lib/chart/field-values.ts';
 import { followerTable, serverTable } from '../trace/server-chart.ts';
+import { admissionEvents, admissionImages } from './admission-samples.ts';
 import { show } from './first-difference.ts';
 import { Lockstep, type Subject } from './lockstep.ts';
 import { serversOf } from './server/event-draft.ts';
@@ -53,7 +59,7 @@ export const lockRequest = plainMachine<LockRequestState>('lock-request', {
   code: lockCode,
   types: chartEvents.lockRequest,
   rules: lockRules,
-  input: { ttlMs: 1000, clockDrift: 0.05, token: 0, renewedMs: Number.NEGATIVE_INFINITY },
+  inputs: [{ ttlMs: 1000, clockDrift: 0.05, token: 0, renewedMs: Number.NEGATIVE_INFINITY }],
 });
 
 const migration = plainMachine<MigrationState>('migration', {
@@ -61,10 +67,20 @@ const migration = plainMachine<MigrationState>('migration', {
   code: migrationCode,
   types: chartEvents.migration,
   rules: migrationRules,
-  input: { number: 2 },
+  inputs: [{ number: 2 }],
 });
 
-export const machines: readonly TestedMachine[] = [server, lockRequest, migration];
+const admission = plainMachine<AdmissionState>('admission', {
+  table: new BranchTable(admissionMachine, admissionBranches),
+  code: admissionCode,
+  types: chartEvents.admission,
+  rules: admissionRules,
+  inputs: admissionImages,
+  samples: admissionEvents,
+});
+
+/** In the order of `searchedBranches`, on which `npm run inspect -- --watch` relies. */
+export const machines: readonly TestedMachine[] = [server, lockRequest, migration, admission];
 
 interface PlainMachine<State> {
   readonly table: BranchTable;
@@ -73,19 +89,25 @@ interface PlainMachine<State> {
   readonly types: readonly string[];
   /** The module with its guards. */
   readonly rules: object;
-  readonly input: State;
+  readonly inputs: readonly State[];
+  /** These replace the generated events of their types. */
+  readonly samples?: readonly { readonly type: string }[];
 }
 
 /** A machine without children, which gets the same events in every state. */
 function plainMachine<State extends object>(
   name: string,
-  { table, code, types, rules, input }: PlainMachine<State>,
+  { table, code, types, rules, inputs, samples = [] }: PlainMachine<State>,
 ): TestedMachine<State, State> {
-  const events = eventsOf(types, [...Object.values(input), ...literalsIn(rules)]);
+  const generated = types.filter((type) => !samples.some((sample) => sample.type === type));
+  const events = [
+    ...samples,
+    ...eventsOf(generated, [...inputs.flatMap(Object.values), ...literalsIn(rules)]),
+  ];
   const model = {
     machine: table.machine,
     table,
-    images: [input],
+    images: inputs,
     eventsIn: () => events,
     keyOf: (role: string, state: State) => `${role} ${show(state)}`,
   };

@@ -65,13 +65,15 @@ const adapterFiles = new Set([
 ]);
 const hasChart = (name: string) => name.endsWith('.ts') && !adapterFiles.has(name);
 
-/** The checks that judge a mutant run no tables. The migration chart has a model check of its own. */
-const isMigration = (name: string) => name.startsWith('migration.');
+/**
+ * The checks that judge a mutant run neither tables nor admission. Their charts have searches of their own.
+ */
+const hasOwnSearch = (name: string) => /^(migration|admission|cards)\./.test(name);
 
 function sourcesIn(root: string, folder: string, isWanted: (name: string) => boolean): readonly Source[] {
   const names = readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' });
   return names
-    .filter((name) => isSourceFile(name) && isWanted(name) && !isMigration(name))
+    .filter((name) => isSourceFile(name) && isWanted(name) && !hasOwnSearch(name))
     .sort()
     .map((name) => read(root, `${folder}/${name}`));
 }

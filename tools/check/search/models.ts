@@ -1,6 +1,7 @@
 /** The searches for those parts of the specification that are outside the server's chart. */
 
 import type { SeededRandom } from '../../lib/seeded-random.ts';
+import { admissionModel } from './models/admission-model.ts';
 import { diskModel } from './models/disk-model.ts';
 import { forcedClusterModel } from './models/forced-cluster-model.ts';
 import { lockModel } from './models/lock-model.ts';
@@ -26,6 +27,10 @@ export function searchModels(charts: readonly ChartName[], options: ModelOptions
   }
   return null;
 }
+
+/** Its runs are much longer than those of the other models, so it has a budget of its own. */
+export const searchAdmission = (options: ModelOptions): ModelFinding | null =>
+  searchModel(admissionModel, options);
 
 const QUORUM_RUNS = 500;
 

@@ -27,7 +27,7 @@ import { messageTypeOf } from './invented-messages.ts';
 import { type Lead, LeadPool } from './lead-pool.ts';
 import { designInvariants, LemmaChecker } from './lemma-checker.ts';
 import { FURTHER_RUNS } from './models/random-runs.ts';
-import { type ModelFinding, searchModels, searchQuorums } from './models.ts';
+import { type ModelFinding, searchAdmission, searchModels, searchQuorums } from './models.ts';
 import { type Comparison, PhaseComparison } from './phase-comparison.ts';
 import { replayVaried, restartAll, takePhase } from './phases.ts';
 import { type Prefix, PrefixPool } from './prefix-pool.ts';
@@ -92,6 +92,11 @@ const PATH_SHARE = 0.2;
 /** The runs of each model per round, which take a few milliseconds, and if the edit is in its chart. */
 const MODEL_RUNS = 50;
 const EDITED_MODEL_RUNS = 400;
+/**
+ * The same for admission, whose runs are ten times as long. Without a cluster to search, it gets the above.
+ */
+const ADMISSION_RUNS = 15;
+const EDITED_ADMISSION_RUNS = 100;
 /** Until this many divergences are known, half of the phases with an affected transition are compared. */
 const WANTED_DIVERGENCES = 300;
 /** The first phases that take an affected transition are all compared, up to this many. */
@@ -184,10 +189,22 @@ class Search {
   #runRounds(charts: readonly ChartName[]): ModelFinding | null {
     const edited = searchedBranches.filter(({ number }) => this.#affected.has(number)).map(chartOf);
     const runs = edited.some((chart) => chart !== 'server') ? EDITED_MODEL_RUNS : MODEL_RUNS;
+    const beside =
+      edited.length > 0 && edited.every((chart) => chart === 'admission')
+        ? EDITED_ADMISSION_RUNS
+        : ADMISSION_RUNS;
+    const ofAdmission = {
+      random: this.#random.fork('admission'),
+      runs: charts.includes('server') ? beside : runs,
+    };
     let found: ModelFinding | null = null;
     while (this.#mayContinue()) {
       this.#forgetFeatures();
-      found = searchModels(charts, { random: this.#random, runs, taken: this.#features.branches }) ?? found;
+      const taken = this.#features.branches;
+      found =
+        searchModels(charts, { random: this.#random, runs, taken }) ??
+        (charts.includes('admission') ? searchAdmission({ ...ofAdmission, taken }) : null) ??
+        found;
       this.#countFeatures();
       if (found !== null && !(this.#options.isDeep && found.isLemma)) break;
       if (found !== null) this.#phases += FURTHER_RUNS;

@@ -17,6 +17,7 @@ const contexts: Readonly<Record<string, { readonly code: string; readonly file: 
   followerProgress: { code: '({ input }) => input', file: 'spec/rules/replication.ts' },
   lockRequest: { code: '({ input }) => input', file: 'runtime/member/locks/locks.ts' },
   migration: { code: '({ input }) => input', file: 'runtime/tables/migration.ts' },
+  admission: { code: '({ input }) => input', file: 'runtime/node/history/admission.ts' },
 };
 
 /** The timers that the election timeout sets, with the numbers that stand for them in XState. */
@@ -71,16 +72,31 @@ export function checkRuntimeAssumptions(
     refusals.add(syntax.locationInSetup(timer), problem, fix);
   }
   if (chart.name === 'migration') checkMigration(read, refusals);
+  if (chart.name === 'admission')
+    refuseTimers(
+      read,
+      refusals,
+      'Delete it: PeersProbed follows once every peer has responded or timed out.',
+    );
 }
 
-function checkMigration({ chart }: ReadChart, refusals: Refusals): void {
+function refuseTimers({ chart }: ReadChart, refusals: Refusals, fix: string): void {
   for (const state of chart.states) {
     for (const timer of state.timers) {
       const { location } = listOf(state, { kind: 'after', timer }) ?? state;
-      const problem = `The timer '${timer}' would never expire: the runtime has no timers for the migration chart.`;
-      const fix = 'Delete it, and handle StepFailed instead: a request that times out raises that event.';
+      const problem = `The timer '${timer}' would never expire: the runtime has no timers for the ${chart.name} chart.`;
       refusals.add(location, problem, fix);
     }
+  }
+}
+
+function checkMigration(read: ReadChart, refusals: Refusals): void {
+  refuseTimers(
+    read,
+    refusals,
+    'Delete it, and handle StepFailed instead: a request that times out raises that event.',
+  );
+  for (const state of read.chart.states) {
     if (!endsChart(state) || ['ended', 'failed'].includes(state.path)) continue;
     const problem = `The runtime would not notice that a migration has ended in '${state.path}'.`;
     refusals.add(state.location, problem, "Use the final state 'ended' or 'failed'.");

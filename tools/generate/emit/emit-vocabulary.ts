@@ -1,12 +1,12 @@
 /**
- * vocabulary.ts, lock-vocabulary.ts and disk-vocabulary.ts: export the types of the specification to the
- * runtime, which must not import spec/ itself.
+ * vocabulary.ts and the three files like it: export the types of the specification to the runtime, which must
+ * not import spec/ itself.
  */
 
 import { type GeneratedFile, Printer } from '../printer.ts';
 
 export function emitVocabularies(): readonly GeneratedFile[] {
-  return [emitVocabulary(), emitLockVocabulary(), emitDiskVocabulary()];
+  return [emitVocabulary(), emitLockVocabulary(), emitDiskVocabulary(), emitAdmissionVocabulary()];
 }
 
 /**
@@ -85,5 +85,13 @@ function emitDiskVocabulary(): GeneratedFile {
   const printer = new Printer('disk-vocabulary.ts', 'spec/');
   printer.print(`export type * from '../spec/disks.ts';
 export { lossOf, rememberDisk, withAcknowledged } from '../spec/disks.ts';`);
+  return printer.file();
+}
+
+/** The types of admission, and the rules that the runtime calls outside the chart. Not public either. */
+function emitAdmissionVocabulary(): GeneratedFile {
+  const printer = new Printer('admission-vocabulary.ts', 'spec/');
+  printer.print(`export type * from '../spec/admission.ts';
+export { cardOf, descendsFrom, hasHistory, isSuccessor, NO_ID, plansAgree, takesMessage } from '../spec/rules/cards.ts';`);
   return printer.file();
 }

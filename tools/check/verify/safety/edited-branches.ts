@@ -14,6 +14,7 @@ export const calledBySearch = [
   'bootBallot',
   'bootServerState',
   'cannotBeReplaced',
+  'cardOf',
   'claimedIndex',
   'copyServerState',
   'followerMayRest',
@@ -36,6 +37,7 @@ export const calledBySearch = [
   'requestHasTurn',
   'roundIsConfirmed',
   'savedConfigurations',
+  'takesMessage',
   'timerLengthMs',
   'withAcknowledged',
 ];
@@ -44,6 +46,7 @@ export const calledBySearch = [
 const ownFiles: readonly (readonly [ChartName, RegExp])[] = [
   ['lock request', /^spec\/((rules|lemmas)\/)?locks\.ts$|^spec\/machines\/lock-request\./],
   ['migration', /^spec\/(rules\/|machines\/)?migration\./],
+  ['admission', /^spec\/((rules\/|machines\/)?admission\.|rules\/cards\.)/],
 ];
 
 export interface EditedBranches {

@@ -237,7 +237,7 @@ const counted = (count: number) => count.toLocaleString('en');
 /** Describes the extent of the searches that depend only on the files. */
 export function describeSafety({ phases, branches }: Pick<Safety, 'phases' | 'branches'>): string {
   return (
-    `SEARCHED: ${counted(phases)} random phases of clusters with 2 to 5 servers, and runs of locks and migrations.\n` +
+    `SEARCHED: ${counted(phases)} random phases of clusters with 2 to 5 servers, and runs of locks, migrations and admission.\n` +
     `  They took ${branches.size} of ${searchedBranches.length} transitions, and broke neither the model nor a lemma. ` +
     'A random search can miss bugs.'
   );

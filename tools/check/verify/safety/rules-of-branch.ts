@@ -2,6 +2,7 @@
 
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import type { Branch } from '../../../../generated/branch.ts';
+import { admissionMachine } from '../../../../spec/machines/admission.machine.ts';
 import { followerProgressMachine } from '../../../../spec/machines/follower-progress.machine.ts';
 import { lockRequestMachine } from '../../../../spec/machines/lock-request.machine.ts';
 import { migrationMachine } from '../../../../spec/machines/migration.machine.ts';
@@ -12,6 +13,7 @@ export const searchedCharts = [
   { prefix: 'follower:', file: 'follower-progress.machine.ts', machine: followerProgressMachine },
   { prefix: 'lock request:', file: 'lock-request.machine.ts', machine: lockRequestMachine },
   { prefix: 'migration:', file: 'migration.machine.ts', machine: migrationMachine },
+  { prefix: 'admission:', file: 'admission.machine.ts', machine: admissionMachine },
   { prefix: '', file: 'server.machine.ts', machine: serverMachine },
 ] as const;
 

@@ -1,0 +1,197 @@
+// Generated from spec/machines/admission.machine.ts by tools/generate.
+// Do not edit: change the source and run `npm run generate`.
+
+import type {
+  ForceRequested,
+  HistoryCommitted,
+  LossReported,
+  PeerMet,
+  PeersProbed,
+  RemovalReported,
+  ReplicationBegan,
+  Started,
+} from '../../spec/admission.ts';
+import {
+  admitAsGuest,
+  admitAsOutsider,
+  admitFully,
+  areFellows,
+  bothAreMembers,
+  isHost,
+  logsCompete,
+  mayJoinPeer,
+  ownDiskIsLost,
+  peerDiskIsLost,
+  peerIsBelieved,
+  peerIsStranger,
+  peerMayJoin,
+  peerWasForcedFromHere,
+  recordPeer,
+  refuseOwnDisk,
+  refusePeerDisk,
+  refuseStranger,
+  removalIsProved,
+  reportMismatch,
+  stopAsLost,
+  stopAsRemoved,
+  stopAsSuperseded,
+} from '../../spec/rules/admission.ts';
+import { enterForcing } from './enter-exit.ts';
+import * as first from './numbers.ts';
+import type { Admission, StepEffects } from './role.ts';
+
+export function admissionOnPeerMet(admission: Admission, event: PeerMet, effects: StepEffects): boolean {
+  // Their logs may have different entries with the same index and term.
+  if (peerIsStranger(admission, event)) {
+    effects.took(first.admissionOnPeerMet);
+    refuseStranger(admission, event, effects);
+    reportMismatch(admission, event, effects);
+    return false;
+  }
+  // This server has forgotten its vote.
+  if (ownDiskIsLost(admission, event)) {
+    effects.took(first.admissionOnPeerMet + 1);
+    refuseOwnDisk(admission, event, effects);
+    return false;
+  }
+  // The peer has forgotten its vote.
+  if (peerDiskIsLost(admission, event)) {
+    effects.took(first.admissionOnPeerMet + 2);
+    refusePeerDisk(admission, event, effects);
+    return false;
+  }
+  // From here on, Raft decides.
+  if (bothAreMembers(admission, event)) {
+    effects.took(first.admissionOnPeerMet + 3);
+    recordPeer(admission, event, effects);
+    admitFully(admission, event, effects);
+    return false;
+  }
+  // They found the cluster together.
+  if (areFellows(admission, event)) {
+    effects.took(first.admissionOnPeerMet + 4);
+    recordPeer(admission, event, effects);
+    admitFully(admission, event, effects);
+    return false;
+  }
+  // It votes too, because a leader that restarts after adding it may need that vote.
+  if (mayJoinPeer(admission, event)) {
+    effects.took(first.admissionOnPeerMet + 5);
+    recordPeer(admission, event, effects);
+    admitFully(admission, event, effects);
+    return false;
+  }
+  // The peer gets full access once its card has the id.
+  if (peerMayJoin(admission, event)) {
+    effects.took(first.admissionOnPeerMet + 6);
+    recordPeer(admission, event, effects);
+    admitAsGuest(admission, event, effects);
+    return false;
+  }
+  // The groups that the two hosts share go on working.
+  if (logsCompete(admission, event) && isHost(admission, event)) {
+    effects.took(first.admissionOnPeerMet + 7);
+    recordPeer(admission, event, effects);
+    admitAsOutsider(admission, event, effects);
+    reportMismatch(admission, event, effects);
+    return false;
+  }
+  // For example, a removed founder has started with an empty directory.
+  if (logsCompete(admission, event)) {
+    effects.took(first.admissionOnPeerMet + 8);
+    refuseStranger(admission, event, effects);
+    reportMismatch(admission, event, effects);
+    return false;
+  }
+  // Nothing is wrong: both wait to be added, or a host runs only groups of the application.
+  effects.took(first.admissionOnPeerMet + 9);
+  recordPeer(admission, event, effects);
+  admitAsOutsider(admission, event, effects);
+  return false;
+}
+
+export function admissionOnLossReported(
+  admission: Admission,
+  event: LossReported,
+  effects: StepEffects,
+): boolean {
+  // The operator must bring back the right directory, or replace the server.
+  if (peerIsBelieved(admission, event)) {
+    effects.took(first.admissionOnLossReported);
+    stopAsLost(admission, event, effects);
+    return false;
+  }
+  // A forgotten member, or a founder with an empty disk, must not stop a server that has data.
+  effects.took(first.admissionOnLossReported + 1);
+  return false;
+}
+
+export function admissionOnRemovalReported(
+  admission: Admission,
+  event: RemovalReported,
+  effects: StepEffects,
+): boolean {
+  // A server that has a leader does not ask, so a mistaken force cannot stop a working majority.
+  if (peerWasForcedFromHere(admission, event)) {
+    effects.took(first.admissionOnRemovalReported);
+    stopAsSuperseded(admission, event, effects);
+    return false;
+  }
+  // Removed servers could otherwise elect a leader of their own.
+  if (removalIsProved(admission, event)) {
+    effects.took(first.admissionOnRemovalReported + 1);
+    stopAsRemoved(admission, event, effects);
+    return false;
+  }
+  // The peer is of another history, or has an earlier configuration.
+  effects.took(first.admissionOnRemovalReported + 2);
+  return false;
+}
+
+/** A server that has not learned the id yet may have acknowledged data, too. */
+export function admissionOnForceRequested(
+  admission: Admission,
+  _event: ForceRequested,
+  effects: StepEffects,
+): boolean {
+  effects.took(first.admissionOnForceRequested);
+  admission.role = 'forcing';
+  enterForcing(admission, effects);
+  return false;
+}
+
+export function admissionOnStarted(_admission: Admission, _event: Started, effects: StepEffects): boolean {
+  // The server has started already.
+  effects.took(first.admissionOnStarted);
+  return false;
+}
+
+export function admissionOnReplicationBegan(
+  _admission: Admission,
+  _event: ReplicationBegan,
+  effects: StepEffects,
+): boolean {
+  // The server knows its history.
+  effects.took(first.admissionOnReplicationBegan);
+  return false;
+}
+
+export function admissionOnHistoryCommitted(
+  _admission: Admission,
+  _event: HistoryCommitted,
+  effects: StepEffects,
+): boolean {
+  // The server is not running.
+  effects.took(first.admissionOnHistoryCommitted);
+  return false;
+}
+
+export function admissionOnPeersProbed(
+  _admission: Admission,
+  _event: PeersProbed,
+  effects: StepEffects,
+): boolean {
+  // A peer has decided the matter, or the server has not asked.
+  effects.took(first.admissionOnPeersProbed);
+  return false;
+}

@@ -1,0 +1,73 @@
+// Generated from spec/machines/admission.machine.ts by tools/generate.
+// Do not edit: change the source and run `npm run generate`.
+
+import type { Branch } from '../branch.ts';
+
+export const forcingBranches: readonly Omit<Branch, 'number'>[] = [
+  {
+    state: 'forcing',
+    on: 'PeerMet',
+    guard: 'peerWasForcedFromHere',
+    target: 'refused',
+    reenter: false,
+    actions: ['refuseForSibling'],
+    looksAgain: false,
+    why: 'The option is in settings that the servers share, and they start one after the other.',
+    citation: '',
+  },
+  {
+    state: 'forcing',
+    on: 'PeerMet',
+    guard: 'peerHasSameData && peerIsForcing',
+    target: 'refused',
+    reenter: false,
+    actions: ['refuseForRival'],
+    looksAgain: false,
+    why: 'The option is in settings that the servers share, and they start together.',
+    citation: '',
+  },
+  {
+    state: 'forcing',
+    on: 'PeerMet',
+    guard: 'peerHasSameData',
+    target: null,
+    reenter: false,
+    actions: ['countPeer'],
+    looksAgain: false,
+    why: 'It counts towards a majority.',
+    citation: '',
+  },
+  {
+    state: 'forcing',
+    on: 'PeerMet',
+    guard: null,
+    target: null,
+    reenter: false,
+    actions: [],
+    looksAgain: false,
+    why: 'The peer cannot help to elect a leader.',
+    citation: '',
+  },
+  {
+    state: 'forcing',
+    on: 'PeersProbed',
+    guard: 'majorityIsAlive',
+    target: 'refused',
+    reenter: false,
+    actions: ['refuseForMajority'],
+    looksAgain: false,
+    why: 'The cluster is healthy.',
+    citation: '',
+  },
+  {
+    state: 'forcing',
+    on: 'PeersProbed',
+    guard: null,
+    target: 'forced',
+    reenter: false,
+    actions: [],
+    looksAgain: false,
+    why: 'The operator has promised that the others are gone for good.',
+    citation: '',
+  },
+];

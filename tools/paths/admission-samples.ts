@@ -1,0 +1,71 @@
+/** The directories and peers of the admission chart's path tests. Its guards need cards that fit together. */
+
+import type { AdmissionEvent, AdmissionState, Card, History, LocalFacts } from '../../spec/admission.ts';
+import { simpleConfiguration } from '../../spec/rules/membership.ts';
+import type { NodeId } from '../../spec/vocabulary.ts';
+
+const founded: History = { id: 'h1', origin: 'founded', beganMs: 0, founders: 'abc', ancestors: [] };
+const ancestors = [{ id: founded.id, term: 1, index: 1, atMs: 0 }];
+const forced: History = { ...founded, id: 'h2', origin: 'forced', founders: 'b', ancestors };
+
+const blank: AdmissionState = {
+  phase: 'probing',
+  history: null,
+  isUnnamed: false,
+  isJoiner: false,
+  isRestored: false,
+  isBlank: true,
+  waitsFor: null,
+  waitsForRestore: false,
+  alive: [],
+};
+
+export const admissionImages: readonly AdmissionState[] = [
+  blank,
+  { ...blank, isJoiner: true },
+  { ...blank, isBlank: false },
+  { ...blank, waitsFor: 'b' },
+  { ...blank, isBlank: false, isUnnamed: true },
+];
+
+const disksOf = (...ids: readonly string[]) => ids.map((diskId) => ({ name: diskId.charAt(0), diskId }));
+
+const empty: LocalFacts = {
+  name: 'a',
+  plan: 'abc',
+  hasEntries: false,
+  listsPeer: true,
+  disks: disksOf('a0', 'b0'),
+  isHost: false,
+  hasLog: true,
+};
+const founder: Card = { ...empty, ...blank, name: 'b', phase: 'founding' };
+const member: Card = { ...founder, phase: 'member', history: founded, isBlank: false, hasEntries: true };
+
+const meetings = [
+  ...[
+    founder,
+    { ...founder, isJoiner: true },
+    { ...founder, phase: 'waiting' as const },
+    member,
+    { ...member, listsPeer: false },
+    { ...member, disks: disksOf('a1', 'b0') },
+    { ...member, disks: disksOf('a0', 'b1') },
+    { ...member, phase: 'forcing' as const },
+    { ...member, history: forced, plan: 'b' },
+  ].map((peer) => ({ local: empty, peer })),
+  { local: { ...empty, isHost: true }, peer: { ...member, isHost: true, listsPeer: false } },
+  { local: { ...empty, isHost: true, hasLog: false }, peer: { ...member, isHost: true, listsPeer: false } },
+];
+
+export const admissionEvents: readonly AdmissionEvent[] = [
+  ...meetings.flatMap((meeting): AdmissionEvent[] => [
+    { type: 'PeerMet', ...meeting },
+    { type: 'ReplicationBegan', ...meeting },
+    { type: 'LossReported', ...meeting },
+    { type: 'RemovalReported', ...meeting, isLater: true },
+  ]),
+  { type: 'HistoryCommitted', history: founded },
+  { type: 'PeersProbed', name: 'a', configuration: simpleConfiguration(['a', 'b', 'c'] as NodeId[]) },
+  { type: 'ForceRequested' },
+];

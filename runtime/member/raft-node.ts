@@ -29,6 +29,7 @@ import { SharedStore } from './shared-store.ts';
 import { StoreAdmission } from './store-admission.ts';
 import { forMachine } from './store-prefix.ts';
 import { quotaBytesRange } from './store-quota.ts';
+import { TokenOffset } from './token-offset.ts';
 
 const NO_LIMIT = Number.POSITIVE_INFINITY;
 
@@ -46,6 +47,8 @@ export interface NodeEnvironment {
   readonly space?: SpaceLimits;
   /** The source of the time of typed commands. Default: the node's clock. */
   readonly wallClock?: Clock;
+  /** For the application's groups on a host: see TokenOffset. */
+  readonly tokenFloor?: (() => number | null) | undefined;
 }
 
 export class RaftNode extends RaftServer {
@@ -67,6 +70,7 @@ export class RaftNode extends RaftServer {
   private readonly support: MachineSupport;
   private readonly loggedCalls: LoggedCalls;
   private readonly clockPolls: ClockPolls;
+  private readonly tokenOffset: TokenOffset;
   private readonly keptChanges = new KeptChanges();
 
   /**
@@ -90,12 +94,13 @@ export class RaftNode extends RaftServer {
       random,
       submit: (kind, request, abort) => this.submit(kind, request, abort),
     });
+    this.tokenOffset = this.offsetTokens(admission, environment);
     this.writesEnded = () => this.sharedStore.windows.writes.ended();
     this.sharedStore = new SharedStore({
       clock,
       machine,
       limits: options.requestLimits ?? {},
-      propose: (command, abort) => admission.propose(command, abort),
+      propose: this.tokenOffset.before((command, abort) => admission.propose(command, abort)),
       read: (query, abort) => admission.read(query, abort),
       leads: () => this.running !== null && ledTerm(this.running.server) !== null,
       onCommand: () => this.clockPolls.observe(),
@@ -248,6 +253,14 @@ export class RaftNode extends RaftServer {
     await writes.during(this.settings.clock, options?.timeoutMs ?? CLOSE_MS, super.close(options));
   }
 
+  private offsetTokens(admission: StoreAdmission, { tokenFloor = () => null }: NodeEnvironment): TokenOffset {
+    return new TokenOffset({
+      floor: tokenFloor,
+      read: (query) => this.sharedStore.read(query),
+      propose: (command) => admission.propose(command),
+    });
+  }
+
   private watchClocks(
     { localStore }: NodeMachine,
     { wallClock = this.settings.clock }: NodeEnvironment,
@@ -305,11 +318,15 @@ export class RaftNode extends RaftServer {
     const { versions, settings } = this;
     if (versions?.allowsTokenFloor === undefined) return job;
     return async (leadership) => {
-      const { isHeld, signal, token } = leadership;
+      const { isHeld, signal } = leadership;
+      const token = () => leadership.token + this.tokenOffset.value;
+      const raiseTokens = () => this.sharedStore.raiseTokens(token());
       let hasEnded = false;
       const raise = async (): Promise<boolean> => {
         while (!hasEnded && isHeld() && !signal.aborted) {
-          const raising = versions.allowsTokenFloor?.() ? this.sharedStore.raiseTokens(token) : null;
+          const raising = versions.allowsTokenFloor?.()
+            ? (this.tokenOffset.settle()?.then(raiseTokens) ?? raiseTokens())
+            : null;
           if (await raising?.then(isHeld, () => false)) return true;
           await new Promise<void>((resolve) => settings.clock.startTimer(RETRY_MS, resolve));
         }
@@ -319,7 +336,7 @@ export class RaftNode extends RaftServer {
       // A job that started after the abort would wait for that event for ever.
       if (versions.allowsTokenFloor?.() && (!(await raised) || signal.aborted)) return undefined;
       try {
-        return await job(leadership);
+        return await job({ ...leadership, token: token() });
       } finally {
         hasEnded = true;
       }

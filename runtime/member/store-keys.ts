@@ -15,6 +15,9 @@ export const MAX_NAME_BYTES = 1024;
  */
 export const HISTORY_KEY = 'clients/addresses/history' as ByteString;
 
+/** See token-offset.ts. A restore deletes it because of its prefix, and raises the log index instead. */
+export const TOKEN_OFFSET_KEY = 'clients/addresses/token-offset' as ByteString;
+
 export function isName(value: unknown): value is string {
   if (typeof value !== 'string' || value === '') return false;
   return isWellFormedText(value) && utf8Length(value) <= MAX_NAME_BYTES;

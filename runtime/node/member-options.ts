@@ -6,7 +6,7 @@ import type { RaftNode } from '../member/raft-node.ts';
 
 /** What a standalone node uses. The id and the token are on disk, and must not change. */
 export const STANDALONE = { id: 'n1', clusterToken: 'default', peers: { n1: '' } } as const;
-const PEER_OPTIONS = ['listen', 'seeds', 'tls', 'joinExisting', 'joins', 'forceNewCluster'] as const;
+const PEER_OPTIONS = ['listen', 'seeds', 'tls', 'joinExisting', 'joins', 'grow', 'forceNewCluster'] as const;
 type ClusterOption = keyof typeof STANDALONE | (typeof PEER_OPTIONS)[number];
 
 /** The options of a standalone node: the only member of its cluster, without a peer port. */

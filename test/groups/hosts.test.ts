@@ -136,8 +136,9 @@ describe('three hosts', () => {
     await hosts.stop('h3');
     const bringBack = hosts.copyOf('h3');
     await hosts.start('h3');
-    await hosts.host('h3').openGroup('orders', { stateMachine: new Journal() });
-    await proposeText(node as RaftNode, 'two');
+    const restarted = await hosts.host('h3').openGroup('orders', { stateMachine: new Journal() });
+    // Through h3, so that a peer has seen its latest start.
+    await proposeText(restarted, 'two');
     await hosts.stop('h3');
     bringBack();
 

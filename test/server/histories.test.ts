@@ -50,6 +50,35 @@ it('servers without data found no cluster once they have met a restored one', as
   await expect.poll(() => again?.output).toMatch(/founds no cluster, because it has met a,/);
 });
 
+it('a server that was refused for its empty directory founds no cluster while the members are down', async () => {
+  const trio = await ProcessCluster.prepare(['d', 'e', 'f']);
+  await trio.start();
+  for (const name of trio.names) await putForSure(trio.endpointOf(name), 'k', 'value');
+  await trio.until('d has run', async () =>
+    (await trio.members('e')).every(({ name }) => name !== undefined),
+  );
+  await trio.kill('d');
+  await trio.wipe('d');
+  await trio.launch('d').failedStart();
+  await trio.kill('e', 'f');
+  await trio.wipe('e');
+
+  const [again] = ['d', 'e'].map((name) => trio.launch(name));
+
+  await expect.poll(() => again?.output).toMatch(/founds no cluster, because it has met [ef],/);
+});
+
+it('a founder that starts late joins without a warning', async () => {
+  const trio = await ProcessCluster.prepare(['d', 'e', 'f']);
+  await trio.start(['d', 'e']);
+  await putForSure(trio.endpointOf('d'), 'k', 'value');
+
+  await trio.start(['f']);
+
+  expect(await valueAt(trio.endpointOf('f'), 'k')).toBe('value');
+  expect(trio.server('f').output).not.toMatch(/otherHistory/);
+});
+
 it.each(['follower', 'leader'])(
   'a %s that is removed through its own endpoint responds first',
   async (role) => {

@@ -14,7 +14,7 @@ import { restoreDirectory } from '../../runtime/server/snapshot-files/restored-d
 import { type AtEnd, newDirectory } from '../new-directory.ts';
 import { eventually, HUNG_MS, whenAvailable } from './eventually.ts';
 import { responseTo } from './gateway-client.ts';
-import { ServerProcess, TOKEN } from './server-process.ts';
+import { PROGRAM, ServerProcess, TOKEN } from './server-process.ts';
 
 /** A member in the gateway's JSON format. */
 interface GatewayMember {
@@ -35,6 +35,8 @@ const POLL_MS = 50;
 
 export class ProcessCluster {
   readonly names: readonly string[];
+  /** The binary of the servers that start from now on. */
+  program = PROGRAM;
   readonly #directory: string;
   readonly #servers = new Map<string, ServerProcess>();
   #members: readonly Member[] = [];
@@ -108,6 +110,7 @@ export class ProcessCluster {
       directory: this.#directory,
       clusterState,
       flags,
+      program: this.program,
     });
     this.#servers.set(name, server);
     return server;

@@ -21,6 +21,8 @@ export interface ServerOptions {
   readonly clusterState?: 'new' | 'existing';
   /** More flags. */
   readonly flags?: readonly string[];
+  /** Default: the binary of this checkout. */
+  readonly program?: string;
 }
 
 export const TOKEN = 'process-test';
@@ -29,10 +31,17 @@ export class ServerProcess extends LocalProcess {
   readonly name: string;
   #isPaused = false;
 
-  constructor({ member, listed, directory, clusterState = 'new', flags = [] }: ServerOptions) {
+  constructor({
+    member,
+    listed,
+    directory,
+    clusterState = 'new',
+    flags = [],
+    program = PROGRAM,
+  }: ServerOptions) {
     const ofCluster = { 'initial-cluster-state': clusterState, 'initial-cluster-token': TOKEN };
     super({
-      entryPoint: PROGRAM,
+      entryPoint: program,
       flags: [...toArguments({ ...memberFlags(member, listed, directory), ...ofCluster }), ...flags],
       execArgv: [],
       logPath: join(directory, `${member.name}.log`),

@@ -34,17 +34,10 @@ async function usedDirectory(): Promise<string> {
 
 /** The steps of the manual. */
 async function grow(dataDir: string, peers: Peers) {
-  const cluster = { clusterToken: 'default', peers };
+  const cluster = { clusterToken: 'default', peers, grow: true };
+  const n2 = await open({ ...cluster, id: 'n2', dataDir: newDirectory() });
+  const n3 = await open({ ...cluster, id: 'n3', dataDir: newDirectory() });
   const n1 = await open({ ...cluster, id: 'n1', dataDir });
-  await n1.whileLeading(() =>
-    n1.reconfigure([
-      { kind: 'update', id: 'n1', address: peers.n1 as string },
-      { kind: 'addFutureVoter', id: 'n2', address: peers.n2 as string },
-      { kind: 'addFutureVoter', id: 'n3', address: peers.n3 as string },
-    ]),
-  );
-  const n2 = await open({ ...cluster, id: 'n2', dataDir: newDirectory(), joinExisting: true });
-  const n3 = await open({ ...cluster, id: 'n3', dataDir: newDirectory(), joinExisting: true });
   // Each command is a round of replication, so this needs no timer.
   while (
     n1.status().committedConfiguration.voters.length < 3 ||
@@ -64,6 +57,26 @@ it('grows to three members that survive the loss of the first, and is then no lo
   expect(n2.status().configuration.addresses).toContainEqual({ id: 'n1', address: peers.n1 });
   await expect(open({ dataDir })).rejects.toThrow(/belongs to the cluster of n1, n2, n3\. Open it with id/);
   expect(await restock(await open({ id: 'n1', dataDir, clusterToken: 'default', peers }))).toBe(3);
+});
+
+it('grows only once, so that a restart adds no member again that was removed', async () => {
+  const [dataDir, peers] = [await usedDirectory(), await freePeers(['n1', 'n2', 'n3'])];
+  const options = { id: 'n1', dataDir, clusterToken: 'default', peers, grow: true };
+  const first = await open(options);
+  await first.reconfigure(['n2', 'n3'].map((id) => ({ kind: 'remove', id })));
+  await first.close();
+
+  const again = await open(options);
+
+  expect(again.status().configuration.addresses).toEqual([{ id: 'n1', address: peers.n1 }]);
+});
+
+it('does not grow from an empty directory', async () => {
+  const options = { id: 'n1', clusterToken: 'default', peers: await freePeers(['n1', 'n2']), grow: true };
+
+  await expect(open({ ...options, dataDir: newDirectory() })).rejects.toThrow(
+    /Cannot grow n1: .* has no data/,
+  );
 });
 
 it('is rejected by a cluster that has grown from another standalone node', async () => {

@@ -1,9 +1,10 @@
-/** Which servers admit each other, and whose word can stop one. */
+/** Which servers pass the handshake, which is all that earlier builds check. */
 
 import { expect, it } from 'vitest';
 import type { NodeId } from '../../generated/vocabulary.ts';
+import { conflictOf } from '../../runtime/node/history/earlier-builds.ts';
 import { type History, leaving, newHistory } from '../../runtime/node/history/history.ts';
-import { conflictOf, mayStop, type Standing, withoutHistory } from '../../runtime/node/history/standing.ts';
+import { type Standing, withoutHistory } from '../../runtime/node/history/standing.ts';
 import { decodeHello, encodeHello, MAX_HANDSHAKE_BYTES } from '../../runtime/node/transport/handshake.ts';
 import { WITH_HISTORIES } from '../../runtime/node/versions/cluster-version.ts';
 
@@ -40,15 +41,6 @@ it.each<[Name, Name, boolean]>([
 ])('"%s" and "%s" admit each other: %s', (one, other, expected) => {
   expect(conflictOf(servers[one], servers[other]) === null).toBe(expected);
   expect(conflictOf(servers[other], servers[one]) === null).toBe(expected);
-});
-
-it.each<[Name, Name, boolean]>([
-  ['founded', 'founded', true],
-  ['founded', 'empty founder', true],
-  ['empty founder', 'founded', false],
-  ['restored', 'waiting for its restore', false],
-])('"%s" can stop "%s": %s', (peer, own, expected) => {
-  expect(mayStop(servers[peer], servers[own])).toBe(expected);
 });
 
 it('a handshake has room for the longest names, after any number of restores', () => {

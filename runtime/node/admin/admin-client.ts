@@ -61,12 +61,19 @@ export async function askCluster<Result>(
   const { endpoints, dialler } = diallersOf(network, options);
   const problems = new Map<string, Error>();
   let cluster: string | undefined;
-  const onGreeting = (greeting: Greeting) => {
+  /** For each address that a member has named, the history of that member. */
+  const expected = new Map<string, string | undefined>();
+  const onGreeting = (endpoint: string, greeting: Greeting) => {
     cluster ??= greeting.cluster;
     if (cluster !== greeting.cluster) throw new PassedOver('it belongs to another cluster');
+    // A member that was left behind still lists the addresses at which a restored cluster runs now.
+    const id = greeting.history?.id;
+    if ((expected.get(endpoint) ?? id) !== id) throw new PassedOver('it has another history');
     for (const address of greeting.members ?? []) {
       const open = endpoints.has(address) || problems.has(address) ? undefined : dialler(address);
-      if (open !== undefined) endpoints.set(address, open);
+      if (open === undefined) continue;
+      endpoints.set(address, open);
+      expected.set(address, id);
     }
   };
   for (let endMs: number | undefined; ; await pause()) {
@@ -74,7 +81,12 @@ export async function askCluster<Result>(
     for (const [endpoint, open] of endpoints)
       try {
         throwIfAborted(output);
-        return (await askMember(new AdminConnection(open, options), request, output, onGreeting)) as Result;
+        return (await askMember(
+          new AdminConnection(open, options),
+          request,
+          output,
+          onGreeting.bind(null, endpoint),
+        )) as Result;
       } catch (cause) {
         if (!isPassedOver(cause)) throw cause;
         throwIfAborted(output, cause);

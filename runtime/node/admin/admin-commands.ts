@@ -12,7 +12,6 @@ import { HostTables } from '../../tables/host-tables.ts';
 import { streamBackup } from '../backup/back-up.ts';
 import type { BackupSink } from '../backup/backup-file.ts';
 import { repeat } from '../environment.ts';
-import { historyKeepers } from '../history/history-keeper.ts';
 import { addressOf } from '../transport/endpoint.ts';
 import { type ActorStoreCall, callActorStore } from './actor-calls.ts';
 import { type AdminTarget, adminStatus } from './admin-status.ts';
@@ -46,10 +45,7 @@ export async function runAdminCommand(target: AdminTarget, request: AdminRequest
   const { member } = target;
   switch (request.command) {
     case 'status':
-      return {
-        ...(await adminStatus(target, request.atLeader)),
-        history: historyKeepers.get(member)?.history ?? null,
-      };
+      return await adminStatus(target, request.atLeader);
     case 'backup':
       await streamBackup(member, output.chunk, {
         allowMissing: request.allowMissing,

@@ -8,6 +8,7 @@ import type { RaftNode } from '../../member/raft-node.ts';
 import { tablesOfHosts } from '../../tables/host-tables.ts';
 import { clusterStatus, type TablesStatus } from '../../tables/tables-status.ts';
 import type { History } from '../history/history.ts';
+import { historyKeepers } from '../history/history-keeper.ts';
 import { actorProblems } from './actor-calls.ts';
 import { healthOfMembers } from './member-health.ts';
 
@@ -39,10 +40,16 @@ export interface AdminStatus extends Partial<Pick<TablesStatus, 'hosts' | 'table
   readonly problems: readonly string[];
 }
 
-export async function adminStatus(
-  { member, rejections }: AdminTarget,
-  atLeader: boolean,
-): Promise<AdminStatus> {
+export async function adminStatus(target: AdminTarget, atLeader: boolean): Promise<AdminStatus> {
+  const status = await groupStatus(target, atLeader);
+  const admission = historyKeepers.get(target.member)?.admission;
+  // A restored server that lacks the first snapshot knows no members, and a stranger need not be one.
+  const isNamed = (text: string) => status.problems.some((problem) => problem.includes(text));
+  const mismatches = [...(admission?.mismatches().values() ?? [])].filter((text) => !isNamed(text));
+  return { ...status, history: admission?.history ?? null, problems: [...status.problems, ...mismatches] };
+}
+
+async function groupStatus({ member, rejections }: AdminTarget, atLeader: boolean): Promise<AdminStatus> {
   const node = member instanceof RaftHost ? await member.sharedNode() : member;
   if (atLeader && node.status().leaderId !== node.id) throw new NotLeaderError('it is not the leader');
   const ofStore = [...(node.isStoreFull ? [FULL] : []), ...actorProblems(node)];

@@ -127,10 +127,17 @@ async function copyGroup(
 async function dataOf(host: RaftHost, createdMs: number) {
   const names = await groupsOfCluster(host);
   const groups = new Map<string, RaftNode>();
-  if (names.includes(SHARED_GROUP)) groups.set(SHARED_GROUP, await host.sharedNode());
+  // A host that has neither group is outside their cluster. If it opened one, it would found that again.
+  const isInCluster = host.hasGroup(DIRECTORY) || host.hasGroup(SHARED_GROUP);
+  const mayOpen = (name: string) => isInCluster && names.includes(name);
+  if (mayOpen(SHARED_GROUP)) groups.set(SHARED_GROUP, await host.sharedNode());
   for (const [name, node] of host.openNodes) if (!name.startsWith(OWN_GROUPS)) groups.set(name, node);
-  const missing = names.filter((name) => !name.startsWith(OWN_GROUPS) && !groups.has(name));
-  if (!names.includes(DIRECTORY)) return { groups, missing, tables: [], directory: null };
+  const isMissing = (name: string) =>
+    name.startsWith(OWN_GROUPS)
+      ? [DIRECTORY, SHARED_GROUP].includes(name) && !isInCluster
+      : !groups.has(name);
+  const missing = names.filter(isMissing);
+  if (!mayOpen(DIRECTORY)) return { groups, missing, tables: [], directory: null };
   const tables = await HostTables.of(host);
   const directory = await markOfTables(tables, createdMs);
   const records = [...tables.directory.tables].filter(([, record]) => !record.isDropped && !record.restoring);

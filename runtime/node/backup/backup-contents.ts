@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { formatValue } from '../../base/format-value.ts';
 import { invalidArgument } from '../../base/option-checks.ts';
-import { SHARED_GROUP } from '../../groups/raft-host.ts';
+import { DIRECTORY, SHARED_GROUP } from '../../groups/raft-host.ts';
 import type { Environment } from '../environment.ts';
 import type { History, Point } from '../history/history.ts';
 import {
@@ -42,6 +42,7 @@ export interface Backup extends BackupContents {
 
 export function labelOf(header: ItemName): string {
   if ('name' in header) return `the table ${formatValue(header.name)}`;
+  if (header.group === DIRECTORY) return 'the tables';
   return header.group === SHARED_GROUP ? 'maps and machines' : `the group ${formatValue(header.group)}`;
 }
 
@@ -100,9 +101,11 @@ export async function readBackup(
   // Without any name, `sourcesOf` explains why these shards cannot be used.
   const isNameless = names.size === 0 && stored.some(isOfAllShards);
   const tables = (isNameless ? [undefined] : [...names]).map((name) => sourcesOf(stored, name));
+  const hasGroup = (group: string) =>
+    group === DIRECTORY ? manifests.some(({ directory }) => directory != null) : groups.has(group);
   const missing = manifests
     .flatMap((manifest) => manifest.missing)
-    .filter((item) => ('name' in item ? !names.has(item.name) : !groups.has(item.group)));
+    .filter((item) => ('name' in item ? !names.has(item.name) : !hasGroup(item.group)));
   const description = stored.map(({ header, bytes }) => JSON.stringify([header, bytes])).sort();
   return {
     groups,

@@ -4,7 +4,7 @@ import { createPeerCodec } from '../../../generated/messages/peer-codec.ts';
 import { SHARED_GROUP } from '../../groups/raft-host.ts';
 import type { StateMachine } from '../../raft/state-machine.ts';
 import { sealedEntryCodec } from '../../raft/storage/entry-codec.ts';
-import type { ForcedClusterOptions } from '../forced-cluster/force-cluster.ts';
+import type { ForcedClusterOptions } from '../forced-cluster/confirm-loss.ts';
 import { firstRecord, writeHistoryRecord } from '../history/history-file.ts';
 import { clusterIdOf } from '../identity/cluster-id.ts';
 import { settleIdentity } from '../identity/identity-file.ts';

@@ -5,6 +5,7 @@
  */
 
 import { join } from 'node:path';
+import type { KnownDisk } from '../../../generated/admission-vocabulary.ts';
 import type { DiskDescription, RememberedDisk } from '../../../generated/disk-vocabulary.ts';
 import { messageOf } from '../../base/value-kinds.ts';
 import { isFullDisk, StorageFailedError } from '../../raft/storage/storage-errors.ts';
@@ -46,7 +47,7 @@ export class DiskFile {
    */
   noteStart(): DiskFileContent | null {
     try {
-      const before = this.#read();
+      const before = this.read();
       const content: DiskFileContent = {
         diskId: before?.diskId ?? this.#randomName(),
         startCount: (before?.startCount ?? 0) + 1,
@@ -76,7 +77,8 @@ export class DiskFile {
     return replaceFile(this.#files, this.#path, textOf(content));
   }
 
-  #read(): DiskFileContent | null {
+  /** Null if there is no file. Throws if it is unreadable or damaged. */
+  read(): DiskFileContent | null {
     let text: string;
     try {
       text = this.#files.readAll(this.#path).toString('utf8');
@@ -88,6 +90,12 @@ export class DiskFile {
     if (isContent(content)) return content;
     throw new Error('it does not describe a disk');
   }
+}
+
+/** `id` is that of the server that owns the file. */
+export function knownDisksIn(id: string, content: DiskFileContent | null): readonly KnownDisk[] {
+  if (content === null) return [];
+  return Object.entries({ ...content.others, [id]: content }).map(([name, { diskId }]) => ({ name, diskId }));
 }
 
 const textOf = (content: DiskFileContent) => `${JSON.stringify(content)}\n`;

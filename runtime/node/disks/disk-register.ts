@@ -4,6 +4,7 @@
  * forget entries that it has acknowledged.
  */
 
+import type { KnownDisk } from '../../../generated/admission-vocabulary.ts';
 import type { DiskDescription, DiskLoss } from '../../../generated/disk-vocabulary.ts';
 import type { LogIndex, NodeId, Term } from '../../../generated/vocabulary.ts';
 import type { Clock, RunningTimer } from '../../raft/clock/clock.ts';
@@ -14,7 +15,7 @@ import { LostDataError } from '../../raft/storage/storage-errors.ts';
 import type { Environment } from '../environment.ts';
 import type { PeerScreening, SendPeerQuery } from '../transport/tcp-transport-options.ts';
 import type { TransportProblem } from '../transport/transport-problem.ts';
-import { DiskFile, type DiskFileContent } from './disk-file.ts';
+import { DiskFile, type DiskFileContent, knownDisksIn } from './disk-file.ts';
 import { decodeDiskQuery, decodeDiskResponse, encodeJson } from './disk-messages.ts';
 
 /** The minimum interval between progress reports to a peer, and between the file writes that record them. */
@@ -80,6 +81,23 @@ export class DiskRegister implements PeerScreening {
   /** How often any build has started in this directory; 0 if that is not known. */
   get startCount(): number {
     return this.#own?.startCount ?? 0;
+  }
+
+  /** The disk of this server, and those that it has recorded. */
+  get knownDisks(): readonly KnownDisk[] {
+    return knownDisksIn(this.#options.id, this.#own && { ...this.#own, others: this.#memory.content });
+  }
+
+  /** Records the disks that a peer knows. `others` says what becomes of the records under other names. */
+  inherit(disks: readonly KnownDisk[], others: 'keep' | 'forget'): void {
+    const names = disks.map(({ name }) => name);
+    const stale =
+      others === 'keep' ? [] : Object.keys(this.#memory.content).filter((id) => !names.includes(id));
+    const changes = [
+      ...stale.map((id) => this.#memory.forget(id)),
+      ...disks.map(({ name, diskId }) => name !== this.#options.id && this.#memory.recordId(name, diskId)),
+    ];
+    if (changes.includes(true)) void this.#save();
   }
 
   /** Attaches the node whose log is on the disk. */

@@ -6,10 +6,8 @@
 import { join } from 'node:path';
 import { createPeerCodec } from '../../../generated/messages/peer-codec.ts';
 import {
-  type Configuration,
   forcedCluster,
   formerMembers,
-  isMajority,
   type NodeId,
   type SurvivingDisk,
   savedConfigurations,
@@ -17,47 +15,37 @@ import {
 import { InvalidOptionsError } from '../../base/errors.ts';
 import { sealedEntryCodec } from '../../raft/storage/entry-codec.ts';
 import { isFullDisk } from '../../raft/storage/storage-errors.ts';
-import type { Environment } from '../environment.ts';
 import { leaving, NO_ID, newHistory } from '../history/history.ts';
 import { readHistoryRecord } from '../history/history-file.ts';
 import { clusterIdOf, initialVotersId } from '../identity/cluster-id.ts';
 import { FileStorage } from '../storage/file-storage.ts';
 import { VOTE_FILE } from '../storage/vote-file.ts';
-import { TlsCredentials } from '../tls/credentials.ts';
-import type { TlsOptions } from '../tls/tls-options.ts';
-import { addressIn } from '../transport/endpoint.ts';
-import { rejectionOf, sendPeerQuery } from '../transport/peer-query.ts';
 import { zlibChecksum } from '../transport/zlib-checksum.ts';
 import { WITH_HISTORIES } from '../versions/cluster-version.ts';
+import { confirmLossOfQuorum, type ForcedClusterOptions, type OnListening } from './confirm-loss.ts';
 import { type ForcedClusterRecord, readForcedCluster, writeForcedCluster } from './forced-cluster-file.ts';
-
-export interface ForcedClusterOptions {
-  readonly environment: Environment;
-  readonly id: string;
-  readonly dataDir: string;
-  readonly clusterToken: string;
-  /** The addresses of servers, this one included. */
-  readonly peers: Readonly<Record<string, string>>;
-  readonly tls?: TlsOptions;
-  readonly forceNewCluster?: boolean;
-}
 
 /**
  * Applies `forceNewCluster`, or completes an interrupted attempt. Call this before each start, while the
  * directory is not in use. Returns the content of `forced-cluster.json`, or null if no new cluster was ever
  * forced. It returns a promise only if the directory must be changed. Fails with InvalidOptionsError if there
- * is no data or a quorum is still running, or with a storage error.
+ * is no data or the admission chart refuses, or with a storage error. It may open the peer port, and then
+ * passes the function that closes it to `onListening`.
  */
 export function settleForcedCluster(
   options: ForcedClusterOptions,
+  onListening: OnListening,
 ): ForcedClusterRecord | null | Promise<ForcedClusterRecord> {
   const isRequested = options.forceNewCluster === true;
   const known = readForcedCluster(options.environment.files, options.dataDir);
   const isUnchanged = known === null ? !isRequested : known.phase === phaseAfterStart(isRequested);
-  return isUnchanged ? known : changeDirectory(options);
+  return isUnchanged ? known : changeDirectory(options, onListening);
 }
 
-async function changeDirectory(options: ForcedClusterOptions): Promise<ForcedClusterRecord> {
+async function changeDirectory(
+  options: ForcedClusterOptions,
+  onListening: OnListening,
+): Promise<ForcedClusterRecord> {
   const { environment, id, dataDir, clusterToken } = options;
   if (!environment.files.exists(join(dataDir, VOTE_FILE))) throw noData(options);
   const codec = sealedEntryCodec(createPeerCodec(zlibChecksum));
@@ -70,7 +58,12 @@ async function changeDirectory(options: ForcedClusterOptions): Promise<ForcedClu
   });
   const { currentTerm, votedFor, snapshot, log } = await storage.open();
   try {
-    return await settle({ id: id as NodeId, currentTerm, votedFor, snapshot, log }, storage, options);
+    return await settle(
+      { id: id as NodeId, currentTerm, votedFor, snapshot, log },
+      storage,
+      options,
+      onListening,
+    );
   } finally {
     await storage.close();
   }
@@ -82,13 +75,14 @@ async function settle(
   disk: SurvivingDisk,
   storage: FileStorage,
   options: ForcedClusterOptions,
+  onListening: OnListening,
 ): Promise<ForcedClusterRecord> {
   const { id, dataDir, peers } = options;
   const { files } = options.environment;
   const isRequested = options.forceNewCluster === true;
   const known = readForcedCluster(files, dataDir);
   const begins = known === null || (known.phase === 'settled' && isRequested);
-  const record = begins ? await newRecord(disk, known, options) : known;
+  const record = begins ? await newRecord(disk, known, options, onListening) : known;
   // Write the record before changing the log. If a crash left the new configuration without the record,
   // nothing would make this server reject the former members.
   if (begins) writeForcedCluster(files, dataDir, record);
@@ -114,21 +108,13 @@ async function newRecord(
   disk: SurvivingDisk,
   known: ForcedClusterRecord | null,
   options: ForcedClusterOptions,
+  onListening: OnListening,
 ): Promise<ForcedClusterRecord> {
-  const { environment, id, dataDir, clusterToken, peers, tls } = options;
+  const { environment, id, dataDir } = options;
   const former = known?.history ?? readHistoryRecord(environment.files, dataDir).history;
   const configuration = savedConfigurations(disk).at(-1);
   if (configuration === undefined) throw noData(options);
-  const live = await liveQuorum({
-    environment,
-    id: disk.id,
-    configuration,
-    peers,
-    clusterId: clusterIdOf(clusterToken),
-    historyId: former?.id,
-    tls: tls ? new TlsCredentials(tls, () => {}) : null,
-  });
-  if (live.length > 0) throw majorityRuns(id, live);
+  await confirmLossOfQuorum(options, configuration, known, onListening);
   const name = `forced-${environment.randomBytes(8).toString('hex')}`;
   const { term = disk.snapshot?.lastIncludedTerm ?? 0, index = disk.snapshot?.lastIncludedIndex ?? 0 } =
     disk.log.at(-1) ?? {};
@@ -150,71 +136,4 @@ function noData({ id, dataDir }: ForcedClusterOptions): InvalidOptionsError {
     `Cannot force a new cluster of ${id}: ${dataDir} contains no cluster data. Use this server's ` +
       'previous data directory.',
   );
-}
-
-function majorityRuns(id: string, live: readonly string[]): InvalidOptionsError {
-  return new InvalidOptionsError(
-    `Cannot force a new cluster of ${id}: ${live.join(', ')} can be reached, and would form a majority ` +
-      `together with ${id}. Start ${id} without this option. To abandon the others, stop them ` +
-      'permanently first.',
-  );
-}
-
-/**
- * Asks a server whether its cluster has ever had a leader. It is duplicated from the server's
- * peer-queries.ts, whose dependencies the library must not import.
- */
-export const HAS_BEGUN = '{"ask":"hasBegun"}';
-const QUERY_TIMEOUT_MS = 2000;
-
-interface Search {
-  readonly environment: Environment;
-  readonly id: NodeId;
-  readonly configuration: Configuration;
-  /** Addresses by server, in addition to those in the configuration. */
-  readonly peers: Readonly<Record<string, string>>;
-  readonly clusterId: string;
-  readonly historyId: string | undefined;
-  readonly tls: TlsCredentials | null;
-}
-
-/**
- * Returns the peers that respond, if they form a quorum together with this server and so could elect a
- * leader. Otherwise returns an empty list.
- */
-async function liveQuorum(search: Search): Promise<readonly NodeId[]> {
-  const { id, configuration, peers } = search;
-  const others = configuration.addresses.filter((member) => member.id !== id);
-  const live = await Promise.all(
-    others.map(async (member) => {
-      const addresses = new Set([member.address, peers[member.id] ?? '']);
-      const responses = await Promise.all([...addresses].map((address) => isAlive(address, search)));
-      return responses.includes(true) ? [member.id] : [];
-    }),
-  );
-  const found = live.flat();
-  return isMajority(configuration, new Set([id, ...found])) ? found : [];
-}
-
-/**
- * Whether a server of this cluster responds at the address. One that is still waiting to bootstrap with an
- * empty directory does not count, because it cannot help to elect a leader.
- */
-async function isAlive(text: string, { environment, clusterId, historyId, tls }: Search): Promise<boolean> {
-  const address = addressIn(text);
-  if (address === undefined) return false;
-  try {
-    const response = await sendPeerQuery(Buffer.from(HAS_BEGUN), {
-      environment,
-      address,
-      clusterId,
-      historyId,
-      timeoutMs: QUERY_TIMEOUT_MS,
-      tls,
-    });
-    return Buffer.from(response).toString() !== 'false';
-  } catch (thrown) {
-    const rejection = rejectionOf(thrown);
-    return rejection !== undefined && rejection !== 'wrongCluster' && rejection !== 'otherHistory';
-  }
 }

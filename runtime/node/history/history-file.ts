@@ -1,6 +1,8 @@
 /** The file `history.json`: what a server knows about the history that its data directory belongs to. */
 
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import type { AdmissionState } from '../../../generated/admission-vocabulary.ts';
 import { messageOf } from '../../base/value-kinds.ts';
 import { StorageFailedError } from '../../raft/storage/storage-errors.ts';
 import { type FileSystem, isMissing } from '../storage/file-system.ts';
@@ -14,18 +16,46 @@ export interface HistoryRecord {
   readonly start: (typeof STARTS)[number];
   /** Null until the server has learned it. It never changes afterwards, except by `forceNewCluster`. */
   readonly history: History | null;
-  /** True until the server has led or followed. */
+  /** True until the server is a member, or has led or followed. */
   readonly isBlank: boolean;
   /** Only on a restored host: the digest of its initial voters, and the ids in its `peers` at the restore. */
   readonly restored?: { readonly founders: string; readonly hosts: readonly string[] };
   /** A member of a restored or forced cluster that this server has met while it was a blank founder. */
   readonly metSuccessor: string | null;
+  /** Any other member that this server has met before it was one. Earlier builds ignore it. */
+  readonly metMember?: string | undefined;
+  /** True if this server has joined a cluster that is older than ids. Earlier builds ignore it. */
+  readonly isUnnamed?: boolean;
 }
 
 const FILE_NAME = 'history.json';
 
 export function firstRecord(start: HistoryRecord['start']): HistoryRecord {
   return { start, history: null, isBlank: start !== 'upgraded', metSuccessor: null };
+}
+
+/** The state with which the admission chart starts. */
+export function stateIn(record: HistoryRecord): AdmissionState {
+  const { start, history, isBlank, metSuccessor, metMember, isUnnamed } = record;
+  return {
+    phase: 'probing',
+    history,
+    isUnnamed: history === null && (start === 'upgraded' || isUnnamed === true),
+    isJoiner: start === 'joiner',
+    isRestored: start === 'restored',
+    isBlank,
+    waitsFor: metSuccessor ?? metMember ?? null,
+    waitsForRestore: metSuccessor !== null,
+    alive: [],
+  };
+}
+
+/** Returns `record` itself if the state has nothing new for it. */
+export function recordWith(record: HistoryRecord, state: AdmissionState): HistoryRecord {
+  const { history, isBlank, isUnnamed, waitsFor, waitsForRestore } = state;
+  const met = waitsForRestore ? { metSuccessor: waitsFor } : { metMember: waitsFor ?? undefined };
+  const next = { ...record, history, isBlank, isUnnamed, ...met };
+  return isDeepStrictEqual(stateIn(next), stateIn(record)) ? record : next;
 }
 
 /** Throws StorageFailedError. */

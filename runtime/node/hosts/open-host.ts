@@ -1,7 +1,13 @@
 /** Opens a host: a process that runs many Raft groups with one log, one port and shared connections. */
 
 import { createPeerCodec } from '../../../generated/messages/peer-codec.ts';
-import { type LogIndex, type NodeId, simpleConfiguration, type Term } from '../../../generated/vocabulary.ts';
+import {
+  type LogIndex,
+  membersOf,
+  type NodeId,
+  simpleConfiguration,
+  type Term,
+} from '../../../generated/vocabulary.ts';
 import type { NodeStoppedError } from '../../base/errors.ts';
 import { type TypesOf, validateOptions } from '../../base/option-checks.ts';
 import { definedOptions } from '../../base/passed-options.ts';
@@ -9,7 +15,7 @@ import { LabelledCodec } from '../../groups/group-messages.ts';
 import { HostClock } from '../../groups/host-clock.ts';
 import type { HostStorage } from '../../groups/host-storage.ts';
 import { HostTransport } from '../../groups/host-transport.ts';
-import { RaftHost, type RaftHostDependencies, SHARED_GROUP } from '../../groups/raft-host.ts';
+import { DIRECTORY, RaftHost, type RaftHostDependencies, SHARED_GROUP } from '../../groups/raft-host.ts';
 import { guardedCallback } from '../../raft/node-problem.ts';
 import { MAX_TIMER_MS } from '../../raft/option-ranges.ts';
 import { sealedEntryCodec } from '../../raft/storage/entry-codec.ts';
@@ -25,6 +31,7 @@ import { ClientListener, clientPortOptions } from '../clients/open-client-port.t
 import { progressOnStderr, warnOfFailure, warnOfProblem } from '../default-callbacks.ts';
 import { DiskRegister, type RegisteredProgress } from '../disks/disk-register.ts';
 import type { Environment } from '../environment.ts';
+import { Admission, type LogFacts } from '../history/admission.ts';
 import { HistoryKeeper, historyKeepers } from '../history/history-keeper.ts';
 import { clusterIdOf, initialVotersId } from '../identity/cluster-id.ts';
 import { readIdentity, settleIdentity } from '../identity/identity-file.ts';
@@ -164,7 +171,7 @@ function assemble(
     reached.add(peer);
     if (isFounder) versions.followBuilds();
   };
-  const history = keeperOf(environment, options, clusterVersion);
+  const history = keeperOf({ environment, register, clusterVersion }, options, () => logFactsOf(host, log));
   const files = { environment, dataDir, register, clusterVersion, history };
   const transport = createTransport(options, { ...files, common, clusterId, onRemoved, onReached });
   const firstStart = firstStartOf(readIdentity(environment.files, dataDir), options);
@@ -196,19 +203,43 @@ function assemble(
     onFailure: guardedCallback('onFailure', options.onFailure ?? warnOfFailure, onProblem),
     onGroupFailure: warnOfFailure,
     onSharedNode: (node) => void followDirectoryMembers(host, node),
+    tokenFloor: () => history.tokenFloor,
     onDirectory: (node) => history.follow(node),
-    onClose: () => {
-      history.close();
-      return clients?.close();
-    },
+    onClose: () => close(history, clients),
   });
   return { host, disk: { ...files, log, storage, versions, firstStart } satisfies HostDisk };
 }
 
-function keeperOf(environment: Environment, options: OpenHostOptions, clusterVersion: ClusterVersion) {
-  const { dataDir, joinExisting: hasJoined = false } = options;
+function close({ admission }: HistoryKeeper, clients: ClientListener | null): Promise<void> | undefined {
+  admission.close();
+  return clients?.close();
+}
+
+function keeperOf(
+  { environment, register, clusterVersion }: Pick<HostDisk, 'environment' | 'register' | 'clusterVersion'>,
+  options: OpenHostOptions,
+  log: () => LogFacts,
+): HistoryKeeper {
+  const { id, joinExisting: hasJoined = false } = options;
   const hosts = [...peersOf(options).keys()];
-  return new HistoryKeeper({ environment, dataDir, clusterVersion, founders: '', hasJoined, hosts });
+  const admission = new Admission({ id, log, register, founders: '', hasJoined, hosts });
+  return new HistoryKeeper(admission, environment, clusterVersion);
+}
+
+/** The groups that every host of a cluster runs. The shards follow from the directory. */
+const CLUSTER_GROUPS = [DIRECTORY, SHARED_GROUP];
+
+function logFactsOf(host: RaftHost, { groups }: SharedLog): LogFacts {
+  const directory = host.nodeOf(DIRECTORY);
+  return {
+    initialVoters: host.sharedVoters,
+    members: directory?.isRunning ? membersOf(directory.status().configuration) : [],
+    hasEntries: CLUSTER_GROUPS.some((name) => {
+      const { lastIndex = 0, initialVoters = [] } = groups.get(name) ?? {};
+      return lastIndex > 0 || initialVoters.length === 1;
+    }),
+    hasLog: CLUSTER_GROUPS.some((name) => groups.has(name)),
+  };
 }
 
 function createStorage(
@@ -241,7 +272,11 @@ function connect(
   return useStagedBackup(environment, options, async (backup) => {
     clusterVersion.raise(LATEST_CLUSTER_VERSION);
     const member = { ...options, nowMs: environment.clock.unixMs(), randomBytes: environment.randomBytes };
-    history.noteRestore(initialVotersId(initialVotersOf(backup, member)));
+    history.admission.noteRestore(
+      environment,
+      options.dataDir,
+      initialVotersId(initialVotersOf(backup, member)),
+    );
     await restoreGroups(storage, backup, member);
     await host.connect();
     await restoreTables(host, backup, progressOnStderr(environment));
@@ -278,6 +313,7 @@ function createTransport(options: OpenHostOptions, dependencies: TransportDepend
   const onReachable = guardedCallback('onReachable', options.onReachable, common.onProblem);
   const refusedPeers = new Set<string>();
   const labels = new LabelledCodec();
+  const clusterLabels = CLUSTER_GROUPS.map((name) => labelOf(name, []).group);
   const link = new TcpTransport({
     ...transportIn(dependencies.environment),
     ...common,
@@ -289,6 +325,7 @@ function createTransport(options: OpenHostOptions, dependencies: TransportDepend
     screening: refusingRemovedHosts(register, refusedPeers, onRemoved),
     clusterVersion,
     history,
+    isOwnGroup: () => !clusterLabels.includes(labels.label.group),
     wrapCodec: (plain) => labels.wrap(plain),
   });
   return new HostTransport({
@@ -333,7 +370,7 @@ async function start(host: RaftHost, disk: HostDisk, onOpened: () => Promise<voi
     register.open(0 as Term);
     register.follow({ status: () => progressOf(log), stopWith: (cause) => host.stopWith(cause) });
     versions.open();
-    history.open(firstStart);
+    history.admission.open(disk.environment, dataDir, firstStart);
     // Last, because a start that finds the identity no longer records that it is a founder.
     settleIdentity(files, dataDir, { id: host.id, initialVoters: [] });
     clusterVersion.raise(log.clusterVersion);

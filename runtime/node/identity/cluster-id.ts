@@ -39,3 +39,12 @@ export function initialVotersId(names: readonly string[]): string {
   const sorted = JSON.stringify([...names].sort());
   return createHash('sha256').update(sorted).digest('hex').slice(0, DIGEST_LENGTH);
 }
+
+/** The digest by which a node's cluster is known. Empty on a joiner. A forced cluster gets a new one. */
+export function foundersOf(
+  { id, initialVoters }: { readonly id: string; readonly initialVoters: readonly string[] },
+  forced: { readonly name: string } | null,
+): string {
+  const names = forced === null ? initialVoters : [id, forced.name];
+  return names.length === 0 ? '' : initialVotersId(names);
+}

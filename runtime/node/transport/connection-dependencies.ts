@@ -4,23 +4,22 @@ import type { Checksum } from '../../../generated/messages/byte-reader.ts';
 import type { NodeId } from '../../../generated/vocabulary.ts';
 import type { TransportEvents } from '../../raft/transport/transport.ts';
 import type { Network } from '../environment.ts';
-import type { HistoryKeeper } from '../history/history-keeper.ts';
-import type { Standing } from '../history/standing.ts';
+import type { Admission } from '../history/admission.ts';
 import type { TlsCredentials } from '../tls/credentials.ts';
 import type { ClusterVersion } from '../versions/cluster-version.ts';
 import type { Hello } from './handshake.ts';
 import type { HostLookup } from './host-lookup.ts';
+import type { Meetings } from './meetings.ts';
 import type { MessageCodecs } from './message-codecs.ts';
 import type { SocketTraffic } from './socket-traffic.ts';
-import type { Strangers } from './strangers.ts';
 import type { PeerScreening, TcpTransportLimits, TcpTransportOptions } from './tcp-transport-options.ts';
 import type { ProblemReporter } from './transport-problem.ts';
 
 export interface ConnectionDependencies
   extends Pick<TcpTransportOptions, 'clusterId' | 'nodeId' | 'clock' | 'random'> {
-  readonly standing: (peer: NodeId | null) => Standing;
-  /** Null for a transport that a program has assembled itself. */
-  readonly history: HistoryKeeper | null;
+  readonly admission: Admission;
+  /** See HistoryKeeper. */
+  readonly idForQueries: () => string | undefined;
   /** See TcpTransportOptions. */
   readonly refusedPeers: ReadonlySet<string>;
   readonly clusterVersion: ClusterVersion;
@@ -33,7 +32,7 @@ export interface ConnectionDependencies
   /** Computes the checksum of a frame. */
   readonly checksum: Checksum;
   readonly problems: ProblemReporter;
-  readonly strangers: Strangers;
+  readonly meetings: Meetings;
   readonly events: TransportEvents;
   /** Null if the application does not handle peer queries. */
   readonly onPeerQuery: ((query: Uint8Array) => Promise<Uint8Array>) | null;

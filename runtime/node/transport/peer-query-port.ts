@@ -1,4 +1,4 @@
-/** Serves peer queries on the peer port of a server that has not joined its cluster yet. */
+/** Serves peer queries on the peer port of a server that is not running yet. */
 
 import type { Socket } from 'node:net';
 import type { Network } from '../environment.ts';
@@ -6,14 +6,21 @@ import type { TlsCredentials } from '../tls/credentials.ts';
 import { acceptPeersWithTls, listenForPeers } from './accept-peers.ts';
 import { FrameAssembler } from './frame-assembler.ts';
 import type { EarlyRejection } from './incoming-connection.ts';
-import { isPeerQuery, MAX_QUERY_BYTES, rejectPeerQuery, servePeerQuery } from './peer-query.ts';
+import {
+  isPeerQuery,
+  MAX_QUERY_BYTES,
+  type QueryHandler,
+  rejectPeerQuery,
+  servePeerQuery,
+} from './peer-query.ts';
 import { DEFAULT_LIMITS, type PeerAddress } from './tcp-transport-options.ts';
 
 export interface PeerQueryPortOptions {
   readonly network: Network;
   readonly listen: PeerAddress;
   readonly clusterId: string;
-  readonly onPeerQuery: (query: Uint8Array) => Promise<Uint8Array>;
+  readonly onPeerQuery?: QueryHandler;
+  readonly onTransportQuery?: QueryHandler;
   /** Default: the servers of the cluster use no TLS. */
   readonly tls?: TlsCredentials | null;
 }
@@ -27,8 +34,10 @@ export async function openPeerQueryPort({
   listen,
   clusterId,
   onPeerQuery,
+  onTransportQuery,
   tls = null,
 }: PeerQueryPortOptions): Promise<() => Promise<void>> {
+  const handlers = { program: onPeerQuery ?? null, transport: onTransportQuery ?? null };
   const sockets = new Set<Socket>();
   const serve = (socket: Socket, early: EarlyRejection | null) => {
     socket.on('error', () => undefined);
@@ -38,10 +47,7 @@ export async function openPeerQueryPort({
         // Any other frame is the hello of a running server, which will redial later.
         if (!isPeerQuery(...frame)) socket.destroy();
         else if (early !== null) socket.end(rejectPeerQuery(early.refusal));
-        else
-          void servePeerQuery(frame, clusterId, { program: onPeerQuery, transport: null }).then((response) =>
-            socket.end(response),
-          );
+        else void servePeerQuery(frame, clusterId, handlers).then((response) => socket.end(response));
         return false;
       });
       if (tooLarge !== null) socket.destroy();

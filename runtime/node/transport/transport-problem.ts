@@ -58,15 +58,7 @@ export class ProblemReporter {
     if (this.#isNew(problem, cause)) this.#onProblem?.({ ...problem, detail: withNextStep(problem) });
   }
 
-  /** Like `report`, for a message that is computed asynchronously. `describe` must not reject. */
-  async reportLater(
-    problem: Omit<TransportProblem, 'detail'>,
-    describe: () => Promise<string>,
-  ): Promise<void> {
-    if (this.#isNew(problem)) this.#onProblem?.({ ...problem, detail: await describe() });
-  }
-
-  #isNew({ kind, peer }: Omit<TransportProblem, 'detail'>, cause = ''): boolean {
+  #isNew({ kind, peer }: TransportProblem, cause: string): boolean {
     const key = `${kind} ${peer} ${cause}`;
     if (this.#reported.has(key)) return false;
     if (this.#reported.size >= MAX_REMEMBERED_PROBLEMS) this.#reported.clear();

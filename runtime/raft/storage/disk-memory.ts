@@ -11,7 +11,7 @@ import {
   rememberDisk,
   withAcknowledged,
 } from '../../../generated/disk-vocabulary.ts';
-import { membersOf } from '../../../generated/vocabulary.ts';
+import { type LogIndex, membersOf, type Term } from '../../../generated/vocabulary.ts';
 import type { NodeStatus } from '../node-status.ts';
 
 /** The status of the local node, or null while it is not running. */
@@ -30,6 +30,21 @@ export class DiskMemory {
   /** Forgets the peer's disk. Returns false if it was not known. */
   forget(id: string): boolean {
     return this.#disks.delete(id);
+  }
+
+  /**
+   * Records a disk of which only the id is known, unless it is recorded. Returns false if nothing changed.
+   */
+  recordId(id: string, diskId: string): boolean {
+    if (this.#disks.get(id)?.diskId === diskId) return false;
+    this.#disks.set(id, {
+      diskId,
+      start: '',
+      startCount: 0,
+      currentTerm: 0 as Term,
+      heldIndex: 0 as LogIndex,
+    });
+    return true;
   }
 
   get content(): Readonly<Record<string, RememberedDisk>> {

@@ -5,18 +5,18 @@ import type { KnownBug } from './known-bug.ts';
 export const historyBugs: readonly KnownBug[] = [
   {
     id: 'stranger-is-admitted',
-    name: 'peers are compared only by their initial voters',
+    name: 'the ids of histories are not compared',
     why: 'A member of another history tells healthy members that they have lost their disks.',
     changes: [
       {
-        path: 'runtime/node/history/history-keeper.ts',
-        from: 'const { history } = this;',
-        to: 'const history = null as History | null;',
+        path: 'spec/rules/cards.ts',
+        from: 'if (one.history !== null && other.history !== null) return one.history.id === other.history.id;',
+        to: 'if (one.history !== null && other.history !== null) return true;',
       },
       {
-        path: 'runtime/node/history/history-keeper.ts',
-        from: "history === null ? start === 'restored' :",
-        to: 'true ? false :',
+        path: 'runtime/node/history/earlier-builds.ts',
+        from: 'one.history.id === other.history.id ? null : conflict',
+        to: 'null',
       },
       { path: 'runtime/node/transport/peer-query.ts', from: 'history === historyId ?', to: 'true ?' },
     ],
@@ -25,9 +25,34 @@ export const historyBugs: readonly KnownBug[] = [
     id: 'founds-beside-restored',
     name: 'members with empty directories found a cluster although they have met a restored one',
     why: 'They serve an empty store in the place of the backup.',
-    path: 'runtime/node/history/history-keeper.ts',
-    from: 'return metSuccessor === null;',
-    to: 'return true;',
+    changes: [
+      {
+        path: 'spec/rules/admission.ts',
+        from: 'return isEmpty && isSuccessor(peer) &&',
+        to: 'return false &&',
+      },
+      {
+        path: 'spec/rules/admission.ts',
+        from: '(state.isBlank || !isSuccessor(peer))',
+        to: '!isSuccessor(peer)',
+      },
+    ],
+  },
+  {
+    id: 'founds-beside-member',
+    name: 'members with empty directories found a cluster although they have met one with data',
+    why: 'Two clusters take writes.',
+    path: 'spec/rules/admission.ts',
+    from: '(state.isBlank || !isSuccessor(peer))',
+    to: 'isSuccessor(peer)',
+  },
+  {
+    id: 'forced-beside-sibling',
+    name: 'a server is forced although it has met one that was forced from the same data',
+    why: 'With the option in shared settings, each member becomes a cluster.',
+    path: 'spec/rules/admission.ts',
+    from: "if (peer.history?.origin !== 'forced') return false;",
+    to: 'if (peer.name !== null) return false;',
   },
   {
     id: 'backup-compares-only-indexes',

@@ -5,15 +5,16 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
+import { isSuccessor } from '../../../../generated/admission-vocabulary.ts';
 import { isMajority, type NodeId, simpleConfiguration } from '../../../../generated/vocabulary.ts';
-import { firstRecord, writeHistoryRecord } from '../../../node/history/history-file.ts';
+import { Admission } from '../../../node/history/admission.ts';
+import { cardIn, standingAt } from '../../../node/history/earlier-builds.ts';
 import { clusterIdOf } from '../../../node/identity/cluster-id.ts';
 import { systemEnvironment } from '../../../node/system/system-environment.ts';
 import type { TlsCredentials } from '../../../node/tls/credentials.ts';
 import { type Endpoint, urlOf } from '../../../node/transport/endpoint.ts';
 import { sendPeerQuery } from '../../../node/transport/peer-query.ts';
 import { openPeerQueryPort } from '../../../node/transport/peer-query-port.ts';
-import { isSuccessorAt } from '../../../node/transport/strangers.ts';
 import {
   decodeHasBegun,
   decodePeerQuery,
@@ -81,20 +82,23 @@ async function respondNotStarted(query: Uint8Array): Promise<Uint8Array> {
 }
 
 /**
- * Returns the name of a peer that is of a restored or forced cluster, if one responds. It is recorded in the
- * data directory, so that this server founds no empty cluster at a later start while that peer is down.
+ * Lets the admission chart meet the peers, so that this server founds no empty cluster at a later start while
+ * they are down. Returns the name of a peer that is of a restored or forced cluster, if there is one.
  */
-export async function meetSuccessor(settings: QueryingSettings & ServeSettings): Promise<string | undefined> {
-  const { cluster, name, dataDir } = settings;
-  const others = [...cluster].filter(([other]) => other !== name);
-  const responses = await Promise.all(
-    others.map(([, address]) => isSuccessorAt(destinationOf(address, settings))),
-  );
-  const [metSuccessor] = others[responses.indexOf(true)] ?? [];
-  if (metSuccessor === undefined) return undefined;
+export async function meetPeers(settings: QueryingSettings & ServeSettings): Promise<string | null> {
+  const { cluster, name: id, dataDir } = settings;
+  const log = () => ({ initialVoters: [], members: [], hasEntries: false, hasLog: true });
+  const admission = new Admission({ id, log, founders: '' });
   systemEnvironment.files.makeDirectory(dataDir);
-  writeHistoryRecord(systemEnvironment.files, dataDir, { ...firstRecord('founder'), metSuccessor });
-  return metSuccessor;
+  admission.open(systemEnvironment, dataDir, 'founder');
+  const meet = async ([from, address]: readonly [string, Endpoint]) => {
+    const standing = await standingAt(destinationOf(address, settings));
+    return cardIn(admission, { from, standing });
+  };
+  const cards = await Promise.all([...cluster].filter(([other]) => other !== id).map(meet));
+  for (const card of cards) admission.meet(card);
+  admission.close();
+  return cards.find(isSuccessor)?.name ?? null;
 }
 
 function destinationOf(address: Endpoint, { token, queryTls: tls = null }: QueryingSettings) {

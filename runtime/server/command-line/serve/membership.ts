@@ -25,7 +25,7 @@ import {
 } from '../../api/peers/peer-queries.ts';
 import { CommandLineError } from '../command-errors.ts';
 import type { ServeSettings } from '../settings/serve-settings.ts';
-import { clusterHasBegun, meetSuccessor, type QueryingSettings } from './bootstrap.ts';
+import { clusterHasBegun, meetPeers, type QueryingSettings } from './bootstrap.ts';
 import { logQueryFailures } from './query-failures.ts';
 import { storedToken } from './stored-token.ts';
 
@@ -199,7 +199,7 @@ export function queryServer(
  */
 async function throwIfDiskLost(settings: QueryingSettings & ServeSettings, log: Logger): Promise<void> {
   if (!(await clusterHasBegun(settings, log))) return;
-  const successor = await meetSuccessor(settings);
+  const successor = await meetPeers(settings);
   log.info(
     { event: 'looking' },
     `The cluster exists already; asking its leader whether ${settings.name} has run in it before`,
@@ -212,10 +212,10 @@ async function throwIfDiskLost(settings: QueryingSettings & ServeSettings, log: 
     const member = response.members.find(({ nodeId }) => nodeId === settings.name);
     if (member === undefined) throw notMember(settings);
     if (member.hasRun) throw lostDisk(settings, member.nodeId);
-    if (successor === undefined) return;
+    if (successor === null) return;
     break;
   }
-  if (successor !== undefined) throw notRestored(settings, successor);
+  if (successor !== null) throw notRestored(settings, successor);
   throw new CommandLineError(
     `Cannot start ${settings.name} with the empty directory ${settings.dataDir}: ` +
       `its cluster already exists, and has no leader to confirm that ${settings.name} is new.\n` +

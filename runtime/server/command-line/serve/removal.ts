@@ -3,9 +3,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { membersOf } from '../../../../generated/vocabulary.ts';
 import type { RaftNode } from '../../../member/raft-node.ts';
-import { descendsFrom, NO_ID } from '../../../node/history/history.ts';
+import { standingOf, witnessIn } from '../../../node/history/earlier-builds.ts';
 import { type HistoryKeeper, historyKeepers } from '../../../node/history/history-keeper.ts';
-import { conflictOf, mayStop } from '../../../node/history/standing.ts';
 import { addressOfPeer, tlsOfNode } from '../../../node/open-node.ts';
 import { addressIn } from '../../../node/transport/endpoint.ts';
 import type { NodeStatus } from '../../../raft/node-status.ts';
@@ -36,7 +35,7 @@ export async function untilRemoved(node: RaftNode, token: string, signal: AbortS
 
 /** What this server tells another one that asks whether it was removed. */
 export function witnessOf(node: RaftNode): Omit<Witness, 'members'> {
-  const standing = (historyKeepers.get(node) as HistoryKeeper).standing();
+  const standing = standingOf((historyKeepers.get(node) as HistoryKeeper).admission, null);
   return { standing, configurationIndex: node.configurationIndex };
 }
 
@@ -47,41 +46,34 @@ async function removalOf(
   token: string,
 ): Promise<Removal | null> {
   const others = configuration.addresses.filter((member) => member.id !== id);
-  const addresses = others.flatMap(
-    (other) => addressOfPeer(node, other.id) ?? addressIn(other.address) ?? [],
-  );
   const settings = { token, queryTls: tlsOfNode(node) };
-  const rejections = addresses.map(async (address) => {
-    const response = await queryServer(address, { ask: 'members', asWitness: true }, settings);
-    if (!provesRemoval(response, node)) throw new Error('It is a member.');
-    const { history } = decodeWitness(response)?.standing ?? {};
-    const isForced = history?.origin === 'forced' && history.id !== witnessOf(node).standing.history?.id;
-    return isForced ? 'forced' : 'removed';
+  const rejections = others.map(async (other) => {
+    const address = addressOfPeer(node, other.id) ?? addressIn(other.address);
+    const response = address && (await queryServer(address, { ask: 'members', asWitness: true }, settings));
+    return (response && removalIn(response, other.id, node)) ?? Promise.reject(new Error('It is a member.'));
   });
   // The first confirmation is enough; the other queries may take long to fail.
   return await Promise.any(rejections).catch(() => null);
 }
 
-function provesRemoval(response: Uint8Array, node: RaftNode): boolean {
+/** The admission chart decides whether the peer is believed. */
+function removalIn(response: Uint8Array, from: string, node: RaftNode): Removal | undefined {
   const witness = decodeWitness(response);
   const members = witness?.members ?? decodeMembers(response);
-  if (members === undefined || members.some(({ nodeId }) => nodeId === node.id)) return false;
-  const own = witnessOf(node);
-  const keeper = historyKeepers.get(node) as HistoryKeeper;
+  if (members === undefined || members.some(({ nodeId }) => nodeId === node.id)) return undefined;
+  const { admission, exchangesIds } = historyKeepers.get(node) as HistoryKeeper;
   // An earlier release sends only its members. It cannot be a member once ids are exchanged.
-  if (witness === undefined) return !keeper.exchangesIds;
-  const { history } = witness.standing;
-  // A restore may be a rehearsal, but a forced cluster has taken the place of the one that it continues.
-  // A restored server that waits for its id is no ancestor of anything.
-  const ownId = own.standing.history?.id ?? (own.standing.isSuccessor ? null : NO_ID);
-  if (history?.origin === 'forced' && ownId !== null && descendsFrom(history, ownId)) return true;
-  // A founder that was lost before it learned the id cannot find it among the ancestors.
-  if (history?.origin === 'forced' && keeper.awaitsId) return true;
-  if (conflictOf(own.standing, witness.standing) !== null || !mayStop(witness.standing, own.standing))
-    return false;
-  // A founder with an empty disk or an old copy lists the members of a time before this server was added.
+  if (witness === undefined && exchangesIds) return undefined;
   const isListed = membersOf(node.status().configuration).some((member) => member === node.id);
-  return !isListed || witness.configurationIndex > own.configurationIndex;
+  const isLater = !isListed || witness === undefined || witness.configurationIndex > node.configurationIndex;
+  const peer = witnessIn(admission, { from, standing: witness?.standing });
+  const { stop } = admission.send({
+    type: 'RemovalReported',
+    local: admission.factsFor(from),
+    peer,
+    isLater,
+  });
+  return stop === 'lostDisk' ? undefined : stop;
 }
 
 export function removedError(name: string, dataDir: string, removal: Removal): ServerRemovedError {

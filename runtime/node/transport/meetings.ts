@@ -1,0 +1,250 @@
+/** Exchanges cards with peers, and applies what the admission chart decides to the connections. */
+
+import { isDeepStrictEqual } from 'node:util';
+import { type Card, hasHistory, plansAgree, takesMessage } from '../../../generated/admission-vocabulary.ts';
+import { type NodeId, type PeerMessage, simpleConfiguration } from '../../../generated/vocabulary.ts';
+import type { Admission, Decision } from '../history/admission.ts';
+import * as earlier from '../history/earlier-builds.ts';
+import { asHistory } from '../history/history.ts';
+import { foundsNoneText, mismatchText, type SentCard } from '../history/mismatch.ts';
+import { fromJson, toJson } from '../json.ts';
+import { hostAndPort } from './endpoint.ts';
+import { type PeerQueryOptions, QueryConnection, rejectionOf } from './peer-query.ts';
+import type { PeerAddress } from './tcp-transport-options.ts';
+import type { ProblemReporter } from './transport-problem.ts';
+
+export interface MeetingsOptions
+  extends Pick<PeerQueryOptions, 'environment' | 'clusterId' | 'timeoutMs' | 'tls'> {
+  readonly admission: Admission;
+  readonly problems: ProblemReporter;
+  /** False for a transport that a program has assembled itself, which judges only the handshake. */
+  readonly sendsCards: boolean;
+  readonly isForced: boolean;
+  /** Whether the message that is being received is for a group of the application on a host. */
+  readonly isOwnGroup?: (() => boolean) | undefined;
+}
+
+/** What this server knows about the process at the other end of a connection. */
+export interface Link {
+  readonly greeting: earlier.Greeting;
+  readonly address: PeerAddress | undefined;
+  readonly close: () => void;
+  /** Null until the peer has sent one. An earlier build never does. */
+  card: SentCard | null;
+  decision: Decision;
+  /** On an outgoing connection, the card that the peer has. */
+  sent?: SentCard;
+  /** Whether the chart knows that the two replicate, since the last decision. */
+  isReplicating: boolean;
+}
+
+/** These pass only between a leader and its followers. */
+const REPLICATION = /^(AppendEntries|InstallSnapshot)/;
+/** A refused peer is dialled more often than this, so an older mismatch has ended. */
+const MISMATCH_MS = 10_000;
+
+export class Meetings {
+  readonly #options: MeetingsOptions;
+  /** The latest incoming connection of each peer. A card arrives on a connection of its own. */
+  readonly incoming = new Map<string, Link>();
+  readonly #queries = new Set<QueryConnection>();
+  readonly #mismatches = new Map<string, { readonly text: string; readonly atMs: number }>();
+  #isClosed = false;
+
+  constructor(options: MeetingsOptions) {
+    this.#options = options;
+    options.admission.mismatches = () => this.#currentMismatches();
+  }
+
+  /** Why this server and each peer that it has met lately are not of one cluster. */
+  #currentMismatches(): ReadonlyMap<string, string> {
+    const nowMs = this.#options.environment.clock.nowMs();
+    for (const [peer, { atMs }] of this.#mismatches)
+      if (nowMs - atMs > MISMATCH_MS) this.#mismatches.delete(peer);
+    return new Map([...this.#mismatches].map(([peer, { text }]) => [peer, text]));
+  }
+
+  /** Call this at each start. */
+  async start(peers: readonly (readonly [string, PeerAddress])[]): Promise<void> {
+    const { admission, problems } = this.#options;
+    const { state, options } = admission;
+    const wasWaiting = state.phase === 'waiting' && !state.isJoiner;
+    if (state.phase !== 'probing' && !wasWaiting) return;
+    await Promise.all(peers.map(([name, address]) => this.probe(name, address)));
+    admission.send({ type: 'PeersProbed', name: options.id, configuration: simpleConfiguration([]) });
+    // No peer has invited this server, and the one that keeps it from founding may be gone.
+    const { phase, waitsFor, waitsForRestore } = admission.state;
+    if (this.#isClosed || !wasWaiting || phase !== 'waiting' || !(waitsForRestore || options.log().hasLog))
+      return;
+    problems.report(
+      { kind: 'otherHistory', peer: waitsFor as NodeId, detail: foundsNoneText(`${waitsFor}`) },
+      'earlier',
+    );
+  }
+
+  /** Lets the chart meet the server at the address. Resolves with null if that sends no card. */
+  async probe(peer: string, address: PeerAddress | undefined): Promise<SentCard | null> {
+    const card = await this.#exchange(this.#cardFor(peer), address, false).catch(() => null);
+    if (card !== null) this.#options.admission.meet(card);
+    return card;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const query of this.#queries) query.close();
+  }
+
+  /**
+   * Call this for a peer that has passed the handshake. It counts as an earlier build until it sends a card.
+   */
+  link(greeting: earlier.Greeting, address: PeerAddress | undefined, close: () => void): Link {
+    const link = { greeting, address, close, card: null, decision: {}, isReplicating: false };
+    this.review(link);
+    return link;
+  }
+
+  /** Judges the peer again, by what it has said last. Returns false if it is refused. */
+  review(link: Link): boolean {
+    const { admission } = this.#options;
+    const { greeting, card } = link;
+    link.isReplicating = false;
+    if (card !== null) link.decision = admission.meet(card);
+    else if (earlier.conflictWith(admission, greeting) !== null) link.decision = { refusal: 'stranger' };
+    else link.decision = { access: earlier.accessOf(admission, greeting) };
+    if (card !== null && link.decision.isMismatch) this.#report(card, link.address);
+    else if (card !== null) this.#mismatches.delete(greeting.from);
+    return link.decision.refusal === undefined;
+  }
+
+  /**
+   * Sends this server's card on an outgoing connection, unless the peer has it, and judges the response. The
+   * card of a peer outside the cluster is fetched each time, for the status. Rejects if the peer is silent.
+   */
+  async update(link: Link): Promise<void> {
+    const { history } = this.#options.admission;
+    if (link.sent !== undefined && link.card === null) return void this.review(link);
+    // Nothing else on a member's card matters within its cluster.
+    if (history !== null && link.sent?.history === history && link.decision.access !== 'outsider') return;
+    for (let mustSend = link.decision.isMismatch === true; ; mustSend = false) {
+      const card = this.#cardFor(link.greeting.from);
+      if (!mustSend && isDeepStrictEqual(card, link.sent)) return;
+      link.card = await this.#exchange(card, link.address, true);
+      link.sent = card;
+      if (!this.review(link) || link.card === null) return;
+    }
+  }
+
+  /** Call this before a message is delivered. Returns false to drop it. */
+  takes(link: Link, { type }: PeerMessage): boolean {
+    const { admission, isOwnGroup } = this.#options;
+    if (link.decision.access === 'full' && admission.state.phase === 'member') return true;
+    const allows = ({ access }: Decision) =>
+      access !== undefined && takesMessage(admission.state, access, type, isOwnGroup?.() === true);
+    // The configuration may have changed since the last decision.
+    if (!allows(link.decision) && !(this.review(link) && allows(link.decision))) {
+      // An earlier build tells that it has learned its id only in its next handshake.
+      if (link.card === null && link.decision.access === 'guest') link.close();
+      return false;
+    }
+    if (link.isReplicating || !REPLICATION.test(type)) return true;
+    link.isReplicating = true;
+    const peer = link.card ?? earlier.cardIn(admission, link.greeting);
+    admission.send({ type: 'ReplicationBegan', local: admission.factsFor(peer.name), peer });
+    return true;
+  }
+
+  /** Whether this server must stop if the peer says that it has lost data. */
+  believes({ card, greeting }: Link): boolean {
+    const { admission } = this.#options;
+    const peer = card ?? earlier.witnessIn(admission, greeting);
+    return (
+      admission.send({ type: 'LossReported', local: admission.factsFor(peer.name), peer }).stop !== undefined
+    );
+  }
+
+  /** Call this if a handshake has failed with a conflict. The chart meets the peer all the same. */
+  async noteStranger(kind: earlier.Conflict, greeting: earlier.Greeting, address: PeerAddress | undefined) {
+    const card = await this.probe(greeting.from, address);
+    const told = earlier.cardIn(this.#options.admission, greeting);
+    if (card === null) this.#options.admission.meet(told);
+    this.#report(
+      card ?? { ...told, initialVoters: [], isForced: told.history?.origin === 'forced' },
+      address,
+      kind,
+    );
+  }
+
+  /** Handles a query about admission. Returns null for any other query. */
+  answer(query: Uint8Array): Uint8Array | null {
+    const { admission, isForced } = this.#options;
+    if (earlier.INITIAL_VOTERS.equals(query)) return earlier.describeBootstrap(admission, isForced);
+    const { ask, card: sent, isConnected } = Object(fromJson(query));
+    const card = ask === 'card' && this.#options.sendsCards ? asCard(sent) : null;
+    if (card === null) return null;
+    const link = isConnected === true ? this.incoming.get(card.name) : undefined;
+    if (link === undefined) admission.meet(card);
+    else this.#attach(card, link);
+    return toJson(this.#cardFor(card.name));
+  }
+
+  #attach(card: SentCard, link: Link): void {
+    // Two processes with one name are dialling, and it is not known which of them has the connection.
+    if (link.card !== null && ownDiskOf(link.card) !== ownDiskOf(card)) return link.close();
+    // A query that has timed out may arrive after the next one. A member stays one.
+    if (link.card === null || hasHistory(card) || !hasHistory(link.card)) link.card = card;
+    this.review(link);
+  }
+
+  #cardFor(peer: string): SentCard {
+    const { admission, isForced } = this.#options;
+    return { ...admission.cardFor(peer), initialVoters: admission.options.log().initialVoters, isForced };
+  }
+
+  /** Resolves with null if the peer runs an earlier build. Rejects with TransportFailedError. */
+  async #exchange(
+    card: SentCard,
+    address: PeerAddress | undefined,
+    isConnected: boolean,
+  ): Promise<SentCard | null> {
+    if (!this.#options.sendsCards || address === undefined) return null;
+    const to = { ...this.#options, address, kind: 'transport' } as const;
+    const query = new QueryConnection(to);
+    this.#queries.add(query);
+    if (this.#isClosed) query.close();
+    try {
+      return asCard(fromJson(await query.send(toJson({ ask: 'card', card, isConnected }), to)));
+    } catch (thrown) {
+      if (rejectionOf(thrown) === undefined) throw thrown;
+      return null;
+    } finally {
+      this.#queries.delete(query);
+      query.close();
+    }
+  }
+
+  #report(peer: SentCard, address: PeerAddress | undefined, conflict?: earlier.Conflict): void {
+    if (this.#isClosed) return;
+    const own = this.#cardFor(peer.name);
+    const kind = conflict ?? (plansAgree(own, peer) ? 'otherHistory' : 'otherFounders');
+    const name = address === undefined ? peer.name : `${peer.name} at ${hostAndPort(address)}`;
+    const text = mismatchText(name, own, peer, kind === 'otherFounders' || !plansAgree(own, peer));
+    // Reading the list drops what is outdated. The names are not verified, so it could grow without end.
+    if (this.#currentMismatches().size < 100)
+      this.#mismatches.set(peer.name, { text, atMs: this.#options.environment.clock.nowMs() });
+    this.#options.problems.report({ kind, peer: peer.name as NodeId, detail: text });
+  }
+}
+
+const ownDiskOf = ({ name, disks }: Card) => disks.find((disk) => disk.name === name)?.diskId;
+
+/** Null for anything else. */
+function asCard(value: unknown): SentCard | null {
+  const card: SentCard = Object(value);
+  const { name, plan, disks, initialVoters, history } = card;
+  const isValid =
+    [name, plan].every((field) => typeof field === 'string') &&
+    Array.isArray(initialVoters) &&
+    Array.isArray(disks) &&
+    disks.every((disk) => typeof disk?.name === 'string' && typeof disk.diskId === 'string');
+  return isValid ? { ...card, history: asHistory(history), initialVoters: initialVoters.map(String) } : null;
+}

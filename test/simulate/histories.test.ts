@@ -14,6 +14,8 @@ const noBug: KnownBug = { id: 'none', name: 'no bug', why: '', changes: [] };
 const stories = [
   ['stranger-is-admitted', 'stopped', 1],
   ['founds-beside-restored', 'token', 1],
+  ['founds-beside-member', 'second cluster', 1],
+  ['forced-beside-sibling', 'second cluster', 1],
   ['backup-compares-only-indexes', 'backup', 1],
   ['client-goes-back', 'token', 1],
 ] as const;

@@ -71,13 +71,14 @@ export class Ledger {
   backUp(machine: SiteMachine): Promise<boolean> {
     const { world, environment } = this.#program;
     const download = (chunk: BackupSink) =>
-      this.ask(machine, { command: 'backup', allowMissing: false }, chunk);
+      this.ask([machine], { command: 'backup', allowMissing: false }, chunk);
     const job = this.#lastJob.then(async () => {
       const outcome = await this.#program.call('back up', () => saveBackup(environment, NIGHTLY, download));
       if (typeof outcome === 'string') return false;
       const file = environment.files.readAll(NIGHTLY);
-      const kept = new Set(entriesIn(file));
-      const lost = entriesIn(this.files.at(-1)).find((entry) => !kept.has(entry));
+      // The end of a chunk may cut a value in two, but then the key is whole.
+      const kept = new Set(file.toString('latin1').match(/entry \d+/g));
+      const lost = entriesIn(this.files.at(-1)).find((entry) => !kept.has(JSON.parse(entry)));
       if (lost !== undefined) world.fail('backup', machine.address, `The nightly file has lost ${lost}.`);
       this.files.push(file);
       return true;
@@ -86,10 +87,14 @@ export class Ledger {
     return job;
   }
 
-  /** Runs a command of `raftchart admin` at one machine. */
-  ask<Result>({ address }: SiteMachine, request: AdminRequest, chunk?: BackupSink): Promise<Result> {
+  /** Runs a command of `raftchart admin` at the first of these machines that can. */
+  ask<Result>(machines: readonly SiteMachine[], request: AdminRequest, chunk?: BackupSink): Promise<Result> {
     const { environment } = this.#program;
-    const options = { environment, endpoints: [`${address}:${PORTS.clients}`], secret: ADMIN_SECRET };
+    const options = {
+      environment,
+      endpoints: machines.map(({ address }) => `${address}:${PORTS.clients}`),
+      secret: ADMIN_SECRET,
+    };
     return askCluster(options, request, chunk && { chunk }, 0);
   }
 }

@@ -18,6 +18,8 @@ export interface Setup {
   readonly id: string;
   readonly peers: Readonly<Record<string, string>>;
   readonly joinExisting: boolean;
+  /** Only for nodes. */
+  readonly forceNewCluster?: boolean;
 }
 
 const BACKUP = resolve('/restore.backup');
@@ -30,8 +32,11 @@ export class SiteMachine extends SimulatedMachine {
   member: RaftNode | RaftHost | null = null;
   /** False while the machine is switched off. */
   isWanted = false;
-  /** True if it has started with an empty directory by mistake. Only then may it stop. */
-  isWiped = false;
+  /**
+   * True if it has started with an empty directory by mistake, is removed or is forced. Only then may it
+   * stop.
+   */
+  mayStop = false;
   readonly #world: World<HostsPlan>;
   #hasBackup = false;
 
@@ -46,7 +51,7 @@ export class SiteMachine extends SimulatedMachine {
     for (const files of [this.drive.names, this.drive.syncedNames, this.drive.unsynced]) files.clear();
     if (backup !== null) this.drive.put(BACKUP, backup);
     this.#hasBackup = backup !== null;
-    this.isWiped = false;
+    this.mayStop = false;
     this.setup = setup;
   }
 
@@ -57,7 +62,7 @@ export class SiteMachine extends SimulatedMachine {
     const { life } = this;
     const exit = (cause: unknown) => {
       if (this.life !== life) return;
-      if (!this.isWiped) this.#world.fail('stopped', this.address, String(cause));
+      if (!this.mayStop) this.#world.fail('stopped', this.address, String(cause));
       this.restart();
     };
     this.#open(environment, this.setup, exit).then((member) => {

@@ -1,4 +1,4 @@
-/** An operator who founds a cluster and restores it several times, and slips at each step of the runbooks. */
+/** An operator who founds, grows, repairs and restores a cluster, and slips at each step of the runbooks. */
 
 import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
 import type { AdminStatus } from '../../../../runtime/node/admin/admin-status.ts';
@@ -13,14 +13,22 @@ const MAX_WAIT_TICKS = 60_000;
 /** Longer than the clocks differ, and than two members need to meet. */
 const STEP_TICKS = 2000;
 
+const addressOf = ({ address }: SiteMachine) => `${address}:${PORTS.peers}`;
+
 const setupOf = (machine: SiteMachine, known: readonly SiteMachine[], joinExisting = false): Setup => ({
   id: idOf(machine),
-  peers: Object.fromEntries(known.map((each) => [idOf(each), `${each.address}:${PORTS.peers}`])),
+  peers: Object.fromEntries(known.map((each) => [idOf(each), addressOf(each)])),
   joinExisting,
 });
 
 /** The first machine of each site has the same id. The others have their own. */
 const idOf = ({ number }: SiteMachine) => (number % SIZE === 0 ? 'n1' : `n${number + 1}`);
+
+/** False if the process has not opened its member. */
+async function write({ member }: SiteMachine): Promise<boolean> {
+  if (member !== null) await openMap(member, 'probes').set('probe', 1);
+  return member !== null;
+}
 
 export class SlippingOperator {
   readonly ledger: Ledger;
@@ -42,7 +50,8 @@ export class SlippingOperator {
   async run(): Promise<void> {
     const { timeline, plan } = this.#program.world;
     const random = this.#random;
-    await this.#found(random.between(1, SIZE));
+    const founderCount = random.between(1, SIZE);
+    await this.#found(founderCount);
     for (const number of [0, 1]) void this.ledger.runClient(number);
     await this.#expectService();
     await this.#until('backup', 'No first backup succeeds.', () =>
@@ -52,9 +61,12 @@ export class SlippingOperator {
     if (plan.slips?.usesTable)
       void this.#repeat('rows', (each) => this.ledger.addRow(each.pick(this.#machines)));
     void this.#repeat('crashes', (each) => this.#hasCrashes && each.pick(this.#machines).restart());
+    if (founderCount === SIZE && random.chance(0.7)) await this.#replaceFounders();
     for (const endTick = timeline.tick + plan.ticks; timeline.tick < endTick; ) {
       if (random.chance(0.5)) await this.#wipeFounder();
-      await this.#restore();
+      else if (plan.slips?.isOnNodes && random.chance(0.6)) await this.#force();
+      const file = await this.#restore();
+      if (random.chance(0.4)) await this.#restoreAgain(file);
       if (random.chance(0.7)) await this.#reviveOthers();
     }
   }
@@ -62,26 +74,125 @@ export class SlippingOperator {
   async #found(founderCount: number): Promise<void> {
     const members = this.#members;
     const [first] = members as [SiteMachine];
+    if (founderCount === 1 && this.#random.chance(0.7)) await this.#growWithoutOption(first);
     for (const [at, machine] of members.entries()) {
       const joins = at >= founderCount;
-      machine.install(setupOf(machine, members.slice(0, joins ? at + 1 : founderCount), joins));
+      if (machine.setup === null || joins)
+        machine.install(setupOf(machine, members.slice(0, joins ? at + 1 : founderCount), joins));
       machine.switchOn();
     }
+    await this.#addMembers(members);
+  }
+
+  /** Hosts add themselves. */
+  async #addMembers(members: readonly SiteMachine[]): Promise<void> {
+    // The planner keeps an odd number of hosts as voters.
+    const voterCount = this.#program.world.plan.slips?.isOnNodes ? members.length : SIZE;
     await this.#until('use', 'The cluster does not grow.', async () => {
-      const status = await this.ledger.ask<AdminStatus>(first, { command: 'status', atLeader: true });
+      const status = await this.ledger.ask<AdminStatus>(members, { command: 'status', atLeader: true });
       const absent = members.find((machine) => !status.members.some(({ id }) => id === idOf(machine)));
       if (absent !== undefined && this.#program.world.plan.slips?.isOnNodes)
-        await this.ledger.ask(first, {
+        await this.ledger.ask(members, {
           command: 'add-member',
           id: idOf(absent),
-          address: `${absent.address}:${PORTS.peers}`,
+          address: addressOf(absent),
         });
       return (
         absent === undefined &&
         status.isSettled !== false &&
-        status.members.every(({ role }) => role !== 'learner')
+        status.members.filter(({ role }) => role !== 'learner').length >= voterCount
       );
     });
+  }
+
+  /** The new members list all three as founders. */
+  async #growWithoutOption(first: SiteMachine): Promise<void> {
+    this.#note('grow without joinExisting');
+    first.install(setupOf(first, [first]));
+    first.switchOn();
+    await this.#expectWrites([first]);
+    const added = this.#members.filter((machine) => machine !== first);
+    // A host never forgets a disk, so the second attempt needs other ids.
+    const idOfTry = (machine: SiteMachine) =>
+      machine === first || this.#program.world.plan.slips?.isOnNodes
+        ? idOf(machine)
+        : `first ${idOf(machine)}`;
+    const peers = Object.fromEntries(this.#members.map((each) => [idOfTry(each), addressOf(each)]));
+    for (const machine of added) machine.install({ id: idOfTry(machine), peers, joinExisting: false });
+    for (const machine of added) machine.switchOn();
+    await this.#expectOneCluster(added, 0);
+  }
+
+  /**
+   * Two founders are replaced, and wiped, but stay enabled. After a power failure, the new members boot last.
+   */
+  async #replaceFounders(): Promise<void> {
+    const [survivor, ...removed] = this.#members as [SiteMachine, ...SiteMachine[]];
+    const command = this.#program.world.plan.slips?.isOnNodes ? 'remove-member' : 'retire-host';
+    this.#note(`replace ${removed.map(({ address }) => address)}`);
+    for (const old of removed) {
+      const next = this.#machines[old.number + SIZE] as SiteMachine;
+      const members = this.#members.map((machine) => (machine === old ? next : machine));
+      next.install(setupOf(next, members, true));
+      next.switchOn();
+      await this.#addMembers([...members, old]);
+      old.mayStop = true;
+      await this.#until('use', `${old.address} is not removed.`, async () => {
+        const status = await this.ledger.ask<AdminStatus>([...members, old], {
+          command: 'status',
+          atLeader: true,
+        });
+        const isMember = status.members.some(({ id }) => id === idOf(old));
+        if (isMember) await this.ledger.ask([...members, old], { command, id: idOf(old) });
+        return !isMember;
+      });
+      this.#members = members;
+      await this.#pause(false);
+    }
+    for (const machine of [...this.#members, ...removed]) machine.switchOff();
+    survivor.switchOn();
+    await this.#pause(false);
+    for (const machine of removed) {
+      machine.install(machine.setup as Setup);
+      machine.mayStop = true;
+      machine.switchOn();
+    }
+    await this.#expectOneCluster(removed, 0);
+    for (const machine of this.#members) machine.switchOn();
+    await this.#expectService();
+    for (const machine of removed) machine.switchOff();
+  }
+
+  /** The option is in settings that all members share. They start together, or one after the other. */
+  async #force(): Promise<void> {
+    this.#note('force all');
+    for (const machine of this.#machines) machine.switchOff();
+    await this.#pause(false);
+    // The survivor may lack the latest writes.
+    this.ledger.tokens.length = 0;
+    const isTogether = this.#random.chance(0.5);
+    for (const machine of this.#random.sample(this.#members, SIZE)) {
+      machine.setup = { ...(machine.setup as Setup), forceNewCluster: true };
+      machine.mayStop = true;
+      machine.switchOn();
+      if (!isTogether) await this.#pause(false);
+    }
+    await this.#expectOneCluster(this.#members, 1);
+    // A member that booted later with the option, alone, would be forced, and nothing can prevent that.
+    for (const machine of this.#members) machine.switchOff();
+    for (const machine of this.#members)
+      machine.setup = { ...(machine.setup as Setup), forceNewCluster: false };
+  }
+
+  /** The same file is restored on one machine after the other, while the rest keep running. */
+  async #restoreAgain(file: Buffer): Promise<void> {
+    this.#note('restore again, one by one');
+    for (const machine of this.#random.sample(this.#members, SIZE)) {
+      machine.install(machine.setup as Setup, file);
+      machine.switchOn();
+      await this.#pause(false);
+    }
+    await this.#expectService();
   }
 
   /** Its volume is not mounted, perhaps after a power failure, from which it returns first. */
@@ -90,14 +201,14 @@ export class SlippingOperator {
     this.#note(`wipe ${founder.address}`);
     if (this.#random.chance(0.5)) for (const machine of this.#members) machine.switchOff();
     founder.install(founder.setup as Setup);
-    founder.isWiped = true;
+    founder.mayStop = true;
     founder.switchOn();
     await this.#pause();
     for (const machine of this.#members) machine.switchOn();
     await this.#expectService(this.#members.filter((machine) => machine !== founder));
   }
 
-  async #restore(): Promise<void> {
+  async #restore(): Promise<Buffer> {
     const random = this.#random;
     for (const machine of this.#members) machine.switchOff();
     await this.#pause();
@@ -108,7 +219,7 @@ export class SlippingOperator {
     const slipped = random.sample(members, random.below(SIZE));
     const install = (machine: SiteMachine, backup: Buffer | null) => {
       machine.install(setupOf(machine, members), backup);
-      machine.isWiped = backup === null;
+      machine.mayStop = backup === null;
     };
     this.#note(
       `restore on ${members.map(({ address }) => address)}, with slips on ${slipped.map(({ address }) => address)}`,
@@ -134,6 +245,7 @@ export class SlippingOperator {
       'The nightly job does not go on.',
       async () => !isLatest() || (await this.ledger.backUp(random.pick(members))),
     );
+    return file;
   }
 
   /** Restores the right file where it is lacking. */
@@ -160,12 +272,28 @@ export class SlippingOperator {
   async #expectService(members = this.#members): Promise<void> {
     const tokens = [...this.ledger.tokens];
     const hasProgress = (number: number) => (this.ledger.tokens[number] ?? 0) > (tokens[number] ?? 0);
-    for (const machine of members)
-      await this.#until('majority', `${machine.address} does not serve.`, async () => {
-        if (machine.member !== null) await openMap(machine.member, 'probes').set('probe', 1);
-        return machine.member !== null;
-      });
+    await this.#expectWrites(members);
     await this.#until('client', 'A client is not served.', async () => [0, 1].every(hasProgress));
+  }
+
+  async #expectWrites(members: readonly SiteMachine[]): Promise<void> {
+    for (const machine of members)
+      await this.#until('majority', `${machine.address} does not serve.`, () => write(machine));
+  }
+
+  /** At most `count` of these machines take writes, although they have had time to elect a leader. */
+  async #expectOneCluster(machines: readonly SiteMachine[], count: number): Promise<void> {
+    await this.#pause(false);
+    const outcomes = await Promise.all(
+      machines.map((machine) => this.#program.call('write', () => write(machine))),
+    );
+    const serving = machines.filter((_, at) => Object(outcomes[at]).result === true);
+    if (serving.length > count)
+      this.#program.world.fail(
+        'second cluster',
+        null,
+        `${serving.map(({ address }) => address)} take writes.`,
+      );
   }
 
   async #pause(hasCrashes = true): Promise<void> {

@@ -41,7 +41,7 @@ export const startingBranches: readonly Omit<Branch, 'number'>[] = [
     state: 'starting',
     on: 'Started',
     guard: 'isBlank',
-    target: 'applicant.free.probing',
+    target: 'applicant',
     reenter: false,
     actions: [],
     looksAgain: false,

@@ -115,7 +115,7 @@ export const admission = createMachine({
           {
             description: 'Two new servers could elect a leader before they reach the one with the data.',
             guard: 'isBlank',
-            target: '#admission.applicant.free.probing',
+            target: '#admission.applicant',
           },
           {
             description: 'It has helped to found already.',

@@ -145,7 +145,7 @@ export const admissionMachine = admissions.createMachine({
           /** It has no plan to found. */
           { guard: 'isJoiner', target: 'applicant.free.joining' },
           /** Two new servers could elect a leader before they reach the one with the data. */
-          { guard: 'isBlank', target: 'applicant.free.probing' },
+          { guard: 'isBlank', target: 'applicant' },
           /** It has helped to found already. */
           { target: 'applicant.free.founding' },
         ],

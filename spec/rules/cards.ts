@@ -63,11 +63,18 @@ export function haveSameHistory(one: Card, other: Card): boolean {
   if (one.history !== null && other.history !== null) return one.history.id === other.history.id;
   // Without this, the cluster would split while its members learn the id that an upgrade gives it.
   const named = one.history ?? other.history;
-  if (named !== null && named.origin !== 'founded') return false;
-  if (!one.isHost && !plansAgree(one, other)) return false;
+  if (named?.origin === 'restored' || (!one.isHost && !plansAgree(one, other))) return false;
+  // A forced cluster lists no former member, but an earlier build may have joined it since.
+  if (named?.origin === 'forced')
+    return (
+      descendsFrom(named, NO_ID) && (one.isUnnamed ? other : one).listsPeer && haveSameElectors(one, other)
+    );
   if (named === null || descendsFrom(named, NO_ID)) return true;
+  const { disks, hasLog } = one.isUnnamed ? one : other;
+  // A host that runs only its own groups has no log that the id could be wrong for.
+  if (!hasLog) return !disks.some(({ name }) => disagreeOnDisk(one, other, name));
   // Builds with and without ids have founded the cluster together. The first releases recorded no disks.
-  return (one.isUnnamed ? one : other).disks.length <= 1 || haveSameElectors(one, other);
+  return disks.length <= 1 || haveSameElectors(one, other);
 }
 
 /** Strangers do not connect, and do not believe each other. */

@@ -192,6 +192,26 @@ it.each([
 );
 
 it.each([
+  ['no common disk', 'x0', 'admit full'],
+  ['another disk', 'c1', 'refuse stranger'],
+])('an upgraded host without a log meets a host with an id, and knows %s', (_, disk, expected) => {
+  const { meet } = server({ isUnnamed: true }, { isHost: true, hasLog: false, disks: disks('a0', disk) });
+
+  expect(meet({ ...member, isHost: true })).toContain(expected);
+});
+
+it.each([
+  ['has joined it', {}, '', 'admit full'],
+  ['it does not list', { listsPeer: false }, '', 'refuse stranger'],
+  ['has founded the former cluster', {}, 'abc', 'refuse stranger'],
+])('a forced member meets one without an id that %s', (_, own, plan, expected) => {
+  const local = { ...own, plan: 'forced', disks: disks('a0', 'b0') };
+  const { meet } = server({ ...ofMember, history: forcedFrom('') }, local);
+
+  expect(meet({ ...member, history: null, isUnnamed: true, plan })).toContain(expected);
+});
+
+it.each([
   ['a member by its own history', ofMember, member, true],
   ['a member by another history', ofMember, { ...member, history: { ...founded, id: 'h2' } }, false],
   ['a member by a founder', ofMember, founder, false],

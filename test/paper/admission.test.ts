@@ -1,6 +1,6 @@
 /** Single decisions of the admission chart. The search of `npm run verify` checks what they add up to. */
 
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import type { StepEffects } from '../../generated/admission/role.ts';
 import { start, step } from '../../generated/admission/step.ts';
 import { type NodeId, simpleConfiguration } from '../../generated/vocabulary.ts';
@@ -49,7 +49,7 @@ function server(state: Partial<AdmissionState> = {}, own: Partial<LocalFacts> = 
   };
 }
 
-it.each([
+test.each([
   ['a new founder', {}, false],
   ['a joiner', { isJoiner: true }, true],
   ['a founder that has met a member', { waitsFor: 'b' }, false],
@@ -58,21 +58,21 @@ it.each([
   expect(takesMessage(server(state).chart, 'full', 'RequestVoteRequest', false)).toBe(expected);
 });
 
-it("a host that has met a member elects leaders of its own groups, unless it lacks that member's backup", () => {
+test("a host that has met a member elects leaders of its own groups, unless it lacks that member's backup", () => {
   const votes = (waitsForRestore: boolean) =>
     takesMessage(server({ waitsFor: 'b', waitsForRestore }).chart, 'outsider', 'RequestVoteRequest', true);
 
   expect([votes(false), votes(true)]).toEqual([true, false]);
 });
 
-it('a guest may respond to a member, but cannot lead it', () => {
+test('a guest may respond to a member, but cannot lead it', () => {
   const { chart } = server(ofMember);
 
   expect(takesMessage(chart, 'guest', 'AppendEntriesResponse', false)).toBe(true);
   expect(takesMessage(chart, 'guest', 'AppendEntriesRequest', false)).toBe(false);
 });
 
-it.each([
+test.each([
   ['a founder that it lists', {}, {}, 'member'],
   ['no founder that was removed', {}, { listsPeer: false }, 'applicant.waiting'],
   [
@@ -102,7 +102,7 @@ it.each([
   expect(chart.role).toBe(expected);
 });
 
-it.each([
+test.each([
   [
     'another history',
     {},
@@ -127,7 +127,7 @@ it.each([
   expect(server(ofMember, own).meet(peer)).toEqual(expected);
 });
 
-it.each([
+test.each([
   ['takes the id of its first leader', member, { history: founded, isBlank: false }],
   [
     'stays blank if that is restored and has no id yet',
@@ -143,7 +143,7 @@ it.each([
   expect(chart).toMatchObject(expected);
 });
 
-it('a host that runs only its own groups neither expects a peer, nor holds it up if it has no id', () => {
+test('a host that runs only its own groups neither expects a peer, nor holds it up if it has no id', () => {
   const ofGroups = { ...member, isHost: true, hasLog: false, hasEntries: false };
   const [added, successor] = [server({}, { isHost: true }), server({}, { isHost: true })];
 
@@ -154,7 +154,7 @@ it('a host that runs only its own groups neither expects a peer, nor holds it up
   expect(successor.chart.role).toBe('applicant.free.probing');
 });
 
-it.each([
+test.each([
   ['a founder', {}, {}],
   ['a joiner that has entries', { isJoiner: true }, { hasEntries: true }],
 ])('%s does not take the id of a member that leads one of its groups', (_, state, own) => {
@@ -165,7 +165,7 @@ it.each([
   expect(chart).toMatchObject({ history: null, isBlank: false });
 });
 
-it('only its own history tells a member that it was removed', () => {
+test('only its own history tells a member that it was removed', () => {
   const { hearOfRemoval } = server(ofMember);
 
   expect(hearOfRemoval(founder, true)).toEqual([]);
@@ -173,7 +173,7 @@ it('only its own history tells a member that it was removed', () => {
   expect(hearOfRemoval(member, true)).toEqual(['stop removed']);
 });
 
-it('a restore, which may be a rehearsal, does not hold up a founder that has data', () => {
+test('a restore, which may be a rehearsal, does not hold up a founder that has data', () => {
   const { chart, meet } = server({ isBlank: false });
 
   meet({ ...member, history: { ...founded, origin: 'restored' } });
@@ -181,7 +181,7 @@ it('a restore, which may be a rehearsal, does not hold up a founder that has dat
   expect(chart.role).toBe('applicant.free.founding');
 });
 
-it.each([
+test.each([
   ['the same disks', 'c0', 'admit full'],
   ['other disks', 'c1', 'refuse stranger'],
 ])(
@@ -191,7 +191,7 @@ it.each([
   },
 );
 
-it.each([
+test.each([
   ['no common disk', 'x0', 'admit full'],
   ['another disk', 'c1', 'refuse stranger'],
 ])('an upgraded host without a log meets a host with an id, and knows %s', (_, disk, expected) => {
@@ -200,7 +200,7 @@ it.each([
   expect(meet({ ...member, isHost: true })).toContain(expected);
 });
 
-it.each([
+test.each([
   ['has joined it', {}, '', 'admit full'],
   ['it does not list', { listsPeer: false }, '', 'refuse stranger'],
   ['has founded the former cluster', {}, 'abc', 'refuse stranger'],
@@ -211,7 +211,7 @@ it.each([
   expect(meet({ ...member, history: null, isUnnamed: true, plan })).toContain(expected);
 });
 
-it.each([
+test.each([
   ['a member by its own history', ofMember, member, true],
   ['a member by another history', ofMember, { ...member, history: { ...founded, id: 'h2' } }, false],
   ['a member by a founder', ofMember, founder, false],
@@ -221,7 +221,7 @@ it.each([
   expect(server(state).hearOfLoss(peer)).toEqual(stops ? ['stop lostDisk'] : []);
 });
 
-it.each([
+test.each([
   ['a member of its ancestor', ofMember, 'h1', true],
   ['no member of another history', ofMember, 'h0', false],
   ['a member of its past without an id', { isUnnamed: true }, '', true],
@@ -234,7 +234,7 @@ it.each([
   expect(effects).toEqual(stops ? ['stop forced'] : []);
 });
 
-it.each([
+test.each([
   ['a majority that runs', member, ['refuseForce majority b']],
   ['a server that is being forced', { ...member, phase: 'forcing' as const }, ['refuseForce rival b']],
   ['a server that was forced', { ...member, history: forcedFrom('h1') }, ['refuseForce sibling b']],

@@ -148,6 +148,9 @@ export class SlippingOperator {
       });
       this.#members = members;
       await this.#pause(false);
+      // Only a member that sees it go forgets its disk.
+      if (this.#random.chance(0.8)) old.switchOff();
+      await this.#pause(false);
     }
     for (const machine of [...this.#members, ...removed]) machine.switchOff();
     survivor.switchOn();

@@ -82,7 +82,7 @@ export class AdmissionCluster {
 
   /** `peers` are those that respond. */
   probe(server: Server, peers: readonly Server[]): void {
-    const isForcing = server.chart.role === 'forcing';
+    const isForcing = server.chart.role.startsWith('forcing');
     const asked = peers.filter((peer) => peer !== server && server.voters.includes(peer.name));
     const own = asked.filter(
       (peer) => peer.isMember && peer.root === server.root && this.#knows(server, peer),
@@ -213,7 +213,7 @@ export class AdmissionCluster {
   /** Null if the state has changed, so that the two must exchange cards again. */
   #judge(server: Server, peer: Server): Decision | null {
     const { role, waitsForRestore, isBlank, isRestored } = server.chart;
-    if (!server.isMember && !isRestored && isBlank && role !== 'forcing') {
+    if (!server.isMember && !isRestored && isBlank && !role.startsWith('forcing')) {
       const isUnrestored =
         peer.chart.isRestored && !server.chart.isJoiner && peer.voters.includes(server.name);
       this.#truthOf(server).hasMetData ||= peer.isMember || isUnrestored;

@@ -283,7 +283,7 @@ class AdmissionRun {
     for (const server of [...this.#enabled].flatMap((name) => cluster.at(name) ?? []))
       if (!server.isRunning || server.chart.role === 'refused') this.#start(server);
     for (const server of cluster.running)
-      if (server.chart.phase === 'probing' || server.chart.role === 'forcing')
+      if (server.chart.phase === 'probing' || server.chart.role.startsWith('forcing'))
         cluster.probe(server, cluster.running);
     const led = new Set<AdmissionServer>();
     for (const leader of cluster.running.filter(({ isLeader }) => isLeader)) {

@@ -165,6 +165,14 @@ test.each([
   expect(chart).toMatchObject({ history: null, isBlank: false });
 });
 
+test('an empty host that a restore lists helps to found no group of the application', () => {
+  const { chart, meet } = server({}, { isHost: true });
+
+  meet({ ...member, isHost: true, history: { ...founded, origin: 'restored' } });
+
+  expect(takesMessage(chart, 'outsider', 'RequestVoteRequest', true)).toBe(false);
+});
+
 test('only its own history tells a member that it was removed', () => {
   const { hearOfRemoval } = server(ofMember);
 

@@ -1,6 +1,8 @@
 /** The time of commands and queries, while some clocks are wrong. */
 
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
+import { NoRoomError } from '../../runtime/base/errors.ts';
+import { REQUEST } from '../../runtime/member/machines/clock-poll-keys.ts';
 import { defineMachine, map } from '../../runtime/member/machines/define-machine.ts';
 import { openMachine } from '../../runtime/member/machines/open-machine.ts';
 import { MachineCluster } from './machine-cluster.ts';
@@ -395,15 +397,13 @@ it('a query whose first poll fails waits for another', async () => {
   await cluster.wait(20_000);
   await restart('n2');
   await cluster.wait(500);
-  const storage = cluster.storages.get('n2') ?? {};
-  Object.assign(storage, { isFull: true });
-  await cluster.wait(2000);
-  const query = openMachine(cluster.node('n2'), timer).queries.read();
-  await cluster.wait(20);
-  Object.assign(storage, { isFull: false });
+  const attempt = vi
+    .spyOn(cluster.node('n2').sharedStore, 'attempt')
+    .mockRejectedValueOnce(new NoRoomError());
 
-  const nowMs = await cluster.until(query);
+  const nowMs = await cluster.until(openMachine(cluster.node('n2'), timer).queries.read());
 
+  expect(attempt.mock.calls[0]).toMatchObject([{ key: REQUEST }]);
   expect(EPOCH_MS + cluster.clock.nowMs() - nowMs).toBeLessThan(2000);
 });
 

@@ -1,6 +1,6 @@
 /** The calls of this process for each actor. They wait in order, so they do not conflict with each other. */
 
-import { AbortError } from '../member/abort.ts';
+import { AbortError, onAbort } from '../member/abort.ts';
 
 export class Call<Request, Result> {
   readonly request: Request;
@@ -31,7 +31,7 @@ export class Call<Request, Result> {
     });
     const abort = () => this.reject(new AbortError(signal?.reason, this.isSent ? 'unknown' : 'refused'));
     if (signal?.aborted) abort();
-    else if (signal !== undefined) this.#stopListening = onAbort(signal, abort);
+    else this.#stopListening = onAbort(signal, abort);
   }
 
   resolve(result: Result): void {
@@ -48,17 +48,6 @@ export class Call<Request, Result> {
     this.#stopListening();
     return true;
   }
-}
-
-const listenersBySignal = new WeakMap<AbortSignal, Set<() => void>>();
-
-/** All calls share one listener of the signal, because Node warns of a leak at the eleventh. */
-function onAbort(signal: AbortSignal, listener: () => void): () => void {
-  const listeners = listenersBySignal.get(signal) ?? new Set();
-  if (!listenersBySignal.has(signal))
-    signal.addEventListener('abort', () => [...listeners].map((each) => each()));
-  listenersBySignal.set(signal, listeners.add(listener));
-  return () => listeners.delete(listener);
 }
 
 export class CallQueues<Waiting extends Pick<Call<unknown, never>, 'hasEnded' | 'reject'>> {

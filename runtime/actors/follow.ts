@@ -1,6 +1,7 @@
 /** Follows one actor through the commits of this process, and through a watch of its record. */
 
 import { NodeStoppedError } from '../base/errors.ts';
+import { onAbort } from '../member/abort.ts';
 import { NoSuchActorError } from './actor-errors.ts';
 import type { Committer, Step } from './committer.ts';
 import { NEVER } from './store-maps.ts';
@@ -29,7 +30,7 @@ export async function* follow(committer: Committer, address: string, signal: Abo
     else unread = { error: unread.error ?? report.error };
     wake();
   });
-  signal?.addEventListener('abort', wake);
+  const stopListening = onAbort(signal, wake);
   try {
     let last = await latest(committer, address, {});
     yield last;
@@ -45,7 +46,7 @@ export async function* follow(committer: Committer, address: string, signal: Abo
       last = next;
     }
   } finally {
-    signal?.removeEventListener('abort', wake);
+    stopListening();
     unsubscribe();
   }
 }

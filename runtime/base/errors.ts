@@ -117,6 +117,9 @@ export class RequestTimeoutError extends RaftError {
   }
 }
 
+/** @internal The command is committed, but this member lags. Sending it again would not help. */
+export class NotAppliedError extends RequestTimeoutError {}
+
 /** Too many requests, or too many bytes, are pending. */
 export class QueueFullError extends RaftError {
   override readonly name = 'QueueFullError';

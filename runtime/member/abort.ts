@@ -123,7 +123,8 @@ const listenersBySignal = new WeakMap<AbortSignal, { all: Set<Listener>; callAll
  * Returns a function that removes the listener. All calls share one listener of the signal, because Node
  * warns of a leak at the eleventh, and searches them all to add another.
  */
-function onAbort(signal: AbortSignal, listener: Listener): () => void {
+export function onAbort(signal: AbortSignal | undefined, listener: Listener): () => void {
+  if (signal == null) return () => {};
   const errors = {};
   const { all = new Set<Listener>(), callAll = () => all.forEach((each) => void each(errors)) } =
     listenersBySignal.get(signal) ?? {};

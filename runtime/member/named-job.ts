@@ -15,7 +15,7 @@ import type { Clock } from '../raft/clock/clock.ts';
 import { validateJob } from '../raft/leadership/job-arguments.ts';
 import { type JobOutcome, outcomeOf } from '../raft/leadership/job-run.ts';
 import type { LeaderJob } from '../raft/leadership/leader-jobs.ts';
-import { AbortError } from './abort.ts';
+import { AbortError, onAbort } from './abort.ts';
 import type { Lock, Locks } from './locks/locks.ts';
 
 export interface NamedJobOptions {
@@ -93,10 +93,11 @@ async function runJob(job: LeaderJob<unknown>, lock: Lock, signal?: AbortSignal)
   if (signal == null) return await outcomeOf(() => job(lock));
   const either = new AbortController();
   const abort = () => either.abort((lock.signal.aborted ? lock.signal : signal).reason);
-  for (const each of [lock.signal, signal]) each.addEventListener('abort', abort);
+  lock.signal.addEventListener('abort', abort);
+  const stopListening = onAbort(signal, abort);
   if (lock.signal.aborted || signal.aborted) abort();
   const outcome = await outcomeOf(() => job({ ...lock, signal: either.signal }));
-  signal.removeEventListener('abort', abort);
+  stopListening();
   return outcome;
 }
 

@@ -11,6 +11,7 @@ import { absentMachine } from '../raft/absent-machine.ts';
 import type { Clock } from '../raft/clock/clock.ts';
 import { decodeVersion, OutdatedProgramError, type VersionedMachine } from '../raft/machine-version.ts';
 import type { ReportProblem } from '../raft/node-problem.ts';
+import { decodeCommand } from '../raft/sessions/envelope.ts';
 import { SessionMachine, sessionsOf } from '../raft/sessions/session-machine.ts';
 import {
   isSlicedWork,
@@ -187,6 +188,19 @@ export class NodeMachine implements StateMachine, VersionedMachine {
     const error = this.#machine.proposalError?.(hasPrefix(command) ? withoutMark(command) : command) ?? null;
     // In a bundled worker thread, the state machine may have its own copy of the class RaftError.
     return error === null || error instanceof RaftError ? error : invalidArgument(messageOf(error));
+  }
+
+  /** The store's commands without a session count too: a lock renewal or an `open` is repeated as well. */
+  isRetried(command: Uint8Array): boolean {
+    return (hasPrefix(command) && isForStore(command)) || this.callIdOf(command) !== undefined;
+  }
+
+  callIdOf(command: Uint8Array): string | undefined {
+    const isStore = hasPrefix(command) && isForStore(command);
+    if (!isStore && sessionsOf(this.#machine) === undefined) return undefined;
+    const call = decodeCommand(isStore ? withoutMark(command) : command);
+    // The store and the application's machine number their sessions independently.
+    return call?.kind === 'call' ? `${isStore} ${call.session} ${call.sequence}` : undefined;
   }
 
   query(request: Uint8Array): Uint8Array {

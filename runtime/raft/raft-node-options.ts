@@ -28,6 +28,7 @@ import {
   validateTimers,
   versionRange,
 } from './option-ranges.ts';
+import type { RetriedCommands } from './requests/client-requests.ts';
 import { type LeaseReads, leaseLimitsOf } from './requests/lease-reads.ts';
 import { type RequestLimits, requestLimitsOf } from './requests/request-limits.ts';
 import type { CallEvaluator } from './requests/waiting-calls.ts';
@@ -59,16 +60,13 @@ export function validateTrigger(event: unknown): void {
   );
 }
 
-/** The default of CloseOptions.timeoutMs. */
-export const CLOSE_MS = 5000;
-
 export interface CloseOptions {
   /**
    * Transfers leadership before stopping, so that the others need not wait for an election timeout. Default:
    * false.
    */
   readonly handOver?: boolean;
-  /** How long to wait for `whileLeading` jobs to end, and for the leadership transfer. Default: 5000. */
+  /** How long to wait for jobs, for the leadership transfer and for pending writes. Default: 5000. */
   readonly timeoutMs?: number;
 }
 
@@ -171,6 +169,7 @@ const raftNodeOptions: TypesOf<RaftNodeOptions> = {
 /** The application's state machine, possibly combined with built-in ones. */
 export type ExtendedMachine = StateMachine &
   WatchedMachine &
+  RetriedCommands &
   VersionedMachine & { readonly evaluator?: CallEvaluator | undefined };
 
 export type RaftNodeSettings = Readonly<ReturnType<typeof checkedOptions>>;

@@ -6,12 +6,16 @@ import {
   OutcomeUnknownError,
   QueueFullError,
   type RaftError,
+  RequestTimeoutError,
   RequestTooLargeError,
 } from '../base/errors.ts';
 import type { HostTransport } from '../groups/host-transport.ts';
 import { SharedStore } from '../member/shared-store.ts';
+import { forStore } from '../member/store-prefix.ts';
 import type { Clock, RunningTimer } from '../raft/clock/clock.ts';
+import { defaultRequestLimits } from '../raft/requests/request-limits.ts';
 import { KeyValueMachine } from '../store/key-value-machine.ts';
+import { encodeRequest } from '../store/request-encoding.ts';
 
 export type Links = Pick<HostTransport, 'calls' | 'isReachable'>;
 
@@ -47,6 +51,11 @@ export function serveShardCalls({ calls }: Links, storeOf: (id: number) => Promi
 const HEDGE_DELAY_MS = 1000;
 /** The hedge delay grows with the size of the request, by one millisecond per this many bytes. */
 const BYTES_PER_MS = 1000;
+/** A copy of a smaller command costs no more than a probe, and the leader appends only one of them. */
+const MIN_PROBED_BYTES = 4096;
+const { requestTimeoutMs } = defaultRequestLimits;
+/** The member lets a command time out if its log does not advance. This is only for a lost message. */
+const COMMAND_OPTIONS = { timeoutMs: 3 * requestTimeoutMs };
 
 class RemoteShard {
   readonly #id: number;
@@ -56,6 +65,8 @@ class RemoteShard {
   readonly #clock: Clock;
   /** The number of responses from each host. */
   readonly #responses = new Map<NodeId, number>();
+  /** The members that have a probe to respond to. */
+  readonly #probed = new Set<NodeId>();
 
   constructor(id: number, members: readonly NodeId[], { links, clock }: CallingHost) {
     this.#id = id;
@@ -66,15 +77,13 @@ class RemoteShard {
 
   /** Several members may receive the same command. The client session ensures that it is applied once. */
   send(kind: StoreCall, bytes: Uint8Array): Promise<Uint8Array> {
-    const call = new Uint8Array(HEADER_BYTES + bytes.length);
-    new DataView(call.buffer).setFloat64(0, this.#id);
-    call.set(bytes, HEADER_BYTES);
+    const call = this.#callOf(bytes);
     const untried = new Set(this.#members);
     let inFlight = 0;
     let unknown: OutcomeUnknownError | undefined;
     let overLimit: RaftError | undefined;
     return new Promise((resolve, reject) => {
-      const tryNext = () => {
+      const tryNext = (): unknown => {
         timer.cancel();
         // Connections are checked now, not at the start. After a reconnect, the first member to be reachable
         // may have no connection back yet and lose its response, and the others must then get their turn.
@@ -84,10 +93,12 @@ class RemoteShard {
         untried.delete(member);
         inFlight += 1;
         waitFor(member);
-        return this.#links.calls.call(member, kind, call).then(
+        const sentMs = this.#clock.nowMs();
+        return this.#links.calls.call(member, kind, call, kind === 'command' ? COMMAND_OPTIONS : {}).then(
           (response) => {
             timer.cancel();
-            this.#responses.set(member, (this.#responses.get(member) ?? 0) + 1);
+            untried.clear();
+            this.#countResponse(member);
             this.#members = [member, ...this.#members.filter((other) => other !== member)];
             resolve(response);
           },
@@ -95,20 +106,51 @@ class RemoteShard {
             inFlight -= 1;
             if (kind === 'command' && cause instanceof OutcomeUnknownError) unknown = cause;
             if (cause instanceof RequestTooLargeError || cause instanceof QueueFullError) overLimit = cause;
-            tryNext();
+            if (cause !== unknown || this.#clock.nowMs() - sentMs < requestTimeoutMs) return tryNext();
+            // The session counts timeouts, and begins its next attempt with another member.
+            timer.cancel();
+            untried.clear();
+            this.#members = [...this.#members.filter((other) => other !== member), member];
+            return reject(new RequestTimeoutError(cause.message, 'unknown'));
           },
         );
       };
       // A host that still responds to other calls is merely busy. Hedging would only multiply the load.
       const waitFor = (member: NodeId) => {
         const before = this.#responses.get(member);
-        timer = this.#clock.startTimer(HEDGE_DELAY_MS + Math.floor(call.length / BYTES_PER_MS), () =>
-          this.#responses.get(member) === before ? tryNext() : waitFor(member),
-        );
+        const isSilent = () => this.#responses.get(member) === before;
+        const halfMs = (HEDGE_DELAY_MS + Math.floor(call.length / BYTES_PER_MS)) / 2;
+        timer = this.#clock.startTimer(halfMs, () => {
+          if (isSilent() && kind === 'command' && call.length >= MIN_PROBED_BYTES) void this.#probe(member);
+          timer = this.#clock.startTimer(halfMs, () => (isSilent() ? tryNext() : waitFor(member)));
+        });
       };
       let timer: RunningTimer = { cancel: () => undefined };
       tryNext();
     });
+  }
+
+  /** Passes the data on the link. A response shows that the member is up, and reaches the shard's leader. */
+  async #probe(member: NodeId): Promise<void> {
+    if (this.#probed.has(member)) return;
+    this.#probed.add(member);
+    const query = this.#callOf(forStore(encodeRequest({ kind: 'size' })));
+    await this.#links.calls.call(member, 'query', query, { isExpress: true }).then(
+      () => this.#countResponse(member),
+      () => undefined,
+    );
+    this.#probed.delete(member);
+  }
+
+  #countResponse(member: NodeId): void {
+    this.#responses.set(member, (this.#responses.get(member) ?? 0) + 1);
+  }
+
+  #callOf(request: Uint8Array): Uint8Array {
+    const call = new Uint8Array(HEADER_BYTES + request.length);
+    new DataView(call.buffer).setFloat64(0, this.#id);
+    call.set(request, HEADER_BYTES);
+    return call;
   }
 
   #noLeader(): NoLeaderError {

@@ -8,6 +8,9 @@ import { ForwardHandler, RequestForwarder } from '../../runtime/raft/requests/re
 import { defaultRequestLimits } from '../../runtime/raft/requests/request-limits.ts';
 import type { Transport } from '../../runtime/raft/transport/transport.ts';
 
+const openRequests = (clock: VirtualClock) =>
+  new OpenRequests({ clock, requestLimits: defaultRequestLimits, stateMachine: {} }, () => 0);
+
 const [n1, n2, n3] = ['n1', 'n2', 'n3'] as NodeId[] as [NodeId, NodeId, NodeId];
 const HEARTBEAT_MS = 50;
 const payload = Uint8Array.of(1);
@@ -15,7 +18,7 @@ const payload = Uint8Array.of(1);
 /** n2, which has forwarded two commands to its leader n1 and has just got the second response. */
 function follower(roundTripMs: number) {
   const clock = new VirtualClock();
-  const requests = new OpenRequests(clock, defaultRequestLimits);
+  const requests = openRequests(clock);
   const sent: ForwardRequest[] = [];
   const outcomes: string[] = [];
   const transport = { isReachable: () => true, send: (_to: NodeId, one: ForwardRequest) => sent.push(one) };
@@ -112,7 +115,7 @@ it('a leader takes a command that a read has overtaken, but only once', () => {
   const handler = new ForwardHandler({
     id: n1,
     transport: {} as Transport,
-    requests: new OpenRequests(new VirtualClock(), defaultRequestLimits),
+    requests: openRequests(new VirtualClock()),
     enqueue: (requests) => void taken.push(...requests.map(({ kind }) => kind)),
     scheduleTurn: () => undefined,
     handle: () => undefined,

@@ -23,7 +23,8 @@ const timeAndChance =
   /\b(Date|performance|setTimeout|setInterval|setImmediate|process|Buffer|globalThis)\b|Math\.random/;
 
 const purity: FileRule = ({ path, text }) => {
-  if (!isTypeScript(path) || !isBrowserSafe(path)) return [];
+  // That file uses Node's async context where there is one, which affects no result of ours.
+  if (!isTypeScript(path) || !isBrowserSafe(path) || path === 'runtime/base/async-context.ts') return [];
   const found = timeAndChance.exec(withoutStrings(text));
   return found === null
     ? []

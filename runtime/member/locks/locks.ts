@@ -21,6 +21,7 @@ import {
   LockLostError,
   NodeStoppedError,
   NoLeaderError,
+  OutcomeUnknownError,
   QueueFullError,
   RaftError,
 } from '../../base/errors.ts';
@@ -32,7 +33,7 @@ import { validateSignal } from '../../raft/leadership/job-arguments.ts';
 import { type JobOutcome, JobRun, outcomeOf } from '../../raft/leadership/job-run.ts';
 import { deletion, touch } from '../../store/build-requests.ts';
 import type { ByteString } from '../../store/byte-string.ts';
-import { abortable, type CallOptions } from '../abort.ts';
+import { abortable, type CallOptions, onAbort } from '../abort.ts';
 import { revisionOf, type SharedStore } from '../shared-store.ts';
 import { isName, keysWith, MAX_NAME_BYTES } from '../store-keys.ts';
 import { allLocks, joinCommand, lockPrefix, MAX_TTL_MS, requestKey } from './lock-commands.ts';
@@ -145,13 +146,12 @@ export class Locks {
 
   async #run(options: LockRequestOptions, signal: AbortSignal | undefined): Promise<unknown> {
     const request = new LockRequest(options, this.#dependencies);
-    const onAbort = () => request.withdraw(signal?.reason);
-    signal?.addEventListener('abort', onAbort);
+    const stopListening = onAbort(signal, () => request.withdraw(signal?.reason));
     this.#requests.add(request);
     try {
       return await request.result;
     } finally {
-      signal?.removeEventListener('abort', onAbort);
+      stopListening();
       void request.hasLeft.then(() => this.#requests.delete(request));
     }
   }
@@ -176,6 +176,11 @@ export class Locks {
    */
   get isUsed(): boolean {
     return this.#requests.size > 0;
+  }
+
+  /** @internal True while a request of this process waits for its lock, or holds it. */
+  get hasJobs(): boolean {
+    return this.renewedKeys().size > 0;
   }
 
   /** Call when `reachesLeader` may have changed. */
@@ -536,12 +541,13 @@ class LockRequest {
     );
   }
 
-  #scheduleRenewal(key: ByteString): void {
+  #scheduleRenewal(key: ByteString, delayMs?: number): void {
     const { clock } = this.#dependencies;
     const intervalMs = this.#options.ttlMs / RENEWALS_PER_TTL;
     const slotMs = intervalMs / SLOTS_PER_INTERVAL;
     const shiftMs = this.#options.alignsRenewals ? slotMs / 2 - (clock.nowMs() % slotMs) : 0;
-    this.#nextRenewal = clock.startTimer(intervalMs + shiftMs, () => {
+    this.#nextRenewal?.cancel();
+    this.#nextRenewal = clock.startTimer(delayMs ?? intervalMs + shiftMs, () => {
       this.#scheduleRenewal(key);
       void this.#renew(key);
     });
@@ -554,7 +560,11 @@ class LockRequest {
     // block all other processes.
     if (renewalsAreUnconfirmed(this.#request, clock.nowMs()) && !(await store.isUpToDate())) return;
     const sentMs = clock.nowMs();
-    const response = await store.attempt(touch(key)).catch(() => null);
+    const response = await store.attempt(touch(key)).catch((error: unknown) => {
+      // It was lost with a member or a leader. The next one waits until another is reached.
+      if (error instanceof OutcomeUnknownError && key === this.keyInQueue) this.#scheduleRenewal(key, 0);
+      return null;
+    });
     // The request may have been enqueued again meanwhile, under another key.
     if (response === null || key !== this.#key) return;
     // The leader has deleted the key. A renewal never recreates it: the lock may have a new holder.

@@ -28,6 +28,11 @@ const CHANGE_OVERHEAD_BYTES = 128;
 /** How long the loop of a reader may run before the event loop gets a turn. */
 const SLICE_MS = 5;
 
+/**
+ * With `marksListing`, a change of this key follows the entries of the first listing. No real key is empty.
+ */
+export const END_OF_LISTING = '' as ByteString;
+
 export const sizeOf = ({ key, value }: Unread | UnreadChange) =>
   CHANGE_OVERHEAD_BYTES + key.length + (value?.length ?? 0);
 
@@ -56,6 +61,11 @@ export class MapChanges implements RangeReader, AsyncIterable<UnreadChange> {
   #error: unknown;
   #wake: () => void = () => {};
   #onRoom: () => void = () => {};
+  #marksListing: boolean;
+
+  constructor({ marksListing = false } = {}) {
+    this.#marksListing = marksListing;
+  }
 
   begin(readValue?: ReadValue, clock?: Clock): void {
     this.#clock = clock;
@@ -77,6 +87,8 @@ export class MapChanges implements RangeReader, AsyncIterable<UnreadChange> {
 
   end(): void {
     for (const key of this.#missing) this.#delete(key);
+    if (this.#marksListing) this.#report({ key: END_OF_LISTING, value: null, isNew: true });
+    this.#marksListing = false;
     this.#wake();
   }
 

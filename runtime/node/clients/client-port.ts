@@ -89,6 +89,8 @@ interface Client {
   readonly handshake: () => Handshake;
   isDenied: boolean;
   silentSweeps: number;
+  /** True if bytes have arrived since the last complete frame, and since the last refresh. */
+  isUploading: boolean;
 }
 
 export class ClientPort {
@@ -129,14 +131,23 @@ export class ClientPort {
     const stream = new FrameStream(open, this.#dependencies.clock, {
       // Before `hello`, bytes do not count: trickling them must not keep a connection open.
       onData: () => {
-        if (client.calls !== null) client.silentSweeps = 0;
+        if (client.calls === null) return;
+        client.silentSweeps = 0;
+        client.isUploading = true;
       },
       onFrame: (frame) => this.#receive(client, frame),
       onUnsent: (bytes) => this.#onUnsent(client, bytes),
       onClose: () => this.#forget(client),
     });
     stream.limitPayloads(MAX_HELLO_BYTES);
-    const client: Client = { stream, calls: null, handshake, isDenied: false, silentSweeps: 0 };
+    const client: Client = {
+      stream,
+      calls: null,
+      handshake,
+      isDenied: false,
+      silentSweeps: 0,
+      isUploading: false,
+    };
     this.#clients.add(client);
     this.#pending.add(client);
     if (hasFiles && this.#clients.size <= this.#dependencies.maxConnections) return;
@@ -154,6 +165,7 @@ export class ClientPort {
 
   #receive(client: Client, frame: Frame): void {
     const { calls, stream, isDenied } = client;
+    client.isUploading = false;
     if (calls === null && frame.kind === 'hello' && !isDenied)
       this.#greet(client, Object(fromJson(frame.payload)));
     else if (calls !== null && frame.kind === 'ping') stream.send('greeting', NO_CALL, this.#greeting);
@@ -241,6 +253,11 @@ export class ClientPort {
   #announceMembers(): void {
     this.#refresh = this.#dependencies.clock.startTimer(REFRESH_MS, () => this.#announceMembers());
     this.#announce(this.#leaderId);
+    // On a narrow link, a ping waits behind the request. The client would leave, and send that again.
+    for (const client of this.#clients) {
+      if (client.isUploading) client.stream.send('greeting', NO_CALL, this.#greeting);
+      client.isUploading = false;
+    }
   }
 
   #announce(leaderId: string | null): void {

@@ -205,6 +205,7 @@ function assemble(
     onSharedNode: (node) => void followDirectoryMembers(host, node),
     tokenFloor: () => history.tokenFloor,
     onDirectory: (node) => history.follow(node),
+    hasClients: () => clients?.hasClients === true,
     onClose: () => close(history, clients),
   });
   return { host, disk: { ...files, log, storage, versions, firstStart } satisfies HostDisk };

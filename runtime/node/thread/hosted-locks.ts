@@ -1,7 +1,7 @@
 /** Application thread: the locks of a node that runs in a worker thread. */
 
 import { LockLostError } from '../../base/errors.ts';
-import { abortable, type CallOptions } from '../../member/abort.ts';
+import { abortable, type CallOptions, onAbort } from '../../member/abort.ts';
 import type { CallWindows } from '../../member/call-window.ts';
 import type { LockSnapshot } from '../../member/locks/lock-queues.ts';
 import { checkedRequest, type Lock, type LockOptions, type Locks } from '../../member/locks/locks.ts';
@@ -48,11 +48,10 @@ export class HostedLocks implements Pick<Locks, 'request' | 'query'> {
       return job(lock);
     };
     const run = (leadership: Leadership) => start({ name, mode, ...leadership });
-    let withdraw = () => {};
+    let stopListening = () => {};
     const request = (id: number) => {
       // This fails after stop(), when there is nothing left to withdraw.
-      withdraw = () => void this.#call('withdrawLock', id).catch(() => undefined);
-      signal?.addEventListener('abort', withdraw);
+      stopListening = onAbort(signal, () => void this.#call('withdrawLock', id).catch(() => undefined));
       return this.#call('requestLock', { id, name, options });
     };
     const hosted = { run, lostError, maxBlockedMs: Number.POSITIVE_INFINITY };
@@ -63,7 +62,7 @@ export class HostedLocks implements Pick<Locks, 'request' | 'query'> {
       if (end === 'lost') throw lostError('error' in outcome ? outcome.error : undefined);
       return resultOf(outcome);
     } finally {
-      signal?.removeEventListener('abort', withdraw);
+      stopListening();
     }
   }
 }

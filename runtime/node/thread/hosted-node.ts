@@ -2,18 +2,21 @@
 /** Application thread: the proxy for a node that runs in a worker thread. */
 
 import type { Worker } from 'node:worker_threads';
+import { inCallersContext } from '../../base/async-context.ts';
 import { LeadershipLostError, NodeStoppedError, OutcomeUnknownError } from '../../base/errors.ts';
 import { formatThrown } from '../../base/format-value.ts';
 import { invalidArgument, validateOptions, withDefaults } from '../../base/option-checks.ts';
+import { onAbort } from '../../member/abort.ts';
 import { CallWindows } from '../../member/call-window.ts';
 import { isNamedJob, type NamedJobOptions, runNamedJob } from '../../member/named-job.ts';
 import { validateJob } from '../../raft/leadership/job-arguments.ts';
 import { type KnownLeader, LeaderChanges } from '../../raft/leadership/leader-changes.ts';
 import { jobOptions, type LeaderJob, type WhileLeadingOptions } from '../../raft/leadership/leader-jobs.ts';
 import type { NodeStatus } from '../../raft/node-status.ts';
-import { CLOSE_MS, type CloseOptions, closeOptions, type NodeTrigger } from '../../raft/raft-node-options.ts';
+import { type CloseOptions, closeOptions, type NodeTrigger } from '../../raft/raft-node-options.ts';
 import { checkLimits, defaultRequestLimits, type RequestLimits } from '../../raft/requests/request-limits.ts';
 import type { RequestedChange } from '../../raft/requests/requested-changes.ts';
+import { shutDown } from '../../raft/shut-down.ts';
 import type { BackUpOptions } from '../backup/back-up.ts';
 import type { BackupContents } from '../backup/backup-contents.ts';
 import { clientPorts } from '../clients/open-client-port.ts';
@@ -36,6 +39,8 @@ export class HostedNode implements OpenedNode {
   readonly locks: HostedLocks;
   /** The store in which `openMap` keeps its data. */
   readonly sharedStore: HostedStore;
+  /** @internal */
+  readonly writes: CallWindows['writes'];
   readonly #id: string;
   readonly #limits: RequestLimits;
   readonly #callbacks: ApplicationCallbacks;
@@ -50,7 +55,6 @@ export class HostedNode implements OpenedNode {
   #byteCount = 0;
   #isOpen = false;
   #threadHasEnded = false;
-  readonly #writes: CallWindows['writes'];
   #stopReason: NodeStoppedError | null = null;
   #stopping: Promise<void> | null = null;
 
@@ -61,7 +65,7 @@ export class HostedNode implements OpenedNode {
     this.#callbacks = callbacks;
     this.#worker = worker;
     const windows = new CallWindows(systemClock, options.requestLimits ?? {});
-    this.#writes = windows.writes;
+    this.writes = windows.writes;
     this.sharedStore = new HostedStore(
       (name, argument) => this.#call(name, argument),
       (name, payload, id) => this.#request(name, payload, id),
@@ -88,7 +92,7 @@ export class HostedNode implements OpenedNode {
 
   /** See `RaftNode.propose`. */
   propose(command: Uint8Array): Promise<Uint8Array> {
-    return this.#request('propose', command);
+    return this.writes.track(this.#request('propose', command));
   }
 
   /** See `RaftNode.read`. */
@@ -126,7 +130,7 @@ export class HostedNode implements OpenedNode {
     validateJob('whileLeading', job);
     validateOptions('whileLeading', options, jobOptions);
     const { maxBlockedMs = Number.POSITIVE_INFINITY } = options;
-    const hosted = { run: job, maxBlockedMs, lostError: () => new LeadershipLostError() };
+    const hosted = { run: inCallersContext(job), maxBlockedMs, lostError: () => new LeadershipLostError() };
     const request = (id: number) => this.#call('whileLeading', { id, options });
     const [end, outcome] = await this.#jobs.perform(hosted, request);
     return end === 'closed' ? undefined : (resultOf(outcome) as Result);
@@ -163,14 +167,13 @@ export class HostedNode implements OpenedNode {
   async backUpInThread(file: string, { signal, onProgress }: BackUpOptions): Promise<BackupContents> {
     signal?.throwIfAborted();
     const id = this.#backups.push(onProgress) - 1;
-    const abort = () => this.#thread.notify('abortBackUp', id);
-    signal?.addEventListener('abort', abort);
+    const stopListening = onAbort(signal, () => this.#thread.notify('abortBackUp', id));
     try {
       return await this.#call('backUp', { id, file });
     } catch (cause) {
       throw signal?.aborted === true ? signal.reason : cause;
     } finally {
-      signal?.removeEventListener('abort', abort);
+      stopListening();
       this.#backups[id] = undefined;
     }
   }
@@ -185,12 +188,15 @@ export class HostedNode implements OpenedNode {
   /** See `RaftNode.close`. */
   async close(options: CloseOptions = {}): Promise<void> {
     validateOptions('close', options, closeOptions);
-    try {
-      if (this.#stopReason === null)
-        await this.#writes.during(systemClock, options.timeoutMs ?? CLOSE_MS, this.#call('close', options));
-    } finally {
-      await this.stop();
-    }
+    // These calls fail if the node has stopped meanwhile.
+    const steps = {
+      clock: systemClock,
+      endJobs: () => this.#call('endJobs', undefined).catch(() => undefined),
+      handOver: () => this.transferLeadership(null).catch(() => undefined),
+      writes: () => [this.writes],
+      stop: () => this.stop(),
+    };
+    await shutDown(steps, options);
   }
 
   /** The same as close(), for `await using`. */
@@ -204,7 +210,6 @@ export class HostedNode implements OpenedNode {
     return {
       runJob: (start) => this.#jobs.start(start),
       abortJob: ({ id, reason }) => this.#jobs.abort(id, receivedError(reason) as NodeStoppedError),
-      writesEnded: () => this.#writes.ended(),
       onBackUpProgress: ({ id, progress }) => this.#backups[id]?.(progress),
       leaderChanged: ({ leaderId, term }) => this.#leaderChanges.observe({ leaderId, currentTerm: term }),
       onLeader,
@@ -303,7 +308,7 @@ export class HostedNode implements OpenedNode {
   #settleCalls(): void {
     const reason = this.#stopReason;
     for (const { name, resolve, reject } of this.#thread.end()) {
-      if (name === 'stop' || name === 'close') resolve(undefined as never);
+      if (name === 'stop') resolve(undefined as never);
       else if (!callsWithEffect.includes(name)) reject(reason);
       else {
         const text = `${reason?.message} The request was in progress and may still take effect.`;

@@ -2,7 +2,7 @@
 
 import type { Abort } from '../../member/abort.ts';
 import type { CallWindows } from '../../member/call-window.ts';
-import type { UnreadChange } from '../../member/maps/map-changes.ts';
+import { END_OF_LISTING, type UnreadChange } from '../../member/maps/map-changes.ts';
 import type { MapStore } from '../../member/maps/shared-map.ts';
 import type { RangeReader } from '../../member/range-follower.ts';
 import { encodeRequest } from '../../store/request-encoding.ts';
@@ -51,7 +51,9 @@ export class HostedStore implements MapStore {
       while (!isClosed) {
         const changes = await this.#call('nextChanges', followed).catch(() => null);
         if (changes === null) return reader.stopped?.();
-        reader.changes(changes.map(eventOf));
+        const real = changes.filter(({ key }) => key !== END_OF_LISTING);
+        reader.changes(real.map(eventOf));
+        if (real.length < changes.length) reader.end();
         await reader.room?.();
       }
     };

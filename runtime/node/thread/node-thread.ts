@@ -34,7 +34,6 @@ async function open({ options, stateMachine, machines, handlesPeerQueries }: Thr
     onProblem: (problem) => application.notify('onProblem', problem),
     onFailure: (reason) => application.notify('onFailure', errorToSend(reason)),
   });
-  openedNode.writesEnded = () => application.call('writesEnded', undefined).catch(() => undefined);
   void reportLeaders(openedNode);
 }
 
@@ -70,7 +69,7 @@ const calls: NodeThread = {
   clientPortStatus: async () => await clientPorts.get(node())?.(),
   trigger: (event) => node().trigger(event),
   stop: () => node().stop(),
-  close: (options) => node().close(options),
+  endJobs: async () => void (await node().endJobs()),
 };
 
 const application = new ThreadChannel<ApplicationThread>(parentPort as unknown as ThreadPort, calls);

@@ -66,7 +66,7 @@ export class RangeWatches {
   }
 
   #open(store: SharedStore, { id, range }: FollowedRange): MapChanges {
-    const changes = new MapChanges();
+    const changes = new MapChanges({ marksListing: true });
     const source = store.follow(range, changes);
     const end = () => {
       source.close();

@@ -6,7 +6,7 @@ import type { UnreadChange } from '../../member/maps/map-changes.ts';
 import type { KnownLeader } from '../../raft/leadership/leader-changes.ts';
 import type { WhileLeadingOptions } from '../../raft/leadership/leader-jobs.ts';
 import type { NodeStatus } from '../../raft/node-status.ts';
-import type { CloseOptions, NodeTrigger } from '../../raft/raft-node-options.ts';
+import type { NodeTrigger } from '../../raft/raft-node-options.ts';
 import type { RequestedChange } from '../../raft/requests/requested-changes.ts';
 import type { KeyRange } from '../../store/requests.ts';
 import type { BackUpProgress } from '../backup/back-up.ts';
@@ -113,7 +113,7 @@ export interface NodeThread {
   clientPortStatus(): Promise<ClientPortStatus | undefined>;
   trigger(event: NodeTrigger): void;
   stop(): Promise<void>;
-  close(options: CloseOptions): Promise<void>;
+  endJobs(): Promise<void>;
 }
 
 /** Calls one of the given functions in the node's thread. */
@@ -128,8 +128,6 @@ export interface ApplicationThread {
   runJob(start: JobStart): Promise<JobEnd>;
   /** Aborts the job's signal: the node is closing, or the leadership or lock is lost. */
   abortJob(abort: { readonly id: number; readonly reason: SentError }): void;
-  /** See `RaftServer.writesEnded`. The writes wait on the application's thread. */
-  writesEnded(): Promise<void>;
   onBackUpProgress(report: { readonly id: number; readonly progress: BackUpProgress }): void;
   leaderChanged(leader: KnownLeader): void;
   onLeader(leaderId: string | null): void;

@@ -17,7 +17,8 @@ import type {
   SnapshotMetadata,
   Term,
 } from '../../../generated/vocabulary.ts';
-import { awaitedIndex } from '../../../generated/vocabulary.ts';
+import { awaitedIndex, claimedIndex } from '../../../generated/vocabulary.ts';
+import { assert } from '../../base/assert.ts';
 import type { DiskImage, SaveBatch, Storage } from '../storage/storage.ts';
 import { DiskFullError, ShortageError } from '../storage/storage-errors.ts';
 import type { Transport } from '../transport/transport.ts';
@@ -73,6 +74,8 @@ export class OrderedEffects implements StepEffects {
   #held: HeldSend[] = [];
   /** The write in progress. */
   #writing: SaveBatch | null = null;
+  /** The log is durable up to here. Only an assertion uses it. */
+  #durableIndex: number;
   #stopped = false;
   /** Whether the core has been notified that the disk is full. */
   #isFull = false;
@@ -88,6 +91,7 @@ export class OrderedEffects implements StepEffects {
     this.#snapshots = snapshots;
     this.#applier = applier;
     this.#saves = new OrderedSaves(image);
+    this.#durableIndex = image.log.at(-1)?.index ?? image.snapshot?.lastIncludedIndex ?? 0;
   }
 
   saveTermAndVote(currentTerm: Term, votedFor: NodeId | null): void {
@@ -138,7 +142,7 @@ export class OrderedEffects implements StepEffects {
     const index = awaitedIndex(message);
     if (this.#saves.areNeededFor(index)) this.#saves.hold(to, message);
     else if (this.#writing && isNeededFor(this.#writing, index)) this.#held.push({ to, message });
-    else this.#transport.send(to, message);
+    else this.#sendDurable(to, message);
   }
 
   /**
@@ -198,6 +202,9 @@ export class OrderedEffects implements StepEffects {
     const { saved } = ordered;
     this.#held = ordered.held.slice();
     this.#writing = ordered.batch;
+    // The write may replace entries.
+    const [first] = ordered.batch.entries[0] ?? [];
+    if (first !== undefined) this.#durableIndex = Math.min(this.#durableIndex, first.index - 1);
     this.#handlers.onWriteBegun?.();
     const written = this.#write(ordered);
     if (written === 'failed') return;
@@ -281,6 +288,8 @@ export class OrderedEffects implements StepEffects {
   #endWrite(saved: EntriesSaved): void {
     if (this.#writing?.termAndVote && !this.#saves.areNeededFor(0)) this.#handlers.onVoteWrite?.(true);
     this.#writing = null;
+    // A write on a full disk reports the index 0.
+    this.#durableIndex = saved.index || this.#durableIndex;
     const released = this.#held;
     this.#held = [];
     this.#release(released);
@@ -289,7 +298,14 @@ export class OrderedEffects implements StepEffects {
   }
 
   #release(held: readonly HeldSend[]): void {
-    for (const { to, message } of held) this.#transport.send(to, message);
+    for (const { to, message } of held) this.#sendDurable(to, message);
+  }
+
+  #sendDurable(to: NodeId, message: ServerMessage): void {
+    const index = claimedIndex(message);
+    const isDurable = index === Number.POSITIVE_INFINITY || index <= this.#durableIndex;
+    assert(isDurable, 'a message acknowledges only entries that are durable');
+    this.#transport.send(to, message);
   }
 
   /**

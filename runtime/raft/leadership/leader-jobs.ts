@@ -12,6 +12,7 @@ import {
   type Term,
   type TransferRequested,
 } from '../../../generated/vocabulary.ts';
+import { inCallersContext } from '../../base/async-context.ts';
 import { LeadershipLostError, type NodeStoppedError } from '../../base/errors.ts';
 import { atLeast, type TypesOf, validateNumber, validateOptions } from '../../base/option-checks.ts';
 import type { Clock, RunningTimer } from '../clock/clock.ts';
@@ -131,7 +132,7 @@ export class LeaderJobs {
       this.#resignation = null;
       const resolveUnknown = resolve as (result: unknown) => void;
       this.#calls.add({
-        job,
+        job: inCallersContext(job),
         maxBlockedMs,
         limitEnd,
         resolve: resolveUnknown,

@@ -3,12 +3,15 @@
 import {
   AnswerTooLargeError,
   InvalidOptionsError,
+  NotAppliedError,
   QueueFullError,
   RaftError,
+  RequestTimeoutError,
   UnusableAnswerError,
 } from '../../base/errors.ts';
 import { invalidArgument } from '../../base/option-checks.ts';
 import { isBytes, kindOf } from '../../base/value-kinds.ts';
+import type { PendingWrites } from '../requests/pending-writes.ts';
 import {
   decodeNumber,
   decodeSessionResponse,
@@ -20,6 +23,8 @@ import {
 /** What a session needs from a node. */
 export interface ProposingNode {
   propose(command: Uint8Array): Promise<Uint8Array>;
+  /** @internal A call is pending there between its attempts too. */
+  readonly writes?: PendingWrites;
 }
 
 /** The session was evicted, because there were too many sessions, or too many bytes of cached results. */
@@ -51,6 +56,8 @@ export class NoSessionsError extends RaftError {
 
 /** How many times a command with an unknown outcome is sent before the caller gets the error. */
 const MAX_ATTEMPTS = 100;
+/** A member lets a call time out only if its log does not advance. This many in a row end the call. */
+const MAX_TIMEOUTS = 4;
 /**
  * The per-session limit on cached results. While a call is unfinished, the servers must keep the results of
  * all later calls, because acknowledgements are cumulative.
@@ -99,6 +106,7 @@ export class ClientSession {
    */
   private readonly unacknowledged = new Map<number, number | null>();
   private keptBytes = 0;
+  private responseCount = 0;
 
   constructor(node: ProposingNode, session: number) {
     this.node = node;
@@ -113,7 +121,7 @@ export class ClientSession {
    * the same one.
    */
   propose(payload: Uint8Array): Promise<Uint8Array> {
-    return this.proposeMarkingRetries(payload);
+    return this.tracked(this.proposeMarkingRetries(payload));
   }
 
   /**
@@ -143,7 +151,7 @@ export class ClientSession {
     let isAbandoned = false;
     const attempt = async () => {
       call ??= this.begin(payload);
-      return await this.sendWithRetries(call);
+      return await this.tracked(this.sendWithRetries(call));
     };
     const pause = (cause: unknown): never => {
       sending = null;
@@ -171,6 +179,10 @@ export class ClientSession {
   /** Closes the session. Unfinished calls fail with SessionExpiredError. */
   async close(): Promise<void> {
     await this.node.propose(encodeCommand({ kind: 'close', session: this.session }));
+  }
+
+  private tracked(write: Promise<Uint8Array>): Promise<Uint8Array> {
+    return this.node.writes?.track(write) ?? write;
   }
 
   private begin(payload: Uint8Array, asRetry?: Call['asRetry']): Call {
@@ -201,28 +213,37 @@ export class ClientSession {
     }
   }
 
-  /**
-   * Sends the call with retries. Marks it as finished on success, or on an error that a retry would repeat.
-   */
   private async sendWithRetries(call: Call, node = this.node): Promise<Uint8Array> {
-    for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt += 1) {
+    let timeouts = 0;
+    let { responseCount } = this;
+    for (let attempt = 1; attempt <= MAX_ATTEMPTS && timeouts < MAX_TIMEOUTS; attempt += 1) {
       try {
         const { status, payload } = readResponse(await node.propose(this.envelope(call)));
         if (status !== 'done') throw new SessionExpiredError(call.unknown === null ? 'refused' : 'unknown');
         this.end(call, RESPONSE_OVERHEAD_BYTES + payload.length);
+        this.responseCount += 1;
         return payload;
       } catch (cause) {
-        if (isFinal(cause)) {
-          this.end(call, 0);
-          throw cause;
-        }
-        // An earlier attempt may still take effect, so the outcome stays unknown even if this one was
-        // rejected.
-        if ((cause as RaftError).outcome !== 'unknown') throw call.unknown ?? cause;
-        call.unknown = cause as RaftError;
+        this.throwUnlessUnknown(call, cause);
       }
+      if (call.unknown instanceof NotAppliedError) break;
+      // A member of an earlier release lets calls time out while the cluster is merely busy.
+      if (responseCount < this.responseCount) timeouts = 0;
+      responseCount = this.responseCount;
+      if (call.unknown instanceof RequestTimeoutError) timeouts += 1;
     }
     throw call.unknown as RaftError;
+  }
+
+  /** Records the error of an attempt. Marks the call as finished if a retry would fail in the same way. */
+  private throwUnlessUnknown(call: Call, cause: unknown): void {
+    if (isFinal(cause)) {
+      this.end(call, 0);
+      throw cause;
+    }
+    // An earlier attempt may still take effect, so the outcome stays unknown even if this one was rejected.
+    if ((cause as RaftError).outcome !== 'unknown') throw call.unknown ?? cause;
+    call.unknown = cause as RaftError;
   }
 
   private envelope({ sequence, payload, asRetry, unknown }: Call): Uint8Array {

@@ -1,0 +1,56 @@
+/**
+ * The order in which nodes, threads, hosts and clients close: end the jobs, hand over, drain the writes,
+ * release the clients, stop.
+ */
+
+import { assert } from '../base/assert.ts';
+import { type Clock, settledWithin } from './clock/clock.ts';
+import type { PendingWrites } from './requests/pending-writes.ts';
+
+const DEFAULT_TIMEOUT_MS = 5000;
+/**
+ * After these shares of the timeout, a backlog of calls is refused. That leaves time for the calls in flight
+ * to learn their outcome, and for releasing the locks. The second is for jobs that end late.
+ */
+const REFUSAL_SHARES = [1 / 2, 3 / 4];
+
+/** Only `stop` may reject. */
+interface ShutdownSteps {
+  readonly clock: Clock;
+  /** Aborts the signals of the jobs. Resolves when they have ended, and their locks are released. */
+  endJobs(): Promise<unknown>;
+  hasJobs?(): boolean;
+  handOver?(): Promise<unknown>;
+  writes(): readonly PendingWrites[];
+  /** Runs after the writes have ended, if there is time left. */
+  closeSessions?(): Promise<unknown>;
+  /** Disconnects the clients and stops in one turn, so that they find either a working member or none. */
+  stop(): Promise<void> | void;
+}
+
+export async function shutDown(
+  steps: ShutdownSteps,
+  { handOver = false, timeoutMs = DEFAULT_TIMEOUT_MS },
+): Promise<void> {
+  const { clock } = steps;
+  let isBusy = () => false;
+  const work = async () => {
+    await steps.endJobs();
+    // Before the writes, so that a long import cannot use up the time for it.
+    if (handOver) await steps.handOver?.();
+    // Later writes do not count: a service may never stop making them.
+    const marks = steps.writes().map((writes) => ({ writes, mark: writes.mark() }));
+    await Promise.all(marks.map(({ writes, mark }) => writes.ended(mark)));
+    isBusy = () => steps.hasJobs?.() === true || marks.some(({ writes, mark }) => writes.hasAny(mark));
+    await steps.closeSessions?.();
+  };
+  const refuse = () => steps.writes().map((writes) => writes.refuseBacklog());
+  const timers = REFUSAL_SHARES.map((share) => clock.startTimer(share * timeoutMs, refuse));
+  await settledWithin(clock, timeoutMs, work());
+  for (const timer of timers) timer.cancel();
+  try {
+    assert(!isBusy(), 'before its deadline, a close stops nothing while a job runs or a write is pending');
+  } finally {
+    await steps.stop();
+  }
+}

@@ -19,6 +19,8 @@ const stories = [
   ['responses-wait-for-all-writes', 'deposed', 15],
   ['yields-to-equally-slow', 'deposed', 18],
   ['elections-ignore-syncs', 'takeover', 12],
+  ['timeouts-resend-writes', 'resent', 6],
+  ['window-ignores-the-link', 'lock', 4],
 ] as const;
 
 const planOf = (seed: number) => drawHostsPlan(seed, TICKS, { slow: true });

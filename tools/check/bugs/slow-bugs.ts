@@ -4,6 +4,13 @@
 
 import type { KnownBug } from './known-bug.ts';
 
+const REQUESTS = 'runtime/raft/requests/client-requests.ts';
+const FIXED_WINDOW = {
+  path: 'runtime/member/flight-limit.ts',
+  from: 'const MIN_BYTES = 64 * 1024;',
+  to: 'const MIN_BYTES = 4 * 1024 * 1024;',
+};
+
 export const slowBugs: readonly KnownBug[] = [
   {
     id: 'heartbeats-wait-behind-data',
@@ -36,5 +43,21 @@ export const slowBugs: readonly KnownBug[] = [
     path: 'spec/timers.ts',
     from: 'if (termsWithoutEntry === 0 ||',
     to: 'if (termsWithoutEntry >= 0 ||',
+  },
+  {
+    id: 'timeouts-resend-writes',
+    name: 'a command times out while the log advances, and its copy is appended too',
+    why: 'The copies fill the link, so that all other commands time out as well.',
+    changes: [
+      { path: REQUESTS, from: 'if (!waits) return timeoutOf(request);', to: 'return timeoutOf(request);' },
+      { path: REQUESTS, from: 'if (callId === undefined) return true;', to: 'return true;' },
+      FIXED_WINDOW,
+    ],
+  },
+  {
+    id: 'window-ignores-the-link',
+    name: 'each window has 4 MiB in flight',
+    why: 'On a narrow link, the renewal of a lock waits behind the windows of all writers.',
+    ...FIXED_WINDOW,
   },
 ];

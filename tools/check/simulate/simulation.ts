@@ -36,7 +36,7 @@ export async function simulate(plan: Plan, options: SimulationOptions = {}): Pro
   const { watch, clients, applied } = cluster;
   world.note('plan', { ...plan });
   try {
-    await run(world, cluster);
+    await world.withAssertions(() => run(world, cluster));
     const violation = checkHistory(clients.history.operations);
     if (violation !== null) world.fail('I15', null, violation);
   } catch (cause) {

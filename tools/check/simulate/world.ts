@@ -1,5 +1,6 @@
 /** The state that all components of a simulation share. */
 
+import { assertionListeners } from '../../../runtime/base/assert.ts';
 import { generatedCore, type ServerCore } from '../../../runtime/raft/server-core.ts';
 import { ClusterTrace } from '../../../runtime/raft/trace/cluster-trace.ts';
 import { SeededRandom } from '../../lib/seeded-random.ts';
@@ -51,6 +52,13 @@ export class World<OwnPlan extends BasicPlan = Plan> {
     if (this.failure !== null) return;
     this.failure = { id, atTick: this.timeline.tick, server, seen };
     this.trace?.add({ kind: 'violation', server, id, text: seen });
+  }
+
+  /** Until `run` has settled, a failed assertion of the runtime is a failure, even if a `catch` hides it. */
+  async withAssertions(run: () => Promise<void>): Promise<void> {
+    const fail = ({ stack }: Error) => this.fail('assertion', null, String(stack));
+    assertionListeners.add(fail);
+    await run().finally(() => assertionListeners.delete(fail));
   }
 
   /** Runs the ticks, unless a check fails. */

@@ -75,7 +75,7 @@ async function simulateCluster(plan: HostsPlan, options: HostsOptions, backup: H
   const tracedGroup = options.tracedGroup ?? (plan.table === null ? plan.groups[0]?.name : DIRECTORY);
   const run = plan.slips ? new HistoriesRun(world) : new HostsRun(world, tracedGroup ?? SHARED_GROUP, backup);
   process.on('unhandledRejection', fail);
-  await run.run().catch(fail);
+  await world.withAssertions(() => run.run()).catch(fail);
   await nextTurn();
   process.off('unhandledRejection', fail);
   const { failure, timeline } = world;

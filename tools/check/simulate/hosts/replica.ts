@@ -4,6 +4,7 @@ import {
   bootServerState,
   type LogEntry,
   type NodeId,
+  type PeerMessage,
   type ServerState,
   simpleConfiguration,
 } from '../../../../generated/vocabulary.ts';
@@ -41,6 +42,11 @@ const noLimits = {
   flowLimits: { maxInFlightMessages: 1, maxInFlightBytes: 1, maxUncommittedBytes: 1 },
 };
 
+function commandBytesIn(message: PeerMessage): number {
+  if (message.type === 'ForwardRequest') return message.payload.length;
+  return 'entries' in message ? message.entries.reduce((sum, { command }) => sum + command.length, 0) : 0;
+}
+
 export class Replica implements WatchedServer {
   readonly id: NodeId;
   readonly name: string;
@@ -49,6 +55,8 @@ export class Replica implements WatchedServer {
   /** While the group is not open, the state that it would start with. */
   state: ServerState;
   role = 'unseen';
+  /** The bytes of the commands that it has replicated or forwarded, by receiver. */
+  readonly sentBytes = new Map<NodeId, number>();
   readonly #voters: readonly NodeId[];
   readonly #dependencies: ReplicaDependencies;
   /** Identifies the current incarnation of the replica. Null while the group is closed. */
@@ -101,6 +109,7 @@ export class Replica implements WatchedServer {
         }),
       send: (to, message) => {
         if ('entries' in message) message.entries.forEach(original);
+        this.sentBytes.set(to, (this.sentBytes.get(to) ?? 0) + commandBytesIn(message));
         if (isAlive()) watch.onSend(this, to, message);
         transport.send(to, message);
       },

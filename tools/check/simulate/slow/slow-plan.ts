@@ -11,6 +11,9 @@ const ROUND_TRIP_TICKS = [2, 2, 40, 150, electionTimeoutMs / 2];
 const BYTES_PER_TICK = [625, 2500, 125_000];
 export const MAX_SYNC_TICKS = 2000;
 export const LARGE_BYTES = 1_000_000;
+/** All writers together. It takes the narrowest link 16 s. */
+export const IMPORT = { values: 200, valueBytes: 50_000, maxTicks: 300_000 };
+const WRITER_COUNTS = [4, 10, 40];
 
 /**
  * A disk that becomes slow first has syncs of `syncTicks`, for `ticks`. The log syncs small batches on the
@@ -24,9 +27,14 @@ export interface SlowPlan {
   readonly slowDisks: 'none' | 'all' | 'followers' | 'one';
   /** The duration of each sync on a slow disk; 0 if there is none. */
   readonly syncTicks: number;
+  readonly writerCount: number;
   /** What happens at the end to the member that leads the first group. */
   readonly ending: 'nothing' | 'kill' | 'slowDisk' | 'hungDisk';
 }
+
+/** Whether a renewal passes the two values that even the smallest window of each writer lets through. */
+export const keepsLocks = ({ writerCount, syncTicks }: SlowPlan, bytesPerTick: number) =>
+  (writerCount * 2 * IMPORT.valueBytes) / bytesPerTick + 4 * syncTicks < 4000;
 
 export const deadlinesOf = ({ roundTripTicks, syncTicks, slowDisks }: SlowPlan) => ({
   // A read may wait for the round before its own, for a first slow sync, and for the leader's own log.
@@ -66,8 +74,9 @@ export function drawSlowness<Id>(seed: number, hosts: readonly Id[]) {
   };
   // A follower needs a snapshot only if it lags by more than the window.
   const flowLimits = isLogShort ? { maxInFlightMessages: 4 } : {};
+  const writerCount = random.fork('writers').pick(WRITER_COUNTS);
   return {
-    slow: { roundTripTicks: random.pick(ROUND_TRIP_TICKS), slowDisks, syncTicks, ending },
+    slow: { roundTripTicks: random.pick(ROUND_TRIP_TICKS), slowDisks, syncTicks, writerCount, ending },
     bytesPerTick: random.pick(BYTES_PER_TICK),
     hosts: members,
     groups: isOnNodes ? [] : groups,

@@ -9,14 +9,10 @@ import { Recovery } from '../hosts/recovery.ts';
 import type { HostDependencies, SimulatedHost } from '../hosts/simulated-host.ts';
 import type { WatchedGroup } from '../hosts/watched-groups.ts';
 import { Workload } from '../hosts/workload.ts';
-import { deadlinesOf, LARGE_BYTES, MAX_SYNC_TICKS, ONSET, type SlowPlan } from './slow-plan.ts';
+import { ManyWriters } from './many-writers.ts';
+import { deadlinesOf, IMPORT, LARGE_BYTES, MAX_SYNC_TICKS, ONSET, type SlowPlan } from './slow-plan.ts';
 
 const CALM_TICKS = 5000;
-/**
- * Clients give up before the request times out. A map would then send the value again, up to 100 times, and
- * the copies alone would keep a narrow link full.
- */
-const WRITE_TIMEOUT_TICKS = 4900;
 
 export class SlowRun {
   readonly #dependencies: HostDependencies;
@@ -47,6 +43,9 @@ export class SlowRun {
     this.#startClients();
     const { ticks, workTicks } = world.plan;
     await this.#await('L2', ticks + workTicks, workAfter(world.timeline.tick + ticks));
+    const writers = new ManyWriters(this.#dependencies, [...groups.byName.values()][0] as WatchedGroup);
+    if (world.failure === null) writers.start(this.#plan);
+    await this.#await('import', IMPORT.maxTicks, () => writers.missing() ?? recovery.missingWork());
     if (world.failure === null && this.#plan.ending !== 'nothing') await this.#replaceLeader();
   }
 
@@ -60,9 +59,8 @@ export class SlowRun {
     const { world, hosts } = this.#dependencies;
     const workload = new Workload(world, hosts);
     const set = (key: string, bytes: number) => (program: HostProgram, random: SeededRandom) => {
-      const [map, caller] = [openMap(nodeOf(program, random), 'map'), new AbortController()];
-      world.timeline.after(WRITE_TIMEOUT_TICKS, program.life, () => caller.abort());
-      return program.call('set', () => map.set(key, 'x'.repeat(bytes), { signal: caller.signal }));
+      const map = openMap(nodeOf(program, random), 'map');
+      return program.call('set', () => map.set(key, 'x'.repeat(bytes)));
     };
     for (const key of ['a', 'b', 'c']) workload.repeat(key, 200, set(key, 10));
     // A burst fills the narrowest link for up to 8 s.

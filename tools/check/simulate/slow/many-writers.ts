@@ -1,0 +1,74 @@
+/** Many processes import at once. Their writes must succeed, and must not cross the links again and again. */
+
+import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
+import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
+import { SharedStore } from '../../../../runtime/member/shared-store.ts';
+import type { HostProgram } from '../hosts/host-program.ts';
+import type { HostDependencies } from '../hosts/simulated-host.ts';
+import type { WatchedGroup } from '../hosts/watched-groups.ts';
+import { IMPORT, keepsLocks, type SlowPlan } from './slow-plan.ts';
+
+const PAYLOAD_BYTES = IMPORT.values * IMPORT.valueBytes;
+
+export class ManyWriters {
+  readonly #dependencies: HostDependencies;
+  readonly #group: WatchedGroup;
+  #pendingCount = IMPORT.values;
+  #releaseLock = () => {};
+
+  constructor(dependencies: HostDependencies, group: WatchedGroup) {
+    this.#dependencies = dependencies;
+    this.#group = group;
+  }
+
+  /** A bystander takes a lock, and then the writers begin. */
+  start(plan: SlowPlan): void {
+    const { world, hosts } = this.#dependencies;
+    const random = world.random.fork('writers');
+    const anyProgram = () => random.pick(hosts).program as HostProgram;
+    const holder = anyProgram();
+    for (const replica of this.#group.replicas) replica.sentBytes.clear();
+    const job = async ({ signal }: { signal: AbortSignal }) => {
+      signal.addEventListener('abort', () => world.fail('lock', holder.id, 'A bystander has lost its lock.'));
+      for (let writer = 0; writer < plan.writerCount; writer += 1) this.#write(anyProgram(), plan);
+      if (keepsLocks(plan, world.plan.bytesPerTick))
+        await new Promise<void>((resolve) => (this.#releaseLock = resolve));
+    };
+    const ttlMs = keepsLocks(plan, world.plan.bytesPerTick) ? 10_000 : 600_000;
+    void holder.call('lock', () => this.#nodeOf(holder).locks.request('bystander', { ttlMs }, job));
+  }
+
+  /** Null once all writes have ended. */
+  missing(): string | null {
+    for (const { id, sentBytes } of this.#group.replicas)
+      for (const [to, bytes] of sentBytes) {
+        const seen = `It has sent ${bytes} bytes of commands to ${to}, for a payload of ${PAYLOAD_BYTES}.`;
+        if (bytes > 2 * PAYLOAD_BYTES) this.#dependencies.world.fail('resent', id, seen);
+      }
+    if (this.#pendingCount > 0) return `${this.#pendingCount} writes of the import have not ended.`;
+    this.#releaseLock();
+    return null;
+  }
+
+  /** The writer has a session and a window of its own, like a client with a fast link to this member. */
+  #write(program: HostProgram, { writerCount }: SlowPlan): void {
+    const member = this.#nodeOf(program).sharedStore;
+    const sharedStore = new SharedStore({
+      clock: program.environment.clock,
+      propose: (command) => member.relay('command', command),
+      read: (query) => member.relay('query', query),
+    });
+    const [map, value] = [openMap({ sharedStore }, 'import'), 'x'.repeat(IMPORT.valueBytes)];
+    for (let left = IMPORT.values / writerCount; left > 0; left -= 1)
+      void program.call('import', async () => {
+        await map
+          .set('key', value)
+          .catch((error) => program.world.fail('import', program.id, `A write has failed: ${error}`));
+        this.#pendingCount -= 1;
+      });
+  }
+
+  #nodeOf({ openNodes }: HostProgram): RaftNode {
+    return openNodes.get(this.#group.name) as RaftNode;
+  }
+}

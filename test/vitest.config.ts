@@ -7,6 +7,7 @@ const bundledServer = './test/server/bundle-program.ts';
 const bundledThread = './test/thread/bundle-thread.ts';
 const externalPrograms = './test/programs.ts';
 const pacedClock = './test/use-paced-clock.ts';
+const assertions = './test/fail-on-assertions.ts';
 
 /**
  * A file belongs to the first project that includes it. `npm run test:system` runs the projects `system:*`.
@@ -77,7 +78,7 @@ const projects = [
       'test/{clients/bursts,http2/exchanges,sessions/changed-machine,transport/peer-queries}.test.ts',
     ],
     globalSetup: bundledThread,
-    setupFiles: pacedClock,
+    setupFiles: [pacedClock, assertions],
   },
   {
     name: 'system:tools',
@@ -104,7 +105,7 @@ const projects = [
       'test/{clients,contracts,groups,locks,machines,maps,raft-node,sessions,storage,store}/**/*.test.ts',
       'test/{actors,api,auth,http2,tls,transport}/**/*.test.ts',
     ],
-    setupFiles: pacedClock,
+    setupFiles: [pacedClock, assertions],
   },
   { name: 'model', include: ['test/**/*.test.ts'] },
 ];

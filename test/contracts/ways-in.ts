@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { actorStore } from '../../runtime/actors/store.ts';
 import type { Locks } from '../../runtime/member/locks/locks.ts';
 import type { NodeWithStore } from '../../runtime/member/maps/shared-map.ts';
 import type { NamedJobOptions } from '../../runtime/member/named-job.ts';
@@ -17,9 +18,13 @@ import { inventory } from '../machines/inventory.ts';
 import { type AtEnd, newDirectory } from '../new-directory.ts';
 import { eventually, HUNG_MS } from '../server/eventually.ts';
 import { NODE_THREAD } from '../thread/hosted-nodes.ts';
+import { echoMachine } from './echo-machine.ts';
 
 export const WAYS = ['leader', 'follower', 'thread', 'host', 'client'] as const;
-export type Way = (typeof WAYS)[number];
+/** A client of hosts differs from another client only by its tables. */
+export type Way = (typeof WAYS)[number] | 'client of hosts';
+
+export const isNode = (way: Way) => ['leader', 'follower', 'thread'].includes(way);
 
 /** Above the limit of a request, so that both can be reached. */
 export const QUOTA_BYTES = 5 * 2 ** 20;
@@ -35,7 +40,7 @@ export interface Process extends NodeWithStore {
 
 const IDS = ['n1', 'n2', 'n3'];
 const OTHERS = IDS.slice(1);
-const INVENTORY = pathToFileURL(join(repository, 'dist/test/machines/inventory.js'));
+const compiled = (path: string) => pathToFileURL(join(repository, 'dist', path));
 
 /** Three members that run the inventory, and the process under test: n1, or a client that calls itself so. */
 export class Deployment {
@@ -56,7 +61,7 @@ export class Deployment {
     atEnd(() => deployment.#close());
     await deployment.#open(IDS);
     if (way === 'leader' || way === 'follower') await deployment.lead(way === 'leader' ? 'n1' : 'n2');
-    if (way === 'client') deployment.#client = deployment.#connect();
+    if (way.startsWith('client')) deployment.#client = deployment.#connect();
     return deployment;
   }
 
@@ -68,6 +73,11 @@ export class Deployment {
   /** Another process of the cluster. */
   get other(): Process {
     return this.#members.get('n2') as Process;
+  }
+
+  /** Whether the process under test is the node n1. */
+  get hasNode(): boolean {
+    return isNode(this.way);
   }
 
   /** Not for hosts. */
@@ -105,13 +115,17 @@ export class Deployment {
       clusterToken: 'ways in',
       peers: Object.fromEntries(IDS.map((peer) => [peer, this.#addressOf(peer, 'peers')])),
       clients: { listen: this.#addressOf(id, 'clients') },
-      machines: [inventory],
+      machines: [inventory, actorStore],
       quotaBytes: QUOTA_BYTES,
       onProblem: () => {},
     };
-    if (this.way === 'host') return openHost(options);
-    if (this.way !== 'thread' || id !== 'n1') return openNode(options);
-    return openNodeWith(pathToFileURL(NODE_THREAD), { ...options, machines: [INVENTORY] });
+    if (this.way === 'host' || this.way === 'client of hosts') return openHost(options);
+    if (this.way !== 'thread' || id !== 'n1') return openNode({ ...options, stateMachine: echoMachine() });
+    return openNodeWith(pathToFileURL(NODE_THREAD), {
+      ...options,
+      machines: [compiled('test/machines/inventory.js'), compiled('runtime/actors/store.js')],
+      stateMachine: compiled('test/contracts/echo-machine.js'),
+    });
   }
 
   #connect(): Process {

@@ -1,7 +1,9 @@
 /** The TypeScript in the documents compiles as it stands. Programs that need no other machine also run. */
 
 import { spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -63,7 +65,7 @@ it("the README's example runs as it stands, and finds its data in a second run",
   ]);
 });
 
-it('the example of a service is ready, has metrics, and ends when it gets SIGTERM', async () => {
+it('the example of a service is ready, has metrics, and ends at SIGTERM while a connection is busy', async () => {
   const port = await freePortRun(2);
   const code = readFileSync(join(folder, 'docs/library/service.js'), 'utf8')
     .replace(/peers: .*,/, `peers: { n1: '127.0.0.1:${port}' },`)
@@ -75,6 +77,10 @@ it('the example of a service is ready, has metrics, and ends when it gets SIGTER
   while (service.isRunning && !(await get('/readyz'))?.ok) await pollPause();
   const alive = await get('/livez');
   const metrics = await (await get('/metrics'))?.text();
+  // The second request never ends, so the connection is never idle.
+  const busy = connect(port + 1, '127.0.0.1').on('error', () => {});
+  busy.write('GET /livez HTTP/1.1\r\nHost: a\r\n\r\nGET /livez HTTP/1.1\r\n');
+  await once(busy, 'data');
   const { code: exitCode } = await service.end('SIGTERM');
 
   expect(alive?.status).toBe(200);

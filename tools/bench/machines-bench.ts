@@ -38,11 +38,11 @@ export async function reportMachines(rounds: number, settings: BenchSettings): P
   return { figures, lines: [legend, head, ...lines] };
 }
 
-/** Each workload says how many of the systems run it. An earlier commit may collapse under a burst. */
+/** Each workload says how many of the systems run it. */
 function workloadsOf(scale: number): [string, CallLoad, (hasOther: boolean) => number][] {
   const counter = { calls: 30_000 * scale, callers: 64, keys: 1, iterations: 0 };
   const calls = 200_000 * scale;
-  const [all, withoutRedis, own] = [() => 3, (hasOther: boolean) => 1 + Number(hasOther), () => 1];
+  const [all, withoutRedis] = [() => 3, (hasOther: boolean) => 1 + Number(hasOther)];
   return [
     ['64 callers, one key', counter, all],
     ['64 callers, 10,000 keys', { ...counter, keys: 10_000 }, all],
@@ -52,8 +52,8 @@ function workloadsOf(scale: number): [string, CallLoad, (hasOther: boolean) => n
       withoutRedis,
     ],
     ['one caller', { ...counter, calls: 2000 * scale, callers: 1 }, all],
-    [`${calls} calls, 256 in flight`, { ...counter, calls, callers: 256 }, own],
-    [`${calls} calls at once`, { ...counter, calls, callers: calls }, own],
+    [`${calls} calls, 256 in flight`, { ...counter, calls, callers: 256 }, withoutRedis],
+    [`${calls} calls at once`, { ...counter, calls, callers: calls }, withoutRedis],
   ];
 }
 

@@ -39,9 +39,9 @@ export async function shutDown(
     // Before the writes, so that a long import cannot use up the time for it.
     if (handOver) await steps.handOver?.();
     // Later writes do not count: a service may never stop making them.
-    const marks = steps.writes().map((writes) => ({ writes, mark: writes.mark() }));
-    await Promise.all(marks.map(({ writes, mark }) => writes.ended(mark)));
-    isBusy = () => steps.hasJobs?.() === true || marks.some(({ writes, mark }) => writes.hasAny(mark));
+    const lists = steps.writes().map((writes) => ({ writes, backlog: writes.backlog() }));
+    await Promise.all(lists.map(({ writes, backlog }) => writes.ended(backlog)));
+    isBusy = () => steps.hasJobs?.() === true || lists.some(({ backlog }) => backlog() !== undefined);
     await steps.closeSessions?.();
   };
   const refuse = () => steps.writes().map((writes) => writes.refuseBacklog());

@@ -135,8 +135,13 @@ export function describeWrites(way: Way): void {
     const locked = await process.locks.request('lock', () => burst(write, 'locked'));
     const beforeRelease = [...locked];
     const closed = burst(write, 'closed');
+    // Later writes do not hold up the close.
+    const endless = endOf(async () => {
+      for (let number = 0; ; number += 1) await write(`later${number}`);
+    });
     await process.close({ timeoutMs: HUNG_MS });
     await eventually('all calls have ended', () => closed.length === CALLS);
+    await endless;
 
     expect([beforeRelease, closed]).toEqual(Array(2).fill(Array(CALLS).fill('done')));
   });

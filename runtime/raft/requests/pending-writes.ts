@@ -10,54 +10,36 @@ import { type JobOutcome, outcomeOf } from '../leadership/job-run.ts';
 
 type Job = (lock: { isHeld(): boolean } | null) => unknown;
 
-/** The writes that were made between two marks. They share their callbacks, which keeps a burst cheap. */
-interface Span {
-  /** The mark before its writes. */
-  readonly mark: number;
-  readonly ended: Promise<void>;
-  count: number;
-  pass<Result>(result: Result): Result;
-  fail(error: unknown): never;
-}
-
-/** Lower than the mark of any job. */
-const BEFORE_ALL = -1;
+/** The writes that were pending at one moment. Returns a promise to wait for, as long as one of them is. */
+export type Backlog = () => Promise<void> | undefined;
 
 export class PendingWrites {
   /** The windows in which calls wait to be sent. */
   readonly queues = new Set<{ refuseWaiting(error: Error): void }>();
-  readonly #spans = new Set<Span>();
-  #current: Span | undefined;
-  #mark = 0;
+  readonly #writes = new SpanList();
+  readonly #writesForClose = new SpanList();
   #waitCount = 0;
 
   /** Settles like `write`. Every public method that writes calls this before it first waits. */
   track<Result>(write: Promise<Result>): Promise<Result> {
-    this.#current ??= this.#openSpan(this.#mark);
-    return join(this.#current, write);
+    return this.#writes.add(write);
   }
 
   /** Like `track`, but no lock waits for the write. */
   trackForClose<Result>(write: Promise<Result>): Promise<Result> {
-    return join(this.#openSpan(BEFORE_ALL), write);
+    return this.#writesForClose.add(write);
   }
 
-  /** Returns a number that separates the writes so far from later ones. */
-  mark(): number {
-    this.#current = undefined;
-    this.#mark += 1;
-    return this.#mark;
+  /** All writes that are pending now. */
+  backlog(): Backlog {
+    const [writes, writesForClose] = [this.#writes.since(0), this.#writesForClose.since(0)];
+    return () => writes() ?? writesForClose();
   }
 
-  /** Whether a write between these marks is pending. */
-  hasAny(to: number, from = BEFORE_ALL): boolean {
-    return this.#between(from, to).length > 0;
-  }
-
-  /** Resolves when the writes between these marks have ended. Never rejects. */
-  async ended(to = this.mark(), from = BEFORE_ALL): Promise<void> {
+  /** Resolves when these writes have ended. Never rejects. */
+  async ended(backlog = this.backlog()): Promise<void> {
     this.#waitCount += 1;
-    await Promise.all(this.#between(from, to).map(({ ended }) => ended));
+    for (let pending = backlog(); pending !== undefined; pending = backlog()) await pending;
     this.#waitCount -= 1;
   }
 
@@ -72,14 +54,14 @@ export class PendingWrites {
     const settle = (outcome: JobOutcome) =>
       'error' in outcome ? Promise.reject(outcome.error) : outcome.result;
     const longer: Job = async (lock) => {
-      const from = this.mark();
+      const mark = this.#writes.mark();
       const outcome = await outcomeOf(() => run(lock as never));
-      const to = this.mark();
-      if (!this.hasAny(to, from) || lock?.isHeld() !== true) return settle(outcome);
+      const backlog = this.#writes.since(mark);
+      if (backlog() === undefined || lock?.isHeld() !== true) return settle(outcome);
       done = outcome;
       // If a close runs out of time, the lock expires, instead of being released ahead of these writes.
-      await this.ended(to, from);
-      assert(!this.hasAny(to, from), 'a lock is released only after the writes of its job have ended');
+      await this.ended(backlog);
+      assert(backlog() === undefined, 'a lock is released only after the writes of its job have ended');
       return settle(outcome);
     };
     try {
@@ -96,34 +78,77 @@ export class PendingWrites {
     const error = new NodeStoppedError(message, { outcome: 'refused' });
     for (const queue of this.queues) queue.refuseWaiting(error);
   }
+}
 
-  #between(from: number, to: number): readonly Span[] {
-    return [...this.#spans].filter(({ mark }) => from <= mark && mark < to);
+/** The writes that were made between two marks. They share their callbacks, which keeps a burst cheap. */
+interface Span {
+  /** The mark before its writes. */
+  readonly mark: number;
+  readonly ended: Promise<void>;
+  count: number;
+  /** The neighbours that have pending writes, or that had some when this span ended. */
+  previous: Span | undefined;
+  next: Span | undefined;
+  pass<Result>(result: Result): Result;
+  fail(error: unknown): never;
+}
+
+class SpanList {
+  #last: Span | undefined;
+  #mark = 0;
+
+  add<Result>(write: Promise<Result>): Promise<Result> {
+    const span = this.#last?.mark === this.#mark ? this.#last : this.#open();
+    span.count += 1;
+    return write.then(span.pass, span.fail);
   }
 
-  #openSpan(mark: number): Span {
+  /** Returns a number that separates the writes so far from later ones. */
+  mark(): number {
+    this.#mark += 1;
+    return this.#mark;
+  }
+
+  /** The latest span comes first. It usually ends last, so each of thousands of jobs waits only once. */
+  since(mark: number): Backlog {
+    let span = this.#last;
+    this.mark();
+    return () => {
+      while (span?.count === 0) span = span.previous;
+      return span !== undefined && span.mark >= mark ? span.ended : undefined;
+    };
+  }
+
+  #open(): Span {
     let onEnded = () => {};
-    const ended = new Promise<void>((resolve) => {
-      onEnded = resolve;
-    });
+    const ended = new Promise<void>((resolve) => (onEnded = resolve));
     const pass = <Result>(result: Result) => {
       span.count -= 1;
       if (span.count > 0) return result;
-      if (this.#current === span) this.#current = undefined;
-      this.#spans.delete(span);
+      this.#unlink(span);
       onEnded();
       return result;
     };
     const fail = (error: unknown) => {
       throw pass(error);
     };
-    const span: Span = { mark, ended, count: 0, pass, fail };
-    this.#spans.add(span);
+    const span: Span = {
+      mark: this.#mark,
+      ended,
+      count: 0,
+      previous: this.#last,
+      next: undefined,
+      pass,
+      fail,
+    };
+    if (this.#last !== undefined) this.#last.next = span;
+    this.#last = span;
     return span;
   }
-}
 
-function join<Result>(span: Span, write: Promise<Result>): Promise<Result> {
-  span.count += 1;
-  return write.then(span.pass, span.fail);
+  #unlink({ previous, next }: Span): void {
+    if (previous !== undefined) previous.next = next;
+    if (next === undefined) this.#last = previous;
+    else next.previous = previous;
+  }
 }

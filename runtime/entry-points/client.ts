@@ -12,9 +12,9 @@ export type { Lock, LockJob, LockMode, LockOptions } from '../member/locks/locks
 export { defineMachine, map } from '../member/machines/define-machine.ts';
 export { type OpenedMachine, openMachine } from '../member/machines/open-machine.ts';
 export type { Json } from '../member/machines/plain-json.ts';
+export type { MapUpdate } from '../member/maps/map-writes.ts';
 export {
   type MapChange,
-  type MapUpdate,
   type MapWatchOptions,
   openMap,
   type SharedMap,

@@ -11,9 +11,9 @@ export type { MachineDefinition } from '../member/machines/machine-signatures.ts
 export { type OpenedMachine, openMachine } from '../member/machines/open-machine.ts';
 export type { Json } from '../member/machines/plain-json.ts';
 export type { ReadonlyStateMap, StateMap } from '../member/machines/state-draft.ts';
+export type { MapUpdate } from '../member/maps/map-writes.ts';
 export {
   type MapChange,
-  type MapUpdate,
   type MapWatchOptions,
   openMap,
   type SharedMap,

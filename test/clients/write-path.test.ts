@@ -54,6 +54,15 @@ describe.each(WAYS)('a write through %s', (way) => {
     expect(newEntries()).toBe(1);
   });
 
+  it('shares its entry with an update of the key that it waits for', async () => {
+    const { cluster, map, newEntries } = await open(way);
+
+    const calls = Array.from({ length: 500 }, () => [map.set('a', 'x'), map.update('a', (old) => `${old}y`)]);
+    await cluster.until(Promise.all(calls.flat()));
+
+    expect([newEntries(), await cluster.until(map.get('a'))]).toEqual([2, 'xy']);
+  });
+
   it('stays ahead of a later write while it yields to another process', async () => {
     const { cluster, map } = await open(way);
     const rival = openMap<string>(cluster.node('n3'), 'map');

@@ -1,7 +1,8 @@
 /** Concurrent updates of one key by several processes. */
 
 import { beforeEach, describe, expect, it } from 'vitest';
-import { type MapUpdate, openMap, type SharedMap } from '../../runtime/member/maps/shared-map.ts';
+import type { MapUpdate } from '../../runtime/member/maps/map-writes.ts';
+import { openMap, type SharedMap } from '../../runtime/member/maps/shared-map.ts';
 import { revisionOf } from '../../runtime/member/shared-store.ts';
 import { keysWith } from '../../runtime/member/store-keys.ts';
 import { range } from '../../runtime/store/build-requests.ts';

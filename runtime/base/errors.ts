@@ -117,8 +117,8 @@ export class RequestTimeoutError extends RaftError {
   }
 }
 
-/** @internal The command is committed, but this member lags. Sending it again would not help. */
-export class NotAppliedError extends RequestTimeoutError {}
+/** @internal The command cannot be lost, and has waited as long as a session would retry it. */
+export class FinalTimeoutError extends RequestTimeoutError {}
 
 /** Too many requests, or too many bytes, are pending. */
 export class QueueFullError extends RaftError {

@@ -2,6 +2,7 @@
 
 import type { NodeId } from '../../generated/vocabulary.ts';
 import {
+  FinalTimeoutError,
   NoLeaderError,
   OutcomeUnknownError,
   QueueFullError,
@@ -13,7 +14,7 @@ import type { HostTransport } from '../groups/host-transport.ts';
 import { SharedStore } from '../member/shared-store.ts';
 import { forStore } from '../member/store-prefix.ts';
 import type { Clock, RunningTimer } from '../raft/clock/clock.ts';
-import { defaultRequestLimits } from '../raft/requests/request-limits.ts';
+import { defaultRequestLimits, MAX_TIMEOUTS } from '../raft/requests/request-limits.ts';
 import { KeyValueMachine } from '../store/key-value-machine.ts';
 import { encodeRequest } from '../store/request-encoding.ts';
 
@@ -55,7 +56,7 @@ const BYTES_PER_MS = 1000;
 const MIN_PROBED_BYTES = 4096;
 const { requestTimeoutMs } = defaultRequestLimits;
 /** The member lets a command time out if its log does not advance. This is only for a lost message. */
-const COMMAND_OPTIONS = { timeoutMs: 3 * requestTimeoutMs };
+const COMMAND_OPTIONS = { timeoutMs: (MAX_TIMEOUTS + 2) * requestTimeoutMs };
 
 class RemoteShard {
   readonly #id: number;
@@ -106,12 +107,13 @@ class RemoteShard {
             inFlight -= 1;
             if (kind === 'command' && cause instanceof OutcomeUnknownError) unknown = cause;
             if (cause instanceof RequestTooLargeError || cause instanceof QueueFullError) overLimit = cause;
-            if (cause !== unknown || this.#clock.nowMs() - sentMs < requestTimeoutMs) return tryNext();
+            const waitedMs = this.#clock.nowMs() - sentMs;
+            if (cause !== unknown || waitedMs < requestTimeoutMs) return tryNext();
             // The session counts timeouts, and begins its next attempt with another member.
             timer.cancel();
             untried.clear();
             this.#members = [...this.#members.filter((other) => other !== member), member];
-            return reject(new RequestTimeoutError(cause.message, 'unknown'));
+            return reject(timeoutAfter(waitedMs, cause));
           },
         );
       };
@@ -158,4 +160,10 @@ class RemoteShard {
       `None of the hosts ${this.#members.toSorted().join(', ')} can serve the shard. Check that a majority of them is running, then try again.`,
     );
   }
+}
+
+/** A response says only that the outcome is unknown. Its time shows which limit of the member has ended. */
+function timeoutAfter(waitedMs: number, { message }: Error): RequestTimeoutError {
+  const isFinal = Math.floor(waitedMs / requestTimeoutMs) === MAX_TIMEOUTS;
+  return new (isFinal ? FinalTimeoutError : RequestTimeoutError)(message, 'unknown');
 }

@@ -84,6 +84,16 @@ describe.each(WAYS)('a write through %s', (way) => {
   });
 });
 
+it('a client sends a write only once while its leader commits nothing', async () => {
+  const { cluster, map } = await open('client');
+  const { calls } = cluster.port('n1').status;
+  dropEntries(cluster, ['n2', 'n3']);
+
+  await cluster.until(Promise.allSettled([map.set('a', large)]));
+
+  expect(cluster.port('n1').status.calls - calls).toBe(1);
+});
+
 it('a follower forwards a write again if that was lost while others are committed', async () => {
   const { cluster, map } = await open('n2');
   cluster.isLost = ({ type, bytes }) => type === 'ForwardRequest' && bytes.length > 1000;
@@ -119,7 +129,7 @@ it("a call in a session of the application's machine is in the log only once, to
     cluster.openPort(id, {});
   }
   await cluster.elect('n1');
-  const session = await cluster.until(openSession(cluster.node('n1')));
+  const session = await cluster.until(openSession(cluster.node('n2')));
   const before = newEntries();
   const resume = dropEntries(cluster, ['n2', 'n3']);
   const call = session.propose(new Uint8Array(2000));

@@ -2,8 +2,8 @@
 
 import {
   AnswerTooLargeError,
+  FinalTimeoutError,
   InvalidOptionsError,
-  NotAppliedError,
   QueueFullError,
   RaftError,
   RequestTimeoutError,
@@ -12,6 +12,7 @@ import {
 import { invalidArgument } from '../../base/option-checks.ts';
 import { isBytes, kindOf } from '../../base/value-kinds.ts';
 import type { PendingWrites } from '../requests/pending-writes.ts';
+import { MAX_TIMEOUTS } from '../requests/request-limits.ts';
 import {
   decodeNumber,
   decodeSessionResponse,
@@ -56,8 +57,6 @@ export class NoSessionsError extends RaftError {
 
 /** How many times a command with an unknown outcome is sent before the caller gets the error. */
 const MAX_ATTEMPTS = 100;
-/** A member lets a call time out only if its log does not advance. This many in a row end the call. */
-const MAX_TIMEOUTS = 4;
 /**
  * The per-session limit on cached results. While a call is unfinished, the servers must keep the results of
  * all later calls, because acknowledgements are cumulative.
@@ -226,7 +225,7 @@ export class ClientSession {
       } catch (cause) {
         this.throwUnlessUnknown(call, cause);
       }
-      if (call.unknown instanceof NotAppliedError) break;
+      if (call.unknown instanceof FinalTimeoutError) break;
       // A member of an earlier release lets calls time out while the cluster is merely busy.
       if (responseCount < this.responseCount) timeouts = 0;
       responseCount = this.responseCount;

@@ -62,7 +62,7 @@ const firstSeeds: Readonly<Record<string, number>> = {
   'duplicate-call-applied-again': 7,
   'call-of-expired-session-applied': 4,
   'lease-renewed-without-majority': 280,
-  'lease-ignores-clock-drift': 56,
+  'lease-ignores-clock-drift': 33,
   'shared-lock-beside-exclusive': 88,
   'lock-trusted-after-pause': 82,
   'request-of-any-size': 53,

@@ -32,7 +32,9 @@ export interface SlowPlan {
   readonly ending: 'nothing' | 'kill' | 'slowDisk' | 'hungDisk';
 }
 
-/** Whether a renewal passes the two values that even the smallest window of each writer lets through. */
+/**
+ * Whether a renewal at a follower is in time. It and its response each wait behind a value of every writer.
+ */
 export const keepsLocks = ({ writerCount, syncTicks }: SlowPlan, bytesPerTick: number) =>
   (writerCount * 2 * IMPORT.valueBytes) / bytesPerTick + 4 * syncTicks < 4000;
 

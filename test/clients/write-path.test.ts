@@ -54,13 +54,46 @@ describe.each(WAYS)('a write through %s', (way) => {
     expect(newEntries()).toBe(1);
   });
 
-  it('shares its entry with an update of the key that it waits for', async () => {
-    const { cluster, map, newEntries } = await open(way);
+  it('fails together with the updates of its key that it waits for', async () => {
+    const { cluster, map } = await open(way);
+    cluster.isLost = () => true;
+    const startMs = cluster.clock.nowMs();
 
-    const calls = Array.from({ length: 500 }, () => [map.set('a', 'x'), map.update('a', (old) => `${old}y`)]);
-    await cluster.until(Promise.all(calls.flat()));
+    const calls = Array.from({ length: 8 }, () => [map.update('a', () => 'x'), map.set('a', 'y')]);
+    const ends = await cluster.until(Promise.allSettled(calls.flat()));
 
-    expect([newEntries(), await cluster.until(map.get('a'))]).toEqual([2, 'xy']);
+    expect(ends).toMatchObject(Array(16).fill({ reason: { outcome: 'refused' } }));
+    // The first two calls have begun before the others waited.
+    expect(Math.floor((cluster.clock.nowMs() - startMs) / TIMEOUT_MS)).toBe(3);
+  });
+
+  it('is refused by a close that runs out of time while it waits for updates, which frees the lock', async () => {
+    const { cluster, process, map } = await open(way);
+    cluster.bytesPerMs = 1000;
+    const calls: Promise<unknown>[] = [];
+    const job = () => {
+      for (let count = 0; count < 500; count += 1)
+        calls.push(
+          map.update('a', () => 'x'),
+          map.set('a', 'y'),
+        );
+      void Promise.allSettled(calls);
+    };
+    const locked = process.locks.request('lock', job);
+    await cluster.wait(500);
+
+    await cluster.until(Promise.all([process.close(), locked]));
+
+    const outcomes = await Promise.all(
+      calls.map((call) =>
+        call.then(
+          () => 'done',
+          ({ outcome }) => outcome,
+        ),
+      ),
+    );
+    expect([...new Set(outcomes)]).toEqual(['done', 'refused']);
+    expect((await cluster.until(cluster.node('n3').locks.query())).held).toEqual([]);
   });
 
   it('stays ahead of a later write while it yields to another process', async () => {

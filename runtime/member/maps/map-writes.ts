@@ -1,12 +1,13 @@
 /** Turns the writes of all maps of one process into commands, and keeps those to one key in order. */
 
-import { RequestTooLargeError } from '../../base/errors.ts';
+import { type RaftError, RequestTooLargeError } from '../../base/errors.ts';
 import { ignoreRejection } from '../../raft/effects/machine-result.ts';
 import type { JobOutcome } from '../../raft/leadership/job-run.ts';
 import { deletion, ifAbsent, ifEqual, ifUnchanged, onlyKey, put, range } from '../../store/build-requests.ts';
 import type { ByteString } from '../../store/byte-string.ts';
 import type { KvCommand } from '../../store/requests.ts';
 import type { Abort } from '../abort.ts';
+import { isOutage, refusalAfter } from '../call-window.ts';
 import { type SharedStore, throwIfRejected } from '../shared-store.ts';
 import { decode, encode, isSame, updatedValue } from './map-values.ts';
 
@@ -33,9 +34,10 @@ function commandOf({ key, next, condition }: Write): KvCommand {
   return expected === undefined ? ifAbsent(onlyKey(key), operation) : ifEqual(key, expected, operation);
 }
 
-function holds({ condition }: Write, value: unknown): boolean {
-  if (typeof condition === 'string') return condition === 'none' || value !== undefined;
-  return isSame(bytesOf(value), condition.expected);
+/** A write that waits for the updates before it. */
+interface HeldWrite {
+  readonly send: () => void;
+  readonly reject: (error: unknown) => void;
 }
 
 interface Update {
@@ -70,14 +72,14 @@ interface Batch {
  * Implements `SharedMap.update` as a compare-and-swap loop. Concurrent updates of one key in this process are
  * batched: each function gets the result of the previous one, and one command writes the final value.
  *
- * An update reads before it writes, so other writes to its key would pass it. Earlier ones end before the
- * read, and later ones join the batches.
+ * An update reads before it writes, so other writes to its key would pass it. So it begins when the earlier
+ * ones have ended, and later ones are held until it has.
  */
 export class MapWrites {
   readonly #store: Requests;
-  /** The queued updates by key. A key has an entry while its updates are being processed. */
-  readonly #waiting = new Map<ByteString, Update[]>();
-  /** By key, the writes that were sent as commands of their own, and have not ended. */
+  /** The queued calls by key. A key has an entry while its updates are being processed. */
+  readonly #waiting = new Map<ByteString, (Update | HeldWrite)[]>();
+  /** By key, the writes that were passed to the window, and have not ended. */
   readonly #commands = new Map<ByteString, { count: number; onEnded?: () => void }>();
 
   constructor(store: Requests) {
@@ -95,16 +97,21 @@ export class MapWrites {
   }
 
   /** Resolves with whether the condition held. */
-  async write(write: Write, abort?: Abort): Promise<boolean> {
-    const { key, next } = write;
-    if (this.#waiting.has(key)) {
-      let hasHeld = false;
-      const change = (value: unknown) => {
-        hasHeld = holds(write, value);
-        return hasHeld ? next && decode(next) : value;
-      };
-      return await this.update(key, change, abort).then(() => hasHeld);
-    }
+  write(write: Write, abort?: Abort): Promise<boolean> {
+    const waiting = this.#waiting.get(write.key);
+    if (waiting === undefined) return this.#send(write, abort);
+    return new Promise((resolve, reject) =>
+      waiting.push({ send: () => resolve(this.#send(write, abort)), reject }),
+    );
+  }
+
+  /** Ends the calls that have not begun. */
+  refuseWaiting(error: Error): void {
+    for (const waiting of this.#waiting.values()) for (const { reject } of waiting.splice(0)) reject(error);
+  }
+
+  async #send(write: Write, abort: Abort | undefined): Promise<boolean> {
+    const { key } = write;
     const commands = this.#commands.get(key) ?? { count: 0 };
     this.#commands.set(key, commands);
     commands.count += 1;
@@ -120,33 +127,44 @@ export class MapWrites {
     }
   }
 
-  async #runAll(key: ByteString, waiting: Update[]): Promise<void> {
+  async #runAll(key: ByteString, waiting: (Update | HeldWrite)[]): Promise<void> {
     this.#waiting.set(key, waiting);
-    const commands = this.#commands.get(key);
-    if (commands !== undefined) await new Promise<void>((resolve) => (commands.onEnded = resolve));
     let updates: readonly Update[] = [];
     while (updates.length + waiting.length > 0) {
+      const commands = this.#commands.get(key);
+      if (commands !== undefined) await new Promise<void>((resolve) => (commands.onEnded = resolve));
       // An update must see every change acknowledged before its call, so it never reuses a read that started
       // before that call.
-      updates = [...updates, ...waiting.splice(0)];
-      const outcomes = new Map<Update, JobOutcome>();
-      try {
-        // A request that serves several updates must outlast the abort of one.
-        const abort = updates.length === 1 ? updates[0]?.abort : undefined;
-        const found = await this.#read(key, abort);
-        updates = updates.filter((update) => update.abort?.aborted !== true);
-        const bytes = this.#callAll(key, { updates, found, outcomes });
-        updates = [...outcomes.keys()];
-        for (const { abort: each } of updates)
-          if (each !== undefined && each !== abort) each.commandCount += 1;
-        if (!(await this.#compareAndSwap(key, found, bytes, abort))) continue;
-        for (const [update, outcome] of outcomes) settle(update, outcome);
-      } catch (error) {
-        this.#fail(key, { updates, outcomes }, error);
-      }
-      updates = [];
+      updates = [...updates, ...takeWhile(waiting, (call) => 'change' in call)];
+      const heldCount = waiting.length;
+      updates = await this.#runBatch(key, updates, (outage) => {
+        // They would otherwise time out one after the other.
+        for (const { reject } of waiting.splice(0, heldCount)) reject(refusalAfter(outage));
+      });
+      if (updates.length === 0) for (const { send } of takeWhile(waiting, (call) => 'send' in call)) send();
     }
     this.#waiting.delete(key);
+  }
+
+  /** Resolves with the updates that must run again, because another process has changed the key. */
+  async #runBatch(key: ByteString, batch: readonly Update[], onOutage: (cause: RaftError) => void) {
+    const outcomes = new Map<Update, JobOutcome>();
+    let updates = batch;
+    try {
+      // A request that serves several updates must outlast the abort of one.
+      const abort = updates.length === 1 ? updates[0]?.abort : undefined;
+      const found = await this.#read(key, abort);
+      updates = updates.filter((update) => update.abort?.aborted !== true);
+      const bytes = this.#callAll(key, { updates, found, outcomes });
+      updates = [...outcomes.keys()];
+      for (const { abort: each } of updates) if (each !== undefined && each !== abort) each.commandCount += 1;
+      if (!(await this.#compareAndSwap(key, found, bytes, abort))) return updates;
+      for (const [update, outcome] of outcomes) settle(update, outcome);
+    } catch (error) {
+      this.#fail(key, { updates, outcomes }, error);
+      if (isOutage(error)) onOutage(error);
+    }
+    return [];
   }
 
   /**
@@ -224,6 +242,12 @@ export class MapWrites {
     throwIfRejected(response);
     return response.kind === 'txn' && response.succeeded;
   }
+}
+
+/** Removes and returns the first items. */
+function takeWhile<Item, Taken extends Item>(items: Item[], fits: (item: Item) => item is Taken): Taken[] {
+  const end = items.findIndex((item) => !fits(item));
+  return items.splice(0, end < 0 ? items.length : end) as Taken[];
 }
 
 function settle({ resolve, reject }: Update, outcome: JobOutcome): void {

@@ -14,7 +14,7 @@ type Job = (lock: { isHeld(): boolean } | null) => unknown;
 export type Backlog = () => Promise<void> | undefined;
 
 export class PendingWrites {
-  /** The windows in which calls wait to be sent. */
+  /** Where calls wait to be sent. */
   readonly queues = new Set<{ refuseWaiting(error: Error): void }>();
   readonly #writes = new SpanList();
   readonly #writesForClose = new SpanList();

@@ -222,12 +222,13 @@ export const stories: readonly Story[] = [
     promise: 'a host reads every record that it has written',
     bug: 'record-too-large-to-read',
     check: 'stopped',
-    firstSeed: 27,
     planOf: (seed) => {
-      const large = { valueBytes: 100_000, burstWrites: 60, mostOperatorTicks: 1e6 };
-      // A stalled disk saves several bursts at once.
-      const schedule = [{ ...fault('stall', 500, 2000), server: 2, aimsAtHandover: false }];
-      return story(seed, { ...table(3000, large), ...defaultLimits, schedule });
+      const large = { valueBytes: 2_000_000, burstWrites: 6, mostOperatorTicks: 1e6 };
+      // A follower that was cut off gets a whole burst in one message.
+      const limits = { batchLimits: { maxBatchBytes: 2 ** 24 }, flowLimits: { maxInFlightBytes: 2 ** 25 } };
+      const groupLimits = { ...defaultLimits.groupLimits, ...limits };
+      const schedule = [{ ...fault('partition', 300, 2000), server: 2, aimsAtHandover: false }];
+      return story(seed, { ...table(3000, large), ...defaultLimits, groupLimits, schedule });
     },
   },
   {

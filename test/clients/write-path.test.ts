@@ -207,18 +207,15 @@ describe('if the leader freezes', () => {
     expect((await writes).filter(({ status }) => status === 'fulfilled')).toHaveLength(300);
   });
 
-  it.each([0, 150, 300, 450, 600])(
-    'a client keeps a lock of 3 s (%i ms after a renewal)',
-    async (afterMs) => {
-      const { cluster, process } = await open('client');
-      let isLost = false;
-      process.locks.request('lock', { ttlMs: 3000 }, untilAborted).catch(() => (isLost = true));
-      await cluster.wait(760 + afterMs);
+  it.each([0, 150, 300, 450])('a client keeps a lock of 2.4 s (%i ms after a renewal)', async (afterMs) => {
+    const { cluster, process } = await open('client');
+    let isLost = false;
+    process.locks.request('lock', { ttlMs: 2400 }, untilAborted).catch(() => (isLost = true));
+    await cluster.wait(620 + afterMs);
 
-      freeze(cluster);
-      await cluster.wait(6000);
+    freeze(cluster);
+    await cluster.wait(6000);
 
-      expect(isLost).toBe(false);
-    },
-  );
+    expect(isLost).toBe(false);
+  });
 });

@@ -207,15 +207,15 @@ describe('if the leader freezes', () => {
     expect((await writes).filter(({ status }) => status === 'fulfilled')).toHaveLength(300);
   });
 
-  it.each([0, 150, 300, 450])('a client keeps a lock of 2.4 s (%i ms after a renewal)', async (afterMs) => {
+  it('a client repeats a lost renewal at the next leader, before another one is due', async () => {
     const { cluster, process } = await open('client');
-    let isLost = false;
-    process.locks.request('lock', { ttlMs: 2400 }, untilAborted).catch(() => (isLost = true));
-    await cluster.wait(620 + afterMs);
+    process.locks.request('lock', { ttlMs: 20_000 }, untilAborted).catch(() => undefined);
+    await cluster.wait(4900);
+    const { revision } = cluster.node('n2').sharedStore;
 
     freeze(cluster);
-    await cluster.wait(6000);
+    await cluster.wait(2000);
 
-    expect(isLost).toBe(false);
+    expect(cluster.node('n2').sharedStore.revision).toBe(revision + 1);
   });
 });

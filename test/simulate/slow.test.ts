@@ -20,7 +20,7 @@ const stories = [
   ['yields-to-equally-slow', 'deposed', 18],
   ['elections-ignore-syncs', 'takeover', 12],
   ['timeouts-resend-writes', 'resent', 6],
-  ['window-ignores-the-link', 'lock', 4],
+  ['window-ignores-the-link', 'lock', 20],
 ] as const;
 
 const planOf = (seed: number) => drawHostsPlan(seed, TICKS, { slow: true });

@@ -28,8 +28,8 @@ export interface SlowPlan {
   /** The duration of each sync on a slow disk; 0 if there is none. */
   readonly syncTicks: number;
   readonly writerCount: number;
-  /** What happens at the end to the member that leads the first group. */
-  readonly ending: 'nothing' | 'kill' | 'slowDisk' | 'hungDisk';
+  /** What happens at the end: many writers import, or the member that leads the first group fails. */
+  readonly ending: 'import' | 'kill' | 'slowDisk' | 'hungDisk';
 }
 
 /**
@@ -60,7 +60,7 @@ export function drawSlowness<Id>(seed: number, hosts: readonly Id[]) {
   const random = new SeededRandom(seed, 'slow');
   const members = hosts.slice(0, random.pick([3, 3, 5]));
   const isOnNodes = random.chance(0.5);
-  const ending = random.pick(['nothing', 'kill', 'kill', 'slowDisk', 'hungDisk'] as const);
+  const ending = random.pick(['import', 'kill', 'kill', 'slowDisk', 'hungDisk'] as const);
   // A leader with a slow disk must yield only to members with faster ones.
   const slowDisks =
     ending === 'slowDisk' ? 'none' : random.pick(['none', 'all', 'all', 'followers', 'one'] as const);
@@ -79,7 +79,7 @@ export function drawSlowness<Id>(seed: number, hosts: readonly Id[]) {
   const writerCount = random.fork('writers').pick(WRITER_COUNTS);
   return {
     slow: { roundTripTicks: random.pick(ROUND_TRIP_TICKS), slowDisks, syncTicks, writerCount, ending },
-    bytesPerTick: random.pick(BYTES_PER_TICK),
+    bytesPerTick: random.pick(ending === 'import' ? BYTES_PER_TICK.slice(0, 2) : BYTES_PER_TICK),
     hosts: members,
     groups: isOnNodes ? [] : groups,
     deploys: isOnNodes ? { ...drawDeploys(random), isOnNodes } : null,

@@ -43,10 +43,11 @@ export class SlowRun {
     this.#startClients();
     const { ticks, workTicks } = world.plan;
     await this.#await('L2', ticks + workTicks, workAfter(world.timeline.tick + ticks));
+    if (world.failure !== null) return;
+    if (this.#plan.ending !== 'import') return await this.#replaceLeader();
     const writers = new ManyWriters(this.#dependencies, [...groups.byName.values()][0] as WatchedGroup);
-    if (world.failure === null) writers.start(this.#plan);
+    writers.start(this.#plan);
     await this.#await('import', IMPORT.maxTicks, () => writers.missing() ?? recovery.missingWork());
-    if (world.failure === null && this.#plan.ending !== 'nothing') await this.#replaceLeader();
   }
 
   #slowDown({ drive }: SimulatedHost, syncTicks: number): void {

@@ -25,7 +25,8 @@ export interface Write {
   readonly condition: 'none' | 'exists' | { readonly expected: Uint8Array | undefined };
 }
 
-export const bytesOf = (value: unknown) => (value === undefined ? undefined : encode(value));
+export const bytesOf = (value: unknown): Uint8Array | undefined =>
+  value === undefined ? undefined : encode(value);
 
 function commandOf({ key, next, condition }: Write): KvCommand {
   const operation = next === undefined ? deletion(key) : put(key, next);

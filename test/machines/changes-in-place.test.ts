@@ -1,6 +1,6 @@
 /** Commands from a plain CommonJS file, which ignores an assignment to a frozen object without an error. */
 
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { defineMachine, map } from '../../runtime/member/machines/define-machine.ts';
 import { openMachine } from '../../runtime/member/machines/open-machine.ts';
 import { ReadValues } from '../../runtime/member/machines/read-values.ts';
@@ -84,4 +84,42 @@ it('a logged call ends as it did in the release that logged it', async () => {
 
   expect(outcome).toBeUndefined();
   expect(entries.size).toBe(2);
+});
+
+describe('a value that was set', () => {
+  async function placeWith(statements: string, clusterVersion: 4 | 5 = 5) {
+    const place = Function('orders', `const order = { lines: [] }; orders.set('a', order); ${statements}`);
+    const shop = defineMachine({
+      name: 'shop',
+      state: { orders: map<{ lines: string[] }>() },
+      commands: { place: ({ orders }) => void place(orders) },
+    });
+    const cluster = await MachineCluster.open({ machines: [shop] }, clusterVersion);
+    const { commands, state } = openMachine(cluster.node('n1'), shop);
+    const refusal = await cluster.until(commands.place().catch(({ message }) => message));
+    return refusal ?? (await cluster.until(state.orders.get('a')));
+  }
+
+  it.each([
+    'order.lines.push("pear")',
+    'order.note = 1; orders.set("b", order)',
+    'order.lines.push("pear"); orders.set("a", orders.get("a"))',
+  ])('refuses the command if it is changed: `%s`', async (statements) => {
+    expect(await placeWith(statements)).toContain('value of orders in place after setting it');
+  });
+
+  it.each([
+    ['order.lines.push("pear"); orders.set("a", order)', { lines: ['pear'] }],
+    ['orders.delete("a"); order.lines.push("pear")', undefined],
+  ])('may be changed if it is set again or deleted: `%s`', async (statements, stored) => {
+    expect(await placeWith(statements)).toEqual(stored);
+  });
+
+  it.each(['"a".match(/a/)', 'new (class Rows extends Array {})()'])('must not hold `%s`', async (lines) => {
+    expect(await placeWith(`orders.set("a", { lines: ${lines} })`)).toContain('a class or fields');
+  });
+
+  it('is not checked in a logged call', async () => {
+    expect(await placeWith('order.lines.push("pear")', 4)).toEqual({ lines: [] });
+  });
 });

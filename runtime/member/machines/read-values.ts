@@ -1,6 +1,7 @@
 /**
- * Notices if a command changes in place a value that it has read. Freezing the value would not do: outside
- * strict mode, as in a plain CommonJS file, an assignment to a frozen object is ignored without an error.
+ * Notices if a command changes in place a value that it has read or set. Freezing the value would not do:
+ * outside strict mode, as in a plain CommonJS file, an assignment to a frozen object is ignored without an
+ * error.
  */
 
 interface ReadObject {
@@ -30,15 +31,26 @@ function collect(mapName: string, value: unknown, found: ReadObject[]): ReadObje
   return found;
 }
 
+const isChanged = ({ object, keys, values }: ReadObject) =>
+  !areSame(values, Object.values(object)) || !areSame(keys, keysOf(object));
+
 function throwIfChanged(objects: readonly ReadObject[]): void {
-  for (const { mapName, object, keys, values } of objects)
-    if (!areSame(values, Object.values(object)) || !areSame(keys, keysOf(object)))
-      throw new TypeError(`It has changed a read only value of ${mapName} in place. Set a changed copy.`);
+  const changed = objects.find(isChanged);
+  if (changed !== undefined)
+    throw new TypeError(
+      `It has changed a read only value of ${changed.mapName} in place. Set a changed copy.`,
+    );
 }
+
+/** JSON would keep only the elements of an instance of a subclass, or of the result of `match`. */
+const isMoreThanElements = ({ object, values }: ReadObject) =>
+  Array.isArray(object) && (values.length > object.length || object.constructor.name !== 'Array');
 
 export class ReadValues {
   /** The objects of each value that was read, oldest first. A value is kept or frozen as a whole. */
   readonly #values: (readonly ReadObject[])[] = [];
+  /** By key, the objects of the value that was set last. It was encoded then, so a change would be lost. */
+  readonly #setValues = new Map<string, readonly ReadObject[]>();
   readonly #keptCount: number;
   #objectCount = 0;
 
@@ -61,8 +73,27 @@ export class ReadValues {
     }
   }
 
+  /** Call it for each write. `value` is plain data, or undefined for a deletion. Throws TypeError. */
+  set(mapName: string, key: string, value: unknown): void {
+    const objects = collect(mapName, value, []);
+    if (objects.some(isMoreThanElements))
+      throw new TypeError(`The value for ${mapName} has an array with a class or fields. Use [...array].`);
+    if (objects.length > 0) this.#setValues.set(key, objects);
+    else this.#setValues.delete(key);
+  }
+
+  /** Throws TypeError. */
+  throwIfChangedAfterSet(key: string): void {
+    const changed = this.#setValues.get(key)?.find(isChanged);
+    if (changed !== undefined)
+      throw new TypeError(
+        `It has changed a value of ${changed.mapName} in place after setting it. Set it after the last change.`,
+      );
+  }
+
   /** Throws TypeError. */
   throwIfChanged(): void {
     for (const objects of this.#values) throwIfChanged(objects);
+    for (const key of this.#setValues.keys()) this.throwIfChangedAfterSet(key);
   }
 }

@@ -20,6 +20,7 @@ export interface ReadonlyStateMap<Value> extends Iterable<[string, Value]> {
 
 /** A map of a machine's state, as a command sees it. A key has 1 to 1,024 bytes of UTF-8. */
 export interface StateMap<Value> extends ReadonlyStateMap<Value> {
+  /** Changing the value in place afterwards refuses the call, unless it is set again. */
   set(key: string, value: Value): void;
   /** Returns true if the key existed. */
   delete(key: string): boolean;
@@ -125,7 +126,7 @@ export class DraftMap implements StateMap<unknown> {
   set(key: string, value: unknown): void {
     if (value === undefined)
       throw new TypeError(`Cannot store undefined in ${this.#name}. Call delete() to remove a key.`);
-    this.#change(key, encodePlain(value, `The value for ${this.#name}`));
+    this.#change(key, value);
   }
 
   delete(key: string): boolean {
@@ -156,10 +157,13 @@ export class DraftMap implements StateMap<unknown> {
     throw new TypeError(`Cannot use ${this.#name} after the command or query has returned.`);
   }
 
-  #change(key: string, value: Uint8Array | undefined): void {
-    const { access, changes } = this.#open();
+  #change(key: string, value: unknown): void {
+    const bytes = value === undefined ? undefined : encodePlain(value, `The value for ${this.#name}`);
+    const { access, changes, readValues } = this.#open();
     if (access === 'read') throw new TypeError(`Cannot change ${this.#name} in a query. Use a command.`);
-    changes.set(this.#keyOf(key), value);
+    const storedKey = this.#keyOf(key);
+    readValues?.set(this.#name, storedKey, value);
+    changes.set(storedKey, bytes);
   }
 
   #keysIn(entries: EntryRange = {}): readonly ByteString[] {
@@ -177,6 +181,8 @@ export class DraftMap implements StateMap<unknown> {
     const value = bytes && decodePlain(bytes);
     const { readValues } = this.#draft;
     if (readValues === null) return deepFreeze(value);
+    // The command would get the value without that change, even if it sets it again later.
+    readValues.throwIfChangedAfterSet(key);
     readValues.add(this.#name, value);
     return value;
   }

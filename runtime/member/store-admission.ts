@@ -75,9 +75,16 @@ export class StoreAdmission {
     const { submit } = this.#dependencies;
     const call = decodeCall(withoutMark(query));
     if (call === undefined) return submit('query', query, abort);
-    return this.#admitCall('query', call).then((admitted) => {
-      const run = () => submit('query', forStore(admitted), abort);
-      return this.#dependencies.machine.localStore.time.isCurrent ? run() : this.#getTime(abort).then(run);
+    return this.#admitCall('query', call).then(async (admitted) => {
+      const { time } = this.#dependencies.machine.localStore;
+      if (!time.isCurrent) await this.#getTime(abort);
+      const { isCurrent, leaderJumps } = time;
+      const result = await submit('query', forStore(admitted), abort);
+      if (time.leaderJumps === leaderJumps && (time.isCurrent || !isCurrent)) return result;
+      // The leader's clock, or this member's election, has put the time in doubt. If this machine was paused,
+      // the query has run with an old one.
+      await this.#getTime(abort);
+      return await submit('query', forStore(admitted), abort);
     });
   }
 

@@ -259,6 +259,40 @@ it.each(['n1', 'n3'])('after %s is lost, a follower does not rely on an old comp
   expect(await errors(['n2'])).toEqual([passedMs / 1000]);
 });
 
+describe.each([3000, 8000, 3_600_000])(
+  'after a pause of %i ms, in which both its clocks stand still,',
+  (ms) => {
+    it.each([
+      ['a follower', 'n2', 'n1'],
+      ['a deposed leader', 'n1', 'n3'],
+    ])('the very first queries of %s have the right time', async (_, paused, leader) => {
+      const { cluster, errors } = await start();
+      await errors();
+      if (leader !== 'n1') await cluster.elect(leader);
+      const { queries } = openMachine(cluster.node(paused), timer);
+
+      for (const id of IDS) if (id !== paused) cluster.gainedMs[id] = ms;
+      const times = await cluster.until(Promise.all([queries.read(), queries.read()]));
+
+      for (const time of times) expect(EPOCH_MS + cluster.clock.nowMs() + ms - time).toBeLessThan(1000);
+    });
+  },
+);
+
+it('a follower does not follow a jump of the leader that its query has shown it', async () => {
+  const { cluster, offsets, errors } = await start();
+  await errors();
+  const { queries } = openMachine(cluster.node('n2'), timer);
+
+  offsets.n1 = YEAR_MS;
+  const time = await cluster.until(queries.read());
+  const { lastLogIndex } = cluster.node('n2').status();
+  await cluster.until(queries.read());
+
+  expect(Math.abs(EPOCH_MS + cluster.clock.nowMs() - time)).toBeLessThan(1000);
+  expect(cluster.node('n2').status().lastLogIndex - lastLogIndex).toBeLessThan(2);
+});
+
 it('while the clocks agree, only a new leader compares them', async () => {
   const { cluster, errors } = await start();
   await errors();

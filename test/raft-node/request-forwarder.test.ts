@@ -24,6 +24,7 @@ function follower(roundTripMs: number) {
   const transport = { isReachable: () => true, send: (_to: NodeId, one: ForwardRequest) => sent.push(one) };
   const nothing = () => undefined;
   const forwarder = new RequestForwarder({
+    onReadIndex() {},
     id: n2,
     transport: transport as unknown as Transport,
     clock,
@@ -113,6 +114,7 @@ describe('a command that was forwarded to a leader which is then replaced', () =
 it('a leader takes a command that a read has overtaken, but only once', () => {
   const taken: string[] = [];
   const handler = new ForwardHandler({
+    readIndexPayload: () => new Uint8Array(0),
     id: n1,
     transport: {} as Transport,
     requests: openRequests(new VirtualClock()),

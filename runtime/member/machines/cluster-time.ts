@@ -1,7 +1,8 @@
 /**
  * Chooses the `nowMs` of commands and queries. A member relies on its wall clock only after it has compared
  * that with those of the other voters. It does so again after a jump. A clock that drifts, or whose machine
- * was paused, shows no jump, so it also does after its election, and from time to time.
+ * was paused, shows no jump, so it also does after its election, from time to time, and if the leader's clock
+ * seems to have jumped.
  */
 
 import {
@@ -17,6 +18,7 @@ import {
 } from '../../../generated/vocabulary.ts';
 import { type Clock, settledWithin } from '../../raft/clock/clock.ts';
 import type { ReportProblem } from '../../raft/node-problem.ts';
+import { bytesOfText, textOfBytes } from '../store-keys.ts';
 
 /** Clocks that differ by more than this are reported. */
 const MAX_SKEW_MS = 10_000;
@@ -43,7 +45,11 @@ interface Comparison extends ClockComparison {
   /** When the poll ended, and when the next one is due, on the monotonic clock. */
   readonly atMs: number;
   dueMs: number;
+  /** The value of `leaderJumps` when the poll began. */
+  readonly leaderJumps: number;
 }
+
+type Asked = Pick<Comparison, 'ownOffset' | 'ledTerm' | 'leaderJumps'>;
 
 interface ClusterTimeDependencies {
   readonly clock: Pick<Clock, 'nowMs'>;
@@ -64,7 +70,11 @@ export class ClusterTime {
   ledTerm: () => number | null = () => null;
   /** Called when a poll has ended. */
   onSettled = () => {};
+  /** How often the leader's clock has jumped against this member's monotonic clock. */
+  leaderJumps = 0;
   readonly #dependencies: ClusterTimeDependencies;
+  /** The leader's clock minus this member's monotonic clock, after the latest such jump. */
+  #leaderOffset: number | undefined;
   /** Null until the first poll has ended. */
   #comparison: Comparison | null = null;
   /**
@@ -98,7 +108,7 @@ export class ClusterTime {
   /** False if this member is comparing the clocks, or should do so. */
   get isCurrent(): boolean {
     const comparison = this.#comparison;
-    if (this.isPolling || comparison === null) return false;
+    if (this.isPolling || comparison?.leaderJumps !== this.leaderJumps) return false;
     const isDue = this.#dependencies.clock.nowMs() >= comparison.dueMs;
     return !isDue && !mustCompareClocks(comparison, this.#offset, this.ledTerm());
   }
@@ -106,7 +116,7 @@ export class ClusterTime {
   /** Call it before `next`, and wait for the promise if it returns one. Never rejects. */
   check(): Promise<void> | undefined {
     if (this.isPolling || this.isCurrent) return this.#polling;
-    const asked = { ownOffset: this.#offset, ledTerm: this.ledTerm() };
+    const asked = { ownOffset: this.#offset, ledTerm: this.ledTerm(), leaderJumps: this.leaderJumps };
     const polling = this.poll(this.#knownOffset);
     if (polling === undefined) this.#adopt(asked, asked.ownOffset, TRUST_MS);
     this.#polling = polling?.then((poll) => {
@@ -138,6 +148,24 @@ export class ClusterTime {
     this.#floorOffset = nowMs - this.#dependencies.clock.nowMs();
     const comparison = this.#comparison;
     if (!agrees && comparison !== null) comparison.dueMs = comparison.atMs + DOUBT_MS;
+  }
+
+  /** For `observeLeader` on a follower. */
+  encodeOwnTime(): Uint8Array {
+    return bytesOfText(String(this.ownMs));
+  }
+
+  /**
+   * Call with the leader's response to each ReadIndex request. While a machine is paused both its clocks
+   * stand still, so only another clock can show the pause. That one may have jumped itself: a poll decides.
+   */
+  observeLeader(payload: Uint8Array): void {
+    const offset = Number(textOfBytes(payload) || undefined) - this.#dependencies.clock.nowMs();
+    if (Number.isNaN(offset)) return;
+    this.#leaderOffset ??= this.#knownOffset ?? offset;
+    if (!clockHasJumped({ ownOffset: this.#leaderOffset, ledTerm: null }, offset)) return;
+    this.#leaderOffset = offset;
+    this.leaderJumps += 1;
   }
 
   /** `lastMs` is the time of the previous command, and `receivedMs` that of the member that got the call. */
@@ -187,7 +215,7 @@ export class ClusterTime {
   }
 
   /** `asked` describes this member when the poll began. */
-  #accept(asked: ClockComparison, poll: ClockPoll): void {
+  #accept(asked: Asked, poll: ClockPoll): void {
     const { clock, lastMs } = this.#dependencies;
     // A member that has restored a snapshot may not have applied any change.
     const floor = Math.max(this.#floorOffset, lastMs() > 0 ? lastMs() - clock.nowMs() : -Infinity);
@@ -196,7 +224,7 @@ export class ClusterTime {
     this.#adopt(asked, agreedTime(poll, before, asked.ownOffset), trustMs);
   }
 
-  #adopt(asked: ClockComparison, offset: number, trustMs: number): void {
+  #adopt(asked: Asked, offset: number, trustMs: number): void {
     const atMs = this.#dependencies.clock.nowMs();
     const correctionMs = offset - asked.ownOffset;
     this.#comparison = { ...asked, correctionMs, atMs, dueMs: atMs + trustMs };

@@ -35,6 +35,8 @@ interface RequestForwarderDependencies {
   readonly enqueue: (requests: readonly ClientRequest[]) => void;
   /** Runs the query on the local state machine, which has applied the log up to `index`. */
   readonly runQuery: (query: ClientRequest, index: LogIndex) => void;
+  /** Gets the payload of the leader's response to a ReadIndex request, before the query runs. */
+  readonly onReadIndex: (payload: Uint8Array) => void;
 }
 
 /**
@@ -164,6 +166,7 @@ export class RequestForwarder {
   }
 
   #respondWhenApplied(request: ClientRequest, { from, outcome, index, payload }: ForwardResponse): void {
+    if (request.kind === 'query') this.#dependencies.onReadIndex(payload);
     this.#applyWaiters.add(request, index, () => {
       if (request.kind === 'query') this.#dependencies.runQuery(request, index);
       else if (outcome === 'done') request.succeed(payload, index);
@@ -333,6 +336,8 @@ interface ForwardHandlerDependencies {
   readonly scheduleTurn: () => void;
   /** Delivers an event to the core immediately. */
   readonly handle: (event: HeartbeatRequested) => void;
+  /** The payload for the response to a ReadIndex request. Earlier releases send none, and ignore it. */
+  readonly readIndexPayload: () => Uint8Array;
 }
 
 /**
@@ -373,7 +378,8 @@ export class ForwardHandler {
     const { requests, enqueue } = this.#dependencies;
     const failed = (error: RaftError, index = noIndex) =>
       this.#respond(request, { outcome: outcomeOf(error), index, payload: noPayload });
-    const done = (payload: Uint8Array, index: LogIndex) => {
+    const done = (result: Uint8Array, index: LogIndex) => {
+      const payload = request.kind === 'readIndex' ? this.#dependencies.readIndexPayload() : result;
       if (payload.byteLength <= MAX_RESPONSE_BYTES)
         this.#respond(request, { outcome: 'done', index, payload });
       else this.#respond(request, { outcome: 'answerTooLarge', index, payload: noPayload });

@@ -16,6 +16,16 @@ export class ChartChangedError extends RaftError {
   override readonly outcome = 'refused';
 }
 
+/**
+ * Whether raftchart has refused something that XState would have done, perhaps as the cause of this error.
+ * Such an error must not reach an `onError`, which would take it for a failure of the effect.
+ */
+export function isRefusal(error: unknown, depth = 5): boolean {
+  if (error instanceof NotDurableError || error instanceof ChartChangedError) return true;
+  const cause = Object.getOwnPropertyDescriptor(Object(error), 'cause')?.value;
+  return cause !== undefined && depth > 0 && isRefusal(cause, depth - 1);
+}
+
 /** No actor has this id. */
 export class NoSuchActorError extends RaftError {
   override readonly name = 'NoSuchActorError';

@@ -1,9 +1,9 @@
 /** Fits the stored timers and children of a machine to a chart that may have been edited since. */
 
-import type { AnyActor, AnyEventObject, AnyMachineSnapshot, AnyStateMachine, AnyStateNode } from 'xstate';
+import type { AnyActor, AnyMachineSnapshot, AnyStateMachine, AnyStateNode } from 'xstate';
 import { ChartChangedError } from './actor-errors.ts';
 import { childLogic, hashOf, invokesOf, isMachine } from './chart-parts.ts';
-import { type StoredActor, type Timer, wholeMs } from './stored-actor.ts';
+import { AFTER, type StoredActor, type Timer, wholeMs } from './stored-actor.ts';
 
 export interface Restoring {
   readonly address: string;
@@ -23,12 +23,48 @@ export function checkMayDrop({ address, mayDrop }: Restoring, what: string): voi
     );
 }
 
+/** The `after`s of a state, each with a new timer. A computed delay is 0 until `start` is called. */
+function aftersOf(from: AnyActor, node: AnyStateNode) {
+  const { machine, context } = from.getSnapshot() as AnyMachineSnapshot;
+  return [...new Map(node.after.map(({ eventType, delay }) => [eventType, delay]))].map(([id, name]) => {
+    const delay = typeof name === 'string' ? machine.implementations.delays[name] : name;
+    const timer: Timer = {
+      id,
+      event: { type: id },
+      from,
+      delayMs: typeof delay === 'number' ? wholeMs(delay) : 0,
+    };
+    if (typeof delay === 'function') timer.isComputed = true;
+    const start = () => {
+      if (typeof delay === 'function')
+        timer.delayMs = wholeMs(delay({ context, event: timer.event, self: from } as never, undefined));
+      return timer;
+    };
+    return { name, timer, start, hasDelay: delay !== undefined };
+  });
+}
+
+type After = ReturnType<typeof aftersOf>[number];
+
+/**
+ * Records in `timers` what `fitTimers` will need to know about the `after`s of an actor. One without a timer
+ * was cancelled, or has fired within the step because its delay was no number. It must not pass for new.
+ */
+export function recordAfters(from: AnyActor, timers: Timer[]): void {
+  for (const node of (from.getSnapshot() as AnyMachineSnapshot)._nodes)
+    for (const { timer, hasDelay } of node.after.length > 0 ? aftersOf(from, node) : []) {
+      const running = timers.find((one) => one.from === from && one.id === timer.id);
+      if (running === undefined && hasDelay) timers.push({ ...timer, isSpent: true });
+      else if (running !== undefined && running.sinceMs === undefined) running.isComputed = timer.isComputed;
+    }
+}
+
 /**
  * Returns the timers of the `after`s of an actor. The event of such a timer contains its delay and its state,
  * so after an edit of either the stored one would match nothing.
  */
 export function fitTimers(restoring: Restoring, from: AnyActor, stored: readonly Timer[]): Timer[] {
-  const { _nodes: nodes, context } = from.getSnapshot() as AnyMachineSnapshot;
+  const { _nodes: nodes } = from.getSnapshot() as AnyMachineSnapshot;
   const stateOf = ({ id }: Timer) =>
     nodes
       .filter((node) => id?.endsWith(`.${node.id}`))
@@ -36,30 +72,40 @@ export function fitTimers(restoring: Restoring, from: AnyActor, stored: readonly
   const ofOtherStates = stored.filter((timer) => stateOf(timer) === undefined);
   const timers = nodes.flatMap((node) => {
     const own = stored.filter((timer) => stateOf(timer) === node);
-    const wanted = [...new Map(node.after.map(({ eventType, delay }) => [eventType, delay]))].flatMap(
-      ([id, delay]) => {
-        const declared = typeof delay === 'string' ? restoring.machine.implementations.delays[delay] : delay;
-        const timer = own.find((one) => one.id === id);
-        if (timer !== undefined && typeof declared === 'number') timer.delayMs = wholeMs(declared);
-        if (timer !== undefined || declared === undefined) return timer ?? [];
-        const event: AnyEventObject = { type: id };
-        const ms = typeof declared === 'number' ? declared : declared({ context, event } as never, undefined);
-        return { id, event, from, delayMs: wholeMs(ms) };
-      },
-    );
-    if (own.length > 0)
-      return fitEditedDelays(restoring, node, own, wanted).map((timer) =>
-        unlessReplaced(restoring, timer, own.includes(timer)),
-      );
-    return wanted.map((timer) => ({ ...takeRenamed(restoring, ofOtherStates, timer), ...timer }));
+    const afters = aftersOf(from, node);
+    const wanted = afters.flatMap((after) => {
+      const timer = own.find(({ id }) => id === after.timer.id);
+      if (timer === undefined) return after.hasDelay ? after.timer : [];
+      if (after.hasDelay && !after.timer.isComputed && !timer.isComputed) timer.delayMs = after.timer.delayMs;
+      return timer;
+    });
+    const added = afters.filter(({ timer }) => wanted.includes(timer));
+    const fitted =
+      own.length > 0
+        ? fitEditedDelays(restoring, node, own, wanted).map((timer) =>
+            unlessReplaced(restoring, timer, wanted.includes(timer) && own.includes(timer)),
+          )
+        : added.map((after) => takeRenamed(restoring, ofOtherStates, after));
+    // A function may return the time that is left until a date, so its result counts from now.
+    for (const { timer, start } of added) if (fitted.includes(timer)) start();
+    return fitted;
   });
   for (const { id } of ofOtherStates) checkMayDrop(restoring, `the timer "${id}"`);
   return timers;
 }
 
 /**
- * Matches a state's stored timers (`own`) with those of its edited chart (`wanted`). All timers of a state
- * start at its entry, so the start time carries over. What may be unclear is which of them have fired.
+ * Turns the `old` timer into the edited one. Its deadline moves only if both delays are constants. It keeps
+ * its place in the list, which decides between equal deadlines.
+ */
+function continueAs(old: Timer, { id, event, delayMs, isComputed }: Timer): Timer {
+  return Object.assign(old, { id, event }, old.isComputed || isComputed ? { isComputed: true } : { delayMs });
+}
+
+/**
+ * Matches a state's stored timers (`own`) with those of its edited chart (`wanted`). All timers of
+ * a state start at its entry, so the start time carries over. What may be unclear is which of them have
+ * fired, and which computed delay is which.
  */
 function fitEditedDelays(restoring: Restoring, node: AnyStateNode, own: Timer[], wanted: Timer[]): Timer[] {
   const removed = own.filter((timer) => !wanted.includes(timer));
@@ -68,16 +114,18 @@ function fitEditedDelays(restoring: Restoring, node: AnyStateNode, own: Timer[],
   if (old === undefined) return wanted;
   if (removed.length > added.length) checkMayDrop(restoring, `the timer "${old.id}"`);
   if (edited === undefined) return wanted;
+  const hasComputed = [...removed, ...added].some(({ isComputed }) => isComputed);
   const rankIn = (all: Timer[], timer: Timer) => all.filter(({ delayMs }) => delayMs < timer.delayMs).length;
-  const isOneEdit = removed.length + added.length === 2 && rankIn(own, old) === rankIn(wanted, edited);
-  if (isOneEdit) Object.assign(edited, { sinceMs: old.sinceMs, isSpent: old.isSpent, firedAs: old.firedAs });
-  if (isOneEdit) return wanted;
-  const isAmbiguous = own.some(({ isSpent }) => isSpent) || removed.length !== added.length;
+  if (removed.length + added.length === 2 && (hasComputed || rankIn(own, old) === rankIn(wanted, edited)))
+    return wanted.map((timer) => (timer === edited ? continueAs(old, edited) : timer));
+  const isAmbiguous = hasComputed || own.some(({ isSpent }) => isSpent) || removed.length !== added.length;
   if (isAmbiguous && !restoring.isNewVersion)
     throw new ChartChangedError(
-      `Cannot restore ${restoring.address}: the delays of "${node.id}" have changed from ${delaysIn(own)} to ${delaysIn(wanted)} ms, so it is not clear which timer is which. Undo that, or raise the option version: then all count from the entry of the state, and fire even if they have fired before.`,
+      `Cannot restore ${restoring.address}: the delays of "${node.id}" have changed from ${idsOf(removed)} to ${idsOf(added)}, so it is not clear which timer is which. Undo that, or raise the option version: then a new computed delay starts anew, and all constant ones count from the entry of the state, and fire even if they have fired before.`,
     );
-  return wanted.map((timer) => ({ ...timer, sinceMs: old.sinceMs, isSpent: undefined }));
+  for (const timer of wanted.filter(({ isComputed }) => !isComputed))
+    Object.assign(timer, { sinceMs: timer.sinceMs ?? old.sinceMs, isSpent: undefined });
+  return wanted;
 }
 
 /** Describes the transitions of the timer of an `after`. */
@@ -102,17 +150,22 @@ function unlessReplaced({ address, isNewVersion }: Restoring, timer: Timer, hasS
   );
 }
 
-const delaysIn = (timers: readonly Timer[]) => timers.map(({ delayMs }) => delayMs).join(', ');
+const idsOf = (timers: readonly Timer[]) => timers.map(({ id }) => `"${id}"`).join(', ');
 
-/** Removes and returns the timer with the same delay that a state had before it was renamed. */
-function takeRenamed({ address }: Restoring, timers: Timer[], { id, delayMs }: Timer): Timer | undefined {
-  const [first, ...others] = timers.filter((timer) => timer.delayMs === delayMs);
-  if (first === undefined) return undefined;
-  if (others.some(({ sinceMs, isSpent }) => sinceMs !== first.sinceMs || isSpent !== first.isSpent))
+/** Takes the timer that a state had before it was renamed, by the name or the length of its delay, if any. */
+function takeRenamed({ address }: Restoring, timers: Timer[], { name, timer, start }: After): Timer {
+  if (timers.length === 0) return timer;
+  const named = timers.filter(({ id }) => id?.startsWith(`${AFTER}${name}.`));
+  const { id, delayMs } = named.length > 0 ? timer : start();
+  const [first, ...others] = named.length > 0 ? named : timers.filter((old) => old.delayMs === delayMs);
+  if (first === undefined) return timer;
+  const stateOf = (old: Timer) => [old.sinceMs, old.delayMs, old.isSpent].join();
+  if (others.some((other) => stateOf(other) !== stateOf(first)))
     throw new ChartChangedError(
-      `Cannot restore ${address}: several states with a delay of ${delayMs} ms were renamed, so it is not clear which timer "${id}" continues. Rename only one of them.`,
+      `Cannot restore ${address}: several states with the delay ${name} were renamed, so it is not clear which timer "${id}" continues. Rename only one of them.`,
     );
-  return timers.splice(timers.indexOf(first), 1)[0];
+  timers.splice(timers.indexOf(first), 1);
+  return continueAs(first, timer);
 }
 
 /**

@@ -188,11 +188,21 @@ const childNames = (machine: AnyStateMachine) => [
 export const actorNames = (root: AnyStateMachine): string[] =>
   machinesIn(root).flatMap(({ implementations }) => Object.keys(implementations.actors));
 
-/**
- * Returns a test whether any state of the machine or its descendants has a transition for a type of event.
- */
-export function eventsKnownTo(root: AnyStateMachine): (type: string) => boolean {
-  const states = machinesIn(root).flatMap((machine) => statesOf(machine.root));
+/** Whether any state of the machine, without its children, has a transition for a type of event. */
+export function hasTransition(machine: AnyStateMachine, type: string): boolean {
+  const test = testsByMachine.get(machine) ?? eventsIn([machine]);
+  testsByMachine.set(machine, test);
+  return test(type);
+}
+
+const testsByMachine = new WeakMap<AnyStateMachine, (type: string) => boolean>();
+
+/** Returns a test like `hasTransition` for the machine and its descendants. */
+export const eventsKnownTo = (root: AnyStateMachine): ((type: string) => boolean) =>
+  eventsIn(machinesIn(root));
+
+function eventsIn(machines: readonly AnyStateMachine[]): (type: string) => boolean {
+  const states = machines.flatMap((machine) => statesOf(machine.root));
   const types = new Set(states.flatMap(({ transitions }) => [...transitions.keys()]));
   const prefixes = [...types].filter((type) => type.endsWith('*')).map((type) => type.slice(0, -1));
   return (type) => types.has(type) || prefixes.some((prefix) => `${type}.`.startsWith(prefix));

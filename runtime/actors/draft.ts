@@ -2,12 +2,13 @@
 
 import { createHash } from 'node:crypto';
 import type { AnyMachineSnapshot, InspectionEvent } from 'xstate';
-import { ChartChangedError, NotDurableError } from './actor-errors.ts';
+import { NotDurableError } from './actor-errors.ts';
 import { chartIn } from './addresses.ts';
 import type { Chart, DataOrigin } from './chart.ts';
 import { ActorTree, type Convert } from './interpreter.ts';
 import type { Letter } from './mailboxes.ts';
 import { checkVersion, migrateData, migratePosition } from './migration.ts';
+import { Reference } from './reference.ts';
 import type { Change, NewTask, View } from './store.ts';
 import { NEVER } from './store-maps.ts';
 import {
@@ -18,8 +19,8 @@ import {
   type Timer,
   type Work,
 } from './stored-actor.ts';
-import { describeError } from './stored-errors.ts';
-import { decode, encode, Reference } from './values.ts';
+import { describeError, storedInPart, withoutStacks } from './stored-errors.ts';
+import { decode, encode } from './values.ts';
 
 const REMEMBERED_KEYS = 100;
 /** These keep the command of a step short, and within the limit of an argument. */
@@ -48,6 +49,7 @@ export class Draft {
   readonly #messages: Letter[] = [];
   #tree: ActorTree | undefined;
   #takesMail = false;
+  #hasRunAction = false;
   /** True if an edit of the chart has changed the stored timers. */
   #hasOtherTimers = false;
 
@@ -84,12 +86,13 @@ export class Draft {
     // could show whether the data has changed shape, so assume that it has: such messages then need
     // `migrateData`.
     if (this.#chart.migrate !== undefined) this.#state.reshapedIn = this.#chart.version;
-    this.#tree = new ActorTree(this.#chart.environment, this.#address, this.#chart.machine, { input });
+    this.#tree = new ActorTree(this.#chart, this.#address, { input }, this.#keyForAction);
   }
 
   /**
    * Ends a step, so that another event can follow in the same change. Returns false if none may: the actor
-   * has finished, or the step has started a timer or sent a message that must come first.
+   * has finished, or the step has started a timer or sent a message that must come first. Or it has run an
+   * action, which would run again if the next event threw.
    */
   prepareNext(): boolean {
     const tree = this.#restored();
@@ -98,7 +101,7 @@ export class Draft {
     this.#collectEffects(tree, { savesState: tree.hasNewPromise });
     const hasDueTimer = tree.timers.some(({ sinceMs, delayMs }) => sinceMs === undefined && delayMs === 0);
     const hasOwnMail = this.#messages.some(({ address }) => address === this.#address);
-    return tree.snapshot.status === 'active' && !hasDueTimer && !hasOwnMail;
+    return tree.snapshot.status === 'active' && !hasDueTimer && !hasOwnMail && !this.#hasRunAction;
   }
 
   /** Delivers an event of `send`, or a result. Throws what the chart throws. */
@@ -211,7 +214,7 @@ export class Draft {
 
   #settle({ task, outcome, version }: Extract<Message, { task: string }>): void {
     this.#restored().settle(task, (name) =>
-      outcome.status === 'error'
+      outcome.status === 'error' || storedInPart.has(outcome)
         ? outcome
         : { ...outcome, output: this.converted(outcome.output, { version, kind: 'output', name }) },
     );
@@ -230,25 +233,38 @@ export class Draft {
     // Only an event from the same chart has a version. The version of another chart says nothing about this
     // one, so its events are delivered unconverted, like those of `send`.
     const event = version === undefined ? message.event : this.converted(message.event, from);
-    if (this.#restored().send(event, path) || this.#chart.knows(event.type)) return;
-    // The sender has the same version and knows the event, so this process has an outdated edit of the chart.
-    // Leave the message to an updated process. If it were set aside, later messages would overtake it.
+    const tree = this.#restored();
+    // If the sender has the same version and knows the event, it must wait for a process that does too. Later
+    // messages would overtake one that was set aside.
     if (isKnown === true && (version ?? this.#chart.version) === this.#chart.version)
-      throw new ChartChangedError(
-        `Cannot deliver "${event.type}" to ${this.#address}: this process's chart has no transition for it, unlike that of its sender. Deploy the newer chart here, or call skip().`,
-      );
+      tree.expected.add(event.type);
+    if (tree.send(event, path) || this.#chart.knows(event.type)) return;
     this.#addTask({ unknown: { event, path, version: version && this.#chart.version } });
   }
 
   #addTask(task: Work, options?: Omit<NewTask, 'id' | 'work'>): string {
-    const state = this.#state;
-    const work = encode('task', { ...task, version: state.version }, this.#tree?.locate);
-    // The id is the idempotency key. It is not random, so a step that is repeated after the restore of a
-    // backup has the same keys as before, unless its effects differ.
-    const id = digestOf(`${state.seed} ${state.taskCount++} ${work}`, 32);
+    const work = encode('task', { ...task, version: this.#state.version }, this.#tree?.locate);
+    const id = this.#newKey(work);
     this.#added.push({ id, work, ...options });
     return id;
   }
+
+  /**
+   * An idempotency key. It is not random, so a step that is repeated after the restore of a backup has the
+   * same keys as before, unless its effects differ.
+   */
+  #newKey(work: string): string {
+    const state = this.#state;
+    return digestOf(`${state.seed} ${state.taskCount++} ${withoutStacks(work)}`, 32);
+  }
+
+  readonly #keyForAction = (call: string): string => {
+    // The action could act on a state that the actor has left. The committer reads the actor, and tries
+    // again.
+    if (this.#view.isGuess) throw new NotDurableError('Cannot run an action on a guess of the state.');
+    this.#hasRunAction = true;
+    return this.#newKey(call);
+  };
 
   #collectEffects(tree: ActorTree, { savesState }: { savesState: boolean }): void {
     const state = this.#state;
@@ -304,7 +320,7 @@ export class Draft {
     state.baseVersion ??= this.#view.isIdle ? chart.version : version;
     const from = { actor, timers, mayDrop, convert: isNewVersion ? convert : undefined };
     const delays = delaysOf(timers);
-    const tree = new ActorTree(chart.environment, this.#address, chart.machine, from);
+    const tree = new ActorTree(chart, this.#address, from, this.#keyForAction);
     this.#hasOtherTimers = delaysOf(tree.timers) !== delays;
     if (isNewVersion) this.#convertData(tree, version);
     this.#tree = tree;

@@ -5,12 +5,14 @@
 
 import type { AnyActor, AnyMachineSnapshot } from 'xstate';
 import { NotDurableError } from './actor-errors.ts';
+import { Reference } from './reference.ts';
 import type { FinishedChild } from './stored-actor.ts';
-import { Reference } from './values.ts';
 
 const REMEMBERED_CHILDREN = 100;
 
-/** Adds the children of the snapshot that are not `kept` to the `earlier` ones. Undefined if there is none. */
+/**
+ * Adds the children of the snapshot that are not `kept` to the `earlier` ones. Undefined if there is none.
+ */
 export function finishedChildren(
   { children }: AnyMachineSnapshot,
   earlier: readonly FinishedChild[] = [],

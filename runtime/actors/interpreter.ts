@@ -14,15 +14,33 @@ import type {
   AnyStateNode,
   InspectionEvent,
 } from 'xstate';
-import { ChartChangedError, NotDurableError } from './actor-errors.ts';
-import { addressOf, chartIn, idIn } from './addresses.ts';
-import { checkMayDrop, fitChildren, fitTimers, purposeOf, type Restoring } from './chart-edits.ts';
-import { inlineActionsOf, invokesOf, isMachine, statesOf, whyNotDurable } from './chart-parts.ts';
-import type { ActorEnvironment } from './environment.ts';
+import { ChartChangedError, isRefusal, NotDurableError } from './actor-errors.ts';
+import { chartIn, idIn } from './addresses.ts';
+import type { Chart } from './chart.ts';
+import {
+  checkMayDrop,
+  fitChildren,
+  fitTimers,
+  purposeOf,
+  type Restoring,
+  recordAfters,
+} from './chart-edits.ts';
+import {
+  hasTransition,
+  inlineActionsOf,
+  invokesOf,
+  isMachine,
+  statesOf,
+  whyNotDurable,
+} from './chart-parts.ts';
 import { finishedChildren, withFinishedChildren } from './finished-children.ts';
+import { Reference, referenceTo } from './reference.ts';
+import { maybeSynchronous, runInStep } from './step-actions.ts';
 import {
   type ActionCall,
   AFTER,
+  type End,
+  endEvent,
   type FinishedChild,
   type Origin,
   type Outcome,
@@ -32,16 +50,23 @@ import {
   wholeMs,
 } from './stored-actor.ts';
 import { isRecord, withStoredClasses } from './stored-classes.ts';
-import { Reference, replaceIn } from './values.ts';
+import { storedInPart, withoutOutput } from './stored-errors.ts';
+import { encode, replaceIn } from './values.ts';
 import { createActor } from './xstate.ts';
 
 /** Converts what an earlier version has stored for one machine. */
 export type Convert = (stored: StoredActor, machineId: string) => StoredActor;
 
-type Member = Origin & { readonly logic: AnyActorLogic };
+/**
+ * `hasHandler` says that an ancestor has a transition for the error of this actor, or of one between them.
+ */
+type Member = Origin & { readonly logic: AnyActorLogic; readonly hasHandler: boolean };
 type Action = Parameters<AnyActorScope['actionExecutor']>[0];
 
 const SETTLE = 'raftchart.settle';
+/** Stands for a result that could not be stored, until XState has copied it into its event. */
+const LOST = Symbol('lost');
+const ENDS: readonly End[] = ['done', 'error'];
 /** XState's `ProcessingStatus` of an actor that was started and not stopped. */
 const RUNNING = 1;
 /**
@@ -56,7 +81,10 @@ export class ActorTree {
   readonly messages: { to: Reference; event: AnyEventObject }[] = [];
   /** What an inspector may see once the step is committed: the restored actors, and the step itself. */
   readonly inspected = { restored: [] as InspectionEvent[], step: [] as InspectionEvent[] };
-  readonly #environment: ActorEnvironment;
+  /** The types of the pending events for which a chart of this version has had a transition. */
+  readonly expected = new Set<string>();
+  readonly #chart: Chart;
+  readonly #newKey: (call: string) => string;
   readonly #address: string;
   readonly #members = new Map<AnyActor, Member>();
   readonly #root: AnyActor;
@@ -64,35 +92,38 @@ export class ActorTree {
   /** By a machine, its children that have finished and are no longer stored. */
   readonly #finished = new Map<unknown, FinishedChild[]>();
   /**
-   * The first error that the chart has thrown in this step. XState turns it into the status `error`, and
+   * The first error in this step that no `onError` may get. XState turns it into the status `error`, and
    * committing that would end the actor for good. `#throwIfFailed` throws it instead, so nothing is stored.
    */
   #failure: { error: unknown } | undefined;
-  /**
-   * The machines that have ended because they have no transition for a child's error. They have the status
-   * `error` too, but the chart has not thrown, so their step is committed.
-   */
-  readonly #ended = new Set<unknown>();
-  /** The actors that have started or taken a transition since the last check. */
-  readonly #touched = new Set<AnyActor>();
+  /** The errors of promises. One may end the actor, because it is no bug of the chart. */
+  readonly #rejections = new Set<unknown>();
   #microsteps = 0;
   #isRestoring: boolean;
   /** True if a promise has started since the last `save`. */
   hasNewPromise = false;
 
-  /** Starts or restores the actor. Takes ownership of `from`. Throws what the chart throws. */
+  /**
+   * Starts or restores the actor. Takes ownership of `from`. Throws what the chart throws. `newKey` returns
+   * the idempotency key for an action that is about to run within a step.
+   */
   constructor(
-    environment: ActorEnvironment,
+    chart: Chart,
     address: string,
-    machine: AnyStateMachine,
     from: { input: unknown } | Restored,
+    newKey: (call: string) => string,
   ) {
-    this.#environment = environment;
+    this.#chart = chart;
+    this.#newKey = newKey;
     this.#address = address;
     this.#restored = 'input' in from ? undefined : from;
     this.#isRestoring = !('input' in from);
     const options = 'input' in from ? from : { snapshot: from.actor };
-    this.#root = createActor(machine, { id: idIn(address), inspect: this.#inspect, ...options } as never);
+    this.#root = createActor(chart.machine, {
+      id: idIn(address),
+      inspect: this.#inspect,
+      ...options,
+    } as never);
     // Without this observer, XState throws the error of a failed actor from a timer.
     this.#root.subscribe({ error: () => {} });
     this.#root.start();
@@ -101,6 +132,9 @@ export class ActorTree {
     this.#isRestoring = false;
     this.inspected.restored = this.inspected.step.splice(0).filter(({ type }) => type === '@xstate.actor');
     this.timers = this.#link(from.timers);
+    for (const { event, isKnown } of this.timers) if (isKnown) this.expected.add(event.type);
+    // Raising the version is how a chart gives up an event.
+    if (from.convert !== undefined) this.expected.clear();
     for (const actor of this.#members.keys()) this.#link(actor.getSnapshot().context);
     for (const [actor, { logic }] of this.#members)
       if (isMachine(logic) && actor.getSnapshot().status === 'active') this.#fitTimers(actor, logic);
@@ -139,7 +173,9 @@ export class ActorTree {
     for (const [actor, { source }] of this.#members)
       if (actor.getSnapshot().task === task) {
         const outcome = this.#link(outcomeFor(source.at(-1) as string));
-        return this.#deliver(actor, { type: SETTLE, outcome });
+        if (outcome.status === 'error') this.#rejections.add(outcome.error);
+        const snapshot = storedInPart.has(outcome) ? { status: 'done', output: LOST } : outcome;
+        return this.#deliver(actor, { type: SETTLE, outcome: snapshot });
       }
   }
 
@@ -148,7 +184,8 @@ export class ActorTree {
     for (const actor of this.#referencedActors() as Set<AnyActor>) {
       const name = this.#members.get(actor)?.source.at(-1);
       const snapshot = name === undefined ? undefined : actor.getSnapshot();
-      if (snapshot?.status === 'done') snapshot.output = convert(snapshot.output, name as string);
+      if (snapshot?.status === 'done' && !storedInPart.has(snapshot))
+        snapshot.output = convert(snapshot.output, name as string);
     }
   }
 
@@ -161,6 +198,8 @@ export class ActorTree {
     const { id, event, from, to = from } = timer;
     if (id?.startsWith(AFTER)) Object.assign(timer, { isSpent: true, firedAs: purposeOf(timer) });
     else this.#removeTimers((other) => other === timer);
+    // XState forgets an id when any timer that has had it fires.
+    if (timer.formerId !== undefined) this.#releaseId(from, timer.formerId);
     if (to instanceof Reference) this.messages.push({ to, event });
     else this.#deliver(to, event);
   }
@@ -174,6 +213,9 @@ export class ActorTree {
         );
     this.#throwIfFailed();
     this.hasNewPromise = false;
+    if (this.snapshot.status !== 'active') this.timers = [];
+    for (const timer of this.timers)
+      if (!timer.id?.startsWith(AFTER)) timer.isKnown = this.#isKnown(timer.event.type) || undefined;
     let referenced: Set<unknown> | undefined;
     const isReferenced = (child: AnyActor) => {
       referenced ??= this.#referencedActors();
@@ -195,15 +237,20 @@ export class ActorTree {
   ): StoredActor {
     const { logic, source, self } = this.#members.get(actor) as Member;
     const snapshot = actor.getSnapshot();
+    const src = source.at(-1);
+    if (storedInPart.has(snapshot)) return withoutOutput({ status: 'done', src });
     const { status, output, error, value, context, input } = snapshot;
     const syncSnapshot = Reflect.get(actor, '_syncSnapshot') === true || undefined;
-    const src = source.at(-1);
-    const stored = { status, output, error, value, context, src, systemId: actor.systemId, syncSnapshot };
+    const stored: StoredActor = { status, output, error, value, context, src, syncSnapshot };
     if (status !== 'active') return stored;
+    stored.systemId = actor.systemId;
+    const knownEnds = ENDS.filter((end) => src !== undefined && this.#isKnown(endEvent(end, actor.id)));
+    if (knownEnds.length > 0) stored.knownEnds = knownEnds;
     if (!isMachine(logic)) {
       snapshot.task ??= addTask({ source, self, input });
       return Object.assign(stored, { task: snapshot.task });
     }
+    recordAfters(actor, this.timers);
     const idsOf = (nodes: AnyStateNode[]) => nodes.map(({ id }) => id);
     const isParallel = snapshot._nodes.some(({ type }: AnyStateNode) => type === 'parallel');
     const order = isParallel ? idsOf(snapshot._nodes) : undefined;
@@ -237,13 +284,38 @@ export class ActorTree {
   }
 
   #throwIfFailed(): void {
-    // XState also catches what is thrown after a transition, as when a `sendTo` is carried out.
-    for (const actor of this.#touched) {
-      const { status, error } = actor.getSnapshot();
-      if (status === 'error' && !this.#ended.has(actor)) this.#failure ??= { error };
-    }
-    this.#touched.clear();
+    // The error may come from a child whose `onError` was not taken, or from a `sendTo` that was carried out.
+    const { status, error } = this.snapshot;
+    if (status === 'error' && !this.#isRestoring && !this.#rejections.has(error)) this.#failure ??= { error };
     if (this.#failure !== undefined) throw this.#failure.error;
+  }
+
+  #isKnown(type: string): boolean {
+    return this.#chart.knows(type) || this.expected.has(type);
+  }
+
+  /**
+   * Every event passes here: a message, a timer, or the end of a child. XState would drop one that the chart
+   * does not know, or end the actor if it is an error. But this process may only have an older edit.
+   */
+  #checkDelivery({ type }: AnyEventObject): void {
+    if (!this.expected.has(type) || this.#chart.knows(type)) return;
+    const message = `Cannot deliver "${type}" to ${this.#address}: this process's chart has no transition for it, unlike an edit that another process has had. Deploy the newer chart here or, to drop the event, raise the option version.`;
+    this.#failure ??= { error: new ChartChangedError(message) };
+  }
+
+  /** Call it before a parent learns that its child has ended in an error. */
+  #endChild(child: AnyActor, error: unknown): void {
+    if (!this.#rejections.has(error) && isRefusal(error)) this.#failure ??= { error };
+    // XState leaves the children of a machine that has thrown running, although nothing refers to them.
+    for (const actor of this.#members.keys())
+      if (actor._parent === child) Reflect.get(actor, '_stop').call(actor);
+  }
+
+  /** As in XState, the timer that has this id keeps running, but can no longer be cancelled. */
+  #releaseId(from: AnyActor, id: string): void {
+    for (const timer of this.timers)
+      if (timer.from === from && timer.id === id) Object.assign(timer, { id: undefined, formerId: id });
   }
 
   #removeTimers(isRemoved: (timer: Timer) => boolean): void {
@@ -274,13 +346,16 @@ export class ActorTree {
   #adopt(actor: AnyActor): void {
     const parent = this.#members.get(actor._parent as AnyActor);
     // XState's default id comes from a counter, which another process would repeat.
-    if (parent !== undefined && actor.id === actor.sessionId) actor.id = this.#environment.randomUUID();
+    if (parent !== undefined && actor.id === actor.sessionId) actor.id = this.#chart.environment.randomUUID();
     const self = new Reference(this.#address, parent && [...parent.self.path, actor.id]);
     const source = parent ? [...parent.source, actor.src as string] : [];
-    const member = { self, source, logic: actor.logic };
+    const hasHandler =
+      parent !== undefined &&
+      (parent.hasHandler || hasTransition(parent.logic as AnyStateMachine, endEvent('error', actor.id)));
+    const member = { self, source, logic: actor.logic, hasHandler };
     this.#members.set(actor, member);
     actor.sessionId = [this.#address, ...self.path].join('/');
-    actor.logic = isMachine(member.logic) ? this.#machineLogic(member.logic) : promiseLogic;
+    actor.logic = isMachine(member.logic) ? this.#machineLogic(member.logic, hasHandler) : promiseLogic;
     this.hasNewPromise ||= !this.#isRestoring && !isMachine(member.logic);
     if (parent === undefined) this.#adoptSystem(actor.system);
     else if (typeof actor.src !== 'string')
@@ -294,31 +369,36 @@ export class ActorTree {
       _sendInspectionEvent: this.#inspect,
       get: (id: string) =>
         get(id) ?? (id === chartIn(this.#address) ? this.#members.keys().next().value : referenceTo(id)),
-      _relay: (from: unknown, to: unknown, event: AnyEventObject) => {
-        if (to instanceof Reference) this.messages.push({ to, event });
+      _relay: (from: AnyActor | undefined, to: unknown, event: AnyEventObject) => {
+        if (to instanceof Reference) return void this.messages.push({ to, event });
         // A restored child sends its snapshot or its end to its parent again. The parent has handled that in
         // an earlier step, so it is dropped.
-        else if (!this.#isRestoring) _relay(from, to, event);
+        if (this.#isRestoring) return;
+        if (event.output === LOST) for (const each of [event, from?.getSnapshot()]) withoutOutput(each);
+        if (from !== undefined && event.type === endEvent('error', from.id))
+          this.#endChild(from, event.error);
+        this.#checkDelivery(event);
+        if (this.#failure === undefined) _relay(from, to, event);
       },
       scheduler: {
         schedule: (...[from, to, event, delay, id]: Scheduled) => {
-          // As in XState, `cancel` reaches only the latest timer with an id.
-          for (const timer of this.timers) if (timer.from === from && timer.id === id) timer.id = undefined;
+          if (id !== undefined) this.#releaseId(from, id);
           this.timers.push({ id, delayMs: wholeMs(delay), event, from, to: to === from ? undefined : to });
         },
         cancel: (from: unknown, id: string) =>
           this.#removeTimers((one) => one.from === from && one.id === id),
-        cancelAll: (from: unknown) => this.#removeTimers((one) => one.from === from),
+        cancelAll: (from: unknown) =>
+          this.#removeTimers((one) => one.from === from && one.formerId === undefined),
       },
     });
   }
 
-  #machineLogic(machine: AnyStateMachine): AnyActorLogic {
+  #machineLogic(machine: AnyStateMachine, hasHandler: boolean): AnyActorLogic {
     const guarded = (compute: () => AnyMachineSnapshot, isStrict = true) => {
       try {
         return withStoredClasses(compute, { isStrict });
       } catch (error) {
-        this.#failure ??= { error };
+        if (!hasHandler || this.#isRestoring) this.#failure ??= { error };
         throw error;
       }
     };
@@ -331,27 +411,24 @@ export class ActorTree {
     return {
       config: machine.config,
       getInitialSnapshot: (scope, input) => {
-        this.#touched.add(scope.self as AnyActor);
         const snapshot = guarded(() => machine.getInitialSnapshot(recording(scope), input));
-        if (snapshot.status === 'error') this.#failure ??= { error: snapshot.error };
+        if (snapshot.status === 'error' && !hasHandler) this.#failure ??= { error: snapshot.error };
         return snapshot;
       },
       restoreSnapshot: (stored, scope) => guarded(() => this.#restore(machine, stored, scope), false),
-      transition: (before, event, scope) => {
-        this.#touched.add(scope.self as AnyActor);
-        const after = withFinishedChildren(before, this.#finished.get(scope.self), () =>
+      transition: (before, event, scope) =>
+        withFinishedChildren(before, this.#finished.get(scope.self), () =>
           guarded(() => machine.transition(before, event, recording(scope))),
-        );
-        if (after.status === 'error') this.#ended.add(scope.self);
-        return after;
-      },
+        ),
       start: machine.start,
       getPersistedSnapshot: machine.getPersistedSnapshot,
     };
   }
 
   #record({ type, params, info, exec }: Action, actor: AnyActor): void {
-    const { logic, source, self } = this.#members.get(actor) as Member & { logic: AnyStateMachine };
+    const { logic, source, self, hasHandler } = this.#members.get(actor) as Member & {
+      logic: AnyStateMachine;
+    };
     // The chart stops a child that has ended and is only a reference now, so there is nothing to stop.
     if (type === 'xstate.stopChild' && params instanceof Reference) return;
     if (type.startsWith('xstate.') && type !== 'xstate.emit') return exec?.(info, params);
@@ -360,7 +437,15 @@ export class ActorTree {
     const inline =
       exec === logic.implementations.actions[type] ? undefined : inlineActionsOf(logic).get(exec);
     const { context, event } = info;
-    this.#calls.push([actor, { source, self, type: inline?.name ?? type, inline, params, context, event }]);
+    const call: ActionCall = { source, self, type: inline?.name ?? type, inline, params, context, event };
+    if (hasHandler && exec !== undefined && maybeSynchronous(exec) && this.#failure === undefined) {
+      call.key = this.#newKey(encode('task', call, this.locate));
+      const { signal } = new AbortController();
+      const scope = { ...info, signal, self: Object.create(actor, { sessionId: { value: call.key } }) };
+      const run = () => withStoredClasses(() => exec(scope, params), { isStrict: true });
+      if (runInStep(exec, call.key, run)) return;
+    }
+    this.#calls.push([actor, call]);
   }
 
   #restore(machine: AnyStateMachine, before: StoredActor, scope: AnyActorScope): AnyMachineSnapshot {
@@ -374,7 +459,9 @@ export class ActorTree {
         throw new Error('only a transition can finish an actor');
       const fitted =
         status === 'active' ? fitChildren(this.#restoring(machine), _nodes, stored.children ?? {}) : {};
-      const children = mapValues(fitted, (child) => ({ snapshot: child, ...child })) ?? {};
+      for (const [id, { knownEnds = [] }] of Object.entries(fitted))
+        for (const end of knownEnds) this.expected.add(endEvent(end, id));
+      const children = mapValues(fitted, persistedChild) ?? {};
       for (const id of Object.values(stored.history ?? {}).flat())
         if (!statesOf(machine.root).some((node) => node.id === id))
           checkMayDrop(this.#restoring(machine), `a history of the state "${id}"`);
@@ -420,6 +507,11 @@ export class ActorTree {
 type Restored = { actor: StoredActor; timers: Timer[]; mayDrop: boolean; convert: Convert | undefined };
 type Scheduled = [from: AnyActor, to: AnyActor, event: AnyEventObject, delay: number, id?: string];
 
+/** Earlier releases have kept the `systemId` of a finished child, which a running one may have now. */
+function persistedChild(child: StoredActor): object {
+  return { ...child, snapshot: child, systemId: child.status === 'active' ? child.systemId : undefined };
+}
+
 /** Stands in for a promise, which a worker runs. */
 const promiseLogic: AnyActorLogic = {
   getInitialSnapshot: (_scope, input) => ({ status: 'active', input }),
@@ -448,7 +540,3 @@ function mapValues<From, To>(record: Record<string, From> | undefined, convert: 
   const entries = Object.entries(record ?? {}).map(([key, value]) => [key, convert(value)] as const);
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }
-
-/** Another durable actor is `system.get('chart/id')`. */
-export const referenceTo = (id: string): Reference | undefined =>
-  id.includes('/') ? new Reference(addressOf(chartIn(id), idIn(id))) : undefined;

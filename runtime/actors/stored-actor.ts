@@ -2,9 +2,14 @@
 
 import type { AnyActor, AnyEventObject, AnyMachineSnapshot } from 'xstate';
 import type { InlineAction } from './chart-parts.ts';
-import type { Reference } from './values.ts';
+import type { Reference } from './reference.ts';
 
 export type Outcome = { status: 'done'; output?: unknown } | { status: 'error'; error?: unknown };
+
+export type End = Outcome['status'];
+
+/** The type of the event that tells a parent of the end of its child. */
+export const endEvent = (end: End, childId: string): string => `xstate.${end}.actor.${childId}`;
 
 export type FinishedChild = readonly [id: string, status: string];
 
@@ -29,20 +34,29 @@ export interface StoredActor {
   isInvoked?: true;
   /** Its parent gets its snapshots. */
   syncSnapshot?: true | undefined;
+  /** For a running child: the ends for which a chart of the actor's version has had a transition. */
+  knownEnds?: End[] | undefined;
   /** For a running promise: the id of its task. */
   task?: string | undefined;
 }
 
 export interface Timer {
+  /** What `cancel` reaches it by. A later timer takes the id over, and it becomes this one's `formerId`. */
   id?: string | undefined;
+  formerId?: string | undefined;
+  /** Its deadline is `sinceMs + delayMs`. Only the edit of a constant changes that. */
   delayMs: number;
+  /** A function has computed the delay of this `after`, which is valid only for the moment of its call. */
+  isComputed?: true | undefined;
   /** Undefined until the step that has started the timer is committed. */
   sinceMs?: number | undefined;
   event: AnyEventObject;
   /** The actor that has started it, which also gets the event unless `to` is set. */
   from: AnyActor;
   to?: AnyActor | Reference | undefined;
-  /** An `after` that has fired while its state stays active. It is kept so that it is not started again. */
+  /** A chart of the actor's version has had a transition for the event. */
+  isKnown?: true | undefined;
+  /** An `after` that has ended while its state stays active. It is kept so that it is not started again. */
   isSpent?: true | undefined;
   /** What its transitions were then: how many had a target, and a hash of their actions. */
   firedAs?: readonly [targets: number, actions: string] | undefined;
@@ -57,6 +71,8 @@ export type ActionCall = Origin & {
   params: unknown;
   context: unknown;
   event: unknown;
+  /** Its idempotency key, if the step has called it already. */
+  key?: string | undefined;
   /** The state value after the step, for `migrate`. */
   value?: AnyMachineSnapshot['value'];
 };

@@ -6,16 +6,19 @@
 import { inspect, types } from 'node:util';
 import { isPlain, isScalar } from '../base/json-values.ts';
 import { NotDurableError } from './actor-errors.ts';
+import { exactTypeOf } from './exact-type.ts';
 import { classesOf, prototypeFor, prototypeOfCopy, prototypesOf } from './stored-classes.ts';
 
 /** `classes` are the names of its class and of its base classes. */
 type Fields = { entries: [string, unknown][]; lost?: string[] | undefined; classes?: string[] | undefined };
-export type PackedError = Fields & { $: 'error'; name: string; message: string };
-export type PackedObject = Fields & { $: 'object' };
+export type PackedError = Fields & { $: 'error'; stack?: string | undefined; name: string; message: string };
+/** `isBare` says that it has no prototype. */
+export type PackedObject = Fields & { $: 'object'; isBare?: true };
 
 const MAX_DEPTH = 5;
 const MAX_FIELD_CHARACTERS = 16 * 1024;
 const MAX_NESTED_CHARACTERS = 48 * 1024;
+const MAX_STACK_CHARACTERS = 4 * 1024;
 const MAX_INTERNAL_CHARACTERS = 32;
 const LOST = Symbol('lost');
 
@@ -59,7 +62,7 @@ export function packInPart(
     };
     if (!Array.isArray(value)) return packObject(value, packChild);
     const items = Array.from(value, (item) => packChild(item, ''));
-    return items.includes(LOST) ? LOST : items;
+    return items.includes(LOST) || exactTypeOf(value) !== 'array' ? LOST : items;
   };
   const packField = (value: unknown) => {
     if (isScalar(value)) return value;
@@ -82,10 +85,25 @@ type PackField = (value: unknown, key: string) => unknown;
 function packObject(object: object, pack: PackField): PackedError | PackedObject {
   const fields = { ...fieldsOf(object, pack), classes: isPlain(object) ? undefined : classesOf(object) };
   if (!isError(object)) return { $: 'object', ...fields };
-  return { $: 'error', name: `${object.name}`, message: `${object.message}`, ...fields };
+  const message = `${object.message}`;
+  // The stack begins with the message, which must not crowd out the frames.
+  const stack = `${object.stack}`.replace(message, () => message.slice(0, MAX_DESCRIPTION_LENGTH));
+  return {
+    $: 'error',
+    stack: stack.slice(0, MAX_STACK_CHARACTERS),
+    name: `${object.name}`,
+    message,
+    ...fields,
+  };
 }
 
-/** The own properties of an object, and the inherited ones but methods, such as the `status` of a `Response`. */
+/** Removes the stacks of errors from an encoded value. A user's own `$` never looks like this. */
+export const withoutStacks = (text: string): string =>
+  text.replace(/(\{"\$":"error",)"stack":"(?:[^"\\]|\\.)*",/g, '$1');
+
+/**
+ * The own properties of an object, and the inherited ones but methods, such as the `status` of a `Response`.
+ */
 function fieldsOf(object: object, pack: PackField): Fields {
   const inherited = prototypesOf(object)
     .flatMap((prototype) => Object.entries(Object.getOwnPropertyDescriptors(prototype)))
@@ -114,8 +132,17 @@ function fieldsOf(object: object, pack: PackField): Fields {
   return { entries, lost: lost.length > 0 ? lost : undefined };
 }
 
-export function unpackError({ name, message, entries, lost, classes = ['Error'] }: PackedError): Error {
+export function unpackError({
+  name,
+  message,
+  stack,
+  entries,
+  lost,
+  classes = ['Error'],
+}: PackedError): Error {
   const error = Object.setPrototypeOf(new Error(message), prototypeFor(classes));
+  // The stack of this copy would point into raftchart.
+  error.stack = stack ?? `${name}: ${message}`;
   for (const [key, value] of [['name', name], ...entries] as const)
     Object.defineProperty(error, key, {
       value,
@@ -126,10 +153,17 @@ export function unpackError({ name, message, entries, lost, classes = ['Error'] 
   return withLost(error, lost);
 }
 
-export function unpackObject({ entries, lost, classes }: PackedObject): object {
+export function unpackObject({ entries, lost, classes, isBare }: PackedObject): object {
   const object = withLost(Object.fromEntries(entries), lost);
+  if (isBare) return Object.setPrototypeOf(object, null);
   if (classes !== undefined || lost !== undefined) storedInPart.add(object);
   return classes === undefined ? object : Object.setPrototypeOf(object, prototypeOfCopy(classes));
+}
+
+/** Marks the result of a promise, or its event, whose `output` could not be stored. Works in place. */
+export function withoutOutput<Value extends object>(object: Value): Value {
+  storedInPart.add(object);
+  return withLost(object, ['output']);
 }
 
 /** The properties are not enumerable, so that the object can still be logged and copied. */
@@ -137,10 +171,10 @@ function withLost<Value extends object>(object: Value, lost: readonly string[] =
   for (const key of lost) {
     const get = () => {
       throw new NotDurableError(
-        `Cannot read "${key}" in an error: it was too large, or of a kind that cannot be stored. Catch the error in the promise, and throw one that has the data which the chart needs.`,
+        `Cannot read "${key}" in an error or result: it was too large, or of a kind that cannot be stored. Have the promise throw or return only the data that the chart needs.`,
       );
     };
-    Object.defineProperty(object, key, { get, configurable: true });
+    Object.defineProperty(object, key, { get, enumerable: false, configurable: true });
   }
   return object;
 }

@@ -2,13 +2,20 @@
 
 import type { AnyActorLogic, AnyEventObject, AnyStateMachine } from 'xstate';
 import { MAX_TIMER_MS } from '../raft/option-ranges.ts';
-import { ActorFinishedError, ChartChangedError, NoSuchActorError, NotDurableError } from './actor-errors.ts';
+import {
+  ActorFinishedError,
+  ChartChangedError,
+  isRefusal,
+  NoSuchActorError,
+  NotDurableError,
+} from './actor-errors.ts';
 import { addressIn, taskIdIn } from './addresses.ts';
 import { childLogic, findInlineAction, isMachine } from './chart-parts.ts';
 import { type Committer, unlessUnsupported } from './committer.ts';
 import type { Draft } from './draft.ts';
-import { referenceTo } from './interpreter.ts';
 import { checkVersion, migrateData, migratePosition } from './migration.ts';
+import { absentSystem } from './reference.ts';
+import { takeEarlyCall } from './step-actions.ts';
 import { NEVER } from './store-maps.ts';
 import type {
   ActionCall,
@@ -21,11 +28,13 @@ import type {
   Work,
 } from './stored-actor.ts';
 import { withStoredClasses } from './stored-classes.ts';
-import { describeError, storedInPart } from './stored-errors.ts';
+import { describeError, storedInPart, withoutOutput } from './stored-errors.ts';
 import type { ClaimedTask } from './task-queue.ts';
 import { decode, encode } from './values.ts';
 
 const FIRST_BACKOFF_MS = 1000;
+/** The stored text of a problem is all that `skip` knows of it. */
+const SUCCEEDED = 'The promise has succeeded, but the chart needs its result.';
 
 /** What the task leaves for its actor's mailbox. */
 export type Ending = { readonly message?: string; readonly isEvent?: boolean };
@@ -109,6 +118,11 @@ export class TaskRun {
     try {
       outcome = { status: 'done', output: await create(this.controller.signal) };
     } catch (error) {
+      // Only a deploy can help, and another run would repeat what the promise has done before the error.
+      if (isRefusal(error)) {
+        this.backoffMs = error instanceof ChartChangedError ? FIRST_BACKOFF_MS : NEVER;
+        throw error;
+      }
       const { attempts = Number.POSITIVE_INFINITY, delayMs } = chart.retries?.[name] ?? { attempts: 1 };
       this.backoffMs = delayMs ?? FIRST_BACKOFF_MS;
       if (this.#task.failures + 1 < attempts && !isPermanent(error)) throw error;
@@ -116,7 +130,20 @@ export class TaskRun {
     }
     // The effect has happened. If its result cannot be stored, another run would only repeat it.
     this.backoffMs = NEVER;
-    return { message: encode('event', { task, outcome, version: chart.version } satisfies Message) };
+    try {
+      return { message: encode('event', { task, outcome, version: chart.version } satisfies Message) };
+    } catch (cause) {
+      return await this.#deliverWithoutOutput(address, task, cause as Error);
+    }
+  }
+
+  /** Many charts never read a result. If this one does, the task stays, so that `resume` can run it again. */
+  async #deliverWithoutOutput(address: string, task: string, cause: Error): Promise<Ending> {
+    const message = encode('event', { task, outcome: withoutOutput({ status: 'done' }) } satisfies Message);
+    const error = await this.#committer.deliver(address, { message }).catch((reason: unknown) => reason);
+    if (error instanceof NotDurableError)
+      throw new NotDurableError(`${SUCCEEDED} ${cause.message}`, { cause });
+    return { message };
   }
 
   /** Has the actor take the steps that are due. Returns undefined unless it then awaits the promise. */
@@ -165,7 +192,8 @@ export class TaskRun {
     const { inline, type, context } = call;
     const action =
       isMachine(logic) && (inline ? findInlineAction(logic, inline) : logic.implementations.actions[type]);
-    const run = this.#callerOf(call, action, `${taskIdIn(this.key)}-${this.cursor}`);
+    const key = call.key ?? `${taskIdIn(this.key)}-${this.cursor}`;
+    const run = this.#callerOf(call, action, key);
     const contextBefore = inline && encode('task', { context });
     // The limit grows, so that an action that is merely slow does succeed.
     const timeoutMs = Math.min(firstTimeoutMs * 2 ** this.setbacks, MAX_TIMER_MS);
@@ -176,7 +204,10 @@ export class TaskRun {
     const abort = () => timeout.abort(this.controller.signal.reason);
     this.controller.signal.addEventListener('abort', abort);
     try {
-      await untilAborted(timeout.signal, async () => run(timeout.signal));
+      await untilAborted(
+        timeout.signal,
+        async () => takeEarlyCall(action as object, key) ?? run(timeout.signal),
+      );
       if (inline && encode('task', { context }) !== contextBefore) throw changesContext(type);
     } catch (error) {
       if (isPermanent(error)) this.backoffMs = NEVER;
@@ -197,7 +228,7 @@ export class TaskRun {
     Object.assign(call.self, { sessionId: key });
     this.hasStarted = true;
     const params = 'params' in call ? call.params : undefined;
-    const scope = { system: { get: referenceTo }, emit: () => {}, ...call };
+    const scope = { system: absentSystem, emit: () => {}, ...call };
     return (signal) => withStoredClasses(() => run({ signal, ...scope }, params), { isStrict: false });
   }
 }
@@ -224,6 +255,13 @@ function logicAt(root: AnyStateMachine, { source }: Origin): AnyActorLogic | und
 function changesContext(name: string): Error {
   const message = `The action "${name}" has changed its copy of the context, which is not stored. Use assign, and call skip().`;
   return Object.assign(new NotDurableError(message), { isPermanent: true });
+}
+
+/** The result that `skip` gives to a promise with this problem. One that has succeeded is not rejected. */
+export function encodeSkipped(task: string, problem = ''): string {
+  if (!problem.startsWith(`NotDurableError: ${SUCCEEDED}`))
+    return encodeRejection(task, new Error(`The task was skipped. ${problem}`));
+  return encode('event', { task, outcome: { status: 'done' } } satisfies Message);
 }
 
 /** An error that cannot be stored must still reach the chart, or its promise would run again without end. */

@@ -4,7 +4,8 @@ import { types } from 'node:util';
 import type { StateValue } from 'xstate';
 import { isPlain, isScalar, MAX_JSON_DEPTH, TOO_DEEP } from '../base/json-values.ts';
 import { ChartChangedError, NotDurableError } from './actor-errors.ts';
-import { idIn } from './addresses.ts';
+import { exactTypeOf } from './exact-type.ts';
+import { Reference } from './reference.ts';
 import { classesOf, isRecord, prototypeFor } from './stored-classes.ts';
 import {
   isError,
@@ -14,6 +15,7 @@ import {
   storedInPart,
   unpackError,
   unpackObject,
+  withoutStacks,
 } from './stored-errors.ts';
 import { matchesState } from './xstate.ts';
 
@@ -23,33 +25,6 @@ const NEEDS_FORMAT_2 = /"\$":"(?:set|map|snapshot|record)"/;
 /** Escaping can double these sizes. A state with one message, or one task, must fit a result of 1 MiB. */
 const MAX_BYTES = { state: 128 * 1024, event: 128 * 1024, task: 384 * 1024 };
 
-/** Stands for an actor that is not in memory: another durable actor, or a child that was stopped. */
-export class Reference {
-  /** Empty for a child that was stopped. */
-  readonly address: string;
-  /** The ids that lead from the durable actor to one of its descendants. */
-  readonly path: readonly string[];
-  readonly id: string;
-
-  constructor(address: string, path: readonly string[] = []) {
-    this.address = address;
-    this.path = path;
-    this.id = path.at(-1) ?? idIn(address);
-  }
-
-  send(): never {
-    throw new NotDurableError(
-      `Cannot call send() on "${this.id}": the event would not be stored. Use the action sendTo or raise in a chart, and send() of openActors elsewhere.`,
-    );
-  }
-
-  getSnapshot(): never {
-    throw new NotDurableError(
-      `Cannot call getSnapshot() on "${this.id}": it is not in this process. Pass its data in an event or in params.`,
-    );
-  }
-}
-
 /** Returns the reference for a running XState actor, and undefined for any other object. */
 export type Locate = (value: object) => Reference | undefined;
 
@@ -57,8 +32,11 @@ export type Locate = (value: object) => Reference | undefined;
 export function encode(kind: keyof typeof MAX_BYTES, value: object, locate?: Locate): string {
   const json = JSON.stringify(pack(value, [], locate));
   const text = `[${NEEDS_FORMAT_2.test(json) ? 2 : 1},${json}]`;
-  const bytes = Buffer.byteLength(text);
-  if (bytes <= MAX_BYTES[kind]) return text;
+  if (Buffer.byteLength(text) <= MAX_BYTES[kind]) return text;
+  // Stacks only help to find a bug, so they must not take the room of data.
+  const shorter = withoutStacks(text);
+  const bytes = Buffer.byteLength(shorter);
+  if (bytes <= MAX_BYTES[kind]) return shorter;
   throw new NotDurableError(
     `Cannot store the ${kind}: it has ${bytes} bytes, and the limit is ${MAX_BYTES[kind]}. Keep large data elsewhere, and only its key in the actor.`,
   );
@@ -142,28 +120,59 @@ const USER_DATA: Path = ['context', 'event', 'input', 'output', 'error', 'params
 
 /** Returns JSON, in which the property `$` marks other values. */
 function pack(value: unknown, path: Path, locate: Locate | undefined): unknown {
+  if (Object.is(value, -0)) return { $: 'literal', text: '-0' };
   if (isScalar(value)) return value;
   if (value === undefined || typeof value === 'number') return { $: 'literal', text: String(value) };
   if (typeof value !== 'object' || value === null) return refuse(path, `a ${typeof value}`);
   if (path.length > MAX_JSON_DEPTH) return refuse(path, TOO_DEEP);
   if (isSnapshot(value)) return packSnapshot(value, path, locate);
-  if (!isCopiedWhole(value)) return packInstance(value, path, locate);
-  const isArray = Array.isArray(value);
-  // Data from outside must not be able to pose as a reference, or to set a prototype.
-  if (!isArray && (Object.hasOwn(value, '$') || Object.hasOwn(value, '__proto__'))) {
-    const entries = Object.entries(value).map(([key, child]) => [key, pack(child, [...path, key], locate)]);
-    return { $: 'object', entries };
+  const special = isCopiedWhole(value) ? undefined : packActorOrError(value, path, locate);
+  return special ?? packExactly(value, path, locate);
+}
+
+function packExactly(value: object, path: Path, locate: Locate | undefined): unknown {
+  const type = exactTypeOf(value);
+  switch (type) {
+    case 'array':
+      return packFields(value, path, locate);
+    case 'object':
+      return packObject(value, path, locate);
+    case 'record':
+      return { $: type, classes: classesOf(value), fields: pack({ ...value }, path, locate) };
+    case 'date':
+      return { $: type, unixMs: pack((value as Date).getTime(), path, locate) };
+    case 'set':
+    case 'map':
+      return { $: type, items: pack([...(value as Iterable<unknown>)], path, locate) };
+    default:
+      return refuse(path, type.found);
   }
+}
+
+function packObject(object: object, path: Path, locate: Locate | undefined): unknown {
+  const isBare = Object.getPrototypeOf(object) === null || undefined;
+  // Data from outside must not be able to pose as a reference, or to set a prototype.
+  if (!(isBare || Object.hasOwn(object, '$') || Object.hasOwn(object, '__proto__')))
+    return packFields(object, path, locate);
+  const entries = Object.entries(object).map(([key, child]) => [key, pack(child, [...path, key], locate)]);
+  return { $: 'object', entries, isBare };
+}
+
+function packFields(value: object, path: Path, locate: Locate | undefined): unknown {
+  const isArray = Array.isArray(value);
   const packed = (isArray ? [] : {}) as Record<string, unknown>;
   for (const key of isArray ? value.keys() : Object.keys(value)) {
     const child = (value as typeof packed)[key];
     if (child === undefined && !path.some((above) => USER_DATA.includes(above))) continue;
     path.push(key);
-    packed[key] = pack(child, path, locate);
+    packed[key] = key in value ? pack(child, path, locate) : HOLE;
     path.pop();
   }
   return packed;
 }
+
+/** A missing element of a sparse array. */
+const HOLE = { $: 'literal', text: 'undefined', isHole: true };
 
 const isCopiedWhole = (value: object) => isPlain(value) && !storedInPart.has(value);
 
@@ -172,19 +181,11 @@ function packSnapshot(snapshot: Record<string, unknown>, path: Path, locate: Loc
   return { $: 'snapshot', fields: pack({ status, value, context, output, error, tags }, path, locate) };
 }
 
-function packInstance(value: object, path: Path, locate: Locate | undefined): unknown {
+function packActorOrError(value: object, path: Path, locate: Locate | undefined): object | undefined {
   const reference = value instanceof Reference ? value : locate?.(value);
   if (reference !== undefined) return { $: 'actor', address: reference.address, path: reference.path };
-  if (types.isDate(value)) return { $: 'date', unixMs: pack(value.getTime(), path, locate) };
-  if (isError(value) || storedInPart.has(value))
-    return packInPart(value, (field) => pack(field, [...path, 'error'], locate));
-  if (isRecord(value))
-    return { $: 'record', classes: classesOf(value), fields: pack({ ...value }, path, locate) };
-  // A subclass would lose its methods.
-  const kind = types.isSet(value) ? 'Set' : types.isMap(value) ? 'Map' : undefined;
-  if (kind === undefined || value.constructor?.name !== kind)
-    return refuse(path, `an instance of ${value.constructor?.name}`);
-  return { $: kind.toLowerCase(), items: pack([...(value as Iterable<unknown>)], path, locate) };
+  if (!isError(value) && !storedInPart.has(value)) return undefined;
+  return packInPart(value, (field) => pack(field, [...path, 'error'], locate));
 }
 
 function refuse(path: Path, found: string): never {
@@ -195,7 +196,7 @@ function refuse(path: Path, found: string): never {
 
 type Packed =
   | { $: 'actor'; address: string; path: string[] }
-  | { $: 'literal'; text: 'undefined' | 'NaN' | 'Infinity' | '-Infinity' }
+  | { $: 'literal'; text: 'undefined' | 'NaN' | '-0' | 'Infinity' | '-Infinity' }
   | { $: 'date'; unixMs: number }
   | PackedError
   | PackedObject
@@ -206,7 +207,11 @@ type Packed =
 /** Works in place. A reviver for `JSON.parse` would take several times as long. */
 function unpack(value: Packed | null): unknown {
   if (typeof value !== 'object' || value === null) return value;
-  for (const key of Object.keys(value)) Reflect.set(value, key, unpack(Reflect.get(value, key)));
+  for (const key of Object.keys(value)) {
+    const child = Reflect.get(value, key);
+    if (child?.$ === 'literal' && child.isHole) Reflect.deleteProperty(value, key);
+    else Reflect.set(value, key, unpack(child));
+  }
   switch (value.$) {
     case 'actor':
       return new Reference(value.address, value.path);

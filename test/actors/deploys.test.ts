@@ -197,6 +197,98 @@ describe('a deploy', () => {
   );
 });
 
+describe('a timer whose delay was computed', () => {
+  /** The function returns 30 days at first, and 10 afterwards, like one that counts to a date. */
+  async function onDay20(states: States) {
+    const opened = await deployed(states, { delays: { left: () => 30 * DAY_MS } });
+    await opened.cluster.advance(20 * DAY_MS);
+    return opened;
+  }
+
+  it.each<[string, States, object]>([
+    ['the delay is renamed', { active: { after: { rest: 'end' } } }, { rest: () => 10 * DAY_MS }],
+    ['it becomes a constant', { active: { after: { left: 'end' } } }, { left: DAY_MS }],
+    ['it becomes a number', { active: { after: { [DAY_MS]: 'end' } } }, {}],
+    ['its state is renamed', { paid: { after: { left: 'end' } } }, { left: () => 99 * DAY_MS }],
+  ])('keeps its deadline if %s', async (_, states, delays) => {
+    const { cluster, deploy } = await onDay20({ active: { after: { left: 'end' } } });
+    const migrate = () => ({ value: Object.keys(states)[0] as string, context: {} });
+    const edited = deploy(states, { version: 2, migrate }, { delays });
+    await edited.send('a', touch);
+
+    await cluster.advance(9 * DAY_MS);
+    expect((await edited.send('a', touch)).status).toBe('active');
+    await cluster.advance(2 * DAY_MS);
+
+    await expect(edited.send('a', touch)).rejects.toMatchObject(named('ActorFinishedError'));
+  });
+
+  it('is refused beside another edit, and counts from now at a higher version', async () => {
+    const { deploy } = await onDay20({ active: { after: { left: 'end', [40 * DAY_MS]: {} } } });
+    const edit = (version: number) =>
+      deploy(
+        { active: { after: { rest: 'end', [50 * DAY_MS]: {} } } },
+        { version },
+        { delays: { rest: () => 10 * DAY_MS } },
+      );
+
+    await expect(edit(1).send('a', touch)).rejects.toThrow('not clear which timer is which');
+    expect((await edit(2).send('a', touch)).status).toBe('active');
+  });
+});
+
+describe.each<[string, AnyStateNodeConfig, AnyStateNodeConfig]>([
+  ['a delayed event', {}, { entry: raise({ type: 'late' }, { delay: DAY_MS }), on: { late: 'end' } }],
+  ['a result', { invoke: { src: 'job' } }, { invoke: { src: 'job', onDone: 'end' } }],
+  ['an error', { invoke: { src: 'broken' } }, { invoke: { src: 'broken', onError: 'end' } }],
+  ['the end of a child', { invoke: { src: 'child' } }, { invoke: { src: 'child', onDone: 'end' } }],
+] as never)('%s that only the newer chart knows', (_, before, after) => {
+  const actors = {
+    job: fromPromise(async () => {}),
+    broken: fromPromise(() => Promise.reject(new Error('down'))),
+    child: createMachine({ initial: 'a', states: { a: { after: { [DAY_MS]: 'b' } }, b: { type: 'final' } } }),
+  };
+
+  async function metByOlderWorker() {
+    const opened = await deployed({ waiting: after }, { actors });
+    const older = opened.deploy({ waiting: before });
+    await older.send('a', touch);
+    await opened.cluster.advance(DAY_MS);
+    const { worker } = startWorker(older);
+    expect(await problemsOf(older)).toMatchObject([{ kind: 'event' }]);
+    await worker.close();
+    return opened;
+  }
+
+  it('waits for its worker, even after a step of an older process', async () => {
+    const { first: newer } = await metByOlderWorker();
+
+    startWorker(newer);
+    await newer.resume('a');
+
+    await newer.waitFor('a', isDone);
+  });
+
+  it('is treated as in XState at a higher version without it', async () => {
+    const { deploy } = await metByOlderWorker();
+    const raised = deploy({ waiting: before }, { version: 2 });
+
+    startWorker(raised);
+    await raised.resume('a');
+
+    await expect
+      .poll(async () => (await all(raised.problems())).some(({ kind }) => kind === 'event'))
+      .toBe(false);
+  });
+});
+
+it('a delayed event that no chart has known is dropped, as in XState', async () => {
+  const { first } = await deployed({ waiting: { entry: raise({ type: 'late' }, { delay: 0 }) } });
+
+  expect((await first.send('a', touch)).value).toBe('waiting');
+  expect((await first.metrics()).stored).toMatchObject({ tasks: 0, problems: 0 });
+});
+
 describe('an event on which the chart throws', () => {
   const count = assign({ count: ({ context }) => (context.count ?? 0) + 1 });
   const statesWith = (poison: unknown) =>

@@ -126,3 +126,28 @@ it('is written in the format that earlier releases read', () => {
   expect(encode('event', new Declined('no', { cause: [new Set()] }))).toMatch(/^\[1,/);
   expect(encode('event', [new Set()])).toMatch(/^\[2,/);
 });
+
+it('keeps its stack, which does not change the idempotency key of an effect that has the error', () => {
+  const errors = [new Error('no'), new Error('no')];
+  const state = encode('state', {
+    version: 1,
+    seed: '',
+    taskCount: 0,
+    timers: [],
+    actor: { status: 'active', value: {}, context: {} },
+  });
+  const chart = chartOf(
+    systemEnvironment,
+    createMachine({ id: 'm', on: { failed: { actions: () => {} } } }),
+    {},
+  );
+
+  const keys = errors.map((error) => {
+    const draft = new Draft(chart, 'm/a', { nowMs: 0, record: { etag: '', atMs: 0, state } });
+    draft.deliver(encode('event', { event: { type: 'failed', error } }));
+    return draft.toChange().added[0]?.id;
+  });
+
+  expect(errors.map((error) => storedTwice(error).stack)).toEqual(errors.map(({ stack }) => stack));
+  expect(keys).toEqual([expect.any(String), keys[0]]);
+});

@@ -1,6 +1,14 @@
 /** Generates charts from a seed. Each transition uses up fuel, so that every step ends. */
 
-import { type AnyActorLogic, type AnyStateMachine, assign, createMachine, enqueueActions } from 'xstate';
+import {
+  type AnyActorLogic,
+  type AnyStateMachine,
+  assign,
+  cancel,
+  createMachine,
+  enqueueActions,
+  log,
+} from 'xstate';
 import type { SeededRandom } from '../../tools/lib/seeded-random.ts';
 
 export const EVENTS = ['a', 'b', 'c', 'd'];
@@ -8,10 +16,32 @@ export const DELAYS_MS = [0, 1000, 2000, 3000, 5000];
 /** The event `refuel` gives the root machine this much. */
 const FUEL = 6;
 
+type Note = (scope: { self: { sessionId: string } }, line: string) => unknown;
+
 /** The effects of a chart. `job` gets a name as its input, and `note` a line of text. */
 export interface Effects {
   readonly job: AnyActorLogic;
-  readonly note: (scope: { self: { sessionId: string } }, line: string) => void;
+  readonly note: Note;
+  /** It returns a promise, but is not declared `async`. */
+  readonly noteWithPromise: Note;
+  /** Throws an error of the chart's own code. */
+  readonly fail: (place: string) => never;
+  /** Called when an error has reached a transition. */
+  readonly handle: (error: unknown) => void;
+}
+
+/** The older edit of a chart has another name for its computed delay, and lacks the handlers of `arm`. */
+export type Edit = 'older' | 'newer';
+const COMPUTED_DELAY = { older: 'wait', newer: 'pause' };
+
+interface Plan {
+  readonly random: SeededRandom;
+  readonly effects: Effects;
+  readonly edit: Edit;
+  /**
+   * The share of a child's functions that can throw. Most errors of the root end the run, so it has fewer.
+   */
+  readonly throwShare: number;
 }
 
 interface State {
@@ -22,43 +52,72 @@ interface State {
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: generated charts have no static types.
-type Scope = Record<'context' | 'event' | 'enqueue' | 'self' | 'system' | 'spawn', any>;
+type Scope = Record<'context' | 'event' | 'enqueue' | 'input' | 'self' | 'system' | 'spawn', any>;
 
 const statesIn = (state: State): State[] => [state, ...Object.values(state.states ?? {}).flatMap(statesIn)];
+
+const NOTES = ['note', 'note', 'noteAsync', 'noteWithPromise'];
+
+/** It is the same for both edits. It tells whether an error's stack has the function that has made it. */
+function describe(label: string, { type, output, error }: Scope['event']): string {
+  const result = error === undefined ? output : `${error.message} ${error.stack.includes('newError')}`;
+  return `${label} ${type.replace(COMPUTED_DELAY.older, COMPUTED_DELAY.newer)} ${result ?? ''}`;
+}
 
 /** The context has a digest of all that has happened, so a different order gives a different state. */
 function digest(before: number, text: string): number {
   return [...text].reduce((sum, character) => (sum * 31 + character.charCodeAt(0)) % 1_000_003, before);
 }
 
+/** Both edits of a chart draw the same random numbers. */
+export function randomChart(random: SeededRandom, effects: Effects, edit: Edit): AnyStateMachine {
+  return machineAt({ random, effects, edit, throwShare: random.pick([0, 0.02, 0.1]) }, 0);
+}
+
 /** `level` is 0 for the root machine, and 1 or 2 for its descendants. */
-export function randomChart(random: SeededRandom, effects: Effects, level = 0): AnyStateMachine {
-  const child = level < 2 ? randomChart(random, effects, level + 1) : undefined;
-  const generator = new Generator(random, level);
+function machineAt(plan: Plan, level: number): AnyStateMachine {
+  const { effects, edit } = plan;
+  const child = level < 2 ? machineAt(plan, level + 1) : undefined;
+  const generator = new Generator(plan, level);
   const config = {
     ...generator.root(),
-    context: ({ input }: { input: string }) => ({
+    context: generator.risky('context', ({ input }) => ({
       name: input,
       // XState fails if a state with a systemId is entered twice before the root has started.
       fuel: level === 0 ? 0 : 4,
       sum: 0,
       count: 0,
-    }),
-    output: ({ context }: Scope) => context.sum,
+      twins: [],
+    })),
+    output: generator.risky('output', ({ context }) => context.sum),
   };
-  const actors = child ? { job: effects.job, child } : { job: effects.job };
-  return createMachine(config as never, { actors, actions: { note: effects.note as never } });
+  const { note, noteWithPromise, fail } = effects;
+  const actions = {
+    note,
+    noteAsync: async (...call: Parameters<Note>) => note(...call),
+    noteWithPromise,
+    check: ({ context }: Scope, place: string) => context.sum % 2 === 0 && fail(place),
+  };
+  // XState takes the transition at once if a delay is undefined.
+  const delay = generator.risky('delay', ({ context }) => [...DELAYS_MS, undefined][context.sum % 6]);
+  return createMachine(config as never, {
+    actors: child ? { job: effects.job, child } : { job: effects.job },
+    actions: actions as never,
+    delays: { [COMPUTED_DELAY[edit]]: delay as never },
+  });
 }
 
 class Generator {
+  readonly #plan: Plan;
   readonly #random: SeededRandom;
   readonly #level: number;
   #states: State[] = [];
   /** Where the transitions of the present state may lead. */
   #targets: State[] = [];
 
-  constructor(random: SeededRandom, level: number) {
-    this.#random = random;
+  constructor(plan: Plan, level: number) {
+    this.#plan = plan;
+    this.#random = plan.random;
     this.#level = level;
   }
 
@@ -69,7 +128,37 @@ class Generator {
     this.#states = statesIn(root);
     this.#addBehaviours(root, []);
     Object.assign(root.on as object, { refuel: { actions: assign({ fuel: FUEL }) } });
+    if (this.#level === 0) Object.assign(root.on as object, this.#twinHandlers(), this.#deployedHandlers());
     return root;
+  }
+
+  /** Returns the function, or one that throws for half of the contexts. */
+  risky<Result>(place: string, run: (scope: Scope) => Result): (scope: Scope) => Result {
+    if (!this.#mayThrow()) return run;
+    const { fail } = this.#plan.effects;
+    return (scope) => ((scope.context?.sum ?? scope.input.length) % 2 === 0 ? fail(place) : run(scope));
+  }
+
+  #mayThrow(): boolean {
+    return this.#random.chance(this.#plan.throwShare / (this.#level === 0 ? 20 : 1));
+  }
+
+  #twinHandlers(): object {
+    const ended = () => ({ actions: [assign({ hasTwin: false }), this.#remember('twin')] });
+    return { 'xstate.done.actor.twin.*': ended(), 'xstate.error.actor.twin.*': ended() };
+  }
+
+  /** `arm` starts a timer and a promise whose events only the newer edit knows. */
+  #deployedHandlers(): object {
+    const delay = this.#random.pick(DELAYS_MS);
+    const arm = enqueueActions(({ enqueue, context: { count } }) => {
+      enqueue.raise({ type: 'late' }, { delay });
+      enqueue.spawnChild('job', { id: `extra.${count}`, input: `extra${count}` } as never);
+      enqueue.assign({ count: count + 1 });
+    });
+    const types = ['late', 'xstate.done.actor.extra.*', 'xstate.error.actor.extra.*'];
+    const handlers = Object.fromEntries(types.map((type) => [type, { actions: this.#remember(type) }]));
+    return this.#plan.edit === 'newer' ? { ...handlers, arm: { actions: arm } } : {};
   }
 
   #structure(id: string, depth: number, hasStates = depth > 0 && this.#random.chance(0.45)): State {
@@ -116,10 +205,14 @@ class Generator {
     state.on = on;
     if (random.chance(0.12)) state.always = this.#transition(`${id} always`, 3);
     if (!isRoot && state.states !== undefined) state.onDone = this.#transition(`${id} done`);
-    const delays = DELAYS_MS.filter(() => random.chance(0.1));
+    const delays = [...DELAYS_MS, COMPUTED_DELAY[this.#plan.edit]].filter(() => random.chance(0.1));
     state.after = Object.fromEntries(
       delays.map((ms) => [ms, this.#transition(`${id} after`, random.between(1, 2))]),
     );
+    if (delays.length > 0 && random.chance(0.3)) {
+      const timerId = `xstate.after.${random.pick(delays)}.${id}`;
+      on[random.pick(EVENTS)] = { actions: [cancel(timerId)] } as never;
+    }
     if (random.chance(0.35)) this.#addInvoke(state, on);
   }
 
@@ -132,7 +225,7 @@ class Generator {
       // Some have the id that XState generates.
       id: src === 'child' ? `${id}_child` : undefined,
       systemId: src === 'child' && this.#level === 0 && id !== 'm0' ? id : undefined,
-      input: ({ context }: Scope) => `${context.name}/${context.count}`,
+      input: this.risky('input', ({ context }) => `${context.name}/${context.count}`),
       onDone: this.#transition(`${id} result`),
       onError: random.chance(0.9) ? this.#transition(`${id} error`) : undefined,
     };
@@ -154,7 +247,7 @@ class Generator {
     const random = this.#random;
     const target =
       this.#targets.length > 0 && random.chance(0.85) ? `#${random.pick(this.#targets).id}` : undefined;
-    const guard = ({ context }: Scope) => context.fuel > 0 && context.sum % odds === 0;
+    const guard = this.risky('guard', ({ context }) => context.fuel > 0 && context.sum % odds === 0);
     return {
       target,
       guard,
@@ -163,15 +256,26 @@ class Generator {
     };
   }
 
+  #remember(label: string): unknown {
+    const { handle } = this.#plan.effects;
+    const sum = this.risky('assign', ({ context, event }) => {
+      handle(event.error);
+      return digest(context.sum, describe(label, event));
+    });
+    return assign({ sum: sum as never });
+  }
+
   #actions(label: string): unknown[] {
-    const detail = ({ event }: Scope) =>
-      `${label} ${event.type} ${event.output ?? event.error?.message ?? ''}`;
-    const actions: unknown[] = [
-      assign({ sum: (scope) => digest(scope.context.sum, detail(scope as never)) }),
-    ];
-    const params = (scope: Scope) => `${scope.context.name} ${detail(scope)} ${scope.context.sum}`;
-    if (this.#random.chance(0.4)) actions.push({ type: 'note', params });
-    if (this.#random.chance(0.25)) actions.push(enqueueActions(this.#builtIn() as never));
+    const random = this.#random;
+    const actions = [this.#remember(label)];
+    const params = this.risky(
+      'params',
+      ({ context, event }) => `${context.name} ${describe(label, event)} ${context.sum}`,
+    );
+    if (random.chance(0.4)) actions.push({ type: random.pick(NOTES), params });
+    if (this.#mayThrow()) actions.push({ type: 'check', params: `action of ${label}` });
+    if (this.#mayThrow()) actions.push(log(() => this.#plan.effects.fail('log')));
+    if (random.chance(0.25)) actions.push(enqueueActions(this.risky('enqueue', this.#builtIn()) as never));
     return actions;
   }
 
@@ -188,14 +292,22 @@ class Generator {
         enqueue.cancel('timer');
         enqueue.raise(event, { delay, id: 'timer' });
       },
+      ({ enqueue }) => enqueue.raise(event, { delay, id: 'timer' }),
       ({ enqueue, self }) => enqueue.sendTo(self, event),
+      ({ enqueue, system }) => system.get('twin') && enqueue.sendTo(system.get('twin'), event, { delay }),
       ({ enqueue, system }) => system.get(systemId) && enqueue.sendTo(system.get(systemId), event),
     ];
-    if (this.#level > 0) choices.push(({ enqueue }) => enqueue.sendParent(event));
+    if (this.#level > 0)
+      choices.push(
+        ({ enqueue }) => enqueue.sendParent(event),
+        ({ enqueue }) => enqueue.sendParent(event, { delay, id: 'timer' }),
+      );
     if (this.#level === 0)
       choices.push(
         spawnHelper,
         spawnHelper,
+        spawnTwin(random.chance(0.5)),
+        spawnTwin(random.chance(0.5)),
         ({ enqueue, context: { helper } }) => helper && enqueue.sendTo(helper, event),
       );
     return random.pick(choices);
@@ -212,4 +324,23 @@ function spawnHelper({ enqueue, context }: Scope): void {
     helper: ({ spawn }: Scope) => spawn('child', { id, input: id }),
     count: context.count + 1,
   });
+}
+
+/**
+ * Once the last twin has finished, spawns another with its systemId. It has its id too, or else the context
+ * still refers to both.
+ */
+function spawnTwin(reusesId: boolean) {
+  return ({ enqueue, context }: Scope): void => {
+    if (context.hasTwin) return;
+    const options = {
+      id: `twin.${reusesId ? 'same' : context.count}`,
+      systemId: 'twin',
+      input: `twin${context.count}`,
+    };
+    enqueue.assign({ hasTwin: true, count: context.count + 1 });
+    if (reusesId) enqueue.spawnChild('child', options);
+    else
+      enqueue.assign({ twins: ({ spawn }: Scope) => [...context.twins.slice(-1), spawn('child', options)] });
+  };
 }

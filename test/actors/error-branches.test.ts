@@ -1,0 +1,177 @@
+/** An error takes the branch that it takes in XState, or none. A success is never taken for an error. */
+
+import assert from 'node:assert/strict';
+import { describe, expect, it } from 'vitest';
+import { type AnyActorRef, type AnyStateMachine, assign, createMachine, fromPromise } from 'xstate';
+import { openActors } from '../../runtime/entry-points/actors.ts';
+import { all, isDone, problemsOf, startCluster, startWorker } from './opened-actors.ts';
+
+const final = { type: 'final' } as const;
+
+/** An order that is `shipped` once its child is done, and `unpaid` if that fails. */
+const orderWith = (src: unknown, onDone: object = {}) =>
+  createMachine({
+    id: 'order',
+    context: {},
+    initial: 'paying',
+    states: {
+      paying: { invoke: { id: 'payment', src, onDone: { target: 'shipped', ...onDone }, onError: 'unpaid' } },
+      shipped: final,
+      unpaid: final,
+    },
+  } as never) as AnyStateMachine;
+
+const paymentWith = (entry: unknown) =>
+  createMachine({ initial: 'end', states: { end: { ...final, entry } } } as never);
+
+async function open(order: AnyStateMachine) {
+  const cluster = await startCluster();
+  return { cluster, orders: openActors(cluster, order) };
+}
+
+describe('an action of a child whose parent has an onError', () => {
+  const decline = () => assert.fail('declined');
+  const between = (src: AnyStateMachine) =>
+    createMachine({ initial: 'a', states: { a: { invoke: { src, onDone: 'b' } }, b: final } });
+
+  it.each([
+    ['through another function', paymentWith(decline)],
+    ['under a name', paymentWith('decline').provide({ actions: { decline } })],
+    ['in a grandchild', between(paymentWith(decline))],
+    ['in assign', paymentWith(assign(decline))],
+  ])('takes it within the step if it throws %s', async (_, payment) => {
+    const { orders } = await open(orderWith(payment));
+
+    expect((await orders.start('a')).value).toBe('unpaid');
+  });
+
+  it('runs once for each actor, with a key of its own, and not for a start that is repeated', async () => {
+    const keys: string[] = [];
+    const { orders } = await open(
+      orderWith(paymentWith(({ self }: never) => void keys.push(sessionOf(self)))),
+    );
+
+    for (const id of ['a', 'a', 'b']) await orders.start(id);
+
+    expect(keys).toEqual([expect.stringMatching(/^\w{32}$/), expect.not.stringMatching(`${keys[0]}`)]);
+  });
+
+  it('runs after the commit if it is async', async () => {
+    const calls: string[] = [];
+    const { orders } = await open(orderWith(paymentWith(async () => calls.push('mail'))));
+
+    expect([(await orders.start('a')).value, calls]).toEqual(['shipped', []]);
+
+    startWorker(orders);
+    await expect.poll(() => calls).toEqual(['mail']);
+  });
+
+  it('is retried with its key if it returns a promise that rejects, and later runs after the commit', async () => {
+    const keys: string[] = [];
+    const mail = ({ self }: never) =>
+      keys.push(sessionOf(self)) === 1 ? Promise.reject(new Error('down')) : Promise.resolve();
+    const { orders } = await open(orderWith(paymentWith(mail)));
+    for (const id of ['a', 'b']) await orders.start(id);
+    expect(keys).toHaveLength(1);
+
+    startWorker(orders);
+
+    await expect.poll(async () => (await orders.metrics()).stored.tasks).toBe(0);
+    expect([keys.length, keys.filter((key) => key === keys[0]).length]).toEqual([3, 2]);
+  });
+
+  it('fails the step if raftchart refuses what it does', async () => {
+    const send = ({ system }: { system: { get(id: string): AnyActorRef } }) =>
+      system.get('ledger/a').send({ type: 'book' });
+    const { orders } = await open(orderWith(paymentWith(send)));
+
+    await expect(orders.start('a')).rejects.toThrow('the event would not be stored');
+  });
+
+  it('fails the step if that onError is not taken, instead of ending the actor', async () => {
+    const invoke = { src: paymentWith(decline), onError: { guard: () => false } };
+    const { orders } = await open(createMachine({ id: 'order', invoke }));
+
+    await expect(orders.start('a')).rejects.toThrow('declined');
+  });
+});
+
+const sessionOf = ({ sessionId }: AnyActorRef) => sessionId;
+
+it('an action of the root runs after the commit, and cannot veto its transition', async () => {
+  const { orders } = await open(orderWith(paymentWith([]), { actions: () => assert.fail('too late') }));
+
+  expect((await orders.start('a')).value).toBe('shipped');
+
+  startWorker(orders);
+  expect(await problemsOf(orders)).toMatchObject([{ kind: 'task' }]);
+});
+
+type Scope = { self: AnyActorRef; system: AnyActorRef['system'] };
+
+it.each<[string, (scope: Scope) => unknown]>([
+  ['sends to its parent', ({ self }) => self._parent?.send({ type: 'progress' })],
+  ['looks for a child', ({ system }) => system.get('printer')?.send({ type: 'print' })],
+  ['subscribes', ({ self }) => self.subscribe(() => {})],
+  [
+    'wraps such an error',
+    ({ self }) =>
+      Promise.resolve()
+        .then(() => self.getSnapshot())
+        .catch((cause) => Promise.reject(new Error('Cannot pay', { cause }))),
+  ],
+])('a promise that %s is a problem, and does not take onError', async (_, run) => {
+  const { orders } = await open(orderWith(fromPromise(async (scope) => run(scope as never))));
+  startWorker(orders);
+
+  await orders.start('a');
+
+  expect(await problemsOf(orders)).toMatchObject([{ kind: 'task', attempts: 1, retryInMs: undefined }]);
+  expect((await orders.getSnapshot('a'))?.value).toBe('paying');
+});
+
+describe('a result that cannot be stored', () => {
+  const respond = fromPromise(async () => new Response('paid'));
+
+  it('takes onDone if the chart does not read it, and its actions run', async () => {
+    const types: string[] = [];
+    const actions = ({ event }: { event: { type: string } }) => types.push(event.type);
+    const { orders } = await open(orderWith(respond, { actions }));
+    startWorker(orders);
+
+    await orders.start('a');
+
+    expect((await orders.waitFor('a', isDone)).value).toBe('shipped');
+    await expect.poll(async () => (await orders.metrics()).stored.tasks).toBe(0);
+    expect([types, await all(orders.problems())]).toEqual([['xstate.done.actor.payment'], []]);
+  });
+
+  it('is a problem if the chart reads it, and skip takes onDone without it', async () => {
+    const actions = assign(({ event }) => ({ receipt: event.output ?? 'none' }));
+    const { orders } = await open(orderWith(respond, { actions }));
+    startWorker(orders);
+    await orders.start('a');
+    expect(await problemsOf(orders)).toMatchObject([{ message: expect.stringContaining('of Response') }]);
+
+    await orders.skip('a');
+
+    expect(await orders.waitFor('a', isDone)).toMatchObject({
+      value: 'shipped',
+      context: { receipt: 'none' },
+    });
+  });
+
+  it('cannot be read through a reference later', async () => {
+    const config = { id: 'order', context: ({ spawn }: never) => ({ payment: (spawn as Spawn)('respond') }) };
+    const { orders } = await open(createMachine(config as never, { actors: { respond } }));
+    startWorker(orders);
+    await orders.start('a');
+    await orders.waitFor('a', ({ context }) => isDone(context.payment.getSnapshot()));
+
+    const { context } = await orders.send('a', { type: 'touch' });
+
+    expect(() => context.payment.getSnapshot().output).toThrow('Cannot read "output"');
+  });
+});
+
+type Spawn = (name: string) => AnyActorRef;

@@ -2,12 +2,20 @@
 
 import { RaftError } from '../base/errors.ts';
 
+/** XState rethrows the error of a guard as one that has only its message, so `isRefusal` looks for that. */
+let latestRefusal: string | undefined;
+
 /** The chart, or a value, cannot outlive its process. */
 export class NotDurableError extends RaftError {
   /** @internal */
   static override readonly hasLines = true;
   override readonly name = 'NotDurableError';
   override readonly outcome = 'refused';
+
+  constructor(...parameters: ConstructorParameters<typeof RaftError>) {
+    super(...parameters);
+    latestRefusal = this.message;
+  }
 }
 
 /** The stored actor does not fit the chart that this process has. */
@@ -22,7 +30,11 @@ export class ChartChangedError extends RaftError {
  */
 export function isRefusal(error: unknown, depth = 5): boolean {
   if (error instanceof NotDurableError || error instanceof ChartChangedError) return true;
-  const cause = Object.getOwnPropertyDescriptor(Object(error), 'cause')?.value;
+  const [message, cause] = ['message', 'cause'].map(
+    (key) => Object.getOwnPropertyDescriptor(Object(error), key)?.value,
+  );
+  if (latestRefusal !== undefined && typeof message === 'string' && message.includes(latestRefusal))
+    return true;
   return cause !== undefined && depth > 0 && isRefusal(cause, depth - 1);
 }
 

@@ -55,7 +55,7 @@ export function recordAfters(from: AnyActor, timers: Timer[]): void {
     for (const { timer, hasDelay } of node.after.length > 0 ? aftersOf(from, node) : []) {
       const running = timers.find((one) => one.from === from && one.id === timer.id);
       if (running === undefined && hasDelay) timers.push({ ...timer, isSpent: true });
-      else if (running !== undefined && running.sinceMs === undefined) running.isComputed = timer.isComputed;
+      else if (running !== undefined && timer.isComputed) running.isComputed = true;
     }
 }
 
@@ -116,12 +116,16 @@ function fitEditedDelays(restoring: Restoring, node: AnyStateNode, own: Timer[],
   if (edited === undefined) return wanted;
   const hasComputed = [...removed, ...added].some(({ isComputed }) => isComputed);
   const rankIn = (all: Timer[], timer: Timer) => all.filter(({ delayMs }) => delayMs < timer.delayMs).length;
-  if (removed.length + added.length === 2 && (hasComputed || rankIn(own, old) === rankIn(wanted, edited)))
+  // A computed delay in the place of a constant one may be another timer, and must not get its deadline.
+  const isSameTimer = hasComputed
+    ? old.isComputed && edited.isComputed
+    : rankIn(own, old) === rankIn(wanted, edited);
+  if (removed.length + added.length === 2 && isSameTimer)
     return wanted.map((timer) => (timer === edited ? continueAs(old, edited) : timer));
   const isAmbiguous = hasComputed || own.some(({ isSpent }) => isSpent) || removed.length !== added.length;
   if (isAmbiguous && !restoring.isNewVersion)
     throw new ChartChangedError(
-      `Cannot restore ${restoring.address}: the delays of "${node.id}" have changed from ${idsOf(removed)} to ${idsOf(added)}, so it is not clear which timer is which. Undo that, or raise the option version: then a new computed delay starts anew, and all constant ones count from the entry of the state, and fire even if they have fired before.`,
+      `Cannot restore ${restoring.address}: the delays of "${node.id}" have changed from ${idsOf(removed)} to ${idsOf(added)}, so it is not clear which timer is which. Undo that, or raise the option version: then a new computed delay starts now, and all constant ones count from the entry of the state, and fire even if they have fired before.`,
     );
   for (const timer of wanted.filter(({ isComputed }) => !isComputed))
     Object.assign(timer, { sinceMs: timer.sinceMs ?? old.sinceMs, isSpent: undefined });

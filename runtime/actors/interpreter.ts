@@ -33,9 +33,9 @@ import {
   statesOf,
   whyNotDurable,
 } from './chart-parts.ts';
+import { type Effect, runInStep } from './effect-calls.ts';
 import { finishedChildren, withFinishedChildren } from './finished-children.ts';
 import { Reference, referenceTo } from './reference.ts';
-import { maybeSynchronous, runInStep } from './step-actions.ts';
 import {
   type ActionCall,
   AFTER,
@@ -438,12 +438,13 @@ export class ActorTree {
       exec === logic.implementations.actions[type] ? undefined : inlineActionsOf(logic).get(exec);
     const { context, event } = info;
     const call: ActionCall = { source, self, type: inline?.name ?? type, inline, params, context, event };
-    if (hasHandler && exec !== undefined && maybeSynchronous(exec) && this.#failure === undefined) {
-      call.key = this.#newKey(encode('task', call, this.locate));
-      const { signal } = new AbortController();
-      const scope = { ...info, signal, self: Object.create(actor, { sessionId: { value: call.key } }) };
-      const run = () => withStoredClasses(() => exec(scope, params), { isStrict: true });
-      if (runInStep(exec, call.key, run)) return;
+    // After the commit, the promise could no longer be run again for a result that can be stored.
+    if (storedInPart.has(event) && /\boutput\b/.test(String(exec)))
+      this.#refuse(`reads a result that cannot be stored, in the action "${call.type}".`);
+    if (hasHandler && !types.isAsyncFunction(exec) && this.#failure === undefined) {
+      const text = withStoredClasses(() => encode('task', call, this.locate), { isStrict: false });
+      call.key = this.#newKey(text);
+      if (runInStep(exec as Effect, call, call.key)) return;
     }
     this.#calls.push([actor, call]);
   }

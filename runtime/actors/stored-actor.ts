@@ -71,7 +71,7 @@ export type ActionCall = Origin & {
   params: unknown;
   context: unknown;
   event: unknown;
-  /** Its idempotency key, if the step has called it already. */
+  /** Its idempotency key, if it could have run within the step. */
   key?: string | undefined;
   /** The state value after the step, for `migrate`. */
   value?: AnyMachineSnapshot['value'];

@@ -13,9 +13,8 @@ import { addressIn, taskIdIn } from './addresses.ts';
 import { childLogic, findInlineAction, isMachine } from './chart-parts.ts';
 import { type Committer, unlessUnsupported } from './committer.ts';
 import type { Draft } from './draft.ts';
+import { callEffect, type Effect, takeEarlyCall } from './effect-calls.ts';
 import { checkVersion, migrateData, migratePosition } from './migration.ts';
-import { absentSystem } from './reference.ts';
-import { takeEarlyCall } from './step-actions.ts';
 import { NEVER } from './store-maps.ts';
 import type {
   ActionCall,
@@ -27,14 +26,13 @@ import type {
   PromiseCall,
   Work,
 } from './stored-actor.ts';
-import { withStoredClasses } from './stored-classes.ts';
 import { describeError, storedInPart, withoutOutput } from './stored-errors.ts';
 import type { ClaimedTask } from './task-queue.ts';
 import { decode, encode } from './values.ts';
 
 const FIRST_BACKOFF_MS = 1000;
 /** The stored text of a problem is all that `skip` knows of it. */
-const SUCCEEDED = 'The promise has succeeded, but the chart needs its result.';
+const SUCCEEDED = 'The promise has succeeded, but the chart cannot go on without its result.';
 
 /** What the task leaves for its actor's mailbox. */
 export type Ending = { readonly message?: string; readonly isEvent?: boolean };
@@ -140,10 +138,10 @@ export class TaskRun {
   /** Many charts never read a result. If this one does, the task stays, so that `resume` can run it again. */
   async #deliverWithoutOutput(address: string, task: string, cause: Error): Promise<Ending> {
     const message = encode('event', { task, outcome: withoutOutput({ status: 'done' }) } satisfies Message);
-    const error = await this.#committer.deliver(address, { message }).catch((reason: unknown) => reason);
-    if (error instanceof NotDurableError)
-      throw new NotDurableError(`${SUCCEEDED} ${cause.message}`, { cause });
-    return { message };
+    await this.#committer.deliver(address, { message }).catch((reason) => {
+      throw new NotDurableError(`${SUCCEEDED} ${cause.message}`, { cause: reason });
+    });
+    return {};
   }
 
   /** Has the actor take the steps that are due. Returns undefined unless it then awaits the promise. */
@@ -204,10 +202,7 @@ export class TaskRun {
     const abort = () => timeout.abort(this.controller.signal.reason);
     this.controller.signal.addEventListener('abort', abort);
     try {
-      await untilAborted(
-        timeout.signal,
-        async () => takeEarlyCall(action as object, key) ?? run(timeout.signal),
-      );
+      await untilAborted(timeout.signal, async () => takeEarlyCall(key) ?? run(timeout.signal));
       if (inline && encode('task', { context }) !== contextBefore) throw changesContext(type);
     } catch (error) {
       if (isPermanent(error)) this.backoffMs = NEVER;
@@ -218,18 +213,14 @@ export class TaskRun {
     }
   }
 
-  /** `key` becomes `self.sessionId`. */
   #callerOf(call: PromiseCall | ActionCall, run: unknown, key: string): (signal: AbortSignal) => unknown {
     this.controller.signal.throwIfAborted();
     if (typeof run !== 'function')
       throw new ChartChangedError(
         `Cannot run "${this.name}": the chart no longer has it. Add it, or call skip().`,
       );
-    Object.assign(call.self, { sessionId: key });
     this.hasStarted = true;
-    const params = 'params' in call ? call.params : undefined;
-    const scope = { system: absentSystem, emit: () => {}, ...call };
-    return (signal) => withStoredClasses(() => run({ signal, ...scope }, params), { isStrict: false });
+    return (signal) => callEffect(run as Effect, call, key, signal);
   }
 }
 

@@ -208,7 +208,6 @@ describe('a timer whose delay was computed', () => {
   it.each<[string, States, object]>([
     ['the delay is renamed', { active: { after: { rest: 'end' } } }, { rest: () => 10 * DAY_MS }],
     ['it becomes a constant', { active: { after: { left: 'end' } } }, { left: DAY_MS }],
-    ['it becomes a number', { active: { after: { [DAY_MS]: 'end' } } }, {}],
     ['its state is renamed', { paid: { after: { left: 'end' } } }, { left: () => 99 * DAY_MS }],
   ])('keeps its deadline if %s', async (_, states, delays) => {
     const { cluster, deploy } = await onDay20({ active: { after: { left: 'end' } } });
@@ -221,6 +220,18 @@ describe('a timer whose delay was computed', () => {
     await cluster.advance(2 * DAY_MS);
 
     await expect(edited.send('a', touch)).rejects.toMatchObject(named('ActorFinishedError'));
+  });
+
+  it('does not get the deadline of a constant one that is removed', async () => {
+    const { deploy } = await deployed({ active: { after: { [DAY_MS]: {} } } });
+
+    const edited = deploy(
+      { active: { after: { left: 'end' } } },
+      {},
+      { delays: { left: () => 30 * DAY_MS } },
+    );
+
+    await expect(edited.send('a', touch)).rejects.toThrow('not clear which timer is which');
   });
 
   it('is refused beside another edit, and counts from now at a higher version', async () => {

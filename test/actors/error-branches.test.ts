@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { describe, expect, it } from 'vitest';
 import { type AnyActorRef, type AnyStateMachine, assign, createMachine, fromPromise } from 'xstate';
+import { decode, encode } from '../../runtime/actors/values.ts';
 import { openActors } from '../../runtime/entry-points/actors.ts';
 import { all, isDone, problemsOf, startCluster, startWorker } from './opened-actors.ts';
 
@@ -78,6 +79,28 @@ describe('an action of a child whose parent has an onError', () => {
 
     await expect.poll(async () => (await orders.metrics()).stored.tasks).toBe(0);
     expect([keys.length, keys.filter((key) => key === keys[0]).length]).toEqual([3, 2]);
+  });
+
+  it('takes it if it throws only sometimes, and otherwise returns a promise', async () => {
+    let isDeclined = false;
+    const check = () => {
+      if (isDeclined) throw new Error('declined');
+      return Promise.resolve();
+    };
+    const { orders } = await open(orderWith(paymentWith(check)));
+    expect((await orders.start('a')).value).toBe('shipped');
+
+    isDeclined = true;
+
+    expect((await orders.start('b')).value).toBe('unpaid');
+  });
+
+  it('runs in a process that has not seen a class in its context', async () => {
+    class Invoice {}
+    const invoice = decode(encode('event', new Invoice()).replace('Invoice', 'Bill'));
+    const { orders } = await open(orderWith(paymentWith([assign({ invoice }), () => {}])));
+
+    expect((await orders.start('a')).value).toBe('shipped');
   });
 
   it('fails the step if raftchart refuses what it does', async () => {
@@ -159,6 +182,21 @@ describe('a result that cannot be stored', () => {
       value: 'shipped',
       context: { receipt: 'none' },
     });
+  });
+
+  const isOk = ({ event }: { event: { output: Response } }) => event.output.ok;
+  it.each([
+    ['an action', orderWith(respond, { actions: isOk })],
+    ['a guard', orderWith(respond, { guard: isOk })],
+    ['the guard of a child', orderWith(orderWith(respond, { guard: isOk }))],
+  ])('leaves its promise as the problem if %s reads it', async (_, order) => {
+    const { orders } = await open(order);
+    startWorker(orders);
+
+    await orders.start('a');
+
+    expect(await problemsOf(orders)).toMatchObject([{ kind: 'task', retryInMs: undefined }]);
+    expect((await orders.getSnapshot('a'))?.value).toBe('paying');
   });
 
   it('cannot be read through a reference later', async () => {

@@ -34,7 +34,9 @@ function aftersOf(from: AnyActor, node: AnyStateNode) {
       from,
       delayMs: typeof delay === 'number' ? wholeMs(delay) : 0,
     };
-    if (typeof delay === 'function') timer.isComputed = true;
+    const targets = node.after.flatMap(({ eventType, target = [] }) => (eventType === id ? target : []));
+    if (typeof delay === 'function')
+      Object.assign(timer, { isComputed: true, targets: targets.map((state) => state.id).join() });
     const start = () => {
       if (typeof delay === 'function')
         timer.delayMs = wholeMs(delay({ context, event: timer.event, self: from } as never, undefined));
@@ -55,7 +57,8 @@ export function recordAfters(from: AnyActor, timers: Timer[]): void {
     for (const { timer, hasDelay } of node.after.length > 0 ? aftersOf(from, node) : []) {
       const running = timers.find((one) => one.from === from && one.id === timer.id);
       if (running === undefined && hasDelay) timers.push({ ...timer, isSpent: true });
-      else if (running !== undefined && timer.isComputed) running.isComputed = true;
+      else if (running !== undefined && timer.isComputed)
+        Object.assign(running, { isComputed: true, targets: timer.targets });
     }
 }
 
@@ -116,9 +119,10 @@ function fitEditedDelays(restoring: Restoring, node: AnyStateNode, own: Timer[],
   if (edited === undefined) return wanted;
   const hasComputed = [...removed, ...added].some(({ isComputed }) => isComputed);
   const rankIn = (all: Timer[], timer: Timer) => all.filter(({ delayMs }) => delayMs < timer.delayMs).length;
-  // A computed delay in the place of a constant one may be another timer, and must not get its deadline.
+  // A computed delay in the place of a constant one, or with other targets, may be another timer, and must
+  // not get its deadline.
   const isSameTimer = hasComputed
-    ? old.isComputed && edited.isComputed
+    ? old.targets === edited.targets
     : rankIn(own, old) === rankIn(wanted, edited);
   if (removed.length + added.length === 2 && isSameTimer)
     return wanted.map((timer) => (timer === edited ? continueAs(old, edited) : timer));

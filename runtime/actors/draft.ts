@@ -39,6 +39,16 @@ const delaysOf = (timers: readonly Timer[]) =>
 const tasksIn = ({ task, children = {} }: StoredActor): string[] =>
   task === undefined ? Object.values(children).flatMap(tasksIn) : [task];
 
+/** An event or a result. Without a `message`, it only has the actor take the steps that are due. */
+export type Delivery = {
+  readonly message?: string | undefined;
+  readonly key?: string | undefined;
+  /** The fields of the event that are not in the message, because they cannot be copied. */
+  readonly lent?: (() => object) | undefined;
+  /** Set once an action has run within its step. */
+  id?: string;
+};
+
 export class Draft {
   readonly #chart: Chart;
   readonly #address: string;
@@ -49,7 +59,13 @@ export class Draft {
   readonly #messages: Letter[] = [];
   #tree: ActorTree | undefined;
   #takesMail = false;
-  #hasRunAction = false;
+  /**
+   * Tells the current event from all others, and is the same in each attempt to commit it. A timer or message
+   * is the only step from its record, so the etag will do for it.
+   */
+  #eventId = (): string | undefined => this.#view.record?.etag;
+  /** The names of the actions that could run within the step. */
+  readonly #stepActions: string[] = [];
   /** True if an edit of the chart has changed the stored timers. */
   #hasOtherTimers = false;
 
@@ -101,16 +117,21 @@ export class Draft {
     this.#collectEffects(tree, { savesState: tree.hasNewPromise });
     const hasDueTimer = tree.timers.some(({ sinceMs, delayMs }) => sinceMs === undefined && delayMs === 0);
     const hasOwnMail = this.#messages.some(({ address }) => address === this.#address);
-    return tree.snapshot.status === 'active' && !hasDueTimer && !hasOwnMail && !this.#hasRunAction;
+    return tree.snapshot.status === 'active' && !hasDueTimer && !hasOwnMail && this.#stepActions.length === 0;
   }
 
   /** Delivers an event of `send`, or a result. Throws what the chart throws. */
-  deliver(text: string, key?: string, lent?: object): void {
+  deliver(delivery: Delivery): void {
     const state = this.#state;
+    const { key } = delivery;
     if (key !== undefined) state.keys = [...(state.keys ?? []), digestOf(key, 24)].slice(-REMEMBERED_KEYS);
-    const message = decode<Message>(text);
+    const message = decode<Message>(delivery.message as string);
+    this.#eventId = () => {
+      delivery.id ??= key ?? this.#chart.environment.randomUUID();
+      return delivery.id;
+    };
     if ('task' in message) this.#settle(message);
-    else this.#restored().send(message.event, message.path, lent);
+    else this.#restored().send(message.event, message.path, delivery.lent?.());
   }
 
   /** If a message or timer was due by `untilMs`, returns the step that delivers the first. */
@@ -213,6 +234,7 @@ export class Draft {
   }
 
   #settle({ task, outcome, version }: Extract<Message, { task: string }>): void {
+    this.#eventId = () => task;
     this.#restored().settle(task, (name) =>
       outcome.status === 'error' || storedInPart.has(outcome)
         ? outcome
@@ -243,27 +265,25 @@ export class Draft {
   }
 
   #addTask(task: Work, options?: Omit<NewTask, 'id' | 'work'>): string {
-    const work = encode('task', { ...task, version: this.#state.version }, this.#tree?.locate);
-    const id = this.#newKey(work);
+    const state = this.#state;
+    const work = encode('task', { ...task, version: state.version }, this.#tree?.locate);
+    // The id is the idempotency key. It is not random, so a step that is repeated after the restore of a
+    // backup has the same keys as before, unless its effects differ.
+    const id = digestOf(`${state.seed} ${state.taskCount++} ${withoutStacks(work)}`, 32);
     this.#added.push({ id, work, ...options });
     return id;
   }
 
   /**
-   * An idempotency key. It is not random, so a step that is repeated after the restore of a backup has the
-   * same keys as before, unless its effects differ.
+   * It depends on the event and not on the state, so that a step which has lost a conflict repeats its keys.
    */
-  #newKey(work: string): string {
-    const state = this.#state;
-    return digestOf(`${state.seed} ${state.taskCount++} ${withoutStacks(work)}`, 32);
-  }
-
-  readonly #keyForAction = (call: string): string => {
+  readonly #keyForAction = (name: string): string => {
     // The action could act on a state that the actor has left. The committer reads the actor, and tries
     // again.
     if (this.#view.isGuess) throw new NotDurableError('Cannot run an action on a guess of the state.');
-    this.#hasRunAction = true;
-    return this.#newKey(call);
+    const count = this.#stepActions.filter((other) => other === name).length;
+    this.#stepActions.push(name);
+    return digestOf(JSON.stringify([this.#state.seed, this.#eventId(), name, count]), 32);
   };
 
   #collectEffects(tree: ActorTree, { savesState }: { savesState: boolean }): void {

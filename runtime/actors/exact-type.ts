@@ -44,6 +44,7 @@ function lostKeyOf(value: object, type: StoredType): PropertyKey | undefined {
   return keys.find((key) => {
     if (typeof key === 'symbol') return key !== inspect.custom;
     const descriptor = Object.getOwnPropertyDescriptor(value, key);
-    return !descriptor?.enumerable || !('value' in descriptor);
+    // The copy of a plain object throws if a hidden property is read.
+    return descriptor?.enumerable ? !('value' in descriptor) : type === 'record';
   });
 }

@@ -51,7 +51,7 @@ import {
 } from './stored-actor.ts';
 import { isRecord, withStoredClasses } from './stored-classes.ts';
 import { storedInPart, withoutOutput } from './stored-errors.ts';
-import { encode, replaceIn } from './values.ts';
+import { replaceIn } from './values.ts';
 import { createActor } from './xstate.ts';
 
 /** Converts what an earlier version has stored for one machine. */
@@ -84,7 +84,7 @@ export class ActorTree {
   /** The types of the pending events for which a chart of this version has had a transition. */
   readonly expected = new Set<string>();
   readonly #chart: Chart;
-  readonly #newKey: (call: string) => string;
+  readonly #newKey: (name: string) => string;
   readonly #address: string;
   readonly #members = new Map<AnyActor, Member>();
   readonly #root: AnyActor;
@@ -111,7 +111,7 @@ export class ActorTree {
     chart: Chart,
     address: string,
     from: { input: unknown } | Restored,
-    newKey: (call: string) => string,
+    newKey: (name: string) => string,
   ) {
     this.#chart = chart;
     this.#newKey = newKey;
@@ -132,9 +132,7 @@ export class ActorTree {
     this.#isRestoring = false;
     this.inspected.restored = this.inspected.step.splice(0).filter(({ type }) => type === '@xstate.actor');
     this.timers = this.#link(from.timers);
-    for (const { event, isKnown } of this.timers) if (isKnown) this.expected.add(event.type);
-    // Raising the version is how a chart gives up an event.
-    if (from.convert !== undefined) this.expected.clear();
+    for (const { event, isKnown } of this.timers) if (isKnown) this.#expect(event.type);
     for (const actor of this.#members.keys()) this.#link(actor.getSnapshot().context);
     for (const [actor, { logic }] of this.#members)
       if (isMachine(logic) && actor.getSnapshot().status === 'active') this.#fitTimers(actor, logic);
@@ -290,6 +288,11 @@ export class ActorTree {
     if (this.#failure !== undefined) throw this.#failure.error;
   }
 
+  /** Raising the version is how a chart gives up a stored event. */
+  #expect(type: string): void {
+    if (this.#restored?.convert === undefined) this.expected.add(type);
+  }
+
   #isKnown(type: string): boolean {
     return this.#chart.knows(type) || this.expected.has(type);
   }
@@ -349,9 +352,12 @@ export class ActorTree {
     if (parent !== undefined && actor.id === actor.sessionId) actor.id = this.#chart.environment.randomUUID();
     const self = new Reference(this.#address, parent && [...parent.self.path, actor.id]);
     const source = parent ? [...parent.source, actor.src as string] : [];
+    const failed = endEvent('error', actor.id);
     const hasHandler =
       parent !== undefined &&
-      (parent.hasHandler || hasTransition(parent.logic as AnyStateMachine, endEvent('error', actor.id)));
+      (parent.hasHandler ||
+        this.expected.has(failed) ||
+        hasTransition(parent.logic as AnyStateMachine, failed));
     const member = { self, source, logic: actor.logic, hasHandler };
     this.#members.set(actor, member);
     actor.sessionId = [this.#address, ...self.path].join('/');
@@ -442,8 +448,7 @@ export class ActorTree {
     if (storedInPart.has(event) && /\boutput\b/.test(String(exec)))
       this.#refuse(`reads a result that cannot be stored, in the action "${call.type}".`);
     if (hasHandler && !types.isAsyncFunction(exec) && this.#failure === undefined) {
-      const text = withStoredClasses(() => encode('task', call, this.locate), { isStrict: false });
-      call.key = this.#newKey(text);
+      call.key = this.#newKey([...self.path, call.type].join('/'));
       if (runInStep(exec as Effect, call, call.key)) return;
     }
     this.#calls.push([actor, call]);
@@ -461,7 +466,7 @@ export class ActorTree {
       const fitted =
         status === 'active' ? fitChildren(this.#restoring(machine), _nodes, stored.children ?? {}) : {};
       for (const [id, { knownEnds = [] }] of Object.entries(fitted))
-        for (const end of knownEnds) this.expected.add(endEvent(end, id));
+        for (const end of knownEnds) this.#expect(endEvent(end, id));
       const children = mapValues(fitted, persistedChild) ?? {};
       for (const id of Object.values(stored.history ?? {}).flat())
         if (!statesOf(machine.root).some((node) => node.id === id))

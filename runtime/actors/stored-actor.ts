@@ -48,6 +48,8 @@ export interface Timer {
   delayMs: number;
   /** A function has computed the delay of this `after`, which is valid only for the moment of its call. */
   isComputed?: true | undefined;
+  /** For such a timer: the targets of its transitions, by which it is recognized after a renaming. */
+  targets?: string | undefined;
   /** Undefined until the step that has started the timer is committed. */
   sinceMs?: number | undefined;
   event: AnyEventObject;

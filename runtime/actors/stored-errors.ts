@@ -12,8 +12,8 @@ import { classesOf, prototypeFor, prototypeOfCopy, prototypesOf } from './stored
 /** `classes` are the names of its class and of its base classes. */
 type Fields = { entries: [string, unknown][]; lost?: string[] | undefined; classes?: string[] | undefined };
 export type PackedError = Fields & { $: 'error'; stack?: string | undefined; name: string; message: string };
-/** `isBare` says that it has no prototype. */
-export type PackedObject = Fields & { $: 'object'; isBare?: true };
+/** `isBare` says that it has no prototype. `hidden` are lost too, but all its other fields are exact. */
+export type PackedObject = Fields & { $: 'object'; isBare?: true; hidden?: string[] };
 
 const MAX_DEPTH = 5;
 const MAX_FIELD_CHARACTERS = 16 * 1024;
@@ -24,6 +24,9 @@ const LOST = Symbol('lost');
 
 /** The objects that are stored in part, like errors: what a promise has thrown, and what errors have held. */
 export const storedInPart = new WeakSet<object>();
+
+/** The errors that have not fitted with the long strings among their own fields, such as a `body`. */
+export const oversized = new WeakSet<object>();
 
 /** The second test finds a DOMException, such as the error of a `fetch` that has timed out. */
 export const isError = (value: object): value is Error =>
@@ -65,7 +68,7 @@ export function packInPart(
     return items.includes(LOST) || exactTypeOf(value) !== 'array' ? LOST : items;
   };
   const packField = (value: unknown) => {
-    if (isScalar(value)) return value;
+    if (isScalar(value) && !oversized.has(error)) return value;
     // A large field loses its deepest levels, whatever the order of its properties.
     for (let depth = MAX_DEPTH; depth > 0; depth -= 1) {
       const before = Math.min(MAX_FIELD_CHARACTERS, nestedRoom);
@@ -85,9 +88,9 @@ type PackField = (value: unknown, key: string) => unknown;
 function packObject(object: object, pack: PackField): PackedError | PackedObject {
   const fields = { ...fieldsOf(object, pack), classes: isPlain(object) ? undefined : classesOf(object) };
   if (!isError(object)) return { $: 'object', ...fields };
-  const message = `${object.message}`;
+  const message = `${object.message}`.slice(0, oversized.has(object) ? MAX_STACK_CHARACTERS : undefined);
   // The stack begins with the message, which must not crowd out the frames.
-  const stack = `${object.stack}`.replace(message, () => message.slice(0, MAX_DESCRIPTION_LENGTH));
+  const stack = `${object.stack}`.replace(object.message, () => message.slice(0, MAX_DESCRIPTION_LENGTH));
   return {
     $: 'error',
     stack: stack.slice(0, MAX_STACK_CHARACTERS),
@@ -153,8 +156,8 @@ export function unpackError({
   return withLost(error, lost);
 }
 
-export function unpackObject({ entries, lost, classes, isBare }: PackedObject): object {
-  const object = withLost(Object.fromEntries(entries), lost);
+export function unpackObject({ entries, lost, classes, isBare, hidden }: PackedObject): object {
+  const object = withLost(Object.fromEntries(entries), lost ?? hidden);
   if (isBare) return Object.setPrototypeOf(object, null);
   if (classes !== undefined || lost !== undefined) storedInPart.add(object);
   return classes === undefined ? object : Object.setPrototypeOf(object, prototypeOfCopy(classes));
@@ -171,7 +174,7 @@ function withLost<Value extends object>(object: Value, lost: readonly string[] =
   for (const key of lost) {
     const get = () => {
       throw new NotDurableError(
-        `Cannot read "${key}" in an error or result: it was too large, or of a kind that cannot be stored. Have the promise throw or return only the data that the chart needs.`,
+        `Cannot read "${key}" of a stored value: it was hidden, too large, or of a kind that cannot be stored. Have the promise throw or return plain data with what the chart needs.`,
       );
     };
     Object.defineProperty(object, key, { get, enumerable: false, configurable: true });

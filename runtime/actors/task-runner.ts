@@ -26,7 +26,7 @@ import type {
   PromiseCall,
   Work,
 } from './stored-actor.ts';
-import { describeError, storedInPart, withoutOutput } from './stored-errors.ts';
+import { describeError, oversized, storedInPart, withoutOutput } from './stored-errors.ts';
 import type { ClaimedTask } from './task-queue.ts';
 import { decode, encode } from './values.ts';
 
@@ -260,9 +260,11 @@ export function encodeRejection(task: string, error: unknown): string {
   try {
     return encode('event', { task, outcome: { status: 'error', error } } satisfies Message);
   } catch {
-    const mayFitInPart =
-      typeof error === 'object' && !Array.isArray(error) && !storedInPart.has(error as object);
-    if (mayFitInPart) storedInPart.add(error as object);
-    return encodeRejection(task, mayFitInPart ? error : new Error(describeError(error)));
+    // Each attempt keeps less of it.
+    const mark = [storedInPart, oversized].find((marked) => !marked.has(error as object));
+    if (mark === undefined || typeof error !== 'object' || Array.isArray(error))
+      return encodeRejection(task, new Error(describeError(error)));
+    mark.add(error as object);
+    return encodeRejection(task, error);
   }
 }

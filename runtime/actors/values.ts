@@ -151,11 +151,14 @@ function packExactly(value: object, path: Path, locate: Locate | undefined): unk
 
 function packObject(object: object, path: Path, locate: Locate | undefined): unknown {
   const isBare = Object.getPrototypeOf(object) === null || undefined;
+  // Clients of APIs hide the raw response beside the data, which must stay usable.
+  const names = Object.getOwnPropertyNames(object);
+  const hidden = names.filter((name) => !Object.prototype.propertyIsEnumerable.call(object, name));
   // Data from outside must not be able to pose as a reference, or to set a prototype.
-  if (!(isBare || Object.hasOwn(object, '$') || Object.hasOwn(object, '__proto__')))
+  if (!(isBare || hidden.length > 0 || names.includes('$') || names.includes('__proto__')))
     return packFields(object, path, locate);
   const entries = Object.entries(object).map(([key, child]) => [key, pack(child, [...path, key], locate)]);
-  return { $: 'object', entries, isBare };
+  return { $: 'object', entries, isBare, hidden: hidden.length > 0 ? hidden : undefined };
 }
 
 function packFields(value: object, path: Path, locate: Locate | undefined): unknown {

@@ -222,13 +222,16 @@ describe('a timer whose delay was computed', () => {
     await expect(edited.send('a', touch)).rejects.toMatchObject(named('ActorFinishedError'));
   });
 
-  it('does not get the deadline of a constant one that is removed', async () => {
-    const { deploy } = await deployed({ active: { after: { [DAY_MS]: {} } } });
+  it.each<[string, States]>([
+    ['a constant one', { active: { after: { [DAY_MS]: 'end' } } }],
+    ['one with another target', { active: { after: { left: {} } } }],
+  ])('does not get the deadline of %s that is removed', async (_, states) => {
+    const { deploy } = await onDay20(states);
 
     const edited = deploy(
-      { active: { after: { left: 'end' } } },
+      { active: { after: { rest: 'end' } } },
       {},
-      { delays: { left: () => 30 * DAY_MS } },
+      { delays: { rest: () => 30 * DAY_MS } },
     );
 
     await expect(edited.send('a', touch)).rejects.toThrow('not clear which timer is which');
@@ -252,11 +255,13 @@ describe.each<[string, AnyStateNodeConfig, AnyStateNodeConfig]>([
   ['a delayed event', {}, { entry: raise({ type: 'late' }, { delay: DAY_MS }), on: { late: 'end' } }],
   ['a result', { invoke: { src: 'job' } }, { invoke: { src: 'job', onDone: 'end' } }],
   ['an error', { invoke: { src: 'broken' } }, { invoke: { src: 'broken', onError: 'end' } }],
+  ['the error of a child', { invoke: { src: 'thrower' } }, { invoke: { src: 'thrower', onError: 'end' } }],
   ['the end of a child', { invoke: { src: 'child' } }, { invoke: { src: 'child', onDone: 'end' } }],
 ] as never)('%s that only the newer chart knows', (_, before, after) => {
   const actors = {
     job: fromPromise(async () => {}),
     broken: fromPromise(() => Promise.reject(new Error('down'))),
+    thrower: createMachine({ after: { [DAY_MS]: { actions: () => JSON.parse('{') } } }),
     child: createMachine({ initial: 'a', states: { a: { after: { [DAY_MS]: 'b' } }, b: { type: 'final' } } }),
   };
 

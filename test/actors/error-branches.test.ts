@@ -2,7 +2,14 @@
 
 import assert from 'node:assert/strict';
 import { describe, expect, it } from 'vitest';
-import { type AnyActorRef, type AnyStateMachine, assign, createMachine, fromPromise } from 'xstate';
+import {
+  type AnyActorRef,
+  type AnyStateMachine,
+  assign,
+  createMachine,
+  forwardTo,
+  fromPromise,
+} from 'xstate';
 import { decode, encode } from '../../runtime/actors/values.ts';
 import { openActors } from '../../runtime/entry-points/actors.ts';
 import { all, isDone, problemsOf, startCluster, startWorker } from './opened-actors.ts';
@@ -55,6 +62,26 @@ describe('an action of a child whose parent has an onError', () => {
     for (const id of ['a', 'a', 'b']) await orders.start(id);
 
     expect(keys).toEqual([expect.stringMatching(/^\w{32}$/), expect.not.stringMatching(`${keys[0]}`)]);
+  });
+
+  it('keeps its key for an event that loses a conflict', async () => {
+    const calls: { key: string; number: number }[] = [];
+    const mail = ({ self, event }: { self: AnyActorRef; event: { number: number } }) =>
+      calls.push({ key: sessionOf(self), number: event.number });
+    const count = assign({ count: ({ context }) => context.count + 1 });
+    const src = createMachine({ context: { count: 0 }, on: { mail: { actions: [count, mail] } } } as never);
+    const on = { mail: { actions: forwardTo('mailer') } };
+    const order = createMachine({ id: 'order', invoke: { id: 'mailer', src, onError: {} }, on });
+    const { cluster, orders } = await open(order);
+    await orders.start('a');
+
+    await Promise.all(
+      [1, 2, 3].map((number) => openActors(cluster, order).send('a', { type: 'mail', number })),
+    );
+
+    expect(calls.length).toBeGreaterThan(3);
+    expect(new Set(calls.map(({ key }) => key)).size).toBe(3);
+    expect(new Set(calls.map(({ key, number }) => key + number)).size).toBe(3);
   });
 
   it('runs after the commit if it is async', async () => {

@@ -144,10 +144,22 @@ it('keeps its stack, which does not change the idempotency key of an effect that
 
   const keys = errors.map((error) => {
     const draft = new Draft(chart, 'm/a', { nowMs: 0, record: { etag: '', atMs: 0, state } });
-    draft.deliver(encode('event', { event: { type: 'failed', error } }));
+    draft.deliver({ message: encode('event', { event: { type: 'failed', error } }) });
     return draft.toChange().added[0]?.id;
   });
 
   expect(errors.map((error) => storedTwice(error).stack)).toEqual(errors.map(({ stack }) => stack));
   expect(keys).toEqual([expect.any(String), keys[0]]);
+});
+
+it('keeps its short fields beside one that is too large to store', () => {
+  const message = encodeRejection(
+    'task',
+    Object.assign(new Declined('no'), { status: 503, body: 'x'.repeat(200_000) }),
+  );
+
+  const { error } = decode<{ outcome: { error: { status: number; body: string } } }>(message).outcome;
+
+  expect([error instanceof Declined, error.status]).toEqual([true, 503]);
+  expect(() => error.body).toThrow('Cannot read "body"');
 });

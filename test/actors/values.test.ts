@@ -78,6 +78,15 @@ it.each(Object.keys(ADDITIONS))(
   },
 );
 
+it('a hidden property of a plain object throws when it is read, and the others stay exact', () => {
+  const charge = Object.defineProperty({ tags: new Set(['paid']) }, 'lastResponse', { value: () => {} });
+
+  const copy = copyOf(copyOf(charge)) as typeof charge & { lastResponse: unknown };
+
+  expect(copy.tags).toEqual(new Set(['paid']));
+  expect(() => copy.lastResponse).toThrow('Cannot read "lastResponse"');
+});
+
 it('a date of fake timers is stored', () => {
   vi.useFakeTimers({ toFake: ['Date'], now: 5 });
   onTestFinished(() => void vi.useRealTimers());

@@ -101,7 +101,7 @@ describe('a promise', () => {
   });
 
   it.each([
-    ['Error: exit 1', Object.assign(new Error('exit 1'), { stdout: 'x'.repeat(200_000) })],
+    ['exit 1', Object.assign(new Error('exit 1'), { stdout: 'x'.repeat(200_000) })],
     ['404n', 404n],
   ])('whose error cannot be stored reaches onError with a description: %s', async (message, error) => {
     const { orders, chargeAt } = await charging(['a']);

@@ -7,10 +7,11 @@ import { errorKey, taskKey } from './addresses.ts';
 import { Batcher } from './batcher.ts';
 import { Call, CallQueues } from './call-queues.ts';
 import type { Chart } from './chart.ts';
-import type { Delivery, Draft } from './draft.ts';
+import type { Draft } from './draft.ts';
 import { pause } from './environment.ts';
 import {
   type ActorCall,
+  type Delivery,
   type Done,
   type Edit,
   MAX_SHARED_EVENTS,

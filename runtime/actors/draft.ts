@@ -5,6 +5,7 @@ import type { AnyMachineSnapshot, InspectionEvent } from 'xstate';
 import { NotDurableError } from './actor-errors.ts';
 import { chartIn } from './addresses.ts';
 import type { Chart, DataOrigin } from './chart.ts';
+import { keepEarlyCall } from './effect-calls.ts';
 import { ActorTree, type Convert } from './interpreter.ts';
 import type { Letter } from './mailboxes.ts';
 import { checkVersion, migrateData, migratePosition } from './migration.ts';
@@ -39,16 +40,6 @@ const delaysOf = (timers: readonly Timer[]) =>
 const tasksIn = ({ task, children = {} }: StoredActor): string[] =>
   task === undefined ? Object.values(children).flatMap(tasksIn) : [task];
 
-/** An event or a result. Without a `message`, it only has the actor take the steps that are due. */
-export type Delivery = {
-  readonly message?: string | undefined;
-  readonly key?: string | undefined;
-  /** The fields of the event that are not in the message, because they cannot be copied. */
-  readonly lent?: (() => object) | undefined;
-  /** Set once an action has run within its step. */
-  id?: string;
-};
-
 export class Draft {
   readonly #chart: Chart;
   readonly #address: string;
@@ -59,13 +50,6 @@ export class Draft {
   readonly #messages: Letter[] = [];
   #tree: ActorTree | undefined;
   #takesMail = false;
-  /**
-   * Tells the current event from all others, and is the same in each attempt to commit it. A timer or message
-   * is the only step from its record, so the etag will do for it.
-   */
-  #eventId = (): string | undefined => this.#view.record?.etag;
-  /** The names of the actions that could run within the step. */
-  readonly #stepActions: string[] = [];
   /** True if an edit of the chart has changed the stored timers. */
   #hasOtherTimers = false;
 
@@ -102,7 +86,7 @@ export class Draft {
     // could show whether the data has changed shape, so assume that it has: such messages then need
     // `migrateData`.
     if (this.#chart.migrate !== undefined) this.#state.reshapedIn = this.#chart.version;
-    this.#tree = new ActorTree(this.#chart, this.#address, { input }, this.#keyForAction);
+    this.#tree = new ActorTree(this.#chart, this.#address, { input }, this.#view);
   }
 
   /**
@@ -117,21 +101,16 @@ export class Draft {
     this.#collectEffects(tree, { savesState: tree.hasNewPromise });
     const hasDueTimer = tree.timers.some(({ sinceMs, delayMs }) => sinceMs === undefined && delayMs === 0);
     const hasOwnMail = this.#messages.some(({ address }) => address === this.#address);
-    return tree.snapshot.status === 'active' && !hasDueTimer && !hasOwnMail && this.#stepActions.length === 0;
+    return tree.snapshot.status === 'active' && !hasDueTimer && !hasOwnMail && !tree.hasRunAction;
   }
 
   /** Delivers an event of `send`, or a result. Throws what the chart throws. */
-  deliver(delivery: Delivery): void {
+  deliver(text: string, key?: string, lent?: object): void {
     const state = this.#state;
-    const { key } = delivery;
     if (key !== undefined) state.keys = [...(state.keys ?? []), digestOf(key, 24)].slice(-REMEMBERED_KEYS);
-    const message = decode<Message>(delivery.message as string);
-    this.#eventId = () => {
-      delivery.id ??= key ?? this.#chart.environment.randomUUID();
-      return delivery.id;
-    };
+    const message = decode<Message>(text);
     if ('task' in message) this.#settle(message);
-    else this.#restored().send(message.event, message.path, delivery.lent?.());
+    else this.#restored().send(message.event, message.path, lent);
   }
 
   /** If a message or timer was due by `untilMs`, returns the step that delivers the first. */
@@ -234,7 +213,6 @@ export class Draft {
   }
 
   #settle({ task, outcome, version }: Extract<Message, { task: string }>): void {
-    this.#eventId = () => task;
     this.#restored().settle(task, (name) =>
       outcome.status === 'error' || storedInPart.has(outcome)
         ? outcome
@@ -274,22 +252,13 @@ export class Draft {
     return id;
   }
 
-  /**
-   * It depends on the event and not on the state, so that a step which has lost a conflict repeats its keys.
-   */
-  readonly #keyForAction = (name: string): string => {
-    // The action could act on a state that the actor has left. The committer reads the actor, and tries
-    // again.
-    if (this.#view.isGuess) throw new NotDurableError('Cannot run an action on a guess of the state.');
-    const count = this.#stepActions.filter((other) => other === name).length;
-    this.#stepActions.push(name);
-    return digestOf(JSON.stringify([this.#state.seed, this.#eventId(), name, count]), 32);
-  };
-
   #collectEffects(tree: ActorTree, { savesState }: { savesState: boolean }): void {
     const state = this.#state;
-    const actions = tree.takeCalls();
+    const calls = tree.takeCalls();
+    const actions = calls.map(({ early, ...call }) => call);
     if (actions.length > 0) state.outbox = this.#addTask({ actions }, { previous: state.outbox, cursor: 0 });
+    for (const [cursor, { early }] of calls.entries())
+      if (early !== undefined) keepEarlyCall(`${state.outbox}-${cursor}`, early);
     if (savesState) state.actor = tree.save((promise) => this.#addTask({ promise }, { isPromise: true }));
     state.timers = tree.timers;
     for (const { to, event } of tree.messages.splice(0)) {
@@ -340,7 +309,7 @@ export class Draft {
     state.baseVersion ??= this.#view.isIdle ? chart.version : version;
     const from = { actor, timers, mayDrop, convert: isNewVersion ? convert : undefined };
     const delays = delaysOf(timers);
-    const tree = new ActorTree(chart, this.#address, from, this.#keyForAction);
+    const tree = new ActorTree(chart, this.#address, from, this.#view);
     this.#hasOtherTimers = delaysOf(tree.timers) !== delays;
     if (isNewVersion) this.#convertData(tree, version);
     this.#tree = tree;

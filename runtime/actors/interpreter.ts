@@ -33,7 +33,7 @@ import {
   statesOf,
   whyNotDurable,
 } from './chart-parts.ts';
-import { type Effect, runInStep } from './effect-calls.ts';
+import { type Effect, maybeSynchronous, runInStep } from './effect-calls.ts';
 import { finishedChildren, withFinishedChildren } from './finished-children.ts';
 import { Reference, referenceTo } from './reference.ts';
 import {
@@ -61,6 +61,8 @@ export type Convert = (stored: StoredActor, machineId: string) => StoredActor;
  * `hasHandler` says that an ancestor has a transition for the error of this actor, or of one between them.
  */
 type Member = Origin & { readonly logic: AnyActorLogic; readonly hasHandler: boolean };
+/** `early` tells whether the promise succeeds that the action has returned within the step. */
+type RecordedCall = ActionCall & { early?: Promise<boolean> | undefined };
 type Action = Parameters<AnyActorScope['actionExecutor']>[0];
 
 const SETTLE = 'raftchart.settle';
@@ -77,14 +79,14 @@ const MAX_MICROSTEPS = 10_000;
 /** An actor with its descendants, for one step. After a method has thrown, it must be discarded. */
 export class ActorTree {
   timers: Timer[] = [];
-  readonly #calls: [AnyActor, ActionCall][] = [];
+  readonly #calls: [AnyActor, RecordedCall][] = [];
   readonly messages: { to: Reference; event: AnyEventObject }[] = [];
   /** What an inspector may see once the step is committed: the restored actors, and the step itself. */
   readonly inspected = { restored: [] as InspectionEvent[], step: [] as InspectionEvent[] };
   /** The types of the pending events for which a chart of this version has had a transition. */
   readonly expected = new Set<string>();
   readonly #chart: Chart;
-  readonly #newKey: (name: string) => string;
+  readonly #isGuess: boolean;
   readonly #address: string;
   readonly #members = new Map<AnyActor, Member>();
   readonly #root: AnyActor;
@@ -102,19 +104,18 @@ export class ActorTree {
   #isRestoring: boolean;
   /** True if a promise has started since the last `save`. */
   hasNewPromise = false;
+  /** True once an action was called within a step. */
+  hasRunAction = false;
 
-  /**
-   * Starts or restores the actor. Takes ownership of `from`. Throws what the chart throws. `newKey` returns
-   * the idempotency key for an action that is about to run within a step.
-   */
+  /** Starts or restores the actor. Takes ownership of `from`. Throws what the chart throws. */
   constructor(
     chart: Chart,
     address: string,
     from: { input: unknown } | Restored,
-    newKey: (name: string) => string,
+    view: { isGuess?: boolean },
   ) {
     this.#chart = chart;
-    this.#newKey = newKey;
+    this.#isGuess = view.isGuess === true;
     this.#address = address;
     this.#restored = 'input' in from ? undefined : from;
     this.#isRestoring = !('input' in from);
@@ -188,7 +189,7 @@ export class ActorTree {
   }
 
   /** Returns the actions that were recorded since the last call. */
-  takeCalls(): ActionCall[] {
+  takeCalls(): RecordedCall[] {
     return this.#calls.splice(0).map(([actor, call]) => ({ ...call, value: actor.getSnapshot().value }));
   }
 
@@ -443,13 +444,17 @@ export class ActorTree {
     const inline =
       exec === logic.implementations.actions[type] ? undefined : inlineActionsOf(logic).get(exec);
     const { context, event } = info;
-    const call: ActionCall = { source, self, type: inline?.name ?? type, inline, params, context, event };
+    const call: RecordedCall = { source, self, type: inline?.name ?? type, inline, params, context, event };
     // After the commit, the promise could no longer be run again for a result that can be stored.
     if (storedInPart.has(event) && /\boutput\b/.test(String(exec)))
       this.#refuse(`reads a result that cannot be stored, in the action "${call.type}".`);
-    if (hasHandler && !types.isAsyncFunction(exec) && this.#failure === undefined) {
-      call.key = this.#newKey([...self.path, call.type].join('/'));
-      if (runInStep(exec as Effect, call, call.key)) return;
+    if (hasHandler && this.#failure === undefined && maybeSynchronous(exec as Effect)) {
+      // The actor may have left this state. The committer reads it, and tries again.
+      if (this.#isGuess) return this.#refuse('has an action that must not run on a guess of the state.');
+      this.hasRunAction = true;
+      const { isDone, early } = runInStep(exec as Effect, call);
+      if (isDone) return;
+      call.early = early;
     }
     this.#calls.push([actor, call]);
   }

@@ -6,9 +6,16 @@ import type { AnyMachineSnapshot } from 'xstate';
 import { ActorFinishedError, ActorStuckError, ChartChangedError, NoSuchActorError } from './actor-errors.ts';
 import type { Call } from './call-queues.ts';
 import type { Chart } from './chart.ts';
-import { type Delivery, Draft } from './draft.ts';
+import { Draft } from './draft.ts';
 import type { Change, View } from './store.ts';
 
+/** An event or a result. Without a `message`, it only has the actor take the steps that are due. */
+export type Delivery = {
+  readonly message?: string | undefined;
+  readonly key?: string | undefined;
+  /** The fields of the event that are not in the message, because they cannot be copied. */
+  readonly lent?: (() => object) | undefined;
+};
 /** It may be called several times, each time with a new draft. It returns false to commit nothing. */
 export type Edit = (draft: Draft, view: View) => boolean;
 export type Request = Delivery | { readonly edit: Edit; readonly guess?: View };
@@ -105,10 +112,10 @@ function deliverAll(
 ): Change | undefined {
   let hasStepped = false;
   for (const call of calls) {
-    const { message, key } = call.request as Delivery;
+    const { message, key, lent } = call.request as Delivery;
     if (hasStepped && (message === undefined || !draft.prepareNext())) break;
     if (message !== undefined && !draft.hasKey(key)) {
-      draft.deliver(call.request as Delivery);
+      draft.deliver(message, key, lent?.());
       hasStepped = true;
     }
     delivered.push([call, draft.snapshot]);

@@ -73,8 +73,6 @@ export type ActionCall = Origin & {
   params: unknown;
   context: unknown;
   event: unknown;
-  /** Its idempotency key, if it could have run within the step. */
-  key?: string | undefined;
   /** The state value after the step, for `migrate`. */
   value?: AnyMachineSnapshot['value'];
 };

@@ -1,6 +1,7 @@
 /** Runs the work of one task that a worker has claimed: a promise, the actions of a step, or a message. */
 
 import type { AnyActorLogic, AnyEventObject, AnyStateMachine } from 'xstate';
+import { RaftError } from '../base/errors.ts';
 import { MAX_TIMER_MS } from '../raft/option-ranges.ts';
 import {
   ActorFinishedError,
@@ -139,9 +140,11 @@ export class TaskRun {
   async #deliverWithoutOutput(address: string, task: string, cause: Error): Promise<Ending> {
     const message = encode('event', { task, outcome: withoutOutput({ status: 'done' }) } satisfies Message);
     await this.#committer.deliver(address, { message }).catch((reason) => {
-      throw new NotDurableError(`${SUCCEEDED} ${cause.message}`, { cause: reason });
+      // After an outage or a deploy, the result goes to the mailbox like any other.
+      const isRead = reason instanceof RaftError ? reason instanceof NotDurableError : isRefusal(reason);
+      if (isRead) throw new NotDurableError(`${SUCCEEDED} ${cause.message}`, { cause });
     });
-    return {};
+    return { message };
   }
 
   /** Has the actor take the steps that are due. Returns undefined unless it then awaits the promise. */
@@ -190,7 +193,7 @@ export class TaskRun {
     const { inline, type, context } = call;
     const action =
       isMachine(logic) && (inline ? findInlineAction(logic, inline) : logic.implementations.actions[type]);
-    const key = call.key ?? `${taskIdIn(this.key)}-${this.cursor}`;
+    const key = `${taskIdIn(this.key)}-${this.cursor}`;
     const run = this.#callerOf(call, action, key);
     const contextBefore = inline && encode('task', { context });
     // The limit grows, so that an action that is merely slow does succeed.
@@ -202,7 +205,8 @@ export class TaskRun {
     const abort = () => timeout.abort(this.controller.signal.reason);
     this.controller.signal.addEventListener('abort', abort);
     try {
-      await untilAborted(timeout.signal, async () => takeEarlyCall(key) ?? run(timeout.signal));
+      const early = takeEarlyCall(key);
+      await untilAborted(timeout.signal, async () => (early && (await early)) || run(timeout.signal));
       if (inline && encode('task', { context }) !== contextBefore) throw changesContext(type);
     } catch (error) {
       if (isPermanent(error)) this.backoffMs = NEVER;
@@ -220,7 +224,7 @@ export class TaskRun {
         `Cannot run "${this.name}": the chart no longer has it. Add it, or call skip().`,
       );
     this.hasStarted = true;
-    return (signal) => callEffect(run as Effect, call, key, signal);
+    return (signal) => callEffect(run as Effect, call, { value: key }, signal);
   }
 }
 

@@ -40,7 +40,8 @@ class World {
 
   readonly effects: Effects = {
     note: ({ self }, line) => this.notes.push({ key: self.sessionId, line }),
-    noteWithPromise: (scope, line) => Promise.resolve(this.effects.note(scope, line)),
+    noteWithoutKey: (_, line) => this.notes.push({ key: `own${this.notes.length}-`, line }),
+    noteWithPromise: (scope, line) => Promise.resolve(this.effects.noteWithoutKey(scope, line)),
     fail: (place) => {
       const error = newError(`${THROWN} ${place}`);
       this.unhandled.add(error);
@@ -126,7 +127,7 @@ function expectSameEffects(durable: World, plain: World): void {
   expect(notes.map(({ line }) => line).sort()).toEqual([...expected].sort());
   // The actions of one step have one task, and keep their order.
   for (const task of new Set(notes.map(({ key }) => key.split('-')[0] as string))) {
-    const lines = notes.filter(({ key }) => key.startsWith(task)).map(({ line }) => line);
+    const lines = notes.filter(({ key }) => key.startsWith(`${task}-`)).map(({ line }) => line);
     const unmatched = expected.reduce((rest, line) => (rest[0] === line ? rest.slice(1) : rest), lines);
     expect(unmatched).toEqual([]);
   }

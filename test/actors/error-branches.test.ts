@@ -14,6 +14,8 @@ import { decode, encode } from '../../runtime/actors/values.ts';
 import { openActors } from '../../runtime/entry-points/actors.ts';
 import { all, isDone, problemsOf, startCluster, startWorker } from './opened-actors.ts';
 
+type Scope = { self: AnyActorRef; system: AnyActorRef['system'] };
+
 const final = { type: 'final' } as const;
 
 /** An order that is `shipped` once its child is done, and `unpaid` if that fails. */
@@ -53,36 +55,52 @@ describe('an action of a child whose parent has an onError', () => {
     expect((await orders.start('a')).value).toBe('unpaid');
   });
 
-  it('runs once for each actor, with a key of its own, and not for a start that is repeated', async () => {
-    const keys: string[] = [];
+  it('runs once for each actor, and not for a start that is repeated', async () => {
+    const calls: string[] = [];
     const { orders } = await open(
-      orderWith(paymentWith(({ self }: never) => void keys.push(sessionOf(self)))),
+      orderWith(paymentWith(({ self }: Scope) => calls.push(self._parent?.id ?? ''))),
     );
 
     for (const id of ['a', 'a', 'b']) await orders.start(id);
 
-    expect(keys).toEqual([expect.stringMatching(/^\w{32}$/), expect.not.stringMatching(`${keys[0]}`)]);
+    expect(calls).toEqual(['a', 'b']);
   });
 
-  it('keeps its key for an event that loses a conflict', async () => {
-    const calls: { key: string; number: number }[] = [];
-    const mail = ({ self, event }: { self: AnyActorRef; event: { number: number } }) =>
-      calls.push({ key: sessionOf(self), number: event.number });
-    const count = assign({ count: ({ context }) => context.count + 1 });
-    const src = createMachine({ context: { count: 0 }, on: { mail: { actions: [count, mail] } } } as never);
-    const on = { mail: { actions: forwardTo('mailer') } };
-    const order = createMachine({ id: 'order', invoke: { id: 'mailer', src, onError: {} }, on });
-    const { cluster, orders } = await open(order);
-    await orders.start('a');
+  type Mail = (call: { key: string; count: number }) => unknown;
+  type Step = Scope & { context: { count: number } };
+  it.each<[string, (mail: Mail) => (step: Step) => unknown]>([
+    [
+      'itself',
+      (mail) =>
+        ({ self, context }) =>
+          mail({ key: self.sessionId, ...context }),
+    ],
+    [
+      'in a promise',
+      (mail) =>
+        ({ self, context }) =>
+          Promise.resolve().then(() => mail({ key: self.sessionId, ...context })),
+    ],
+  ])(
+    'has its effect once, after the commit, if it reads its key %s, despite conflicts',
+    async (_, action) => {
+      const calls: Parameters<Mail>[0][] = [];
+      const count = assign({ count: ({ context }) => context.count + 1 });
+      const actions = [count, action((call) => calls.push(call))];
+      const src = createMachine({ context: { count: 0 }, on: { mail: { actions } } } as never);
+      const on = { mail: { actions: forwardTo('mailer') } };
+      const order = createMachine({ id: 'order', invoke: { id: 'mailer', src, onError: {} }, on });
+      const { cluster, orders } = await open(order);
+      await orders.start('a');
+      await Promise.all([1, 2, 3].map(() => openActors(cluster, order).send('a', { type: 'mail' })));
+      expect(calls).toEqual([]);
 
-    await Promise.all(
-      [1, 2, 3].map((number) => openActors(cluster, order).send('a', { type: 'mail', number })),
-    );
+      startWorker(orders);
 
-    expect(calls.length).toBeGreaterThan(3);
-    expect(new Set(calls.map(({ key }) => key)).size).toBe(3);
-    expect(new Set(calls.map(({ key, number }) => key + number)).size).toBe(3);
-  });
+      await expect.poll(() => calls.map(({ count }) => count)).toEqual([1, 2, 3]);
+      expect(new Set(calls.map(({ key }) => key)).size).toBe(3);
+    },
+  );
 
   it('runs after the commit if it is async', async () => {
     const calls: string[] = [];
@@ -94,18 +112,21 @@ describe('an action of a child whose parent has an onError', () => {
     await expect.poll(() => calls).toEqual(['mail']);
   });
 
-  it('is retried with its key if it returns a promise that rejects, and later runs after the commit', async () => {
-    const keys: string[] = [];
-    const mail = ({ self }: never) =>
-      keys.push(sessionOf(self)) === 1 ? Promise.reject(new Error('down')) : Promise.resolve();
-    const { orders } = await open(orderWith(paymentWith(mail)));
+  it.each([
+    ['is not repeated if that resolves', () => Promise.resolve(), 2],
+    ['is repeated if that rejects', () => Promise.reject(new Error('down')), 3],
+  ])('is called early only once if it returns a promise, and %s', async (_, first, expected) => {
+    let calls = 0;
+    const { orders } = await open(
+      orderWith(paymentWith(() => (++calls === 1 ? first() : Promise.resolve()))),
+    );
     for (const id of ['a', 'b']) await orders.start(id);
-    expect(keys).toHaveLength(1);
+    expect(calls).toBe(1);
 
     startWorker(orders);
 
     await expect.poll(async () => (await orders.metrics()).stored.tasks).toBe(0);
-    expect([keys.length, keys.filter((key) => key === keys[0]).length]).toEqual([3, 2]);
+    expect(calls).toBe(expected);
   });
 
   it('takes it if it throws only sometimes, and otherwise returns a promise', async () => {
@@ -146,8 +167,6 @@ describe('an action of a child whose parent has an onError', () => {
   });
 });
 
-const sessionOf = ({ sessionId }: AnyActorRef) => sessionId;
-
 it('an action of the root runs after the commit, and cannot veto its transition', async () => {
   const { orders } = await open(orderWith(paymentWith([]), { actions: () => assert.fail('too late') }));
 
@@ -156,8 +175,6 @@ it('an action of the root runs after the commit, and cannot veto its transition'
   startWorker(orders);
   expect(await problemsOf(orders)).toMatchObject([{ kind: 'task' }]);
 });
-
-type Scope = { self: AnyActorRef; system: AnyActorRef['system'] };
 
 it.each<[string, (scope: Scope) => unknown]>([
   ['sends to its parent', ({ self }) => self._parent?.send({ type: 'progress' })],
@@ -224,6 +241,22 @@ describe('a result that cannot be stored', () => {
 
     expect(await problemsOf(orders)).toMatchObject([{ kind: 'task', retryInMs: undefined }]);
     expect((await orders.getSnapshot('a'))?.value).toBe('paying');
+  });
+
+  it('waits for the version that has changed the actor meanwhile', async () => {
+    let finish = (_: Response) => {};
+    const order = orderWith(fromPromise(() => new Promise((resolve) => (finish = resolve))));
+    const { cluster, orders } = await open(order);
+    const { worker } = startWorker(orders);
+    await orders.start('a');
+    const newer = openActors(cluster, order, { version: 2 });
+    await newer.send('a', { type: 'touch' });
+
+    finish(new Response('paid'));
+    await worker.close();
+
+    startWorker(newer);
+    expect((await newer.waitFor('a', isDone)).value).toBe('shipped');
   });
 
   it('cannot be read through a reference later', async () => {

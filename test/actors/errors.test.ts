@@ -144,7 +144,7 @@ it('keeps its stack, which does not change the idempotency key of an effect that
 
   const keys = errors.map((error) => {
     const draft = new Draft(chart, 'm/a', { nowMs: 0, record: { etag: '', atMs: 0, state } });
-    draft.deliver({ message: encode('event', { event: { type: 'failed', error } }) });
+    draft.deliver(encode('event', { event: { type: 'failed', error } }));
     return draft.toChange().added[0]?.id;
   });
 

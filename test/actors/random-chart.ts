@@ -22,7 +22,8 @@ type Note = (scope: { self: { sessionId: string } }, line: string) => unknown;
 export interface Effects {
   readonly job: AnyActorLogic;
   readonly note: Note;
-  /** It returns a promise, but is not declared `async`. */
+  /** These do not read their idempotency key. The second returns a promise, but is not declared `async`. */
+  readonly noteWithoutKey: Note;
   readonly noteWithPromise: Note;
   /** Throws an error of the chart's own code. */
   readonly fail: (place: string) => never;
@@ -56,7 +57,7 @@ type Scope = Record<'context' | 'event' | 'enqueue' | 'input' | 'self' | 'system
 
 const statesIn = (state: State): State[] => [state, ...Object.values(state.states ?? {}).flatMap(statesIn)];
 
-const NOTES = ['note', 'note', 'noteAsync', 'noteWithPromise'];
+const NOTES = ['note', 'noteWithoutKey', 'noteAsync', 'noteWithPromise'];
 
 /** It is the same for both edits. It tells whether an error's stack has the function that has made it. */
 function describe(label: string, { type, output, error }: Scope['event']): string {
@@ -91,10 +92,11 @@ function machineAt(plan: Plan, level: number): AnyStateMachine {
     })),
     output: generator.risky('output', ({ context }) => context.sum),
   };
-  const { note, noteWithPromise, fail } = effects;
+  const { note, noteWithoutKey, noteWithPromise, fail } = effects;
   const actions = {
     note,
     noteAsync: async (...call: Parameters<Note>) => note(...call),
+    noteWithoutKey,
     noteWithPromise,
     check: ({ context }: Scope, place: string) => context.sum % 2 === 0 && fail(place),
   };

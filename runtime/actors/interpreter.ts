@@ -507,11 +507,16 @@ export class ActorTree {
     return path.reduce((actor, id) => actor?.getSnapshot().children?.[id], this.#root);
   }
 
-  /** Replaces the references to actors of this tree by the actors, in place. */
+  /**
+   * Replaces the references to actors of this tree by the actors, in place. One to a child that is no longer
+   * stored loses its address, as in `locate`.
+   */
   #link<Value>(value: Value): Value {
     const isOwn = (each: object): each is Reference =>
       each instanceof Reference && each.address === this.#address;
-    return replaceIn(value, (each) => (isOwn(each) && this.#find(each.path)) || each);
+    return replaceIn(value, (each) =>
+      isOwn(each) ? (this.#find(each.path) ?? new Reference('', each.path)) : each,
+    );
   }
 }
 

@@ -12,6 +12,7 @@ import {
   raise,
   sendTo,
   setup,
+  spawnChild,
 } from 'xstate';
 import { openActors } from '../../runtime/entry-points/actors.ts';
 import { DAY_MS, newShop, startCluster, startWorker } from './opened-actors.ts';
@@ -63,6 +64,26 @@ it('cancel ends only the latest timer with its id, as in XState', async () => {
   await cluster.advance(DAY_MS);
 
   expect((await actors.send('a', { type: 'other' })).context.seen).toEqual(['first']);
+});
+
+it('a delayed event for a child that has finished does not reach a later one with its id', async () => {
+  const child = createMachine({ initial: 'a', states: { a: { on: { end: 'b' } }, b: { type: 'final' } } });
+  const spawn = spawnChild('child', { id: 'same' });
+  const end = (options = {}) => sendTo('same', { type: 'end' }, options);
+  const config = {
+    id: 'm',
+    entry: [spawn, end({ delay: DAY_MS }), end()],
+    on: { again: { actions: spawn } },
+  };
+  const cluster = await startCluster();
+  const actors = openActors(cluster, createMachine(config as never, { actors: { child } }));
+  await actors.start('a');
+  await actors.send('a', { type: 'again' });
+
+  await cluster.advance(DAY_MS);
+  await actors.send('a', { type: 'touch' });
+
+  expect((await actors.send('a', { type: 'touch' })).children.same?.getSnapshot().status).toBe('active');
 });
 
 it('a message to another actor is typed by the machine of that actor', async () => {

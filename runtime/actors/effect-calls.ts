@@ -3,7 +3,6 @@
  * a synchronous action throws must reach an `onError` within the step, before the parent can take `onDone`.
  */
 
-import { types } from 'node:util';
 import { isPromise } from '../member/machines/machine-handler.ts';
 import { absentSystem, Reference } from './reference.ts';
 import type { ActionCall, PromiseCall } from './stored-actor.ts';
@@ -26,20 +25,22 @@ export function callEffect(
 }
 
 /**
- * The actions that have returned a promise although they are not declared `async`. Only a call shows that.
+ * Unless it `isDone`, the action must be stored. `early` tells whether the promise succeeds that it has
+ * returned.
  */
-const asynchronous = new WeakSet<Effect>();
-
-export const maybeSynchronous = (action: Effect): boolean =>
-  !types.isAsyncFunction(action) && !asynchronous.has(action);
+type StepRun = { readonly isDone: boolean; readonly early?: Promise<boolean> };
 
 /**
- * Throws what the action throws. Unless it `isDone`, it must be stored like any other. Only a committed
- * action has an idempotency key, so one that asks for its key is interrupted there, before its effect.
+ * Calls an action that is not declared `async`, and throws what it throws. Only a committed action has an
+ * idempotency key, so one that asks for its key is interrupted there, before its effect.
  */
-export function runInStep(action: Effect, call: ActionCall): { isDone: boolean; early?: Promise<boolean> } {
-  let needsKey = false;
+export function runInStep(action: Effect, call: ActionCall, newKey: () => string): StepRun {
+  let [isDone, needsKey] = [false, false];
+  let lateKey: string | undefined;
   const get = () => {
+    // Work that the action has left running is never repeated, so any key will do.
+    if (isDone) lateKey ??= newKey();
+    if (isDone) return lateKey;
     needsKey = true;
     throw new Error('This action has no sessionId within its step. It runs again after the commit.');
   };
@@ -49,19 +50,15 @@ export function runInStep(action: Effect, call: ActionCall): { isDone: boolean; 
   } catch (error) {
     if (!needsKey) throw error;
   }
-  if (!isPromise(result)) return { isDone: !needsKey };
-  if (!throwsBeforeItReturns(action)) asynchronous.add(action);
-  const early = Promise.resolve(result).then(
-    () => !needsKey,
-    () => false,
-  );
-  return { isDone: false, early };
-}
-
-/** As in `{ if (isDeclined) throw error; return audit(); }`. An arrow without braces has no own `throw`. */
-function throwsBeforeItReturns(action: Effect): boolean {
-  const source = String(action);
-  return source.endsWith('}') && /\b(throw|return)\b/.exec(source)?.[1] === 'throw';
+  isDone = !(needsKey || isPromise(result));
+  if (!isPromise(result)) return { isDone };
+  return {
+    isDone,
+    early: Promise.resolve(result).then(
+      () => !needsKey,
+      () => false,
+    ),
+  };
 }
 
 /**

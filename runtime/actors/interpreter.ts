@@ -33,7 +33,7 @@ import {
   statesOf,
   whyNotDurable,
 } from './chart-parts.ts';
-import { type Effect, maybeSynchronous, runInStep } from './effect-calls.ts';
+import { type Effect, runInStep } from './effect-calls.ts';
 import { finishedChildren, withFinishedChildren } from './finished-children.ts';
 import { Reference, referenceTo } from './reference.ts';
 import {
@@ -51,7 +51,7 @@ import {
 } from './stored-actor.ts';
 import { isRecord, withStoredClasses } from './stored-classes.ts';
 import { storedInPart, withoutOutput } from './stored-errors.ts';
-import { replaceIn } from './values.ts';
+import { decode, encode, replaceIn } from './values.ts';
 import { createActor } from './xstate.ts';
 
 /** Converts what an earlier version has stored for one machine. */
@@ -61,7 +61,6 @@ export type Convert = (stored: StoredActor, machineId: string) => StoredActor;
  * `hasHandler` says that an ancestor has a transition for the error of this actor, or of one between them.
  */
 type Member = Origin & { readonly logic: AnyActorLogic; readonly hasHandler: boolean };
-/** `early` tells whether the promise succeeds that the action has returned within the step. */
 type RecordedCall = ActionCall & { early?: Promise<boolean> | undefined };
 type Action = Parameters<AnyActorScope['actionExecutor']>[0];
 
@@ -448,15 +447,23 @@ export class ActorTree {
     // After the commit, the promise could no longer be run again for a result that can be stored.
     if (storedInPart.has(event) && /\boutput\b/.test(String(exec)))
       this.#refuse(`reads a result that cannot be stored, in the action "${call.type}".`);
-    if (hasHandler && this.#failure === undefined && maybeSynchronous(exec as Effect)) {
-      // The actor may have left this state. The committer reads it, and tries again.
-      if (this.#isGuess) return this.#refuse('has an action that must not run on a guess of the state.');
-      this.hasRunAction = true;
-      const { isDone, early } = runInStep(exec as Effect, call);
-      if (isDone) return;
-      call.early = early;
-    }
-    this.#calls.push([actor, call]);
+    const mayThrow = hasHandler && !types.isAsyncFunction(exec) && this.#failure === undefined;
+    if (!mayThrow || !this.#runInStep(exec as Effect, call)) this.#calls.push([actor, call]);
+  }
+
+  /** Returns true if the action is done. It gets copies, as from a worker, which may have to run it again. */
+  #runInStep(action: Effect, call: RecordedCall): boolean {
+    // The actor may have left this state. The committer reads it, and tries again.
+    if (this.#isGuess) throw new NotDurableError('Cannot run an action on a guess of the state.');
+    this.hasRunAction = true;
+    const textOf = (value: object) =>
+      withStoredClasses(() => encode('task', value, this.locate), { isStrict: false });
+    const copy = decode<ActionCall>(textOf(call));
+    const contextBefore = call.inline && textOf({ context: copy.context });
+    const { isDone, early } = runInStep(action, copy, this.#chart.environment.randomUUID);
+    call.early = early;
+    // A worker reports an inline action that changes its context.
+    return isDone && contextBefore === (call.inline && textOf({ context: copy.context }));
   }
 
   #restore(machine: AnyStateMachine, before: StoredActor, scope: AnyActorScope): AnyMachineSnapshot {

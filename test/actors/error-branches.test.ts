@@ -113,14 +113,14 @@ describe('an action of a child whose parent has an onError', () => {
   });
 
   it.each([
-    ['is not repeated if that resolves', () => Promise.resolve(), 2],
-    ['is repeated if that rejects', () => Promise.reject(new Error('down')), 3],
-  ])('is called early only once if it returns a promise, and %s', async (_, first, expected) => {
+    ['not again if that resolves', () => Promise.resolve(), 1],
+    ['again if that rejects', () => Promise.reject(new Error('down')), 2],
+  ])('is called within the step if it returns a promise, and %s', async (_, first, expected) => {
     let calls = 0;
     const { orders } = await open(
       orderWith(paymentWith(() => (++calls === 1 ? first() : Promise.resolve()))),
     );
-    for (const id of ['a', 'b']) await orders.start(id);
+    await orders.start('a');
     expect(calls).toBe(1);
 
     startWorker(orders);
@@ -132,7 +132,7 @@ describe('an action of a child whose parent has an onError', () => {
   it('takes it if it throws only sometimes, and otherwise returns a promise', async () => {
     let isDeclined = false;
     const check = () => {
-      if (isDeclined) throw new Error('declined');
+      assert(!isDeclined);
       return Promise.resolve();
     };
     const { orders } = await open(orderWith(paymentWith(check)));
@@ -141,6 +141,43 @@ describe('an action of a child whose parent has an onError', () => {
     isDeclined = true;
 
     expect((await orders.start('b')).value).toBe('unpaid');
+  });
+
+  it('gets a key in work that it leaves running', async () => {
+    const keys: string[] = [];
+    const mail = ({ self }: Scope) => queueMicrotask(() => keys.push(self.sessionId));
+    const { orders } = await open(orderWith(paymentWith(mail)));
+
+    await orders.start('a');
+
+    expect(keys).toEqual([expect.any(String)]);
+  });
+
+  it('leaves its data intact for the worker if it is interrupted', async () => {
+    const posts: unknown[] = [];
+    const post = ({ context, self }: Scope & { context: { lines: number[] } }) =>
+      posts.push([context.lines.splice(0), self.sessionId]);
+    const payment = paymentWith([assign(() => ({ lines: [1, 2] })), 'post']);
+    const { orders } = await open(orderWith(payment.provide({ actions: { post: post as never } })));
+    startWorker(orders);
+
+    await orders.start('a');
+
+    await expect.poll(() => posts).toEqual([[[1, 2], expect.any(String)]]);
+  });
+
+  it('stops the children of its machine when it throws', async () => {
+    const src = createMachine({ after: { 1000: { actions: () => {} } } });
+    const payment = createMachine({ invoke: { src }, on: { fail: { actions: decline } } });
+    const on = { fail: { actions: forwardTo('payment') } };
+    const invoke = { id: 'payment', src: payment, onError: {} };
+    const { cluster, orders } = await open(createMachine({ id: 'order', invoke, on }));
+    await orders.start('a');
+
+    await orders.send('a', { type: 'fail' });
+
+    await cluster.advance(60_000);
+    expect((await orders.metrics()).overdueMs).toBe(0);
   });
 
   it('runs in a process that has not seen a class in its context', async () => {

@@ -91,7 +91,7 @@ const projects = [
       'test/generate/{labyrinth,many-guards,new-message,refused-children,single-errors,substates}.test.ts',
       'test/generate/{children,codec-refusals,ignored-edits,random-edits,refresh,run-cache}.test.ts',
       'test/generate/{codec,codec-bytes,files,guard-cases,lockstep,new-timer,pictures,run}.test.ts',
-      'test/kit/compiler/{ordinary-charts,ordinary-refusals,project-files,random-charts}.test.ts',
+      'test/kit/compiler/{ordinary-charts,ordinary-refusals,project-files,random-charts,random-files}.test.ts',
       'test/proof/{failures,hypotheses,needed-conditions,translation}.test.ts',
       'test/model/child-chart.test.ts',
       'test/model/server/{cluster-sizes,path-to-target,random-walks,single-paths}.test.ts',

@@ -1,6 +1,7 @@
 /** The actor that runs compiled charts: queue, timers, storage and invoked work. */
 
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { createMachine } from 'xstate';
 import { type Chart, createActor } from '../../../tools/kit/compiler/templates/actor.ts';
 
 interface Bell {
@@ -178,4 +179,10 @@ it('sends events to the actors of the program, and stops if the failure of work 
 
   expect(root.send.mock.calls).toEqual([[{ type: 'Rang' }]]);
   expect(() => vi.runAllTimers()).toThrow('The line is dead.');
+});
+
+it('refuses logic that only XState can run, instead of failing when it is invoked', () => {
+  expect(() => createActor(bell, { actors: { ask: createMachine({}) } })).toThrow(
+    "Cannot run the actor 'ask'",
+  );
 });

@@ -312,7 +312,7 @@ export const refusedCharts: Readonly<Record<string, readonly [problem: string, t
     fileOf("initial: 'a', states: { a: state() }", 'const state = () => ({ entry: () => {} });'),
   ],
   setFilledByLoop: [
-    "This code changes 'small'",
+    'This code runs when its file is loaded',
     fileOf(
       'on: { A: { guard: ({ context }) => small.has(context.n) } }',
       'const small = new Set<number>();\nfor (const n of [0, 1]) small.add(n);',

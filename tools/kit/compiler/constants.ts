@@ -1,5 +1,6 @@
 /** Stores the values that XState computes earlier than it uses them, such as `assign({ at: Date.now() })`. */
 
+import { unwrapped } from '../../generate/machine-calls.ts';
 import { Node } from '../../generate/spec-source.ts';
 import { isFunction } from './chart-functions.ts';
 import { type Copied, scopeOf } from './copy-code.ts';
@@ -40,14 +41,22 @@ function evaluates(node: Node, test: (part: Node) => boolean): boolean {
   );
 }
 
-/** True if the expression may have another value each time. A new Set or Map counts as a literal. */
+/** True if the expression may have another value each time. */
 export const runsCode = (node: Node) =>
-  evaluates(
-    node,
-    (part) =>
-      Node.isCallExpression(part) ||
-      (Node.isNewExpression(part) && !['Map', 'Set'].includes(part.getExpression().getText())),
-  );
+  evaluates(node, (part) => Node.isCallExpression(part) || Node.isNewExpression(part));
+
+/** True if the expression creates an object, which all its uses share in XState. */
+export const createsObject = (node: Node) =>
+  evaluates(node, (part) => Node.isObjectLiteralExpression(part) || Node.isArrayLiteralExpression(part));
+
+/**
+ * The name of the top-level variable whose value this is, so that its copy is shared too, or else `value`.
+ */
+export function nameOrCode(value: Node): Node {
+  const variable = value.getFirstAncestor(Node.isVariableDeclaration);
+  const isWhole = variable !== undefined && unwrapped(variable.getInitializer() ?? variable) === value;
+  return isWhole && scopeOf(variable.getNameNode()) === undefined ? variable.getNameNode() : value;
+}
 
 export const readsLocal = (node: Node) =>
   evaluates(node, (part) => Node.isIdentifier(part) && scopeOf(part) !== undefined);

@@ -79,7 +79,7 @@ export class Copier {
 
   /** The code for a variable that is declared outside the copied code. */
   #renamed(node: Node, root: Node, uses: Set<string>): string | undefined {
-    if (!Node.isIdentifier(node) || !isReference(node)) return undefined;
+    if (!Node.isIdentifier(node) || !(node === root || isReference(node))) return undefined;
     const name = node.getText();
     const scope = scopeOf(node);
     if (scope !== undefined && !this.#isCopied(scope, root)) {
@@ -138,7 +138,7 @@ function isAssigned(identifier: Identifier): boolean {
 }
 
 /** False for the names of properties, and where a name is declared. */
-function isReference(identifier: Identifier): boolean {
+export function isReference(identifier: Identifier): boolean {
   const parent = identifier.getParent();
   if (Node.isShorthandPropertyAssignment(parent)) return true;
   if (Node.isQualifiedName(parent)) return parent.getLeft() === identifier;

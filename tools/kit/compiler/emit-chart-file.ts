@@ -1,11 +1,13 @@
 /** Prints the file of a compiled chart: its types, its functions, and the exported constant. */
 
+import { posix } from 'node:path';
 import type { AnyChart } from '../../generate/chart.ts';
 import { type GeneratedFile, Printer } from '../../generate/printer.ts';
 import type { Refusals } from '../../generate/refusal.ts';
 import { Node } from '../../generate/spec-source.ts';
 import { activeIn } from './active-states.ts';
 import { LOCALS } from './body.ts';
+import { checkCopies } from './check-copies.ts';
 import type { Scope, TypeNames } from './code-scope.ts';
 import { Copier } from './copy-code.ts';
 import { layOut } from './layout.ts';
@@ -143,12 +145,23 @@ class ChartFile {
     for (const name of ['Chart', 'Effects'])
       if (!new RegExp(`\\b${name}<`).test(`${aliases}${code}`)) printer.drop({ name, file: actorFile });
     printer.print(...types, ...aliases, '', code);
-    return printer.file([`// Generated from ${chart.source} by \`npx raftchart generate\`. Do not edit.`]);
+    checkCopies(this.#model, this.#outer);
+    const folder = posix.dirname(`generated/${pathFor(chart)}`);
+    // These come first and in their order, because later modules may rely on their effects.
+    const imports = this.#outer
+      .effectImports(this.#model.syntax.file)
+      .map(({ file, isPackage }) => `import '${isPackage ? file : posix.relative(folder, file)}';`);
+    return printer.file([
+      `// Generated from ${chart.source} by \`npx raftchart generate\`. Do not edit.`,
+      ...imports,
+    ]);
   }
 
   #table(): readonly string[] {
     this.#printer.value({ name: 'parallelChart', file: 'generated/parallel.ts' });
-    return [writeParallel({ ...this.#options, functions: this.#functions }, writeDelays(this.#model))];
+    return [
+      writeParallel({ ...this.#options, functions: this.#functions }, writeDelays(this.#model, this.#copier)),
+    ];
   }
 
   #handlersAndSteps(): readonly string[] {
@@ -177,7 +190,7 @@ class ChartFile {
     const types = [this.#types.state, this.#types.received, `${type}Emitted`, this.#types.input];
     return [
       ...layOut(`export const ${variable}: Chart<${types.join(', ')}> = {`, 0),
-      ...layOut(`delays: ${writeDelays(this.#model)},`, 1),
+      ...layOut(`delays: ${writeDelays(this.#model, this.#copier)},`, 1),
       ...writeIsDone(this.#model),
       ...methods,
       '};',

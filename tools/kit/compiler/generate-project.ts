@@ -126,7 +126,7 @@ async function compileProject(
   const extension = importExtensionIn(folder);
   const files = [...shared.map(sharedFile), ...compiled].map(({ path, text }) => ({
     path,
-    text: text.replaceAll(/^(import .* from '\..*)\.ts';$/gm, `$1${extension}';`),
+    text: text.replaceAll(/^(import (?:.* from )?'\..*)\.ts';$/gm, `$1${extension}';`),
   }));
   return { charts, isProtocol, files };
 }

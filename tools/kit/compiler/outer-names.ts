@@ -13,13 +13,11 @@ import {
   Node,
   type SourceFile,
 } from '../../generate/spec-source.ts';
-import { refuseChange } from './changed-variables.ts';
 import { Copier, type Refuse, scopeOf } from './copy-code.ts';
 import { docComment, layOut } from './layout.ts';
 import { isReserved, quoted } from './project-chart.ts';
 import type { ProjectSource } from './project-source.ts';
-
-type Declaration = NonNullable<ReturnType<typeof declarationIn>>;
+import { type Declaration, declarationIn, declarationOf, exportOf, statementsOf } from './reached-code.ts';
 
 export interface OuterOptions {
   readonly source: ProjectSource;
@@ -36,6 +34,10 @@ export interface OuterOptions {
 export class OuterNames {
   /** The copied declarations, in dependency order. */
   readonly copies: string[] = [];
+  /** The names of values in the copied code, and the declarations that were copied or imported for them. */
+  readonly used: Identifier[] = [];
+  readonly copied = new Set<Node>();
+  readonly imported = new Set<Node | undefined>();
   readonly #options: OuterOptions;
   #hasAssertion = false;
   readonly #known = new Map<Declaration, string>();
@@ -54,13 +56,14 @@ export class OuterNames {
   use = (identifier: Identifier): string => {
     const name = identifier.getText();
     const file = identifier.getSourceFile();
+    if (!isInType(identifier)) this.used.push(identifier);
     const own = declarationIn(file, name);
     if (own !== undefined) return this.#useDeclaration(own, identifier);
     const imported = importOf(file, name);
     if (imported === undefined) return this.#useGlobal(identifier);
     const from = imported.declaration.getModuleSpecifierSourceFile();
     if (from === undefined) return this.#usePackage(identifier, imported);
-    if (this.#canImport(from))
+    if (this.canImport(from))
       return this.#import(
         { ...symbolFor(name, imported.name), file: this.#options.source.pathOf(from) },
         identifier,
@@ -80,6 +83,7 @@ export class OuterNames {
     const { printer, reserve } = this.#options;
     const name = isInType(identifier) ? printer.type(symbol) : printer.value(symbol);
     reserve(name);
+    if (!isInType(identifier)) this.imported.add(declarationOf(identifier));
     return name;
   }
 
@@ -94,18 +98,9 @@ export class OuterNames {
 
   /** The function or value in the specification that a name refers to; undefined for other names. */
   definitionOf(identifier: Identifier): Node | undefined {
-    const declared = scopeOf(identifier) === undefined ? this.#declarationOf(identifier) : undefined;
+    const declared = scopeOf(identifier) === undefined ? declarationOf(identifier) : undefined;
     if (!Node.isVariableDeclaration(declared)) return declared;
     return isDestructuring(declared) ? undefined : declared.getInitializer();
-  }
-
-  #declarationOf(identifier: Identifier): Declaration | undefined {
-    const name = identifier.getText();
-    const own = declarationIn(identifier.getSourceFile(), name);
-    if (own !== undefined) return own;
-    const imported = importOf(identifier.getSourceFile(), name);
-    const from = imported?.declaration.getModuleSpecifierSourceFile();
-    return from && imported && exportOf(from, imported.name);
   }
 
   #useDeclaration(declaration: Declaration, identifier: Identifier): string {
@@ -118,8 +113,8 @@ export class OuterNames {
       this.refuse(declaration, { problem, fix: `Give it a declaration of its own: \`const ${name} = …\`.` });
       return name;
     }
-    if (declaration.isExported() && (isType || this.#canImport(file)))
-      return this.#import(symbol, identifier);
+    if (declaration.isExported() && (isType || this.canImport(file))) return this.#import(symbol, identifier);
+    if (!isType) this.copied.add(declaration);
     const known = this.#known.get(declaration);
     if (known !== undefined) return known;
     const isEnum = declaration.isExported() && Node.isEnumDeclaration(declaration);
@@ -141,8 +136,6 @@ export class OuterNames {
       const problem = `'${declaration.getName()}' can change outside the context, so the same events could have different results.`;
       this.refuse(declaration, { problem, fix: 'Move it to the context.' });
     }
-    const { source, refusals } = this.#options;
-    refuseChange(source, declaration.getSourceFile(), declaration.getName() ?? '', refusals);
     const rename = (part: Node) => (part === declaration.getNameNode() ? name : undefined);
     const copied = new Copier(this.use, this.refuse).copy(declaration, rename);
     const text = copied.text.replace(/^export (default )?/, '');
@@ -151,20 +144,36 @@ export class OuterNames {
   }
 
   /** True if generated code may import the file. Neither the file nor its imports may use XState. */
-  #canImport(file: SourceFile): boolean {
+  canImport(file: SourceFile): boolean {
     const known = this.#importable.get(file);
     if (known !== undefined) return known;
     this.#importable.set(file, true);
-    const canImport = file
-      .getImportDeclarations()
-      .filter((each) => !isTypeOnly(each))
-      .every((each) => {
-        const from = each.getModuleSpecifierSourceFile();
-        if (from !== undefined) return this.#canImport(from);
-        return each.getModuleSpecifierValue() !== 'xstate';
-      });
+    const canImport = importsOf(file).every((each) => {
+      const from = each.getModuleSpecifierSourceFile();
+      if (from !== undefined) return this.canImport(from);
+      return each.getModuleSpecifierValue() !== 'xstate';
+    });
     this.#importable.set(file, canImport);
     return canImport;
+  }
+
+  /** The imports of modules that the file loads for their effects, which the compiled chart needs too. */
+  effectImports(file: SourceFile, seen = new Set<SourceFile>()): readonly Importable[] {
+    if (seen.has(file)) return [];
+    seen.add(file);
+    return importsOf(file).flatMap((each) => {
+      const from = each.getModuleSpecifierSourceFile();
+      const specifier = each.getModuleSpecifierValue() ?? '';
+      const isBare = Node.isImportDeclaration(each) && each.getImportClause() === undefined;
+      if (from === undefined)
+        return isBare && !/\.(?:s?css|less)$/.test(specifier)
+          ? { name: '', file: specifier, isPackage: true }
+          : [];
+      const inner = this.effectImports(from, seen);
+      if (!this.canImport(from)) return inner;
+      const hasEffect = isBare || inner.length > 0 || statementsOf(from).length > 0;
+      return hasEffect ? { name: '', file: this.#options.source.pathOf(from) } : [];
+    });
   }
 
   #usePackage(identifier: Identifier, { declaration, name: imported }: Imported): string {
@@ -219,32 +228,14 @@ function ${name}<Type extends ${event}['type']>(
   if (!expected.includes(event.type)) throw new Error(\`Expected \${expected}, but got \${event.type}.\`);
 }`;
 
-function declarationIn(file: SourceFile, name: string) {
-  return (
-    file.getVariableDeclaration(name) ??
-    file.getFunction(name) ??
-    file.getClass(name) ??
-    file.getEnum(name) ??
-    file.getInterface(name) ??
-    file.getTypeAlias(name) ??
-    file.getModule(name)
-  );
-}
-
-/** The declaration that a project file exports under a name, following re-exports. */
-function exportOf(file: SourceFile, name: string): Declaration | undefined {
-  const [found] = file.getExportedDeclarations().get(name) ?? [];
-  const isKnown =
-    Node.isVariableDeclaration(found) ||
-    Node.isFunctionDeclaration(found) ||
-    Node.isClassDeclaration(found) ||
-    Node.isEnumDeclaration(found) ||
-    Node.isInterfaceDeclaration(found) ||
-    Node.isTypeAliasDeclaration(found);
-  return isKnown ? found : undefined;
-}
-
-function isTypeOnly(declaration: ImportDeclaration): boolean {
-  const named = declaration.getNamedImports();
-  return declaration.isTypeOnly() || (named.length > 0 && named.every((each) => each.isTypeOnly()));
+/** The imports and re-exports that load a module. */
+function importsOf(file: SourceFile) {
+  const isTypeOnly = (declaration: ImportDeclaration) => {
+    const named = declaration.getNamedImports();
+    return declaration.isTypeOnly() || (named.length > 0 && named.every((each) => each.isTypeOnly()));
+  };
+  return [
+    ...file.getImportDeclarations().filter((each) => !isTypeOnly(each)),
+    ...file.getExportDeclarations().filter((each) => each.hasModuleSpecifier() && !each.isTypeOnly()),
+  ];
 }

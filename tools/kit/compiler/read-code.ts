@@ -9,7 +9,7 @@ import { type CallExpression, Node } from '../../generate/spec-source.ts';
 import { ruleCharts } from '../../generate/subset.ts';
 import type { Guard } from '../../lib/chart/guard.ts';
 import { isFunction, isPlainObject, propertyIn, resultOf } from './chart-functions.ts';
-import { runsCode } from './constants.ts';
+import { createsObject, runsCode } from './constants.ts';
 import { onOneLine } from './copy-code.ts';
 
 /** One use of a guard or an action in the chart. */
@@ -175,11 +175,16 @@ function register(all: Map<string, UsedCode>, title: string, used: UsedCode): st
 
 /**
  * The same text has the same meaning only in the same file and the same function. If it computes a value,
- * such as `Math.random()`, each occurrence has its own.
+ * such as `Math.random()`, or assigns an object, each occurrence has its own.
  */
 function identityOf({ node, params, args = new Map() }: UsedCode): string {
   const parts = [node, params ?? [], ...args.values()].flat();
-  const computes = [isFunction(node) ? [] : node.forEachChildAsArray(), parts.slice(1)].flat().some(runsCode);
+  const children = isFunction(node) ? [] : node.forEachChildAsArray();
+  const fields =
+    calleeOf(node) === 'assign'
+      ? children.filter(isPlainObject).flatMap((each) => each.forEachChildAsArray())
+      : [];
+  const computes = [...children, ...parts.slice(1)].some(runsCode) || fields.some(createsObject);
   return JSON.stringify(
     parts.map((part: Node) => [
       part.getSourceFile().getFilePath(),

@@ -14,7 +14,6 @@ import type { Refusals } from '../../generate/refusal.ts';
 import type { SourceFile } from '../../generate/spec-source.ts';
 import { nodesOf } from '../../lib/chart/state-nodes.ts';
 import { LOCALS } from './body.ts';
-import { checkVariablesRead } from './changed-variables.ts';
 import { checkDelays, checkHistories, checkInvocations, checkReadable } from './check-states.ts';
 import { refuseFactory, refuseOtherVersion } from './check-version.ts';
 import { camel, identifier, isReserved, type ProjectChart } from './project-chart.ts';
@@ -63,7 +62,6 @@ export async function readProjectChart(
   checkDelays(read, refusals);
   checkReadable(read, refusals);
   checkHistories(read, refusals);
-  checkVariablesRead(source, syntax, refusals);
   if (source.isProtocol && undeclared.length > 0)
     refuseUnknownEvents({ ...chart, events: declared.names.map((event) => ({ name: event })) }, refusals);
   const isTable = needsTable(chart, machine);

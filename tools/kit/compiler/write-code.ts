@@ -4,7 +4,7 @@ import { keyOf } from '../../generate/chart-syntax.ts';
 import { pascal } from '../../generate/emit/names.ts';
 import { calleeOf, unwrapped } from '../../generate/machine-calls.ts';
 import type { Unsupported } from '../../generate/read-rules.ts';
-import { docOf, Node } from '../../generate/spec-source.ts';
+import { docOf, Node, type ObjectLiteralExpression, type Type } from '../../generate/spec-source.ts';
 import { getOrInsert } from '../../lib/cache.ts';
 import type { Guard } from '../../lib/chart/guard.ts';
 import { effectFor } from './actor-effects.ts';
@@ -22,7 +22,7 @@ import {
 } from './chart-functions.ts';
 import { argumentsIn, type Scope, type TypeNames } from './code-scope.ts';
 import { operand, usesOf } from './code-text.ts';
-import { Constants, readsLocal, runsCode } from './constants.ts';
+import { Constants, createsObject, nameOrCode, readsLocal, runsCode } from './constants.ts';
 import type { Copied, Copier } from './copy-code.ts';
 import { enqueuedBlock } from './enqueued-actions.ts';
 import { docComment, layOut, splitAt } from './layout.ts';
@@ -34,6 +34,8 @@ import { builtInOf, type ChartCode, type UsedCode, unreadable } from './read-cod
 interface Helper {
   readonly kind: string;
   readonly type?: string | undefined;
+  /** True for a value that goes into the context, where its identity can be seen. */
+  readonly isKept?: boolean;
 }
 
 export interface WriterOptions {
@@ -188,7 +190,7 @@ export class CodeWriter {
     const applied = this.#evaluate(
       node,
       { fields: { input: 'input' } },
-      { kind: 'initialContext', type: context },
+      { kind: 'initialContext', type: context, isKept: true },
     );
     if (!applied.isBlock) return applied;
     const name = this.#options.freeName('initialContext');
@@ -226,11 +228,13 @@ export class CodeWriter {
   }
 
   /** XState computes a value when its action is created: as the file loads, or in the call of `enqueue`. */
-  #constant(node: Node, scope: Scope | undefined, { kind, type }: Helper): Copied {
+  #constant(written: Node, scope: Scope | undefined, { kind, type, isKept }: Helper): Copied {
+    const node = nameOrCode(written);
     const copied = this.#options.copier.copy(node);
     const isEnqueued = scope?.isInline && node.getFirstAncestor(isFunction) !== undefined;
     const constants = isEnqueued ? scope.captured : this.#constants;
-    if (constants === undefined || !(runsCode(node) || (isEnqueued && readsLocal(node)))) return copied;
+    const isOnce = runsCode(node) || (isEnqueued ? readsLocal(node) : isKept && createsObject(node));
+    if (constants === undefined || !isOnce) return copied;
     return constants.store(node, copied, `${scope?.owner ?? ''}${kind}`, type);
   }
 
@@ -355,7 +359,29 @@ export class CodeWriter {
     body.add(scope.isInline && /^[([`]/.test(text) ? `void ${operand(text)};` : `${text};`, uses);
   }
 
-  #assign(argument: Node, body: Body, scope: Scope): void {
+  /**
+   * XState calls each function in the object of `assign`, so the compiler must see the code of that object.
+   */
+  #updatesIn(written: Node): Node {
+    const isCallable = (field: ReturnType<Type['getProperties']>[number]) =>
+      field.getTypeAtLocation(written).getCallSignatures().length > 0;
+    if (isFunction(written) || !written.getType().getProperties().some(isCallable)) return written;
+    const object = this.#options.code.resolve(written);
+    if (!Node.isObjectLiteralExpression(object)) this.refuse(written, unreadable('These updates'));
+    return object;
+  }
+
+  #propertiesOf(object: ObjectLiteralExpression): ReturnType<ObjectLiteralExpression['getProperties']> {
+    return object.getProperties().flatMap((property) => {
+      const spread = Node.isSpreadAssignment(property)
+        ? this.#updatesIn(property.getExpression())
+        : undefined;
+      return Node.isObjectLiteralExpression(spread) ? this.#propertiesOf(spread) : property;
+    });
+  }
+
+  #assign(written: Node, body: Body, scope: Scope): void {
+    const argument = Node.isObjectLiteralExpression(written) ? written : this.#updatesIn(written);
     const update = { kind: 'Update', type: `Partial<${this.#options.types.context}>` };
     if (!Node.isObjectLiteralExpression(argument)) {
       const { text, uses } = this.value(argument, scope, update);
@@ -363,14 +389,18 @@ export class CodeWriter {
       body.add(`context = { ...context, ${fields ?? `...${text}`} };`, ['context', ...uses]);
       return;
     }
-    const fields = argument.getProperties().map((property): Copied => {
+    const fields = this.#propertiesOf(argument).map((property): Copied => {
       if (Node.isSpreadAssignment(property)) {
         const { text, uses } = this.#constant(property.getExpression(), scope, update);
         return { text: `...${text}`, uses };
       }
       const key = property.getNameNode().getText();
       const type = `${this.#options.types.context}[${quoted(keyOf(property))}]`;
-      const { text, uses } = this.value(codeOf(property), scope, { kind: pascal(property.getName()), type });
+      const { text, uses } = this.value(codeOf(property), scope, {
+        kind: pascal(property.getName()),
+        type,
+        isKept: true,
+      });
       return {
         text: text === key && Node.isShorthandPropertyAssignment(property) ? key : `${key}: ${text}`,
         uses,

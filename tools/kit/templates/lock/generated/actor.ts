@@ -54,16 +54,24 @@ export interface Receiver {
 export interface Port extends Receiver {
   /** Calls `listen` for each event that the chart sends to the invoked actor. */
   receive(listen: (event: never) => void): void;
+  /** Aborted when the chart stops the invoked actor. */
+  readonly signal: AbortSignal;
 }
 
 /** Implements an invoked actor. Returns a promise of its result, or a function that stops it. */
 type Work = (input: never, actor: Port) => Promise<unknown> | (() => void) | void;
 
+/** What XState's `fromPromise` and `fromCallback` return. */
+interface Logic {
+  readonly config?: unknown;
+  readonly transition: unknown;
+}
+
 export interface Settings<State extends AnyState> {
   /** Persists the context. Emitted events are delivered only after it succeeds, and never if it fails. */
   readonly save?: (context: State['context']) => Promise<void>;
   /** The actors that the chart invokes, by their names in the chart. */
-  readonly actors?: Readonly<Record<string, Work>>;
+  readonly actors?: Readonly<Record<string, Work | Logic>>;
   /** The actors to which the chart sends events, by their names in `system.get()`, and the `parent`. */
   readonly system?: Readonly<Record<string, Receiver>>;
   readonly took?: (transition: number) => void;
@@ -88,25 +96,92 @@ interface Delivery {
   readonly event: object;
 }
 
-/** An invoked actor that has not reported its result yet. */
+/** Throws for a machine or other logic that only XState can run. */
+function workOf(name: string, logic: Work | Logic, system: object): Work {
+  if (typeof logic === 'function') return logic;
+  // XState does not tag its logic, so only the code tells the kinds apart.
+  const isCallback = String(logic.transition).includes('receivers');
+  const { config: run } = logic;
+  if (typeof run !== 'function' || !(isCallback || /promise.resolve/i.test(String(logic.transition))))
+    throw new Error(`Cannot run the actor '${name}'. Pass a function, fromPromise() or fromCallback().`);
+  return (input, { send, receive, signal }) => {
+    const self = { _parent: { send } };
+    const result = run({ input, system, self, signal, sendBack: send, receive, emit() {} });
+    if (!isCallback) return Promise.resolve(result);
+    return typeof result === 'function' ? result : undefined;
+  };
+}
+
+/** As in XState, an error that nothing handles must not pass unnoticed, nor disturb the caller. */
+function report(error: unknown): void {
+  setTimeout(() => {
+    throw error;
+  });
+}
+
+/** An invoked actor, from its start until the chart stops it. */
 class Running implements Receiver {
-  end?: () => void;
+  readonly #id: string;
+  readonly #parent: Receiver;
+  readonly #controller = new AbortController();
+  readonly #listeners = new Set<(event: never) => void>();
+  #end: (() => void) | undefined;
+  #hasEnded = false;
   /** The events that arrive before the actor has started; undefined afterwards. */
   #early: object[] | undefined = [];
-  readonly #listeners = new Set<(event: never) => void>();
+  /** True once the chart has left its state. It still gets the events that exit actions have sent to it. */
+  isDropped = false;
 
-  readonly receive = (listen: (event: never) => void): void => void this.#listeners.add(listen);
-
-  send(event: object): void {
-    if (this.#early !== undefined) this.#early.push(event);
-    else for (const listen of this.#listeners) listen(event as never);
+  constructor(id: string, parent: Receiver) {
+    this.#id = id;
+    this.#parent = parent;
   }
 
-  /** Called when the actor has had the chance to register its listeners. */
-  open(): void {
+  start(work: Work, input: unknown): void {
+    if (this.isDropped) return;
+    const send = (event: object) => !this.#hasEnded && this.#parent.send(event);
+    const receive = (listen: (event: never) => void) => void this.#listeners.add(listen);
+    this.#guarded(() => {
+      const result = work(input as never, { send, receive, signal: this.#controller.signal });
+      if (typeof result === 'function') this.#end = result;
+      else if (result)
+        Promise.resolve(result).then(
+          (output) => this.isDropped || this.#finish('done', { output }),
+          (error) => this.isDropped || this.#finish('error', { error }),
+        );
+    });
     const early = this.#early ?? [];
     this.#early = undefined;
     for (const event of early) this.send(event);
+  }
+
+  send(event: object): void {
+    if (this.#early !== undefined) this.#early.push(event);
+    else if (!this.#hasEnded)
+      this.#guarded(() => {
+        for (const listen of this.#listeners) listen(event as never);
+      });
+  }
+
+  stop(): void {
+    if (this.#hasEnded) return;
+    this.#controller.abort();
+    this.#guarded(() => this.#end?.());
+    this.#hasEnded = true;
+  }
+
+  #guarded(run: () => void): void {
+    try {
+      run();
+    } catch (error) {
+      this.#finish('error', { error });
+    }
+  }
+
+  #finish(kind: 'done' | 'error', result: object): void {
+    if (this.#hasEnded) return;
+    this.#hasEnded = true;
+    this.#parent.send({ type: `xstate.${kind}.actor.${this.#id}`, ...result, actorId: this.#id });
   }
 }
 
@@ -115,7 +190,10 @@ class Actor<State extends AnyState, Event, Emitted, Input> implements Receiver {
   readonly #input: Input;
   readonly #options: Settings<State>;
   readonly #timers = new Map<string, ReturnType<typeof setTimeout>>();
+  readonly #work: ReadonlyMap<string, Work>;
+  /** By its id, the actor that was invoked last. An earlier one with that id goes on, as in XState. */
   readonly #running = new Map<string, Running>();
+  #startCount = 0;
   readonly #listeners = new Set<(event: Emitted) => void>();
   readonly #queue: (Event | string)[] = [];
   /** The outgoing effects of the current step, which are held back until the context is saved. */
@@ -133,7 +211,12 @@ class Actor<State extends AnyState, Event, Emitted, Input> implements Receiver {
   readonly #effects: Effects<Emitted> = {
     emit: (event) => {
       this.#outbox.push(() => {
-        for (const listen of this.#listeners) listen(event);
+        for (const listen of [...this.#listeners])
+          try {
+            listen(event);
+          } catch (error) {
+            report(error);
+          }
       });
     },
     startTimer: (timer, delayMs = this.#chart.delays[timer]) => {
@@ -147,9 +230,9 @@ class Actor<State extends AnyState, Event, Emitted, Input> implements Receiver {
     stop: (id) => {
       const running = this.#running.get(id);
       this.#running.delete(id);
-      // The actor first gets the events that exit actions have sent to it.
-      if (this.#outbox.length > 0) this.#outbox.push(() => running?.end?.());
-      else running?.end?.();
+      if (running === undefined) return;
+      running.isDropped = true;
+      this.#outbox.push(() => running.stop());
     },
     send: (to, event, delayMs, id) => this.#send({ to: this.#addressed(to), event }, delayMs, id),
     self: this,
@@ -164,10 +247,13 @@ class Actor<State extends AnyState, Event, Emitted, Input> implements Receiver {
     this.#chart = chart;
     this.#input = input;
     this.#options = options;
+    const actors = Object.entries(options.actors ?? {});
+    this.#work = new Map(actors.map(([name, logic]) => [name, workOf(name, logic, this.#effects.system)]));
   }
 
   start(): void {
-    this.#finish(this.#chart.start(this.#input, this.#effects));
+    if (this.#state !== undefined || this.#isStopped) return;
+    this.#step(() => this.#chart.start(this.#input, this.#effects));
     this.#takeSteps();
   }
 
@@ -185,27 +271,45 @@ class Actor<State extends AnyState, Event, Emitted, Input> implements Receiver {
     return this.#state;
   }
 
-  /** Handles no more events, and cancels all timers. */
+  /** Handles no more events, cancels all timers, and stops the invoked actors. */
   stop(): void {
-    for (const timer of this.#timers.keys()) this.#effects.cancelTimer(timer);
-    for (const id of this.#running.keys()) this.#effects.stop(id);
+    this.#halt();
+    for (const child of this.#running.values()) child.stop();
+  }
+
+  #halt(): void {
     this.#isStopped = true;
+    for (const timer of this.#timers.keys()) this.#effects.cancelTimer(timer);
   }
 
   readonly #receive = (event: Event | string): void => {
-    this.#queue.push(event);
-    if (!this.#isWaiting && !this.#isStopped) this.#takeSteps();
+    if (!this.#isStopped) this.#queue.push(event);
+    if (!this.#isWaiting) this.#takeSteps();
   };
 
   #takeSteps(): void {
     this.#isWaiting = true;
     while (this.#queue.length > 0 && !this.#isStopped) {
       const event = this.#queue.shift() as Event | string;
-      this.#hasReacted = false;
-      this.#finish(this.#chart.step(this.#state as State, event, this.#effects));
-      if (!this.#hasReacted) this.#failWith(event);
+      this.#step(() => {
+        this.#hasReacted = false;
+        const state = this.#chart.step(this.#state as State, event, this.#effects);
+        const { type, error } = event as { readonly type?: string; readonly error?: unknown };
+        if (!this.#hasReacted && type?.startsWith('xstate.error.actor.')) throw error;
+        return state;
+      });
     }
     this.#isWaiting = false;
+  }
+
+  /** As in XState, an error of the chart, or one that no transition handles, ends the actor. */
+  #step(compute: () => State): void {
+    try {
+      this.#finish(compute());
+    } catch (error) {
+      this.stop();
+      report(error);
+    }
   }
 
   /**
@@ -219,7 +323,10 @@ class Actor<State extends AnyState, Event, Emitted, Input> implements Receiver {
         throw new Error(
           `The chart sends ${JSON.stringify(event)} to ${to ?? 'an actor'}, which does not run.`,
         );
-    if (this.#chart.isDone?.(state)) this.stop();
+    if (this.#chart.isDone?.(state)) {
+      this.#halt();
+      for (const id of this.#running.keys()) this.#effects.stop(id);
+    }
     const outbox = this.#outbox;
     this.#state = state;
     this.#outbox = [];
@@ -231,27 +338,15 @@ class Actor<State extends AnyState, Event, Emitted, Input> implements Receiver {
   }
 
   #invoke(id: string, source: string, input: unknown): void {
-    const work = this.#options.actors?.[source];
+    const work = this.#work.get(source);
     if (work === undefined) throw new Error(`createActor() needs the option actors: { '${source}': … }.`);
-    const running = new Running();
-    const report = (event: object) => {
-      if (this.#running.get(id) === running) this.#receive(event as Event);
-    };
-    const port: Port = { send: report, receive: running.receive };
+    const running = new Running(id, this);
     this.#running.set(id, running);
     // Entry actions run before the actors of their state are invoked, and may send events to them.
     for (const delivery of this.#deliveries) if (delivery.to === id) delivery.to = running;
-    this.#outbox.push(async () => {
-      try {
-        const result = this.#running.get(id) === running && work(input as never, port);
-        if (typeof result === 'function') running.end = result;
-        running.open();
-        if (result && typeof result !== 'function')
-          report({ type: `xstate.done.actor.${id}`, output: await result });
-      } catch (error) {
-        report({ type: `xstate.error.actor.${id}`, error });
-      }
-    });
+    // XState starts the first children before it runs any other effect.
+    const position = this.#state === undefined ? this.#startCount++ : this.#outbox.length;
+    this.#outbox.splice(position, 0, () => running.start(work, input));
   }
 
   /** Resolves the special targets of XState: '#_parent', '#_internal', and '#_' before an id. */
@@ -272,15 +367,5 @@ class Actor<State extends AnyState, Event, Emitted, Input> implements Receiver {
     };
     if (delayMs === undefined) this.#outbox.push(deliver);
     else this.#timers.set(id, setTimeout(expire, delayMs));
-  }
-
-  /** As in XState, an actor ends if no transition handles the failure of an invoked actor. */
-  #failWith(event: Event | string): void {
-    const { type, error } = event as { readonly type?: string; readonly error?: unknown };
-    if (!type?.startsWith('xstate.error.actor.')) return;
-    this.stop();
-    setTimeout(() => {
-      throw error;
-    });
   }
 }

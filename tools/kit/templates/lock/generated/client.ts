@@ -16,6 +16,8 @@ type On<Type extends ClientEvent['type']> = Extract<ClientEvent, { type: Type }>
 type ClientEffects = Effects<ClientEmitted>;
 type Context = Client['context'];
 
+const initialContext: Context = { token: 0 };
+
 function enterWaiting(effects: ClientEffects): void {
   effects.emit({ type: 'Acquire', to: 'server' });
   effects.startTimer('retry');
@@ -78,7 +80,7 @@ function ignored(client: Client, transition: number, effects: ClientEffects): Cl
 
 export const client: Chart<Client, ClientEvent, ClientEmitted, undefined> = {
   delays: { retry: 2_000, lease: 10_000 },
-  start: () => ({ value: 'idle', context: { token: 0 } }),
+  start: () => ({ value: 'idle', context: initialContext }),
   step(state, event, effects) {
     if (event === 'retry') return state.value === 'waiting' ? waitingAfterRetry(state, effects) : state;
     if (event === 'lease') return state.value === 'holding' ? holdingAfterLease(state, effects) : state;

@@ -1,0 +1,221 @@
+/**
+ * The compiled file has copies of what the chart needs, and leaves the rest of the chart's file behind. That
+ * is exact only for literals, types and functions of those, and for what nothing that is left behind can
+ * reach. This refuses everything else.
+ */
+
+import { type ChartSyntax, keyOf } from '../../generate/chart-syntax.ts';
+import { calleeOf, unwrapped } from '../../generate/machine-calls.ts';
+import { callsIn, Node, type SourceFile, ts } from '../../generate/spec-source.ts';
+import { codeOf, isFunction } from './chart-functions.ts';
+import { runsCode } from './constants.ts';
+import { scopeOf } from './copy-code.ts';
+import type { OuterNames } from './outer-names.ts';
+import type { ProjectChart } from './project-chart.ts';
+import { declarationOf, originOf, type Reached, reachedFrom, statementsOf } from './reached-code.ts';
+import { builtInOf, unreadable } from './read-code.ts';
+
+const ownModule = 'a module of its own that does not use XState';
+
+/** Call it after the chart was written. */
+export function checkCopies(model: ProjectChart, outer: OuterNames): void {
+  const { syntax } = model;
+  const read = syntax.variablesRead.filter((each) => !outer.imported.has(each));
+  const held = new Set([...outer.copied, ...read, ...checkStructure(model, outer)]);
+  const compiled = reachedFrom(outer.used);
+  const files = new Set([syntax.file, ...[...held].map((each) => each.getSourceFile())]);
+  const running = [...files].flatMap(runningCodeOf).filter((code) => !outer.copied.has(code));
+  for (const code of running) {
+    const shared = sharedBy(code, held, outer.canImport(code.getSourceFile()) ? undefined : compiled);
+    if (shared === undefined) continue;
+    outer.refuse(code, {
+      problem: `This code runs when its file is loaded, and the compiled chart would lack its effect on '${shared}'.`,
+      fix: `Move it to ${ownModule}, with the variables that it changes, and import that.`,
+    });
+  }
+  const logic = [...files]
+    .flatMap(callsIn)
+    .filter((call) => /^from(?:Promise|Callback|Transition|(?:Event)?Observable)$/.test(calleeOf(call)));
+  const exported = [...files].flatMap((file) => [...file.getExportedDeclarations().values()].flat());
+  const leftBehind = reachedFrom([...exported, ...logic], withoutCharts).code;
+  for (const copy of [...outer.copied].filter((each) => leftBehind.has(each) && hasIdentity(each, files)))
+    outer.refuse(copy, {
+      problem: `'${nameOf(copy)}' has an identity or a state that other code shares, and the compiled chart would get a copy.`,
+      fix: `Export it from ${ownModule}, and import it from there.`,
+    });
+}
+
+/** The compiler copies the code of these, but takes all other parts of a chart from the loaded machine. */
+const valueKeys = /^(?:context|description|input|meta|output|params|schemas|src|types)$/;
+const ruleKeys = /^(?:actions|entry|exit|guard)$/;
+
+/** The key of a property of a chart. Those below `states`, `on` and `after` are the user's names instead. */
+function chartKeyOf(node: Node): string {
+  if (!Node.isObjectLiteralExpression(node.getParent()) || Node.isSpreadAssignment(node)) return '';
+  const owner = node.getParent()?.getParent();
+  const isName = Node.isPropertyAssignment(owner) && /^(?:after|on|states)$/.test(keyOf(owner));
+  return isName ? '' : keyOf(node as Parameters<typeof keyOf>[0]);
+}
+
+/** What may differ between the process that compiles a value and the one that runs it, if anything. */
+export function changingIn({ code, outside }: Reached): Node | undefined {
+  return outside.find((name) => !name.getText().endsWith('Error')) ?? [...code].find(isVariable);
+}
+
+/** Refuses states, names and targets that are not constant. Returns the code that they come from. */
+function checkStructure({ syntax, chart }: ProjectChart, { refuse }: OuterNames): ReadonlySet<Node> {
+  const decides = (rule: Node) =>
+    Node.isSpreadElement(rule) || Node.isConditionalExpression(rule) || Node.isBinaryExpression(rule);
+  const partsOf = (node: Node) => {
+    if (valueKeys.test(chartKeyOf(node))) return [];
+    if (ruleKeys.test(chartKeyOf(node)))
+      return syntax
+        .elementsOf(codeOf(node))
+        .map((rule) => syntax.resolve(rule))
+        .filter(decides);
+    if (Node.isSpreadAssignment(node) && mayOverride(syntax, node)) refuse(node, unreadable('This spread'));
+    return undefined;
+  };
+  // A delay whose code is found is evaluated when the program runs. One in a computed object is not.
+  const isUnread = (timer: string) =>
+    syntax.isUnreadableInSetup(['delays', timer]) || !syntax.findInSetup(['delays', timer]);
+  const delays = [...chart.delays.keys()].some(isUnread)
+    ? (syntax.findInSetup(['delays'])?.value ?? syntax.options)
+    : [];
+  const reached = reachedFrom([syntax.find([])?.value ?? [], delays].flat(), partsOf);
+  const changing = changingIn(reached);
+  if (changing !== undefined)
+    refuse(changing, {
+      problem: `The states, names or delays of the chart depend on '${nameOf(changing)}', which the compiler would read only once.`,
+      fix: 'Use a literal. Decide in a guard instead, and give a delay a name: setup({ delays: { timeout: … } }).',
+    });
+  return reached.code;
+}
+
+/** True for a computed spread with code of a chart, which could replace the code that stands before it. */
+function mayOverride(syntax: ChartSyntax, spread: Node & { getExpression(): Node }): boolean {
+  if (Node.isObjectLiteralExpression(syntax.resolve(spread.getExpression()))) return false;
+  const earlier = spread
+    .getPreviousSiblings()
+    .map(chartKeyOf)
+    .filter((key) => valueKeys.test(key) || ruleKeys.test(key));
+  return [...reachedFrom([spread]).code].some((code) =>
+    code.getDescendants().some((each) => earlier.includes(chartKeyOf(each))),
+  );
+}
+
+/** The definition of a chart is compiled, so it is not left behind. */
+const withoutCharts = (node: Node) =>
+  /^(?:createMachine|createStateConfig|provide|setup)$/.test(calleeOf(node)) || builtInOf(node)
+    ? []
+    : undefined;
+
+/** The statements and initializers that run when the file is loaded. */
+function runningCodeOf(file: SourceFile): readonly Node[] {
+  const initializers = file.getVariableDeclarations().filter((each) => runsCode(each) && !definesChart(each));
+  return [...statementsOf(file), ...initializers];
+}
+
+/** No other code can change what these do. */
+const isInert = (name: Node) =>
+  /^(?:console|Date|Math|Promise|Symbol|(?:set|clear)(?:Timeout|Interval)|\w*Error)$/.test(name.getText());
+
+/**
+ * The name of something through which code that is left behind may affect the chart. `compiled` is undefined
+ * for the code of a module that the compiled chart imports.
+ */
+function sharedBy(code: Node, held: ReadonlySet<Node>, compiled: Reached | undefined): string | undefined {
+  const own = reachedFrom([code], withoutCharts);
+  const others = [...own.code].filter((each) => each !== code);
+  const changed = [...own.code].flatMap(changesIn);
+  // A declaration that is used and calls no function of the project is taken for a computation.
+  const isUsed =
+    Node.isVariableDeclaration(code) && (code.isExported() || code.findReferencesAsNodes().length > 0);
+  const onlyReads = isUsed && changed.length === 0 && !others.some(isCallable) && own.outside.every(isInert);
+  const object = others.find((each) => held.has(each) && !onlyReads && (isVariable(each) || isObject(each)));
+  if (object !== undefined || compiled === undefined) return object && nameOf(object);
+  const patched = changed.find(
+    (name) => declarationOf(name) === undefined && originOf(name) === name.getText(),
+  );
+  const origins = own.outside.filter((name) => !isInert(name)).map(originOf);
+  const outer = compiled.outside.find(
+    (name) => !isInert(name) && (isUsed ? origins.includes(originOf(name)) : origins.length > 0),
+  );
+  const state = others.find(
+    (each) => compiled.code.has(each) && (isVariable(each) || (!onlyReads && isObject(each))),
+  );
+  const found =
+    outer ?? state ?? (/^(?:globalThis|[A-Z]\w+)$/.test(patched?.getText() ?? '') ? patched : undefined);
+  return found && nameOf(found);
+}
+
+/** False if two copies of a declaration cannot be told apart. */
+function hasIdentity(declaration: Node, files: ReadonlySet<SourceFile>): boolean {
+  if (!Node.isVariableDeclaration(declaration)) return Node.isClassDeclaration(declaration);
+  if ([...files].flatMap(changesIn).some((name) => declarationOf(name) === declaration)) return true;
+  if (!runsCode(declaration)) return false;
+  const { code, outside } = reachedFrom([declaration]);
+  // The environment is the same for both copies.
+  return (
+    outside.some((name) => name.getText() !== 'process') ||
+    (!isPrimitive(declaration) && [...code].some((each) => each !== declaration && isCallable(each)))
+  );
+}
+
+const nameOf = (node: Node) => (Node.hasName(node) ? node.getName() : node.getText());
+
+const isVariable = (node: Node) =>
+  Node.isVariableDeclaration(node) &&
+  node.getVariableStatement()?.getDeclarationKind() !== 'const' &&
+  !definesChart(node);
+
+const definesChart = (node: Node) =>
+  Node.isVariableDeclaration(node) && withoutCharts(unwrapped(node.getInitializer() ?? node)) !== undefined;
+
+const isCallable = (node: Node) =>
+  Node.isClassDeclaration(node) ||
+  isFunction(Node.isVariableDeclaration(node) ? unwrapped(node.getInitializer() ?? node) : node);
+
+const isPrimitive = (node: Node) => {
+  const type = node.getType();
+  return (type.isUnion() ? type.getUnionTypes() : [type]).every((each) => !(each.isObject() || each.isAny()));
+};
+
+const isObject = (node: Node) =>
+  Node.isClassDeclaration(node) ||
+  (Node.isVariableDeclaration(node) && !isCallable(node) && !definesChart(node) && !isPrimitive(node));
+
+/** The top-level names whose values this code changes in place. */
+function changesIn(code: Node): readonly Node[] {
+  return code
+    .getDescendants()
+    .flatMap((node) => rootOf(targetOf(node)) ?? [])
+    .filter((root) => Node.isIdentifier(root) && scopeOf(root) === undefined);
+}
+
+/** The methods that change an array, a Map or a Set. */
+const mutators = /^(add|clear|copyWithin|delete|fill|pop|push|reverse|set|shift|sort|splice|unshift)$/;
+
+/** What an assignment or a call of a built-in function changes. */
+function targetOf(node: Node): Node | undefined {
+  if (Node.isDeleteExpression(node)) return node.getExpression();
+  if (Node.isPrefixUnaryExpression(node) || Node.isPostfixUnaryExpression(node))
+    return /^(?:\+\+|--)|(?:\+\+|--)$/.test(node.getText()) ? node.getOperand() : undefined;
+  if (Node.isCallExpression(node)) {
+    if (node.getExpression().getText() === 'Object.assign') return node.getArguments()[0];
+    return mutators.test(calleeOf(node)) && node.getExpression().getText().includes('.')
+      ? node.getExpression()
+      : undefined;
+  }
+  if (!Node.isBinaryExpression(node)) return undefined;
+  const operator = node.getOperatorToken().getKind();
+  const assigns = operator >= ts.SyntaxKind.FirstAssignment && operator <= ts.SyntaxKind.LastAssignment;
+  return assigns ? node.getLeft() : undefined;
+}
+
+/** `guards` for `guards.isOpen`. */
+function rootOf(written: Node | undefined): Node | undefined {
+  const node = written && unwrapped(written);
+  const isMember = Node.isPropertyAccessExpression(node) || Node.isElementAccessExpression(node);
+  return isMember ? rootOf(node.getExpression()) : node;
+}

@@ -1,0 +1,101 @@
+/**
+ * Follows the names in a piece of code, to find the declarations and the outside world that it depends on.
+ */
+
+import { importOf } from '../../generate/machine-calls.ts';
+import { Node, type SourceFile } from '../../generate/spec-source.ts';
+import { isReference, scopeOf } from './copy-code.ts';
+
+export type Declaration = NonNullable<ReturnType<typeof declarationIn>>;
+
+export interface Reached {
+  /** The roots, and the top-level code of the project that they name, directly or not. */
+  readonly code: ReadonlySet<Node>;
+  /** The names of globals and of packages in that code, except those of XState and those on `builtIns`. */
+  readonly outside: readonly Node[];
+}
+
+/** The globals that compute the same data in every process. `Math.random` is the exception. */
+const builtIns =
+  /^(?:Array|BigInt|Boolean|Infinity|JSON|Map|Math|NaN|Number|Object|RegExp|Set|String|isNaN|parse(?:Int|Float)|undefined)$/;
+
+/** `partsOf` returns what to follow in the place of a node, or undefined to follow all of it. */
+export function reachedFrom(
+  roots: readonly Node[],
+  partsOf: (node: Node) => readonly Node[] | undefined = () => undefined,
+): Reached {
+  const code = new Set(roots);
+  const outside: Node[] = [];
+  const follow = (name: Node) => {
+    const declared = declarationOf(name);
+    const module = importOf(name.getSourceFile(), name.getText())?.declaration.getModuleSpecifierSourceFile();
+    const isBuiltIn = builtIns.test(name.getText()) && name.getParent()?.getText() !== 'Math.random';
+    if (declared !== undefined) code.add(declared);
+    else if (module !== undefined) for (const each of module.getStatements()) code.add(each);
+    else if (!isBuiltIn && originOf(name) !== 'xstate') outside.push(name);
+  };
+  const visit = (node: Node): void => {
+    if (
+      Node.isImportDeclaration(node) ||
+      (Node.isTypeNode(node) && !Node.isExpressionWithTypeArguments(node))
+    )
+      return;
+    if (Node.isMetaProperty(node)) outside.push(node);
+    else if (!Node.isIdentifier(node)) (partsOf(node) ?? node.forEachChildAsArray()).forEach(visit);
+    else if ((code.has(node) || isReference(node)) && scopeOf(node) === undefined) follow(node);
+  };
+  for (const node of code) visit(node);
+  return { code, outside };
+}
+
+/** The module that a name is imported from, or else the name itself. */
+export const originOf = (name: Node): string =>
+  importOf(name.getSourceFile(), name.getText())?.declaration.getModuleSpecifierValue() ?? name.getText();
+
+/** What a top-level name refers to, in its own file or in another one of the project. */
+export function declarationOf(name: Node): Declaration | undefined {
+  const own = declarationIn(name.getSourceFile(), name.getText());
+  if (own !== undefined) return own;
+  const imported = importOf(name.getSourceFile(), name.getText());
+  const from = imported?.declaration.getModuleSpecifierSourceFile();
+  return from && imported && exportOf(from, imported.name);
+}
+
+export function declarationIn(file: SourceFile, name: string) {
+  return (
+    file.getVariableDeclaration(name) ??
+    file.getFunction(name) ??
+    file.getClass(name) ??
+    file.getEnum(name) ??
+    file.getInterface(name) ??
+    file.getTypeAlias(name) ??
+    file.getModule(name)
+  );
+}
+
+/** The declaration that a project file exports under a name, following re-exports. */
+export function exportOf(file: SourceFile, name: string): Declaration | undefined {
+  const [found] = file.getExportedDeclarations().get(name) ?? [];
+  const isKnown =
+    Node.isVariableDeclaration(found) ||
+    Node.isFunctionDeclaration(found) ||
+    Node.isClassDeclaration(found) ||
+    Node.isEnumDeclaration(found) ||
+    Node.isInterfaceDeclaration(found) ||
+    Node.isTypeAliasDeclaration(found);
+  return isKnown ? found : undefined;
+}
+
+/** The top-level statements that declare nothing, and so are there for their effects. */
+export const statementsOf = (file: SourceFile): readonly Node[] =>
+  file
+    .getStatements()
+    .filter(
+      (each) =>
+        !(
+          Node.isExportable(each) ||
+          Node.isImportDeclaration(each) ||
+          Node.isExportDeclaration(each) ||
+          Node.isExportAssignment(each)
+        ),
+    );

@@ -1,8 +1,8 @@
 /** The actor that runs compiled charts: queue, timers, storage and invoked work. */
 
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createMachine } from 'xstate';
-import { type Chart, createActor } from '../../../tools/kit/compiler/templates/actor.ts';
+import { type Chart, createActor, type Port } from '../../../tools/kit/compiler/templates/actor.ts';
 
 interface Bell {
   readonly value: 'quiet' | 'ringing';
@@ -185,4 +185,37 @@ it('refuses logic that only XState can run, instead of failing when it is invoke
   expect(() => createActor(bell, { actors: { ask: createMachine({}) } })).toThrow(
     "Cannot run the actor 'ask'",
   );
+});
+
+describe('while a context is being saved, work', () => {
+  function savingBell() {
+    const saved = Promise.resolve();
+    const end = vi.fn();
+    const ports: Port[] = [];
+    const ask = (_: never, port: Port) => ports.push(port) && end;
+    const actor = createActor(bell, { save: () => saved, actors: { ask: ask as never } });
+    actor.start();
+    actor.send({ type: 'Asked' });
+    return { actor, ports, end };
+  }
+
+  it('does not start after the actor has stopped', async () => {
+    const { actor, ports } = savingBell();
+
+    actor.stop();
+    await vi.runAllTimersAsync();
+
+    expect(ports).toEqual([]);
+  });
+
+  it('whose state was left sends no events, and is ended by stop', async () => {
+    const { actor, ports, end } = savingBell();
+    await vi.runAllTimersAsync();
+    actor.send({ type: 'Pressed' });
+
+    ports[0]?.send({ type: 'Pressed' });
+    actor.stop();
+
+    expect([actor.getSnapshot()?.context.rings, end.mock.calls.length]).toEqual([1, 1]);
+  });
 });

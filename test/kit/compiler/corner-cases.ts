@@ -318,6 +318,10 @@ export const refusedCharts: Readonly<Record<string, readonly [problem: string, t
       'const small = new Set<number>();\nfor (const n of [0, 1]) small.add(n);',
     ),
   ],
+  randomSource: [
+    "The states, names or delays of the chart depend on 'Math'",
+    fileOf("invoke: { src: Math.random() < 2 ? 'load' : 'load' }"),
+  ],
   computedBranches: [
     'These actions cannot be read',
     fileOf(

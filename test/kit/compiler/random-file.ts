@@ -42,6 +42,20 @@ const FORMS: readonly Form[] = [
   { top: "import './setup.ts';", value: 'scaled(2)' },
   { value: 'limits.most' },
   { top: 'export const touch = () => new Refused();', value: 'Number(error instanceof Refused)' },
+  { top: "import './script.ts';", value: "Number(Reflect.get(globalThis, 'chartScript'))" },
+  { top: `const most = ${environment};\nexport const port = ${environment};`, value: 'most' },
+  {
+    top: 'const sizes = [1, 2];\nconst half = (n: number) => n / 2;\nexport const halves = sizes.map(half);',
+    value: 'sizes.length',
+  },
+  {
+    top: 'const api = { tries: 2 };\nexport const load = fromPromise(() => fetch(`${api.tries}`));',
+    value: 'api.tries',
+  },
+  {
+    top: `const config = { ms: 12, port: ${environment} };`,
+    state: 'after: { [config.ms]: { actions: assign({ n: 9 }) } }',
+  },
   { delay: 'leaseMs' },
   { top: `const waitMs = ${environment};`, delay: 'waitMs * 2' },
   { top: 'const bump = { n: ({ context }: Scope) => context.n + 1 };', action: 'assign({ ...bump })' },
@@ -60,6 +74,11 @@ const FORMS: readonly Form[] = [
   {
     top: 'const rates = { tax: 1 };\nexport const touch = () => { rates.tax++; };',
     value: 'rates.tax',
+    isUnsafe: true,
+  },
+  {
+    top: 'const users = [{ age: 1 }];\nexport const touch = () => { for (const user of users) user.age += 1; };',
+    value: '(users[0]?.age ?? 0)',
     isUnsafe: true,
   },
   { top: 'setFactor(3);', value: 'scaled(2)', isUnsafe: true },

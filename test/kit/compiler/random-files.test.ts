@@ -42,7 +42,10 @@ class Program {
     link: xstate.fromCallback<{ type: string }, number>(({ input, receive, sendBack }) => {
       const run = (what: string, rest: number) => {
         this.log.push(`${what} ${input}`);
-        if (input % 11 === rest) throw new Error('thrown by a callback');
+        if (input % 11 !== rest) return;
+        // XState would deliver the events of a callback that has thrown, even after its state was left.
+        this.#links.length = 0;
+        throw new Error('thrown by a callback');
       };
       run('link', 1);
       this.#links.push(sendBack);
@@ -126,6 +129,7 @@ async function compile(workshop: Workshop, seeds: readonly number[]): Promise<re
 async function logOf(workshop: Workshop, seed: number, side: 'xstate' | 'compiled'): Promise<unknown[]> {
   const program = new Program(seed);
   const { actors } = program;
+  Reflect.deleteProperty(globalThis, 'chartScript');
   // The compiled program loads the chart's file only if it needs an export, so that cannot hide a lost
   // effect.
   const needsFile = side === 'xstate' || randomFile(new SeededRandom(seed)).text.includes('touch');
@@ -156,6 +160,7 @@ it.each(batches)('a compiled file runs as in XState, or is refused: batch %i', a
     workshop.write({
       [`spec/${seed}/order.machine.ts`]: randomFile(new SeededRandom(seed)).text,
       [`spec/${seed}/library.ts`]: LIBRARY,
+      [`spec/${seed}/script.ts`]: "Reflect.set(globalThis, 'chartScript', 4);\n",
       [`spec/${seed}/setup.ts`]: "import { setFactor } from './library.ts';\nsetFactor(3);\n",
     });
 

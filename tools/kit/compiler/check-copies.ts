@@ -5,7 +5,7 @@
  */
 
 import { type ChartSyntax, keyOf } from '../../generate/chart-syntax.ts';
-import { calleeOf, unwrapped } from '../../generate/machine-calls.ts';
+import { calleeOf, definitionOf, unwrapped } from '../../generate/machine-calls.ts';
 import { callsIn, Node, type SourceFile, ts } from '../../generate/spec-source.ts';
 import { codeOf, isFunction } from './chart-functions.ts';
 import { runsCode } from './constants.ts';
@@ -33,12 +33,14 @@ export function checkCopies(model: ProjectChart, outer: OuterNames): void {
       fix: `Move it to ${ownModule}, with the variables that it changes, and import that.`,
     });
   }
-  const logic = [...files]
-    .flatMap(callsIn)
-    .filter((call) => /^from(?:Promise|Callback|Transition|(?:Event)?Observable)$/.test(calleeOf(call)));
+  const logic = [...files].flatMap(callsIn).filter(isLogic);
   const exported = [...files].flatMap((file) => [...file.getExportedDeclarations().values()].flat());
-  const leftBehind = reachedFrom([...exported, ...logic], withoutCharts).code;
-  for (const copy of [...outer.copied].filter((each) => leftBehind.has(each) && hasIdentity(each, files)))
+  const leftBehind = [...exported, ...logic].map((root) => reachedFrom([root], withoutCharts).code);
+  const isShared = (copy: Node) =>
+    leftBehind.some(
+      (code) => code.has(copy) && (hasIdentity(copy, files) || (isObject(copy) && changesObjects(code))),
+    );
+  for (const copy of [...outer.copied].filter(isShared))
     outer.refuse(copy, {
       problem: `'${nameOf(copy)}' has an identity or a state that other code shares, and the compiled chart would get a copy.`,
       fix: `Export it from ${ownModule}, and import it from there.`,
@@ -46,8 +48,8 @@ export function checkCopies(model: ProjectChart, outer: OuterNames): void {
 }
 
 /** The compiler copies the code of these, but takes all other parts of a chart from the loaded machine. */
-const valueKeys = /^(?:context|description|input|meta|output|params|schemas|src|types)$/;
-const ruleKeys = /^(?:actions|entry|exit|guard)$/;
+const valueKeys = /^(?:context|description|input|meta|output|params|schemas|types)$/;
+const ruleKeys = /^(?:actions|entry|exit|guard|src)$/;
 
 /** The key of a property of a chart. Those below `states`, `on` and `after` are the user's names instead. */
 function chartKeyOf(node: Node): string {
@@ -65,7 +67,11 @@ export function changingIn({ code, outside }: Reached): Node | undefined {
 /** Refuses states, names and targets that are not constant. Returns the code that they come from. */
 function checkStructure({ syntax, chart }: ProjectChart, { refuse }: OuterNames): ReadonlySet<Node> {
   const decides = (rule: Node) =>
-    Node.isSpreadElement(rule) || Node.isConditionalExpression(rule) || Node.isBinaryExpression(rule);
+    Node.isSpreadElement(rule) ||
+    Node.isConditionalExpression(rule) ||
+    Node.isBinaryExpression(rule) ||
+    isPrimitive(rule);
+  const fields = new Set<Node>();
   const partsOf = (node: Node) => {
     if (valueKeys.test(chartKeyOf(node))) return [];
     if (ruleKeys.test(chartKeyOf(node)))
@@ -74,7 +80,8 @@ function checkStructure({ syntax, chart }: ProjectChart, { refuse }: OuterNames)
         .map((rule) => syntax.resolve(rule))
         .filter(decides);
     if (Node.isSpreadAssignment(node) && mayOverride(syntax, node)) refuse(node, unreadable('This spread'));
-    return undefined;
+    if (Node.isCallExpression(node) && calleeOf(node) === 'createStateConfig') return node.getArguments();
+    return fieldNamedBy(node, fields);
   };
   // A delay whose code is found is evaluated when the program runs. One in a computed object is not.
   const isUnread = (timer: string) =>
@@ -89,7 +96,18 @@ function checkStructure({ syntax, chart }: ProjectChart, { refuse }: OuterNames)
       problem: `The states, names or delays of the chart depend on '${nameOf(changing)}', which the compiler would read only once.`,
       fix: 'Use a literal. Decide in a guard instead, and give a delay a name: setup({ delays: { timeout: … } }).',
     });
-  return reached.code;
+  return new Set([...reached.code, ...fields]);
+}
+
+/** The code of `timeout` for `config.timeout`, whose other fields do not matter. Adds `config` to `seen`. */
+function fieldNamedBy(node: Node, seen: Set<Node>): readonly Node[] | undefined {
+  const field = Node.isPropertyAccessExpression(node) ? node.getSymbol()?.getValueDeclaration() : undefined;
+  const owner = Node.isPropertyAssignment(field) ? field.getFirstAncestor(Node.isVariableDeclaration) : field;
+  if (field === undefined || !Node.isVariableDeclaration(owner) || isVariable(owner)) return undefined;
+  if (owner !== field && !Node.isObjectLiteralExpression(initializerOf(owner))) return undefined;
+  const isNew = !seen.has(field);
+  seen.add(field).add(owner);
+  return isNew ? field.forEachChildAsArray().slice(1) : [];
 }
 
 /** True for a computed spread with code of a chart, which could replace the code that stands before it. */
@@ -110,9 +128,14 @@ const withoutCharts = (node: Node) =>
     ? []
     : undefined;
 
+const isLogic = (node: Node) =>
+  /^from(?:Promise|Callback|Transition|(?:Event)?Observable)$/.test(calleeOf(node));
+
 /** The statements and initializers that run when the file is loaded. */
 function runningCodeOf(file: SourceFile): readonly Node[] {
-  const initializers = file.getVariableDeclarations().filter((each) => runsCode(each) && !definesChart(each));
+  const initializers = file
+    .getVariableDeclarations()
+    .filter((each) => runsCode(each) && !definesChart(each) && !isLogic(initializerOf(each)));
   return [...statementsOf(file), ...initializers];
 }
 
@@ -128,16 +151,21 @@ function sharedBy(code: Node, held: ReadonlySet<Node>, compiled: Reached | undef
   const own = reachedFrom([code], withoutCharts);
   const others = [...own.code].filter((each) => each !== code);
   const changed = [...own.code].flatMap(changesIn);
-  // A declaration that is used and calls no function of the project is taken for a computation.
+  // Reading the environment affects nothing.
+  const origins = own.outside
+    .filter(
+      (name) => !isInert(name) && (name.getParent()?.getText() !== 'process.env' || changed.includes(name)),
+    )
+    .map(originOf);
+  // A declaration that is used, and changes nothing that the compiler can see, is taken for a computation.
   const isUsed =
     Node.isVariableDeclaration(code) && (code.isExported() || code.findReferencesAsNodes().length > 0);
-  const onlyReads = isUsed && changed.length === 0 && !others.some(isCallable) && own.outside.every(isInert);
+  const onlyReads = isUsed && changed.length === 0 && !changesObjects(own.code) && origins.length === 0;
   const object = others.find((each) => held.has(each) && !onlyReads && (isVariable(each) || isObject(each)));
   if (object !== undefined || compiled === undefined) return object && nameOf(object);
   const patched = changed.find(
     (name) => declarationOf(name) === undefined && originOf(name) === name.getText(),
   );
-  const origins = own.outside.filter((name) => !isInert(name)).map(originOf);
   const outer = compiled.outside.find(
     (name) => !isInert(name) && (isUsed ? origins.includes(originOf(name)) : origins.length > 0),
   );
@@ -158,9 +186,15 @@ function hasIdentity(declaration: Node, files: ReadonlySet<SourceFile>): boolean
   // The environment is the same for both copies.
   return (
     outside.some((name) => name.getText() !== 'process') ||
-    (!isPrimitive(declaration) && [...code].some((each) => each !== declaration && isCallable(each)))
+    (!isPrimitive(declaration) &&
+      [...code].some(
+        (each) => Node.isClassDeclaration(each) || (isCallable(each) && hasMethods(declaration)),
+      ))
   );
 }
+
+const initializerOf = (node: Node) =>
+  Node.isVariableDeclaration(node) ? unwrapped(node.getInitializer() ?? node) : node;
 
 const nameOf = (node: Node) => (Node.hasName(node) ? node.getName() : node.getText());
 
@@ -170,20 +204,44 @@ const isVariable = (node: Node) =>
   !definesChart(node);
 
 const definesChart = (node: Node) =>
-  Node.isVariableDeclaration(node) && withoutCharts(unwrapped(node.getInitializer() ?? node)) !== undefined;
+  Node.isVariableDeclaration(node) && withoutCharts(initializerOf(node)) !== undefined;
 
-const isCallable = (node: Node) =>
-  Node.isClassDeclaration(node) ||
-  isFunction(Node.isVariableDeclaration(node) ? unwrapped(node.getInitializer() ?? node) : node);
+const isCallable = (node: Node) => Node.isClassDeclaration(node) || isFunction(initializerOf(node));
 
 const isPrimitive = (node: Node) => {
   const type = node.getType();
   return (type.isUnion() ? type.getUnionTypes() : [type]).every((each) => !(each.isObject() || each.isAny()));
 };
 
+/** A function that returns one of these may keep a state in its variables. */
+function hasMethods(node: Node): boolean {
+  const type = node.getType();
+  const members = type.isArray() ? [] : type.getProperties().map((each) => each.getTypeAtLocation(node));
+  return [type, ...members].some((each) => each.isAny() || each.getCallSignatures().length > 0);
+}
+
 const isObject = (node: Node) =>
   Node.isClassDeclaration(node) ||
   (Node.isVariableDeclaration(node) && !isCallable(node) && !definesChart(node) && !isPrimitive(node));
+
+/** True if the code changes an object that it may have got from elsewhere, as through a parameter. */
+function changesObjects(code: ReadonlySet<Node>): boolean {
+  const isOwn = (root: Node) => {
+    const value = definitionOf(root);
+    return (
+      scopeOf(root) !== undefined &&
+      (Node.isArrayLiteralExpression(value) ||
+        Node.isObjectLiteralExpression(value) ||
+        Node.isNewExpression(value))
+    );
+  };
+  const targets = [...code].flatMap((each) => each.getDescendants()).flatMap((node) => targetOf(node) ?? []);
+  // An assignment to a plain name changes no object.
+  const changes = targets.filter(
+    (target) => !Node.isIdentifier(target) || Node.isCallExpression(target.getParent()),
+  );
+  return changes.some((target) => !isOwn(rootOf(target) ?? target));
+}
 
 /** The top-level names whose values this code changes in place. */
 function changesIn(code: Node): readonly Node[] {

@@ -2,6 +2,7 @@
  * Resolves the free variables of copied code: the generated file imports their declarations, or copies them.
  */
 
+import { posix } from 'node:path';
 import { type Imported, importOf, isDestructuring } from '../../generate/machine-calls.ts';
 import type { Importable, Printer } from '../../generate/printer.ts';
 import type { Refusals } from '../../generate/refusal.ts';
@@ -165,10 +166,11 @@ export class OuterNames {
       const from = each.getModuleSpecifierSourceFile();
       const specifier = each.getModuleSpecifierValue() ?? '';
       const isBare = Node.isImportDeclaration(each) && each.getImportClause() === undefined;
-      if (from === undefined)
-        return isBare && !/\.(?:s?css|less)$/.test(specifier)
-          ? { name: '', file: specifier, isPackage: true }
-          : [];
+      if (isBare ? /\.(?:s?css|less)$/.test(specifier) : from === undefined || !importsValue(each)) return [];
+      // TypeScript does not resolve the name of a file that has no import or export.
+      if (from === undefined && specifier.startsWith('.'))
+        return { name: '', file: posix.join(this.#options.source.pathOf(file), '..', specifier) };
+      if (from === undefined) return { name: '', file: specifier, isPackage: true };
       const inner = this.effectImports(from, seen);
       if (!this.canImport(from)) return inner;
       const hasEffect = isBare || inner.length > 0 || statementsOf(from).length > 0;
@@ -238,4 +240,14 @@ function importsOf(file: SourceFile) {
     ...file.getImportDeclarations().filter((each) => !isTypeOnly(each)),
     ...file.getExportDeclarations().filter((each) => each.hasModuleSpecifier() && !each.isTypeOnly()),
   ];
+}
+
+/** False if the file uses only types of this import. TypeScript then removes it, even without `type`. */
+function importsValue(declaration: Node): boolean {
+  const file = declaration.getSourceFile();
+  const isUse = (name: Identifier) =>
+    importOf(file, name.getText())?.declaration === declaration &&
+    !declaration.containsRange(name.getPos(), name.getEnd());
+  const names = file.getDescendants().filter(Node.isIdentifier);
+  return Node.isExportDeclaration(declaration) || names.some((name) => isUse(name) && !isInType(name));
 }

@@ -15,9 +15,11 @@ export interface Reached {
   readonly outside: readonly Node[];
 }
 
-/** The globals that compute the same data in every process. `Math.random` is the exception. */
+/**
+ * The globals that compute the same data in every process. Some members of `Date` do, and not all of `Math`.
+ */
 const builtIns =
-  /^(?:Array|BigInt|Boolean|Infinity|JSON|Map|Math|NaN|Number|Object|RegExp|Set|String|isNaN|parse(?:Int|Float)|undefined)$/;
+  /^(?:Array|BigInt|Boolean|Infinity|JSON|Map|Math|NaN|Number|Object|RegExp|Set|String|isNaN|parse(?:Int|Float)|structuredClone|undefined)$/;
 
 /** `partsOf` returns what to follow in the place of a node, or undefined to follow all of it. */
 export function reachedFrom(
@@ -29,7 +31,10 @@ export function reachedFrom(
   const follow = (name: Node) => {
     const declared = declarationOf(name);
     const module = importOf(name.getSourceFile(), name.getText())?.declaration.getModuleSpecifierSourceFile();
-    const isBuiltIn = builtIns.test(name.getText()) && name.getParent()?.getText() !== 'Math.random';
+    const member = name.getParent()?.getText() ?? '';
+    const isBuiltIn = builtIns.test(name.getText())
+      ? member !== 'Math.random'
+      : /^Date\.(?:parse|UTC)$/.test(member);
     if (declared !== undefined) code.add(declared);
     else if (module !== undefined) for (const each of module.getStatements()) code.add(each);
     else if (!isBuiltIn && originOf(name) !== 'xstate') outside.push(name);

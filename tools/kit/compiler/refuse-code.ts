@@ -67,8 +67,12 @@ function refuseMissingEvents(charts: readonly ProjectChart[], refusals: Refusals
   }
 }
 
-/** A copy of spec/ is checked, but the `paths` of tsconfig.json still lead to the original files. */
-const isOfAlias = ({ lines: [first = ''] }: TypeProblem) => first.includes("is not under 'rootDir'");
+/**
+ * A copy of spec/ is checked. The `paths` of tsconfig.json still lead to the original files, and JavaScript
+ * that is imported for its effect is missing.
+ */
+const isOfAlias = ({ lines: [first = ''] }: TypeProblem) =>
+  /is not under 'rootDir'|side-effect import/.test(first);
 
 /**
  * True for errors about `console` and the timer globals. They are ignored, because a project may lack the

@@ -57,7 +57,10 @@ function refuseFailure(source: ChartSource, syntax: ChartSyntax, error: unknown,
   const thrown = locationInStack(source, error);
   const fix =
     thrown === null ? 'Correct this state: XState refuses it.' : 'Correct this line: it throws the error.';
-  refusals.add(thrown ?? locationOf(message, syntax), problem, fix, grouping);
+  const hint = syntax.file.getFullText().includes('import.meta.env')
+    ? ' Node.js loads the file, and has no import.meta.env: pass such a value as `input`.'
+    : '';
+  refusals.add(thrown ?? locationOf(message, syntax), problem, fix + hint, grouping);
 }
 
 /**

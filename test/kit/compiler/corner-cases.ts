@@ -80,6 +80,11 @@ export const compiledCharts: Readonly<Record<string, string>> = {
     `on: { A: { guard: ({ context }) => context.n < price.cents + total, actions: ${count} } }`,
     'const price = { cents: 1, add: (cents: number) => 1 + cents };\nconst total = price.add(1);',
   ),
+  eventOfAnyType: fileOf(
+    "on: { A: { actions: 'set' } }",
+    '',
+    'actions: { set: assign({ n: ({ event }: any) => event.other ?? 3 }) }',
+  ),
   guardsWithEqualBodies: fileOf(`on: {
     A: { guard: ({ context: { n } }) => n > 1, actions: ${count} },
     B: { guard: ({ event: { n } }) => n > 1, actions: ${count} },

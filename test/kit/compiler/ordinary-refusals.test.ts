@@ -126,3 +126,20 @@ export function createGate(${parameter}) {
   ]);
   expect(charts.map(({ name }) => name)).toEqual(['gate']);
 });
+
+it('refuses a statement with an effect on the chart in an imported file that uses XState', async () => {
+  workshop.write({
+    'spec/limits.ts': 'export const limits = { most: 1 };',
+    'spec/boot.ts': "import 'xstate';\nimport { limits } from './limits.ts';\nlimits.most = 5;",
+    'spec/gate.machine.ts': `import { createMachine } from 'xstate';
+import { limits } from './limits.ts';
+import './boot.ts';
+export const gate = createMachine({ on: { Opened: { guard: () => limits.most > 1 } } });`,
+  });
+
+  const { refusals } = await generateProject(workshop.root, { check: false });
+
+  expect(refusals).toMatchObject([
+    { location: 'spec/boot.ts:3', problem: expect.stringContaining("'limits'") },
+  ]);
+});

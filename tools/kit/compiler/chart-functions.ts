@@ -113,11 +113,13 @@ export class FunctionReader {
         );
       return;
     }
+    // The inlined code may read fields that only some events have.
+    const isAny = parameter.getTypeNode()?.getText() === 'any';
     for (const element of pattern.getElements()) {
       const key = element.getPropertyNameNode()?.getText() ?? element.getName();
       const field = args.fields[key];
       if (field === undefined) this.#refuseField(element, key);
-      else this.#read(element.getNameNode(), field, names);
+      else this.#read(element.getNameNode(), isAny && key === 'event' ? `(${field} as any)` : field, names);
     }
   }
 

@@ -23,14 +23,14 @@ export function checkCopies(model: ProjectChart, outer: OuterNames): void {
   const read = syntax.variablesRead.filter((each) => !outer.imported.has(each));
   const held = new Set([...outer.copied, ...read, ...checkStructure(model, outer)]);
   const compiled = reachedFrom(outer.used);
-  const files = new Set([syntax.file, ...[...held].map((each) => each.getSourceFile())]);
+  const files = new Set([...outer.unloaded, ...[...held].map((each) => each.getSourceFile())]);
   const running = [...files].flatMap(runningCodeOf).filter((code) => !outer.copied.has(code));
   for (const code of running) {
     const shared = sharedBy(code, held, outer.canImport(code.getSourceFile()) ? undefined : compiled);
     if (shared === undefined) continue;
     outer.refuse(code, {
       problem: `This code runs when its file is loaded, and the compiled chart would lack its effect on '${shared}'.`,
-      fix: `Move it to ${ownModule}, with the variables that it changes, and import that.`,
+      fix: `Move it to ${ownModule}, with the variables that it changes, and import that. If the chart does not need it, move it to the program that imports the chart.`,
     });
   }
   const logic = [...files].flatMap(callsIn).filter(isLogic);

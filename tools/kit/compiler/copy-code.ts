@@ -11,7 +11,7 @@ export interface Copied {
 }
 
 /** The code for a variable or one of its fields, such as `context.holder`. */
-export const reference = (text: string): Copied => ({ text, uses: new Set(text.split('.', 1)) });
+export const reference = (text: string): Copied => ({ text, uses: new Set(/[^(. ]+/.exec(text) ?? []) });
 
 /** Maps each parameter of a function to the code that replaces it. */
 export type Replacements = ReadonlyMap<string, Copied>;

@@ -145,15 +145,15 @@ class ChartFile {
     for (const name of ['Chart', 'Effects'])
       if (!new RegExp(`\\b${name}<`).test(`${aliases}${code}`)) printer.drop({ name, file: actorFile });
     printer.print(...types, ...aliases, '', code);
-    checkCopies(this.#model, this.#outer);
     const folder = posix.dirname(`generated/${pathFor(chart)}`);
     // These come first and in their order, because later modules may rely on their effects.
     const imports = this.#outer
       .effectImports(this.#model.syntax.file)
       .map(({ file, isPackage }) => `import '${isPackage ? file : posix.relative(folder, file)}';`);
+    checkCopies(this.#model, this.#outer);
     return printer.file([
       `// Generated from ${chart.source} by \`npx raftchart generate\`. Do not edit.`,
-      ...imports,
+      ...new Set(imports),
     ]);
   }
 

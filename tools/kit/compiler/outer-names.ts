@@ -39,6 +39,10 @@ export class OuterNames {
   readonly used: Identifier[] = [];
   readonly copied = new Set<Node>();
   readonly imported = new Set<Node | undefined>();
+  /**
+   * The files that XState's program would load, and the compiled chart cannot. `effectImports` finds them.
+   */
+  readonly unloaded = new Set<SourceFile>();
   readonly #options: OuterOptions;
   #hasAssertion = false;
   readonly #known = new Map<Declaration, string>();
@@ -162,6 +166,7 @@ export class OuterNames {
   effectImports(file: SourceFile, seen = new Set<SourceFile>()): readonly Importable[] {
     if (seen.has(file)) return [];
     seen.add(file);
+    if (!this.canImport(file)) this.unloaded.add(file);
     return importsOf(file).flatMap((each) => {
       const from = each.getModuleSpecifierSourceFile();
       const specifier = each.getModuleSpecifierValue() ?? '';

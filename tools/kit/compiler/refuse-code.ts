@@ -75,8 +75,10 @@ const isOfAlias = ({ lines: [first = ''] }: TypeProblem) =>
   /is not under 'rootDir'|side-effect import/.test(first);
 
 /**
- * True for errors about `console` and the timer globals. They are ignored, because a project may lack the
- * type declarations for them.
+ * True for errors about `console`, the timer globals and `import.meta.env`. They are ignored, because a
+ * project may lack the type declarations for them.
  */
 const isOfPlatform = ({ lines: [first = ''] }: TypeProblem) =>
-  /^Cannot find name '(?:console|setTimeout|clearTimeout)'/.test(first);
+  /^Cannot find name '(?:console|setTimeout|clearTimeout)'|^Property 'env' does not exist on type 'ImportMeta'/.test(
+    first,
+  );

@@ -155,6 +155,18 @@ describe('the command', () => {
   const utf16 = file('utf16.log', Buffer.from(`\ufeff${written.replaceAll('\n', '\r\n')}`, 'utf16le'));
   const latin = file('latin.ndjson', Buffer.from(ndjson(put, { ...put, client: 'Müller' }), 'latin1'));
 
+  const failedWrite = log('1 :invoke :write 4', '1 :fail :write 4');
+  const mixed = file(
+    'mixed.log',
+    `${written}${failedWrite}${log('2 :invoke :write 5', '3 :invoke :read nil')}`,
+  );
+  const failed = file('failed.log', failedWrite);
+  const failedAppend = file('append.log', log('1 :invoke :append ["k" "a"]', '1 :fail :append ["k" "a"]'));
+  const unanswered = file('unanswered.ndjson', ndjson({ ...put, return: null, output: undefined }));
+  const withoutOutput = { ...put, output: undefined };
+  const answered = file('answered.ndjson', ndjson(withoutOutput, stale));
+  const illegalAnyway = file('anyway.ndjson', ndjson(withoutOutput, put, stale));
+
   const runs: readonly (readonly [number, readonly string[], object, RegExp])[] = [
     [0, [legal], {}, /legal\.log: ok \(cas-register; 1 operations, 1 keys/],
     [1, [legal, cut, illegal], {}, /has no legal position:\n.*b: \{"op":"get","key":"x"\}/],
@@ -163,6 +175,17 @@ describe('the command', () => {
     [2, [latin], {}, /latin\.ndjson:3: not UTF-8: line 3 has the byte 0xFC\. Save the file as UTF-8\./],
     [2, [join(folder, 'none')], {}, /cannot be read/],
     [2, [legal], { steps: 0 }, /undecided: out of steps; .* Judge again/],
+    [0, [mixed], {}, /: ok \(.*\): 1 succeeded, 1 failed, 2 unknown$/],
+    [2, [failed], {}, /undecided: no operation succeeded.*: 0 succeeded, 1 failed, 0 unknown\. Check/],
+    [2, [failedAppend], {}, /undecided: no operation succeeded.*: 0 succeeded, 1 failed, 0 unknown/],
+    [2, [unanswered], {}, /undecided: no operation succeeded.*: 0 succeeded, 0 failed, 1 unknown/],
+    [
+      2,
+      [answered],
+      {},
+      /undecided: 1 operations have a "return" time, but no "output".*first is \[1, ∞\] a:/,
+    ],
+    [1, [illegalAnyway], {}, /: illegal \(.*\): 2 succeeded, 0 failed, 1 unknown/],
   ];
 
   it('escapes control characters in names, keys and values', () => {

@@ -6,6 +6,7 @@ import { progressPrinter, type VerdictOutput, withEscapes } from '../lib/termina
 import type { History } from './formats/history-file.ts';
 import { MalformedHistory } from './formats/malformed-history.ts';
 import { type ReadingOptions, readHistory } from './formats/read-history.ts';
+import { UNKNOWN } from './operation.ts';
 import type { Illegal, Limits, Progress, Verdict } from './verdict.ts';
 
 export const EXIT_OK = 0;
@@ -33,10 +34,16 @@ function judgeFile(path: string, limits: Limits, reading: ReadingOptions, output
     const history = readHistory(readTextFile(path), reading);
     const verdict = history.judge({ ...limits, progress: progressOf(path, output) });
     const seconds = (performance.now() - start) / 1000;
-    output.printVerdict(`${path}: ${verdictText(verdict, history.model, seconds)}`);
-    if (verdict.verdict === 'illegal')
-      for (const line of explanation(verdict, history)) output.printVerdict(`  ${line}`);
-    return { ok: EXIT_OK, illegal: EXIT_ILLEGAL, undecided: EXIT_UNKNOWN }[verdict.verdict];
+    const doubt = doubtAbout(verdict, history);
+    const figures = figuresOf(verdict, history, seconds);
+    if (doubt !== null) {
+      output.printVerdict(`${path}: undecided: ${doubt.reason} ${figures}. ${doubt.fix}`);
+      return EXIT_UNKNOWN;
+    }
+    output.printVerdict(`${path}: ${verdict.verdict} ${figures}`);
+    if (verdict.verdict !== 'illegal') return EXIT_OK;
+    for (const line of explanation(verdict, history)) output.printVerdict(`  ${line}`);
+    return EXIT_ILLEGAL;
   } catch (error) {
     output.printVerdict(`${path}${problemOf(error)}`);
     return EXIT_UNKNOWN;
@@ -62,15 +69,46 @@ function progressOf(path: string, output: VerdictOutput): (progress: Progress) =
 
 const number = (count: number) => count.toLocaleString('en');
 
-function verdictText(verdict: Verdict, model: string, seconds: number): string {
-  const { operations, keys, steps } = verdict;
+function figuresOf({ operations, keys, steps }: Verdict, history: History, seconds: number): string {
   const size = `${number(operations)} operations, ${number(keys)} keys, ${number(steps)} steps`;
-  const figures = `(${model}; ${size}, ${seconds.toFixed(2)} s)`;
-  if (verdict.verdict !== 'undecided') return `${verdict.verdict} ${figures}`;
-  const [first] = verdict.undecidedKeys;
-  const undecided = `${number(verdict.undecidedKeys.length)} keys have no verdict, among them "${first}"`;
-  const fix = 'Judge again with a larger --seconds or --megabytes.';
-  return `undecided: out of ${verdict.limit}; ${undecided} ${figures}. ${fix}`;
+  const unknown = history.operations.filter(({ output }) => output === UNKNOWN).length;
+  const succeeded = history.operations.length - unknown;
+  const outcomes = `${number(succeeded)} succeeded, ${number(history.failed)} failed, ${number(unknown)} unknown`;
+  return `(${history.model}; ${size}, ${seconds.toFixed(2)} s): ${outcomes}`;
+}
+
+interface Doubt {
+  readonly reason: string;
+  readonly fix: string;
+}
+
+/**
+ * Why the history has no verdict, or null. An operation with an unknown outcome fits any order, so it can
+ * hide a violation, but cannot cause one.
+ */
+function doubtAbout(verdict: Verdict, { operations, texts }: History): Doubt | null {
+  if (verdict.verdict === 'illegal') return null;
+  if (verdict.verdict === 'undecided') {
+    const { limit, undecidedKeys: keys } = verdict;
+    return {
+      reason: `out of ${limit}; ${number(keys.length)} keys have no verdict, among them "${keys[0]}"`,
+      fix: 'Judge again with a larger --seconds or --megabytes.',
+    };
+  }
+  const unknown = operations.filter(({ output }) => output === UNKNOWN);
+  const answered = unknown.filter((operation) => operation.return !== null);
+  if (answered[0] !== undefined)
+    return {
+      reason: `${number(answered.length)} operations have a "return" time, but no "output"`,
+      fix:
+        'Record the result, which is {} for a write, or "return":null if the outcome is unknown. ' +
+        `The first is ${texts.operation(answered[0])}`,
+    };
+  if (unknown.length < operations.length) return null;
+  return {
+    reason: 'no operation succeeded, so nothing was checked',
+    fix: 'Check that the clients reach the system, and that their results are recorded.',
+  };
 }
 
 function explanation(verdict: Illegal<unknown, unknown>, { texts, remarks }: History): readonly string[] {

@@ -7,6 +7,8 @@ import type { Illegal, Limits, Verdict } from '../verdict.ts';
 export interface History {
   readonly model: string;
   readonly operations: readonly Operation[];
+  /** The number of operations that certainly had no effect. They are not in `operations`. */
+  readonly failed: number;
   readonly judge: (limits: Limits) => Verdict;
   readonly texts: HistoryTexts;
   /** Notes on the assumptions that an illegal verdict depends on. */
@@ -30,6 +32,7 @@ export function historyOf<State, Input, Output>(
   return {
     model: model.name,
     operations,
+    failed: 0,
     judge: (limits) => judge(judged, model, limits),
     texts,
     remarks: () => [],

@@ -27,11 +27,12 @@ export function readRecordedHistory(events: readonly RecordedEvent[], initial: V
   const kind = kindOf(invocations);
   const keyed = keyReaderFor(invocations);
   const texts = recordedTexts(events);
+  const failed = recorded.filter(({ completion }) => completion?.type === ':fail').length;
   if (kind !== 'appended strings') {
     const isStore = kind === 'store';
     const operations = operationsOf(events, recorded, (each) => registerOutcome(each, keyed, isStore));
     const model = isStore ? register : casRegister;
-    return registerHistory({ model, operations, texts, initial, nothing: 'nil' });
+    return { ...registerHistory({ model, operations, texts, initial, nothing: 'nil' }), failed };
   }
   if (initial !== undefined) {
     throw new MalformedHistory(
@@ -40,11 +41,8 @@ export function readRecordedHistory(events: readonly RecordedEvent[], initial: V
       'Leave out --initial',
     );
   }
-  return historyOf(
-    appendStore,
-    operationsOf(events, recorded, (each) => stringOutcome(each, keyed)),
-    texts,
-  );
+  const operations = operationsOf(events, recorded, (each) => stringOutcome(each, keyed));
+  return { ...historyOf(appendStore, operations, texts), failed };
 }
 
 /** A store without `:append` is checked as one register per key, so its values need not be strings. */

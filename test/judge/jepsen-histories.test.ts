@@ -16,6 +16,8 @@ const done = (action: string, value: string, seen = value): readonly Event[] => 
 const written = done('write', '3');
 const readsThree = done('read', '3');
 const readsFour = done('read', '4');
+const getsNil = done('get', '[:x nil]');
+const getsEmpty = done('get', '[:x nil]', '[:x ""]');
 
 const verdicts: readonly (readonly [string, 'ok' | 'illegal', string])[] = [
   ['a vector of events', 'ok', `[${edn(...written, ...readsThree)}]`],
@@ -173,6 +175,11 @@ const verdicts: readonly (readonly [string, 'ok' | 'illegal', string])[] = [
     ),
   ],
   ['a store of numbers', 'illegal', edn(...done('put', '[:x 1]'), ...done('get', '[:x nil]', '[:x "1"]'))],
+  ['a get of nil after a put of ""', 'illegal', edn(...done('put', '[:x ""]'), ...getsNil)],
+  ['a get of nil after an append of ""', 'illegal', edn(...done('append', '[:x ""]'), ...getsNil)],
+  ['a get of nil before a put of ""', 'ok', edn(...getsNil, ...done('put', '[:x ""]'), ...getsEmpty)],
+  ['a get of nil before an append of ""', 'ok', edn(...getsNil, ...done('append', '[:x ""]'), ...getsEmpty)],
+  ['"" for a missing key, and as a value', 'ok', edn(...getsEmpty, ...done('put', '[:x ""]'), ...getsEmpty)],
   [
     'history.txt',
     'illegal',

@@ -28,9 +28,10 @@ export function readRecordedHistory(events: readonly RecordedEvent[], initial: V
   const keyed = keyReaderFor(invocations);
   const texts = recordedTexts(events);
   const failed = recorded.filter(({ completion }) => completion?.type === ':fail').length;
+  const isEmptyMissing = kind !== 'register' && !tellsEmptyFromMissing(recorded, keyed);
   if (kind !== 'appended strings') {
     const isStore = kind === 'store';
-    const operations = operationsOf(events, recorded, (each) => registerOutcome(each, keyed, isStore));
+    const operations = operationsOf(events, recorded, (each) => registerOutcome(each, keyed, isEmptyMissing));
     const model = isStore ? register : casRegister;
     return { ...registerHistory({ model, operations, texts, initial, nothing: 'nil' }), failed };
   }
@@ -41,7 +42,7 @@ export function readRecordedHistory(events: readonly RecordedEvent[], initial: V
       'Leave out --initial',
     );
   }
-  const operations = operationsOf(events, recorded, (each) => stringOutcome(each, keyed));
+  const operations = operationsOf(events, recorded, (each) => stringOutcome(each, keyed, isEmptyMissing));
   return { ...historyOf(appendStore, operations, texts), failed };
 }
 
@@ -59,6 +60,20 @@ function kindOf(invocations: readonly RecordedEvent[]): 'register' | 'store' | '
   }
   if (stored === undefined) return 'register';
   return invocations.some(({ action }) => action === ':append') ? 'appended strings' : 'store';
+}
+
+/**
+ * A get of a missing key returns "" in Porcupine's histories, and nil in others. The difference matters only
+ * if "" is also written: a get of nil after that has lost the write.
+ */
+function tellsEmptyFromMissing(recorded: readonly RecordedOperation[], keyed: ReadKeyed): boolean {
+  const writesEmpty = ({ invocation }: RecordedOperation) =>
+    invocation.action !== ':get' && keyed(invocation).value === '""';
+  const readsNil = ({ invocation, completion }: RecordedOperation) =>
+    invocation.action === ':get' &&
+    completion?.type === ':ok' &&
+    valueRead(invocation, completion, keyed) === 'nil';
+  return recorded.some(writesEmpty) && recorded.some(readsNil);
 }
 
 /** Uses the position of an event as its time. Leaves out failed operations, because they had no effect. */
@@ -84,13 +99,12 @@ const plainValue = (value: Edn): Value => (value === 'nil' ? null : ednText(valu
 function registerOutcome(
   { invocation, completion }: RecordedOperation,
   keyed: ReadKeyed,
-  isStore: boolean,
+  isEmptyMissing: boolean,
 ): Outcome<CasRegisterInput, RegisterOutput> {
   const { key, value } = keyed(invocation);
   const keyField = key === undefined ? {} : { key };
   const isKnown = completion?.type === ':ok';
-  /** A get of a missing key returns "" in Porcupine's histories, and nil in others. */
-  const storedValue = (text: Edn) => (isStore && text === '""' ? null : plainValue(text));
+  const storedValue = (text: Edn) => (isEmptyMissing && text === '""' ? null : plainValue(text));
   if (invocation.action === ':read' || invocation.action === ':get') {
     const output = isKnown ? { value: storedValue(valueRead(invocation, completion, keyed)) } : UNKNOWN;
     return { input: { op: 'read', ...keyField }, output };
@@ -132,12 +146,15 @@ function checkSameValue(invocation: RecordedEvent, completion: RecordedEvent): v
 function stringOutcome(
   { invocation, completion }: RecordedOperation,
   keyed: ReadKeyed,
+  isEmptyMissing: boolean,
 ): Outcome<AppendStoreInput, AppendStoreOutput> {
   const { key = '', value } = keyed(invocation);
   const isKnown = completion?.type === ':ok';
   if (invocation.action === ':get') {
-    const seen = isKnown ? stringValue(valueRead(invocation, completion, keyed), completion) : '';
-    return { input: { op: 'get', key }, output: isKnown ? { value: seen } : UNKNOWN };
+    if (!isKnown) return { input: { op: 'get', key }, output: UNKNOWN };
+    const read = valueRead(invocation, completion, keyed);
+    const seen = read === 'nil' && !isEmptyMissing ? null : stringValue(read, completion);
+    return { input: { op: 'get', key }, output: { value: seen } };
   }
   if (isKnown) checkSameValue(invocation, completion);
   const op = invocation.action === ':put' ? 'put' : 'append';

@@ -120,6 +120,10 @@ describe('a history file', () => {
     [rounded, 2, 'input.value is 9007199254740992. Make it a string, a number up to 2^53'],
   ];
 
+  it('of an unknown format is refused with a page that the package has', () => {
+    expect(() => readHistory('once upon a time')).toThrow('node_modules/raftchart/docs/commands.md');
+  });
+
   it.each(malformed)('%j is refused with line %i', (text, line, fact) => {
     expect(() => readHistory(text)).toThrow(
       expect.objectContaining({ line, message: expect.stringContaining(fact) }),

@@ -1,4 +1,4 @@
-/** Reads histories in raftchart's own format: a header, and one operation per line. See README.md. */
+/** Reads histories in raftchart's own format: a header, and one operation per line. See docs/commands.md. */
 
 import { z } from 'zod';
 import { appendStore } from '../models/append-store.ts';

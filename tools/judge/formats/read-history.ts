@@ -41,7 +41,7 @@ function readEvents(text: string, head: string) {
   // with one: "[main] INFO".
   if (/^([{(;^#]|\[(\s*$|\s*[[\]{(;^#]|\s+))/.test(head)) return readEdnEvents(text);
   if (hasLogEvents(text)) return readLogEvents(text);
-  const fix = 'Use a Jepsen log, EDN, or the NDJSON format in tools/judge/README.md';
+  const fix = 'Use a Jepsen log, EDN, or the NDJSON format in node_modules/raftchart/docs/commands.md';
   throw new MalformedHistory(1, 'no known format begins like this', fix);
 }
 

@@ -73,7 +73,7 @@ export class ActorRunner {
     });
     for (const cause of tree.errors) this.#rejectUnmodelled(subject, cause);
     const { status, error } = tree.root.getSnapshot();
-    const { taken, hasEffects, notRun, delivered, missingIds, toParent } = tree;
+    const { taken, hasEffects, notRun, delivered, missingIds, missingDelays, toParent } = tree;
     const failure = status === 'error' ? messageOf(error) : null;
     const passed = tree.published.slice(0, -1).map((state) => ({ ...state, actor: this.name }));
     return {
@@ -84,6 +84,7 @@ export class ActorRunner {
       notRun,
       delivered,
       missingIds,
+      missingDelays,
       toParent,
       error: failure,
     };

@@ -111,6 +111,8 @@ export interface ActorStep {
   readonly delivered?: readonly Delivery[];
   /** The ids for which `system.get` has found no actor. */
   readonly missingIds?: readonly string[];
+  /** The named delays that were used, and have no length. */
+  readonly missingDelays?: readonly string[];
   /** The types of the events for the actor's parent, which is not part of the system. */
   readonly toParent?: readonly string[];
 }

@@ -63,6 +63,8 @@ export class ActorTree {
   readonly notRun: UnrunCode[] = [];
   /** The ids for which `system.get` has found no actor. */
   readonly missingIds: string[] = [];
+  /** The named delays that were used, and have no length. */
+  readonly missingDelays: string[] = [];
   /** The states that subscribers of the root have seen, if the step has more than one event. */
   readonly published: ActorState[] = [];
   #hasRelayed = false;
@@ -249,7 +251,7 @@ export class ActorTree {
     const isRoot = this.#members.size === 0;
     const src = isRoot ? '' : srcOf(actor.src, kind === 'machine' || kind === 'reducer');
     this.#members.set(actor, { kind: kind ?? 'callback', src });
-    if (isMachine(logic)) limitMicrosteps(logic);
+    if (isMachine(logic)) this.#watchMachine(logic);
     else if (kind !== 'reducer') this.#replaceLogic(actor, kind ?? 'callback');
     if (this.#isRestoring)
       Object.assign(actor, { _initState: () => Object.assign(actor, { _snapshot: emptySnapshot }) });
@@ -262,6 +264,18 @@ export class ActorTree {
       if (isRoot) this.emitted.push(emitted);
       else if ('to' in emitted) reportImpurity(`emits the message '${emitted.type}' in a child`, emitInRoot);
     };
+  }
+
+  /** XState takes an unknown delay for none, and only its lookup of the name reveals that. */
+  #watchMachine(machine: AnyStateMachine): void {
+    limitMicrosteps(machine);
+    const delays = { ...machine.implementations.delays };
+    machine.implementations.delays = new Proxy(delays, {
+      get: (_, name: string) => {
+        if (delays[name] === undefined) this.missingDelays.push(name);
+        return delays[name];
+      },
+    });
   }
 
   #replaceLogic(actor: LiveActor, kind: LogicKind): void {

@@ -1,11 +1,13 @@
 /** Finds the reasons for the verdict OPEN: the search did not finish, or the system is incomplete. */
 
+import { provideIt } from './actor-tree.ts';
 import type { Coverage } from './coverage.ts';
 import { growthIn } from './growth.ts';
 import { doubtsAboutIdentity } from './identity-doubts.ts';
 import type { Doubt, InputBounds } from './input-bounds.ts';
 import { matches } from './machine-nodes.ts';
 import { analysisOf } from './outside-events.ts';
+import { sourceOfKey } from './plain-data.ts';
 import { defaultCapacity } from './search/links.ts';
 import type { SearchResult } from './search/search-system.ts';
 
@@ -17,6 +19,7 @@ export function doubtsAbout(found: SearchResult, inputs: InputBounds, coverage: 
     ...inputs.doubts,
     ...doubtsAboutSystemIds(found),
     ...doubtsAboutIdentity(found),
+    ...doubtsAboutMissingDelays(found),
     ...doubtsAboutDelays(found),
     // Coverage means little while states are left to explore.
     ...(unexplored.length > 0 ? [] : doubtsAboutProperties(found, coverage)),
@@ -98,6 +101,16 @@ function doubtAboutLimit({ model: { graph }, waiting }: SearchResult): Doubt {
       `Add until: ({ ${actor} }) => ${field} > ${third}\n  Then raise this number as far as the search ` +
       'still finishes: a bug that needs a higher value stays hidden.',
   };
+}
+
+/** XState sends the event at once, so the search has never seen what may happen during the wait. */
+function doubtsAboutMissingDelays({ model: { graph } }: SearchResult): readonly Doubt[] {
+  return graph.steps.list.flatMap(({ result: { before, missingDelays = [] } }) =>
+    missingDelays.map((name) => ({
+      problem: `${before.actor}: the delay ${name} has no length.`,
+      fix: provideIt('delays', sourceOfKey(name)),
+    })),
+  );
 }
 
 /** The longest delay of `setTimeout`, which fires at once for a longer one. */

@@ -1,0 +1,45 @@
+/** What a chart only names, and leaves to the application, prevents the verdict SAFE. */
+
+import { describe, expect, it } from 'vitest';
+import { createMachine, enqueueActions, raise, sendTo } from 'xstate';
+import { system } from '../../../tools/kit/checker/index.ts';
+import { verdictOf } from './verdict.ts';
+
+// The kit finds the source of a system by the names of its actors, so they differ from test to test.
+
+const never = { fails: () => false };
+
+describe('a named delay without a length', () => {
+  const open = /^OPEN.*the delay pause has no length\.\n {2}Fix: .*provide\({ delays: { pause: … } }\)/s;
+  const waiting = createMachine({ initial: 'on', states: { on: { after: { pause: 'off' } }, off: {} } });
+
+  it('makes the verdict OPEN, until it is provided', () => {
+    const provided = waiting.provide({ delays: { pause: 5 } });
+
+    expect(verdictOf(system({ actors: { waiting }, never }))).toMatch(open);
+    expect(verdictOf(system({ actors: { provided }, never }))).toMatch(/^SAFE/);
+  });
+
+  it('counts in raise, sendTo and enqueueActions', () => {
+    const [ring, options] = [{ type: 'Ring' }, { delay: 'pause' as never }];
+    const raising = createMachine({ entry: raise(ring, options) });
+    const sending = createMachine({ entry: sendTo(({ self }) => self, ring, options) });
+    const queueing = createMachine({ entry: enqueueActions(({ enqueue }) => enqueue.raise(ring, options)) });
+
+    expect(verdictOf(system({ actors: { raising }, never }))).toMatch(open);
+    expect(verdictOf(system({ actors: { sending }, never }))).toMatch(open);
+    expect(verdictOf(system({ actors: { queueing }, never }))).toMatch(open);
+  });
+
+  it('counts in a child, even if its parent has a delay of that name', () => {
+    const parent = createMachine({ invoke: { src: waiting } }, { delays: { pause: 5 } });
+
+    expect(verdictOf(system({ actors: { parent }, never }))).toMatch(open);
+  });
+
+  it('does not count if no step reaches it', () => {
+    const idle = createMachine({ initial: 'off', states: { on: { after: { pause: 'off' } }, off: {} } });
+
+    expect(verdictOf(system({ actors: { idle }, never }))).toMatch(/^SAFE/);
+  });
+});

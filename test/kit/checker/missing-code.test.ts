@@ -1,7 +1,7 @@
 /** What a chart only names, and leaves to the application, prevents the verdict SAFE. */
 
 import { describe, expect, it } from 'vitest';
-import { createMachine, enqueueActions, raise, sendTo } from 'xstate';
+import { assign, createMachine, enqueueActions, fromPromise, raise, sendTo } from 'xstate';
 import { system } from '../../../tools/kit/checker/index.ts';
 import { verdictOf } from './verdict.ts';
 
@@ -42,4 +42,24 @@ describe('a named delay without a length', () => {
 
     expect(verdictOf(system({ actors: { idle }, never }))).toMatch(/^SAFE/);
   });
+});
+
+it('an actor that is spawned without logic is an error, even if a parent handles the failure', () => {
+  const spawning = createMachine({ entry: assign({ job: ({ spawn }) => spawn('load') }) });
+  const catching = createMachine({ invoke: { src: spawning, onError: {} } });
+
+  expect(() => verdictOf(system({ actors: { catching }, never }))).toThrow("'load', which has no logic");
+});
+
+it('the result of an empty promise counts as invented, but only if the chart reads it', () => {
+  const reading = createMachine({
+    invoke: [
+      { id: 'load', src: fromPromise(async () => {}), onDone: { guard: ({ event }) => event.output > 3 } },
+      { id: 'save', src: fromPromise(async () => {}), onDone: {} },
+    ],
+  });
+  const values = { reading: { 'load.output': [3, 4] } };
+
+  expect(verdictOf(system({ actors: { reading }, never }))).toMatch(/^NO VIOLATION.*load.output took only/s);
+  expect(verdictOf(system({ actors: { reading }, values, never }))).toMatch(/^SAFE/);
 });

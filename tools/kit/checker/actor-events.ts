@@ -390,8 +390,13 @@ export class ActorEvents {
       }
       // The parent reads the value of an observable as `event.snapshot.context`.
       const path = [field === 'value' ? 'context' : field];
-      const outputs = this.analysis.source.outputsOf(this.#actor, parent, String(src));
-      const types = outputs.length > 0 ? outputs.map(({ type }) => type) : [null];
+      const { source } = this.analysis;
+      const outputs = source.outputsOf(this.#actor, parent, String(src));
+      // A promise that returns nothing, although the chart reads its result, stands in for one that does.
+      const isPlaceholder =
+        outputs.every(({ type }) => type !== null && type.flags & ts.TypeFlags.Void) &&
+        source.readsOutputOf(this.#actor, parent, id);
+      const types = outputs.length > 0 && !isPlaceholder ? outputs.map(({ type }) => type) : [null];
       const isNeverEmpty = outputs.length > 0 && outputs.every((output) => output.isNeverEmpty);
       const valuesOf = (sampler: Sampler) => types.flatMap((type) => sampler.valuesOf({ path, type }));
       return this.#sample([name, id], valuesOf, isNeverEmpty);

@@ -104,6 +104,8 @@ export class ActorRunner {
     const [, guard] = /Guard '(.*)' is not implemented/.exec(reason) ?? [];
     if (guard !== undefined)
       reject(`uses the guard '${guard}', which has no code`, provideIt('guards', guard));
+    const [, src] = /Actor logic '(.*)' not implemented/.exec(reason) ?? [];
+    if (src !== undefined) reject(`starts the actor '${src}', which has no logic`, provideIt('actors', src));
     const [, receiver] = /Unable to send event to actor '(.*)' from machine/.exec(reason) ?? [];
     // An invoked child that is not running is a bug of the chart.
     const isInvoked = nodesOf(this.machine.root).some(({ invoke }) =>

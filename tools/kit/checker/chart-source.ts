@@ -6,7 +6,7 @@
 import { ts } from 'ts-morph';
 import type { AnyStateMachine, AnyTransitionDefinition } from 'xstate';
 import { getOrInsert } from '../../lib/cache.ts';
-import { keysOfState } from '../../lib/chart/state-nodes.ts';
+import { keysOfState, nodesOf } from '../../lib/chart/state-nodes.ts';
 import { eventTypesOf } from './machine-nodes.ts';
 import { isStringValue, typesIn } from './source/event-use.ts';
 import { calleeOf, descendantsOf, isMember, receiverOf, Syntax } from './source/follow-names.ts';
@@ -73,6 +73,18 @@ export class SystemSource {
   outputsOf(actor: string, machine: AnyStateMachine, src: string): readonly Output[] {
     const code = this.#logicOf(actor, machine, src).flatMap((node) => [...this.syntax.reachableFrom(node)]);
     return code.filter(ts.isCallExpression).flatMap((call) => this.#outputOf(call) ?? []);
+  }
+
+  /** True if the `onDone` of the child with this id reads its result. */
+  readsOutputOf(actor: string, machine: AnyStateMachine, id: string): boolean {
+    const chart = this.#chartOf(actor, machine);
+    return nodesOf(machine.root)
+      .flatMap((state) => {
+        const index = state.invoke.findIndex((child) => child.id === id);
+        return index < 0 ? [] : (this.#find(chart, [...keysOfState(state), 'invoke', index, 'onDone']) ?? []);
+      })
+      .flatMap((written) => [...this.syntax.reachableFrom(written)])
+      .some((node) => ts.isIdentifier(node) && node.text === 'output');
   }
 
   /** The calls of `fromTransition` that may have made a child. */

@@ -59,6 +59,7 @@ describe('a rejection', () => {
     },
   });
   const noting = setup({ actors: { save: fromPromise(async () => {}) } }).createMachine({
+    context: { isHit: false },
     invoke: {
       src: 'save',
       onError: { actions: assign({ note: ({ event }) => (event.error as Error).message }) },
@@ -117,6 +118,7 @@ describe('an event that a relative sends', () => {
     on: { Go: { actions: sendTo('left', { type: 'Reset' }) } },
   });
   const single = createMachine({
+    context: { isHit: false },
     invoke: { id: 'left', src: left },
     on: { Go: { actions: sendTo('left', { type: 'Reset' }) } },
   });

@@ -3,7 +3,8 @@
 import { type Coverage, coverageOf } from './coverage.ts';
 import { doubtsAbout } from './doubts.ts';
 import type { Doubt, InputBounds } from './input-bounds.ts';
-import { inputBoundsOf } from './outside-events.ts';
+import { MissingFields } from './missing-fields.ts';
+import { analysisOf, inputBoundsOf } from './outside-events.ts';
 import type { RunStep } from './run-step.ts';
 import { gapsOf } from './sample-gaps.ts';
 import {
@@ -15,7 +16,8 @@ import {
 import type { Limits } from './search/state-parts.ts';
 import { inventionsIn, statedBounds } from './stated-bounds.ts';
 import type { System } from './system.ts';
-import { SystemBehaviour, type SystemStep } from './system-behaviour.ts';
+import { type Behaviour, SystemBehaviour, type SystemStep } from './system-behaviour.ts';
+import { SystemMistake } from './system-mistake.ts';
 import type { SystemViolation } from './violation.ts';
 
 export interface SystemExploration {
@@ -47,7 +49,10 @@ export interface SystemExploration {
 /** Deterministic. Throws a `SystemMistake` if the system cannot be explored. */
 export function exploreSystem(given: System, limits: Limits): SystemExploration {
   const began = performance.now();
-  const found = search(given, new SystemBehaviour(given), limits);
+  const behaviour = new SystemBehaviour(given, {
+    missingFields: new MissingFields(Object.keys(given.actors)),
+  });
+  const found = search(given, behaviour, limits);
   const statistics = () => ({ distinct: found.distinct, seconds: (performance.now() - began) / 1000 });
   const unsafe = (counterexample: Counterexample, tried: InputBounds): SystemExploration => {
     const bounds = inventionsIn(counterexample.run, tried);
@@ -62,9 +67,18 @@ export function exploreSystem(given: System, limits: Limits): SystemExploration 
     };
   };
   const inputs = inputBoundsOf(given);
-  if (found.counterexample !== null) return unsafe(found.counterexample, inputs);
+  if (found.counterexample !== null) {
+    // A goal that reads a missing field never holds. Only the search for a cycle has seen all states.
+    if (found.counterexample.violation.kind === 'leadsTo' && found.waiting === 0)
+      reject(missingFieldsIn(found, behaviour));
+    return unsafe(found.counterexample, inputs);
+  }
   const coverage = coverageOf(found, inputs);
-  const doubts = doubtsAbout(found, inputs, coverage);
+  const others = doubtsAbout(found, inputs, coverage);
+  const missing = missingFieldsIn(found, behaviour);
+  // Otherwise a state that the search has not reached may have the field.
+  if (others.length === 0) reject(missing);
+  const doubts = [...missing, ...others];
   const second = inputs.hasOtherValues && isExhaustive(found) ? searchExtremes(given, found, limits) : null;
   if (second?.counterexample) {
     // The usual values are the better start for `values`. The extreme ones have shown that they matter.
@@ -83,6 +97,18 @@ export function exploreSystem(given: System, limits: Limits): SystemExploration 
     gaps,
     coverage,
   };
+}
+
+function missingFieldsIn({ model: { graph } }: SearchResult, behaviour: Behaviour): readonly Doubt[] {
+  function* snapshots() {
+    for (const local of new Set(graph.steps.list.flatMap(({ after, passed }) => [after, ...passed])))
+      yield behaviour.snapshotOf(graph.steps.locals.valueOf(local));
+  }
+  return behaviour.missingFields?.doubts(snapshots(), analysisOf(graph.given)) ?? [];
+}
+
+function reject([first]: readonly Doubt[]): void {
+  if (first !== undefined) throw new SystemMistake(first.problem, first.fix);
 }
 
 /** Each combination of invented values is a step in each state, so few states could take hours. */

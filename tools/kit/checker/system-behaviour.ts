@@ -5,6 +5,7 @@ import { ActorRunner } from './actor-runner.ts';
 import type { ActorState, ActorStep, Emitted, Message, SystemEvent } from './actor-state.ts';
 import { snapshotOf } from './actor-tree.ts';
 import { exactForm } from './exact-form.ts';
+import type { MissingFields } from './missing-fields.ts';
 import { analysisOf, externalEventsIn } from './outside-events.ts';
 import { sourceOfKey, sourceOfValue } from './plain-data.ts';
 import { inputAfterCrash, inputOf, type System } from './system.ts';
@@ -20,6 +21,8 @@ export interface SystemStep extends ActorStep {
 
 /** All that the search knows about actors. Equal states and events must give equal steps. */
 export interface Behaviour {
+  /** If given, it records what the conditions read. */
+  readonly missingFields?: MissingFields | undefined;
   step(before: ActorState, event: SystemEvent): SystemStep;
   /** The events that may occur in this state, other than messages. */
   eventsIn(local: ActorState): readonly SystemEvent[];
@@ -27,7 +30,7 @@ export interface Behaviour {
   snapshotOf(local: ActorState): AnyMachineSnapshot;
 }
 
-export interface BehaviourOptions {
+export interface BehaviourOptions extends Pick<Behaviour, 'missingFields'> {
   /** True makes a crash and its restart one step, even with `clocks`. */
   readonly restartsAtOnce?: boolean;
   /** True offers extreme values instead of the usual invented ones. */
@@ -37,6 +40,7 @@ export interface BehaviourOptions {
 export class SystemBehaviour implements Behaviour {
   /** The number of calls of `step`. */
   steps = 0;
+  readonly missingFields: MissingFields | undefined;
   readonly #given: System;
   readonly #runners: ReadonlyMap<string, ActorRunner>;
   readonly #aliases: Aliases | null;
@@ -45,6 +49,7 @@ export class SystemBehaviour implements Behaviour {
   /** Throws a `SystemMistake` if the external events are unknown, or if the charts are impure. */
   constructor(given: System, options: BehaviourOptions = {}) {
     this.#options = options;
+    this.missingFields = options.missingFields;
     this.#aliases = analysisOf(given).comparesObjects ? new Aliases() : null;
     this.#given = given;
     this.#runners = new Map(

@@ -4,6 +4,7 @@ import type { AnyMachineSnapshot } from 'xstate';
 import { messageOf } from '../actor-runner.ts';
 import { withReads } from '../condition-reads.ts';
 import { UnknownState } from '../known-states.ts';
+import type { MissingFields } from '../missing-fields.ts';
 import type { Now, System } from '../system.ts';
 import { SystemMistake } from '../system-mistake.ts';
 
@@ -12,6 +13,7 @@ type AnyNow = Now<System['actors']>;
 /** Converts the numbers of local states to what a condition receives. */
 export interface Snapshots {
   readonly actors: readonly string[];
+  readonly missingFields: MissingFields | undefined;
   of(local: number): AnyMachineSnapshot;
 }
 
@@ -69,23 +71,20 @@ export class Condition<Result> {
   }
 
   #evaluate(slots: readonly number[]): Evaluation<Result> {
-    const { actors } = this.#snapshots;
+    const { actors, missingFields } = this.#snapshots;
+    const snapshotIn = (slot: number) => this.#snapshots.of(slots[slot] as number);
     const order = new Set<number>();
-    const viewAt = (offset: number) => {
-      const view = {};
-      for (const [actor, name] of actors.entries()) {
-        const get = () => {
-          order.add(offset + actor);
-          this.read.add(actor);
-          return this.#snapshots.of(slots[offset + actor] as number);
-        };
-        Object.defineProperty(view, name, { get, enumerable: true });
-      }
-      return view;
-    };
+    const compute = () =>
+      this.#computeWith((slot) => {
+        order.add(slot);
+        this.read.add(slot % actors.length);
+        return snapshotIn(slot);
+      });
     this.#reads.hasChild = false;
-    const compute = () => this.#compute(viewAt(0), viewAt(actors.length));
     const result = withReads(this.#reads, () => withTitle(this.title, compute));
+    missingFields?.record(this.title, () =>
+      this.#computeWith((slot) => missingFields.copyOf(snapshotIn(slot))),
+    );
     this.readsSeveral ||= order.size > 1;
     let decision = this.#root;
     for (const slot of order) {
@@ -96,6 +95,17 @@ export class Condition<Result> {
     }
     decision.known = { result, hasReadChild: this.#reads.hasChild };
     return decision.known;
+  }
+
+  #computeWith(snapshotIn: (slot: number) => AnyMachineSnapshot): Result {
+    const { actors } = this.#snapshots;
+    const viewAt = (offset: number) => {
+      const view = {};
+      for (const [actor, name] of actors.entries())
+        Object.defineProperty(view, name, { get: () => snapshotIn(offset + actor), enumerable: true });
+      return view;
+    };
+    return this.#compute(viewAt(0), viewAt(actors.length));
   }
 }
 

@@ -88,7 +88,8 @@ export class ControlGraph {
     this.symmetry = symmetry;
     this.steps = steps;
     this.#values = symmetry.table(unorderedForm);
-    this.properties = new Properties(given, { actors: symmetry.actors, of }, this.#values);
+    const snapshots = { actors: symmetry.actors, missingFields: behaviour.missingFields, of };
+    this.properties = new Properties(given, snapshots, this.#values);
     this.starts = steps.starts();
     const locals = this.starts.map(({ after }) => after);
     const first = { locals, agreed: [], crashes: 0, duplicates: 0, recovering: 0 };

@@ -182,6 +182,21 @@ export class SystemAnalysis {
     );
   }
 
+  /** The words that the files of the system may use as names of fields, and those that an `assign` sets. */
+  get fieldNames(): { readonly written: ReadonlySet<string>; readonly assigned: ReadonlySet<string> } {
+    const files = new Set(this.allCode.map((node) => node.getSourceFile()));
+    const names = [...files].flatMap((file) => descendantsOf(file)).filter(ts.isIdentifier);
+    const strings = [...this.code.property].filter(ts.isStringLiteralLike);
+    const members = [...this.code.step]
+      .filter((node) => calleeOf(node) === 'assign')
+      .flatMap((call) => [...this.source.syntax.reachableFrom(call)])
+      .filter(isMember);
+    return {
+      written: new Set([...names, ...strings].map(({ text }) => text)),
+      assigned: new Set(members.flatMap((member) => this.source.syntax.nameOf(member) ?? [])),
+    };
+  }
+
   useOf(path: readonly string[]): FieldUse {
     return getOrInsert(this.#uses, path.join('.'), () => useOf(this.#flow, this.code, path));
   }

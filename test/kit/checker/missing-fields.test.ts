@@ -1,0 +1,92 @@
+/** A condition that reads a field which no state has checks nothing, so it gets no verdict. */
+
+import { describe, expect, it } from 'vitest';
+import { type AnyMachineSnapshot, type AnyStateMachine, assign, createMachine } from 'xstate';
+import { system } from '../../../tools/kit/checker/index.ts';
+import { verdictOf } from './verdict.ts';
+
+type Holds = (account: AnyMachineSnapshot) => boolean;
+type Item = Readonly<Record<string, number>>;
+
+const guest = { level: 0 };
+const card = createMachine({ context: { limit: 1 } });
+const account: AnyStateMachine = createMachine({
+  context: ({ spawn }: { spawn: (logic: AnyStateMachine) => unknown }) => ({
+    funds: 1,
+    owner: guest,
+    items: [{ price: 1 }],
+    byId: new Map([[1, { price: 1 }]]),
+    grants: {},
+    spare: spawn(card),
+  }),
+  invoke: { id: 'card', src: card },
+  initial: 'open',
+  states: {
+    open: {
+      on: { Close: { target: 'closed', actions: assign({ reason: 'asked', grants: { account: 1 } }) } },
+    },
+    closed: {},
+    frozen: { entry: assign({ fraud: true }), invoke: { id: 'audit', src: card } },
+  },
+});
+
+const verdictIfNever = (holds: Holds) =>
+  verdictOf(system({ actors: { account }, never: { wrong: (now) => holds(now.account) } }));
+
+describe('a field that no state has', () => {
+  it.each<readonly [string, Holds]>([
+    ['context.balance', ({ context }) => context.balance < 0],
+    ['context.level', ({ context: { level } }) => level < 0],
+    ['context.limit', ({ context }) => context.limit < 0],
+    ['context.owner.rank', ({ context }) => context.owner.rank < 0],
+    ['context.items[].cost', ({ context }) => context.items.some(({ cost = 0 }: Item) => cost < 0)],
+    ['context.byId[].cost', ({ context }) => context.byId.get(1).cost < 0],
+    ['context.credit', ({ children }) => children.card.getSnapshot().context.credit < 0],
+    ['context.debt', ({ context }) => context.spare.getSnapshot().context.debt < 0],
+    ['children.kard', ({ children }) => children.kard?.getSnapshot().context.limit < 0],
+    ['snapshot.funds', (snapshot) => Reflect.get(snapshot, 'funds') < 0],
+  ])('is an error: %s', (path, holds) => {
+    expect(() => verdictIfNever(holds)).toThrow(
+      `The condition 'wrong' reads \`${path}\`, which no state has.`,
+    );
+  });
+
+  it('is an error in every kind of condition', () => {
+    const isLow = (now: { account: AnyMachineSnapshot }) => now.account.context.fund < 0;
+    const error = /`context.fund`, which no state has.\n {2}Fix: Did you mean 'funds'\?/;
+    const actors = { account };
+
+    expect(() => verdictOf(system({ actors, never: { low: (_, before) => isLow(before) } }))).toThrow(error);
+    expect(() => verdictOf(system({ actors, agree: { low: (now) => [isLow(now)] } }))).toThrow(error);
+    expect(() => verdictOf(system({ actors, leadsTo: { low: [isLow, () => false] } }))).toThrow(error);
+    expect(() => verdictOf(system({ actors, leadsTo: { low: [() => true, isLow] } }))).toThrow(error);
+    expect(() => verdictOf(system({ actors, until: isLow }))).toThrow(error);
+  });
+
+  it('is a cause of OPEN if the search did not finish', () => {
+    const counter: AnyStateMachine = createMachine({
+      context: { count: 0 },
+      on: { Add: { actions: assign({ count: ({ context }) => context.count + 1 }) } },
+    });
+
+    const text = verdictOf(system({ actors: { counter }, until: (now) => now.counter.context.total > 3 }));
+
+    expect(text).toMatch(/^OPEN.*\nThe condition 'until' reads `context.total`/);
+  });
+});
+
+it.each<readonly [string, Holds]>([
+  ['a field that only a later state has', ({ context }) => context.reason === 'fraud'],
+  [
+    'a field that is read only where it is absent',
+    (now) => now.matches('open') && 'asked' === now.context.reason,
+  ],
+  ['a field whose assignment never runs', ({ context }) => context.fraud === true],
+  ['a child that never starts', ({ children }) => children.audit !== undefined],
+  ['an absent key of a dictionary', ({ context }) => context.grants.mallory !== undefined],
+  ['an item beyond the end of a list', ({ context }) => context.items[1] !== undefined],
+  ['a whole context', ({ context }) => JSON.stringify(context) === ''],
+  ['an object that it compares by identity', ({ context }) => context.owner !== guest],
+])('a condition may read %s', (_, holds) => {
+  expect(verdictIfNever(holds)).toMatch(/^SAFE/);
+});

@@ -33,9 +33,10 @@ function project(name: string, files: Readonly<Record<string, string>>): string 
   return folder;
 }
 
-function verify(cwd: string) {
+function verify(cwd: string, ...flags: readonly string[]) {
+  const command = JSON.stringify(['verify', ...flags]);
   const program = `const { runProjectCommand } = await import(process.argv[1]);
-    process.exit(await runProjectCommand({ words: ['verify'], raftchart: '', hasOwnRaft: false }));`;
+    process.exit(await runProjectCommand({ words: ${command}, raftchart: '', hasOwnRaft: false }));`;
   const commands = join(repository, 'dist/tools/kit/commands/project-commands.js');
   const words = ['--input-type=module', '--eval', program, commands];
   const { status, stdout, stderr } = spawnSync(process.execPath, words, { cwd, encoding: 'utf8' });
@@ -131,6 +132,25 @@ export default system({ actors: { order }, never: { 'it is overdrawn': ({ order 
   expect(text).toMatch(/The compiled charts match XState in \d+ distinct steps. 2 more have custom actions/);
   expect(text).not.toContain('EFFECT');
   expect(code).toBe(0);
+});
+
+it('does not call an actor SAFE of which no event was compared with its compiled chart', () => {
+  const files = (machine: string) => ({
+    'package.json': '{ "type": "module", "scripts": { "generate": "raftchart generate" } }',
+    'spec/bell.machine.ts': `import { setup } from 'xstate';
+export const bell = setup({ types: { events: {} as { type: 'Ring' } }, actions: { ring: () => {} } })
+  .createMachine({ on: { Ring: { actions: 'ring' } } });`,
+    'system.ts': `import { system } from 'raftchart-kit';
+import { bell } from './spec/bell.machine.ts';
+export default system({ actors: { bell: ${machine} }, never: { 'it ends': ({ bell }) => bell.status === 'done' } });`,
+  });
+
+  const compiled = verify(project('uncompared', files('bell')), '--strict');
+  const interpreted = verify(project('interpreted', files('bell.provide({})')), '--strict');
+
+  expect(compiled.text).toMatch(/^NO VIOLATION FOUND.*bell: no event was compared with its compiled chart/s);
+  expect(interpreted.text).toMatch(/^SAFE.*Checked in XState only.*: bell\./s);
+  expect([compiled.code, interpreted.code]).toEqual([2, 0]);
 });
 
 it('prints only UNSAFE if a random run finds a violation beyond the bounds of the search', () => {

@@ -16,6 +16,8 @@ export interface Comparison {
   readonly compared: number;
   /** The steps that cannot be replayed: see `isReplayable`. */
   readonly skipped: number;
+  /** The actors that have such steps, and of which at most the start was compared. */
+  readonly uncompared: readonly string[];
 }
 
 /**
@@ -35,7 +37,13 @@ export function compareCompiled(
     const chart = compiled.get(machineOf(step)) as AnyCompiledChart;
     sandboxed(`The compiled chart of '${step.before.actor}'`, () => compare(given, step, chart));
   }
-  return { compared: replayable.length, skipped: steps.length - replayable.length };
+  const skipped = steps.filter((step) => !isReplayable(step));
+  const uncompared = [...new Set(skipped.map(({ before }) => before.actor))].filter((actor) =>
+    replayable.every(
+      ({ before, event }) => before.actor !== actor || ['start', 'crash'].includes(event.kind),
+    ),
+  );
+  return { compared: replayable.length, skipped: skipped.length, uncompared };
 }
 
 /**

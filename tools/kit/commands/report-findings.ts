@@ -15,7 +15,7 @@ export const exitCodes = { safe: 0, sampled: 0, unsafe: 1, open: 2 } as const;
 export const exitCodesHelp =
   'Exit code 0: safe, or no violation found in a sample. 1: unsafe. 2: no verdict.';
 
-export const strictHelp = 'exit with 2 if values were invented or code was not run';
+export const strictHelp = 'exit with 2 if values were invented, or code was not run or compared';
 
 /** The options of `verify` and `explore`. */
 export interface SearchOptions {

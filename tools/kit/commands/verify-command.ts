@@ -7,6 +7,8 @@ import { textOf } from '../../generate/refusal.ts';
 import { StatusLine } from '../../lib/terminal/status-line.ts';
 import { SystemSource } from '../checker/chart-source.ts';
 import { compareCompiled } from '../checker/compare-compiled.ts';
+import type { SystemExploration } from '../checker/explore-system.ts';
+import type { Doubt } from '../checker/input-bounds.ts';
 import type { System } from '../checker/system.ts';
 import { CompiledChartDiffers } from '../compiler/compare-with-chart.ts';
 import { type GenerateResult, generatedHeader, loadCompiled } from '../compiler/generate-project.ts';
@@ -47,14 +49,23 @@ async function verify(folder: string, options: SearchOptions): Promise<number> {
   const generated = usesCompiler(folder) ? await compile(folder, status) : null;
   const explored = explore(given, options.states);
   const simulated = explored.verdict === 'unsafe' ? null : simulate(given, simulation);
+  const isUnsafe = simulated === null || simulated.violation !== null;
+  const comparison =
+    !isUnsafe && generated?.refusals.length === 0 ? await compare(folder, given, generated) : null;
+  const found = withGaps(explored, comparison?.gaps ?? []);
   // Random runs go beyond the bounds of the search. If one of them is unsafe, that is the only verdict.
-  report(given, simulated?.violation ? simulated : explored);
+  report(given, simulated?.violation ? simulated : found);
   const isOutdated = generated !== null && reportRefusals(folder, given, generated);
-  if (simulated === null || simulated.violation !== null) return exitCodes.unsafe;
-  const differs = generated?.refusals.length === 0 && !(await matchesXState(folder, given, generated));
+  if (isUnsafe) return exitCodes.unsafe;
+  for (const line of comparison?.lines ?? []) console.log(line);
   report(given, simulated);
-  if (differs) return exitCodes.unsafe;
-  return isOutdated ? exitCodes.open : exitCodeOf(explored, options);
+  if (comparison?.differs) return exitCodes.unsafe;
+  return isOutdated ? exitCodes.open : exitCodeOf(found, options);
+}
+
+function withGaps(found: SystemExploration, gaps: readonly Doubt[]): SystemExploration {
+  const verdict = found.verdict === 'safe' && gaps.length > 0 ? 'sampled' : found.verdict;
+  return { ...found, verdict, gaps: [...found.gaps, ...gaps] };
 }
 
 /** True if the project has asked for generated code. Its spec/ and generated/ may belong to other tools. */
@@ -88,25 +99,33 @@ function reportRefusals(folder: string, given: System, { refusals }: GenerateRes
   return isOutdated;
 }
 
-/** Prints the result. */
-async function matchesXState(folder: string, given: System, generated: GenerateResult): Promise<boolean> {
+interface ComparisonReport {
+  readonly lines: readonly string[];
+  readonly differs?: true;
+  /** One for each actor whose compiled chart the verdict says nothing about. */
+  readonly gaps?: readonly Doubt[];
+}
+
+async function compare(folder: string, given: System, generated: GenerateResult): Promise<ComparisonReport> {
   const compiled = await withoutActors(folder, () => loadCompiled(folder, generated));
   const others = Object.entries(given.actors).flatMap(([name, machine]) =>
     compiled.has(machine) ? [] : name,
   );
-  if (others.length > 0)
-    console.log(
-      `Checked in XState only, because no spec/*.machine.ts exports its machine: ${others.join(', ')}.`,
-    );
-  if (others.length === Object.keys(given.actors).length) return true;
+  const inXState = `Checked in XState only, because no spec/*.machine.ts exports its machine: ${others.join(', ')}.`;
+  const lines = others.length > 0 ? [inXState] : [];
+  if (others.length === Object.keys(given.actors).length) return { lines };
   try {
-    const { compared, skipped } = compareCompiled(given, compiled);
+    const { compared, skipped, uncompared } = compareCompiled(given, compiled);
     const rest = ` ${skipped} more have custom actions, children or opaque values, and were not compared.`;
-    console.log(`The compiled charts match XState in ${compared} distinct steps.${skipped > 0 ? rest : ''}`);
-    return true;
+    const match = `The compiled charts match XState in ${compared} distinct steps.${skipped > 0 ? rest : ''}`;
+    return { lines: compared > 0 ? [...lines, match] : lines, gaps: uncompared.map(gapOf) };
   } catch (thrown) {
     if (!(thrown instanceof CompiledChartDiffers)) throw thrown;
-    console.log(`\n${thrown.message}`);
-    return false;
+    return { lines: [...lines, `\n${thrown.message}`], differs: true };
   }
 }
+
+const gapOf = (actor: string): Doubt => ({
+  problem: `${actor}: no event was compared with its compiled chart, because of custom actions, children or opaque values.`,
+  fix: 'Test the compiled chart yourself. To check it in XState only, pass machine.provide({}) in system.ts.',
+});

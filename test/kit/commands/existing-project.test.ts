@@ -13,6 +13,7 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
+import { assembleKit } from '../../../tools/build/packages/kit-package.ts';
 import { repository } from '../../../tools/build/repository.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'raftchart-existing-'));
@@ -151,6 +152,25 @@ export default system({ actors: { bell: ${machine} }, never: { 'it ends': ({ bel
   expect(compiled.text).toMatch(/^NO VIOLATION FOUND.*bell: no event was compared with its compiled chart/s);
   expect(interpreted.text).toMatch(/^SAFE.*Checked in XState only.*: bell\./s);
   expect([compiled.code, interpreted.code]).toEqual([2, 0]);
+});
+
+it('is installed without a change to the version or the place of XState', async () => {
+  const folder = join(root, 'kit');
+
+  await assembleKit(folder);
+
+  const { peerDependencies } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
+  expect(peerDependencies).toEqual({ xstate: '<6' });
+  expect(readFileSync(join(folder, 'README.md'), 'utf8')).not.toMatch(/npm install -D[^`]*xstate/);
+});
+
+it.each(['4.38.3', '5.9.1', '5.18.2'])('refuses XState %s, and names the oldest that works', (version) => {
+  const manifest = { 'app/node_modules/xstate/package.json': JSON.stringify({ version }) };
+
+  const { code, text } = verify(join(project(version, manifest), 'app'));
+
+  expect(text).toContain(`needs XState 5.19.0 or later, and this project has ${version}.`);
+  expect(code).toBe(2);
 });
 
 it('prints only UNSAFE if a random run finds a violation beyond the bounds of the search', () => {

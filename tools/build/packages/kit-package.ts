@@ -47,7 +47,7 @@ function readme(): string {
 }
 
 function manifest(dependencies: readonly string[]): object {
-  const { version, license, engines, devDependencies } = ownManifest;
+  const { version, license, engines } = ownManifest;
   const entry = (path: string) => ({ types: `./dist/${path}.d.ts`, default: `./dist/${path}.js` });
   return {
     name: 'raftchart-kit',
@@ -60,6 +60,7 @@ function manifest(dependencies: readonly string[]): object {
     types: `./dist/${library}.d.ts`,
     dependencies: versionsOf(dependencies),
     // XState is a peer dependency, because the kit and the user's program must share one copy of it.
-    peerDependencies: { xstate: `^${devDependencies.xstate}` },
+    // npm would upgrade a copy below the range, so the commands check the oldest version themselves.
+    peerDependencies: { xstate: '<6' },
   };
 }

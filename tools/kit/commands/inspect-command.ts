@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { Command, InvalidArgumentError } from 'commander';
 import { WebSocket } from 'ws';
 import { CommandLineError } from '../../../runtime/server/command-line/command-errors.ts';
-import { InspectorServer } from '../../inspect/serve/inspector-server.ts';
+import type { InspectorServer } from '../../inspect/serve/inspector-server.ts';
 import { traceOfRun } from '../checker/trace-of-run.ts';
 import { loadSystem } from './load-system.ts';
 
@@ -56,9 +56,11 @@ async function showCharts(port: number): Promise<InspectorServer> {
   return server;
 }
 
-function openServer(port: number, traces: readonly string[]): Promise<InspectorServer> {
+/** The inspector is imported lazily, because it needs a later XState than the other commands. */
+async function openServer(port: number, traces: readonly string[]): Promise<InspectorServer> {
+  const inspector = await import('../../inspect/serve/inspector-server.ts');
   const options = { port, servers: [], isAlwaysOn: true, stately: false, traces };
-  return InspectorServer.start(options).catch((cause: NodeJS.ErrnoException) => {
+  return inspector.InspectorServer.start(options).catch((cause: NodeJS.ErrnoException) => {
     if (cause.code !== 'EADDRINUSE') throw cause;
     throw new CommandLineError(`Port ${port} is in use. Choose another one with --port.`, { cause });
   });

@@ -75,10 +75,6 @@ export async function loadSystem(folder: string): Promise<System> {
       'This folder has no system.ts, which describes the actors and their properties. Write one, as in ' +
         'node_modules/raftchart-kit/docs/kit.md, or create a project: raftchart new my-protocol',
     );
-  if (!('setup' in xstateOf(folder)))
-    throw new CommandLineError(
-      'This project uses XState 4, and the kit needs XState 5: https://stately.ai/docs/migration',
-    );
   const module = await withoutActors(folder, () => import(pathToFileURL(path).href)).catch((cause) => {
     throw new CommandLineError(`Cannot load system.ts: ${describe(cause)}`, { cause });
   });

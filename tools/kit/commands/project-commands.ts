@@ -1,5 +1,7 @@
 /** The commands for projects with their own charts. The `raftchart` binary delegates them to the kit. */
 
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
 import { Command, CommanderError } from 'commander';
 import { CommandLineError, EXIT_USAGE, say } from '../../../runtime/server/command-line/command-errors.ts';
 import { newCommand } from './new/new-command.ts';
@@ -35,7 +37,10 @@ export async function runProjectCommand({
   const program = new Command('raftchart').exitOverride();
   program.addCommand(newCommand({ raftchart }).exitOverride());
   try {
-    if (name !== 'new' && !hasOwnRaft) await addProjectCommands(program, end);
+    if (name !== 'new' && !hasOwnRaft) {
+      rejectOldXState(project, name);
+      await addProjectCommands(program, end);
+    }
     await program.parseAsync(words, { from: 'user' });
     return exitCode;
   } catch (thrown) {
@@ -56,6 +61,24 @@ async function addProjectCommands(program: Command, end: (exitCode: number) => v
   acceptTypeScript(process.cwd());
   const make = [verifyCommand, exploreCommand, simulateCommand, generateCommand, inspectCommand];
   for (const command of make) program.addCommand(command(end).exitOverride());
+}
+
+/** Must precede the import of the commands, which fails with XState 4. */
+function rejectOldXState(project: string, command: string): void {
+  // Without the `actionExecutor` of 5.19, the model checker would run custom actions. The inspector imports
+  // the `getInitialMicrosteps` of 5.27.
+  const oldest = command === 'inspect' ? '5.27.0' : '5.19.0';
+  let version: string;
+  try {
+    ({ version } = createRequire(join(project, 'system.ts'))('xstate/package.json'));
+  } catch {
+    // Only some commands need XState in this folder, and they say so.
+    return;
+  }
+  if (version.localeCompare(oldest, 'en', { numeric: true }) >= 0) return;
+  throw new CommandLineError(
+    `Cannot ${command}: it needs XState ${oldest} or later, and this project has ${version}. Upgrade it: npm install xstate@5`,
+  );
 }
 
 /**

@@ -2,8 +2,8 @@
 
 import type { EventObject } from 'xstate';
 import { triggerOf } from '../lib/chart/branch-table.ts';
-import { timerOf } from '../lib/chart/chart-oracle.ts';
 import { type EffectCall, recordEffectCalls } from '../lib/chart/effect-call.ts';
+import { timerOf } from '../lib/chart/state-nodes.ts';
 import { firstDifference, show } from './first-difference.ts';
 import { isBooted, type Traced, type WalkEvent } from './traced-chart.ts';
 

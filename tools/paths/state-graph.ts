@@ -2,7 +2,7 @@
 
 import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 import type { BranchTable } from '../lib/chart/branch-table.ts';
-import { timerOf } from '../lib/chart/chart-oracle.ts';
+import { timerOf } from '../lib/chart/state-nodes.ts';
 import type { Traced, WalkEvent } from './traced-chart.ts';
 
 /** A machine, with the inputs and events to test it with. */

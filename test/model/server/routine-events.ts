@@ -8,7 +8,7 @@ import { ownDiskLags, quorumIsActive } from '../../../spec/rules/check-quorum.ts
 import { termAt } from '../../../spec/rules/log.ts';
 import { sessionIsCurrent } from '../../../spec/rules/replication.ts';
 import type { ServerState } from '../../../spec/state.ts';
-import { timerOf } from '../../../tools/lib/chart/chart-oracle.ts';
+import { timerOf } from '../../../tools/lib/chart/state-nodes.ts';
 
 /**
  * True for an event of normal operation: no full disk, lost connection, rejection or unexpected response, one

@@ -33,7 +33,7 @@ export type LiveActor = AnyActorRef & {
   id: string;
   sessionId: string;
   logic: AnyActorLogic;
-  readonly systemId?: string;
+  readonly options: { readonly systemId?: string };
   readonly _parent?: LiveActor;
   readonly _syncSnapshot?: boolean;
   readonly _actorScope: AnyActorScope;
@@ -168,7 +168,7 @@ export class ActorTree {
         id: child.id,
         key: keyOf(child),
         ...(this.#members.get(child) as Member),
-        systemId: child.systemId ?? null,
+        systemId: child.options.systemId ?? null,
         syncSnapshot: child._syncSnapshot === true,
         ...dataOf(child, data),
       };

@@ -1,6 +1,6 @@
 /** Draws a run as lanes, one per actor, with the events and their effects beside them. */
 
-import { timerOf } from '../../lib/chart/chart-oracle.ts';
+import { timerOf } from '../../lib/chart/state-nodes.ts';
 import { padded, widthOf } from '../../lib/terminal/text-width.ts';
 import { Lanes } from '../../trace/drawing/lanes.ts';
 import type { ActorState, SystemEvent, Timer } from './actor-state.ts';

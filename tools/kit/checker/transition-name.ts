@@ -1,8 +1,8 @@
 /** Names the transitions of any machine, and locates them in its source. */
 
 import type { AnyTransitionDefinition } from 'xstate';
-import { timerOf } from '../../lib/chart/chart-oracle.ts';
 import { guardText, readGuard } from '../../lib/chart/guard.ts';
+import { timerOf } from '../../lib/chart/state-nodes.ts';
 
 /** A name such as 'lent × Release [tokenIsCurrent]'. The root state is named by the machine's id. */
 export function nameOfTransition({ source, eventType, guard }: AnyTransitionDefinition): string {

@@ -8,10 +8,9 @@ import type {
   EventObject,
 } from 'xstate';
 import type { Branch } from '../../../generated/branch.ts';
-import { timerOf } from './chart-oracle.ts';
 import { addressOf } from './child-and-timer-names.ts';
 import { type Guard, guardText, readGuard } from './guard.ts';
-import { nodesOf } from './state-nodes.ts';
+import { nodesOf, timerOf } from './state-nodes.ts';
 
 /** An XState transition, with its number in the generated table. */
 export interface ChartBranch extends Pick<Branch, 'number' | 'state' | 'on'> {

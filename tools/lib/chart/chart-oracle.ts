@@ -14,6 +14,7 @@ import {
 } from 'xstate';
 import { roleOfValue } from '../../../spec/machines/role-path.ts';
 import type { EffectCall } from './effect-call.ts';
+import { timerOf } from './state-nodes.ts';
 import { limitMicrosteps, recordingScope } from './xstate-scope.ts';
 
 /** The snapshot of a machine after a step, and the effect calls that the step made. */
@@ -115,13 +116,6 @@ function effectCallsOf(action: { readonly type: string; readonly params: unknown
     throw new TypeError(`Cannot record ${action.type}: charts may only emit, raise and cancel.`);
   if (params.delay === undefined) return [];
   return [{ type: 'startTimer', given: [timerOf((params.event as EventObject).type)] }];
-}
-
-/**
- * 'electionTimeout' for 'xstate.after.electionTimeout.server.follower'. Undefined if the event is no timeout.
- */
-export function timerOf(type: string): string | undefined {
-  return type.startsWith('xstate.after.') ? type.split('.')[2] : undefined;
 }
 
 /**

@@ -63,3 +63,12 @@ it('the result of an empty promise counts as invented, but only if the chart rea
   expect(verdictOf(system({ actors: { reading }, never }))).toMatch(/^NO VIOLATION.*load.output took only/s);
   expect(verdictOf(system({ actors: { reading }, values, never }))).toMatch(/^SAFE/);
 });
+
+it('so does one that a named guard reads', () => {
+  const named = createMachine(
+    { invoke: { id: 'load', src: fromPromise(async () => {}), onDone: { guard: 'isLarge' } } },
+    { guards: { isLarge: ({ event }) => event.output > 3 } },
+  );
+
+  expect(verdictOf(system({ actors: { named }, never }))).toMatch(/^NO VIOLATION.*load.output took only/s);
+});

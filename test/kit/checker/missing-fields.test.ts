@@ -8,6 +8,7 @@ import { verdictOf } from './verdict.ts';
 type Holds = (account: AnyMachineSnapshot) => boolean;
 type Item = Readonly<Record<string, number>>;
 
+const debit = (account: Item) => Object.keys(account).length - 1;
 const guest = { level: 0 };
 const card = createMachine({ context: { limit: 1 } });
 const account: AnyStateMachine = createMachine({
@@ -26,7 +27,10 @@ const account: AnyStateMachine = createMachine({
       on: { Close: { target: 'closed', actions: assign({ reason: 'asked', grants: { account: 1 } }) } },
     },
     closed: {},
-    frozen: { entry: assign({ fraud: true }), invoke: { id: 'audit', src: card } },
+    frozen: {
+      entry: assign({ fraud: true, error: 'fraud', funds: () => debit({ money: 1 }) }),
+      invoke: { id: 'audit', src: card },
+    },
   },
 });
 
@@ -35,6 +39,7 @@ const verdictIfNever = (holds: Holds) =>
 
 describe('a field that no state has', () => {
   it.each<readonly [string, Holds]>([
+    ['context.money', ({ context }) => context.money < 0],
     ['context.balance', ({ context }) => context.balance < 0],
     ['context.level', ({ context: { level } }) => level < 0],
     ['context.limit', ({ context }) => context.limit < 0],
@@ -82,6 +87,7 @@ it.each<readonly [string, Holds]>([
     (now) => now.matches('open') && 'asked' === now.context.reason,
   ],
   ['a field whose assignment never runs', ({ context }) => context.fraud === true],
+  ['such a field with a name that snapshots have too', ({ context }) => context.error !== undefined],
   ['a child that never starts', ({ children }) => children.audit !== undefined],
   ['an absent key of a dictionary', ({ context }) => context.grants.mallory !== undefined],
   ['an item beyond the end of a list', ({ context }) => context.items[1] !== undefined],

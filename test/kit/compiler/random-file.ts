@@ -56,6 +56,8 @@ const FORMS: readonly Form[] = [
     top: `const config = { ms: 12, port: ${environment} };`,
     state: 'after: { [config.ms]: { actions: assign({ n: 9 }) } }',
   },
+  { top: "import { factor } from './plugin.ts';\nexport const plugins = [factor];", value: 'scaled(2)' },
+  { top: 'const sizes = [2, 1];\nexport const sorted = () => [...sizes].sort();', value: 'sizes.length' },
   { delay: 'leaseMs' },
   { top: `const waitMs = ${environment};`, delay: 'waitMs * 2' },
   { top: 'const bump = { n: ({ context }: Scope) => context.n + 1 };', action: 'assign({ ...bump })' },
@@ -126,7 +128,9 @@ class FileText {
     const body = this.#random.chance(0.3)
       ? `type: 'parallel', states: { main: { ${flat} }, other: {} }`
       : flat;
-    return `import { assign, cancel, emit, fromCallback, fromPromise, raise, sendTo, setup, spawnChild } from 'xstate';
+    return `import {
+  assign, cancel, emit, fromCallback, fromPromise, raise, sendTo, setup, spawnChild,
+} from 'xstate';
 import { leaseMs, limits, Refused, scaled, setFactor } from './library.ts';
 ${top}
 type Context = { n: number; items: number[] };
@@ -137,8 +141,15 @@ function mix(context: Context, event: object): number {
   return (context.n * 3 + JSON.stringify(event).length + ${value}) % 101;
 }
 export const machine = setup({
-  types: { context: {} as Context, events: {} as { type: 'A' | 'B' | 'C' | 'xstate.done.actor.extra' | 'xstate.error.actor.extra' }, emitted: {} as { type: 'Said'; n: number } },
-  actors: { job: fromPromise<number, number>(async () => 1), link: fromCallback<{ type: string }, number>(() => {}) },
+  types: {
+    context: {} as Context,
+    events: {} as { type: 'A' | 'B' | 'C' | 'xstate.done.actor.extra' | 'xstate.error.actor.extra' },
+    emitted: {} as { type: 'Said'; n: number },
+  },
+  actors: {
+    job: fromPromise<number, number>(async () => 1),
+    link: fromCallback<{ type: string }, number>(() => {}),
+  },
   delays: { fixed: ${delay}, computed: ({ context }) => ${this.#number()} % 30 },
 }).createMachine({
   context: { n: 1, items: [] },

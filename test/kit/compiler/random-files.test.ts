@@ -160,6 +160,8 @@ it.each(batches)('a compiled file runs as in XState, or is refused: batch %i', a
     workshop.write({
       [`spec/${seed}/order.machine.ts`]: randomFile(new SeededRandom(seed)).text,
       [`spec/${seed}/library.ts`]: LIBRARY,
+      [`spec/${seed}/plugin.ts`]:
+        "import { setFactor } from './library.ts';\nexport const factor = setFactor(5);\n",
       [`spec/${seed}/script.ts`]: "Reflect.set(globalThis, 'chartScript', 4);\n",
       [`spec/${seed}/setup.ts`]: "import { setFactor } from './library.ts';\nsetFactor(3);\n",
     });

@@ -75,16 +75,33 @@ export class SystemSource {
     return code.filter(ts.isCallExpression).flatMap((call) => this.#outputOf(call) ?? []);
   }
 
-  /** True if the `onDone` of the child with this id reads its result. */
+  /** True if the `onDone` of the child with this id, or the entry of its target, reads its result. */
   readsOutputOf(actor: string, machine: AnyStateMachine, id: string): boolean {
     const chart = this.#chartOf(actor, machine);
-    return nodesOf(machine.root)
-      .flatMap((state) => {
-        const index = state.invoke.findIndex((child) => child.id === id);
-        return index < 0 ? [] : (this.#find(chart, [...keysOfState(state), 'invoke', index, 'onDone']) ?? []);
-      })
-      .flatMap((written) => [...this.syntax.reachableFrom(written)])
-      .some((node) => ts.isIdentifier(node) && node.text === 'output');
+    const reached = (nodes: readonly ts.Node[]) =>
+      nodes.flatMap((node) => [...this.syntax.reachableFrom(node)]);
+    const paths = nodesOf(machine.root).flatMap((state) => {
+      const index = state.invoke.findIndex((child) => child.id === id);
+      const targets =
+        state.transitions.get(`xstate.done.actor.${id}`)?.flatMap(({ target = [] }) => target) ?? [];
+      const entries = targets.map((target) => [...keysOfState(target), 'entry']);
+      return index < 0 ? [] : [[...keysOfState(state), 'invoke', index, 'onDone'], ...entries];
+    });
+    const written = reached(paths.flatMap((path) => this.#find(chart, path) ?? []));
+    const names = new Set(written.filter(isStringValue).map(({ text }) => text));
+    const named = this.#codeOf(actor)
+      .filter(isMember)
+      .filter(
+        (rule) =>
+          names.has(this.syntax.nameOf(rule) ?? '') &&
+          /^(actions|guards)\b/.test(rule.parent.parent.getText()),
+      );
+    return [...written, ...reached(named)].some(
+      (node) =>
+        ts.isIdentifier(node) &&
+        node.text === 'output' &&
+        (ts.isPropertyAccessExpression(node.parent) || ts.isBindingElement(node.parent)),
+    );
   }
 
   /** The calls of `fromTransition` that may have made a child. */

@@ -1,6 +1,7 @@
 /**
  * Finds the fields that conditions read, and that no state has. A condition runs a second time for this, on
- * copies that report such reads. Its result there is not used, because `===` can tell a copy from the original.
+ * copies that report such reads. Its result there is not used, because `===` can tell a copy from the
+ * original.
  */
 
 import { types } from 'node:util';
@@ -68,7 +69,8 @@ export class MissingFields {
     const mayBeAbsent = ({ path, fields }: Shape, key: string) => {
       // That a child never starts, or an assignment never runs, may be just what the property says.
       if (path === 'children') return senders.strings.has(key) || !isName(key);
-      if (assigned.has(key) && !shapes.some((other) => other.fields.has(key))) return true;
+      if (assigned.has(key) && !shapes.some((other) => other.path !== '' && other.fields.has(key)))
+        return true;
       const isDictionary = path.includes('.') && ![...fields].some(isName);
       return isDictionary || !isName(key);
     };

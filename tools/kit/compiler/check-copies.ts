@@ -227,12 +227,11 @@ const isObject = (node: Node) =>
 /** True if the code changes an object that it may have got from elsewhere, as through a parameter. */
 function changesObjects(code: ReadonlySet<Node>): boolean {
   const isOwn = (root: Node) => {
-    const value = definitionOf(root);
+    const value = Node.isIdentifier(root) && scopeOf(root) !== undefined ? definitionOf(root) : root;
     return (
-      scopeOf(root) !== undefined &&
-      (Node.isArrayLiteralExpression(value) ||
-        Node.isObjectLiteralExpression(value) ||
-        Node.isNewExpression(value))
+      Node.isArrayLiteralExpression(value) ||
+      Node.isObjectLiteralExpression(value) ||
+      Node.isNewExpression(value)
     );
   };
   const targets = [...code].flatMap((each) => each.getDescendants()).flatMap((node) => targetOf(node) ?? []);

@@ -14,6 +14,7 @@ import {
   Node,
   type SourceFile,
 } from '../../generate/spec-source.ts';
+import { runsCode } from './constants.ts';
 import { Copier, type Refuse, scopeOf } from './copy-code.ts';
 import { docComment, layOut } from './layout.ts';
 import { isReserved, quoted } from './project-chart.ts';
@@ -178,7 +179,11 @@ export class OuterNames {
       if (from === undefined) return { name: '', file: specifier, isPackage: true };
       const inner = this.effectImports(from, seen);
       if (!this.canImport(from)) return inner;
-      const hasEffect = isBare || inner.length > 0 || statementsOf(from).length > 0;
+      const hasEffect =
+        isBare ||
+        inner.length > 0 ||
+        statementsOf(from).length > 0 ||
+        from.getVariableDeclarations().some(runsCode);
       return hasEffect ? { name: '', file: this.#options.source.pathOf(from) } : [];
     });
   }

@@ -18,8 +18,12 @@ export interface Reached {
 /**
  * The globals that compute the same data in every process. Some members of `Date` do, and not all of `Math`.
  */
-const builtIns =
-  /^(?:Array|BigInt|Boolean|Infinity|JSON|Map|Math|NaN|Number|Object|RegExp|Set|String|isNaN|parse(?:Int|Float)|structuredClone|undefined)$/;
+const builtIns = new Set(
+  (
+    'Array BigInt Boolean Infinity JSON Map Math NaN Number Object RegExp Set String isNaN parseFloat ' +
+    'parseInt structuredClone undefined'
+  ).split(' '),
+);
 
 /** `partsOf` returns what to follow in the place of a node, or undefined to follow all of it. */
 export function reachedFrom(
@@ -32,7 +36,7 @@ export function reachedFrom(
     const declared = declarationOf(name);
     const module = importOf(name.getSourceFile(), name.getText())?.declaration.getModuleSpecifierSourceFile();
     const member = name.getParent()?.getText() ?? '';
-    const isBuiltIn = builtIns.test(name.getText())
+    const isBuiltIn = builtIns.has(name.getText())
       ? member !== 'Math.random'
       : /^Date\.(?:parse|UTC)$/.test(member);
     if (declared !== undefined) code.add(declared);

@@ -42,8 +42,8 @@ export class SystemAnalysis {
   readonly #uses = new Map<string, FieldUse>();
 
   /**
-   * `data` has the values that the source does not show, such as the initial contexts. They count as constants
-   * of their fields. Throws a `SystemMistake` if the code is impure.
+   * `data` has the values that the source does not show, such as the initial contexts. They count as
+   * constants of their fields. Throws a `SystemMistake` if the code is impure.
    */
   constructor(file: string, actors: readonly string[], data: readonly object[]) {
     this.source = new SystemSource(file, actors);
@@ -187,10 +187,21 @@ export class SystemAnalysis {
     const files = new Set(this.allCode.map((node) => node.getSourceFile()));
     const names = [...files].flatMap((file) => descendantsOf(file)).filter(ts.isIdentifier);
     const strings = [...this.code.property].filter(ts.isStringLiteralLike);
+    const optional = new Set(
+      names
+        .filter(({ parent }) => ts.isPropertySignature(parent) && parent.questionToken)
+        .map(({ text }) => text),
+    );
     const members = [...this.code.step]
       .filter((node) => calleeOf(node) === 'assign')
       .flatMap((call) => [...this.source.syntax.reachableFrom(call)])
-      .filter(isMember);
+      .filter(isMember)
+      // The arguments and results of helpers have fields too, which need not reach the context.
+      .filter(
+        (member) =>
+          calleeOf(ts.findAncestor(member, ts.isCallExpression) ?? member) === 'assign' ||
+          optional.has(this.source.syntax.nameOf(member) ?? ''),
+      );
     return {
       written: new Set([...names, ...strings].map(({ text }) => text)),
       assigned: new Set(members.flatMap((member) => this.source.syntax.nameOf(member) ?? [])),

@@ -64,6 +64,7 @@ type Work = (input: never, actor: Port) => Promise<unknown> | (() => void) | voi
 /** What XState's `fromPromise` and `fromCallback` return. */
 interface Logic {
   readonly config?: unknown;
+  readonly start?: unknown;
   readonly transition: unknown;
 }
 
@@ -102,7 +103,7 @@ function workOf(name: string, logic: Work | Logic, system: object): Work {
   // XState does not tag its logic, so only the code tells the kinds apart.
   const isCallback = String(logic.transition).includes('receivers');
   const { config: run } = logic;
-  if (typeof run !== 'function' || !(isCallback || /promise.resolve/i.test(String(logic.transition))))
+  if (typeof run !== 'function' || !(isCallback || String(logic.start).includes('Promise.resolve')))
     throw new Error(`Cannot run the actor '${name}'. Pass a function, fromPromise() or fromCallback().`);
   return (input, { send, receive, signal }) => {
     const self = { _parent: { send } };
@@ -127,6 +128,7 @@ class Running implements Receiver {
   readonly #listeners = new Set<(event: never) => void>();
   #end: (() => void) | undefined;
   #hasEnded = false;
+  #isCalled = false;
   /** The events that arrive before the actor has started; undefined afterwards. */
   #early: object[] | undefined = [];
   /** True once the chart has left its state. It still gets the events that exit actions have sent to it. */
@@ -138,8 +140,11 @@ class Running implements Receiver {
   }
 
   start(work: Work, input: unknown): void {
-    if (this.isDropped) return;
-    const send = (event: object) => !this.#hasEnded && this.#parent.send(event);
+    if (this.isDropped || this.#hasEnded) return;
+    // With `save`, the stop waits for the disk. Meanwhile, the state that was left must not get new events.
+    const send = (event: object) => {
+      if (!this.#hasEnded && (!this.isDropped || this.#isCalled)) this.#parent.send(event);
+    };
     const receive = (listen: (event: never) => void) => void this.#listeners.add(listen);
     this.#guarded(() => {
       const result = work(input as never, { send, receive, signal: this.#controller.signal });
@@ -171,11 +176,13 @@ class Running implements Receiver {
   }
 
   #guarded(run: () => void): void {
+    this.#isCalled = true;
     try {
       run();
     } catch (error) {
       this.#finish('error', { error });
     }
+    this.#isCalled = false;
   }
 
   #finish(kind: 'done' | 'error', result: object): void {
@@ -193,6 +200,8 @@ class Actor<State extends AnyState, Event, Emitted, Input> implements Receiver {
   readonly #work: ReadonlyMap<string, Work>;
   /** By its id, the actor that was invoked last. An earlier one with that id goes on, as in XState. */
   readonly #running = new Map<string, Running>();
+  /** The actors whose stop is in an outbox, which is lost if its step or its `save` fails. */
+  readonly #stopping = new Set<Running>();
   #startCount = 0;
   readonly #listeners = new Set<(event: Emitted) => void>();
   readonly #queue: (Event | string)[] = [];
@@ -232,7 +241,11 @@ class Actor<State extends AnyState, Event, Emitted, Input> implements Receiver {
       this.#running.delete(id);
       if (running === undefined) return;
       running.isDropped = true;
-      this.#outbox.push(() => running.stop());
+      this.#stopping.add(running);
+      this.#outbox.push(() => {
+        this.#stopping.delete(running);
+        running.stop();
+      });
     },
     send: (to, event, delayMs, id) => this.#send({ to: this.#addressed(to), event }, delayMs, id),
     self: this,
@@ -274,7 +287,7 @@ class Actor<State extends AnyState, Event, Emitted, Input> implements Receiver {
   /** Handles no more events, cancels all timers, and stops the invoked actors. */
   stop(): void {
     this.#halt();
-    for (const child of this.#running.values()) child.stop();
+    for (const child of [...this.#stopping, ...this.#running.values()]) child.stop();
   }
 
   #halt(): void {

@@ -1,7 +1,15 @@
 /** What a chart only names, and leaves to the application, prevents the verdict SAFE. */
 
 import { describe, expect, it } from 'vitest';
-import { assign, createMachine, enqueueActions, fromPromise, raise, sendTo } from 'xstate';
+import {
+  type AnyEventObject,
+  assign,
+  createMachine,
+  enqueueActions,
+  fromPromise,
+  raise,
+  sendTo,
+} from 'xstate';
 import { system } from '../../../tools/kit/checker/index.ts';
 import { verdictOf } from './verdict.ts';
 
@@ -65,9 +73,10 @@ it('the result of an empty promise counts as invented, but only if the chart rea
 });
 
 it('so does one that a named guard reads', () => {
+  const checks = { isLarge: ({ event }: { event: AnyEventObject }) => event.output > 3 };
   const named = createMachine(
     { invoke: { id: 'load', src: fromPromise(async () => {}), onDone: { guard: 'isLarge' } } },
-    { guards: { isLarge: ({ event }) => event.output > 3 } },
+    { guards: checks },
   );
 
   expect(verdictOf(system({ actors: { named }, never }))).toMatch(/^NO VIOLATION.*load.output took only/s);

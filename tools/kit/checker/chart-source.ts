@@ -89,18 +89,15 @@ export class SystemSource {
     });
     const written = reached(paths.flatMap((path) => this.#find(chart, path) ?? []));
     const names = new Set(written.filter(isStringValue).map(({ text }) => text));
-    const named = this.#codeOf(actor)
-      .filter(isMember)
-      .filter(
-        (rule) =>
-          names.has(this.syntax.nameOf(rule) ?? '') &&
-          /^(actions|guards)\b/.test(rule.parent.parent.getText()),
-      );
-    return [...written, ...reached(named)].some(
-      (node) =>
-        ts.isIdentifier(node) &&
-        node.text === 'output' &&
-        (ts.isPropertyAccessExpression(node.parent) || ts.isBindingElement(node.parent)),
+    const membersIn = (nodes: readonly ts.Node[], keys: ReadonlySet<string>) =>
+      nodes.filter(isMember).filter((member) => keys.has(this.syntax.nameOf(member) ?? ''));
+    const tables = membersIn(this.#codeOf(actor), new Set(['actions', 'guards']));
+    const isRead = ({ parent }: ts.Node) =>
+      ts.isPropertyAccessExpression(parent)
+        ? parent.expression.getText() !== 'context'
+        : ts.isBindingElement(parent);
+    return [...written, ...reached(membersIn(reached(tables), names))].some(
+      (node) => ts.isIdentifier(node) && node.text === 'output' && isRead(node),
     );
   }
 

@@ -157,7 +157,7 @@ export class OuterNames {
     const canImport = importsOf(file).every((each) => {
       const from = each.getModuleSpecifierSourceFile();
       if (from !== undefined) return this.canImport(from);
-      return each.getModuleSpecifierValue() !== 'xstate';
+      return !/^(?:xstate$|@?xstate\/)/.test(each.getModuleSpecifierValue() ?? '');
     });
     this.#importable.set(file, canImport);
     return canImport;

@@ -196,12 +196,7 @@ export class SystemAnalysis {
       .filter((node) => calleeOf(node) === 'assign')
       .flatMap((call) => [...this.source.syntax.reachableFrom(call)])
       .filter(isMember)
-      // The arguments and results of helpers have fields too, which need not reach the context.
-      .filter(
-        (member) =>
-          calleeOf(ts.findAncestor(member, ts.isCallExpression) ?? member) === 'assign' ||
-          optional.has(this.source.syntax.nameOf(member) ?? ''),
-      );
+      .filter((member) => isInUpdate(member) || optional.has(this.source.syntax.nameOf(member) ?? ''));
     return {
       written: new Set([...names, ...strings].map(({ text }) => text)),
       assigned: new Set(members.flatMap((member) => this.source.syntax.nameOf(member) ?? [])),
@@ -236,4 +231,11 @@ export class SystemAnalysis {
     else if (!seen.has(value))
       for (const [name, part] of Object.entries(value)) this.#addConstants(name, part, seen.add(value));
   }
+}
+
+/** False for the fields in the arguments and results of helpers, which need not reach the context. */
+function isInUpdate(member: ts.Node): boolean {
+  const around = member.parent.parent;
+  if (ts.isCallExpression(around)) return calleeOf(around) === 'assign';
+  return ts.findAncestor(member, (each) => calleeOf(each) === 'assign') !== undefined;
 }

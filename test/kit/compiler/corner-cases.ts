@@ -85,6 +85,10 @@ export const compiledCharts: Readonly<Record<string, string>> = {
     '',
     'actions: { set: assign({ n: ({ event }: any) => event.other ?? 3 }) }',
   ),
+  computedSpread: fileOf(
+    `on: { A: { actions: ${count} } }, ...named()`,
+    "const named = () => ({ id: 'm' });",
+  ),
   guardsWithEqualBodies: fileOf(`on: {
     A: { guard: ({ context: { n } }) => n > 1, actions: ${count} },
     B: { guard: ({ event: { n } }) => n > 1, actions: ${count} },
@@ -321,6 +325,20 @@ export const refusedCharts: Readonly<Record<string, readonly [problem: string, t
     fileOf(
       'on: { A: { guard: ({ context }) => small.has(context.n) } }',
       'const small = new Set<number>();\nfor (const n of [0, 1]) small.add(n);',
+    ),
+  ],
+  overriddenGuard: [
+    'This spread cannot be read',
+    fileOf(
+      'on: { A: { guard: () => true, ...never() } }',
+      'const never = (): object => ({ guard: () => false });',
+    ),
+  ],
+  changedByObjectAssign: [
+    'This code runs when its file is loaded',
+    fileOf(
+      'on: { A: { guard: () => limits.most > 1 } }',
+      'const limits = { most: 1 };\nObject.assign(limits, { most: 2 });',
     ),
   ],
   randomSource: [

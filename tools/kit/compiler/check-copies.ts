@@ -53,10 +53,14 @@ const ruleKeys = /^(?:actions|entry|exit|guard|src)$/;
 
 /** The key of a property of a chart. Those below `states`, `on` and `after` are the user's names instead. */
 function chartKeyOf(node: Node): string {
-  if (!Node.isObjectLiteralExpression(node.getParent()) || Node.isSpreadAssignment(node)) return '';
+  const isProperty =
+    Node.isPropertyAssignment(node) ||
+    Node.isShorthandPropertyAssignment(node) ||
+    Node.isMethodDeclaration(node);
+  if (!isProperty) return '';
   const owner = node.getParent()?.getParent();
   const isName = Node.isPropertyAssignment(owner) && /^(?:after|on|states)$/.test(keyOf(owner));
-  return isName ? '' : keyOf(node as Parameters<typeof keyOf>[0]);
+  return isName ? '' : keyOf(node);
 }
 
 /** What may differ between the process that compiles a value and the one that runs it, if anything. */
@@ -123,10 +127,13 @@ function mayOverride(syntax: ChartSyntax, spread: Node & { getExpression(): Node
 }
 
 /** The definition of a chart is compiled, so it is not left behind. */
-const withoutCharts = (node: Node) =>
-  /^(?:createMachine|createStateConfig|provide|setup)$/.test(calleeOf(node)) || builtInOf(node)
-    ? []
-    : undefined;
+function withoutCharts(node: Node): readonly Node[] | undefined {
+  if (/^(?:createMachine|createStateConfig|provide)$/.test(calleeOf(node))) return [];
+  if (!Node.isCallExpression(node) || !(calleeOf(node) === 'setup' || builtInOf(node))) return undefined;
+  // `Object.assign` and `bus.emit` only have the names of XState's functions.
+  const called = node.getExpression();
+  return Node.isIdentifier(called) || originOf(rootOf(called) ?? called) === 'xstate' ? [] : undefined;
+}
 
 const isLogic = (node: Node) =>
   /^from(?:Promise|Callback|Transition|(?:Event)?Observable)$/.test(calleeOf(node));

@@ -5,6 +5,7 @@ import { BenchCluster } from './cluster-process.ts';
 import { type ComparedCluster, withClusters } from './compared-cluster.ts';
 import type { ComparedProgram } from './compared-program.ts';
 import { GrpcLoad } from './grpc-load.ts';
+import { libraryWorkloads } from './library-workloads.ts';
 import { median } from './load.ts';
 import { networkWorkloads } from './network-workloads.ts';
 import { inTurns, progress } from './progress.ts';
@@ -125,7 +126,9 @@ async function comparePropose(
 /** Compares the first program with the others. Throws before it starts a server if a row is unknown. */
 export async function benchComparison(programs: readonly ComparedProgram[], options: ComparisonOptions) {
   const networks = networkWorkloads(options.isQuick).filter(({ name }) => options.rows.includes(name));
-  const isLoad = (row: string) => !PROPOSE_ROW.test(row) && !networks.some(({ name }) => name === row);
+  const library = libraryWorkloads(options.isQuick).filter(({ name }) => options.rows.includes(name));
+  const isLoad = (row: string) =>
+    !PROPOSE_ROW.test(row) && ![...networks, ...library].some(({ name }) => name === row);
   const workloads = options.rows.filter(isLoad).map((row) => workloadNamed(row, options.goClient));
   const proposers = options.rows.flatMap((name) => PROPOSE_ROW.exec(name)?.[1] ?? []).map(Number);
   progress(`starting three servers each of ${programs.map(({ name }) => name).join(', ')}`);
@@ -141,5 +144,9 @@ export async function benchComparison(programs: readonly ComparedProgram[], opti
   });
   if (proposers.length > 0) rows.push(...(await comparePropose(programs, proposers, options)));
   rows.push(...(await compareClusters(byName(programs), networks, options)));
+  const checkouts = programs.flatMap(({ name, checkout }) =>
+    checkout === null ? [] : [[name, checkout] as const],
+  );
+  rows.push(...(await compareClusters(new Map(checkouts), library, options)));
   return { rounds: options.rounds, rows, leaderMemoryBytes: Object.fromEntries(memory) };
 }

@@ -13,6 +13,7 @@ const KEYS_PER_MEGABYTE = 1000;
 const SPREAD_MEGABYTES = 60;
 /** The host with the large table is killed as soon as it has acknowledged this much. */
 const KILLED_MEGABYTES = 1000;
+const ONE_HOST = { splitBy: 'hash', copies: 1 };
 
 export type TablesHost = WorkerProcess<object, TablesCalls>;
 
@@ -35,7 +36,7 @@ export async function benchTableSize(megabytes: number) {
 }
 
 async function benchOneHost(megabytes: number, killedMegabytes = 0) {
-  const program = { path: TABLES_HOST, options: { splitBy: 'hash', copies: 1 } };
+  const program = { path: TABLES_HOST, options: ONE_HOST };
   return await withMembers(['h1'], program, async (hosts: readonly TablesHost[]) => {
     const host = hosts[0] as TablesHost;
     progress(`loading ${megabytes} MB into one host`);
@@ -51,6 +52,12 @@ async function benchOneHost(megabytes: number, killedMegabytes = 0) {
     return { megabytes, shards, loadCpuMs, residentBytes, peakBytes, restartCpuMs, killed };
   });
 }
+
+/** `path` is the host's program in some checkout. */
+export const benchKilledHost = (path: string, megabytes: number) =>
+  withMembers(['h1'], { path, options: ONE_HOST }, ([host]: readonly TablesHost[]) =>
+    killWhileLoading(host as TablesHost, megabytes),
+  );
 
 async function killWhileLoading(host: TablesHost, megabytes: number) {
   const { cpuMs } = await load(host, 0, megabytes);

@@ -10,11 +10,11 @@ import { moduleFile } from '../node/module-file.ts';
 
 const OLDEST = '5.33.3';
 
-/** Undefined in a bundle, whose XState need not be the one that is installed beside it. */
+/** Undefined in an application's bundle, whose XState need not be the one that is installed beside it. */
 function installedVersion(): string | undefined {
   try {
     const file = moduleFile();
-    const isBundled = !/node[/\\]module-file\.[jt]s$/.test(file);
+    const isBundled = !/(node[/\\]module-file\.[jt]s|bundle[/\\]module-file\.chunk\.js)$/.test(file);
     return isBundled ? undefined : module.createRequire(file)('xstate/package.json').version;
   } catch {
     return undefined;

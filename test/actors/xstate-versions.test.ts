@@ -20,9 +20,8 @@ function errorWith(version: string): string {
   writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }');
   writeFileSync(join(folder, 'package.json'), JSON.stringify({ version }));
   writeFileSync(join(folder, 'index.js'), 'exports.createMachine = () => {};');
-  for (const each of ['spec', 'generated', 'runtime'])
-    cpSync(join(repository, 'dist', each), join(cwd, each), { recursive: true });
-  const { stderr } = spawnSync(process.execPath, ['runtime/entry-points/actors.js'], {
+  cpSync(join(repository, 'dist/bundle'), join(cwd, 'bundle'), { recursive: true });
+  const { stderr } = spawnSync(process.execPath, ['bundle/actors.js'], {
     cwd,
     encoding: 'utf8',
   });

@@ -29,11 +29,17 @@ async function modulesOf(file: string): Promise<readonly string[]> {
 
 const serverModulesOf = async (file: string) =>
   (await modulesOf(file)).filter((path) =>
-    /^(@connectrpc|@bufbuild|zod|pino)|server\/(api|http2)\//.test(path),
+    /^(@connectrpc|@bufbuild|zod|pino)|server\/(api|http2)\/|api-server/.test(path),
   );
 
 it.each(Object.keys(entries))('the entry point %s loads nothing of the etcd API', async (name) => {
   expect(await serverModulesOf(entries[name].default ?? entries[name])).toEqual([]);
+});
+
+it('raftchart/node loads a few bundled files, and not its hundreds of modules', async () => {
+  const modules = await modulesOf(entries['./node'].default);
+
+  expect(modules.filter((path) => !path.startsWith('node:')).length).toBeLessThan(40);
 });
 
 it('a module that does load it is found', async () => {

@@ -16,7 +16,7 @@ import {
   toArguments,
 } from '../../runtime/server/command-line/start/members.ts';
 import { ServerProcess } from '../../runtime/server/command-line/start/server-process.ts';
-import { currentServeBundle } from '../../tools/command-line/serve-bundle.ts';
+import { currentBundle } from '../../tools/command-line/command-bundle.ts';
 import { brokenLinksIn, fileTreeOf } from '../tidy/documents.ts';
 import { compilePrograms, programsIn } from './documented-programs.ts';
 import { installedNodes, PackedPackage } from './packed-package.ts';
@@ -124,6 +124,45 @@ it('has the command line', () => {
   expect(printed).toBe(version);
 });
 
+it('bundles each export only once, and classes under their own names', () => {
+  const script = `
+    const seen = new Map();
+    for (const path of ['raftchart', 'node', 'client', 'testing', 'actors']) {
+      const bundled = await import(path === 'raftchart' ? path : 'raftchart/' + path);
+      const separate = await import('./node_modules/raftchart/dist/runtime/entry-points/' + path + '.js');
+      for (const [name, value] of Object.entries(separate)) {
+        if (/^[A-Z]/.test(name) && bundled[name].name !== value.name) console.log('renamed', name);
+        if (seen.has(value) && seen.get(value) !== bundled[name]) console.log('copied', name);
+        seen.set(value, bundled[name]);
+      }
+    }
+    console.log(seen.size > 50);`;
+  packed.link('xstate', 'xstate');
+  onTestFinished(() => rmSync(join(packed.project, 'node_modules/xstate')));
+
+  expect(packed.run('--input-type=module', '--eval', script)).toBe('true');
+});
+
+it('gives the machines of a thread and of `tables save` the library that runs them', () => {
+  // A getter shows who reads the module.
+  const machine = `
+    import { writeFileSync } from 'node:fs';
+    export const spy = { get caller() { writeFileSync('stack', new Error().stack); } };`;
+  const thread = `
+    const machines = [require('node:url').pathToFileURL('machine.js')];
+    require('raftchart/node').openNodeInThread({ dataDir: 'data-spy', machines });`;
+  const command = 'node_modules/raftchart/dist/tools/command-line/main.js';
+  writeFileSync(join(packed.project, 'machine.js'), machine);
+
+  for (const words of [
+    ['--input-type=commonjs', '--eval', thread],
+    [command, 'tables', 'save', 'saved', '--data-dir', 'data-spy', '--machines', 'machine.js'],
+  ]) {
+    expect(() => packed.run(...words)).toThrow('exports no result of defineMachine');
+    expect(readFileSync(join(packed.project, 'stack'), 'utf8')).toMatch(/at loadMachines .*dist.bundle/);
+  }
+});
+
 it('has a bundle of `serve` that runs a server, and the licenses of the packages in it', async () => {
   const [member] = membersFrom(await freePortRun(2), ['n1']) as [Member];
   const folder = join(packed.project, 'node_modules/raftchart/dist/tools/command-line');
@@ -134,7 +173,7 @@ it('has a bundle of `serve` that runs a server, and the licenses of the packages
     onReport: ({ kind }) => kind === 'leader' && server.signal('SIGTERM'),
   });
 
-  expect(currentServeBundle(pathToFileURL(join(folder, 'main.js')).href)).not.toBeNull();
+  expect(currentBundle('serve', pathToFileURL(join(folder, 'main.js')).href)).not.toBeNull();
   expect((await server.ended).code, server.output).toBe(0);
   expect(readFileSync(join(folder, 'serve.bundle.licenses.txt'), 'utf8')).toMatch(/^pino .*: MIT$/m);
 });
@@ -171,7 +210,7 @@ it('allows bundlers to drop unused code', async () => {
 
   const [output] = Object.values(metafile.outputs);
   const used = Object.entries(output?.inputs ?? {}).filter(([, { bytesInOutput }]) => bytesInOutput > 0);
-  const others = used.filter(([path]) => !/raftchart\/dist\/(spec|generated)\//.test(path));
+  const others = used.filter(([path]) => !path.endsWith('raftchart/dist/bundle/protocol.chunk.js'));
   const module = await import(`data:text/javascript;base64,${btoa(outputFiles[0]?.text ?? '')}`);
   expect(others).toEqual([]);
   expect(typeof module.step).toBe('function');

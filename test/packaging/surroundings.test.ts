@@ -15,7 +15,7 @@ const folder = mkdtempSync(join(tmpdir(), 'raftchart-bundle-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const program = `
-  import { openHost, openMap, openNode, openNodeInThread, openTable, RaftError } from './runtime/entry-points/node.ts';
+  import { openHost, openMap, openNode, openNodeInThread, openTable, RaftError } from 'raftchart/node';
   const optionsOf = (dataDir) => ({ id: 'n1', dataDir, clusterToken: 'test', peers: { n1: process.env.PEER } });
   async function main() {
     const stateMachine = { apply: (command) => command, query: (query) => query };
@@ -53,7 +53,7 @@ beforeAll(() =>
     bundle('whole/program.cjs', { stdin, format: 'cjs' }),
     bundle('alone/program.cjs', { stdin, format: 'cjs' }),
     bundle('whole/raftchart-thread.mjs', {
-      entryPoints: [join(repository, 'runtime/node/thread/node-thread.ts')],
+      entryPoints: [join(repository, 'dist/bundle/thread.js')],
       format: 'esm',
     }),
   ]),

@@ -1,4 +1,4 @@
-/** Bundles the compiled `raftchart serve` with its packages. See ../command-line/serve-bundle.ts. */
+/** Bundles the compiled `raftchart serve` with its packages. See ../command-line/command-bundle.ts. */
 
 import { readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Runs a command as the whole process. It is also the entry point of the bundle for `serve`. */
+/** Runs a command as the whole process. It is also the entry point of the bundles of commands. */
 
 import { exitOnBugs, reportFailure } from '../../runtime/server/command-line/command-errors.ts';
 import { type Invocation, runCommandLine } from './program.ts';

@@ -2,7 +2,7 @@ import { mkdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
-import { currentServeBundle } from '../../tools/command-line/serve-bundle.ts';
+import { currentBundle } from '../../tools/command-line/command-bundle.ts';
 import { newDirectory } from '../new-directory.ts';
 
 const BUNDLE = 'tools/command-line/serve.bundle.js';
@@ -20,7 +20,7 @@ test.each([
     utimesSync(join(dist, path), seconds, seconds);
   }
 
-  const found = currentServeBundle(pathToFileURL(join(dist, 'tools/command-line/main.js')).href);
+  const found = currentBundle('serve', pathToFileURL(join(dist, 'tools/command-line/main.js')).href);
 
   expect(found).toBe(isUsed ? pathToFileURL(join(dist, BUNDLE)).href : null);
 });

@@ -7,7 +7,7 @@ import { transformSync } from 'esbuild';
 import { TABLES_HOST } from '../build/built-program.ts';
 import { repository } from '../build/repository.ts';
 import { programIn } from './compared-program.ts';
-import { benchKilledHost } from './table-size-bench.ts';
+import { killedHost } from './table-size-bench.ts';
 import { temporaryFolder } from './with-servers.ts';
 import type { Measurement, Workload } from './workloads.ts';
 
@@ -22,15 +22,22 @@ export const libraryWorkloads = (isQuick: boolean): readonly Workload<string>[] 
     title: 'The program in the README',
     measure: (checkout) => measureProgram(checkout, readmeExample()),
   },
-  {
-    name: 'killed-host',
-    title: `The restart of a host that was killed after loading ${isQuick ? 10 : 1000} MB`,
-    async measure(checkout) {
-      const { restartCpuMs } = await benchKilledHost(programIn(checkout, TABLES_HOST), isQuick ? 10 : 1000);
-      return { cpuMicroseconds: 1000 * restartCpuMs };
-    },
-  },
+  killedHostWorkload(isQuick ? 10 : 1000),
 ];
+
+function killedHostWorkload(megabytes: number): Workload<string> {
+  const restarts = new Map<string, () => Promise<number>>();
+  return {
+    name: 'killed-host',
+    title: `The restart of a host that was killed after loading ${megabytes} MB`,
+    async measure(checkout) {
+      const restart =
+        restarts.get(checkout) ?? (await killedHost(programIn(checkout, TABLES_HOST), megabytes));
+      restarts.set(checkout, restart);
+      return { cpuMicroseconds: 1000 * (await restart()) };
+    },
+  };
+}
 
 function readmeExample(): string {
   const blocks = readFileSync(join(repository, 'README.md'), 'utf8').split(/```(?:ts)?/);

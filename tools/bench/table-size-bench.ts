@@ -1,11 +1,12 @@
 /** Measures what the size of a table costs: loading it, keeping it, restarting with it, and spreading it. */
 
+import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { TABLES_HOST } from '../build/built-program.ts';
 import { WorkerProcess } from '../check/torture/worker-process.ts';
 import { progress } from './progress.ts';
 import type { TablesCalls, TablesHostOptions } from './tables-host.ts';
-import { freePeers, withMembers, withServers } from './with-servers.ts';
+import { freePeers, temporaryFolder, withMembers, withServers } from './with-servers.ts';
 
 /** With its key, a row has 1,000 bytes. */
 const VALUE_BYTES = 989;
@@ -13,7 +14,6 @@ const KEYS_PER_MEGABYTE = 1000;
 const SPREAD_MEGABYTES = 60;
 /** The host with the large table is killed as soon as it has acknowledged this much. */
 const KILLED_MEGABYTES = 1000;
-const ONE_HOST = { splitBy: 'hash', copies: 1 };
 
 export type TablesHost = WorkerProcess<object, TablesCalls>;
 
@@ -36,7 +36,7 @@ export async function benchTableSize(megabytes: number) {
 }
 
 async function benchOneHost(megabytes: number, killedMegabytes = 0) {
-  const program = { path: TABLES_HOST, options: ONE_HOST };
+  const program = { path: TABLES_HOST, options: { splitBy: 'hash', copies: 1 } };
   return await withMembers(['h1'], program, async (hosts: readonly TablesHost[]) => {
     const host = hosts[0] as TablesHost;
     progress(`loading ${megabytes} MB into one host`);
@@ -53,17 +53,33 @@ async function benchOneHost(megabytes: number, killedMegabytes = 0) {
   });
 }
 
-/** `path` is the host's program in some checkout. */
-export const benchKilledHost = (path: string, megabytes: number) =>
-  withMembers(['h1'], { path, options: ONE_HOST }, ([host]: readonly TablesHost[]) =>
-    killWhileLoading(host as TablesHost, megabytes),
-  );
-
 async function killWhileLoading(host: TablesHost, megabytes: number) {
   const { cpuMs } = await load(host, 0, megabytes);
   const restartCpuMs = await restart(host);
   progress(`killed after ${megabytes} MB and ${seconds(cpuMs)}, restarted in ${seconds(restartCpuMs)}`);
   return { megabytes, cpuMs, restartCpuMs };
+}
+
+/**
+ * Loads a host with the program at `path`, and kills it. Returns a function that measures the CPU time of a
+ * restart. Each restart has its own copy of the data, because loading takes ten times as long.
+ */
+export async function killedHost(path: string, megabytes: number): Promise<() => Promise<number>> {
+  const member = { id: 'h1', peers: await freePeers(['h1']), splitBy: 'hash', copies: 1 };
+  const hostIn = (dataDir: string): [TablesHost] => [
+    new WorkerProcess('h1', { path, options: { ...member, dataDir } }),
+  ];
+  const killed = temporaryFolder();
+  progress(`loading ${megabytes} MB into one host`);
+  await withServers(
+    () => hostIn(killed),
+    ([host]) => load(host, 0, megabytes),
+  );
+  const copyIn = (folder: string) => {
+    cpSync(killed, folder, { recursive: true });
+    return hostIn(folder);
+  };
+  return () => withServers(copyIn, async ([host]) => (await host.ask('read')).cpuMs);
 }
 
 async function benchSpreading(megabytes: number) {

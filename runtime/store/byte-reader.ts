@@ -1,5 +1,5 @@
 /** Decodes commands and results. Never throws: invalid input makes {@link ByteReader.isValid} false. */
-import { type ByteString, byteString } from './byte-string.ts';
+import { type ByteString, byteString, isByteString } from './byte-string.ts';
 
 const EMPTY = new Uint8Array(0);
 const scratch = new DataView(new ArrayBuffer(8));
@@ -8,6 +8,8 @@ export class ByteReader {
   readonly #bytes: Uint8Array;
   #offset = 0;
   #isValid = true;
+  /** A transaction usually names its key several times. */
+  #lastKey = '' as ByteString;
 
   constructor(bytes: Uint8Array) {
     this.#bytes = bytes;
@@ -53,8 +55,11 @@ export class ByteReader {
 
   key(): ByteString {
     const length = this.length();
-    if (!this.#take(length)) return '' as ByteString;
-    return byteString(this.#bytes, this.#offset - length, this.#offset);
+    const start = this.#offset;
+    if (length === 0 || !this.#take(length)) return '' as ByteString;
+    if (!isByteString(this.#bytes, start, this.#offset, this.#lastKey))
+      this.#lastKey = byteString(this.#bytes, start, this.#offset);
+    return this.#lastKey;
   }
 
   /** A view of the bytes, not a copy. */

@@ -23,6 +23,14 @@ export function byteString(bytes: Uint8Array, start = 0, end = bytes.length): By
   return text as ByteString;
 }
 
+/** Whether {@link byteString} would return `text`. Comparing is much cheaper than creating the string. */
+export function isByteString(bytes: Uint8Array, start: number, end: number, text: ByteString): boolean {
+  if (end - start !== text.length) return false;
+  // Backwards, because keys often have a common prefix.
+  for (let i = text.length - 1; i >= 0; i--) if (bytes[start + i] !== text.charCodeAt(i)) return false;
+  return true;
+}
+
 /** Writes the bytes of `text` into `target` at `offset`. `target` must be large enough. */
 export function writeByteString(text: ByteString, target: Uint8Array, offset: number): void {
   for (let i = 0; i < text.length; i++) target[offset + i] = text.charCodeAt(i);

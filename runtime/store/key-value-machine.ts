@@ -9,6 +9,7 @@ import type { Caller } from './auth/caller.ts';
 import { authorizeLease } from './auth/request-permissions.ts';
 import { byteString } from './byte-string.ts';
 import { WITH_LISTED_REVISIONS } from './command-version.ts';
+import { swapOf } from './compare-and-swap.ts';
 import type { ValueFiles } from './disk-values.ts';
 import type { KeyValueStore, ReadableStore } from './key-value-store.ts';
 import type { LeaseObserver, LeaseTable } from './lease-table.ts';
@@ -28,8 +29,8 @@ import {
   type WorkLimits,
   workLimits,
 } from './request-size.ts';
-import type { HashRequest, KvCommand, KvQuery, KvRequest } from './requests.ts';
-import { encodePutResult, encodeResult } from './result-encoding.ts';
+import type { HashRequest, KvCommand, KvQuery, KvRequest, PutRequest } from './requests.ts';
+import { encodePutResult, encodeResult, encodeSwapResult } from './result-encoding.ts';
 import type { Rejection, TxnResult } from './results.ts';
 import { commandInSlices, queryInSlices, type SlicedRequest } from './sliced-request.ts';
 import { KeyValueRestoration } from './snapshot-sink.ts';
@@ -165,6 +166,8 @@ export class KeyValueMachine implements StateMachine {
     if (revision > 0) return encodePutResult(revision);
     const request = this.#admit(command);
     if (typeof request === 'string') return refused(request);
+    const swap = this.awaitedTxns.size > 0 ? undefined : swapOf(this.#state, request);
+    if (swap !== undefined) return this.#applySwap(swap);
     if (!isLarge(request) || isSmall(this.#state.store, request, this.#limits))
       return this.#applyNow(request);
     const rejection = checkRequest(request, this.#maxOperations) ?? checkSpace(request, this.#state.alarms);
@@ -370,6 +373,14 @@ export class KeyValueMachine implements StateMachine {
     const revision = store.putPlain(key, command.subarray(keyEnd + LENGTH_BYTES));
     this.#endCommand('put');
     return revision;
+  }
+
+  #applySwap({ key, value }: PutRequest): Uint8Array {
+    const { store } = this.#state;
+    store.begin();
+    const revision = store.putPlain(key, value);
+    this.#endCommand('txn');
+    return encodeSwapResult(revision);
   }
 
   get #maxOperations(): number {

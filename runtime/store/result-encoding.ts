@@ -49,6 +49,8 @@ export function decodeResult(bytes: Uint8Array): KvResult | undefined {
 
 /** The length of the result of a put without `prevKv`. */
 const SHORT_PUT_BYTES = 10;
+/** In the result of a transaction, this flag follows the tag and the revision. */
+const SUCCEEDED_AT = 9;
 const scratch = new DataView(new ArrayBuffer(8));
 
 /** A fast path of {@link encodeResult} for a put without `prevKv`. */
@@ -63,6 +65,21 @@ export function encodePutResult(revision: number): Uint8Array {
 /** Reads the revision from the result of a put without `prevKv`. Undefined for any other result. */
 export function revisionOfPut(result: Uint8Array): number | undefined {
   if (result.length !== SHORT_PUT_BYTES || result[0] !== RESULT_TAG.put) return undefined;
+  return revisionIn(result);
+}
+
+/** The result of a transaction that has succeeded with one put without `prevKv`. */
+export function encodeSwapResult(revision: number): Uint8Array {
+  const answers = [{ kind: 'put', revision, prevKv: undefined }] as const;
+  return encodeResult({ kind: 'txn', revision, succeeded: true, answers });
+}
+
+/** Reads the revision from the result of a transaction that has succeeded. Undefined for any other result. */
+export function revisionOfSuccess(result: Uint8Array): number | undefined {
+  return result[0] === RESULT_TAG.txn && result[SUCCEEDED_AT] === 1 ? revisionIn(result) : undefined;
+}
+
+function revisionIn(result: Uint8Array): number {
   for (let at = 0; at < 8; at += 1) scratch.setUint8(at, result[at + 1] as number);
   return scratch.getFloat64(0, true);
 }

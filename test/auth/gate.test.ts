@@ -38,6 +38,14 @@ const CALLS: Readonly<Record<string, readonly [Need, object?]>> = {
   'KV/DeleteRange': ['keys', a],
   'KV/DeleteRange, with the previous value': ['data', { ...a, prevKv: true }],
   'KV/Txn': ['data', { compare: [a], success: [{ request: { case: 'requestPut', value: a } }] }],
+  'KV/Txn, on the fast path': [
+    'data',
+    {
+      compare: [{ ...a, target: 2, targetUnion: { case: 'modRevision', value: 2n } }],
+      success: [{ request: { case: 'requestPut', value: { ...a, value: name } } }],
+      failure: [{ request: { case: 'requestRange', value: a } }],
+    },
+  ],
   'KV/Txn, serializable': [
     'data',
     { success: [{ request: { case: 'requestRange', value: { ...a, serializable: true } } }] },

@@ -1,6 +1,6 @@
 /** Decodes commands and queries, and rejects those that the caller is not authorized to send. */
 
-import { type ByteString, byteString } from '../byte-string.ts';
+import { type ByteString, byteString, isByteString } from '../byte-string.ts';
 import { WITH_KEY_ROTATION, WITH_USERS } from '../command-version.ts';
 import { lengthAt } from '../plain-put.ts';
 import { decodeCommand, decodeQuery } from '../request-encoding.ts';
@@ -75,17 +75,10 @@ export function mayWrite(auth: AuthState, command: Uint8Array, key: ByteString):
   if (end === 0) return false;
   const since = numberAt(command, end - SINCE_BYTES);
   const writer = since > 0 ? auth.writerSince(since) : undefined;
-  if (writer !== undefined && isNamed(command, end, writer.name))
+  if (writer !== undefined && isByteString(command, NAME_START, end - SINCE_BYTES, writer.name))
     return writer.keys === undefined || writer.keys.has(key);
   const caller = { name: byteString(command, NAME_START, end - SINCE_BYTES), since };
   return auth.checkAccess(caller, 'write', { key, rangeEnd: '' as ByteString }) === undefined;
-}
-
-function isNamed(command: Uint8Array, end: number, name: ByteString): boolean {
-  if (name.length !== end - NAME_START - SINCE_BYTES) return false;
-  for (let at = 0; at < name.length; at += 1)
-    if (name.charCodeAt(at) !== command[NAME_START + at]) return false;
-  return true;
 }
 
 const numberBytes = new Uint8Array(8);

@@ -4,21 +4,29 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { callerPrefix } from '../../../store/auth/caller.ts';
 import { onlyKey } from '../../../store/build-requests.ts';
 import type { ByteString } from '../../../store/byte-string.ts';
-import { type PutBytes, PutEncoder } from '../../../store/plain-put.ts';
+import { PutEncoder } from '../../../store/plain-put.ts';
+import { encodeRequest } from '../../../store/request-encoding.ts';
+import { RESULT_TAG, revisionOfSuccess } from '../../../store/result-encoding.ts';
 import type { KeyValue } from '../../../store/results.ts';
 import { type ProposalCallbacks, proposeFor } from '../../backend/callback-proposals.ts';
 import type { ShortMessage } from '../../http2/server-stream.ts';
 import type { Identity } from './auth/client.ts';
-import { READ_LOCALLY, USER } from './auth/method-rules.ts';
+import { READ_LOCALLY, ruleOfRequest, USER } from './auth/method-rules.ts';
 import { type BackendClient, isMissingCaller } from './backend-client.ts';
+import { compareAndSwapIn, onlyKeyIn, onlyPutIn } from './fast-requests.ts';
+import { KvResponse } from './kv-responses/kv-response.ts';
 import {
+  fieldBytes,
   type HeaderWriter,
+  integerBytes,
   integerTag,
   lengthTag,
   MAX_HEADER_BYTES,
   MAX_PAIR_OVERHEAD_BYTES,
   PREFIX_BYTES,
+  REVISION_TAG,
   writeInteger,
+  writeLength,
   writePair,
   writePrefix,
 } from './kv-responses/protobuf-fields.ts';
@@ -29,6 +37,8 @@ export interface FastCall {
   /** True if the client no longer waits for the response. */
   readonly aborted: boolean;
   respond(message: ShortMessage): void;
+  /** For a response that may be large. */
+  respondWith(response: KvResponse): void;
   /**
    * Leaves the fast path: the call is handled by the general method, which decodes the full protobuf message.
    */
@@ -42,7 +52,7 @@ export interface FastCall {
  */
 export type FastMethod = (body: Buffer, start: number, call: FastCall) => boolean;
 
-/** The fast path for puts without options. */
+/** The fast path for puts without options, alone or in a compare-and-swap. */
 export class FastPuts {
   readonly #backend: BackendClient;
   readonly #encoder = new PutEncoder();
@@ -67,6 +77,20 @@ export class FastPuts {
     return true;
   }
 
+  /** A {@link FastMethod} for Txn. */
+  beginTxn(body: Buffer, start: number, call: FastCall): boolean {
+    const txn = compareAndSwapIn(body, start);
+    const { gate, node, maxTxnOps } = this.#backend;
+    if (txn === undefined || maxTxnOps < 1) return false;
+    // The result may have data, and a starting server may not know of a CORRUPT alarm yet.
+    if (gate.isStarting) return false;
+    if (gate.authorize(call.client, ruleOfRequest(txn, false), txn) !== undefined) return false;
+    const command = encodeRequest(txn, call.client.caller);
+    if (!this.#backend.accepts(command.length)) return false;
+    proposeFor(node, command, new FastPut(call, this.#onEnd));
+    return true;
+  }
+
   /**
    * Queues the response instead of sending it. The node calls this in the middle of a step, and an exception
    * from sending must not interrupt that step.
@@ -87,8 +111,11 @@ export class FastPuts {
       if (answer === undefined) throw this.#backend.proposalError(error);
       // Authentication was enabled while the put was in flight. The general method retries with the caller.
       if (isMissingCaller(answer)) return call.handOver();
-      const revision = this.#backend.revisionIn(answer);
-      call.respond(new SingleKeyMessage(this.#backend.headerWriter(), revision));
+      const header = this.#backend.headerWriter();
+      const swappedAt = revisionOfSuccess(answer);
+      if (swappedAt !== undefined) call.respond(new SwapMessage(header, swappedAt));
+      else if (answer[0] === RESULT_TAG.txn) call.respondWith(new KvResponse(answer, header));
+      else call.respond(new SingleKeyMessage(header, this.#backend.revisionIn(answer)));
     } catch (thrown) {
       call.fail(thrown);
     }
@@ -149,7 +176,7 @@ export class FastReads {
     const key = onlyKeyIn(body, start);
     if (key === undefined || this.#backend.store === undefined) return false;
     if (this.#waiting.length === 0) setImmediate(() => void this.#respond());
-    this.#waiting.push({ key: key as ByteString, call });
+    this.#waiting.push({ key, call });
     return true;
   }
 
@@ -188,40 +215,6 @@ export class FastReads {
   }
 }
 
-// Parses the simplest requests in place. All others are left to the general parser.
-
-/** The tags of the length-delimited fields 1 and 2. */
-const [KEY, VALUE] = [0x0a, 0x12];
-
-/** The bounds of the field that `readField` last found. */
-let fieldStart = 0;
-let fieldEnd = 0;
-
-/** Returns false if there is no such field at this position, or it has more than 16383 bytes. */
-function readField(body: Buffer, start: number, tag: number): boolean {
-  if (body[start] !== tag) return false;
-  const low = body[start + 1] ?? 0x80;
-  const high = low < 0x80 ? 0 : (body[start + 2] ?? 0x80);
-  if (high >= 0x80) return false;
-  fieldStart = start + (low < 0x80 ? 2 : 3);
-  fieldEnd = fieldStart + (low & 0x7f) + high * 0x80;
-  return fieldEnd <= body.length;
-}
-
-/** Returns the key if it is the request's only field, and undefined otherwise. */
-function onlyKeyIn(body: Buffer, start: number): string | undefined {
-  if (!readField(body, start, KEY) || fieldEnd !== body.length || fieldStart === fieldEnd) return undefined;
-  return body.toString('latin1', fieldStart, fieldEnd);
-}
-
-/** Returns the key and the value if the request has no other fields, and undefined otherwise. */
-function onlyPutIn(body: Buffer, start: number): PutBytes | undefined {
-  if (!readField(body, start, KEY) || fieldStart === fieldEnd) return undefined;
-  const [keyStart, keyEnd] = [fieldStart, fieldEnd];
-  if (!readField(body, keyEnd, VALUE) || fieldEnd !== body.length) return undefined;
-  return { source: body, keyStart, keyEnd, valueStart: fieldStart, valueEnd: fieldEnd };
-}
-
 const RangeTag = { pairs: lengthTag(2), count: integerTag(4) } as const;
 
 /**
@@ -247,6 +240,38 @@ export class SingleKeyMessage implements ShortMessage {
     let at = this.#header.write(target, start + PREFIX_BYTES, this.#revision);
     if (this.#pair !== undefined)
       at = writeInteger(target, writePair(target, at, RangeTag.pairs, this.#pair), RangeTag.count, 1);
+    writePrefix(target, start, at - start - PREFIX_BYTES);
+    return at;
+  }
+}
+
+const SwapTag = {
+  succeeded: integerTag(2),
+  responses: lengthTag(3),
+  put: lengthTag(2),
+  header: lengthTag(1),
+} as const;
+
+/** The response to a transaction that has succeeded with one put, including the gRPC message prefix. */
+class SwapMessage implements ShortMessage {
+  /** The inner header, with all tags and lengths around it, is shorter than a whole one. */
+  readonly mostBytes = PREFIX_BYTES + 2 * MAX_HEADER_BYTES;
+  readonly #header: HeaderWriter;
+  readonly #revision: number;
+
+  constructor(header: HeaderWriter, revision: number) {
+    this.#header = header;
+    this.#revision = revision;
+  }
+
+  write(target: Buffer, start: number): number {
+    const innerBytes = integerBytes(this.#revision);
+    let at = this.#header.write(target, start + PREFIX_BYTES, this.#revision);
+    at = writeInteger(target, at, SwapTag.succeeded, 1);
+    at = writeLength(target, at, SwapTag.responses, fieldBytes(fieldBytes(innerBytes)));
+    at = writeLength(target, at, SwapTag.put, fieldBytes(innerBytes));
+    at = writeLength(target, at, SwapTag.header, innerBytes);
+    at = writeInteger(target, at, REVISION_TAG, this.#revision);
     writePrefix(target, start, at - start - PREFIX_BYTES);
     return at;
   }

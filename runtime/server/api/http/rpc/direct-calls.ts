@@ -53,7 +53,10 @@ export class DirectCalls {
         fastMethod: (body, start, call) => fastPuts.begin(body, start, call),
       },
       DeleteRange: { method: methodOf(rpc.KV.method.deleteRange, (...call) => kv.deleteRange(...call)) },
-      Txn: { method: methodOf(rpc.KV.method.txn, (...call) => kv.txn(...call), scale) },
+      Txn: {
+        method: methodOf(rpc.KV.method.txn, (...call) => kv.txn(...call), scale),
+        fastMethod: (body, start, call) => fastPuts.beginTxn(body, start, call),
+      },
       Compact: { method: methodOf(rpc.KV.method.compact, (...call) => kv.compact(...call)) },
     };
     const deadlines = new CallDeadlines(backgroundClock);
@@ -186,8 +189,14 @@ class DirectCall implements StreamReceiver, FastCall, LimitedCall {
 
   onEnd(): void {
     const body = this.#body();
-    if (body === undefined) this.#passOnAll();
-    else if (this.#options.fastMethod?.(body, PREFIX_BYTES, this) !== true) this.#callMethod(body);
+    if (body === undefined) return this.#passOnAll();
+    try {
+      if (this.#options.fastMethod?.(body, PREFIX_BYTES, this) === true) return;
+    } catch (thrown) {
+      // A node that has stopped throws when it is asked for its state.
+      return this.fail(thrown);
+    }
+    this.#callMethod(body);
   }
 
   onClose(): void {
@@ -242,6 +251,10 @@ class DirectCall implements StreamReceiver, FastCall, LimitedCall {
     this.#stream.sendHeaders(responseHead());
     this.#stream.write(body.subarray(0, message.write(body, 0)));
     this.#end(OK, OK_TRAILERS);
+  }
+
+  respondWith(response: KvResponse): void {
+    void this.#respond(async () => response);
   }
 
   handOver(): void {

@@ -140,10 +140,12 @@ export class NodeMachine implements StateMachine, VersionedMachine {
 
   checkStart(image: DiskImage, report: ReportProblem): void {
     this.#onProblem = report;
+    // These checks read the whole log. Without a state machine, any command for one stops the node anyway.
+    if (!this.hasMachine) return;
     if (sessionsOf(this.#machine) === undefined) this.#requiresSessions = isLogOfSessions(image);
     // A snapshot without sessions has already been rejected, when it was restored.
     else if (image.snapshot === null) refuseLogWithoutSessions(image.log);
-    for (const detail of this.hasMachine ? missingHalves(this.#machine, this.#supported) : [])
+    for (const detail of missingHalves(this.#machine, this.#supported))
       report({ kind: 'incompleteStateMachine', peer: null, detail });
   }
 

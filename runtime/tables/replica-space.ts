@@ -31,14 +31,15 @@ const UNUSED_SHARE = 1 / 8;
 const MIN_LOG_BYTES = 256 * 1024;
 /**
  * A snapshot is due when the log has this share of the live data. Replaying the log is several times slower
- * than loading a snapshot, so a replica that has gone idle, and has time to spare, keeps less.
+ * than loading a snapshot, so a replica that has gone idle, and has time to spare, keeps less. The share must
+ * be well below 1, or a shard that only gets new rows never reaches it: its data grows as fast as its log.
  */
-const LOG_SHARE = { busy: 1, idle: 1 / 8 };
+const LOG_SHARE = { busy: 1 / 4, idle: 1 / 8 };
 /** Replaying an entry, however small, takes about as long as loading this many bytes of a snapshot. */
 const REPLAYED_ENTRY_BYTES = 4096;
 /** Fewer entries are replayed in a fraction of a second. */
 const MIN_LOG_ENTRIES = 4096;
-/** For a lagging follower, the leader lets its log grow to this multiple of the usual size. */
+/** For a lagging follower, the leader lets its log grow to this multiple of the live data. */
 const LAG_FACTOR = 2;
 /** The number of calls of `freeGarbage` without a command after which the replica counts as idle. */
 const IDLE_ROUNDS = 3;

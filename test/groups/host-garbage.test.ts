@@ -84,15 +84,28 @@ it('many small entries get a snapshot before their size calls for one', async ()
   const { cluster, node, freeGarbage } = await replica();
   const store = node.sharedStore;
   const write = (key: string, bytes: number) => store.attempt(put(key as ByteString, new Uint8Array(bytes)));
-  await cluster.until(write('large', 2_000_000));
+  for (const key of 'abcdef') await cluster.until(write(key, 2_000_000));
   node.trigger({ type: 'CompactionRequested' });
-  await cluster.wait(300);
+  await cluster.wait(1000);
   await freeGarbage(false);
   await cluster.until(Promise.all(Array.from({ length: 4200 }, () => write('small', 1))));
 
   await freeGarbage(false);
+  await cluster.wait(1000);
 
   expect(node.status().snapshotIndex).toBeGreaterThan(4200);
+});
+
+it('a busy shard that only gets new rows has most of them in its snapshot', async () => {
+  const { cluster, node, freeGarbage } = await replica();
+
+  for (let row = 0; row < 40; row += 1) {
+    await cluster.until(node.sharedStore.attempt(put(`row${row}` as ByteString, new Uint8Array(50_000))));
+    await freeGarbage(false);
+  }
+
+  const { lastApplied, snapshotIndex } = node.status();
+  expect(lastApplied - snapshotIndex).toBeLessThanOrEqual(10);
 });
 
 it('the log that a restart has replayed counts towards the next snapshot', async () => {

@@ -45,6 +45,11 @@ export class NodeSnapshotSource implements SnapshotSource {
     return this.#state === 'store' ? this.#nextOfStore() : this.#machine.next();
   }
 
+  lendChunks(): void {
+    this.#store?.lendChunks?.();
+    this.#machine.lendChunks?.();
+  }
+
   close(): void {
     this.#ready = [];
     this.#state = 'machine';

@@ -154,6 +154,12 @@ export interface SnapshotSource {
   next(): Uint8Array | null;
 
   /**
+   * @internal Promises that the caller needs each chunk only until it calls `next` again. One buffer can then serve
+   * all of them, which matters because V8 starts a full garbage collection after every 64 MiB of new buffers.
+   */
+  lendChunks?(): void;
+
+  /**
    * Releases the snapshot's resources. May be called at any time, and repeatedly. Afterwards `next` returns
    * null.
    */

@@ -10,6 +10,9 @@ import {
 } from './snapshot-format.ts';
 
 export class SectionWriter extends ByteWriter {
+  /** If true, `take` may overwrite the section that it has returned last. */
+  isLending = false;
+  #chunk = new Uint8Array(0);
   readonly #checksum: Checksum;
   readonly #preface: Uint8Array;
   #previous = FIRST_PREVIOUS;
@@ -42,7 +45,9 @@ export class SectionWriter extends ByteWriter {
     const start = this.#isFirst ? this.#preface.length : 0;
     const contentStart = start + SECTION_HEAD_BYTES;
     const end = contentStart + contentBytes;
-    const chunk = new Uint8Array(end + CHECKSUM_BYTES);
+    const length = end + CHECKSUM_BYTES;
+    if (!this.isLending || this.#chunk.length !== length) this.#chunk = new Uint8Array(length);
+    const chunk = this.#chunk;
     const view = new DataView(chunk.buffer);
     if (this.#isFirst) chunk.set(this.#preface);
     view.setUint32(start, contentBytes, true);

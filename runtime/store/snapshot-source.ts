@@ -76,6 +76,10 @@ export class KeyValueSnapshot implements SnapshotSource {
     return sections.length === 0 ? null : sections.take();
   }
 
+  lendChunks(): void {
+    this.#state.sections.isLending = true;
+  }
+
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;

@@ -316,3 +316,20 @@ describe('a planted fault is found:', () => {
     expect(isFound()).toBe(true);
   });
 });
+
+it('a snapshot that lends its chunks has the same bytes, in a few buffers', () => {
+  const machine = new KeyValueMachine();
+  for (const name of 'abcdefghij') ask(machine, put(name, name.repeat(CONTENT_BYTES)));
+  const source = machine.snapshot();
+  const copies: Uint8Array[] = [];
+  const buffers = new Set<ArrayBufferLike>();
+
+  source.lendChunks?.();
+  for (let chunk = source.next(); chunk !== null; chunk = source.next()) {
+    copies.push(chunk.slice());
+    buffers.add(chunk.buffer);
+  }
+
+  expect(Buffer.concat(copies).equals(Buffer.concat(piecesOf(machine.snapshot())))).toBe(true);
+  expect(buffers.size).toBeLessThan(5);
+});

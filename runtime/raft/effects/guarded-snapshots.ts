@@ -47,6 +47,7 @@ export function takeSnapshot(machine: StateMachine, watch: Stopwatch): SnapshotS
       rest = chunk.subarray(MAX_CHUNK_BYTES);
       return chunk.subarray(0, MAX_CHUNK_BYTES);
     },
+    lendChunks: () => quietly(() => (source as Partial<SnapshotSource>).lendChunks?.()),
     close: () => quietly(() => (source as Partial<SnapshotSource>).close?.()),
   };
 }

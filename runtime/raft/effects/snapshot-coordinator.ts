@@ -161,6 +161,8 @@ export class SnapshotCoordinator {
     const { stateMachine, watch, clock } = this.#dependencies;
     const beganMs = clock.nowMs();
     const source = takeSnapshot(stateMachine, watch);
+    // Both the storage and `readAhead` copy a chunk at once.
+    source.lendChunks?.();
     this.costMs = clock.nowMs() - beganMs;
     this.#allowedMs = 0;
     const next = () => {

@@ -233,6 +233,10 @@ class SessionSource implements SnapshotSource {
     return chunk;
   }
 
+  lendChunks(): void {
+    this.#source.lendChunks?.();
+  }
+
   close(): void {
     this.#offset = this.#prefix.length;
     this.#source.close();

@@ -2,7 +2,7 @@
 
 import { CommandLineError } from '../command-errors.ts';
 import { closestVariable, describesService, nameOfVariable, settingNamed } from './setting-names.ts';
-import { ENVIRONMENT_PREFIX } from './setting-table.ts';
+import { DEFAULTS_PREFIX, ENVIRONMENT_PREFIX } from './setting-table.ts';
 import type { SettingNote, SettingValue } from './setting-value.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -28,6 +28,7 @@ export function settingsInEnvironment(environment: Environment, prefix: string):
   const unknown: string[] = [];
   for (const [variable, text = ''] of Object.entries(environment)) {
     if (!variable.startsWith(prefix) || text === '') continue;
+    if (prefix !== DEFAULTS_PREFIX && variable.startsWith(DEFAULTS_PREFIX)) continue;
     const name = settingNamed(nameOfVariable(variable, prefix));
     if (name === undefined) unknown.push(variable);
     else settings.set(name, { text, source: variable });

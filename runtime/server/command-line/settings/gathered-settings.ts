@@ -1,6 +1,6 @@
 /**
  * Collects the settings with their sources. In order of precedence: flags, RAFTCHART_… environment variables,
- * the config file, and ETCD_… environment variables.
+ * the config file, ETCD_… variables, and RAFTCHART_DEFAULT_… variables.
  */
 
 import { CommandLineError } from '../command-errors.ts';
@@ -8,13 +8,15 @@ import { hasUnusedDocuments, parseConfigurationFile, readConfiguration } from '.
 import { type Environment, settingsInEnvironment } from './environment-settings.ts';
 import { etcdFlagGroupOf, requestsFeature } from './etcd-flags.ts';
 import { closestSetting, isSettingName, nameOfKey, settingNamed } from './setting-names.ts';
-import { ENVIRONMENT_PREFIX, type SettingName, settingNames } from './setting-table.ts';
+import { DEFAULTS_PREFIX, ENVIRONMENT_PREFIX, type SettingName, settingNames } from './setting-table.ts';
 import type { SettingNote, SettingValue } from './setting-value.ts';
 
 export type { Environment } from './environment-settings.ts';
 
 export interface GatheredSettings {
   get(name: SettingName): SettingValue | undefined;
+  /** The values of all sources, in order of precedence. */
+  all(name: SettingName): readonly SettingValue[];
   readonly notes: readonly SettingNote[];
 }
 
@@ -25,20 +27,25 @@ export type Flags = Readonly<Record<string, string | undefined>>;
 export function gatherSettings(flags: Flags, environment: Environment): GatheredSettings {
   const own = settingsInEnvironment(environment, ENVIRONMENT_PREFIX);
   const etcd = settingsInEnvironment(environment, 'ETCD_');
-  const first = new Map([...own.settings, ...settingsInFlags(flags)]);
-  const path = (first.get('config-file') ?? etcd.settings.get('config-file'))?.text;
+  const defaults = settingsInEnvironment(environment, DEFAULTS_PREFIX);
+  const belowFile = [...defaults.settings, ...etcd.settings];
+  const aboveFile = [...own.settings, ...settingsInFlags(flags)];
+  const path = new Map([...belowFile, ...aboveFile]).get('config-file')?.text;
   // As in etcd, the config file overrides the ETCD_… environment variables.
   const text = path === undefined ? '' : readConfiguration(path);
   const file = path === undefined ? [] : settingsInFile(path, text);
-  const chosen = new Map([...etcd.settings, ...file, ...first]);
+  const given = [...belowFile, ...file, ...aboveFile];
+  const chosen = new Map(given);
   const notes = [
     ...own.notes,
     ...etcd.notes,
+    ...defaults.notes,
     ...(hasUnusedDocuments(text) ? [noteOnDocuments(path)] : []),
     ...notesOnDifferences(etcd.settings, chosen),
     ...notesOnEtcdFlags([...chosen].filter(([name]) => !isSettingName(name))),
   ];
-  return { get: (name) => chosen.get(name), notes };
+  const all = (name: SettingName) => given.flatMap(([key, value]) => (key === name ? [value] : [])).reverse();
+  return { get: (name) => chosen.get(name), all, notes };
 }
 
 const noteOnDocuments = (path: string | undefined): SettingNote => ({

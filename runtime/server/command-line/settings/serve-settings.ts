@@ -103,6 +103,8 @@ function othersOf(gathered: GatheredSettings, parsed: ParsedSettings) {
   return {
     name,
     dataDir: parsed['data-dir'] ?? `${name}.raftchart`,
+    /** The data directory of each source, in order of precedence. Absent if no source names one. */
+    ...(gathered.get('data-dir') && { namedDataDirs: gathered.all('data-dir') }),
     /** The client URLs to publish. If null, the addresses on which the server listens are published. */
     advertisedUrls: parsed['advertise-client-urls']?.map(urlOf) ?? null,
     /** True if this server was added to an existing cluster. */

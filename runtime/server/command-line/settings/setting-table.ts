@@ -295,3 +295,5 @@ type ValueOf<Row extends Setting> = Row extends { readonly type: SettingType<inf
   : never;
 
 export const ENVIRONMENT_PREFIX = 'RAFTCHART_';
+/** For the defaults of a systemd unit or an image, which every other source overrides. */
+export const DEFAULTS_PREFIX = 'RAFTCHART_DEFAULT_';

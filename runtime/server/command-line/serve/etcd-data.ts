@@ -7,8 +7,8 @@ import { CommandLineError } from '../command-errors.ts';
 /**
  * Throws CommandLineError, with instructions for moving the data, if the data directory belongs to etcd.
  */
-export function throwIfEtcdData(dataDir: string): void {
-  if (isOfEtcd(dataDir)) throw etcdDataError(dataDir, 'NEW_DIRECTORY');
+export function throwIfEtcdData(dataDir: string, target = 'NEW_DIRECTORY'): void {
+  if (isOfEtcd(dataDir)) throw etcdDataError(dataDir, target);
 }
 
 /**

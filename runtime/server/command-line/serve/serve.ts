@@ -15,6 +15,7 @@ import { throwIfEtcdData, throwIfReplacingEtcd } from './etcd-data.ts';
 import { serverLog } from './log-output.ts';
 import { membershipOf } from './membership.ts';
 import { type OpenServer, openServer } from './open-server.ts';
+import { checkOtherData } from './other-data.ts';
 import { parentIsGone } from './parent-reports.ts';
 import { type Removal, removedError, untilRemoved } from './removal.ts';
 import { startFailure } from './start-failure.ts';
@@ -35,6 +36,7 @@ export async function serve(settings: ServeSettings): Promise<void> {
   setDefaultResultOrder('ipv4first');
   const queryTls = credentialsOf(settings);
   const log = serverLog(settings);
+  checkOtherData(settings, log);
   const stopReason = stopReasonOf(log);
   for (const { level, text } of settings.notes) log[level]({ event: 'settings' }, text);
   const warning = settings.isExisting ? null : evenSizeWarning(settings.cluster.size);

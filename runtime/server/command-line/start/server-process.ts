@@ -104,11 +104,12 @@ export class ServerProcess {
 
 /**
  * Returns the environment without ETCD_… and NOTIFY_SOCKET. These are meant for etcd and for the parent
- * process, and must not reach the servers.
+ * process, and must not reach the servers. Nor must another server's data directory: they would refuse to
+ * found a cluster beside it.
  */
 export function serverEnvironment(environment: Environment): Environment {
   const others = Object.entries(environment).filter(
-    ([variable]) => !/^(ETCD_|NOTIFY_SOCKET$)/.test(variable),
+    ([variable]) => !/^(ETCD_|NOTIFY_SOCKET$|RAFTCHART_(DEFAULT_)?DATA_DIR$)/.test(variable),
   );
   return Object.fromEntries(others);
 }

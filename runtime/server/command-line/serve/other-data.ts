@@ -1,0 +1,35 @@
+/** Detects data outside the data directory. An empty store in its place would look like data loss. */
+
+import { existsSync, realpathSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import type { Logger } from 'pino';
+import { VOTE_FILE } from '../../../node/storage/file-system.ts';
+import { CommandLineError } from '../command-errors.ts';
+import type { ServeSettings } from '../settings/serve-settings.ts';
+import { throwIfEtcdData } from './etcd-data.ts';
+
+const hasData = (path: string) => existsSync(join(path, VOTE_FILE));
+const canonical = (path: string) => (existsSync(path) ? realpathSync(path) : resolve(path));
+
+/** Throws CommandLineError if the operator probably means another directory, and warns about unused data. */
+export function checkOtherData(settings: ServeSettings, log: Logger): void {
+  const { dataDir, namedDataDirs = [], isExisting } = settings;
+  const own = canonical(dataDir);
+  const chosenBy = namedDataDirs[0]?.source ?? '--data-dir';
+  // A server that joins gets its data from the cluster, which also notices if it has lost its directory.
+  const isFounding = !hasData(own) && !isExisting;
+  const parent = { text: dirname(resolve(dataDir)), source: 'its parent' };
+  for (const { text: other, source } of [...namedDataDirs, parent]) {
+    if (!hasData(other) || canonical(other) === own) continue;
+    const found = `${other} (${source}) has the data of a server`;
+    // A restore needs an empty directory, so data inside the chosen one was written after its own.
+    const isNewer = dirname(canonical(other)) === own;
+    if (isFounding || isNewer)
+      throw new CommandLineError(
+        `Cannot ${isFounding ? 'found a cluster' : 'start'} in ${dataDir} (${chosenBy}): ${found}.\n` +
+          `To serve that data, set the data directory to ${other}. If it is obsolete, move it away.`,
+      );
+    log.warn({ event: 'otherData' }, `Using ${dataDir}, but ${found}. To serve that, change ${chosenBy}`);
+  }
+  if (isFounding) for (const { text } of namedDataDirs) throwIfEtcdData(text, dataDir);
+}

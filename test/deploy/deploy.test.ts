@@ -73,7 +73,9 @@ it('all settings exist, and the systemd unit has the exit code of a removed memb
   const texts = readdirSync(folder).map(textOf).join('\n');
 
   // The variables of `raftchart admin` are not settings of the server.
-  const variables = new Set(texts.match(/(?<=\bRAFTCHART_)(?!ADMIN_)[A-Z_]+/g));
+  const variables = new Set(
+    texts.match(/(?<=\b(RAFTCHART|RAFTCHART_DEFAULT|ETCD)_)(?!ADMIN_|DEFAULT_)[A-Z_]+/g),
+  );
   const settings = [...variables].map((name) => name.toLowerCase().replaceAll('_', '-'));
 
   expect(settings.filter((name) => !settingNames.some((known) => known === name))).toEqual([]);
@@ -82,8 +84,9 @@ it('all settings exist, and the systemd unit has the exit code of a removed memb
 
 it('in Kubernetes, three servers bootstrap the cluster, and later ones add themselves once', () => {
   const work = newDirectory();
+  const state = '$RAFTCHART_INITIAL_CLUSTER_STATE $ETCD_INITIAL_CLUSTER_STATE';
   for (const program of ['node', 'raftchart']) {
-    const script = `#!/bin/sh\necho ${program} "$@" $RAFTCHART_INITIAL_CLUSTER_STATE $RAFTCHART_INITIAL_CLUSTER\n`;
+    const script = `#!/bin/sh\necho ${program} "$@" ${state} $ETCD_INITIAL_CLUSTER\n`;
     writeFileSync(join(work, program), script, { mode: 0o755 });
   }
   const documents = parseAllDocuments(textOf('kubernetes.yaml')).map((document) => document.toJS());
@@ -93,7 +96,7 @@ it('in Kubernetes, three servers bootstrap the cluster, and later ones add thems
       ...settings,
       PATH: `${work}:${process.env.PATH}`,
       HOSTNAME,
-      RAFTCHART_DATA_DIR: join(work, 'data'),
+      RAFTCHART_DEFAULT_DATA_DIR: join(work, 'data'),
     };
     return execFileSync('sh', ['-c', data['start.sh']], { env, encoding: 'utf8' }).split('\n').slice(0, -1);
   };

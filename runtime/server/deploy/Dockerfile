@@ -23,8 +23,9 @@ RUN mkdir /data && chown node:node /data
 USER node
 VOLUME /data
 EXPOSE 2379 2380
-ENV RAFTCHART_DATA_DIR=/data/raftchart \
-  RAFTCHART_LISTEN_CLIENT_URLS=http://0.0.0.0:2379 \
-  RAFTCHART_LISTEN_PEER_URLS=http://0.0.0.0:2380
+# Flags, a config file, and RAFTCHART_… and ETCD_… variables all override these.
+ENV RAFTCHART_DEFAULT_DATA_DIR=/data/raftchart \
+  RAFTCHART_DEFAULT_LISTEN_CLIENT_URLS=http://0.0.0.0:2379 \
+  RAFTCHART_DEFAULT_LISTEN_PEER_URLS=http://0.0.0.0:2380
 ENTRYPOINT ["raftchart"]
 CMD ["serve"]

@@ -11,29 +11,31 @@ x-server: &server
     - -c
     - |
       trap 'kill $$!; wait $$!; exit $$?' TERM INT
-      raftchart serve &
+      raftchart serve "$$@" &
       wait $$!
       code=$$?
       [ $$code = 3 ] || exit $$code
+    - raftchart # The name of the script. The flags in a service's `command` follow it.
   stop_grace_period: 60s
 
+# Flags, a config file and RAFTCHART_… variables override ETCD_… variables.
 x-environment: &environment
-  RAFTCHART_INITIAL_CLUSTER: n1=http://n1:2380,n2=http://n2:2380,n3=http://n3:2380
+  ETCD_INITIAL_CLUSTER: n1=http://n1:2380,n2=http://n2:2380,n3=http://n3:2380
 
 services:
   n1:
     <<: *server
-    environment: { <<: *environment, RAFTCHART_NAME: n1 }
+    environment: { <<: *environment, ETCD_NAME: n1 }
     ports: ['127.0.0.1:2379:2379']
     volumes: ['n1:/data']
   n2:
     <<: *server
-    environment: { <<: *environment, RAFTCHART_NAME: n2 }
+    environment: { <<: *environment, ETCD_NAME: n2 }
     ports: ['127.0.0.1:2381:2379']
     volumes: ['n2:/data']
   n3:
     <<: *server
-    environment: { <<: *environment, RAFTCHART_NAME: n3 }
+    environment: { <<: *environment, ETCD_NAME: n3 }
     ports: ['127.0.0.1:2383:2379']
     volumes: ['n3:/data']
 

@@ -30,7 +30,8 @@ kind: ConfigMap
 metadata: { name: shop-scripts }
 data:
   admin.sh: |
-    export RAFTCHART_ADMIN_ENDPOINTS=shop-0.shop-peers:2400,shop-1.shop-peers:2400,shop-2.shop-peers:2400
+    members=shop-0.shop-peers:2400,shop-1.shop-peers:2400,shop-2.shop-peers:2400
+    export RAFTCHART_ADMIN_ENDPOINTS="${RAFTCHART_ADMIN_ENDPOINTS:-$members}"
     exec node_modules/.bin/raftchart admin "$@"
   # A pod cannot tell a first start from a lost volume, so an operator decides. The decision is stored on the
   # volume and is lost with it. A setting would stay, and let two empty volumes bootstrap a second cluster.

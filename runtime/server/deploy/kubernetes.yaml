@@ -30,24 +30,46 @@ data:
   # The first three servers bootstrap the cluster. Later ones join as learners, which the leader promotes.
   start.sh: |
     set -eu
-    url() { echo "http://$1.raftchart-peers:2380"; }
-    export RAFTCHART_NAME="$HOSTNAME" RAFTCHART_INITIAL_ADVERTISE_PEER_URLS="$(url "$HOSTNAME")"
+    flags=" $*"
+    variable() { echo "$1" | tr a-z- A-Z_; }
+    # Prints a setting from the first source that has it, in the server's order of precedence.
+    setting() {
+      {
+        echo "$flags" | sed -En "s/.* --?$1[ =]([^ ]+).*/\1/p"
+        printenv "RAFTCHART_$(variable "$1")"
+        sed -En "s/^$1: *[\"']?([^\"'#[:space:]]+).*/\1/p" "${config:-/dev/null}"
+        printenv "ETCD_$(variable "$1")"
+      } | grep -m 1 . || echo "${2:-}"
+    }
+    config=$(setting config-file)
+    # ETCD_… ranks below the operator's other sources, in the image of every release.
+    default() { [ -n "$(setting "$1")" ] || export "ETCD_$(variable "$1")=$2"; }
+    scheme() { setting "$1" | grep -q "https://[^,]*:$2" && echo https || echo http; }
+    url() { echo "$(scheme listen-peer-urls 2380)://$1.raftchart-peers:2380"; }
+
+    client_scheme=$(scheme listen-client-urls 2379)
+    default name "$HOSTNAME"
     # The full name, so that clients in other namespaces can use the URLs in the member list.
-    export RAFTCHART_ADVERTISE_CLIENT_URLS="http://$HOSTNAME.raftchart-peers.${NAMESPACE:-default}.svc:2379"
+    default advertise-client-urls "$client_scheme://$HOSTNAME.raftchart-peers.${NAMESPACE:-default}.svc:2379"
+    # For the probes, because the kubelet has no client certificate.
+    default listen-metrics-urls http://0.0.0.0:2381
     cluster="raftchart-0=$(url raftchart-0),raftchart-1=$(url raftchart-1),raftchart-2=$(url raftchart-2)"
     case "$HOSTNAME" in
       raftchart-[012]) ;;
       *)
-        cluster="$cluster,$HOSTNAME=$RAFTCHART_INITIAL_ADVERTISE_PEER_URLS"
-        export RAFTCHART_INITIAL_CLUSTER_STATE=existing
+        cluster="$cluster,$(setting name)=$(setting initial-advertise-peer-urls "$(url "$HOSTNAME")")"
+        default initial-cluster-state existing
         ;;
     esac
-    if [ "${RAFTCHART_INITIAL_CLUSTER_STATE:-}" = existing ]; then
-      [ -e "$RAFTCHART_DATA_DIR/identity.json" ] || node /etc/raftchart/add-member.mjs
+    default initial-cluster "$cluster"
+    data_dir=$(setting data-dir "${RAFTCHART_DEFAULT_DATA_DIR:-}")
+    if [ "$(setting initial-cluster-state)" = existing ] && [ ! -e "$data_dir/identity.json" ]; then
+      export CLIENT_URL="${CLIENT_URL:-$client_scheme://raftchart:2379}"
+      peer_url=$(setting initial-cluster | tr , '\n' | sed -n "s/^$(setting name)=//p")
+      RAFTCHART_INITIAL_ADVERTISE_PEER_URLS="$peer_url" node /etc/raftchart/add-member.mjs
     fi
-    export RAFTCHART_INITIAL_CLUSTER="$cluster"
     unset ETCDCTL_USER ETCDCTL_PASSWORD
-    exec raftchart serve
+    exec raftchart serve "$@"
   # Adds this server to the cluster. Reads etcdctl's environment variables: ETCDCTL_USER, ETCDCTL_PASSWORD,
   # ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY and ETCDCTL_INSECURE_SKIP_TLS_VERIFY.
   add-member.mjs: |
@@ -113,25 +135,27 @@ spec:
           image: raftchart
           command: [sh, /etc/raftchart/start.sh]
           env:
-            - { name: CLIENT_URL, value: 'http://raftchart:2379' }
             - { name: NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
           envFrom:
             # The user with which a new server adds itself, if authentication is enabled.
             - secretRef: { name: raftchart-client, optional: true }
             # Settings for the next start of a server. Unlike a change of this template, they restart no pod.
             - configMapRef: { name: raftchart-settings, optional: true }
-          ports: [{ name: client, containerPort: 2379 }, { name: peer, containerPort: 2380 }]
+          ports:
+            - { name: client, containerPort: 2379 }
+            - { name: peer, containerPort: 2380 }
+            - { name: metrics, containerPort: 2381 }
           startupProbe:
-            httpGet: { path: /readyz, port: client }
+            httpGet: { path: /readyz, port: metrics }
             timeoutSeconds: 10
             failureThreshold: 360
           # Fails while the server is applying its log, so a rolling update waits until it could lead.
           readinessProbe:
-            httpGet: { path: /readyz, port: client }
+            httpGet: { path: /readyz, port: metrics }
             timeoutSeconds: 10
           # Succeeds even without a leader, because restarting voters would only delay an election.
           livenessProbe:
-            httpGet: { path: /livez, port: client }
+            httpGet: { path: /livez, port: metrics }
             timeoutSeconds: 10
             failureThreshold: 6
           # This memory limit allows a store of 768 MiB.
@@ -143,7 +167,10 @@ spec:
           volumeMounts:
             - { name: data, mountPath: /data }
             - { name: start, mountPath: /etc/raftchart }
-      volumes: [{ name: start, configMap: { name: raftchart } }]
+            - { name: tls, mountPath: /tls, readOnly: true }
+      volumes:
+        - { name: start, configMap: { name: raftchart } }
+        - { name: tls, secret: { secretName: raftchart-tls, optional: true } }
   volumeClaimTemplates:
     - metadata: { name: data }
       spec:

@@ -45,7 +45,7 @@ interface Sandbox {
   readonly localize: (text: string) => string;
 }
 
-const NAMESPACE = 'sales';
+export const NAMESPACE = 'sales';
 
 /** Replaces DNS in the processes, so that no name leads anywhere but to a pod. */
 const resolver = `
@@ -65,6 +65,8 @@ export const selects = (selector: Labels, labels: Labels = {}) =>
 export class LocalPods {
   /** By `secret/key`. */
   readonly secrets = new Map<string, string>();
+  /** The variables of the image and of `envFrom`. A container's `env` overrides them. */
+  variables: Labels = {};
   readonly #objects;
   readonly #directory: string;
   readonly #files: Labels;
@@ -131,7 +133,8 @@ export class LocalPods {
       this.#pods.set(pod, { container, running });
       return running;
     };
-    const init = run(this.#spec.initContainers?.[0] as Container);
+    if (this.#spec.initContainers === undefined) return void run(this.#spec.containers[0]);
+    const init = run(this.#spec.initContainers[0]);
     void init.exited.then(({ code }) => code === 0 && run(this.#spec.containers[0]));
     await init.until(() => init.hasEnded || init.output !== '');
   }
@@ -184,7 +187,7 @@ export class LocalPods {
       const data: Labels = configMap ? this.object(`ConfigMap/${configMap.name}`).data : {};
       for (const [file, text] of Object.entries(data)) files.set(join(name, file), text);
     }
-    const pattern = new RegExp(`(?<![\\w/])(${[...replacements.keys()].join('|')})\\b`, 'g');
+    const pattern = new RegExp(`(?<!\\w)(${[...replacements.keys()].join('|')})\\b`, 'g');
     const localize = (text: string) => text.replace(pattern, (found) => replacements.get(found) ?? found);
     if (mkdirSync(cwd, { recursive: true }) !== undefined) {
       symlinkSync(join(this.#directory, 'node_modules'), join(cwd, 'node_modules'));
@@ -194,10 +197,11 @@ export class LocalPods {
       }
     }
     const env = {
-      PATH: `${dirname(process.execPath)}:${process.env.PATH}`,
+      PATH: `${this.#directory}:${dirname(process.execPath)}:${process.env.PATH}`,
       NODE_OPTIONS: `--require ${join(this.#directory, 'resolver.cjs')}`,
       NODE_COMPILE_CACHE: join(this.#directory, 'compile-cache'),
       HOSTNAME: pod,
+      ...Object.fromEntries(Object.entries(this.variables).map(([name, value]) => [name, localize(value)])),
       ...Object.fromEntries((container.env ?? []).map((each) => [each.name, this.#valueOf(each)])),
     };
     return { cwd, env, localize };

@@ -76,7 +76,8 @@ export function isTlsFailure(error: Error): boolean {
 export function explainTlsFailure(error: Error | null, socket?: TLSSocket, certificate?: string): TlsFailure {
   // Node's types declare `authorizationError` as an Error, but its value is the error code.
   const rejection = socket?.authorizationError as unknown;
-  const code = typeof rejection === 'string' ? rejection : codeOf(error);
+  // OpenSSL 3.2 has renamed the alerts of SSLv3.
+  const code = typeof rejection === 'string' ? rejection : codeOf(error).replace('SSL/TLS', 'SSLV3');
   if (certificate !== undefined && vagueAlerts.includes(code)) {
     const fault = diagnoseOwnCertificate(new X509Certificate(certificate), socket);
     if (fault !== null) return fault;

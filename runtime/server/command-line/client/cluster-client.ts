@@ -149,7 +149,8 @@ const reasons: readonly (readonly [code: RegExp, reason: string])[] = [
   [/SELF_SIGNED|UNABLE_TO|SIGNATURE_FAILURE/, 'its certificate is from an unknown authority: give --cacert'],
   [/CERTIFICATE_REQUIRED/, 'it requires a client certificate: give --cert and --key'],
   [/UNKNOWN_CA|BAD_CERTIFICATE/, 'it does not accept the certificate of --cert'],
-  [/WRONG_VERSION_NUMBER|EPROTO/, 'it does not use TLS: write http:// in --endpoints'],
+  [/HANDSHAKE_FAILURE/, 'it refuses the TLS handshake: give --cert and --key, or check its cipher suites'],
+  [/WRONG_VERSION_NUMBER/, 'it does not use TLS: write http:// in --endpoints'],
 ];
 
 /** Why a request has failed, in a few words and without a full stop. */
@@ -160,7 +161,9 @@ export function reasonOf(thrown: unknown, timeoutMs?: number): string {
   if (['ZodError', 'SyntaxError'].includes(thrown.name)) return "no server with etcd's API";
   const cause = isError(thrown.cause) ? thrown.cause : thrown;
   const code = codeOf(cause);
-  return reasons.find(([pattern]) => pattern.test(code))?.[1] ?? (cause.message || code);
+  // If a request is waiting to be written, any TLS failure is EPROTO, and only the message names it.
+  const name = code === 'EPROTO' ? cause.message.toUpperCase().replaceAll(' ', '_') : code;
+  return reasons.find(([pattern]) => pattern.test(name))?.[1] ?? (cause.message || code);
 }
 
 /**

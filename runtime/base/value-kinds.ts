@@ -23,11 +23,20 @@ export const isMap = (value: unknown): value is Map<unknown, unknown> => kindOf(
 
 export const isSet = (value: unknown): value is Set<unknown> => kindOf(value) === 'Set';
 
+/**
+ * libuv has no name for EDQUOT, so Node calls it 'UNKNOWN' or 'Unknown system error -122', depending on the
+ * function. Its number is 122 on Linux, and 69 on macOS and the BSDs.
+ */
+const isOverQuota = (error: Error) => 'errno' in error && (error.errno === -122 || error.errno === -69);
+
 export function messageOf(thrown: unknown): string {
-  return isError(thrown) ? thrown.message : String(thrown);
+  if (!isError(thrown)) return String(thrown);
+  const { message } = thrown;
+  return isOverQuota(thrown) ? message.replace(/^unknown[^,]*/i, 'EDQUOT: disk quota exceeded') : message;
 }
 
 /** The code of a system error, such as 'ENOENT'. Empty if there is none. */
 export function codeOf(thrown: unknown): string {
-  return isError(thrown) && 'code' in thrown ? String(thrown.code) : '';
+  if (!isError(thrown) || !('code' in thrown)) return '';
+  return isOverQuota(thrown) ? 'EDQUOT' : String(thrown.code);
 }

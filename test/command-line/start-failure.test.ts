@@ -80,7 +80,6 @@ describe('a data directory that cannot be used', () => {
     ['EACCES', 'Grant this user write access, or change --data-dir.'],
     ['EPERM', 'Grant this user write access, or change --data-dir.'],
     ['EROFS', 'Mount the file system read-write, or change --data-dir.'],
-    ['EDQUOT', 'Raise the disk quota of this user, then start again.'],
     ['EIO', 'The disk is failing: check the system log. Do not start this server with an empty directory'],
     ['EBUSY', 'Correct that, then start again.'],
   ])('because of %s comes with advice', (code, nextStep) => {

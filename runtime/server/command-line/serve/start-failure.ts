@@ -112,7 +112,7 @@ export function stopText({ message, cause }: NodeStoppedError): string {
 export function dataDirError(thrown: Error, dataDir: string): RaftError {
   const cause = isError(thrown.cause) ? thrown.cause : thrown;
   const step = storageSteps[codeOf(cause)] ?? 'Correct that, then start again.';
-  return new CommandLineError(`Cannot use the data directory ${dataDir}: ${cause.message}. ${step}`, {
+  return new CommandLineError(`Cannot use the data directory ${dataDir}: ${messageOf(cause)}. ${step}`, {
     cause: thrown,
   });
 }

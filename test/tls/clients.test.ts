@@ -79,7 +79,7 @@ describe('with only an intermediate CA in the CA file', () => {
     const tls = certificateDirectory(ours);
     const { server } = await serve({ tls, onWarning: (warning) => warnings.push(warning) });
     const etcd = etcdClient(server.address, {
-      ca: readTrustedAuthority(tls.trustedCaFile),
+      ca: readTrustedAuthority(tls.trustedCaFile).ca,
       cert: cert + chain,
       key,
     });

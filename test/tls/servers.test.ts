@@ -121,3 +121,17 @@ it('a cluster of three with mutual TLS commits, and continues with renewed certi
   await proposeText(again, 'after');
   expect(await readText(again)).toBe('before after');
 });
+
+it('servers commit with certificates from two trusted CAs that have one name', async () => {
+  const cluster = await OpenedNodes.prepare(['n1', 'n2']);
+  const successor = makeAuthority(authority.name);
+  const both = { ...authority, cert: authority.cert + successor.cert };
+  const [one, other] = await Promise.all([
+    cluster.open('n1', { tls: certificateDirectory(both, certificateFrom(authority)) }),
+    cluster.open('n2', { tls: certificateDirectory(both, certificateFrom(successor)) }),
+  ]);
+
+  await proposeText(one, 'rotated');
+
+  expect(await readText(other)).toBe('rotated');
+});

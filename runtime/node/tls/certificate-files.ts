@@ -14,6 +14,8 @@ export interface Certificates {
   readonly key: string;
   /** If undefined, the public CAs are trusted. */
   readonly ca?: string;
+  /** The trusted CAs that share their name with another one, if there are any. */
+  readonly sameNameCas?: readonly X509Certificate[];
   readonly revoked?: readonly RevocationList[];
 }
 
@@ -30,23 +32,27 @@ export function readCertificates({ certFile, keyFile, trustedCaFile, crlFile }: 
     key: key.text,
     ...(crlFile !== undefined && { revoked: readRevoked(crlFile) }),
   };
-  return trustedCaFile === undefined ? own : { ...own, ca: readTrustedAuthority(trustedCaFile) };
+  return trustedCaFile === undefined ? own : { ...own, ...readTrustedAuthority(trustedCaFile) };
 }
 
 /** The certificates of a client that has none of its own. Without a file, it trusts the public CAs. */
 export function reloadingAuthority(path: string | undefined, onProblem: (message: string) => void) {
-  const ca = () => (path === undefined ? {} : { ca: readTrustedAuthority(path) });
+  const ca = () => (path === undefined ? {} : readTrustedAuthority(path));
   return reloading({ trustedCaFile: path }, (): Certificates => ({ cert: '', key: '', ...ca() }), onProblem);
 }
 
 /** Returns the CA certificates in PEM, each as a trust anchor. Throws like `readCertificates`. */
-export function readTrustedAuthority(path: string): string {
+export function readTrustedAuthority(path: string) {
   const ca = readPem(path, 'trusted authority');
   const blocks = certificateBlocks(ca);
   const certificates = (blocks.length === 0 ? [ca.text] : blocks).map((block) => certificateIn(ca, block));
   const intermediates = certificates.filter(({ issuer, subject }) => issuer !== subject);
   // OpenSSL keeps the first copy of a certificate. Other TLS libraries skip the form that they do not know.
-  return [...intermediates.map(asTrustAnchor), ca.text].join('');
+  const pem = [...intermediates.map(asTrustAnchor), ca.text].join('');
+  const sameNameCas = certificates.filter((one) =>
+    certificates.some((other) => other.subject === one.subject && !other.raw.equals(one.raw)),
+  );
+  return { ca: pem, ...(sameNameCas.length > 0 && { sameNameCas }) };
 }
 
 /** OpenSSL's X509_CERT_AUX in DER: the certificate is trusted for serverAuth and for clientAuth. */

@@ -41,5 +41,5 @@ function chainOf(remote: DetailedPeerCertificate): DetailedPeerCertificate[] {
     : [remote, ...chainOf(issuer)];
 }
 
-const serialNumberOf = ({ serialNumber }: DetailedPeerCertificate) =>
+export const serialNumberOf = ({ serialNumber }: { readonly serialNumber: string }) =>
   serialNumber.startsWith('-') ? -BigInt(`0x${serialNumber.slice(1)}`) : BigInt(`0x${serialNumber}`);

@@ -8,6 +8,7 @@ import { isUtf8 } from 'node:buffer';
 
 const INTEGER = 0x02;
 const SEQUENCE = 0x30;
+const EXTENSIONS = 0xa3;
 const TIMES = [0x17, 0x18];
 const WIDE_STRINGS = [0x1c, 0x1e];
 /** The entry extension by which an indirect list revokes certificates of other issuers (§5.3.3). */
@@ -40,6 +41,17 @@ export function isRevoked(lists: readonly RevocationList[], serialNumber: bigint
     // OpenSSL accepts encodings that DER forbids. They must not get a certificate past its revocation.
     return true;
   }
+}
+
+/** The extensions of a certificate in DER, with their identifiers in hex. Throws if it is malformed. */
+export function extensionsIn(certificate: Buffer) {
+  const tagged = signedFieldsIn(certificate).filter(({ tag }) => tag === EXTENSIONS);
+  const extensions = tagged.flatMap(({ content }) => valuesIn(content)).flatMap(fieldsOf);
+  return extensions.map((extension) => {
+    const [id, second, third] = fieldsOf(extension).map(({ content }) => content);
+    if (id === undefined || second === undefined) throw new Error('An extension has no value.');
+    return { id: id.toString('hex'), isCritical: third !== undefined, value: third ?? second };
+  });
 }
 
 function listIn(der: Buffer): RevocationList {

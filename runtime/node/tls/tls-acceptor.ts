@@ -5,6 +5,7 @@ import { createServer, type Server, type TLSSocket } from 'node:tls';
 import { codeOf } from '../../base/value-kinds.ts';
 import type { Certificates } from './certificate-files.ts';
 import type { TlsCredentials } from './credentials.ts';
+import { ignoringStaleErrors, isTrusted } from './same-name-authorities.ts';
 import { explainTlsFailure, type TlsFailure } from './tls-failure.ts';
 
 export interface TlsAcceptorOptions {
@@ -28,27 +29,31 @@ export interface TlsAcceptorOptions {
 
 export class TlsAcceptor {
   readonly #options: TlsAcceptorOptions;
-  readonly #server: Server;
+  #server: Server;
   #certificates: Certificates;
   /** The connections whose handshake is in progress, by address. */
   readonly #pending = new Map<string, Socket>();
 
   constructor(options: TlsAcceptorOptions) {
-    const { credentials, protocols, handshakeMs, onUntrusted } = options;
     this.#options = options;
-    this.#certificates = credentials.certificates;
-    const isMutual = this.#certificates.ca !== undefined;
-    this.#server = createServer({
-      ...credentials.contextFor(this.#certificates),
+    this.#certificates = options.credentials.certificates;
+    this.#server = this.#serverFor(this.#certificates);
+  }
+
+  #serverFor(certificates: Certificates): Server {
+    const { credentials, protocols, handshakeMs, onUntrusted, onFailure } = this.#options;
+    const isMutual = certificates.ca !== undefined;
+    const server = createServer({
+      ...credentials.contextFor(certificates),
       ...(protocols === undefined ? {} : { ALPNProtocols: [...protocols] }),
       handshakeTimeout: handshakeMs,
       requestCert: isMutual,
-      rejectUnauthorized: isMutual && onUntrusted === undefined,
+      rejectUnauthorized: isMutual && onUntrusted === undefined && certificates.sameNameCas === undefined,
     });
-    this.#server.on('secureConnection', (socket) => this.#finish(socket, isMutual));
-    this.#server.on('tlsClientError', (error, socket) => {
+    server.on('secureConnection', (socket) => this.#finish(socket, isMutual));
+    return server.on('tlsClientError', (error, socket) => {
       if (!isLostConnection(error, socket))
-        options.onFailure?.(explainTlsFailure(error, socket, this.#certificates.cert), socket.remoteAddress);
+        onFailure?.(explainTlsFailure(error, socket, certificates.cert), socket.remoteAddress);
       socket.destroy();
     });
   }
@@ -75,12 +80,11 @@ export class TlsAcceptor {
   }
 
   #begin(socket: Socket): void {
-    const { credentials } = this.#options;
-    const { certificates } = credentials;
-    if (certificates !== this.#certificates)
-      this.#server.setSecureContext(credentials.contextFor(certificates));
+    const { certificates } = this.#options.credentials;
+    if (certificates !== this.#certificates) this.#server = this.#serverFor(certificates);
     this.#certificates = certificates;
-    this.#server.emit('connection', socket);
+    if (certificates.sameNameCas === undefined) this.#server.emit('connection', socket);
+    else ignoringStaleErrors(() => this.#server.emit('connection', socket));
   }
 
   #finish(socket: TLSSocket, isMutual: boolean): void {
@@ -90,6 +94,7 @@ export class TlsAcceptor {
     if (accepted === undefined) return void socket.destroy();
     this.#pending.delete(key);
     const { credentials, onSecure, onUntrusted, onFailure } = this.#options;
+    socket.authorized = isTrusted(socket, this.#certificates, 'client');
     const failure =
       isMutual && !socket.authorized
         ? explainTlsFailure(null, socket)

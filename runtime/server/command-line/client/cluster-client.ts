@@ -7,6 +7,7 @@ import { visibleText } from '../../../base/visible-text.ts';
 import { fromJson } from '../../../node/json.ts';
 import { reloadingAuthority } from '../../../node/tls/certificate-files.ts';
 import { TlsCredentials } from '../../../node/tls/credentials.ts';
+import { connectTrusting } from '../../../node/tls/same-name-authorities.ts';
 import { serverNameOf } from '../../../node/tls/server-name.ts';
 import { CERTIFICATE_USER_HEADER } from '../../api/http/certificate-user.ts';
 import { CommandLineError, say } from '../command-errors.ts';
@@ -126,12 +127,14 @@ export class ClusterClient {
 /** The CA and the client certificate are read again when their files change. */
 function tlsOptionsOf({ trustedCaFile, own, skipsVerification }: ClientTls): () => RequestOptions {
   const verification = skipsVerification ? { rejectUnauthorized: false } : {};
-  if (own !== null) {
-    const credentials = new TlsCredentials({ ...own, trustedCaFile }, say);
-    return () => ({ ...credentials.certificates, ...verification });
-  }
-  const authority = reloadingAuthority(trustedCaFile, say);
-  return () => ({ ca: authority().ca, ...verification });
+  const credentials = own && new TlsCredentials({ ...own, trustedCaFile }, say);
+  const current = credentials ? () => credentials.certificates : reloadingAuthority(trustedCaFile, say);
+  return () => {
+    const trusted = current();
+    // Node's agent reuses connections, but leaves their verification to OpenSSL.
+    const createConnection = trusted.sameNameCas && ((options: object) => connectTrusting(trusted, options));
+    return { ...trusted, ...verification, createConnection, defaultPort: 443 };
+  };
 }
 
 function errorIn(text: string): string | undefined {

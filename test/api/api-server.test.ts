@@ -133,13 +133,18 @@ describe('the port', () => {
     await server.close(0);
   });
 
-  it('advertises and allows 1,000 concurrent streams per HTTP/2 connection', async () => {
-    const session = connectHttp2(served.url);
+  it.each([
+    [{}, 2 ** 31 - 1],
+    [{ maxConcurrentStreams: 0 }, 2 ** 31 - 1],
+    [{ maxConcurrentStreams: 2 ** 32 - 1 }, 2 ** 31 - 1],
+    [{ maxConcurrentStreams: 7 }, 7],
+  ])('with %j, advertises %i concurrent streams', async (options, maxConcurrentStreams) => {
+    const session = connectHttp2((await serve(options)).url);
     onTestFinished(() => session.destroy());
 
     const [settings] = await once(session, 'remoteSettings');
 
-    expect(settings).toMatchObject({ maxConcurrentStreams: 1000 });
+    expect(settings).toMatchObject({ maxConcurrentStreams });
   });
 
   it.each([

@@ -2,6 +2,7 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { DEFAULT_KEEP_ALIVE, keepAlive } from '../../runtime/server/api/http/connections/keep-alive.ts';
 import { CallPacer } from '../../runtime/server/http2/call-pacer.ts';
+import { DEFAULT_LIMITS } from '../../runtime/server/http2/connection-limits.ts';
 import {
   ErrorCode,
   Flag,
@@ -161,10 +162,34 @@ it('512 calls begin in one turn, and the next one waits for another', async () =
   expect([inFirstTurn, streams.length]).toEqual([512, 513]);
 });
 
-it('1,000 streams may be open, and the next one is refused', async () => {
-  const atLimit = await errorsAfter(...idsOf(1000).map((id) => headers(id)));
+it('5,000 streams may be open', async () => {
+  const errors = await errorsAfter(...idsOf(5000).map((id) => headers(id)));
 
-  expect([atLimit, await errorsAfter(headers(2001))]).toEqual([[], [ErrorCode.refusedStream]]);
+  expect([errors, streams.length]).toEqual([[], 5000]);
+});
+
+it('a stream is charged 8 KiB and its header', async () => {
+  await socket.receive(headers(1, { ...requestFields, cookie: 'a'.repeat(10 * 1024) }));
+
+  expect(Math.floor((DEFAULT_LIMITS.heldBytes - connection.freeBytes) / 1024)).toBe(18);
+});
+
+it('results may take 128 MiB, and further ones wait in order, unless they are small', async () => {
+  await socket.receive(...idsOf(5).map(request));
+  const held = [128 * MIB - 1, 8193, 8193, 8192].map((bytes, at) => stream(at).holdResult(bytes));
+  const woken: number[] = [];
+  for (const at of [2, 3, 4])
+    void stream(at)
+      .untilRoom(64 * MIB)
+      .then(() => woken.push(at));
+
+  stream(0).close(ErrorCode.cancel);
+  await socket.receive();
+
+  expect([held, woken]).toEqual([
+    [true, true, false, true],
+    [2, 3],
+  ]);
 });
 
 describe('a request header', () => {
@@ -203,20 +228,21 @@ it.each([
   expect([atLimit, await errorsAfter(data(nextId, 'x'))]).toEqual([[], [ErrorCode.flowControlError]]);
 });
 
-it('calls may hold 256 MiB, and a further one is cancelled', async () => {
+it('a call is cancelled if the others hold all the memory of the connection', async () => {
   await socket.receive(...idsOf(3).map(request));
+  const ofOneCall = (DEFAULT_LIMITS.heldBytes - connection.freeBytes) / 3;
 
-  const held = [stream(0).hold(256 * MIB - 1), stream(1).hold(1), stream(2).hold(1)];
+  const held = [stream(0).hold(connection.freeBytes + ofOneCall - 1), stream(1).hold(1), stream(2).hold(1)];
 
   expect([held, await errorsAfter()]).toEqual([[true, true, false], [ErrorCode.enhanceYourCalm]]);
 });
 
-it('128 MiB may wait for the client to read, and a call that adds to them is cancelled', async () => {
+it('512 MiB may wait for the client to read, and a call that adds to them is cancelled', async () => {
   await socket.receive(request(1), request(3));
   const chunk = Buffer.alloc(MIB);
   stream(0).write(chunk.subarray(0, stream(0).sendWindow));
 
-  for (let count = 0; count < 128; count++) stream(0).write(chunk);
+  for (let count = 0; count < 512; count++) stream(0).write(chunk);
   const atLimit = await errorsAfter();
   stream(1).write(Buffer.alloc(1));
 

@@ -46,18 +46,27 @@ async function resetOf(client: RawClient, streamId: number): Promise<number | un
 it('a call is refused while the other calls of its connection hold too many bytes', async () => {
   const client = await clientOf(
     (received, response) => {
-      if (hold(received as CallRequest, 1000)) echo(received, response);
+      if (hold(received as CallRequest, 100_000)) echo(received, response);
     },
-    { heldBytes: 1000 },
+    { heldBytes: 100_000 },
   );
 
   client.send(headers(1, requestFields), request(3));
-  expect(await resetOf(client, 3)).toBe(ErrorCode.enhanceYourCalm);
+  expect(await resetOf(client, 3)).toBe(ErrorCode.refusedStream);
   client.send(data(1, 'first', endStream));
   await client.until(endsStream(1));
   client.send(request(5));
 
   expect(dataOf(await client.until(endsStream(5)), 5)).toBe('hello');
+});
+
+it('the smaller of two table sizes in one SETTINGS frame is acknowledged (RFC 7541 §4.2)', async () => {
+  const client = await clientOf(echo, {});
+  const sizes = Buffer.from('000100000000000100001000', 'hex');
+
+  client.send(frame({ type: FrameType.settings }, sizes), request(1));
+
+  expect((await client.until(({ type }) => type === FrameType.headers)).at(-1)?.payload[0]).toBe(0x20);
 });
 
 describe('a header block', () => {

@@ -65,6 +65,8 @@ export interface ApiServerOptions {
    * reserved for the log and for peers. Default: 10,000.
    */
   readonly maxConnections?: number;
+  /** Maximum number of open streams on one HTTP/2 connection. Default, or 0: only memory limits them. */
+  readonly maxConcurrentStreams?: number;
   /** When to disconnect unresponsive clients. Default: PING after 30 s of silence, then wait 20 s. */
   readonly keepAlive?: Partial<KeepAlive>;
   /** Maximum number of learners. Default: 1, as in etcd. */
@@ -101,6 +103,7 @@ const apiServerOptions: TypesOf<ApiServerOptions> = {
   maxRequestBytes: atLeast(0),
   maxTxnOps: atLeast(0),
   maxConnections: atLeast(0),
+  maxConcurrentStreams: atLeast(0),
   keepAlive: { options: keepAliveOptions },
   maxLearners: atLeast(0),
   watchProgressMs: atLeast(0),
@@ -154,6 +157,7 @@ export class ApiServer {
       direct: new DirectCalls(services, counters.calls, scale),
       traffic: counters.clients,
       maxConnections: options.maxConnections ?? DEFAULT_MAX_CONNECTIONS,
+      maxConcurrentStreams: options.maxConcurrentStreams,
       keepAlive: withDefaults(DEFAULT_KEEP_ALIVE, options.keepAlive),
       onFailure,
       onRefused: onWarning,

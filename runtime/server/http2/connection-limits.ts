@@ -2,6 +2,8 @@
  * Per-connection limits. Frame floods are throttled, and requests that would use too much memory are refused.
  */
 
+import { getHeapStatistics } from 'node:v8';
+
 export interface ConnectionLimits {
   /** Further requests get REFUSED_STREAM, and are safe to retry. */
   readonly openStreams: number;
@@ -9,11 +11,15 @@ export interface ConnectionLimits {
   readonly headerListBytes: number;
   /** CONTINUATION frames per header block. A block of `headerListBytes` needs three. */
   readonly continuations: number;
-  /** Response bytes queued because the client is not reading. */
+  /** The results that are being read or sent. Further reads wait. */
+  readonly resultBytes: number;
+  /** The queued messages of streaming calls. Further watch events wait. */
+  readonly eventBytes: number;
+  /** All queued response bytes. It ends the calls that cannot wait, so it must exceed the two above. */
   readonly waitingResponseBytes: number;
   /**
-   * Request and response bytes that open calls hold in memory. A call is cancelled only if the other calls
-   * have used up the limit, so one call may exceed it.
+   * Open calls, their requests, and the results of writes beyond `resultBytes`. A call is cancelled only if
+   * the other calls have used up the limit, so one call may exceed it.
    */
   readonly heldBytes: number;
   /** Cancelled calls, including those that the server cancels because of invalid frames. */
@@ -23,14 +29,26 @@ export interface ConnectionLimits {
 }
 
 export const DEFAULT_LIMITS: ConnectionLimits = {
-  openStreams: 1000,
+  openStreams: 2 ** 31 - 1,
   headerListBytes: 64 * 1024,
   continuations: 8,
-  waitingResponseBytes: 128 * 1024 * 1024,
-  heldBytes: 256 * 1024 * 1024,
+  resultBytes: 128 * 1024 * 1024,
+  eventBytes: 64 * 1024 * 1024,
+  waitingResponseBytes: 512 * 1024 * 1024,
+  heldBytes: Math.max(256 * 1024 * 1024, Math.floor(getHeapStatistics().heap_size_limit / 4)),
   resets: { perSecond: 10_000, atOnce: 10_000 },
   otherFrames: { perSecond: 10_000, atOnce: 10_000 },
 };
+
+/** What happens at each limit, and what the operator can do. */
+export const LIMIT_WARNINGS = {
+  openStreams: 'open streams, so further calls wait or are refused. Raise --max-concurrent-streams',
+  heldBytes: 'memory for open streams and requests, so further calls fail. Let it close unused streams',
+  resultBytes: 'memory for responses, so further reads wait. Let it request less at once',
+  eventBytes: 'memory for unread watch events, so further events wait. Let it read all its streams',
+  waitingResponseBytes: 'memory for unread responses, so calls are canceled. Let it read all its streams',
+};
+export type ReachedLimit = keyof typeof LIMIT_WARNINGS;
 
 /** A token bucket that limits the rate of one kind of frame. */
 interface Rate {

@@ -1,9 +1,10 @@
 /** The server's side of an HTTP/2 connection: its life cycle, and the client's frames (RFC 9113 §5, §6). */
 
 import type { Duplex } from 'node:stream';
+import { ByteBudget } from './byte-budget.ts';
 import type { CallPacer, PacedConnection } from './call-pacer.ts';
 import { ConnectionError } from './connection-error.ts';
-import { type ConnectionLimits, DEFAULT_LIMITS, RateLimit } from './connection-limits.ts';
+import { type ConnectionLimits, DEFAULT_LIMITS, RateLimit, type ReachedLimit } from './connection-limits.ts';
 import { FrameReader } from './frame-reader.ts';
 import {
   DEFAULT_FRAME_BYTES,
@@ -23,7 +24,13 @@ import { RepeatedBlock } from './hpack/repeated-block.ts';
 import { Output } from './output.ts';
 import { ReceiveWindow } from './receive-window.ts';
 import { areValidTrailers, HeadReader, type RequestHead } from './request-head.ts';
-import { ResponseSender, ServerStream, STREAM_WINDOW_BYTES, type StreamOwner } from './server-stream.ts';
+import {
+  CALL_BYTES,
+  ResponseSender,
+  ServerStream,
+  STREAM_WINDOW_BYTES,
+  type StreamOwner,
+} from './server-stream.ts';
 import { StreamTable } from './stream-table.ts';
 
 /** How long the client gets to read the GOAWAY and close the connection. */
@@ -47,11 +54,15 @@ interface ServerConnectionOptions {
   /** Called when the header of a request is complete. It sets the receiver of the stream. */
   readonly onRequest: (stream: ServerStream) => void;
   readonly limits?: Partial<ConnectionLimits>;
+  readonly onLimit?: (limit: ReachedLimit) => void;
 }
 
 export class ServerConnection implements PacedConnection, StreamOwner {
   readonly socket: Duplex;
   readonly sender: ResponseSender;
+  readonly results: ByteBudget;
+  readonly events: ByteBudget;
+  readonly onLimit: (limit: ReachedLimit) => void;
   freeBytes: number;
   readonly #pacer: Pick<CallPacer, 'offer'>;
   readonly #reader = new FrameReader();
@@ -90,13 +101,16 @@ export class ServerConnection implements PacedConnection, StreamOwner {
   #isClosed = false;
   #onClosed: (() => void) | undefined;
 
-  constructor(socket: Duplex, { pacer, onRequest, limits }: ServerConnectionOptions) {
+  constructor(socket: Duplex, { pacer, onRequest, limits, onLimit = () => {} }: ServerConnectionOptions) {
     this.socket = socket;
     this.#pacer = pacer;
     this.#output = new Output(socket, () => this.#continueSending());
     this.#onRequest = onRequest;
     this.#limits = { ...DEFAULT_LIMITS, ...limits };
     this.sender = new ResponseSender(this.#output, this.#limits.waitingResponseBytes);
+    this.results = new ByteBudget(this.#limits.resultBytes);
+    this.events = new ByteBudget(this.#limits.eventBytes);
+    this.onLimit = onLimit;
     this.freeBytes = this.#limits.heldBytes;
     this.#decoder = new HeaderDecoder(this.#limits.headerListBytes);
     this.#repeatedHead = new RepeatedBlock(this.#decoder);
@@ -411,13 +425,17 @@ export class ServerConnection implements PacedConnection, StreamOwner {
     const head = this.#decodeHead(block);
     this.#streams.begin(streamId);
     this.#otherFrames.refill(FRAMES_PER_REQUEST);
-    if (this.#isClosing || this.#streams.openCount >= this.#limits.openStreams)
+    if (this.freeBytes <= 0) this.onLimit('heldBytes');
+    if (this.#isClosing || this.freeBytes <= 0 || this.#streams.openCount >= this.#limits.openStreams)
       return this.#reject(streamId, ErrorCode.refusedStream);
     if (typeof head === 'number') return this.#reject(streamId, head);
     const stream = new ServerStream(streamId, head, this, this.#initialSendWindow);
     const error = endsStream ? stream.completeRequest() : undefined;
     if (error !== undefined) return this.#reject(streamId, error);
     this.#streams.add(stream);
+    stream.hold(CALL_BYTES + this.#decoder.listBytes);
+    // Most clients never exceed this limit: they queue further calls without telling anyone.
+    if (this.#streams.openCount === this.#limits.openStreams) this.onLimit('openStreams');
     this.#onRequest(stream);
     if (endsStream) stream.announceEnd();
   }
@@ -584,7 +602,9 @@ function clientSettingsIn(payload: Buffer): ClientSettings {
     const value = payload.readUInt32BE(at + 2);
     check(name, value);
     if (name === Setting.initialWindowSize) settings.initialWindow = value;
-    if (name === Setting.headerTableSize) settings.headerTableBytes = value;
+    // The smallest size must be acknowledged, even if a larger one follows (RFC 7541 §4.2).
+    if (name === Setting.headerTableSize)
+      settings.headerTableBytes = Math.min(value, settings.headerTableBytes ?? value);
   }
   return settings;
 }

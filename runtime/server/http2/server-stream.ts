@@ -1,6 +1,8 @@
 /** One request and its response (RFC 9113 §5.1). */
 
 import type { Duplex } from 'node:stream';
+import type { ByteBudget } from './byte-budget.ts';
+import type { ReachedLimit } from './connection-limits.ts';
 import {
   DEFAULT_FRAME_BYTES,
   DEFAULT_WINDOW_BYTES,
@@ -20,6 +22,8 @@ import type { RequestHead } from './request-head.ts';
 
 /** The flow-control window for one request body. */
 export const STREAM_WINDOW_BYTES = 1024 * 1024;
+/** Every call is charged this much. It covers a small response, which therefore never waits for memory. */
+export const CALL_BYTES = 8 * 1024;
 
 /** Gets the body of a request. */
 export interface StreamReceiver {
@@ -40,6 +44,9 @@ export interface StreamOwner {
   readonly sender: ResponseSender;
   /** How many more bytes the open calls of the connection may hold; negative if they hold too many. */
   freeBytes: number;
+  readonly results: ByteBudget;
+  readonly events: ByteBudget;
+  onLimit(limit: ReachedLimit): void;
   /** Returns `bytes` to the connection's receive window, and `streamBytes` to the stream's. */
   openWindows(streamId: number, bytes: number, streamBytes: number): void;
   /** Forgets the stream. If `code` is defined, the stream is reset with it. */
@@ -62,6 +69,8 @@ export class ServerStream {
   readonly #receiveWindow = new ReceiveWindow(STREAM_WINDOW_BYTES);
   #unreleasedBytes = 0;
   #heldBytes = 0;
+  #resultBytes = 0;
+  #awaited: ByteBudget | undefined;
   /** Body bytes still expected according to `content-length`; NaN without that header. */
   #missingBytes: number;
   #hasRequest = false;
@@ -104,7 +113,8 @@ export class ServerStream {
     if (this.#isClosed) return;
     if (bytes.length === 0) return onSent?.();
     this.#chunks.push({ bytes, onSent });
-    if (!this.#owner.sender.countWaiting(bytes.length)) return this.close(ErrorCode.enhanceYourCalm);
+    if (this.mayPause) this.#owner.events.add(bytes.length);
+    if (!this.#owner.sender.countWaiting(bytes.length)) return this.#cancelAt('waitingResponseBytes');
     if (this.#chunks.length === 1) this.#owner.sender.sendData(this);
   }
 
@@ -139,12 +149,58 @@ export class ServerStream {
   hold(bytes: number): boolean {
     if (this.#isClosed) return false;
     if (this.#owner.freeBytes + this.#heldBytes <= 0) {
-      this.close(ErrorCode.enhanceYourCalm);
+      this.#cancelAt('heldBytes');
       return false;
     }
     this.#heldBytes += bytes;
     this.#owner.freeBytes -= bytes;
     return true;
+  }
+
+  /** Charges a result to the call until it ends. Returns false if the connection has no room for it now. */
+  holdResult(bytes: number): boolean {
+    if ((bytes <= CALL_BYTES && this.#resultBytes === 0) || this.#isClosed) return true;
+    // A result may have grown while its call waited. Under steady writes it would otherwise never be sent.
+    if (this.#owner.results.isSpent && bytes > 2 * this.#resultBytes) return false;
+    this.#reserve(bytes);
+    return true;
+  }
+
+  /** Resolves when `bytes` are reserved for a result, or the stream is closed. */
+  untilRoom(bytes: number): Promise<void> {
+    return new Promise((resolve) => {
+      this.#reserve(0);
+      if (this.holdResult(bytes)) resolve();
+      else this.#wait(this.#owner.results, 'resultBytes', () => resolve(this.#reserve(bytes)));
+    });
+  }
+
+  /** Returns true if the connection has too many unread events. It then calls `resume` when there is room. */
+  defersEvents(resume: () => void): boolean {
+    if (!this.#owner.events.isSpent || this.#isClosed) return false;
+    this.#wait(this.#owner.events, 'eventBytes', resume);
+    return true;
+  }
+
+  #reserve(bytes: number): void {
+    this.#owner.results.add(bytes - this.#resultBytes);
+    this.#resultBytes = bytes;
+  }
+
+  #wait(budget: ByteBudget, limit: ReachedLimit, onWoken: () => void): void {
+    this.#owner.onLimit(limit);
+    this.#awaited = budget;
+    budget.wait(this, onWoken);
+  }
+
+  #cancelAt(limit: ReachedLimit): void {
+    this.#owner.onLimit(limit);
+    this.close(ErrorCode.enhanceYourCalm);
+  }
+
+  /** Takes released bytes out of the connection's window again, until the call ends. */
+  withhold(bytes: number): void {
+    this.release(-bytes);
   }
 
   /** Returns a consumed body chunk to the flow-control windows. */
@@ -231,6 +287,7 @@ export class ServerStream {
     this.#stalledChecks = 0;
     this.#sendWindow -= bytes.length;
     this.#owner.sender.countWaiting(-bytes.length);
+    if (this.mayPause) this.#owner.events.add(-bytes.length);
     return bytes;
   }
 
@@ -254,6 +311,8 @@ export class ServerStream {
     this.#isClosed = true;
     if (this.hasData) this.#dropData();
     this.#owner.freeBytes += this.#heldBytes;
+    this.#awaited?.wake(this);
+    if (this.#resultBytes > 0) this.#reserve(0);
     this.#owner.sender.remove(this);
     this.#owner.openWindows(this.id, this.#unreleasedBytes, 0);
     this.#owner.onClosed(this, code);
@@ -264,6 +323,7 @@ export class ServerStream {
     let waitingBytes = 0;
     for (const { bytes } of this.#chunks.splice(0)) waitingBytes += bytes.length;
     this.#owner.sender.countWaiting(-waitingBytes);
+    if (this.mayPause) this.#owner.events.add(-waitingBytes);
   }
 }
 

@@ -9,7 +9,7 @@ export type CallResponse = ServerResponse | Http2Response;
  * Charges memory to the call until it ends. Returns false and cancels the call if its connection is over the
  * limit. HTTP/1.1 needs no accounting, because it has one call at a time.
  */
-export function hold(call: CallRequest | CallResponse, bytes: number): boolean {
+export function hold(call: CallRequest, bytes: number): boolean {
   return !('stream' in call) || call.stream.hold(bytes);
 }
 
@@ -20,3 +20,5 @@ export function hold(call: CallRequest | CallResponse, bytes: number): boolean {
 export function allowPauses(request: CallRequest): void {
   if ('stream' in request) request.stream.mayPause = true;
 }
+
+export const streamOf = (response: CallResponse) => ('stream' in response ? response.stream : undefined);

@@ -10,6 +10,8 @@ import { huffmanText } from './huffman.ts';
 const INTEGER_BYTES = 4;
 
 export class HeaderDecoder {
+  /** The decoded size of the last block. */
+  listBytes = 0;
   readonly #table = new FieldTable(DEFAULT_TABLE_BYTES);
   readonly #maxListBytes: number;
   #block: Buffer = Buffer.alloc(0);
@@ -40,6 +42,7 @@ export class HeaderDecoder {
       bytes += field.bytes;
       if (bytes <= this.#maxListBytes) fields.push(field);
     }
+    this.listBytes = bytes;
     return bytes <= this.#maxListBytes ? fields : undefined;
   }
 

@@ -15,7 +15,7 @@ import type { OpenStreams } from '../open-streams.ts';
 import { pause } from '../pause.ts';
 import { watchResponseChunks } from './watch-protobuf.ts';
 import { cancelReasonOf, type WatchResult } from './watch-result.ts';
-import { WatchStream } from './watch-stream.ts';
+import { FINISHED, WatchStream } from './watch-stream.ts';
 import { type ResultWithHeader, watchOptionsOf } from './watch-translation.ts';
 import { WorkTurns } from './work-turns.ts';
 
@@ -56,8 +56,8 @@ export class WatchService {
   }
 
   /**
-   * Yields responses until the client disconnects, even if it has ended its request stream. Requests are read
-   * only as fast as the client consumes responses. Rejects with a ConnectError.
+   * Yields responses until the client disconnects, or has ended its requests and has no watch left. Requests
+   * are read only as fast as the client consumes responses. Rejects with a ConnectError.
    */
   watch(requests: AsyncIterable<WatchRequest>, call: Call): AsyncGenerator<ResultWithHeader> {
     return this.#serve(requests, call, async (stream) => this.#withHeader(await stream.next()));
@@ -99,6 +99,7 @@ export class WatchService {
     try {
       yield* this.#results(stream, call.signal, next);
     } catch (thrown) {
+      if (thrown === FINISHED) return;
       // The Go client abandons its watches on Unauthenticated. On Unavailable, it reauthenticates and
       // resumes.
       throw needsNewToken(thrown, call)
@@ -157,6 +158,7 @@ export class WatchService {
         else if (request.case === 'progressRequest') stream.requestProgress();
         await stream.room();
       }
+      stream.endRequests();
     } catch (thrown) {
       stream.fail(connectErrorOf(thrown));
     }
@@ -219,6 +221,7 @@ export class WatchService {
     const stream = new WatchStream({
       watchers: this.#watchers,
       turns: this.#turns,
+      memory: call.memory,
       fragmentBytes: this.#options.maxRequestBytes,
       access: { basis: () => gate.basis, authorize: (range) => gate.authorize(client, READ_LOCALLY, range) },
     });

@@ -19,7 +19,7 @@ import { canonicalHost } from '../../../../node/transport/endpoint.ts';
 import type { SocketTraffic } from '../../../../node/transport/socket-traffic.ts';
 import { settledWithin } from '../../../../raft/clock/clock.ts';
 import { CallPacer } from '../../../http2/call-pacer.ts';
-import { DEFAULT_LIMITS } from '../../../http2/connection-limits.ts';
+import { DEFAULT_LIMITS, LIMIT_WARNINGS, type ReachedLimit } from '../../../http2/connection-limits.ts';
 import { serveStream } from '../../../http2/serve-stream.ts';
 import { ServerConnection } from '../../../http2/server-connection.ts';
 import type { ServerStream } from '../../../http2/server-stream.ts';
@@ -32,6 +32,7 @@ import { DEFAULT_KEEP_ALIVE, type KeepAlive, keepAlive } from './keep-alive.ts';
 const SILENCE_MS = 60_000;
 /** HTTP/2 calls are checked periodically, because a timer per call would cost more than a small call. */
 const STALL_CHECK_MS = 1000;
+const MAX_PIPELINED_REQUESTS = 1000;
 
 type CallHandler = (request: CallRequest, response: CallResponse) => void;
 
@@ -43,6 +44,7 @@ interface SharedPortOptions {
   readonly traffic?: SocketTraffic;
   /** Maximum number of connections. A low limit on open files reduces it. */
   readonly maxConnections: number;
+  readonly maxConcurrentStreams?: number | undefined;
   readonly keepAlive: KeepAlive;
   /**
    * Called when the system cannot accept a connection, for example because of too many open files. The port
@@ -51,7 +53,7 @@ interface SharedPortOptions {
   readonly onFailure: (error: unknown) => void;
   /**
    * Called with a warning that connections are refused or closed, and what to do. It is called at most once
-   * an hour for each reason: too many clients, and each cause of a failed TLS handshake.
+   * an hour for each reason: too many clients, each limit of a connection, and each kind of TLS failure.
    */
   readonly onRefused: (warning: string) => void;
   /** Called for each new client that is refused, or replaces an idle one, because there are too many. */
@@ -74,8 +76,8 @@ export class SharedPort {
   readonly #tls: TlsAcceptor | null;
   readonly #http1: Http1Server;
   readonly #onRequest: (stream: ServerStream) => void;
-  readonly #keepAlive: KeepAlive;
-  readonly #traffic: SocketTraffic | undefined;
+  readonly #options: SharedPortOptions;
+  readonly #warnedAtMs = new Map<ReachedLimit, number>();
   readonly #pacer = new CallPacer();
   readonly #idle = new IdleConnections();
   readonly #onTlsFailure: ReturnType<typeof logRejectedClients>;
@@ -89,7 +91,7 @@ export class SharedPort {
   #onIdle: (() => void) | undefined;
 
   constructor(options: SharedPortOptions) {
-    const { handle, direct, maxConnections, keepAlive, onFailure, onRefused } = options;
+    const { handle, direct, maxConnections, onFailure, onRefused } = options;
     const { onClientAtLimit = () => {} } = options;
     const track: CallHandler = (request, response) => {
       this.#openCalls.add(response);
@@ -99,8 +101,7 @@ export class SharedPort {
     };
     const passOn: PassOn = (stream, received) => serveStream(stream, handle, received);
     this.#onRequest = (stream) => (direct === undefined ? passOn(stream, []) : direct.begin(stream, passOn));
-    this.#keepAlive = keepAlive;
-    this.#traffic = options.traffic;
+    this.#options = options;
     this.#limit = new ClientLimit({ maxConnections, idle: this.#idle, onFull: onRefused, onClientAtLimit });
     this.#http1 = createHttp1Server(track, this.#idle, SILENCE_MS);
     this.#onTlsFailure = logRejectedClients(onRefused);
@@ -141,7 +142,7 @@ export class SharedPort {
     this.#track(socket);
     socket.setNoDelay(true);
     // Also enable TCP keepalive. The kernel rejects delays of more than a few hours.
-    socket.setKeepAlive(true, Math.min(this.#keepAlive.intervalMs, DEFAULT_KEEP_ALIVE.intervalMs));
+    socket.setKeepAlive(true, Math.min(this.#options.keepAlive.intervalMs, DEFAULT_KEEP_ALIVE.intervalMs));
     if (this.#tls === null) this.#serve(socket);
     else this.#tls.accept(socket);
   }
@@ -188,14 +189,30 @@ export class SharedPort {
 
   #serveHttp2(socket: Socket): void {
     this.#idle.remove(socket);
-    this.#traffic?.add(socket);
-    const connection = new ServerConnection(socket, { pacer: this.#pacer, onRequest: this.#onRequest });
-    const stopKeepAlive = keepAlive(connection, this.#keepAlive);
+    this.#options.traffic?.add(socket);
+    // etcd's default would be negative for a client that reads the setting as a signed integer.
+    const { openStreams } = DEFAULT_LIMITS;
+    const connection = new ServerConnection(socket, {
+      pacer: this.#pacer,
+      onRequest: this.#onRequest,
+      limits: { openStreams: Math.min(this.#options.maxConcurrentStreams || openStreams, openStreams) },
+      onLimit: (limit) => this.#warnOf(limit, socket),
+    });
+    const stopKeepAlive = keepAlive(connection, this.#options.keepAlive);
     this.#http2.add(connection);
     socket.once('close', () => {
       this.#http2.delete(connection);
       stopKeepAlive();
     });
+  }
+
+  #warnOf(limit: ReachedLimit, { remoteAddress = 'a client' }: Socket): void {
+    if (performance.now() - (this.#warnedAtMs.get(limit) ?? -WARN_AGAIN_MS) < WARN_AGAIN_MS) return;
+    this.#warnedAtMs.set(limit, performance.now());
+    this.#options.onRefused(
+      `A connection from ${canonicalHost(remoteAddress)} has reached its limit of ${LIMIT_WARNINGS[limit]}, ` +
+        'or give the client more connections.',
+    );
   }
 
   #finish(response: CallResponse): void {
@@ -258,7 +275,7 @@ export function createHttp1Server(handle: Handler, idle: IdleConnections, silenc
     });
     // A pipelined request waits for its turn, as in etcd. Otherwise one connection could hold any number of
     // responses in memory, and Node would not tell their calls when the client disconnects.
-    if (connection.openCalls > DEFAULT_LIMITS.openStreams) response.writeHead(503).end();
+    if (connection.openCalls > MAX_PIPELINED_REQUESTS) response.writeHead(503).end();
     else if (response.socket === null) response.once('socket', () => handle(request, response));
     else handle(request, response);
   });

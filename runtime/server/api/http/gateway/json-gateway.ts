@@ -8,7 +8,7 @@ import { connectErrorOf, etcdError } from '../../etcd/etcd-errors.ts';
 import type { KvResponse } from '../../etcd/kv-responses/kv-response.ts';
 import type { Services } from '../../etcd/services/services.ts';
 import type { CallCounters } from '../../pages/metrics/call-counters.ts';
-import { allowPauses, type CallRequest, type CallResponse, hold } from '../call.ts';
+import { allowPauses, type CallRequest, type CallResponse, streamOf } from '../call.ts';
 import { certificateOf } from '../certificate-user.ts';
 import { readBody } from '../request-body.ts';
 import { abortedOnLoss, MS_PER_UNIT } from '../rpc/connect-adapter.ts';
@@ -60,17 +60,18 @@ export class JsonGateway {
         headers: { authorization, token },
         ...certificateOf(request),
       });
+      const memory = streamOf(response);
       if (stream !== undefined) {
         allowPauses(request);
         const signal = gatewaySignal(request, response);
         const objects = objectsIn(request, this.#maxBodyBytes);
-        await sendLines(response, stream(objects, { signal, client, requiresLeader }));
+        await sendLines(response, stream(objects, { signal, client, requiresLeader, memory }));
         return void request.resume();
       }
       const body = await readBody(request, this.#maxBodyBytes);
       if (body === undefined) throw etcdError('requestTooLarge');
       const signal = gatewaySignal(request, response);
-      if (call !== undefined) await sendResponse(response, await call(body, { signal, client }));
+      if (call !== undefined) await sendResponse(response, await call(body, { signal, client, memory }));
     } catch (thrown) {
       request.resume();
       // A compaction can overtake a paged range. The client must not wait for the rest of the response.
@@ -83,7 +84,7 @@ export class JsonGateway {
 async function sendResponse(response: CallResponse, reply: string | KvResponse): Promise<void> {
   if (typeof reply === 'string') return sendText(response, 200, Buffer.from(reply, 'latin1'));
   if (!reply.isLarge) return sendText(response, 200, reply.json('protobuf'));
-  if (response.destroyed || !hold(response, reply.bytes)) return;
+  if (response.destroyed) return;
   response.writeHead(200, { 'content-type': 'application/json' });
   for await (const chunk of reply.jsonChunks('protobuf')) if (!(await writeChunk(response, chunk))) return;
   response.end();

@@ -116,6 +116,7 @@ function timeoutMsOf(header: string): number {
 
 /** Larger messages go to the Connect handler, which yields to the event loop between copying and parsing. */
 const MAX_DIRECT_BYTES = 256 * 1024;
+const SMALL_REQUEST_BYTES = 1024;
 const CONTENT_TYPE = 'application/grpc+proto';
 const OK = '0';
 const OK_TRAILERS = encodeHeaders({ 'grpc-status': OK });
@@ -188,6 +189,8 @@ class DirectCall implements StreamReceiver, FastCall, LimitedCall {
   }
 
   onEnd(): void {
+    // Flow control slows down a burst of writes, which would otherwise overflow the node's queue.
+    if (this.#receivedBytes > SMALL_REQUEST_BYTES) this.#stream.withhold(this.#receivedBytes);
     const body = this.#body();
     if (body === undefined) return this.#passOnAll();
     try {
@@ -267,7 +270,7 @@ class DirectCall implements StreamReceiver, FastCall, LimitedCall {
 
   async #respond(call: ReturnType<DirectMethod>): Promise<void> {
     try {
-      const response = await call({ client: this.client, cancellation: this });
+      const response = await call({ client: this.client, cancellation: this, memory: this.#stream });
       if (!(response instanceof KvResponse)) this.respond(new EncodedMessage(withPrefix(response)));
       else if (response.isLarge) await this.#sendLarge(response);
       else this.respond(new EncodedMessage(response.protobuf()));

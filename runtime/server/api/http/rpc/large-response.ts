@@ -15,7 +15,7 @@ import { Code, ConnectError, createContextKey, type HandlerContext } from '@conn
 import type { UniversalServerResponse } from '@connectrpc/connect/protocol';
 import type { KvResponse, MessageChunks } from '../../etcd/kv-responses/kv-response.ts';
 import { PREFIX_BYTES, writePrefix } from '../../etcd/kv-responses/protobuf-fields.ts';
-import { type CallResponse, hold } from '../call.ts';
+import type { CallResponse } from '../call.ts';
 import { sendRouterStream } from './connect-adapter.ts';
 
 /**
@@ -55,7 +55,7 @@ export async function sendLargeResponse(
   router: UniversalServerResponse,
   response: CallResponse,
 ): Promise<void> {
-  if (!hold(response, answer.bytes)) return;
+  if (response.destroyed) return;
   const timer = timeoutMs === undefined ? undefined : setTimeout(() => cancel(response), timeoutMs);
   try {
     const header = new Headers(router.header);

@@ -1,0 +1,35 @@
+/** An amount of memory for which the calls of one connection wait, in the order of their arrival. */
+export class ByteBudget {
+  readonly #maxBytes: number;
+  readonly #waiting = new Map<object, () => void>();
+  #usedBytes = 0;
+
+  constructor(maxBytes: number) {
+    this.#maxBytes = maxBytes;
+  }
+
+  get isSpent(): boolean {
+    return this.#usedBytes >= this.#maxBytes || this.#waiting.size > 0;
+  }
+
+  /** Negative `bytes` free memory. The budget may be exceeded, so that a result of any size gets its turn. */
+  add(bytes: number): void {
+    this.#usedBytes += bytes;
+    // Without this margin, every sent frame would wake thousands of watch streams, of which one continues.
+    if (this.#waiting.size === 0 || bytes > 0 || this.#usedBytes > 0.9 * this.#maxBytes) return;
+    for (const call of this.#waiting.keys()) {
+      if (this.#usedBytes >= this.#maxBytes) return;
+      this.wake(call);
+    }
+  }
+
+  wait(call: object, onWoken: () => void): void {
+    this.#waiting.set(call, onWoken);
+  }
+
+  wake(call: object): void {
+    const onWoken = this.#waiting.get(call);
+    this.#waiting.delete(call);
+    onWoken?.();
+  }
+}

@@ -81,3 +81,25 @@ it('so does one that a named guard reads', () => {
 
   expect(verdictOf(system({ actors: { named }, never }))).toMatch(/^NO VIOLATION.*load.output took only/s);
 });
+
+it.each([
+  ['an eventless transition', () => system({ actors: { deciding }, never })],
+  ['the input of the next child', () => system({ actors: { passing }, never })],
+])('so does one that %s reads', (_, define) => {
+  expect(verdictOf(define())).toMatch(/^NO VIOLATION.*load.output took only/s);
+});
+
+const loading = { invoke: { id: 'load', src: fromPromise(async () => {}), onDone: 'next' } };
+const deciding = createMachine({
+  initial: 'loading',
+  states: {
+    loading,
+    next: { always: { guard: ({ event }) => event.output > 3, target: 'large' } },
+    large: {},
+  },
+});
+const review = createMachine({ context: ({ input }) => ({ isLarge: Number(input) > 3 }) });
+const passing = createMachine({
+  initial: 'loading',
+  states: { loading, next: { invoke: { src: review, input: ({ event }) => event.output } } },
+});

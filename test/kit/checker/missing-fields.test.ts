@@ -1,7 +1,7 @@
 /** A condition that reads a field which no state has checks nothing, so it gets no verdict. */
 
 import { describe, expect, it } from 'vitest';
-import { type AnyMachineSnapshot, type AnyStateMachine, assign, createMachine } from 'xstate';
+import { type AnyMachineSnapshot, type AnyStateMachine, assign, createMachine, spawnChild } from 'xstate';
 import { system } from '../../../tools/kit/checker/index.ts';
 import { verdictOf } from './verdict.ts';
 
@@ -28,6 +28,8 @@ const account: AnyStateMachine = createMachine({
     },
     closed: {},
     frozen: {
+      tags: 'blocked',
+      exit: spawnChild(card, { id: 'appeal' }),
       entry: assign({ fraud: true, error: 'fraud', funds: () => debit({ money: 1 }) }),
       invoke: { id: 'audit', src: card },
     },
@@ -49,6 +51,8 @@ describe('a field that no state has', () => {
     ['context.credit', ({ children }) => children.card.getSnapshot().context.credit < 0],
     ['context.debt', ({ context }) => context.spare.getSnapshot().context.debt < 0],
     ['children.kard', ({ children }) => children.kard?.getSnapshot().context.limit < 0],
+    ['children.closed', ({ children }) => children.closed !== undefined],
+    ['tags.locked', (snapshot) => snapshot.hasTag('locked')],
     ['snapshot.funds', (snapshot) => Reflect.get(snapshot, 'funds') < 0],
   ])('is an error: %s', (path, holds) => {
     expect(() => verdictIfNever(holds)).toThrow(
@@ -89,10 +93,38 @@ it.each<readonly [string, Holds]>([
   ['a field whose assignment never runs', ({ context }) => context.fraud === true],
   ['such a field with a name that snapshots have too', ({ context }) => context.error !== undefined],
   ['a child that never starts', ({ children }) => children.audit !== undefined],
+  ['a child that is never spawned', ({ children }) => children.appeal !== undefined],
+  ['the tag of a state that is never reached', (snapshot) => snapshot.hasTag('blocked')],
   ['an absent key of a dictionary', ({ context }) => context.grants.mallory !== undefined],
   ['an item beyond the end of a list', ({ context }) => context.items[1] !== undefined],
   ['a whole context', ({ context }) => JSON.stringify(context) === ''],
   ['an object that it compares by identity', ({ context }) => context.owner !== guest],
 ])('a condition may read %s', (_, holds) => {
   expect(verdictIfNever(holds)).toMatch(/^SAFE/);
+});
+
+it('a region that the chart lacks is an error', () => {
+  const lift: AnyStateMachine = createMachine({ type: 'parallel', states: { gate: {}, motor: {} } });
+
+  const verify = () =>
+    verdictOf(system({ actors: { lift }, never: { open: (now) => now.lift.value.door === 'open' } }));
+
+  expect(verify).toThrow('`value.door`, which no state has');
+});
+
+it('a condition may read an optional field that only other objects of its type have', () => {
+  type Job = { id: number; failure?: string };
+  const queue = createMachine({
+    context: { done: [{ id: 1 }] as Job[], failed: [] as Job[] },
+    on: { Fail: { actions: assign({ failed: [{ id: 2, failure: 'lost' }] }) } },
+  });
+
+  const text = verdictOf(
+    system({
+      actors: { queue },
+      never: { mixed: (now) => now.queue.context.done.some((job) => job.failure !== undefined) },
+    }),
+  );
+
+  expect(text).toMatch(/^SAFE/);
 });

@@ -395,7 +395,7 @@ export class ActorEvents {
       // A promise that returns nothing, although the chart reads its result, stands in for one that does.
       const isPlaceholder =
         outputs.every(({ type }) => type !== null && type.flags & ts.TypeFlags.Void) &&
-        source.readsOutputOf(this.#actor, parent, id);
+        source.readsOutputOf(this.#actor, { id, src: String(src) });
       const types = outputs.length > 0 && !isPlaceholder ? outputs.map(({ type }) => type) : [null];
       const isNeverEmpty = outputs.length > 0 && outputs.every((output) => output.isNeverEmpty);
       const valuesOf = (sampler: Sampler) => types.flatMap((type) => sampler.valuesOf({ path, type }));

@@ -6,7 +6,7 @@
 import { ts } from 'ts-morph';
 import type { AnyStateMachine, AnyTransitionDefinition } from 'xstate';
 import { getOrInsert } from '../../lib/cache.ts';
-import { keysOfState, nodesOf } from '../../lib/chart/state-nodes.ts';
+import { keysOfState } from '../../lib/chart/state-nodes.ts';
 import { eventTypesOf } from './machine-nodes.ts';
 import { isStringValue, typesIn } from './source/event-use.ts';
 import { calleeOf, descendantsOf, isMember, receiverOf, Syntax } from './source/follow-names.ts';
@@ -75,29 +75,22 @@ export class SystemSource {
     return code.filter(ts.isCallExpression).flatMap((call) => this.#outputOf(call) ?? []);
   }
 
-  /** True if the `onDone` of the child with this id, or the entry of its target, reads its result. */
-  readsOutputOf(actor: string, machine: AnyStateMachine, id: string): boolean {
-    const chart = this.#chartOf(actor, machine);
-    const reached = (nodes: readonly ts.Node[]) =>
-      nodes.flatMap((node) => [...this.syntax.reachableFrom(node)]);
-    const paths = nodesOf(machine.root).flatMap((state) => {
-      const index = state.invoke.findIndex((child) => child.id === id);
-      const targets =
-        state.transitions.get(`xstate.done.actor.${id}`)?.flatMap(({ target = [] }) => target) ?? [];
-      const entries = targets.map((target) => [...keysOfState(target), 'entry']);
-      return index < 0 ? [] : [[...keysOfState(state), 'invoke', index, 'onDone'], ...entries];
-    });
-    const written = reached(paths.flatMap((path) => this.#find(chart, path) ?? []));
-    const names = new Set(written.filter(isStringValue).map(({ text }) => text));
-    const membersIn = (nodes: readonly ts.Node[], keys: ReadonlySet<string>) =>
-      nodes.filter(isMember).filter((member) => keys.has(this.syntax.nameOf(member) ?? ''));
-    const tables = membersIn(this.#codeOf(actor), new Set(['actions', 'guards']));
+  /** True if the actor reads a result anywhere but in the `onDone` of another child. */
+  readsOutputOf(actor: string, child: { readonly id: string; readonly src: string }): boolean {
+    const { syntax } = this;
+    const isOfOther = (node: ts.Node) =>
+      isMember(node) &&
+      syntax.nameOf(node) === 'onDone' &&
+      Object.entries(child).some(
+        ([key, own]) => (syntax.stringOf(syntax.partOf(node.parent, key)) ?? own) !== own,
+      );
     const isRead = ({ parent }: ts.Node) =>
       ts.isPropertyAccessExpression(parent)
         ? parent.expression.getText() !== 'context'
         : ts.isBindingElement(parent);
-    return [...written, ...reached(membersIn(reached(tables), names))].some(
-      (node) => ts.isIdentifier(node) && node.text === 'output' && isRead(node),
+    return this.#codeOf(actor).some(
+      (node) =>
+        ts.isIdentifier(node) && node.text === 'output' && isRead(node) && !ts.findAncestor(node, isOfOther),
     );
   }
 

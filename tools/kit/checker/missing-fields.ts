@@ -7,6 +7,7 @@
 import { types } from 'node:util';
 import type { AnyActorRef, AnyMachineSnapshot } from 'xstate';
 import { getOrInsert, memoized } from '../../lib/cache.ts';
+import { nodesOf } from '../../lib/chart/state-nodes.ts';
 import type { Doubt } from './input-bounds.ts';
 import { originOf } from './sandbox.ts';
 import type { SystemAnalysis } from './source/system-analysis.ts';
@@ -22,6 +23,8 @@ interface Shape {
   /** The prototype of the copies, which only the read of an absent field reaches. */
   readonly trap: object;
 }
+
+const isData = ({ path }: Shape) => /^(context|output)/.test(path);
 
 export class MissingFields {
   readonly #actors: readonly string[];
@@ -45,12 +48,27 @@ export class MissingFields {
 
   readonly copyOf = memoized((snapshot: AnyMachineSnapshot): AnyMachineSnapshot => {
     const owner = snapshot.machine?.config;
+    if (owner !== undefined && !this.#shapes.has(owner)) this.#declare(snapshot);
     return this.#copyFields(snapshot, this.#shapeAt(owner, ''), (key, part) => {
+      if (key === 'hasTag')
+        return (tag: string) => {
+          this.#shapeAt(owner, 'tags').missed.set(tag, this.#title);
+          return snapshot.hasTag(tag);
+        };
       // A method such as `can` runs the code of the chart, whose reads do not count.
       if (typeof part === 'function') return part.bind(snapshot);
-      return /^(context|output|children)$/.test(key) ? this.#copy(part, owner, key) : part;
+      return /^(context|output|children|value)$/.test(key) ? this.#copy(part, owner, key) : part;
     }) as AnyMachineSnapshot;
   });
+
+  /** That a state of the chart is never reached may be just what the property says. */
+  #declare({ machine: { config, root } }: AnyMachineSnapshot): void {
+    for (const { path, states, tags, invoke } of nodesOf(root)) {
+      for (const key in states) this.#shapeAt(config, ['value', ...path].join('.')).fields.add(key);
+      for (const tag of tags) this.#shapeAt(config, 'tags').fields.add(tag);
+      for (const { id } of invoke) this.#shapeAt(config, 'children').fields.add(id);
+    }
+  }
 
   /** `snapshots` yields all states of the search: one that no condition has read may have the field. */
   doubts(snapshots: Iterable<AnyMachineSnapshot>, analysis: SystemAnalysis): readonly Doubt[] {
@@ -63,14 +81,18 @@ export class MissingFields {
     return this.#unknown(analysis);
   }
 
-  #unknown({ fieldNames: { written, assigned }, senders }: SystemAnalysis): readonly Doubt[] {
+  #unknown({ fieldNames: { written, assigned, optional, spawned } }: SystemAnalysis): readonly Doubt[] {
     const shapes = [...this.#shapes.values()].flatMap((byPath) => [...byPath.values()]);
     const isName = (key: string) => written.has(key) && !this.#actors.includes(key);
     const mayBeAbsent = ({ path, fields }: Shape, key: string) => {
       // That a child never starts, or an assignment never runs, may be just what the property says.
-      if (path === 'children') return senders.strings.has(key) || !isName(key);
-      if (assigned.has(key) && !shapes.some((other) => other.path !== '' && other.fields.has(key)))
-        return true;
+      if (path === 'children') return spawned.has(key) || !isName(key);
+      if (/^(tags|value)\b/.test(path)) return path !== 'tags' && !isName(key);
+      // A field that other objects have was moved there, unless they are of the same type.
+      const isAlike = (other: Shape) =>
+        optional.has(key) && [...fields].every((each) => other.fields.has(each) || optional.has(each));
+      const holders = shapes.filter((other) => isData(other) && other.fields.has(key));
+      if (assigned.has(key) && holders.every(isAlike)) return true;
       const isDictionary = path.includes('.') && ![...fields].some(isName);
       return isDictionary || !isName(key);
     };
@@ -79,7 +101,7 @@ export class MissingFields {
         .filter(([key]) => !shape.fields.has(key) && !mayBeAbsent(shape, key))
         .map(([key, title]) => ({
           problem: `The condition '${title}' reads \`${shape.path || 'snapshot'}.${key}\`, which no state has.`,
-          fix: `${adviceFor(key, [...shape.fields])} If it is meant to stay unset, give it an initial value.`,
+          fix: `${adviceFor(key, [...shape.fields])}${isData(shape) ? ' If it is meant to stay unset, give it an initial value.' : ''}`,
         })),
     );
   }

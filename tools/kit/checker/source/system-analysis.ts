@@ -183,7 +183,7 @@ export class SystemAnalysis {
   }
 
   /** The words that the files of the system may use as names of fields, and those that an `assign` sets. */
-  get fieldNames(): { readonly written: ReadonlySet<string>; readonly assigned: ReadonlySet<string> } {
+  get fieldNames(): Record<'written' | 'assigned' | 'optional' | 'spawned', ReadonlySet<string>> {
     const files = new Set(this.allCode.map((node) => node.getSourceFile()));
     const names = [...files].flatMap((file) => descendantsOf(file)).filter(ts.isIdentifier);
     const strings = [...this.code.property].filter(ts.isStringLiteralLike);
@@ -197,7 +197,13 @@ export class SystemAnalysis {
       .flatMap((call) => [...this.source.syntax.reachableFrom(call)])
       .filter(isMember)
       .filter((member) => isInUpdate(member) || optional.has(this.source.syntax.nameOf(member) ?? ''));
+    const spawnOptions = [...this.code.step]
+      .filter(ts.isCallExpression)
+      .flatMap((call) => (/^spawn(Child)?$/.test(calleeOf(call)) ? call.arguments.slice(1) : []))
+      .flatMap((options) => [...this.source.syntax.reachableFrom(options)]);
     return {
+      optional,
+      spawned: new Set(spawnOptions.filter(ts.isStringLiteralLike).map(({ text }) => text)),
       written: new Set([...names, ...strings].map(({ text }) => text)),
       assigned: new Set(members.flatMap((member) => this.source.syntax.nameOf(member) ?? [])),
     };

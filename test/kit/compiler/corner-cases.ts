@@ -341,6 +341,25 @@ export const refusedCharts: Readonly<Record<string, readonly [problem: string, t
       'const limits = { most: 1 };\nObject.assign(limits, { most: 2 });',
     ),
   ],
+  changedEnvironment: [
+    'This code runs when its file is loaded',
+    fileOf('on: { A: {} }', "process.env.CHART_ZONE = 'Tokyo';"),
+  ],
+  exportedEmptySet: [
+    "'seen' has an identity",
+    fileOf('on: { A: { guard: () => seen.has(1) } }', 'export const seen = new Set<number>();'),
+  ],
+  chosenObject: [
+    "The states, names or delays of the chart depend on 'process'",
+    fileOf(
+      "initial: flags.skips ? 'b' : 'a', states: { a: {}, b: {} }",
+      'const on = { skips: true }, off = { skips: false };\nconst flags = process.env.CHART_MODE ? on : off;',
+    ),
+  ],
+  ownLocation: [
+    "'import.meta.url' would refer",
+    fileOf("on: { A: { guard: () => import.meta.url !== '' } }"),
+  ],
   randomSource: [
     "The states, names or delays of the chart depend on 'Math'",
     fileOf("invoke: { src: Math.random() < 2 ? 'load' : 'load' }"),

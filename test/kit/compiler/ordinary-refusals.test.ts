@@ -143,3 +143,25 @@ export const gate = createMachine({ on: { Opened: { guard: () => limits.most > 1
     { location: 'spec/boot.ts:3', problem: expect.stringContaining("'limits'") },
   ]);
 });
+
+it('refuses an exported object that the application changes, until it has a module of its own', async () => {
+  const limits = 'export const limits = { most: 1 };';
+  const chart = `import { createMachine } from 'xstate';
+export const gate = createMachine({ on: { Opened: { guard: () => limits.most > 1 } } });`;
+  const program = (from: string) => `import { limits as own } from '${from}';\nown.most = 5;`;
+
+  workshop.write({
+    'spec/gate.machine.ts': `${chart}\n${limits}`,
+    'program.ts': program('./spec/gate.machine.ts'),
+  });
+  const before = await generateProject(workshop.root, { check: false });
+  workshop.write({
+    'spec/limits.ts': limits,
+    'spec/gate.machine.ts': `import { limits } from './limits.ts';\n${chart}`,
+    'program.ts': program('./spec/limits.ts'),
+  });
+  const after = await generateProject(workshop.root, { check: false });
+
+  expect(before.refusals).toMatchObject([{ location: 'program.ts:2' }]);
+  expect(after.refusals).toEqual([]);
+});

@@ -17,7 +17,7 @@ interface Form {
   readonly state?: string;
   readonly delay?: string;
   /** The compiler may refuse it. It must compile all others. */
-  readonly isUnsafe?: true;
+  readonly isUnsafe?: boolean;
 }
 
 /** It stands for a package with a state, and for a module with the project's settings. */
@@ -93,7 +93,62 @@ const FORMS: readonly Form[] = [
   { state: 'after: { [leaseMs]: { actions: assign({ n: 9 }) } }', isUnsafe: true },
   { state: 'exit: leaseMs > 10 ? assign({ n: 8 }) : undefined', isUnsafe: true },
   { state: "always: leaseMs > 10 ? { target: 'b' } : undefined", isUnsafe: true },
+  ...['leaseMs > 10 ? slow : fast', '((): typeof fast => ({ ...fast, ms: leaseMs }))()'].map((config) => ({
+    top: `const slow = { ms: 40 };\nconst fast = { ms: 4 };\nconst config = ${config};`,
+    state: 'after: { [config.ms]: { actions: assign({ n: 9 }) } }',
+    isUnsafe: true,
+  })),
+  {
+    top: 'type Config = { ms: number; port: number };\nconst config: Config = { ms: 12, port: leaseMs };',
+    state: 'after: { [config.ms]: { actions: assign({ n: 9 }) } }',
+  },
+  { delay: 'limits.most' },
+  ...['{ n: 1, next() { return ++this.n; } }', '((n) => ({ next: () => ++n }))(1)'].map((counter) => ({
+    top: `const counter = ${counter};\nexport const touch = () => counter.next();`,
+    value: 'counter.next()',
+    isUnsafe: true,
+  })),
+  {
+    top: 'const rates = { tax: 1 };\nclass Boot { static { rates.tax = 2; } }',
+    value: 'rates.tax',
+    isUnsafe: true,
+  },
+  {
+    top: "const digits = new Intl.NumberFormat('en');\nexport const format = (n: number) => digits.format(n);",
+    value: 'format(1000).length',
+  },
+  { top: "export const deadline = new Date('2030-01-01').getTime();", value: 'deadline' },
+  { top: 'const here = import.meta.url;', value: "Number(here.includes('/spec/'))", isUnsafe: true },
 ];
+
+/** Kinds of value that hold an object with a field `n`, each with a way to that object. */
+const VALUES = [
+  ['{ n: 1 }', 'data'],
+  ['{ inner: { n: 1 } }', '({ ...data }).inner'],
+  ['{ inner: { n: 1 } }', 'Object.entries(data)[0]![1]'],
+  ['{ inner: { n: 1 } }', '(({ inner }) => inner)(data)'],
+  ['[{ n: 1 }]', 'data.slice().sort((a, b) => a.n - b.n)[0]!'],
+  ['[{ n: 1 }]', 'data.map((each) => ({ each }))[0]!.each'],
+  ['[{ n: 1 }]', 'data.reduce((_, each) => each, { n: 0 })'],
+  ['[[{ n: 1 }]]', 'data.flat()[0]!'],
+  ['new Map([[1, { n: 1 }]])', '[...data][0]![1]'],
+  ['new Set([{ n: 1 }])', 'Array.from(data).find(({ n }) => n > 0)!'],
+] as const;
+
+/** Kinds of use of that object, for which `$` stands. */
+const READS = ['[$.n, 0].sort()', 'JSON.stringify($)', '({ ...$ }).n++', 'peek($)'];
+const CHANGES = ['$.n++', '[$.n] = [7]', "Reflect.set($, 'n', 7)", 'poke($)', '[$].forEach(poke)'];
+
+function composedForm(random: SeededRandom): Form {
+  const [value, object] = random.pick(VALUES);
+  const use = random.pick([...READS, ...CHANGES]);
+  const code = use.replace('$', object);
+  const top = `const data = ${value};
+const peek = (item: { n: number }) => item.n;
+function poke(item: { n: number }) { const alias = item; alias.n += 1; }
+${random.pick(['', 'export const result = ', 'export const touch = () => void '])}(${code});`;
+  return { top, value: `${object}.n`, isUnsafe: CHANGES.includes(use) };
+}
 
 export const EVENTS = ['A', 'B', 'C'];
 const STATES = ['a', 'b', 'c'];
@@ -105,7 +160,7 @@ export interface RandomFile {
 
 /** The file imports `LIBRARY` from `./library.ts`. */
 export function randomFile(random: SeededRandom): RandomFile {
-  const form = random.pick(FORMS);
+  const form = random.chance(0.4) ? composedForm(random) : random.pick(FORMS);
   return { text: new FileText(random, form).text(), mayBeRefused: form.isUnsafe === true };
 }
 

@@ -1,19 +1,28 @@
 /**
  * The compiled file has copies of what the chart needs, and leaves the rest of the chart's file behind. That
- * is exact only for literals, types and functions of those, and for what nothing that is left behind can
- * reach. This refuses everything else.
+ * is exact only for what nothing that is left behind can reach, and for constants that all code only
+ * reads. This refuses everything else.
  */
 
 import { type ChartSyntax, keyOf } from '../../generate/chart-syntax.ts';
-import { calleeOf, definitionOf, unwrapped } from '../../generate/machine-calls.ts';
-import { callsIn, Node, type SourceFile, ts } from '../../generate/spec-source.ts';
+import { calleeOf, isDestructuring, unwrapped } from '../../generate/machine-calls.ts';
+import { type ClassDeclaration, callsIn, Node, type SourceFile } from '../../generate/spec-source.ts';
 import { codeOf, isFunction } from './chart-functions.ts';
-import { runsCode } from './constants.ts';
-import { scopeOf } from './copy-code.ts';
+import { evaluates, runsCode } from './constants.ts';
+import { isAssigned, scopeOf } from './copy-code.ts';
 import type { OuterNames } from './outer-names.ts';
 import type { ProjectChart } from './project-chart.ts';
-import { declarationOf, originOf, type Reached, reachedFrom, statementsOf } from './reached-code.ts';
+import {
+  chainOf,
+  declarationOf,
+  isOfXState,
+  originOf,
+  type Reached,
+  reachedFrom,
+  statementsOf,
+} from './reached-code.ts';
 import { builtInOf, unreadable } from './read-code.ts';
+import { depthOf, isCalled, isReadonly, otherUses } from './value-reads.ts';
 
 const ownModule = 'a module of its own that does not use XState';
 
@@ -35,16 +44,19 @@ export function checkCopies(model: ProjectChart, outer: OuterNames): void {
   }
   const logic = [...files].flatMap(callsIn).filter(isLogic);
   const exported = [...files].flatMap((file) => [...file.getExportedDeclarations().values()].flat());
-  const leftBehind = [...exported, ...logic].map((root) => reachedFrom([root], withoutCharts).code);
-  const isShared = (copy: Node) =>
-    leftBehind.some(
-      (code) => code.has(copy) && (hasIdentity(copy, files) || (isObject(copy) && changesObjects(code))),
-    );
-  for (const copy of [...outer.copied].filter(isShared))
-    outer.refuse(copy, {
-      problem: `'${nameOf(copy)}' has an identity or a state that other code shares, and the compiled chart would get a copy.`,
+  const leftBehind = reachedFrom([...exported, ...logic], withoutCharts).code;
+  for (const copy of [...outer.copied].filter((each) => leftBehind.has(each))) {
+    const [use] = isConstant(copy) ? usesOf(copy, copy) : [copy];
+    if (use === undefined) continue;
+    const reason =
+      use === copy
+        ? 'has an identity or a state that other code shares'
+        : 'may be changed or compared by identity here';
+    outer.refuse(use, {
+      problem: `'${nameOf(copy)}' ${reason}, and the compiled chart would get a copy.`,
       fix: `Export it from ${ownModule}, and import it from there.`,
     });
+  }
 }
 
 /** The compiler copies the code of these, but takes all other parts of a chart from the loaded machine. */
@@ -63,9 +75,10 @@ function chartKeyOf(node: Node): string {
   return isName ? '' : keyOf(node);
 }
 
-/** What may differ between the process that compiles a value and the one that runs it, if anything. */
-export function changingIn({ code, outside }: Reached): Node | undefined {
-  return outside.find((name) => !name.getText().endsWith('Error')) ?? [...code].find(isVariable);
+/** True if a value may differ when the program runs. The module of an object may change it when it loads. */
+export function mayVary(value: Node): boolean {
+  const { code, outside } = reachedFrom([value]);
+  return outside.length > 0 || [...code].some((each) => isVariable(each) || usesOf(each, each).length > 0);
 }
 
 /** Refuses states, names and targets that are not constant. Returns the code that they come from. */
@@ -74,7 +87,7 @@ function checkStructure({ syntax, chart }: ProjectChart, { refuse }: OuterNames)
     Node.isSpreadElement(rule) ||
     Node.isConditionalExpression(rule) ||
     Node.isBinaryExpression(rule) ||
-    isPrimitive(rule);
+    depthOf(rule) === 0;
   const fields = new Set<Node>();
   const partsOf = (node: Node) => {
     if (valueKeys.test(chartKeyOf(node))) return [];
@@ -85,7 +98,11 @@ function checkStructure({ syntax, chart }: ProjectChart, { refuse }: OuterNames)
         .filter(decides);
     if (Node.isSpreadAssignment(node) && mayOverride(syntax, node)) refuse(node, unreadable('This spread'));
     if (Node.isCallExpression(node) && calleeOf(node) === 'createStateConfig') return node.getArguments();
-    return fieldNamedBy(node, fields);
+    if (!Node.isPropertyAccessExpression(node)) return undefined;
+    if (fields.has(node)) return [];
+    const value = sourceOf(node, fields);
+    if (value !== undefined) fields.add(node);
+    return value && [value];
   };
   // A delay whose code is found is evaluated when the program runs. One in a computed object is not.
   const isUnread = (timer: string) =>
@@ -94,24 +111,35 @@ function checkStructure({ syntax, chart }: ProjectChart, { refuse }: OuterNames)
     ? (syntax.findInSetup(['delays'])?.value ?? syntax.options)
     : [];
   const reached = reachedFrom([syntax.find([])?.value ?? [], delays].flat(), partsOf);
-  const changing = changingIn(reached);
+  const changing =
+    reached.outside.find((name) => !name.getText().endsWith('Error')) ?? [...reached.code].find(isVariable);
   if (changing !== undefined)
     refuse(changing, {
       problem: `The states, names or delays of the chart depend on '${nameOf(changing)}', which the compiler would read only once.`,
-      fix: 'Use a literal. Decide in a guard instead, and give a delay a name: setup({ delays: { timeout: … } }).',
+      fix: 'Use a literal. Decide in a guard instead, and list each such delay by name: setup({ delays: { timeout: config.timeout } }).',
     });
   return new Set([...reached.code, ...fields]);
 }
 
-/** The code of `timeout` for `config.timeout`, whose other fields do not matter. Adds `config` to `seen`. */
-function fieldNamedBy(node: Node, seen: Set<Node>): readonly Node[] | undefined {
-  const field = Node.isPropertyAccessExpression(node) ? node.getSymbol()?.getValueDeclaration() : undefined;
-  const owner = Node.isPropertyAssignment(field) ? field.getFirstAncestor(Node.isVariableDeclaration) : field;
-  if (field === undefined || !Node.isVariableDeclaration(owner) || isVariable(owner)) return undefined;
-  if (owner !== field && !Node.isObjectLiteralExpression(initializerOf(owner))) return undefined;
-  const isNew = !seen.has(field);
-  seen.add(field).add(owner);
-  return isNew ? field.forEachChildAsArray().slice(1) : [];
+/**
+ * The code of `timeout` for `config.timeout`, whose other fields do not matter. Adds `config` to `seen`. Only
+ * initializers are followed: a type does not tell which object a name holds.
+ */
+function sourceOf(written: Node, seen: Set<Node>): Node | undefined {
+  const node = unwrapped(written);
+  const isField = Node.isPropertyAccessExpression(node);
+  const declared = isField || scopeOf(node) === undefined ? declarationOf(node) : undefined;
+  if (Node.isVariableDeclaration(declared) && !isVariable(declared) && !isDestructuring(declared)) {
+    seen.add(declared);
+    return sourceOf(initializerOf(declared), seen);
+  }
+  if (!isField) return node;
+  const owner = sourceOf(node.getExpression(), seen);
+  const field = (Node.isObjectLiteralExpression(owner) ? owner.getProperties() : []).findLast(
+    (each) =>
+      Node.isSpreadAssignment(each) || each.getName().startsWith('[') || keyOf(each) === node.getName(),
+  );
+  return field && !/^[.[]|\bthis\b/.test(field.getText()) ? sourceOf(codeOf(field), seen) : undefined;
 }
 
 /** True for a computed spread with code of a chart, which could replace the code that stands before it. */
@@ -128,11 +156,9 @@ function mayOverride(syntax: ChartSyntax, spread: Node & { getExpression(): Node
 
 /** The definition of a chart is compiled, so it is not left behind. */
 function withoutCharts(node: Node): readonly Node[] | undefined {
-  if (/^(?:createMachine|createStateConfig|provide)$/.test(calleeOf(node))) return [];
-  if (!Node.isCallExpression(node) || !(calleeOf(node) === 'setup' || builtInOf(node))) return undefined;
-  // `Object.assign` and `bus.emit` only have the names of XState's functions.
-  const called = node.getExpression();
-  return Node.isIdentifier(called) || originOf(rootOf(called) ?? called) === 'xstate' ? [] : undefined;
+  const defines =
+    /^(?:createMachine|createStateConfig|provide|setup)$/.test(calleeOf(node)) || builtInOf(node);
+  return defines && isOfXState(node) ? [] : undefined;
 }
 
 const isLogic = (node: Node) =>
@@ -142,13 +168,19 @@ const isLogic = (node: Node) =>
 function runningCodeOf(file: SourceFile): readonly Node[] {
   const initializers = file
     .getVariableDeclarations()
-    .filter((each) => runsCode(each) && !definesChart(each) && !isLogic(initializerOf(each)));
-  return [...statementsOf(file), ...initializers];
+    .filter((each) => runsCode(each) || evaluates(each, isAssigned))
+    .filter((each) => !definesChart(each) && !isLogic(initializerOf(each)));
+  return [...statementsOf(file), ...initializers, ...file.getClasses().filter(runsAtLoad)];
 }
+
+const runsAtLoad = (node: ClassDeclaration) =>
+  node.getStaticBlocks().length > 0 || node.getStaticProperties().some(runsCode);
 
 /** No other code can change what these do. */
 const isInert = (name: Node) =>
-  /^(?:console|Date|Math|Promise|Symbol|(?:set|clear)(?:Timeout|Interval)|\w*Error)$/.test(name.getText());
+  /^(?:console|Date|Intl|Math|Promise|Symbol|(?:set|clear)(?:Timeout|Interval)|\w*Error)$/.test(
+    name.getText(),
+  );
 
 /**
  * The name of something through which code that is left behind may affect the chart. `compiled` is undefined
@@ -156,54 +188,78 @@ const isInert = (name: Node) =>
  */
 function sharedBy(code: Node, held: ReadonlySet<Node>, compiled: Reached | undefined): string | undefined {
   const own = reachedFrom([code], withoutCharts);
-  const others = [...own.code].filter((each) => each !== code);
-  const changed = [...own.code].flatMap(changesIn);
-  // Reading the environment affects nothing.
-  const origins = own.outside
-    .filter(
-      (name) => !isInert(name) && (name.getParent()?.getText() !== 'process.env' || changed.includes(name)),
-    )
-    .map(originOf);
-  // A declaration that is used, and changes nothing that the compiler can see, is taken for a computation.
+  const mayChange = (name: Node) => {
+    const declared = declarationOf(name);
+    if (declared === undefined) return compiled !== undefined && !keepsGlobal(name);
+    if (declared === code || !(held.has(declared) || compiled?.code.has(declared))) return false;
+    if (Node.isClassDeclaration(declared))
+      return declared.getStaticProperties().length > 0 || isAssigned(chainOf(name));
+    const mayUseState = hidesState(declared) && depthOf(chainOf(name)) > 0;
+    return isVariable(declared) || mayUseState || usesOf(declared, name).length > 0;
+  };
+  // The code of packages is not read. A call that is there for its effect may affect any of them.
   const isUsed =
     Node.isVariableDeclaration(code) && (code.isExported() || code.findReferencesAsNodes().length > 0);
-  const onlyReads = isUsed && changed.length === 0 && !changesObjects(own.code) && origins.length === 0;
-  const object = others.find((each) => held.has(each) && !onlyReads && (isVariable(each) || isObject(each)));
-  if (object !== undefined || compiled === undefined) return object && nameOf(object);
-  const patched = changed.find(
-    (name) => declarationOf(name) === undefined && originOf(name) === name.getText(),
-  );
-  const outer = compiled.outside.find(
-    (name) => !isInert(name) && (isUsed ? origins.includes(originOf(name)) : origins.length > 0),
-  );
-  const state = others.find(
-    (each) => compiled.code.has(each) && (isVariable(each) || (!onlyReads && isObject(each))),
-  );
-  const found =
-    outer ?? state ?? (/^(?:globalThis|[A-Z]\w+)$/.test(patched?.getText() ?? '') ? patched : undefined);
-  return found && nameOf(found);
+  const origins = own.outside
+    .filter((name) => !isInert(name) && !isStable(name) && !(isUsed && isSchema(name)))
+    .map(originOf);
+  const isAffected = (name: Node) =>
+    !isInert(name) && (isUsed ? origins.includes(originOf(name)) : origins.length > 0);
+  return (own.names.find(mayChange) ?? compiled?.outside.find(isAffected))?.getText();
 }
 
-/** False if two copies of a declaration cannot be told apart. */
-function hasIdentity(declaration: Node, files: ReadonlySet<SourceFile>): boolean {
-  if (!Node.isVariableDeclaration(declaration)) return Node.isClassDeclaration(declaration);
-  if ([...files].flatMap(changesIn).some((name) => declarationOf(name) === declaration)) return true;
-  if (!runsCode(declaration)) return false;
+/** JavaScript's own objects and the environment affect all code, so they may only be called or read. */
+function keepsGlobal(name: Node): boolean {
+  if (!/^(?:global(?:This)?|(?:node:)?process|[A-Z]\w+)$/.test(originOf(name))) return true;
+  const chain = chainOf(name);
+  if (isCalled(chain) || chain.getType().getCallSignatures().length > 0) return !isAssigned(chain);
+  return otherUses(name, [0, name.getText() === 'process' ? 2 : Infinity]).length === 0;
+}
+
+/** These give the same result to both copies of a declaration. */
+const isStable = (name: Node) =>
+  /^(?:(?:process|import\.meta)\.env|Intl\.|new (?:Date|URL)\([^)])/.test(name.getParent()?.getText() ?? '');
+
+/** These packages build immutable values. */
+const isSchema = (name: Node) => /^(?:valibot|yup|zod)(?:\/|$)/.test(originOf(name));
+
+/** True if both copies of a declaration start equal, and only its uses could change one. */
+function isConstant(declaration: Node): boolean {
+  if (hidesState(declaration)) return false;
+  if (!Node.isVariableDeclaration(declaration)) return true;
+  // An empty collection is exported to be filled, perhaps by code that the compiler does not see.
+  if (/^(?:\[\]|{}|new (?:Map|Set)(?:<.*>)?\(\))$/s.test(initializerOf(declaration).getText()))
+    return !declaration.isExported() || isReadonly(declaration);
+  if (!runsCode(declaration)) return true;
   const { code, outside } = reachedFrom([declaration]);
-  // The environment is the same for both copies.
-  return (
-    outside.some((name) => name.getText() !== 'process') ||
-    (!isPrimitive(declaration) &&
-      [...code].some(
-        (each) => Node.isClassDeclaration(each) || (isCallable(each) && hasMethods(declaration)),
-      ))
-  );
+  return ![...code].some(isVariable) && outside.every((name) => isStable(name) || isSchema(name));
+}
+
+/** True if a call can change it: through `this`, or through the variables of the function that made it. */
+function hidesState(node: Node): boolean {
+  if (!Node.isVariableDeclaration(node) || definesChart(node)) return Node.isClassDeclaration(node);
+  if (node.getFirstDescendant(Node.isThisExpression) !== undefined) return true;
+  if (!runsCode(node) || depthOf(node) < Infinity) return false;
+  const callsLiteral = evaluates(node, (part) => isCalled(part) && isFunction(unwrapped(part)));
+  return callsLiteral || [...reachedFrom([node]).code].some(isCallable);
+}
+
+/** The uses other than reads that `start` leads to. A pattern has a state only with the flag g or y. */
+function usesOf(declaration: Node, start: Node): readonly Node[] {
+  const value = initializerOf(declaration);
+  const isImmutable =
+    /^\/.*\/[^gy/]*$/.test(value.getText()) || isSchema(value.getDescendantAtPos(value.getStart()) ?? value);
+  const isData = isFunction(value)
+    ? declaration.getType().getProperties().length > 0
+    : value !== declaration && !definesChart(declaration);
+  return isData && !isImmutable ? otherUses(start) : [];
 }
 
 const initializerOf = (node: Node) =>
   Node.isVariableDeclaration(node) ? unwrapped(node.getInitializer() ?? node) : node;
 
-const nameOf = (node: Node) => (Node.hasName(node) ? node.getName() : node.getText());
+const nameOf = (node: Node) =>
+  Node.hasName(node) && !Node.isMetaProperty(node) ? node.getName() : node.getText();
 
 const isVariable = (node: Node) =>
   Node.isVariableDeclaration(node) &&
@@ -214,72 +270,3 @@ const definesChart = (node: Node) =>
   Node.isVariableDeclaration(node) && withoutCharts(initializerOf(node)) !== undefined;
 
 const isCallable = (node: Node) => Node.isClassDeclaration(node) || isFunction(initializerOf(node));
-
-const isPrimitive = (node: Node) => {
-  const type = node.getType();
-  return (type.isUnion() ? type.getUnionTypes() : [type]).every((each) => !(each.isObject() || each.isAny()));
-};
-
-/** A function that returns one of these may keep a state in its variables. */
-function hasMethods(node: Node): boolean {
-  const type = node.getType();
-  const members = type.isArray() ? [] : type.getProperties().map((each) => each.getTypeAtLocation(node));
-  return [type, ...members].some((each) => each.isAny() || each.getCallSignatures().length > 0);
-}
-
-const isObject = (node: Node) =>
-  Node.isClassDeclaration(node) ||
-  (Node.isVariableDeclaration(node) && !isCallable(node) && !definesChart(node) && !isPrimitive(node));
-
-/** True if the code changes an object that it may have got from elsewhere, as through a parameter. */
-function changesObjects(code: ReadonlySet<Node>): boolean {
-  const isOwn = (root: Node) => {
-    const value = Node.isIdentifier(root) && scopeOf(root) !== undefined ? definitionOf(root) : root;
-    return (
-      Node.isArrayLiteralExpression(value) ||
-      Node.isObjectLiteralExpression(value) ||
-      Node.isNewExpression(value)
-    );
-  };
-  const targets = [...code].flatMap((each) => each.getDescendants()).flatMap((node) => targetOf(node) ?? []);
-  // An assignment to a plain name changes no object.
-  const changes = targets.filter(
-    (target) => !Node.isIdentifier(target) || Node.isCallExpression(target.getParent()),
-  );
-  return changes.some((target) => !isOwn(rootOf(target) ?? target));
-}
-
-/** The top-level names whose values this code changes in place. */
-function changesIn(code: Node): readonly Node[] {
-  return code
-    .getDescendants()
-    .flatMap((node) => rootOf(targetOf(node)) ?? [])
-    .filter((root) => Node.isIdentifier(root) && scopeOf(root) === undefined);
-}
-
-/** The methods that change an array, a Map or a Set. */
-const mutators = /^(add|clear|copyWithin|delete|fill|pop|push|reverse|set|shift|sort|splice|unshift)$/;
-
-/** What an assignment or a call of a built-in function changes. */
-function targetOf(node: Node): Node | undefined {
-  if (Node.isDeleteExpression(node)) return node.getExpression();
-  if (Node.isPrefixUnaryExpression(node) || Node.isPostfixUnaryExpression(node))
-    return /^(?:\+\+|--)|(?:\+\+|--)$/.test(node.getText()) ? node.getOperand() : undefined;
-  if (Node.isCallExpression(node)) {
-    if (node.getExpression().getText() === 'Object.assign') return node.getArguments()[0];
-    return mutators.test(calleeOf(node)) && node.getExpression().getText().includes('.')
-      ? node.getExpression()
-      : undefined;
-  }
-  if (!Node.isBinaryExpression(node)) return undefined;
-  const operator = node.getOperatorToken().getKind();
-  const assigns = operator >= ts.SyntaxKind.FirstAssignment && operator <= ts.SyntaxKind.LastAssignment;
-  return assigns ? node.getLeft() : undefined;
-}
-
-/** `guards` for `guards.isOpen`. */
-function rootOf(written: Node | undefined): Node | undefined {
-  const node = written && unwrapped(written);
-  const isMember = Node.isPropertyAccessExpression(node) || Node.isElementAccessExpression(node);
-  return isMember ? rootOf(node.getExpression()) : node;
-}

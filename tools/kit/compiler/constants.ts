@@ -35,7 +35,7 @@ export class Constants {
 }
 
 /** True if `test` holds for a part that is evaluated with the expression, so not inside a function. */
-function evaluates(node: Node, test: (part: Node) => boolean): boolean {
+export function evaluates(node: Node, test: (part: Node) => boolean): boolean {
   return (
     !isFunction(node) && (test(node) || node.forEachChildAsArray().some((each) => evaluates(each, test)))
   );

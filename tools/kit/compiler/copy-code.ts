@@ -49,6 +49,11 @@ export class Copier {
     let text = '';
     let end = start;
     const visit = (node: Node): void => {
+      if (locations.test(node.getText()))
+        this.#refuse(node, {
+          problem: `'${node.getText()}' would refer to the compiled file, which is in another folder.`,
+          fix: 'Move this code to a module of its own that does not use XState, and import it from there.',
+        });
       const instead = rewrite?.(node) ?? this.#renamed(node, root, uses) ?? this.#escaped(node, root);
       if (instead === undefined) node.forEachChild(visit);
       else {
@@ -128,14 +133,14 @@ function isTagged(text: Node): boolean {
 const hasStatements = (body: Node | undefined) =>
   Node.isBlock(body) && !body.getStatements().every(Node.isReturnStatement);
 
-function isAssigned(identifier: Identifier): boolean {
-  const parent = identifier.getParent();
-  if (!Node.isBinaryExpression(parent))
-    return /^(?:\+\+|--)[\w$]+$|^[\w$]+(?:\+\+|--)$/.test(parent.getText());
-  const operator = parent.getOperatorToken().getKind();
-  const assigns = operator >= ts.SyntaxKind.FirstAssignment && operator <= ts.SyntaxKind.LastAssignment;
-  return assigns && parent.getLeft() === identifier;
-}
+/** True for the target of an assignment of any form. TypeScript exports that test without declaring it. */
+export const isAssigned = (node: Node): boolean =>
+  Reflect.get(ts, 'isAssignmentTarget')(node.compilerNode) ||
+  Node.isDeleteExpression(node.getParent()) ||
+  (Node.isAsExpression(node.getParent()) && isAssigned(node.getParentOrThrow()));
+
+/** Code whose value depends on the file in which it stands. */
+const locations = /^(?:import\.meta\.(?:dirname|filename|resolve|url)|__dirname|__filename)$/;
 
 /** False for the names of properties, and where a name is declared. */
 export function isReference(identifier: Identifier): boolean {

@@ -32,6 +32,10 @@ export class ProjectSource implements ChartSource {
     });
     for (const path of sourceFilesIn(join(root, 'spec'))) this.#project.addSourceFileAtPath(path);
     this.chartFiles = [...this.#project.getSourceFiles()].sort(byPath);
+    // The application may change what the file of a chart exports.
+    const skipped = ['**/node_modules', '**/*.test.*', '**/*.spec.*', '**/*.d.ts', 'generated'];
+    for (const path of ts.sys.readDirectory(root, ['.ts', '.tsx', '.mts'], skipped, ['**/*']))
+      this.#project.addSourceFileAtPath(path);
   }
 
   /** The `*.machine.ts` files. Each exports one machine. */

@@ -2,7 +2,7 @@
  * Follows the names in a piece of code, to find the declarations and the outside world that it depends on.
  */
 
-import { importOf } from '../../generate/machine-calls.ts';
+import { calleeOf, importOf, unwrapped } from '../../generate/machine-calls.ts';
 import { Node, type SourceFile } from '../../generate/spec-source.ts';
 import { isReference, scopeOf } from './copy-code.ts';
 
@@ -11,6 +11,8 @@ export type Declaration = NonNullable<ReturnType<typeof declarationIn>>;
 export interface Reached {
   /** The roots, and the top-level code of the project that they name, directly or not. */
   readonly code: ReadonlySet<Node>;
+  /** Each use of a top-level name or a global in that code. */
+  readonly names: readonly Node[];
   /** The names of globals and of packages in that code, except those of XState and those on `builtIns`. */
   readonly outside: readonly Node[];
 }
@@ -32,7 +34,9 @@ export function reachedFrom(
 ): Reached {
   const code = new Set(roots);
   const outside: Node[] = [];
+  const names: Node[] = [];
   const follow = (name: Node) => {
+    names.push(name);
     const declared = declarationOf(name);
     const module = importOf(name.getSourceFile(), name.getText())?.declaration.getModuleSpecifierSourceFile();
     const member = name.getParent()?.getText() ?? '';
@@ -50,12 +54,28 @@ export function reachedFrom(
     )
       return;
     if (Node.isMetaProperty(node)) outside.push(node);
+    else if (Node.isPropertyAccessExpression(node) && declarationOf(node)) follow(node);
     else if (!Node.isIdentifier(node)) (partsOf(node) ?? node.forEachChildAsArray()).forEach(visit);
     else if ((code.has(node) || isReference(node)) && scopeOf(node) === undefined) follow(node);
   };
   for (const node of code) visit(node);
-  return { code, outside };
+  return { code, names, outside };
 }
+
+export const isMember = (node: Node) =>
+  Node.isPropertyAccessExpression(node) || Node.isElementAccessExpression(node);
+
+/** `process.env.TZ` for its `process`. */
+export function chainOf(node: Node): Node {
+  const parent = node.getParentOrThrow();
+  return isMember(parent) || unwrapped(parent) !== parent ? chainOf(parent) : node;
+}
+
+/** True for a call of XState. `Object.assign` and `bus.emit` only have the names of its functions. */
+export const isOfXState = (call: Node) =>
+  /^(?:assign|emit|enqueueActions|raise|setup)[(<]/.test(call.getText()) ||
+  /^(?:createMachine|createStateConfig|provide)$/.test(calleeOf(call)) ||
+  /^@?xstate(?:\/|$)/.test(originOf(call.getFirstDescendant(Node.isIdentifier) ?? call));
 
 /** The module that a name is imported from, or else the name itself. */
 export const originOf = (name: Node): string =>
@@ -63,6 +83,11 @@ export const originOf = (name: Node): string =>
 
 /** What a top-level name refers to, in its own file or in another one of the project. */
 export function declarationOf(name: Node): Declaration | undefined {
+  if (Node.isPropertyAccessExpression(name)) {
+    const space = importOf(name.getSourceFile(), name.getExpression().getText());
+    const module = space?.name === '*' ? space.declaration.getModuleSpecifierSourceFile() : undefined;
+    return module && exportOf(module, name.getName());
+  }
   const own = declarationIn(name.getSourceFile(), name.getText());
   if (own !== undefined) return own;
   const imported = importOf(name.getSourceFile(), name.getText());

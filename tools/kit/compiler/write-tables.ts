@@ -3,13 +3,12 @@
 import { type ChartState, endsChart, leavesOf, lineage } from '../../generate/chart.ts';
 import { groupBy } from '../../generate/emit/group-by.ts';
 import { Node } from '../../generate/spec-source.ts';
-import { changingIn } from './check-copies.ts';
+import { mayVary } from './check-copies.ts';
 import type { TypeNames } from './code-scope.ts';
 import { nameOrCode } from './constants.ts';
 import type { Copier } from './copy-code.ts';
 import { layOut } from './layout.ts';
 import { isNumeric, namedTimers, type ProjectChart, propertyName, quoted } from './project-chart.ts';
-import { reachedFrom } from './reached-code.ts';
 
 /** The function that is called for a branch that only ignores its event. */
 export function writeIgnored({ type, parameter: name }: ProjectChart, { state }: TypeNames): string {
@@ -74,7 +73,7 @@ export function writeDelays(model: ProjectChart, copier: Copier): string {
       written !== undefined &&
       !isNumeric(timer) &&
       !syntax.isUnreadableInSetup(['delays', timer]);
-    if (isFound && changingIn(reachedFrom([written])) !== undefined)
+    if (isFound && mayVary(written))
       return [`${propertyName(name)}: ${copier.copy(nameOrCode(written)).text}`];
     // Keep the spelling of the source, unless other code has replaced that number.
     const isWritten = Node.isNumericLiteral(written) && written.getLiteralValue() === length;

@@ -1,5 +1,7 @@
 /** Values of flags that etcd accepts have the same meaning in `raftchart serve`. */
 
+import { once } from 'node:events';
+import { connect } from 'node:http2';
 import { Server } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -51,6 +53,18 @@ it.each([
 
   expect([...cluster.values(), ownAddress, listenPeers]).toEqual(Array(3).fill({ host: 'a', port: 1 }));
   expect(notes.map(({ level }) => level)).toEqual(Array(4).fill('warn'));
+});
+
+it('a server announces --max-concurrent-streams to its clients', async () => {
+  const { words, clientPort } = await aloneFlags();
+  const server = new RaftchartProcess([...words, '--max-concurrent-streams', '7']);
+  await server.until(() => server.reports.length >= 2);
+
+  const session = connect(`http://127.0.0.1:${clientPort}`);
+  const [settings] = await once(session, 'remoteSettings');
+  session.destroy();
+
+  expect(settings.maxConcurrentStreams).toBe(7);
 });
 
 it('a member restarts with another cluster token, or none, and keeps its cluster id', async () => {

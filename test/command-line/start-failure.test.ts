@@ -31,6 +31,7 @@ const settings: ServeSettings = {
   heartbeatIntervalMs: 100,
   leaseReads: null,
   maxRequestBytes: 1000,
+  maxConcurrentStreams: 1000,
   maxTxnOps: 128,
   maxLearners: 1,
   watchProgressMs: 1000,

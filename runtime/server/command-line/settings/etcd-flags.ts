@@ -46,7 +46,7 @@ export const etcdFlagGroups: readonly EtcdFlagGroup[] = [
     fate: 'noEffect',
     reason: 'these limits and socket options are fixed',
     flags: names(`
-      grpc-keepalive-min-time max-concurrent-streams raft-read-timeout raft-write-timeout
+      grpc-keepalive-min-time raft-read-timeout raft-write-timeout
       socket-reuse-address socket-reuse-port
     `),
   },
@@ -143,7 +143,7 @@ const etcdDefaults = names(`
   compaction-batch-limit=1000 compaction-sleep-interval=10ms discovery-fallback=proxy
   distributed-tracing-address=localhost:4317 distributed-tracing-service-name=etcd downgrade-check-time=5s
   enable-grpc-gateway=true grpc-keepalive-min-time=5s initial-election-tick-advance=true logger=capnslog
-  logger=zap max-concurrent-streams=4294967295 max-snapshots=5 max-wals=5 metrics=basic
+  logger=zap max-snapshots=5 max-wals=5 metrics=basic
   pre-vote=false proxy-dial-timeout=1000 proxy-failure-wait=5000 proxy-refresh-interval=30000
   proxy-write-timeout=5000 raft-read-timeout=5s raft-write-timeout=5s self-signed-cert-validity=1
   strict-reconfig-check=true txn-mode-write-with-shared-buffer=true v2-deprecation=not-yet

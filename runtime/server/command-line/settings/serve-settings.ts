@@ -116,6 +116,7 @@ function othersOf(gathered: GatheredSettings, parsed: ParsedSettings) {
     priorities: priorities ?? {},
     leaseReads: parsed['read-mode'] === 'lease' ? { clockDrift: parsed['clock-drift'] / 100 } : null,
     maxRequestBytes: Math.min(parsed['max-request-bytes'], MAX_ENTRY_BYTES),
+    maxConcurrentStreams: parsed['max-concurrent-streams'],
     maxTxnOps: Math.min(parsed['max-txn-ops'], MAX_RAISED_OPERATIONS),
     keepAlive: {
       intervalMs: parsed['grpc-keepalive-interval'],

@@ -190,6 +190,10 @@ export const settingTable = {
     ...limit('count', 128),
     text: 'maximum number of operations in a transaction; values above 16384 mean 16384',
   },
+  'max-concurrent-streams': {
+    ...limit('count', 4_294_967_295),
+    text: 'maximum number of open streams on one client connection',
+  },
   'grpc-keepalive-interval': {
     type: duration,
     initial: '30s',

@@ -154,8 +154,9 @@ export interface SnapshotSource {
   next(): Uint8Array | null;
 
   /**
-   * @internal Promises that the caller needs each chunk only until it calls `next` again. One buffer can then serve
-   * all of them, which matters because V8 starts a full garbage collection after every 64 MiB of new buffers.
+   * @internal Promises that the caller needs each chunk only until it calls `next` again. One buffer can then
+   * serve all of them, which matters because V8 starts a full garbage collection after every 64 MiB of new
+   * buffers.
    */
   lendChunks?(): void;
 

@@ -1,6 +1,6 @@
 /**
- * The fast path for the transaction with which Kubernetes writes. On the general path, validating and sizing it
- * takes three times as long as its put.
+ * The fast path for the transaction with which Kubernetes writes. On the general path, validating and sizing
+ * it takes three times as long as its put.
  */
 
 import type { MachineState } from './machine-state.ts';

@@ -1,4 +1,6 @@
-/** Kubernetes' transaction has fast paths in the API and in the store. Each is compared with the general one. */
+/**
+ * Kubernetes' transaction has fast paths in the API and in the store. Each is compared with the general one.
+ */
 
 import { once } from 'node:events';
 import { connect } from 'node:http2';

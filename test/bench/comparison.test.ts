@@ -1,3 +1,5 @@
+import { libraryWorkloads } from '../../tools/bench/library-workloads.ts';
+import { repository } from '../../tools/build/repository.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { installedEtcd, otherCheckout } from '../../tools/bench/compared-program.ts';
 import { programFigures } from '../../tools/bench/comparison-bench.ts';
@@ -77,4 +79,10 @@ test('a checkout that is not built is refused before anything is measured', () =
   const checkout = newDirectory();
 
   expect(() => otherCheckout(checkout)).toThrow(/has no dist.*npm run build/);
+});
+
+test.each(libraryWorkloads(true))('the row $name measures a process of the library', async ({ measure }) => {
+  const { cpuMicroseconds } = await measure(repository, { warmupMs: 0, durationMs: 0 });
+
+  expect(cpuMicroseconds).toBeGreaterThan(0);
 });

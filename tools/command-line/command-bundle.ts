@@ -11,8 +11,8 @@ const bundles = new Map([
 ]);
 
 /**
- * Returns the URL of the bundle. Returns null if there is none, or if `tsc -b` has compiled anything since, so
- * that a checkout never runs outdated code. A package has no build records.
+ * Returns the URL of the bundle. Returns null if there is none, or if `tsc -b` has compiled anything since,
+ * so that a checkout never runs outdated code. A package has no build records.
  */
 export function currentBundle(command: string, entryPoint: string): string | null {
   const path = bundles.get(command);

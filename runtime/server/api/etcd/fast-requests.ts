@@ -1,4 +1,7 @@
-/** Parses the most frequent requests in place. Any other form or order of fields is left to the general parser. */
+/**
+ * Parses the most frequent requests in place. Any other form or order of fields is left to the general
+ * parser.
+ */
 
 import { onlyIf, onlyKey, put, range } from '../../../store/build-requests.ts';
 import { type ByteString, isByteString } from '../../../store/byte-string.ts';
@@ -44,8 +47,8 @@ export function onlyPutIn(body: Buffer, start: number, end = body.length): PutBy
 }
 
 /**
- * Returns the transaction if it is a compare-and-swap as Kubernetes sends it: if a key has this revision, put it;
- * otherwise get it, or do nothing.
+ * Returns the transaction if it is a compare-and-swap as Kubernetes sends it: if a key has this revision, put
+ * it; otherwise get it, or do nothing.
  */
 export function compareAndSwapIn(body: Buffer, start: number): TxnRequest | undefined {
   if (!readField(body, start, TxnTag.compare)) return undefined;

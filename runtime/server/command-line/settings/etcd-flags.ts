@@ -6,8 +6,9 @@
 /** How raftchart treats a group of flags that it does not have. */
 export interface EtcdFlagGroup {
   /**
-   * `noEffect`: ignored, with a warning unless the value is etcd's default. `missing`: ignored, with a warning
-   * unless the value is harmless. `refused`: fatal, because the server would be less safe than configured.
+   * `noEffect`: ignored, with a warning unless the value is etcd's default. `missing`: ignored, with a
+   * warning unless the value is harmless. `refused`: fatal, because the server would be less safe than
+   * configured.
    */
   readonly fate: 'noEffect' | 'missing' | 'refused';
   readonly reason: string;
@@ -135,8 +136,8 @@ export const etcdFlagGroups: readonly EtcdFlagGroup[] = [
 ];
 
 /**
- * The defaults of the `noEffect` flags in etcd 3.4 to 3.6, where they are not empty, zero or false. A file that
- * spells out a default has not chosen anything, so it causes no warning.
+ * The defaults of the `noEffect` flags in etcd 3.4 to 3.6, where they are not empty, zero or false. A file
+ * that spells out a default has not chosen anything, so it causes no warning.
  */
 const etcdDefaults = names(`
   backend-bbolt-freelist-type=array backend-bbolt-freelist-type=map bcrypt-cost=10 compact-hash-check-time=1m

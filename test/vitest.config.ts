@@ -58,6 +58,8 @@ const projects = [
       'test/store/{slices,snapshot-damage}.test.ts',
       'test/locks/{handover-work,shared-locks}.test.ts',
       'test/raft-node/packed-files.test.ts',
+      // These need a C compiler, or openssl.
+      'test/{storage/disk-quota,tls/same-name-authorities}.test.ts',
       // Each of these takes seconds, for many cases, long random sequences, large data or password hashes.
       'test/contracts/{group-storage,state-machine,storage,ways-in}.test.ts',
       'test/api/{cancelled-calls,kv-responses,large-requests,saved-directory,snapshot-files}.test.ts',

@@ -128,3 +128,17 @@ it('a condition may read an optional field that only other objects of its type h
 
   expect(text).toMatch(/^SAFE/);
 });
+
+it('an optional field that has moved into a nested object is an error', () => {
+  const form: AnyStateMachine = createMachine({
+    context: {} as { request?: { failure?: string } },
+    on: { Fail: { actions: assign({ request: { failure: 'lost' } }) } },
+  });
+
+  const verify = () =>
+    verdictOf(
+      system({ actors: { form }, never: { failed: (now) => now.form.context.failure !== undefined } }),
+    );
+
+  expect(verify).toThrow('`context.failure`, which no state has');
+});

@@ -130,6 +130,9 @@ const VALUES = [
   ['[{ n: 1 }]', 'data.slice().sort((a, b) => a.n - b.n)[0]!'],
   ['[{ n: 1 }]', 'data.map((each) => ({ each }))[0]!.each'],
   ['[{ n: 1 }]', 'data.reduce((_, each) => each, { n: 0 })'],
+  ['[{ n: 1 }]', 'new Map(data.map((each) => [1, each])).get(1)!'],
+  ['[{ n: 1 }]', 'data.flatMap((each) => each)[0]!'],
+  ['{ n: 1 }', '[{ n: 0 }].concat(data)[1]!'],
   ['[[{ n: 1 }]]', 'data.flat()[0]!'],
   ['new Map([[1, { n: 1 }]])', '[...data][0]![1]'],
   ['new Set([{ n: 1 }])', 'Array.from(data).find(({ n }) => n > 0)!'],
@@ -243,7 +246,10 @@ export const machine = setup({
   /** `staying` are actions that only a transition without a target may have. */
   #transition(staying: readonly string[] = []): string {
     const random = this.#random;
-    const guard = `guard: ({ context }) => ${this.#number()} % 7 > 0`;
+    const holds = `${this.#number()} % 7 > 0`;
+    const gap = () => random.pick([' ', '\n']);
+    const block = `{${gap()}if (${holds}) return true;${gap()}return false;${gap()}}`;
+    const guard = `guard: ({ context }) => ${random.pick([holds, block])}`;
     if (staying.length > 0 && random.chance(0.5)) return `{ ${guard}, actions: ${random.pick(staying)} }`;
     const target = random.chance(0.03) ? 'end' : random.pick(STATES);
     return `{ ${guard}, ${random.chance(0.7) ? `target: '${target}', ` : ''}actions: ${this.#actions()} }`;

@@ -90,7 +90,9 @@ export class MissingFields {
       if (/^(tags|value)\b/.test(path)) return path !== 'tags' && !isName(key);
       // A field that other objects have was moved there, unless they are of the same type.
       const isAlike = (other: Shape) =>
-        optional.has(key) && [...fields].every((each) => other.fields.has(each) || optional.has(each));
+        optional.has(key) &&
+        !other.path.startsWith(`${path}.`) &&
+        [...fields].every((each) => other.fields.has(each) || optional.has(each));
       const holders = shapes.filter((other) => isData(other) && other.fields.has(key));
       if (assigned.has(key) && holders.every(isAlike)) return true;
       const isDictionary = path.includes('.') && ![...fields].some(isName);

@@ -66,7 +66,9 @@ async function generateWith(
   // Code that has not changed was type-checked when it was written.
   const problems = refusals.all.length === 0 && !isSame ? await typeProblemsOf(folder, compiled) : [];
   // The type of the initial context can be too narrow: that of `{ owner: null }` admits no owner.
-  const narrow = chartsWith(problems, charts).filter(({ syntax }) => !typeInSetup(syntax, 'context'));
+  const narrow = chartsWith(problems, charts).filter(
+    ({ syntax }) => !(typeInSetup(syntax, 'context') && typeInSetup(syntax, 'input')),
+  );
   if (narrow.length > 0 && loose.length === 0) {
     const paths = narrow.map(({ chart }) => chart.source);
     return generateWith(folder, { check, stately }, paths);

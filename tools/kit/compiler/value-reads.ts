@@ -26,7 +26,7 @@ const readingMethods = oneOf(
   'at compare every find\\w* flat\\w* forEach format\\w* get\\w* has\\w* includes indexOf join map reduce some',
 );
 /** Functions that leave their arguments as they are. The first kind returns a collection of their items. */
-const copyingFunctions = oneOf('Array.from Map Set Object.(entries|values) .*\\.concat');
+const copyingFunctions = oneOf('Array.from Set Object.(entries|values) .*\\.concat');
 const readingFunctions = oneOf(
   'Array.isArray Boolean Date Number String URL\\w* Object.(hasOwn|keys) fetch structuredClone',
   '(console|enqueue|Intl|JSON|Math)\\.\\w+ enqueue sendBack spawn',
@@ -35,7 +35,7 @@ const readingFunctions = oneOf(
 /** Kinds of syntax that only test or name a value, that evaluate to it, and that put it into an object. */
 const testing = oneOf(
   '(Expression|ForIn|If)Statement (PrefixUnary|TypeOf|Void|Jsx)Expression TemplateSpan TypeQuery QualifiedName',
-  '(Import|Export)\\w+ ComputedPropertyName ElementAccessExpression',
+  '(Import|Export)\\w+ ComputedPropertyName ElementAccessExpression JsxSpreadAttribute',
 );
 const passing = oneOf(
   '(As|Await|Conditional|NonNull|Parenthesized|PropertyAccess|Satisfies)Expression \\w*PropertyAssignment',
@@ -45,8 +45,12 @@ const wrapping = oneOf('(Array|Object)LiteralExpression ArrowFunction');
 /** How deeply the objects of a type are nested: 0 for a primitive, and infinite for all but plain data. */
 export function depthOf(at: Node, type = at.getType(), path: readonly Type[] = []): number {
   if (type.isAny() || type.isUnknown() || path.includes(type) || path.length > 9) return Infinity;
+  // Stops at the first infinite one, because types that refer to each other have very many paths.
   const deepest = (types: readonly (Type | undefined)[]) =>
-    Math.max(0, ...types.map((each) => (each ? depthOf(at, each, [...path, type]) : 0)));
+    types.reduce(
+      (most, each) => (each && most < Infinity ? Math.max(most, depthOf(at, each, [...path, type])) : most),
+      0,
+    );
   if (type.isUnionOrIntersection()) return deepest([...type.getUnionTypes(), ...type.getIntersectionTypes()]);
   if (!type.isObject()) return type.getFlags() & unknownTypes ? Infinity : 0;
   const name = type.getSymbol()?.getName().replace('Readonly', '');
@@ -90,8 +94,12 @@ function flowsFrom(node: Node, levels: Levels): Flows {
   if (Node.isSpreadElement(parent) || Node.isSpreadAssignment(parent)) return [[parent, inner(levels)]];
   if (passing.test(parent.getKindName()) || Node.isBindingNamed(parent)) return [[parent, levels]];
   if (wrapping.test(parent.getKindName())) return [[parent, outer(levels)]];
-  return testing.test(parent.getKindName()) ? [] : undefined;
+  return onlyTests(parent, node) ? [] : undefined;
 }
+
+/** The uses of a default export are found only if it is a name. */
+const onlyTests = (parent: Node, node: Node) =>
+  Node.isExportAssignment(parent) ? Node.isIdentifier(node) : testing.test(parent.getKindName());
 
 export const isCalled = (node: Node) =>
   /^(?:Call|New)Expression$/.test(node.getParentOrThrow().getKindName()) &&
@@ -140,15 +148,25 @@ function flowsOfMethod(method: Node, levels: Levels): Flows {
 const collectionOf = (item: Levels, name: string) => outer(name.endsWith('entries') ? outer(item) : item);
 
 function flowsOfArgument(argument: Node, called: Node, index: number, levels: Levels): Flows {
-  const call = called.getParentOrThrow();
-  const name = called.getText().replace(/\s/g, '');
   const code = functionOf(called);
   const parameter = code?.getParameters()[index];
-  if (parameter && code?.getBody()) return [[parameter, levels]];
+  return parameter && code?.getBody()
+    ? [[parameter, levels]]
+    : flowsThroughOutside(argument, called, index, levels);
+}
+
+/** For a function whose code is not in the project. */
+function flowsThroughOutside(argument: Node, called: Node, index: number, levels: Levels): Flows {
+  const call = called.getParentOrThrow();
+  const name = called.getText().replace(/\s/g, '');
   if (isOfXState(call) || readingFunctions.test(name)) return [];
+  // How many levels these take away depends on the value or its use, so all but the first count as shared.
+  if (/^Map$|\.flatMap$/.test(name)) return [[call, [1, levels[0] + levels[1] - 1]]];
+  if (name.endsWith('.concat') && !argument.getType().getNumberIndexType()) return [[call, outer(levels)]];
+  if (name === 'Object.fromEntries') return [[call, outer(inner(inner(levels)))]];
   if (copyingFunctions.test(name)) return [[call, collectionOf(inner(levels), name)]];
   if (/\.(?:freeze|map|resolve)$/.test(name)) return [[call, levels]];
-  if (/\.(?:flatMap|fromEntries|reduce)$/.test(name) && levels[0] > 0) return [[call, inner(levels)]];
+  if (name.endsWith('.reduce') && levels[0] > 0) return [[call, inner(levels)]];
   const list = /^\w+\.push$/.test(name) && definitionOf(called.getFirstChildOrThrow());
   if (list && Node.isArrayLiteralExpression(list)) return [[list, outer(levels)]];
   if (name === 'Object.assign' && index > 0 && inner(levels)[1] === 0) return [];

@@ -252,6 +252,8 @@ export class CodeWriter {
   /** Adds a function with a copied body. */
   addFunction(head: string, block: string): void {
     const [first = '', ...others] = block.split('\n');
+    // The head replaces the opening brace, but not the code on its line.
+    if (others.length > 0 && first.trim() !== '{') others.unshift(`  ${first.slice(1).trimStart()}`);
     const lines = others.length === 0 ? [head.slice(0, -1) + first] : [...layOut(head, 0), ...others];
     this.functions.push(lines.join('\n'));
   }

@@ -24,7 +24,10 @@ export const VERSION_BYTES = 120;
 const NO_VALUE = new Uint8Array(0);
 
 /** The subset of the store that single-key reads need. */
-export type ReadableStore = Pick<KeyValueStore, 'revision' | 'latest' | 'pair' | 'valueOf' | 'borrow'>;
+export type ReadableStore = Pick<
+  KeyValueStore,
+  'revision' | 'latest' | 'pair' | 'valueOf' | 'borrow' | 'count' | 'valueBytes'
+>;
 
 export class KeyValueStore {
   /** The leases. The store itself attaches and detaches keys as they are put and deleted. */

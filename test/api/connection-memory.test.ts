@@ -7,6 +7,8 @@ import type { ApiServerOptions } from '../../runtime/server/api/api-server.ts';
 import * as rpc from '../../runtime/server/api/protocol/rpc_pb.ts';
 import { type ConnectionLimits, DEFAULT_LIMITS } from '../../runtime/server/http2/connection-limits.ts';
 import { ReceiveWindow } from '../../runtime/server/http2/receive-window.ts';
+import { encodeRequest } from '../../runtime/store/request-encoding.ts';
+import { put } from '../store/kv-driver.ts';
 import { beginCall, enveloped } from './raw-grpc.ts';
 import { serve } from './served.ts';
 
@@ -89,17 +91,31 @@ it('a write whose response does not fit is answered, and runs once', async () =>
   expect([results, node.asked]).toEqual([times(5, () => true), times(5, () => 'propose')]);
 });
 
-it('a request counts against the window of its connection until its call ends', async () => {
-  const { call } = await connected({});
+it('requests wait while others are in progress, and count against the window of their connection', async () => {
+  const { call, node, warnings } = await connected({ requestBytes: 1 });
   const release = vi.spyOn(ReceiveWindow.prototype, 'release');
   onTestFinished(() => release.mockRestore());
-  const put = call('Put').end(PUT);
-  await once(put, 'response');
-  release.mockClear();
+  const unread = call('Put').end(PUT);
+  await once(unread, 'response');
 
-  await once(put.resume(), 'close');
+  const waiting = hasValue(call('Put').end(PUT));
+  await expect.poll(() => warnings.length + node.asked.length).toBe(2);
 
-  expect(release.mock.calls).toEqual([[PUT.length]]);
+  expect(node.asked).toEqual(['propose']);
+  expect(release).toHaveBeenCalledWith(-PUT.length);
+  expect([await hasValue(unread), await waiting]).toEqual([true, true]);
+});
+
+it('a short list does not wait for long ones', async () => {
+  const { call, node } = await connected({ resultBytes: 12_000_000 });
+  await node.propose(encodeRequest(put('k', 'x'.repeat(20_000))));
+  for (const name of 'lmnopqrstuvwx') await node.propose(encodeRequest(put(name, 'x'.repeat(1_000_000))));
+  await once(call('Range').end(rangeTo('z')), 'response');
+
+  const short = call('Range', { 'grpc-timeout': '60S' }).end(rangeTo('l'));
+  const [trailers] = await once(short.resume(), 'trailers');
+
+  expect(trailers['grpc-status']).toBe('0');
 });
 
 it('watch events wait for memory, also on streams whose requests have ended', async () => {

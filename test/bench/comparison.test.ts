@@ -1,11 +1,11 @@
-import { libraryWorkloads } from '../../tools/bench/library-workloads.ts';
-import { repository } from '../../tools/build/repository.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { installedEtcd, otherCheckout } from '../../tools/bench/compared-program.ts';
 import { programFigures } from '../../tools/bench/comparison-bench.ts';
 import { linesOfComparison } from '../../tools/bench/comparison-reports.ts';
+import { libraryWorkloads } from '../../tools/bench/library-workloads.ts';
 import { measureLoad } from '../../tools/bench/load.ts';
 import { workloadNamed } from '../../tools/bench/workloads.ts';
+import { repository } from '../../tools/build/repository.ts';
 import { newDirectory } from '../new-directory.ts';
 
 const round = (perSecond: number, cpuMicroseconds: number, failed = 0) => ({

@@ -176,7 +176,7 @@ it('a stream is charged 8 KiB and its header', async () => {
 
 it('results may take 128 MiB, and further ones wait in order, unless they are small', async () => {
   await socket.receive(...idsOf(5).map(request));
-  const held = [128 * MIB - 1, 8193, 8193, 8192].map((bytes, at) => stream(at).holdResult(bytes));
+  const held = [128 * MIB - 1, MIB, MIB / 4 + 1, MIB / 4].map((bytes, at) => stream(at).holdResult(bytes));
   const woken: number[] = [];
   for (const at of [2, 3, 4])
     void stream(at)

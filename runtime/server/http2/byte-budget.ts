@@ -1,3 +1,5 @@
+const SMALL_SHARE = 1 / 512;
+
 /** An amount of memory for which the calls of one connection wait, in the order of their arrival. */
 export class ByteBudget {
   readonly #maxBytes: number;
@@ -10,6 +12,13 @@ export class ByteBudget {
 
   get isSpent(): boolean {
     return this.#usedBytes >= this.#maxBytes || this.#waiting.size > 0;
+  }
+
+  /**
+   * A small amount may overtake the waiting calls, so that a short read does not wait for many long lists.
+   */
+  admits(bytes: number): boolean {
+    return !this.isSpent || (bytes <= SMALL_SHARE * this.#maxBytes && this.#usedBytes < 2 * this.#maxBytes);
   }
 
   /** Negative `bytes` free memory. The budget may be exceeded, so that a result of any size gets its turn. */

@@ -11,6 +11,11 @@ export interface ConnectionLimits {
   readonly headerListBytes: number;
   /** CONTINUATION frames per header block. A block of `headerListBytes` needs three. */
   readonly continuations: number;
+  /**
+   * The plain KV requests that are being executed. Further ones wait, or they would overflow the node's
+   * queue.
+   */
+  readonly requestBytes: number;
   /** The results that are being read or sent. Further reads wait. */
   readonly resultBytes: number;
   /** The queued messages of streaming calls. Further watch events wait. */
@@ -32,8 +37,9 @@ export const DEFAULT_LIMITS: ConnectionLimits = {
   openStreams: 2 ** 31 - 1,
   headerListBytes: 64 * 1024,
   continuations: 8,
+  requestBytes: 16 * 1024 * 1024,
   resultBytes: 128 * 1024 * 1024,
-  eventBytes: 64 * 1024 * 1024,
+  eventBytes: 128 * 1024 * 1024,
   waitingResponseBytes: 512 * 1024 * 1024,
   heldBytes: Math.max(256 * 1024 * 1024, Math.floor(getHeapStatistics().heap_size_limit / 4)),
   resets: { perSecond: 10_000, atOnce: 10_000 },
@@ -44,6 +50,7 @@ export const DEFAULT_LIMITS: ConnectionLimits = {
 export const LIMIT_WARNINGS = {
   openStreams: 'open streams, so further calls wait or are refused. Raise --max-concurrent-streams',
   heldBytes: 'memory for open streams and requests, so further calls fail. Let it close unused streams',
+  requestBytes: 'requests in progress, so further calls wait. Let it send less at once',
   resultBytes: 'memory for responses, so further reads wait. Let it request less at once',
   eventBytes: 'memory for unread watch events, so further events wait. Let it read all its streams',
   waitingResponseBytes: 'memory for unread responses, so calls are canceled. Let it read all its streams',

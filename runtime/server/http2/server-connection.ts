@@ -60,6 +60,7 @@ interface ServerConnectionOptions {
 export class ServerConnection implements PacedConnection, StreamOwner {
   readonly socket: Duplex;
   readonly sender: ResponseSender;
+  readonly requests: ByteBudget;
   readonly results: ByteBudget;
   readonly events: ByteBudget;
   readonly onLimit: (limit: ReachedLimit) => void;
@@ -108,6 +109,7 @@ export class ServerConnection implements PacedConnection, StreamOwner {
     this.#onRequest = onRequest;
     this.#limits = { ...DEFAULT_LIMITS, ...limits };
     this.sender = new ResponseSender(this.#output, this.#limits.waitingResponseBytes);
+    this.requests = new ByteBudget(this.#limits.requestBytes);
     this.results = new ByteBudget(this.#limits.resultBytes);
     this.events = new ByteBudget(this.#limits.eventBytes);
     this.onLimit = onLimit;

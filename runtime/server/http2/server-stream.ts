@@ -44,6 +44,7 @@ export interface StreamOwner {
   readonly sender: ResponseSender;
   /** How many more bytes the open calls of the connection may hold; negative if they hold too many. */
   freeBytes: number;
+  readonly requests: ByteBudget;
   readonly results: ByteBudget;
   readonly events: ByteBudget;
   onLimit(limit: ReachedLimit): void;
@@ -69,6 +70,7 @@ export class ServerStream {
   readonly #receiveWindow = new ReceiveWindow(STREAM_WINDOW_BYTES);
   #unreleasedBytes = 0;
   #heldBytes = 0;
+  #requestBytes = 0;
   #resultBytes = 0;
   #awaited: ByteBudget | undefined;
   /** Body bytes still expected according to `content-length`; NaN without that header. */
@@ -161,7 +163,7 @@ export class ServerStream {
   holdResult(bytes: number): boolean {
     if ((bytes <= CALL_BYTES && this.#resultBytes === 0) || this.#isClosed) return true;
     // A result may have grown while its call waited. Under steady writes it would otherwise never be sent.
-    if (this.#owner.results.isSpent && bytes > 2 * this.#resultBytes) return false;
+    if (!this.#owner.results.admits(bytes) && bytes > 2 * this.#resultBytes) return false;
     this.#reserve(bytes);
     return true;
   }
@@ -198,9 +200,27 @@ export class ServerStream {
     this.close(ErrorCode.enhanceYourCalm);
   }
 
-  /** Takes released bytes out of the connection's window again, until the call ends. */
-  withhold(bytes: number): void {
+  /** Calls `execute` when it is the turn of this complete request, unless the stream is closed before. */
+  queueRequest(bytes: number, execute: () => void): void {
+    const { requests } = this.#owner;
+    if (this.#isClosed) return;
+    if (!requests.isSpent) {
+      this.#chargeRequest(bytes);
+      return execute();
+    }
+    // The request is taken out of the connection's window again, so that the client keeps further ones.
     this.release(-bytes);
+    this.#wait(requests, 'requestBytes', () => {
+      if (this.#isClosed) return;
+      this.#chargeRequest(bytes);
+      // A call that ends at once would otherwise wake the next one, until the stack overflows.
+      queueMicrotask(() => this.#isClosed || execute());
+    });
+  }
+
+  #chargeRequest(bytes: number): void {
+    this.#requestBytes = bytes;
+    this.#owner.requests.add(bytes);
   }
 
   /** Returns a consumed body chunk to the flow-control windows. */
@@ -312,6 +332,7 @@ export class ServerStream {
     if (this.hasData) this.#dropData();
     this.#owner.freeBytes += this.#heldBytes;
     this.#awaited?.wake(this);
+    this.#owner.requests.add(-this.#requestBytes);
     if (this.#resultBytes > 0) this.#reserve(0);
     this.#owner.sender.remove(this);
     this.#owner.openWindows(this.id, this.#unreleasedBytes, 0);

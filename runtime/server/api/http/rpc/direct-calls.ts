@@ -116,7 +116,6 @@ function timeoutMsOf(header: string): number {
 
 /** Larger messages go to the Connect handler, which yields to the event loop between copying and parsing. */
 const MAX_DIRECT_BYTES = 256 * 1024;
-const SMALL_REQUEST_BYTES = 1024;
 const CONTENT_TYPE = 'application/grpc+proto';
 const OK = '0';
 const OK_TRAILERS = encodeHeaders({ 'grpc-status': OK });
@@ -189,8 +188,10 @@ class DirectCall implements StreamReceiver, FastCall, LimitedCall {
   }
 
   onEnd(): void {
-    // Flow control slows down a burst of writes, which would otherwise overflow the node's queue.
-    if (this.#receivedBytes > SMALL_REQUEST_BYTES) this.#stream.withhold(this.#receivedBytes);
+    this.#stream.queueRequest(this.#receivedBytes, () => this.#execute());
+  }
+
+  #execute(): void {
     const body = this.#body();
     if (body === undefined) return this.#passOnAll();
     try {

@@ -15,7 +15,7 @@ it.each([
   ['a trusted certificate', certificateFrom(authority), 'accepted'],
   ['a foreign certificate', certificateFrom(makeAuthority('other')), 'refused'],
   ['no certificate', {}, 'refused'],
-])('a client with %s gets the same verdict when it resumes its session', async (_, own, verdict) => {
+])('a client with %s is checked again when it tries to resume its session', async (_, own, verdict) => {
   const acceptor = new TlsAcceptor({
     credentials: new TlsCredentials(certificateDirectory(authority, certificateFrom(authority)), () => {}),
     handshakeMs: 240_000,
@@ -37,5 +37,5 @@ it.each([
   const [[session], first] = await Promise.all([once(socket, 'session'), text(socket)]);
   const second = await text(connect({ ...options, session }));
 
-  expect([first, second]).toEqual([`${verdict} false`, `${verdict} true`]);
+  expect([first, second]).toEqual([`${verdict} false`, `${verdict} false`]);
 });

@@ -62,9 +62,6 @@ export function ignoringStaleErrors(beginHandshake: () => void): void {
 
 /** Whether the remote end, which has `role`, has a certificate from a trusted CA. */
 export function isTrusted(socket: TLSSocket, trusted: Certificates, role: Role): boolean {
-  // Node takes a resumed TLS 1.3 session without a certificate for one with a pre-shared key, and authorizes
-  // it. A client that was refused after its handshake has a ticket for such a session.
-  if (socket.isSessionReused() && socket.getPeerCertificate().raw === undefined) return false;
   if (String(socket.authorizationError) !== 'CERT_SIGNATURE_FAILURE') return socket.authorized;
   try {
     const chain = signedChain(socket.getPeerCertificate(true), trusted.sameNameCas ?? []);

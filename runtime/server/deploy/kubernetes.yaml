@@ -68,6 +68,7 @@ data:
     if [ "$(setting initial-cluster-state)" = existing ] && [ ! -e "$data_dir/identity.json" ]; then
       export CLIENT_URL="${CLIENT_URL:-$client_scheme://raftchart:2379}"
       peer_url=$(setting initial-cluster | tr , '\n' | sed -n "s/^$(setting name)=//p")
+      : "${peer_url:?initial-cluster does not list this pod. Add it there, or remove that setting}"
       RAFTCHART_INITIAL_ADVERTISE_PEER_URLS="$peer_url" node /etc/raftchart/add-member.mjs
     fi
     unset ETCDCTL_USER ETCDCTL_PASSWORD

@@ -91,19 +91,30 @@ it('a write whose response does not fit is answered, and runs once', async () =>
   expect([results, node.asked]).toEqual([times(5, () => true), times(5, () => 'propose')]);
 });
 
-it('requests wait while others are in progress, and count against the window of their connection', async () => {
+it.each([
+  ['plain gRPC', {}, PUT],
+  ['gRPC with metadata', { hasleader: 'true' }, PUT],
+  [
+    'the gateway',
+    { ':path': '/v3/kv/put', 'content-type': 'application/json' },
+    '{"key":"aw==","prev_kv":true}',
+  ],
+])('a request of %s waits for earlier ones, and never runs if it is canceled', async (_, headers, body) => {
   const { call, node, warnings } = await connected({ requestBytes: 1 });
   const release = vi.spyOn(ReceiveWindow.prototype, 'release');
   onTestFinished(() => release.mockRestore());
   const unread = call('Put').end(PUT);
   await once(unread, 'response');
 
-  const waiting = hasValue(call('Put').end(PUT));
+  const canceled = call('Put', headers).end(body);
   await expect.poll(() => warnings.length + node.asked.length).toBe(2);
+  canceled.close(constants.NGHTTP2_CANCEL);
+  await once(canceled.resume(), 'close');
+  const waiting = hasValue(call('Put', headers).end(body));
 
-  expect(node.asked).toEqual(['propose']);
-  expect(release).toHaveBeenCalledWith(-PUT.length);
+  expect(release).toHaveBeenCalledWith(-body.length);
   expect([await hasValue(unread), await waiting]).toEqual([true, true]);
+  expect(node.asked).toEqual(['propose', 'propose']);
 });
 
 it('a short list does not wait for long ones', async () => {

@@ -12,7 +12,7 @@ export interface ConnectionLimits {
   /** CONTINUATION frames per header block. A block of `headerListBytes` needs three. */
   readonly continuations: number;
   /**
-   * The plain KV requests that are being executed. Further ones wait, or they would overflow the node's
+   * The KV requests that are being executed. Further ones wait, or they would overflow the node's
    * queue.
    */
   readonly requestBytes: number;

@@ -66,11 +66,17 @@ export class ServerStream {
   receiver: StreamReceiver | undefined;
   /** Set it if the request is a stream of messages, between which the client may pause indefinitely. */
   mayPause = false;
+  /** Set it if the call counts against `requestBytes`. It must not wait for a later call, as a lock does. */
+  takesTurns = false;
   readonly #owner: StreamOwner;
   readonly #receiveWindow = new ReceiveWindow(STREAM_WINDOW_BYTES);
   #unreleasedBytes = 0;
   #heldBytes = 0;
+  #receivedBytes = 0;
+  /** What the call has taken of the connection's `requests`. */
   #requestBytes = 0;
+  /** Stays true if the stream is closed before its turn, so that the request never counts as complete. */
+  #isQueued = false;
   #resultBytes = 0;
   #awaited: ByteBudget | undefined;
   /** Body bytes still expected according to `content-length`; NaN without that header. */
@@ -100,9 +106,9 @@ export class ServerStream {
     return this.#isClosed;
   }
 
-  /** True if the client has sent the whole request. */
+  /** True if the client has sent the whole request, and it does not wait for its turn. */
   get hasRequest(): boolean {
-    return this.#hasRequest;
+    return this.#hasRequest && !this.#isQueued;
   }
 
   /** Sends an encoded header block. It may be that of an informational (1xx) response. */
@@ -200,29 +206,6 @@ export class ServerStream {
     this.close(ErrorCode.enhanceYourCalm);
   }
 
-  /** Calls `execute` when it is the turn of this complete request, unless the stream is closed before. */
-  queueRequest(bytes: number, execute: () => void): void {
-    const { requests } = this.#owner;
-    if (this.#isClosed) return;
-    if (!requests.isSpent) {
-      this.#chargeRequest(bytes);
-      return execute();
-    }
-    // The request is taken out of the connection's window again, so that the client keeps further ones.
-    this.release(-bytes);
-    this.#wait(requests, 'requestBytes', () => {
-      if (this.#isClosed) return;
-      this.#chargeRequest(bytes);
-      // A call that ends at once would otherwise wake the next one, until the stack overflows.
-      queueMicrotask(() => this.#isClosed || execute());
-    });
-  }
-
-  #chargeRequest(bytes: number): void {
-    this.#requestBytes = bytes;
-    this.#owner.requests.add(bytes);
-  }
-
   /** Returns a consumed body chunk to the flow-control windows. */
   release(bytes: number): void {
     if (this.#isClosed) return;
@@ -239,6 +222,7 @@ export class ServerStream {
     if (this.#hasRequest) return ErrorCode.streamClosed;
     if (!this.#receiveWindow.take(chunk.length + paddingBytes)) return ErrorCode.flowControlError;
     if (chunk.length > 0 && !this.hasData) this.#stalledChecks = 0;
+    this.#receivedBytes += chunk.length;
     this.#missingBytes -= chunk.length;
     if (this.#missingBytes < 0) return ErrorCode.protocolError;
     const error = isLast ? this.completeRequest() : undefined;
@@ -260,9 +244,35 @@ export class ServerStream {
     return undefined;
   }
 
-  /** Notifies the receiver that the request is complete. */
+  /**
+   * Notifies the receiver that the request is complete. With `takesTurns`, that waits until there is room.
+   */
   announceEnd(): void {
-    if (!this.#isClosed) this.receiver?.onEnd();
+    const { requests } = this.#owner;
+    if (!this.takesTurns || !requests.isSpent || this.#isClosed) {
+      this.#chargeRequest();
+      return this.#deliverEnd();
+    }
+    this.#isQueued = true;
+    // The request is taken out of the connection's window again, so that the client keeps further ones.
+    this.release(-this.#receivedBytes);
+    this.#wait(requests, 'requestBytes', () => {
+      this.#chargeRequest();
+      // A call that ends at once would otherwise wake the next one, until the stack overflows.
+      queueMicrotask(() => this.#deliverEnd());
+    });
+  }
+
+  #chargeRequest(): void {
+    if (!this.takesTurns || this.#isClosed) return;
+    this.#requestBytes = this.#receivedBytes;
+    this.#owner.requests.add(this.#requestBytes);
+  }
+
+  #deliverEnd(): void {
+    if (this.#isClosed) return;
+    this.#isQueued = false;
+    this.receiver?.onEnd();
   }
 
   /**

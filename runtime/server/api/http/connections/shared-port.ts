@@ -28,6 +28,9 @@ import type { DirectCalls, PassOn } from '../rpc/direct-calls.ts';
 import { ClientLimit, IdleConnections } from './client-limit.ts';
 import { DEFAULT_KEEP_ALIVE, type KeepAlive, keepAlive } from './keep-alive.ts';
 
+/** The KV service, in every protocol. */
+const KV_PATH = /^\/(?:etcdserverpb\.KV|v3\w*\/kv)\//;
+
 /** How long a client may pause in the middle of a request or a response. */
 const SILENCE_MS = 60_000;
 /** HTTP/2 calls are checked periodically, because a timer per call would cost more than a small call. */
@@ -100,7 +103,11 @@ export class SharedPort {
       handle(request, response);
     };
     const passOn: PassOn = (stream, received) => serveStream(stream, handle, received);
-    this.#onRequest = (stream) => (direct === undefined ? passOn(stream, []) : direct.begin(stream, passOn));
+    this.#onRequest = (stream) => {
+      stream.takesTurns = KV_PATH.test(stream.head.common.path);
+      if (direct === undefined) passOn(stream, []);
+      else direct.begin(stream, passOn);
+    };
     this.#options = options;
     this.#limit = new ClientLimit({ maxConnections, idle: this.#idle, onFull: onRefused, onClientAtLimit });
     this.#http1 = createHttp1Server(track, this.#idle, SILENCE_MS);

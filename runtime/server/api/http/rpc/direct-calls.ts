@@ -188,10 +188,6 @@ class DirectCall implements StreamReceiver, FastCall, LimitedCall {
   }
 
   onEnd(): void {
-    this.#stream.queueRequest(this.#receivedBytes, () => this.#execute());
-  }
-
-  #execute(): void {
     const body = this.#body();
     if (body === undefined) return this.#passOnAll();
     try {

@@ -117,6 +117,16 @@ it.each([
   expect(node.asked).toEqual(['propose', 'propose']);
 });
 
+it('a small request counts as 16 KiB', async () => {
+  const { call, node, warnings } = await connected({ requestBytes: 16 * 1024 });
+  await once(call('Range').end(rangeTo('z')), 'response');
+
+  call('Range').end(rangeTo('z'));
+  await expect.poll(() => warnings.length + node.asked.length).toBe(2);
+
+  expect(warnings).toEqual([expect.stringContaining('requests in progress')]);
+});
+
 it('a short list does not wait for long ones', async () => {
   const { call, node } = await connected({ resultBytes: 12_000_000 });
   await node.propose(encodeRequest(put('k', 'x'.repeat(20_000))));

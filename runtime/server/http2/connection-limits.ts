@@ -49,7 +49,7 @@ export const DEFAULT_LIMITS: ConnectionLimits = {
 /** What happens at each limit, and what the operator can do. */
 export const LIMIT_WARNINGS = {
   openStreams: 'open streams, so further calls wait or are refused. Raise --max-concurrent-streams',
-  heldBytes: 'memory for open streams and requests, so further calls fail. Let it close unused streams',
+  heldBytes: 'memory for open streams and requests, so further calls fail. Set --max-concurrent-streams',
   requestBytes: 'requests in progress, so further calls wait. Let it send less at once',
   resultBytes: 'memory for responses, so further reads wait. Let it request less at once',
   eventBytes: 'memory for unread watch events, so further events wait. Let it read all its streams',

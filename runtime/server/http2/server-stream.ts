@@ -24,6 +24,8 @@ import type { RequestHead } from './request-head.ts';
 export const STREAM_WINDOW_BYTES = 1024 * 1024;
 /** Every call is charged this much. It covers a small response, which therefore never waits for memory. */
 export const CALL_BYTES = 8 * 1024;
+/** So about a thousand small requests run at once, and a few connections cannot fill the node's queue. */
+const MIN_REQUEST_BYTES = 16 * 1024;
 
 /** Gets the body of a request. */
 export interface StreamReceiver {
@@ -265,7 +267,7 @@ export class ServerStream {
 
   #chargeRequest(): void {
     if (!this.takesTurns || this.#isClosed) return;
-    this.#requestBytes = this.#receivedBytes;
+    this.#requestBytes = Math.max(this.#receivedBytes, MIN_REQUEST_BYTES);
     this.#owner.requests.add(this.#requestBytes);
   }
 

@@ -61,16 +61,15 @@ export class JsonGateway {
         ...certificateOf(request),
       });
       const memory = streamOf(response);
+      const signal = gatewaySignal(request, response);
       if (stream !== undefined) {
         allowPauses(request);
-        const signal = gatewaySignal(request, response);
         const objects = objectsIn(request, this.#maxBodyBytes);
         await sendLines(response, stream(objects, { signal, client, requiresLeader, memory }));
         return void request.resume();
       }
       const body = await readBody(request, this.#maxBodyBytes);
       if (body === undefined) throw etcdError('requestTooLarge');
-      const signal = gatewaySignal(request, response);
       if (call !== undefined) await sendResponse(response, await call(body, { signal, client, memory }));
     } catch (thrown) {
       request.resume();

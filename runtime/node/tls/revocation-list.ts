@@ -43,8 +43,15 @@ export function isRevoked(lists: readonly RevocationList[], serialNumber: bigint
   }
 }
 
-/** The extensions of a certificate in DER, with their identifiers in hex. Throws if it is malformed. */
-export function extensionsIn(certificate: Buffer) {
+interface Extension {
+  /** The object identifier in hex. */
+  readonly id: string;
+  readonly isCritical: boolean;
+  readonly value: Buffer;
+}
+
+/** The extensions of a certificate in DER. Throws if it is malformed. */
+export function extensionsIn(certificate: Buffer): Extension[] {
   const tagged = signedFieldsIn(certificate).filter(({ tag }) => tag === EXTENSIONS);
   const extensions = tagged.flatMap(({ content }) => valuesIn(content)).flatMap(fieldsOf);
   return extensions.map((extension) => {

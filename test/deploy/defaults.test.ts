@@ -63,9 +63,10 @@ describe.each(Object.entries(sources))('%s', (_, set) => {
   it.each(Object.entries(launches))('overrides each default of the %s', (_, launch) => {
     const { settings } = launched(launch);
     const names = settingNames.filter((name) => settings.get(name) !== undefined);
+    const own = (name: string) => (name === 'initial-cluster' ? 'raftchart-3=own' : 'own');
 
     const kept = names.filter(
-      (name) => launched(launch, set(name, 'own')).settings.get(name)?.text !== 'own',
+      (name) => launched(launch, set(name, own(name))).settings.get(name)?.text !== own(name),
     );
 
     expect(names).toContain('data-dir');
@@ -87,6 +88,12 @@ describe.each(Object.entries(sources))('%s', (_, set) => {
   ])('changes the URL with which a pod adds itself, by %s', (name, value, url) => {
     expect(launched(launches.pod, set(name, value)).added).toBe(url);
   });
+});
+
+it('a pod does not add itself if initial-cluster does not list it', () => {
+  const variables = { ETCD_INITIAL_CLUSTER: 'a=http://a:1' };
+
+  expect(() => launched(launches.pod, { variables })).toThrow(/peer_url: initial-cluster does not list/);
 });
 
 it("admin.sh of the library's manifest keeps the operator's endpoints", () => {

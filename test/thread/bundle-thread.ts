@@ -1,6 +1,6 @@
 /**
  * Bundles the node's worker thread before the tests, because each thread would otherwise load all modules
- * again. test/packaging and stopped-process.test.ts start threads from the separate files, which are shipped.
+ * again. test/packaging and stopped-process.test.ts start threads from the files that are shipped.
  */
 
 import { repository } from '../../tools/build/repository.ts';

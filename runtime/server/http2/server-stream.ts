@@ -24,7 +24,7 @@ import type { RequestHead } from './request-head.ts';
 export const STREAM_WINDOW_BYTES = 1024 * 1024;
 /** Every call is charged this much. It covers a small response, which therefore never waits for memory. */
 export const CALL_BYTES = 8 * 1024;
-/** So about a thousand small requests run at once, and a few connections cannot fill the node's queue. */
+/** So about a thousand small requests run at once, which leaves room in the node's queue for others. */
 const MIN_REQUEST_BYTES = 16 * 1024;
 
 /** Gets the body of a request. */

@@ -61,6 +61,8 @@ describe('a planted violation is found:', () => {
     ['runtime/actors/a.ts', "import { x } from 'pino';"],
     ['runtime/actors/a.ts', "import { x } from '../node/open-node.ts';"],
     ['runtime/node/a.ts', "import { x } from '../actors/actors.ts';"],
+    ['runtime/node/storage/log/a.ts', "import type { x } from '../../transport/dial.ts';"],
+    ['runtime/node/open/a.ts', "import { x } from '../new-folder/a.ts';"],
     ['runtime/base/a.ts', "import { x } from '../raft/raft-server.ts';"],
     ['runtime/entry-points/raftchart.ts', "export { x } from '../actors/actors.ts';"],
     ['tools/trace/a.ts', "import { x } from '../check/simulate/plan.ts';"],

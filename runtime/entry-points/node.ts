@@ -10,12 +10,12 @@ export * from './raftchart.ts';
 
 // Nodes.
 
-export type { ClientLimits } from '../node/clients/client-calls.ts';
-export type { AdminAccess } from '../node/clients/client-port.ts';
-export type { ClientPortOptions } from '../node/clients/open-client-port.ts';
-export type { Standalone } from '../node/member-options.ts';
-export { type OpenNodeOptions, openNode } from '../node/open-node.ts';
-export type { HostedNode } from '../node/thread/hosted-node.ts';
+export type { Standalone } from '../node/base/member-options.ts';
+export type { ClientLimits } from '../node/client-port/client-calls.ts';
+export type { AdminAccess } from '../node/client-port/client-port.ts';
+export type { ClientPortOptions } from '../node/client-port/open-client-port.ts';
+export { type OpenNodeOptions, openNode } from '../node/open/open-node.ts';
+export type { HostedNode } from '../node/thread/main-node.ts';
 export { type OpenNodeInThreadOptions, openNodeInThread } from '../node/thread/open-node-in-thread.ts';
 export type { OpenedNode } from '../node/thread/opened-node.ts';
 export type { SelfSignedTls, TlsFiles, TlsOptions } from '../node/tls/tls-options.ts';
@@ -23,7 +23,7 @@ export type { SelfSignedTls, TlsFiles, TlsOptions } from '../node/tls/tls-option
 // Hosts, with their groups and tables.
 
 export type { OpenGroupOptions, RaftHost } from '../groups/raft-host.ts';
-export { type OpenHostOptions, openHost } from '../node/hosts/open-host.ts';
+export { type OpenHostOptions, openHost } from '../node/open/hosts/open-host.ts';
 export type { TableOptions } from '../tables/create-table.ts';
 export { dropTable } from '../tables/drop-table.ts';
 export {
@@ -83,7 +83,7 @@ export type { TransportProblem } from '../node/transport/transport-problem.ts';
 
 // etcd's API in front of a node.
 
-export type { ServedFaults } from '../node/faults.ts';
+export type { ServedFaults } from '../node/base/faults.ts';
 export type { ApiServerOptions } from '../server/api/api-server.ts';
 export type {
   EtcdBackend,

@@ -3,7 +3,7 @@
 import { request } from 'node:http';
 import { describe, expect, it } from 'vitest';
 import { InvalidOptionsError } from '../../runtime/base/errors.ts';
-import type { FaultRequest } from '../../runtime/node/faults.ts';
+import type { FaultRequest } from '../../runtime/node/base/faults.ts';
 import { post, serve } from './served.ts';
 
 /** A server that allows fault injection, and the requests that it received. */

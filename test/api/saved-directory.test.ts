@@ -4,7 +4,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import type { RaftNode } from '../../runtime/member/raft-node.ts';
-import { openNode } from '../../runtime/node/open-node.ts';
+import { openNode } from '../../runtime/node/open/open-node.ts';
 import type { StateMachine } from '../../runtime/raft/state-machine.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { saveDirectory } from '../../runtime/server/snapshot-files/saved-directory.ts';

@@ -4,8 +4,8 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { join } from 'node:path';
 import { Command } from 'commander';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { readIdentity } from '../../runtime/node/identity/identity-file.ts';
-import { openNode } from '../../runtime/node/open-node.ts';
+import { readIdentity } from '../../runtime/node/data-directory/identity/identity-file.ts';
+import { openNode } from '../../runtime/node/open/open-node.ts';
 import { systemEnvironment } from '../../runtime/node/system/system-environment.ts';
 import { ApiServer } from '../../runtime/server/api/api-server.ts';
 import { snapshotBlobs } from '../../runtime/server/api/etcd/services/snapshot-blobs.ts';

@@ -1,8 +1,8 @@
 /** Servers with data directories and peers, opened in this process as `raftchart serve` opens them. */
 
 import { onTestFinished } from 'vitest';
-import { readForcedCluster } from '../../runtime/node/forced-cluster/forced-cluster-file.ts';
-import type { OpenNodeOptions } from '../../runtime/node/open-node.ts';
+import { readForcedCluster } from '../../runtime/node/data-directory/forced-cluster/forced-cluster-file.ts';
+import type { OpenNodeOptions } from '../../runtime/node/open/open-node.ts';
 import { systemEnvironment } from '../../runtime/node/system/system-environment.ts';
 import { ApiServer } from '../../runtime/server/api/api-server.ts';
 import { replaceKeyOfFormerCluster } from '../../runtime/server/api/etcd/auth/signing-key.ts';

@@ -3,9 +3,10 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { onTestFinished } from 'vitest';
 import { defineMachine, map } from '../../runtime/member/machines/define-machine.ts';
-import { type ClientLimits, defaultClientLimits } from '../../runtime/node/clients/client-calls.ts';
-import { ClientPort } from '../../runtime/node/clients/client-port.ts';
-import { MemberAddresses } from '../../runtime/node/clients/member-addresses.ts';
+import { toJson } from '../../runtime/node/base/json.ts';
+import { type ClientLimits, defaultClientLimits } from '../../runtime/node/client-port/client-calls.ts';
+import { ClientPort } from '../../runtime/node/client-port/client-port.ts';
+import { MemberAddresses } from '../../runtime/node/client-port/member-addresses.ts';
 import {
   type Connection,
   type ConnectionEvents,
@@ -16,7 +17,6 @@ import {
   PROTOCOL_VERSION,
 } from '../../runtime/node/clients/protocol.ts';
 import { RaftClient, type RaftClientDependencies } from '../../runtime/node/clients/raft-client.ts';
-import { toJson } from '../../runtime/node/json.ts';
 import type { RaftNodeOptions } from '../../runtime/raft/raft-node-options.ts';
 import { SeededRandom } from '../../tools/lib/seeded-random.ts';
 import { NodeCluster } from '../raft-node/node-cluster.ts';

@@ -5,8 +5,8 @@ import { AccessDeniedError, openMap, QueueFullError } from '../../runtime/entry-
 import { joinCommand, requestKey } from '../../runtime/member/locks/lock-commands.ts';
 import { keysWith } from '../../runtime/member/store-keys.ts';
 import { forStore } from '../../runtime/member/store-prefix.ts';
+import { fromJson } from '../../runtime/node/base/json.ts';
 import { encodeHeader, ownerTagOf } from '../../runtime/node/clients/protocol.ts';
-import { fromJson } from '../../runtime/node/json.ts';
 import { encodeCommand } from '../../runtime/raft/sessions/envelope.ts';
 import { deletion, put, range, touch } from '../../runtime/store/build-requests.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';

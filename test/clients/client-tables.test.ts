@@ -11,8 +11,8 @@ import {
 import type { RaftHost } from '../../runtime/groups/raft-host.ts';
 import { encode } from '../../runtime/member/maps/map-values.ts';
 import { forStore } from '../../runtime/member/store-prefix.ts';
+import { TableRelay } from '../../runtime/node/client-port/table-relay.ts';
 import type { ClusterLink } from '../../runtime/node/clients/cluster-link.ts';
-import { HostedTables } from '../../runtime/node/clients/hosted-tables.ts';
 import { RemoteTable } from '../../runtime/node/clients/remote-table.ts';
 import { hostMetrics } from '../../runtime/node/metrics/host-metrics.ts';
 import { encodeCommand } from '../../runtime/raft/sessions/envelope.ts';
@@ -86,7 +86,7 @@ describe("a client's scan", () => {
 
   /** Reads the first entry through this host. */
   function startScan(host: RaftHost) {
-    const served = new HostedTables(() => HostTables.of(host));
+    const served = new TableRelay(() => HostTables.of(host));
     const call: ClusterLink['call'] = (kind, bytes, id = 0) =>
       kind === 'table' ? served.record(bytes) : served.relay(kind, id, bytes);
     const remote = new RemoteTable('orders', { call, reachesLeader: true } as ClusterLink, host.clock);
@@ -163,7 +163,7 @@ it('a host relays only the commands of a table, and no mutation of them damages 
   const row = (key: string, value = encode(1)) => put(rowKey(key as ByteString), value);
   const bytesOf = (command: KvCommand) =>
     forStore(encodeCommand({ kind: 'plain', payload: encodeRequest(command) }));
-  const served = new HostedTables(async () => tables);
+  const served = new TableRelay(async () => tables);
   const relay = (command: KvCommand) => served.relay('command', id, bytesOf(command));
 
   await relay(guarded(row('a')));

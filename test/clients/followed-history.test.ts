@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { FollowedHistory, OUTAGE_TICKS } from '../../runtime/node/clients/followed-history.ts';
 import type { Greeting } from '../../runtime/node/clients/protocol.ts';
-import type { History } from '../../runtime/node/history/history.ts';
+import type { History } from '../../runtime/node/cluster/history.ts';
 
 function history(id: string, beganMs: number, ...ancestors: readonly string[]): History {
   const points = ancestors.map((ancestor) => ({ id: ancestor, term: 1, index: 1, atMs: 0 }));

@@ -2,8 +2,8 @@
 
 import { expect, it } from 'vitest';
 import { openMachine, openMap } from '../../runtime/entry-points/client.ts';
+import { FrameAssembler } from '../../runtime/node/base/frame-assembler.ts';
 import { encodeHeader, type Frame, HEADER_BYTES } from '../../runtime/node/clients/protocol.ts';
-import { FrameAssembler } from '../../runtime/node/transport/frame-assembler.ts';
 import { SeededRandom } from '../../tools/lib/seeded-random.ts';
 import { ClientCluster, collect, counter } from './client-cluster.ts';
 import { mutated } from './mutated-bytes.ts';

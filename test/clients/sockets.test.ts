@@ -12,9 +12,9 @@ import {
   openMap,
   openTable,
 } from '../../runtime/entry-points/client.ts';
-import type { ClientPortOptions } from '../../runtime/node/clients/open-client-port.ts';
+import type { ClientPortOptions } from '../../runtime/node/client-port/open-client-port.ts';
 import { nodeMetrics } from '../../runtime/node/metrics/node-metrics.ts';
-import { openNode } from '../../runtime/node/open-node.ts';
+import { openNode } from '../../runtime/node/open/open-node.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import { newDirectory } from '../new-directory.ts';

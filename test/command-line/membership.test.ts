@@ -1,7 +1,7 @@
 import { pino } from 'pino';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { settleIdentity } from '../../runtime/node/identity/identity-file.ts';
-import { openNode } from '../../runtime/node/open-node.ts';
+import { settleIdentity } from '../../runtime/node/data-directory/identity/identity-file.ts';
+import { openNode } from '../../runtime/node/open/open-node.ts';
 import { systemEnvironment } from '../../runtime/node/system/system-environment.ts';
 import { type Endpoint, hostAndPort } from '../../runtime/node/transport/endpoint.ts';
 import { encodeMembers } from '../../runtime/server/api/peers/peer-queries.ts';

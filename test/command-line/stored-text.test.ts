@@ -1,7 +1,7 @@
 /** Names from a data directory or a peer must stay text in the output of commands. */
 
 import { afterEach, expect, it, vi } from 'vitest';
-import { openHost } from '../../runtime/node/hosts/open-host.ts';
+import { openHost } from '../../runtime/node/open/hosts/open-host.ts';
 import { LogOutput, serverLog } from '../../runtime/server/command-line/serve/log-output.ts';
 import { openTable } from '../../runtime/tables/table.ts';
 import { freePeers } from '../../tools/bench/with-servers.ts';

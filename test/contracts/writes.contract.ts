@@ -7,7 +7,7 @@ import { RaftHost } from '../../runtime/groups/raft-host.ts';
 import { openMachine } from '../../runtime/member/machines/open-machine.ts';
 import { openMap, SharedMap } from '../../runtime/member/maps/shared-map.ts';
 import { openTable as openRemoteTable, type RaftClient } from '../../runtime/node/clients/raft-client.ts';
-import { HostedNode } from '../../runtime/node/thread/hosted-node.ts';
+import { HostedNode } from '../../runtime/node/thread/main-node.ts';
 import { ClientSession, openSession } from '../../runtime/raft/sessions/client-session.ts';
 import { encodeSessionCommand } from '../../runtime/raft/sessions/envelope.ts';
 import { openTable, Table } from '../../runtime/tables/table.ts';

@@ -5,7 +5,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
-import { diskSyncs } from '../../runtime/node/storage/disk-syncs.ts';
+import { diskSyncs } from '../../runtime/node/system/disk-syncs.ts';
 import { SocketTraffic } from '../../runtime/node/transport/socket-traffic.ts';
 import { EXIT_REMOVED } from '../../runtime/server/command-line/command-errors.ts';
 import { settingNames } from '../../runtime/server/command-line/settings/setting-table.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { beforeAll, expect, onTestFinished } from 'vitest';
 import type { OpenGroupOptions, RaftHost } from '../../runtime/groups/raft-host.ts';
 import type { RaftNode } from '../../runtime/member/raft-node.ts';
-import { type OpenHostOptions, openHost } from '../../runtime/node/hosts/open-host.ts';
+import { type OpenHostOptions, openHost } from '../../runtime/node/open/hosts/open-host.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import type { TableOptions } from '../../runtime/tables/create-table.ts';
 import { openTable, type Table } from '../../runtime/tables/table.ts';

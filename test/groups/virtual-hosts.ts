@@ -7,7 +7,7 @@ import { HostClock } from '../../runtime/groups/host-clock.ts';
 import type { HostStorage } from '../../runtime/groups/host-storage.ts';
 import { HostTransport } from '../../runtime/groups/host-transport.ts';
 import { RaftHost, type RaftHostDependencies } from '../../runtime/groups/raft-host.ts';
-import { labelOf } from '../../runtime/node/hosts/group-label.ts';
+import { labelOf } from '../../runtime/node/open/hosts/group-label.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import { MemoryStorage } from '../../runtime/raft/storage/memory-storage.ts';
 import { MemoryNetwork } from '../../runtime/raft/transport/memory-transport.ts';

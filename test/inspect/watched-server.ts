@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import type { RaftNode } from '../../runtime/member/raft-node.ts';
-import { openNode } from '../../runtime/node/open-node.ts';
+import { openNode } from '../../runtime/node/open/open-node.ts';
 import type { TlsOptions } from '../../runtime/node/tls/tls-options.ts';
 import { LiveTrace } from '../../runtime/node/trace/live-trace.ts';
 import { openTrace } from '../../runtime/node/trace/open-trace.ts';

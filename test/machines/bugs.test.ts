@@ -3,7 +3,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { defineMachine } from '../../runtime/member/machines/define-machine.ts';
 import { openMachine } from '../../runtime/member/machines/open-machine.ts';
-import { warnOfProblem } from '../../runtime/node/default-callbacks.ts';
+import { warnOfProblem } from '../../runtime/node/transport/default-callbacks.ts';
 import { MachineCluster } from './machine-cluster.ts';
 
 class SoldOut extends RangeError {}

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { OutcomeUnknownError } from '../../runtime/base/errors.ts';
 import { MapChanges } from '../../runtime/member/maps/map-changes.ts';
 import { type MapStore, openMap } from '../../runtime/member/maps/shared-map.ts';
-import { HostedStore } from '../../runtime/node/thread/hosted-store.ts';
+import { MainStore } from '../../runtime/node/thread/main-store.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import type { KeyValue } from '../../runtime/store/results.ts';
 import { electedCluster } from '../raft-node/started-cluster.ts';
@@ -93,7 +93,7 @@ it('watches a map that is larger than the queue of its reader', async () => {
 it('requests no more changes from the node’s thread than the reader can buffer', async () => {
   let count = 0;
   const nextChanges = async () => (count++ < 100 ? [{ key: `${count}` as ByteString, value: large }] : null);
-  const store = new HostedStore(nextChanges as never, nextChanges as never, undefined as never);
+  const store = new MainStore(nextChanges as never, nextChanges as never, undefined as never);
 
   store.follow({ key: '' as ByteString, rangeEnd: '' as ByteString }, new MapChanges());
   await new Promise((resolve) => setImmediate(resolve));

@@ -7,7 +7,7 @@ import { type MapChange, openMap } from '../../runtime/member/maps/shared-map.ts
 import { NodeMachine } from '../../runtime/member/node-machine.ts';
 import { SharedStore } from '../../runtime/member/shared-store.ts';
 import { keysWith, prefixOf } from '../../runtime/member/store-keys.ts';
-import { RangeWatches } from '../../runtime/node/thread/remote-store.ts';
+import { RangeWatches } from '../../runtime/node/thread/worker-store.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import { deletion, put } from '../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';

@@ -9,7 +9,7 @@ import {
   RaftError,
   StoreFullError,
 } from '../../runtime/entry-points/node.ts';
-import { errorToSend, failureToSend, receivedError } from '../../runtime/node/thread/sent-errors.ts';
+import { errorToSend, failureToSend, receivedError } from '../../runtime/node/base/sent-errors.ts';
 
 it.each([
   ['NoRoomError', new NoRoomError(), 'refused'],

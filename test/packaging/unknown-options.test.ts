@@ -4,7 +4,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import * as raftchart from '../../runtime/entry-points/node.ts';
 import { OpenedHosts } from '../groups/opened-hosts.ts';
 import { NodeCluster } from '../raft-node/node-cluster.ts';
-import { HostedNodes } from '../thread/hosted-nodes.ts';
+import { ThreadNodes } from '../thread/hosted-nodes.ts';
 import { optionParameters } from './option-parameters.ts';
 
 const machine = { apply: () => new Uint8Array(0), query: () => new Uint8Array(0) };
@@ -23,7 +23,7 @@ const calls: Readonly<Record<string, Call>> = {
   'HostedNode.reconfigure': (options) => hosted.reconfigure([options]),
   'HostedNode.whileLeading': (options) => hosted.whileLeading(job, options),
   'LiveTrace.watch': (options) => new raftchart.LiveTrace().watch({} as never, options),
-  'HostedLocks.request': (options) => hosted.locks.request('a', options, job),
+  'MainLocks.request': (options) => hosted.locks.request('a', options, job),
   'Locks.query': (options) => local.locks.query('a', options),
   'Locks.request': (options) => local.locks.request('a', options, job),
   'RaftHost.close': (options) => host.close(options),
@@ -95,12 +95,12 @@ it('an unknown option is refused by every public function that has options, and 
   onTestFinished(() => cluster.stop());
   await cluster.start();
   local = cluster.node('n1');
-  hosted = await (await HostedNodes.prepare('n1')).open('n1');
+  hosted = await (await ThreadNodes.prepare('n1')).open('n1');
   const hosts = await OpenedHosts.open();
   host = hosts.host('h1');
   [table] = await hosts.table<number>('a', { splitBy: 'range' });
   // Exported only as a property of HostedNode.
-  const parameters = ['HostedLocks.request', ...optionParameters()];
+  const parameters = ['MainLocks.request', ...optionParameters()];
 
   const accepted: string[] = [];
   for (const parameter of parameters) {

@@ -2,8 +2,8 @@
 
 import { expect, it } from 'vitest';
 import { connect } from '../../runtime/node/clients/connect.ts';
-import { openHost } from '../../runtime/node/hosts/open-host.ts';
-import { openNode } from '../../runtime/node/open-node.ts';
+import { openHost } from '../../runtime/node/open/hosts/open-host.ts';
+import { openNode } from '../../runtime/node/open/open-node.ts';
 import { openNodeWith } from '../../runtime/node/thread/open-node-in-thread.ts';
 
 it.each<readonly [string, string, (options: never) => unknown]>([

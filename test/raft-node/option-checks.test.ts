@@ -3,7 +3,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { InvalidOptionsError } from '../../runtime/base/errors.ts';
 import { atLeast, validateOptions, withDefaults } from '../../runtime/base/option-checks.ts';
-import { openNode } from '../../runtime/node/open-node.ts';
+import { openNode } from '../../runtime/node/open/open-node.ts';
 import { NodeCluster } from './node-cluster.ts';
 
 const numbers = { options: { electionTimeoutMs: atLeast(1), heartbeatIntervalMs: atLeast(1) } };

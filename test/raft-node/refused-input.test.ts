@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { InvalidOptionsError, RaftError } from '../../runtime/base/errors.ts';
-import { openNode } from '../../runtime/node/open-node.ts';
+import { openNode } from '../../runtime/node/open/open-node.ts';
 import { checkedOptions, type RaftNodeOptions } from '../../runtime/raft/raft-node-options.ts';
 import { bytesOf, NodeCluster, textOf } from './node-cluster.ts';
 import { electedCluster } from './started-cluster.ts';

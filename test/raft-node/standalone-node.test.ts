@@ -3,7 +3,7 @@
 import { Server, Socket } from 'node:net';
 import { expect, expectTypeOf, it, onTestFinished, vi } from 'vitest';
 import { openMachine } from '../../runtime/member/machines/open-machine.ts';
-import { type OpenNodeOptions, openNode } from '../../runtime/node/open-node.ts';
+import { type OpenNodeOptions, openNode } from '../../runtime/node/open/open-node.ts';
 import { inventory } from '../machines/inventory.ts';
 import { newDirectory } from '../new-directory.ts';
 

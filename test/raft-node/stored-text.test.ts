@@ -3,8 +3,8 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { ActorStuckError, NotDurableError } from '../../runtime/actors/actor-errors.ts';
 import { CommandRefusedError, LockLostError, UnsupportedVersionError } from '../../runtime/base/errors.ts';
-import { progressOnStderr, warnOfProblem } from '../../runtime/node/default-callbacks.ts';
 import { systemEnvironment } from '../../runtime/node/system/system-environment.ts';
+import { progressOnStderr, warnOfProblem } from '../../runtime/node/transport/default-callbacks.ts';
 import { ForeignStorageError } from '../../runtime/raft/storage/storage-errors.ts';
 import * as commandLine from '../../runtime/server/command-line/command-errors.ts';
 

@@ -7,7 +7,7 @@ import { create, toBinary } from '@bufbuild/protobuf';
 import { createClient } from '@connectrpc/connect';
 import { createGrpcTransport } from '@connectrpc/connect-node';
 import { afterAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { zlibChecksum } from '../../runtime/node/transport/zlib-checksum.ts';
+import { zlibChecksum } from '../../runtime/node/base/zlib-checksum.ts';
 import { KeyValueSchema } from '../../runtime/server/api/protocol/kv_pb.ts';
 import { Lease } from '../../runtime/server/api/protocol/lease_pb.ts';
 import { Auth, KV } from '../../runtime/server/api/protocol/rpc_pb.ts';

@@ -3,7 +3,7 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { AdminStatus } from '../../runtime/node/admin/admin-status.ts';
+import type { AdminStatus } from '../../runtime/node/client-port/admin/admin-status.ts';
 import { repository } from '../../tools/build/repository.ts';
 import { newDirectory } from '../new-directory.ts';
 import { compilePrograms, programsIn } from '../packaging/documented-programs.ts';

@@ -1,7 +1,7 @@
 /** Two of three servers are lost permanently. The last one has all data, and has been restarted. */
 
 import { beforeEach, expect, it } from 'vitest';
-import { readHistoryRecord, writeHistoryRecord } from '../../runtime/node/history/history-file.ts';
+import { readHistoryRecord, writeHistoryRecord } from '../../runtime/node/cluster/history-file.ts';
 import { systemEnvironment } from '../../runtime/node/system/system-environment.ts';
 import { saveDirectory } from '../../runtime/server/snapshot-files/saved-directory.ts';
 import { snapshotStatus } from '../../runtime/server/snapshot-files/snapshot-status.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { NoLeaderError, OutcomeUnknownError, RequestTimeoutError } from '../../runtime/base/errors.ts';
 import type { RaftNode } from '../../runtime/member/raft-node.ts';
-import { type OpenNodeOptions, openNode } from '../../runtime/node/open-node.ts';
+import { type OpenNodeOptions, openNode } from '../../runtime/node/open/open-node.ts';
 import type { StateMachine } from '../../runtime/raft/state-machine.ts';
 import { freePeers } from '../../tools/bench/with-servers.ts';
 import { newDirectory } from '../new-directory.ts';

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import type { RaftNode } from '../../runtime/member/raft-node.ts';
-import { settleIdentity } from '../../runtime/node/identity/identity-file.ts';
+import { settleIdentity } from '../../runtime/node/data-directory/identity/identity-file.ts';
 import { systemEnvironment } from '../../runtime/node/system/system-environment.ts';
 import type { TransportProblem } from '../../runtime/node/transport/transport-problem.ts';
 import { eventually } from './eventually.ts';

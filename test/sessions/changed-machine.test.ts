@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { openMap } from '../../runtime/member/maps/shared-map.ts';
 import type { RaftNode } from '../../runtime/member/raft-node.ts';
-import { openNode } from '../../runtime/node/open-node.ts';
+import { openNode } from '../../runtime/node/open/open-node.ts';
 import type { NodeProblem } from '../../runtime/raft/node-problem.ts';
 import type { RaftNodeOptions } from '../../runtime/raft/raft-node-options.ts';
 import { openSession } from '../../runtime/raft/sessions/client-session.ts';

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { InvalidOptionsError } from '../../runtime/base/errors.ts';
-import { clusterIdOf, initialVotersId } from '../../runtime/node/identity/cluster-id.ts';
+import { clusterIdOf, initialVotersId } from '../../runtime/node/cluster/cluster-id.ts';
 
 it('the cluster id does not depend on the members', () => {
   expect(clusterIdOf('orchard 🌳')).toBe('orchard 🌳');

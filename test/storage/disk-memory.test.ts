@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { DiskDescription } from '../../generated/disk-vocabulary.ts';
 import type { LogIndex, Term } from '../../generated/vocabulary.ts';
-import { DiskFile } from '../../runtime/node/disks/disk-file.ts';
+import { DiskFile } from '../../runtime/node/data-directory/disks/disk-file.ts';
 import { systemEnvironment } from '../../runtime/node/system/system-environment.ts';
 import { DiskMemory } from '../../runtime/raft/storage/disk-memory.ts';
 import { simpleConfiguration } from '../../spec/rules/membership.ts';

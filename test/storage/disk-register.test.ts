@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { LogIndex, NodeId, Term } from '../../generated/vocabulary.ts';
-import { DiskRegister } from '../../runtime/node/disks/disk-register.ts';
+import { DiskRegister } from '../../runtime/node/data-directory/disks/disk-register.ts';
 import { systemEnvironment } from '../../runtime/node/system/system-environment.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import { simpleConfiguration } from '../../spec/rules/membership.ts';

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { inflateSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { VOTE_FILE } from '../../runtime/node/storage/vote-file.ts';
+import { VOTE_FILE } from '../../runtime/node/system/file-system.ts';
 import { entries, legible, vote, voting } from './entries.ts';
 import { MemoryDisk } from './memory-disk.ts';
 import { type Files, storageIn } from './storage-directory.ts';

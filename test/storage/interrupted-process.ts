@@ -1,6 +1,6 @@
 /** Simulates a process that can crash at any file operation. */
 
-import type { FileSystem } from '../../runtime/node/storage/file-system.ts';
+import type { FileSystem } from '../../runtime/node/system/file-system.ts';
 import { failure, type MemoryFileSystem } from '../../tools/check/fuzz/memory-file-system.ts';
 
 export interface Interruption {

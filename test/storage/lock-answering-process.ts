@@ -1,7 +1,7 @@
 /** A process that answers lock probes, without a kernel lock, until it is killed. */
 
 import { readFileSync, writeSync } from 'node:fs';
-import { keepLockRecord } from '../../runtime/node/storage/lock/lock-probe.ts';
+import { keepLockRecord } from '../../runtime/node/system/lock/lock-probe.ts';
 
 const [, , path = '', byteLength] = process.argv;
 keepLockRecord(path, readFileSync(path).subarray(0, Number(byteLength)));

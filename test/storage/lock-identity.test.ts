@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { RaftNode } from '../../runtime/member/raft-node.ts';
-import { type OpenNodeOptions, openNode } from '../../runtime/node/open-node.ts';
+import { type OpenNodeOptions, openNode } from '../../runtime/node/open/open-node.ts';
 import { newDirectory } from '../new-directory.ts';
 
 it('a rejected server does not change the identity file of the other one', async () => {

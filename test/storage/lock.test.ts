@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { nodeFileSystem } from '../../runtime/node/storage/file-system.ts';
+import { nodeFileSystem } from '../../runtime/node/system/file-system.ts';
 import { isWindows } from '../../runtime/node/system/windows.ts';
 import { StorageLockedError } from '../../runtime/raft/storage/storage-errors.ts';
 import { STORAGE_WRITER } from '../../tools/build/built-program.ts';

@@ -3,7 +3,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { makeDirectory } from '../../runtime/node/storage/file-system.ts';
+import { makeDirectory } from '../../runtime/node/system/file-system.ts';
 
 it('a directory is created although another server creates its missing parent at the same time', () => {
   const folder = fs.mkdtempSync(join(tmpdir(), 'raftchart-parent-'));

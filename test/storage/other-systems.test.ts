@@ -3,8 +3,8 @@
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { isHeld } from '../../runtime/node/storage/lock/directory-lock.ts';
-import { thisProcess } from '../../runtime/node/storage/lock/lock-holder.ts';
+import { isHeld } from '../../runtime/node/system/lock/directory-lock.ts';
+import { thisProcess } from '../../runtime/node/system/lock/lock-holder.ts';
 import { despiteScanners, isWindows } from '../../runtime/node/system/windows.ts';
 import { newDirectory } from '../new-directory.ts';
 import { imageIn, storageIn } from './storage-directory.ts';

@@ -3,12 +3,12 @@
 import { describe, expect, it, vi } from 'vitest';
 import { createPeerCodec } from '../../generated/messages/peer-codec.ts';
 import { type LogEntry, LogRecord } from '../../generated/vocabulary.ts';
+import { zlibChecksum } from '../../runtime/node/base/zlib-checksum.ts';
 import { FileStorage } from '../../runtime/node/storage/file-storage.ts';
 import { GroupStorage } from '../../runtime/node/storage/shared-log/group-storage.ts';
 import { storedBytesOf, withoutSizeLimit } from '../../runtime/node/storage/shared-log/log-size.ts';
 import { SharedLog, type SharedLogOptions } from '../../runtime/node/storage/shared-log/shared-log.ts';
 import { systemClock } from '../../runtime/node/system/system-clock.ts';
-import { zlibChecksum } from '../../runtime/node/transport/zlib-checksum.ts';
 import { sealedEntryCodec } from '../../runtime/raft/storage/entry-codec.ts';
 import { DiskFullError, StorageFailedError } from '../../runtime/raft/storage/storage-errors.ts';
 import { entry, mark, saving, starting, takeSnapshot, vote, voting } from './entries.ts';

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { createPeerCodec } from '../../generated/messages/peer-codec.ts';
+import { zlibChecksum } from '../../runtime/node/base/zlib-checksum.ts';
 import { GroupStorage } from '../../runtime/node/storage/shared-log/group-storage.ts';
 import { SharedLog } from '../../runtime/node/storage/shared-log/shared-log.ts';
 import { systemClock } from '../../runtime/node/system/system-clock.ts';
-import { zlibChecksum } from '../../runtime/node/transport/zlib-checksum.ts';
 import { sealedEntryCodec } from '../../runtime/raft/storage/entry-codec.ts';
 import type { DiskImage } from '../../runtime/raft/storage/storage.ts';
 import {

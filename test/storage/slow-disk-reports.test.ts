@@ -1,8 +1,8 @@
 /** Nodes and hosts pass the slow syncs of their data directory to `onProblem`. */
 
 import { expect, it, onTestFinished } from 'vitest';
-import { openHostIn } from '../../runtime/node/hosts/open-host.ts';
-import { openNodeIn } from '../../runtime/node/open-node.ts';
+import { openHostIn } from '../../runtime/node/open/hosts/open-host.ts';
+import { openNodeIn } from '../../runtime/node/open/open-node.ts';
 import { systemEnvironment } from '../../runtime/node/system/system-environment.ts';
 import type { TransportProblem } from '../../runtime/node/transport/transport-problem.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';

@@ -3,7 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { nodeFileSystem } from '../../runtime/node/storage/file-system.ts';
+import { nodeFileSystem } from '../../runtime/node/system/file-system.ts';
 import { DiskFullError } from '../../runtime/raft/storage/storage-errors.ts';
 import { newDirectory } from '../new-directory.ts';
 import {

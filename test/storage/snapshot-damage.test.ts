@@ -2,7 +2,7 @@
 
 import { crc32 } from 'node:zlib';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { VOTE_FILE } from '../../runtime/node/storage/vote-file.ts';
+import { VOTE_FILE } from '../../runtime/node/system/file-system.ts';
 import {
   DamagedStorageError,
   ForeignStorageError,

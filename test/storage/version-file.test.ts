@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { VersionFile } from '../../runtime/node/data-directory/versions/version-file.ts';
 import { systemEnvironment } from '../../runtime/node/system/system-environment.ts';
-import { VersionFile } from '../../runtime/node/versions/version-file.ts';
 import { newDirectory } from '../new-directory.ts';
 
 it('the delay of the cluster version survives a restart, but not a rollback to version 5', () => {

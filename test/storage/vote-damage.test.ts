@@ -2,7 +2,7 @@
 
 import { crc32 } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { VOTE_FILE } from '../../runtime/node/storage/vote-file.ts';
+import { VOTE_FILE } from '../../runtime/node/system/file-system.ts';
 import type { DiskImage } from '../../runtime/raft/storage/storage.ts';
 import { DamagedStorageError } from '../../runtime/raft/storage/storage-errors.ts';
 import { entries, saving, vote } from './entries.ts';

@@ -7,16 +7,16 @@ import { expect, it } from 'vitest';
 import { createPeerCodec } from '../../generated/messages/peer-codec.ts';
 import { type LogEntry, type NodeId, simpleConfiguration } from '../../generated/vocabulary.ts';
 import { RaftNode } from '../../runtime/member/raft-node.ts';
-import { DiskFile } from '../../runtime/node/disks/disk-file.ts';
+import { zlibChecksum } from '../../runtime/node/base/zlib-checksum.ts';
+import { DiskFile } from '../../runtime/node/data-directory/disks/disk-file.ts';
 import {
   readForcedCluster,
   writeForcedCluster,
-} from '../../runtime/node/forced-cluster/forced-cluster-file.ts';
-import { readIdentity, settleIdentity } from '../../runtime/node/identity/identity-file.ts';
-import { nodeFileSystem } from '../../runtime/node/storage/file-system.ts';
+} from '../../runtime/node/data-directory/forced-cluster/forced-cluster-file.ts';
+import { readIdentity, settleIdentity } from '../../runtime/node/data-directory/identity/identity-file.ts';
+import { nodeFileSystem } from '../../runtime/node/system/file-system.ts';
 import { systemClock } from '../../runtime/node/system/system-clock.ts';
 import { systemEnvironment } from '../../runtime/node/system/system-environment.ts';
-import { zlibChecksum } from '../../runtime/node/transport/zlib-checksum.ts';
 import { absentMachine } from '../../runtime/raft/absent-machine.ts';
 import { type EntryCodec, sealedEntryCodec } from '../../runtime/raft/storage/entry-codec.ts';
 import { MemoryNetwork } from '../../runtime/raft/transport/memory-transport.ts';

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
 import { backUp } from '../../runtime/node/backup/back-up.ts';
 import { restoreBackup } from '../../runtime/node/backup/restore-backup.ts';
-import { HostedNodes, proposeText, readText } from './hosted-nodes.ts';
+import { proposeText, readText, ThreadNodes } from './hosted-nodes.ts';
 
 it('a node in a thread is backed up with progress, and restored', async () => {
-  const [old, next] = [await HostedNodes.prepare('old'), await HostedNodes.prepare('new')];
+  const [old, next] = [await ThreadNodes.prepare('old'), await ThreadNodes.prepare('new')];
   const [node, file, onProgress] = [await old.open('old'), join(old.directory, 'backup'), vi.fn()];
   await proposeText(node, 'first');
 
@@ -19,7 +19,7 @@ it('a node in a thread is backed up with progress, and restored', async () => {
 });
 
 it('an abort reaches the thread', async () => {
-  const nodes = await HostedNodes.prepare('n1');
+  const nodes = await ThreadNodes.prepare('n1');
   const [node, aborter] = [await nodes.open('n1'), new AbortController()];
 
   const backup = backUp(node, join(nodes.directory, 'backup'), { signal: aborter.signal });

@@ -3,11 +3,11 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { HostedNode } from '../../runtime/node/thread/hosted-node.ts';
+import type { HostedNode } from '../../runtime/node/thread/main-node.ts';
 import type { Leadership } from '../../runtime/raft/leadership/job-run.ts';
 import type { WhileLeadingOptions } from '../../runtime/raft/leadership/leader-jobs.ts';
 import { eventually } from '../server/eventually.ts';
-import { HostedNodes, proposeText } from './hosted-nodes.ts';
+import { proposeText, ThreadNodes } from './hosted-nodes.ts';
 
 const servers = ['n1', 'n2', 'n3'];
 const ELECTION_TIMEOUT_MS = 1000;
@@ -20,7 +20,7 @@ interface Run extends Leadership {
   readonly fail: (error: Error) => void;
 }
 
-let cluster: HostedNodes;
+let cluster: ThreadNodes;
 let nodes: Map<string, HostedNode>;
 let runs: Run[];
 /** How the calls of `whileLeading` ended. */
@@ -39,7 +39,7 @@ afterEach(() => {
 
 /** Opens all servers, and gives each of them the job. */
 async function begin(options: WhileLeadingOptions = {}): Promise<Run> {
-  cluster = await HostedNodes.prepare(...servers);
+  cluster = await ThreadNodes.prepare(...servers);
   await Promise.all(servers.map((id) => open(id, options)));
   return await eventually('a server runs the job', () => runs[0]);
 }
@@ -79,7 +79,7 @@ describe('a job', () => {
   });
 
   it('runs without a time limit if no other server can lead', async () => {
-    cluster = await HostedNodes.prepare('n1');
+    cluster = await ThreadNodes.prepare('n1');
     await open('n1');
     const run = await eventually('n1 runs the job', () => runs[0]);
 
@@ -153,7 +153,7 @@ describe('a job', () => {
 
 describe('a call to whileLeading', () => {
   it('resolves with the result of the job, which may be anything', async () => {
-    const [node, job] = [await (await HostedNodes.prepare('n1')).open('n1'), () => () => 'done'];
+    const [node, job] = [await (await ThreadNodes.prepare('n1')).open('n1'), () => () => 'done'];
 
     expect((await node.whileLeading(job))?.()).toBe('done');
   });

@@ -3,9 +3,9 @@
 import { beforeEach, expect, it } from 'vitest';
 import { LockLostError, NoLeaderError } from '../../runtime/base/errors.ts';
 import type { Lock } from '../../runtime/member/locks/locks.ts';
-import type { HostedNode } from '../../runtime/node/thread/hosted-node.ts';
+import type { HostedNode } from '../../runtime/node/thread/main-node.ts';
 import { eventually } from '../server/eventually.ts';
-import { HostedNodes } from './hosted-nodes.ts';
+import { ThreadNodes } from './hosted-nodes.ts';
 
 /** The shortest TTL that three election timeouts allow. */
 const TTL_MS = 1200;
@@ -14,7 +14,7 @@ let first: HostedNode;
 let second: HostedNode;
 
 beforeEach(async () => {
-  const cluster = await HostedNodes.prepare('n1', 'n2');
+  const cluster = await ThreadNodes.prepare('n1', 'n2');
   [first, second] = await Promise.all([cluster.open('n1'), cluster.open('n2')]);
 });
 
@@ -50,7 +50,7 @@ it('keeps a lock while its job blocks this thread for longer than the TTL', asyn
 });
 
 it('rejects a waiting request if the majority is lost', async () => {
-  const cluster = await HostedNodes.prepare('n1', 'n2');
+  const cluster = await ThreadNodes.prepare('n1', 'n2');
   const requestLimits = { requestTimeoutMs: 3000 };
   const open = (id: string) => cluster.open(id, { requestLimits });
   const [holder, other] = (await Promise.all([open('n1'), open('n2')])) as [HostedNode, HostedNode];

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { type MapChange, openMap } from '../../runtime/member/maps/shared-map.ts';
 import { eventually } from '../server/eventually.ts';
-import { HostedNodes } from './hosted-nodes.ts';
+import { ThreadNodes } from './hosted-nodes.ts';
 
 interface Cart {
   readonly items: readonly string[];
@@ -13,7 +13,7 @@ const pear: Cart = { items: ['pear'] };
 const plum: Cart = { items: ['plum'] };
 
 it('keeps the order of writes with and without a signal', async () => {
-  const node = await (await HostedNodes.prepare('n1')).open('n1');
+  const node = await (await ThreadNodes.prepare('n1')).open('n1');
   const carts = openMap<Cart>(node, 'carts');
   const { signal } = new AbortController();
 
@@ -23,7 +23,7 @@ it('keeps the order of writes with and without a signal', async () => {
 });
 
 it('delivers the entries and their changes until the loop or the node ends', async () => {
-  const cluster = await HostedNodes.prepare('n1');
+  const cluster = await ThreadNodes.prepare('n1');
   const node = await cluster.open('n1');
   const carts = openMap<Cart>(node, 'carts');
   const seen: MapChange<Cart>[] = [];
@@ -53,7 +53,7 @@ it('delivers the entries and their changes until the loop or the node ends', asy
 });
 
 it('counts map writes towards the limit on outstanding bytes before they reach the thread', async () => {
-  const cluster = await HostedNodes.prepare('n1');
+  const cluster = await ThreadNodes.prepare('n1');
   const node = await cluster.open('n1', { requestLimits: { maxRequestBytes: 2000, maxOpenBytes: 2000 } });
   const map = openMap<string>(node, 'large');
 
@@ -68,7 +68,7 @@ it('counts map writes towards the limit on outstanding bytes before they reach t
 });
 
 it('aborts a call in the thread of the node too, and watches one key', async () => {
-  const cluster = await HostedNodes.prepare('n1', 'n2');
+  const cluster = await ThreadNodes.prepare('n1', 'n2');
   const carts = openMap<Cart>(await cluster.open('n1'), 'carts');
   const stop = new AbortController();
   const setting = carts.set('ann', pear, { signal: stop.signal });

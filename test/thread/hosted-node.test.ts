@@ -3,19 +3,19 @@
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { openMap } from '../../runtime/member/maps/shared-map.ts';
-import { clusterIdOf } from '../../runtime/node/identity/cluster-id.ts';
-import { openNode } from '../../runtime/node/open-node.ts';
+import { clusterIdOf } from '../../runtime/node/cluster/cluster-id.ts';
+import { openNode } from '../../runtime/node/open/open-node.ts';
 import { systemEnvironment } from '../../runtime/node/system/system-environment.ts';
 import type { OpenedNode } from '../../runtime/node/thread/opened-node.ts';
 import { addressOf } from '../../runtime/node/transport/endpoint.ts';
 import { sendPeerQuery } from '../../runtime/node/transport/peer-query.ts';
 import { StorageLockedError } from '../../runtime/raft/storage/storage-errors.ts';
 import { eventually, pollPause } from '../server/eventually.ts';
-import { bytesOf, HostedNodes, proposeText, readText } from './hosted-nodes.ts';
+import { bytesOf, proposeText, readText, ThreadNodes } from './hosted-nodes.ts';
 
 describe('a node in a thread', () => {
   it('accepts commands and queries on every server, and reports the leader and connections', async () => {
-    const cluster = await HostedNodes.prepare('n1', 'n2', 'n3');
+    const cluster = await ThreadNodes.prepare('n1', 'n2', 'n3');
     const leaders: (string | null)[] = [];
     const connections: string[] = [];
     const nodes = await Promise.all([
@@ -40,7 +40,7 @@ describe('a node in a thread', () => {
   });
 
   it('is ready once it has a leader and has applied its log, and not after it has stopped', async () => {
-    const cluster = await HostedNodes.prepare('n1', 'n2');
+    const cluster = await ThreadNodes.prepare('n1', 'n2');
     const node = await cluster.open('n1');
     expect(await node.isReady()).toBe(false);
 
@@ -52,7 +52,7 @@ describe('a node in a thread', () => {
   });
 
   it('responds to many requests in one turn, each with its own buffer', async () => {
-    const node = await (await HostedNodes.prepare('n1')).open('n1');
+    const node = await (await ThreadNodes.prepare('n1')).open('n1');
     const proposals = Array.from({ length: 300 }, (_, position) => node.propose(bytesOf(`c${position}`)));
 
     const answers = await Promise.all(proposals);
@@ -66,7 +66,7 @@ describe('a node in a thread', () => {
   });
 
   it('copies a query when it is submitted, so that the caller can reuse the buffer', async () => {
-    const cluster = await HostedNodes.prepare('n1');
+    const cluster = await ThreadNodes.prepare('n1');
     const echo = 'export default { apply: (command) => command, query: (query) => query };';
     const node = await cluster.open('n1', { stateMachine: new URL(`data:text/javascript,${echo}`) });
     const query = bytesOf('first');
@@ -78,7 +78,7 @@ describe('a node in a thread', () => {
   });
 
   it('continues from its log and its snapshot, and releases its directory when it is stopped', async () => {
-    const cluster = await HostedNodes.prepare('n1');
+    const cluster = await ThreadNodes.prepare('n1');
     const first = await cluster.open('n1');
     await proposeText(first, 'in-snapshot');
     await first.trigger({ type: 'CompactionRequested' });
@@ -93,7 +93,7 @@ describe('a node in a thread', () => {
   });
 
   it('has the methods of a node in this thread', async () => {
-    const cluster = await HostedNodes.prepare('n1', 'n2');
+    const cluster = await ThreadNodes.prepare('n1', 'n2');
     const { directory, peers } = cluster;
     const dataDir = join(directory, 'n1');
     const local = await openNode({ id: 'n1', dataDir, peers, clusterToken: 'hosted nodes' });
@@ -112,7 +112,7 @@ describe('a node in a thread', () => {
   });
 
   it('serves queries that arrive on the peer port', async () => {
-    const cluster = await HostedNodes.prepare('n1');
+    const cluster = await ThreadNodes.prepare('n1');
     await cluster.open('n1', { onPeerQuery: async (query) => query.toReversed() });
 
     const answer = await sendPeerQuery(bytesOf('abc'), {

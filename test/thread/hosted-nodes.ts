@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { onTestFinished } from 'vitest';
-import type { HostedNode } from '../../runtime/node/thread/hosted-node.ts';
+import type { HostedNode } from '../../runtime/node/thread/main-node.ts';
 import { type OpenNodeInThreadOptions, openNodeWith } from '../../runtime/node/thread/open-node-in-thread.ts';
 import type { OpenedNode } from '../../runtime/node/thread/opened-node.ts';
 import { freePeers } from '../../tools/bench/with-servers.ts';
@@ -20,7 +20,7 @@ export const proposeText = async (node: OpenedNode, text: string) =>
   textOf(await node.propose(bytesOf(text)));
 export const readText = async (node: OpenedNode) => textOf(await node.read(bytesOf('')));
 
-export class HostedNodes {
+export class ThreadNodes {
   readonly directory: string;
   readonly peers: Readonly<Record<string, string>>;
   readonly #open = new Set<HostedNode>();
@@ -32,8 +32,8 @@ export class HostedNodes {
   }
 
   /** Chooses ports for servers of these names; no node is open yet. */
-  static async prepare(...names: readonly string[]): Promise<HostedNodes> {
-    return new HostedNodes(newDirectory(), await freePeers(names));
+  static async prepare(...names: readonly string[]): Promise<ThreadNodes> {
+    return new ThreadNodes(newDirectory(), await freePeers(names));
   }
 
   /** Opens the node `id` in its previous directory. */

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, it } from 'vitest';
 import { InvalidOptionsError } from '../../runtime/base/errors.ts';
-import { HostedNodes } from './hosted-nodes.ts';
+import { ThreadNodes } from './hosted-nodes.ts';
 
 it.each([
   ['that is missing', null, /Cannot find module .* Correct the path/],
@@ -14,7 +14,7 @@ it.each([
   ['without a default export', ['machine.mjs', 'export const machine = {};'], /it has no default export/],
   ['that exports a class', ['machine.mjs', 'export default class {}'], /default export is Function, not an/],
 ])('rejects a module %s, and does not lock the directory', async (_, file, text) => {
-  const cluster = await HostedNodes.prepare('n1');
+  const cluster = await ThreadNodes.prepare('n1');
   const [name, content] = file ?? ['missing.mjs'];
   const path = join(cluster.directory, name as string);
   if (content !== undefined) writeFileSync(path, content);
@@ -36,7 +36,7 @@ it.each<readonly [string, object, RegExp]>([
   ['a core', { core: { step() {} } }, /the option core .* contains a function.* use openNode/],
   ['no token', { clusterToken: undefined }, /openNodeInThread without clusterToken/],
 ])('rejects %s', async (_, options, text) => {
-  const cluster = await HostedNodes.prepare('n1');
+  const cluster = await ThreadNodes.prepare('n1');
 
   const opening = cluster.open('n1', options);
 
@@ -45,7 +45,7 @@ it.each<readonly [string, object, RegExp]>([
 });
 
 it('rejects requests as a node of the same thread does', async () => {
-  const cluster = await HostedNodes.prepare('n1');
+  const cluster = await ThreadNodes.prepare('n1');
   const node = await cluster.open('n1', { requestLimits: { maxOpenRequests: 1 } });
 
   const first = node.propose(Uint8Array.of(1));

@@ -6,10 +6,10 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { LeadershipLostError } from '../../runtime/base/errors.ts';
 import type { RaftNode } from '../../runtime/member/raft-node.ts';
-import { HostedJobs } from '../../runtime/node/thread/hosted-jobs.ts';
-import { RemoteJobs } from '../../runtime/node/thread/remote-jobs.ts';
+import { MainJobs } from '../../runtime/node/thread/main-jobs.ts';
 import type { ApplicationThread, JobStart } from '../../runtime/node/thread/thread-calls.ts';
 import type { ThreadChannel } from '../../runtime/node/thread/thread-channel.ts';
+import { WorkerJobs } from '../../runtime/node/thread/worker-jobs.ts';
 import type { Leadership } from '../../runtime/raft/leadership/job-run.ts';
 import type { LeaderJob, RemoteJobOptions } from '../../runtime/raft/leadership/leader-jobs.ts';
 
@@ -26,9 +26,9 @@ function startJob(maxBlockedMs: number) {
     hrtime.mockRestore();
     vi.useRealTimers();
   });
-  const hosted = new HostedJobs();
+  const hosted = new MainJobs();
   const application = { call: (_: 'runJob', start: JobStart) => hosted.start(start) };
-  const remote = new RemoteJobs(application as unknown as ThreadChannel<ApplicationThread>);
+  const remote = new WorkerJobs(application as unknown as ThreadChannel<ApplicationThread>);
   let leadership!: Leadership;
   let limitEnd!: (endMs: number) => number;
   const whileLeading = (job: LeaderJob<unknown>, options: Required<RemoteJobOptions>) => {

@@ -6,10 +6,10 @@ import { expect, it } from 'vitest';
 import { BLOCKING_PROGRAM } from '../../tools/build/built-program.ts';
 import { eventually } from '../server/eventually.ts';
 import { TestProcess } from '../test-process.ts';
-import { HostedNodes } from './hosted-nodes.ts';
+import { ThreadNodes } from './hosted-nodes.ts';
 
 it('a job that was suspended knows immediately that another process may lead (thesis §6.4.1)', async () => {
-  const cluster = await HostedNodes.prepare('n1', 'n2', 'n3');
+  const cluster = await ThreadNodes.prepare('n1', 'n2', 'n3');
   const { directory, peers } = cluster;
   const priorities = { n1: 1 };
   const options = {

@@ -7,10 +7,10 @@ import {
   OutcomeUnknownError,
   RaftError,
 } from '../../runtime/base/errors.ts';
-import { errorToSend, receivedError } from '../../runtime/node/thread/sent-errors.ts';
+import { errorToSend, receivedError } from '../../runtime/node/base/sent-errors.ts';
 import { StorageLockedError } from '../../runtime/raft/storage/storage-errors.ts';
 import { eventually } from '../server/eventually.ts';
-import { HostedNodes, proposeText, readText } from './hosted-nodes.ts';
+import { proposeText, readText, ThreadNodes } from './hosted-nodes.ts';
 
 describe('an error that is sent to another thread', () => {
   const sent = (error: unknown) => receivedError(structuredClone(errorToSend(error)));
@@ -54,7 +54,7 @@ describe('an error that is sent to another thread', () => {
 describe('a node whose state machine throws', () => {
   it('stops itself, and says why', async () => {
     const failures: NodeStoppedError[] = [];
-    const cluster = await HostedNodes.prepare('n1');
+    const cluster = await ThreadNodes.prepare('n1');
     const node = await cluster.open('n1', { onFailure: (reason) => failures.push(reason) });
 
     const refused = proposeText(node, 'refuse: no shop');
@@ -75,7 +75,7 @@ describe.each([
 ])('a state machine that %s', (_, command, text) => {
   it('stops the node, and leaves no call pending', async () => {
     const failures: NodeStoppedError[] = [];
-    const cluster = await HostedNodes.prepare('n1');
+    const cluster = await ThreadNodes.prepare('n1');
     const onFailure = (reason: NodeStoppedError) => void failures.push(reason);
     const node = await cluster.open('n1', { onFailure });
     const leading = node.whileLeading(({ signal }) => {

@@ -2,18 +2,18 @@
 
 import { expect, it } from 'vitest';
 import { InvalidOptionsError } from '../../runtime/base/errors.ts';
-import { clusterIdOf } from '../../runtime/node/identity/cluster-id.ts';
+import { clusterIdOf } from '../../runtime/node/cluster/cluster-id.ts';
 import { systemEnvironment } from '../../runtime/node/system/system-environment.ts';
 import { TlsCredentials } from '../../runtime/node/tls/credentials.ts';
 import { addressOf } from '../../runtime/node/transport/endpoint.ts';
 import { sendPeerQuery } from '../../runtime/node/transport/peer-query.ts';
 import { certificateDirectory, makeAuthority } from '../tls/test-certificates.ts';
-import { HostedNodes, proposeText, readText } from './hosted-nodes.ts';
+import { proposeText, readText, ThreadNodes } from './hosted-nodes.ts';
 
 const authority = makeAuthority();
 
 it('nodes in threads accept commands over TLS connections, and reject other connections', async () => {
-  const cluster = await HostedNodes.prepare('n1', 'n2');
+  const cluster = await ThreadNodes.prepare('n1', 'n2');
   const { certFile, keyFile, trustedCaFile } = certificateDirectory(authority);
   const tls = { certFile, keyFile, trustedCaFile };
   const onPeerQuery = async (query: Uint8Array) => query;
@@ -38,7 +38,7 @@ it('nodes in threads accept commands over TLS connections, and reject other conn
 });
 
 it('a node in a thread rejects a certificate that it cannot read', async () => {
-  const cluster = await HostedNodes.prepare('n1');
+  const cluster = await ThreadNodes.prepare('n1');
   const missing = { certFile: 'missing.crt', keyFile: 'missing.key' };
 
   const opening = cluster.open('n1', { tls: missing });

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { openNode } from '../../runtime/node/open-node.ts';
+import { openNode } from '../../runtime/node/open/open-node.ts';
 import { openTrace } from '../../runtime/node/trace/open-trace.ts';
 import { logLines } from '../../runtime/raft/trace/trace-lines.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';

@@ -1,7 +1,7 @@
 /** `CutLinks` cuts the connections of a server, to test how a cluster reacts. */
 
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { CutLinks } from '../../runtime/node/faults.ts';
+import { CutLinks } from '../../runtime/node/base/faults.ts';
 import { MemoryNetwork } from '../../runtime/raft/transport/memory-transport.ts';
 import type { NodeId } from '../../spec/vocabulary.ts';
 import { Listener, n1, n2, vote } from './messages.ts';

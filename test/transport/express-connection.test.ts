@@ -3,8 +3,8 @@
 import { connect, type Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 import { expect, it, vi } from 'vitest';
+import { ClusterVersion, WITH_EXPRESS } from '../../runtime/node/cluster/cluster-version.ts';
 import type { PeerScreening } from '../../runtime/node/transport/tcp-transport-options.ts';
-import { ClusterVersion, WITH_EXPRESS } from '../../runtime/node/versions/cluster-version.ts';
 import type { NodeId } from '../../spec/vocabulary.ts';
 import { append, Listener, n1, n2 } from './messages.ts';
 import { customServer, hostAndPort, type ServerOptions, serve } from './tcp-cluster.ts';

@@ -6,8 +6,8 @@ import { ByteWriter } from '../../generated/messages/byte-writer.ts';
 import { createPeerCodec, type PeerCodec } from '../../generated/messages/peer-codec.ts';
 import { LogRecord } from '../../generated/vocabulary.ts';
 import { crc32 } from '../../runtime/base/checksum.ts';
-import { FrameAssembler } from '../../runtime/node/transport/frame-assembler.ts';
-import { zlibChecksum } from '../../runtime/node/transport/zlib-checksum.ts';
+import { FrameAssembler } from '../../runtime/node/base/frame-assembler.ts';
+import { zlibChecksum } from '../../runtime/node/base/zlib-checksum.ts';
 import {
   FrameBuilder,
   FrameReader,

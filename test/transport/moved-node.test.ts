@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { addressOfPeer, type OpenNodeOptions, openNode } from '../../runtime/node/open-node.ts';
+import { addressOfPeer, type OpenNodeOptions, openNode } from '../../runtime/node/open/open-node.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { newDirectory } from '../new-directory.ts';
 import { Listener, n2 } from './messages.ts';

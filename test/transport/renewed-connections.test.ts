@@ -2,8 +2,8 @@
 
 import { connect } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
+import { ClusterVersion } from '../../runtime/node/cluster/cluster-version.ts';
 import { encodeHello } from '../../runtime/node/transport/handshake.ts';
-import { ClusterVersion } from '../../runtime/node/versions/cluster-version.ts';
 import type { ForwardResponse, PeerMessage } from '../../spec/messages.ts';
 import type { LogIndex, NodeId } from '../../spec/vocabulary.ts';
 import { Listener, n1, n2, vote } from './messages.ts';

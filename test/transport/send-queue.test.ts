@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { createPeerCodec } from '../../generated/messages/peer-codec.ts';
 import type { NodeId, PeerMessage, Term } from '../../generated/vocabulary.ts';
 import { crc32 } from '../../runtime/base/checksum.ts';
-import { FrameAssembler } from '../../runtime/node/transport/frame-assembler.ts';
+import { FrameAssembler } from '../../runtime/node/base/frame-assembler.ts';
 import { SendQueue } from '../../runtime/node/transport/outgoing-connection.ts';
 import { FrameReader, MessageEncoder } from '../../runtime/raft/transport/message-frame.ts';
 

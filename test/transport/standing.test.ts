@@ -2,11 +2,11 @@
 
 import { expect, it } from 'vitest';
 import type { NodeId } from '../../generated/vocabulary.ts';
-import { conflictOf } from '../../runtime/node/history/earlier-builds.ts';
-import { type History, leaving, newHistory } from '../../runtime/node/history/history.ts';
-import { type Standing, withoutHistory } from '../../runtime/node/history/standing.ts';
+import { WITH_HISTORIES } from '../../runtime/node/cluster/cluster-version.ts';
+import { type History, leaving, newHistory } from '../../runtime/node/cluster/history.ts';
+import { type Standing, withoutHistory } from '../../runtime/node/cluster/standing.ts';
+import { conflictOf } from '../../runtime/node/transport/earlier-builds.ts';
 import { decodeHello, encodeHello, MAX_HANDSHAKE_BYTES } from '../../runtime/node/transport/handshake.ts';
-import { WITH_HISTORIES } from '../../runtime/node/versions/cluster-version.ts';
 
 function member(id: string, origin: History['origin'], isUpgraded = false): Standing {
   const ancestors = isUpgraded ? leaving(null, { term: 1, index: 9, atMs: 0 }) : [];

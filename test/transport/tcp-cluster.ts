@@ -4,6 +4,7 @@
 
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { expect, onTestFinished } from 'vitest';
+import type { ClusterVersion } from '../../runtime/node/cluster/cluster-version.ts';
 import type { TlsOptions } from '../../runtime/node/tls/tls-options.ts';
 import { encodeHello } from '../../runtime/node/transport/handshake.ts';
 import type { HostLookup } from '../../runtime/node/transport/host-lookup.ts';
@@ -14,7 +15,6 @@ import type {
   TcpTransportLimits,
 } from '../../runtime/node/transport/tcp-transport-options.ts';
 import type { TransportProblem } from '../../runtime/node/transport/transport-problem.ts';
-import type { ClusterVersion } from '../../runtime/node/versions/cluster-version.ts';
 import type { NodeId } from '../../spec/vocabulary.ts';
 import { Listener, n1, n2 } from './messages.ts';
 import { TestClock } from './test-clock.ts';

@@ -3,9 +3,9 @@
 import { EventEmitter, once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { describe, expect, it } from 'vitest';
+import { ClusterVersion } from '../../runtime/node/cluster/cluster-version.ts';
 import { encodeHello, encodeReply } from '../../runtime/node/transport/handshake.ts';
 import type { PeerAddress } from '../../runtime/node/transport/tcp-transport-options.ts';
-import { ClusterVersion } from '../../runtime/node/versions/cluster-version.ts';
 import { n1, n2, n3 } from './messages.ts';
 import { customServer, hello, nowhere, received, sendBytes, serve, type TestServer } from './tcp-cluster.ts';
 

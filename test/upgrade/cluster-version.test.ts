@@ -6,14 +6,14 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { RaftError } from '../../runtime/base/errors.ts';
 import { defineMachine, map } from '../../runtime/member/machines/define-machine.ts';
 import { openMachine } from '../../runtime/member/machines/open-machine.ts';
-import { openHost } from '../../runtime/node/hosts/open-host.ts';
-import { type OpenNodeOptions, openNode } from '../../runtime/node/open-node.ts';
-import { clusterVersionOf } from '../../runtime/node/storage/format-version.ts';
 import {
   LATEST_CLUSTER_VERSION,
   WITH_CHANGES,
   WITH_TYPED_MACHINES,
-} from '../../runtime/node/versions/cluster-version.ts';
+} from '../../runtime/node/cluster/cluster-version.ts';
+import { openHost } from '../../runtime/node/open/hosts/open-host.ts';
+import { type OpenNodeOptions, openNode } from '../../runtime/node/open/open-node.ts';
+import { clusterVersionOf } from '../../runtime/node/storage/format-version.ts';
 import { buildReleasedProgram } from '../../tools/check/torture/released-program.ts';
 import { whenPossible } from '../groups/opened-hosts.ts';
 import { newDirectory } from '../new-directory.ts';

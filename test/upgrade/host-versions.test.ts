@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import type { NodeId } from '../../generated/vocabulary.ts';
 import { openMachine } from '../../runtime/member/machines/open-machine.ts';
 import { openMap } from '../../runtime/member/maps/shared-map.ts';
-import type { openHost } from '../../runtime/node/hosts/open-host.ts';
+import type { openHost } from '../../runtime/node/open/hosts/open-host.ts';
 import { dropTable } from '../../runtime/tables/drop-table.ts';
 import { HostTables } from '../../runtime/tables/host-tables.ts';
 import { openTable } from '../../runtime/tables/table.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { createClient } from '@connectrpc/connect';
 import { createGrpcTransport } from '@connectrpc/connect-node';
 import { expect, it } from 'vitest';
-import { settleIdentity } from '../../runtime/node/identity/identity-file.ts';
+import { settleIdentity } from '../../runtime/node/data-directory/identity/identity-file.ts';
 import { systemEnvironment } from '../../runtime/node/system/system-environment.ts';
 import { KV, Maintenance, Watch } from '../../runtime/server/api/protocol/rpc_pb.ts';
 import { WITH_LARGE_TXNS } from '../../runtime/store/command-version.ts';

@@ -4,7 +4,7 @@ import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import type { RaftNode } from '../../runtime/member/raft-node.ts';
-import type { openNode } from '../../runtime/node/open-node.ts';
+import type { openNode } from '../../runtime/node/open/open-node.ts';
 import type { Transport } from '../../runtime/raft/transport/transport.ts';
 import { repository } from '../../tools/build/repository.ts';
 import { buildReleasedProgram, bundleProgram } from '../../tools/check/torture/released-program.ts';
@@ -35,7 +35,7 @@ async function buildEditedProgram(): Promise<Program> {
   );
   for (const { path, text } of emitCodec(new SpecSource(edited.root)))
     edited.write({ [`generated/${path}`]: text });
-  return await import(await bundleProgram(edited.root, 'runtime/node/open-node.ts'));
+  return await import(await bundleProgram(edited.root, 'runtime/node/open/open-node.ts'));
 }
 
 /** Records the hints that a server receives. */

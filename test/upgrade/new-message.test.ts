@@ -4,9 +4,9 @@ import { cpSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import type { RaftNode } from '../../runtime/member/raft-node.ts';
-import type { OpenNodeOptions, openNode } from '../../runtime/node/open-node.ts';
+import { LATEST_CLUSTER_VERSION } from '../../runtime/node/cluster/cluster-version.ts';
+import type { OpenNodeOptions, openNode } from '../../runtime/node/open/open-node.ts';
 import type { TransportProblem } from '../../runtime/node/transport/transport-problem.ts';
-import { LATEST_CLUSTER_VERSION } from '../../runtime/node/versions/cluster-version.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { COMMAND_LINE } from '../../tools/build/built-program.ts';
 import { repository } from '../../tools/build/repository.ts';
@@ -62,7 +62,7 @@ beforeAll(async () => {
   const printed: string[] = [];
   const print = (line: string) => printed.push(line);
   expect(await generate({ root: edited.root, isCheck: false, emitters, print }), printed.join('\n')).toBe(0);
-  library = await import(await bundleProgram(edited.root, 'runtime/node/open-node.ts'));
+  library = await import(await bundleProgram(edited.root, 'runtime/node/open/open-node.ts'));
   program = await bundleProgram(edited.root, 'tools/command-line/main.ts');
 });
 

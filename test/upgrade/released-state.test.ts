@@ -7,7 +7,7 @@ import fc from 'fast-check';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { NodeMachine } from '../../runtime/member/node-machine.ts';
 import { forStore } from '../../runtime/member/store-prefix.ts';
-import { layoutOf } from '../../runtime/node/versions/cluster-version.ts';
+import { layoutOf } from '../../runtime/node/cluster/cluster-version.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import { encodeCommand, type SessionCommand } from '../../runtime/raft/sessions/envelope.ts';
 import type { SnapshotSource } from '../../runtime/raft/state-machine.ts';

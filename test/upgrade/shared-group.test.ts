@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { DIRECTORY, SHARED_GROUP } from '../../runtime/groups/raft-host.ts';
 import { openMap } from '../../runtime/member/maps/shared-map.ts';
-import type { openHost } from '../../runtime/node/hosts/open-host.ts';
+import type { openHost } from '../../runtime/node/open/hosts/open-host.ts';
 import { retireHost } from '../../runtime/tables/host-operations.ts';
 import { tablesStatus } from '../../runtime/tables/tables-status.ts';
 import { buildReleasedProgram } from '../../tools/check/torture/released-program.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { ClusterVersion, LATEST_CLUSTER_VERSION } from '../../runtime/node/versions/cluster-version.ts';
-import { MachineVersions } from '../../runtime/node/versions/machine-versions.ts';
+import { ClusterVersion, LATEST_CLUSTER_VERSION } from '../../runtime/node/cluster/cluster-version.ts';
+import { MachineVersions } from '../../runtime/node/data-directory/versions/machine-versions.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import type { NodeStatus } from '../../runtime/raft/node-status.ts';
 import type { NodeId } from '../../spec/vocabulary.ts';

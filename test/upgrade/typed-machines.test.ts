@@ -7,7 +7,7 @@ import { expect, it } from 'vitest';
 import { CommandRefusedError } from '../../runtime/base/errors.ts';
 import { openMachine } from '../../runtime/member/machines/open-machine.ts';
 import type { NodeWithStore } from '../../runtime/member/maps/shared-map.ts';
-import type { openNode } from '../../runtime/node/open-node.ts';
+import type { openNode } from '../../runtime/node/open/open-node.ts';
 import { repository } from '../../tools/build/repository.ts';
 import { buildReleasedProgram } from '../../tools/check/torture/released-program.ts';
 import { OpenedHosts, whenPossible } from '../groups/opened-hosts.ts';
@@ -15,7 +15,7 @@ import { inventory } from '../machines/inventory.ts';
 import { newDirectory } from '../new-directory.ts';
 import { HUNG_MS } from '../server/eventually.ts';
 import { Journal, OpenedNodes, proposeOnce } from '../server/opened-nodes.ts';
-import { HostedNodes } from '../thread/hosted-nodes.ts';
+import { ThreadNodes } from '../thread/hosted-nodes.ts';
 import { releasedSource } from './released-source.ts';
 
 const typed = { machines: [inventory] };
@@ -77,7 +77,7 @@ it('a node in a thread runs the machines that a module exports', async () => {
     const commands = { time: () => 7, discard() { throw new Error('sold out'); } };
     export const inventory = defineMachine({ name: 'inventory', state: {}, commands });`,
   );
-  const nodes = await HostedNodes.prepare('n1');
+  const nodes = await ThreadNodes.prepare('n1');
   await expect(nodes.open('n1', { machines: [library] })).rejects.toThrow(
     /exports no result of defineMachine/,
   );

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { packageVersion } from '../../runtime/base/package-version.ts';
-import { settleIdentity } from '../../runtime/node/identity/identity-file.ts';
+import { settleIdentity } from '../../runtime/node/data-directory/identity/identity-file.ts';
 import { systemEnvironment } from '../../runtime/node/system/system-environment.ts';
 import { ApiServer } from '../../runtime/server/api/api-server.ts';
 import { raftBackend } from '../../runtime/server/raft-backend.ts';

@@ -9,7 +9,7 @@ import { text } from 'node:stream/consumers';
 import { assign, fromPromise, setup } from 'xstate';
 import { actorStore, openActors } from '../../runtime/entry-points/actors.ts';
 import { connect } from '../../runtime/node/clients/connect.ts';
-import { type OpenNodeOptions, openNode } from '../../runtime/node/open-node.ts';
+import { type OpenNodeOptions, openNode } from '../../runtime/node/open/open-node.ts';
 import { measureMemory } from '../check/torture/process-memory.ts';
 
 export type ActorsRole =

@@ -1,9 +1,9 @@
 /** One server of the benchmark, in its own process. It executes the requests of its parent. */
 
 import type { RaftNode } from '../../runtime/member/raft-node.ts';
-import { openNode } from '../../runtime/node/open-node.ts';
+import { zlibChecksum } from '../../runtime/node/base/zlib-checksum.ts';
+import { openNode } from '../../runtime/node/open/open-node.ts';
 import { LiveTrace } from '../../runtime/node/trace/live-trace.ts';
-import { zlibChecksum } from '../../runtime/node/transport/zlib-checksum.ts';
 import { ApiServer } from '../../runtime/server/api/api-server.ts';
 import { raftBackend, servedTrace } from '../../runtime/server/raft-backend.ts';
 import { put as putRequest } from '../../runtime/store/build-requests.ts';

@@ -3,7 +3,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { RaftError } from '../../runtime/base/errors.ts';
 import type { RaftNode } from '../../runtime/member/raft-node.ts';
-import { openHost } from '../../runtime/node/hosts/open-host.ts';
+import { openHost } from '../../runtime/node/open/hosts/open-host.ts';
 import type { StateMachine } from '../../runtime/raft/state-machine.ts';
 import { serve, workerOptions } from '../check/torture/worker-side.ts';
 import type { MemberOptions } from './with-servers.ts';

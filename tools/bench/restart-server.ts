@@ -6,8 +6,8 @@
 import { defineMachine, map } from '../../runtime/member/machines/define-machine.ts';
 import { openMachine } from '../../runtime/member/machines/open-machine.ts';
 import { openMap } from '../../runtime/member/maps/shared-map.ts';
-import { openNode } from '../../runtime/node/open-node.ts';
-import { nodeFileSystem } from '../../runtime/node/storage/file-system.ts';
+import { openNode } from '../../runtime/node/open/open-node.ts';
+import { nodeFileSystem } from '../../runtime/node/system/file-system.ts';
 import type { StateMachine } from '../../runtime/raft/state-machine.ts';
 
 export interface RestartOptions {

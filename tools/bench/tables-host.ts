@@ -3,7 +3,7 @@
 import { readdirSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { RaftError } from '../../runtime/entry-points/raftchart.ts';
-import { openHost } from '../../runtime/node/hosts/open-host.ts';
+import { openHost } from '../../runtime/node/open/hosts/open-host.ts';
 import { openTable } from '../../runtime/tables/table.ts';
 import { tablesStatus } from '../../runtime/tables/tables-status.ts';
 import { serve, workerOptions } from '../check/torture/worker-side.ts';

@@ -4,8 +4,8 @@ import { createHash } from 'node:crypto';
 import { formatValue } from '../../base/format-value.ts';
 import { invalidArgument } from '../../base/option-checks.ts';
 import { DIRECTORY, SHARED_GROUP } from '../../groups/raft-host.ts';
-import type { Environment } from '../environment.ts';
-import type { History, Point } from '../history/history.ts';
+import type { History, Point } from '../cluster/history.ts';
+import type { Environment } from '../system/environment.ts';
 import {
   BackupReader,
   type BackupSink,

@@ -10,7 +10,7 @@ import type { ByteString } from '../../store/byte-string.ts';
 import { ByteWriter } from '../../store/byte-writer.ts';
 import { shardKeyOfRow } from '../../tables/shard-state.ts';
 import { copiesOfTable, type ShardRange, type TableRecord } from '../../tables/table-record.ts';
-import type { BackupFile, Environment } from '../environment.ts';
+import type { BackupFile, Environment } from '../system/environment.ts';
 import type { BackupHeader, Header, ShardsHeader } from './backup-headers.ts';
 import { reasonToKeep } from './lineage.ts';
 import { linkTarget } from './link-target.ts';

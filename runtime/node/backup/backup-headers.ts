@@ -1,7 +1,7 @@
 /** The headers in a backup file. They are stored as JSON, so the field names are fixed. */
 
 import type { TableRecord } from '../../tables/table-record.ts';
-import type { History, Point } from '../history/history.ts';
+import type { History, Point } from '../cluster/history.ts';
 
 /** Precedes the rows of a table. */
 export interface BackupHeader extends Pick<TableRecord, 'splitBy' | 'keepTogether' | 'partBytes'> {

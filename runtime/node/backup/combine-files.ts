@@ -2,7 +2,7 @@
 
 import { invalidArgument } from '../../base/option-checks.ts';
 import { DIRECTORY } from '../../groups/raft-host.ts';
-import { descendsFrom, describeHistory, NO_ID } from '../history/history.ts';
+import { descendsFrom, describeHistory, NO_ID } from '../cluster/history.ts';
 import type { StoredItem } from './backup-file.ts';
 import type { BackupHeader, Header, Mark } from './backup-headers.ts';
 import { markOf, marksOf } from './lineage.ts';

@@ -1,7 +1,7 @@
 /** Where in which history a backup was taken, and so which files it may replace. See README.md. */
 
 import { DIRECTORY } from '../../groups/raft-host.ts';
-import { describeHistory, leaving, NO_ID, type Point } from '../history/history.ts';
+import { describeHistory, leaving, NO_ID, type Point } from '../cluster/history.ts';
 import type { Header, Mark } from './backup-headers.ts';
 
 /** Tables have the mark of the directory. A file of an earlier release tells at most its time. */

@@ -1,7 +1,7 @@
 /** A rename replaces a symbolic link itself, and would leave the file that it names stale. */
 
 import { dirname, resolve } from 'node:path';
-import type { BackupFiles } from '../environment.ts';
+import type { BackupFiles } from '../system/environment.ts';
 
 /** As on Linux. */
 const MAX_LINKS = 40;

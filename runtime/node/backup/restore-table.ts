@@ -15,7 +15,7 @@ import { HostTables } from '../../tables/host-tables.ts';
 import { Table } from '../../tables/table.ts';
 import { checkTableName } from '../../tables/table-data.ts';
 import { includes, type ShardRange, type TableRecord } from '../../tables/table-record.ts';
-import type { Point } from '../history/history.ts';
+import type { Point } from '../cluster/history.ts';
 import { environmentOf } from '../system/system-environment.ts';
 import { BackupReader, isOfAllShards, type StoredItem, type StoredSection } from './backup-file.ts';
 import type { BackupHeader } from './backup-headers.ts';

@@ -22,16 +22,16 @@ import {
   type ShardRange,
   type TableRecord,
 } from '../../tables/table-record.ts';
-import { historyIn, readHistory } from '../history/stored-history.ts';
-import { kindOfMachine } from '../identity/machine-file.ts';
-import { makeDirectory } from '../storage/file-system.ts';
+import { zlibChecksum } from '../base/zlib-checksum.ts';
+import { kindOfMachine } from '../data-directory/identity/machine-file.ts';
+import { historyIn, readHistory } from '../data-directory/stored-history.ts';
 import { readDirectory, type StoredData } from '../storage/read-directory.ts';
 import { withoutSizeLimit } from '../storage/shared-log/log-size.ts';
 import { hasGroups } from '../storage/shared-log/read-group.ts';
 import { SharedLog } from '../storage/shared-log/shared-log.ts';
+import { makeDirectory } from '../system/file-system.ts';
 import { systemClock } from '../system/system-clock.ts';
 import { systemEnvironment } from '../system/system-environment.ts';
-import { zlibChecksum } from '../transport/zlib-checksum.ts';
 import { labelOf } from './backup-contents.ts';
 import { type BackupWriter, headerOf, type Section, writeBackup } from './backup-file.ts';
 import type { Mark } from './backup-headers.ts';

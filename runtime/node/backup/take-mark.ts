@@ -3,9 +3,9 @@
 import { RaftError } from '../../base/errors.ts';
 import type { RaftNode } from '../../member/raft-node.ts';
 import type { HostTables } from '../../tables/host-tables.ts';
-import type { History } from '../history/history.ts';
-import { historyKeepers } from '../history/history-keeper.ts';
-import { historyIn, readHistory } from '../history/stored-history.ts';
+import type { History } from '../cluster/history.ts';
+import { historyKeepers } from '../data-directory/history-keeper.ts';
+import { historyIn, readHistory } from '../data-directory/stored-history.ts';
 import type { Mark } from './backup-headers.ts';
 
 /**

@@ -6,7 +6,7 @@ import { invalidArgument, requireOptions, type TypesOf, validateOptions } from '
 import { isName, MAX_NAME_BYTES } from '../../member/store-keys.ts';
 import { MAX_TIMER_MS } from '../../raft/option-ranges.ts';
 import { defaultRequestLimits } from '../../raft/requests/request-limits.ts';
-import type { ClientEnvironment, Network } from '../environment.ts';
+import type { ClientEnvironment, Network } from '../system/environment.ts';
 import { systemClientEnvironment } from '../system/system-client-environment.ts';
 import { reloadingAuthority } from '../tls/certificate-files.ts';
 import { TlsCredentials } from '../tls/credentials.ts';

@@ -3,7 +3,7 @@
  * acknowledged writes would vanish, and fencing tokens would fall.
  */
 
-import { asHistory, descendsFrom, describeHistory, NO_ID } from '../history/history.ts';
+import { asHistory, descendsFrom, describeHistory, NO_ID } from '../cluster/history.ts';
 import { SUSPECT_TICKS } from './member-link.ts';
 import type { Greeting } from './protocol.ts';
 

@@ -1,7 +1,7 @@
 /** A client's connection to one endpoint: dials it, dials again after a failure, and detects silence. */
 
 import type { Clock, Random } from '../../raft/clock/clock.ts';
-import { fromJson } from '../json.ts';
+import { fromJson } from '../base/json.ts';
 import { type Frame, FrameStream, type Greeting, NO_CALL, type OpenConnection } from './protocol.ts';
 
 /**

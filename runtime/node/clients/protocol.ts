@@ -8,8 +8,8 @@ import { invalidArgument } from '../../base/option-checks.ts';
 import type { Clock } from '../../raft/clock/clock.ts';
 import { defaultRequestLimits } from '../../raft/requests/request-limits.ts';
 import { LENGTH_BYTES } from '../../raft/transport/message-frame.ts';
-import type { History } from '../history/history.ts';
-import { FrameAssembler } from '../transport/frame-assembler.ts';
+import { FrameAssembler } from '../base/frame-assembler.ts';
+import type { History } from '../cluster/history.ts';
 
 export const PROTOCOL_VERSION = 1;
 

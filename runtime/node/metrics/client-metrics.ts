@@ -1,6 +1,6 @@
 /** The metrics of a member's client port. */
 
-import { clientPorts } from '../clients/open-client-port.ts';
+import { clientPorts } from '../client-port/open-client-port.ts';
 import { counter, type Metric, metric } from './metric-text.ts';
 
 /** `member` is a node or a host. Empty if it has no client port. */

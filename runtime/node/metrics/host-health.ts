@@ -7,7 +7,7 @@ import type { RaftHost } from '../../groups/raft-host.ts';
 import { textOfKey } from '../../member/store-keys.ts';
 import { SHARD_GROUP_PREFIX, tablesOfHosts } from '../../tables/host-tables.ts';
 import type { ShardRange, TableRecord } from '../../tables/table-record.ts';
-import { optionsOfHosts } from '../hosts/open-host.ts';
+import { optionsOfHosts } from '../open/hosts/open-host.ts';
 import { counter, type Metric, metricsText } from './metric-text.ts';
 import { diskMetrics, diskSpaceMetrics } from './node-metrics.ts';
 

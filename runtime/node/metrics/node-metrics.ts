@@ -2,7 +2,7 @@
 
 import { statfs } from 'node:fs/promises';
 import { countsAsLearner } from '../../../generated/vocabulary.ts';
-import { diskSyncs } from '../storage/disk-syncs.ts';
+import { diskSyncs } from '../system/disk-syncs.ts';
 import type { OpenedNode } from '../thread/opened-node.ts';
 import { clientPortMetrics } from './client-metrics.ts';
 import { histogramSamples, type Metric, metric, metricsText } from './metric-text.ts';

@@ -20,9 +20,11 @@ import {
   isFullDisk,
   StorageFailedError,
 } from '../../raft/storage/storage-errors.ts';
-import type { Environment } from '../environment.ts';
+import type { Environment } from '../system/environment.ts';
+import type { FileSystem } from '../system/file-system.ts';
+import { VOTE_FILE } from '../system/file-system.ts';
+import { watchSyncs } from '../system/slow-syncs.ts';
 import { systemEnvironment } from '../system/system-environment.ts';
-import type { FileSystem } from './file-system.ts';
 import { formatsOf } from './format-version.ts';
 import type { BatchContent } from './log/batch-format.ts';
 import { type LogDirectory, type RecoveredLog, recoverLog } from './log/log-recovery.ts';
@@ -31,11 +33,10 @@ import { LogWriter } from './log/log-writer.ts';
 import { checkOwner, ordinalOf, type StorageIdentity } from './log/segment-header.ts';
 import { removeLeftovers } from './log/segment-supply.ts';
 import { LARGEST_SEGMENT_BYTES, roundUpToDiskBlock, SMALLEST_SEGMENT_BYTES } from './sectors.ts';
-import { watchSyncs } from './slow-syncs.ts';
 import { SnapshotDirectory } from './snapshots/snapshot-directory.ts';
 import { snapshotPositionOf } from './snapshots/snapshot-format.ts';
 import { SyncRecord } from './sync-record.ts';
-import { VOTE_FILE, VoteFile } from './vote-file.ts';
+import { VoteFile } from './vote-file.ts';
 
 export interface FileStorageOptions extends StorageIdentity {
   /** Created if it is missing. No other server may use it. */

@@ -3,7 +3,7 @@
  * never written while a rollback is still possible. See docs/internals/versions.md.
  */
 
-import { DISK_FORMATS, LATEST_CLUSTER_VERSION } from '../versions/cluster-version.ts';
+import { DISK_FORMATS, LATEST_CLUSTER_VERSION } from '../cluster/cluster-version.ts';
 
 /**
  * The format numbers of the files in a data directory. A format number is the fourth byte of a file or a

@@ -10,8 +10,8 @@ import {
   StorageFailedError,
   StorageLockedError,
 } from '../../raft/storage/storage-errors.ts';
-import { readingFileSystem as files } from './file-system.ts';
-import { throwIfInUse } from './lock/directory-lock.ts';
+import { readingFileSystem as files } from '../system/file-system.ts';
+import { throwIfInUse } from '../system/lock/directory-lock.ts';
 import { readLog } from './log/log-recovery.ts';
 import { SnapshotDirectory } from './snapshots/snapshot-directory.ts';
 import { SyncRecord } from './sync-record.ts';

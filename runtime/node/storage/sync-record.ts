@@ -5,7 +5,7 @@
 
 import { join } from 'node:path';
 import { isFullDisk } from '../../raft/storage/storage-errors.ts';
-import { type FileSystem, writeAllSync } from './file-system.ts';
+import { type FileSystem, writeAllSync } from '../system/file-system.ts';
 
 /**
  * The file exists as long as no fsync has failed. It contains the sequence number of a durable batch; all

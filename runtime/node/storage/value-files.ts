@@ -10,7 +10,7 @@ import {
   type WriteRequest,
   writeAll,
   writeAllSync,
-} from './file-system.ts';
+} from '../system/file-system.ts';
 
 /** On Windows, the name of a removed file stays taken while the file is open. So each gets its own. */
 let fileCount = 0;

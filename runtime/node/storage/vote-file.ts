@@ -7,8 +7,9 @@ import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import type { NodeId, Term } from '../../../generated/vocabulary.ts';
 import { DamagedStorageError, OutdatedStorageError } from '../../raft/storage/storage-errors.ts';
+import { type FileSystem, readFullySync, VOTE_FILE, writeAllSync } from '../system/file-system.ts';
+import { replaceFile } from '../system/replace-file.ts';
 import { readInteger, readText, writeInteger, writeText } from './binary-fields.ts';
-import { type FileSystem, readFullySync, VOTE_FILE, writeAllSync } from './file-system.ts';
 import {
   clusterVersionOf,
   formatsOf,
@@ -17,9 +18,6 @@ import {
   OLDEST_VOTE_FORMAT,
 } from './format-version.ts';
 import type { StorageIdentity } from './log/segment-header.ts';
-import { replaceFile } from './replace-file.ts';
-
-export { VOTE_FILE };
 
 /** Each copy has its own disk block, so a torn write of one never affects the other. */
 const SLOT_BYTES = 4096;

@@ -2,7 +2,7 @@
 
 import { randomBytes, randomUUID } from 'node:crypto';
 import { connect, createServer } from 'node:net';
-import type { ClientEnvironment } from '../environment.ts';
+import type { ClientEnvironment } from './environment.ts';
 import { backgroundClock, systemClock } from './system-clock.ts';
 
 export const systemClientEnvironment: ClientEnvironment = {

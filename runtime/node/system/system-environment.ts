@@ -2,10 +2,10 @@
 
 import { existsSync } from 'node:fs';
 import * as backupFiles from 'node:fs/promises';
-import type { Environment } from '../environment.ts';
-import { timedFileSystem } from '../storage/disk-syncs.ts';
-import { nodeFileSystem } from '../storage/file-system.ts';
-import { DirectoryLock } from '../storage/lock/directory-lock.ts';
+import { timedFileSystem } from './disk-syncs.ts';
+import type { Environment } from './environment.ts';
+import { nodeFileSystem } from './file-system.ts';
+import { DirectoryLock } from './lock/directory-lock.ts';
 import { systemClientEnvironment } from './system-client-environment.ts';
 
 export const systemEnvironment: Environment = {

@@ -1,7 +1,7 @@
 /** A file system in memory. Everything is durable at once. Subclasses add faults. */
 
 import { basename, dirname, sep } from 'node:path';
-import type { FileSystem } from '../storage/file-system.ts';
+import type { FileSystem } from '../system/file-system.ts';
 
 /** The inode: all hard links share this object, while `bytes` may be replaced. A directory is an empty one. */
 export interface MemoryFile {

@@ -2,7 +2,7 @@
 
 import { EventEmitter } from 'node:events';
 import type { Server, Socket } from 'node:net';
-import type { Network } from '../environment.ts';
+import type { Network } from '../system/environment.ts';
 import { failure } from './memory-files.ts';
 
 /** One direction of a connection. It calls `arrive` later, in the order of the packets, or never. */

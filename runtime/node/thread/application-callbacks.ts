@@ -2,8 +2,8 @@
 
 import { isBytes, kindOf } from '../../base/value-kinds.ts';
 import { guardedCallback } from '../../raft/node-problem.ts';
-import { warnOfFailure, warnOfProblem } from '../default-callbacks.ts';
-import type { OpenNodeOptions } from '../open-node.ts';
+import type { OpenNodeOptions } from '../open/open-node.ts';
+import { warnOfFailure, warnOfProblem } from '../transport/default-callbacks.ts';
 
 export type ApplicationCallbacks = Required<
   Pick<OpenNodeOptions, 'onLeader' | 'onReachable' | 'onProblem' | 'onPeerQuery' | 'onFailure'>

@@ -4,14 +4,14 @@ import { parentPort } from 'node:worker_threads';
 import { NodeStoppedError } from '../../base/errors.ts';
 import type { RaftNode } from '../../member/raft-node.ts';
 import { type BackUpProgress, backUp } from '../backup/back-up.ts';
-import { clientPorts } from '../clients/open-client-port.ts';
-import { loadMachines, loadStateMachine } from '../load-machines.ts';
-import { openNode } from '../open-node.ts';
-import { RemoteJobs } from './remote-jobs.ts';
-import { RangeWatches, StoreRequests } from './remote-store.ts';
-import { errorToSend } from './sent-errors.ts';
+import { errorToSend } from '../base/sent-errors.ts';
+import { clientPorts } from '../client-port/open-client-port.ts';
+import { loadMachines, loadStateMachine } from '../open/load-machines.ts';
+import { openNode } from '../open/open-node.ts';
 import type { ApplicationThread, NodeThread, ThreadStart } from './thread-calls.ts';
 import { ThreadChannel, type ThreadPort } from './thread-channel.ts';
+import { WorkerJobs } from './worker-jobs.ts';
+import { RangeWatches, StoreRequests } from './worker-store.ts';
 
 let openedNode: RaftNode | null = null;
 const requests = new StoreRequests();
@@ -73,4 +73,4 @@ const calls: NodeThread = {
 };
 
 const application = new ThreadChannel<ApplicationThread>(parentPort as unknown as ThreadPort, calls);
-const jobs = new RemoteJobs(application);
+const jobs = new WorkerJobs(application);

@@ -11,11 +11,11 @@ import type { RequestedChange } from '../../raft/requests/requested-changes.ts';
 import type { KeyRange } from '../../store/requests.ts';
 import type { BackUpProgress } from '../backup/back-up.ts';
 import type { BackupContents } from '../backup/backup-contents.ts';
-import type { ClientPortStatus } from '../clients/client-port.ts';
-import type { Standalone } from '../member-options.ts';
-import type { OpenNodeOptions } from '../open-node.ts';
+import type { Standalone } from '../base/member-options.ts';
+import type { SentError } from '../base/sent-errors.ts';
+import type { ClientPortStatus } from '../client-port/client-port.ts';
+import type { OpenNodeOptions } from '../open/open-node.ts';
 import type { TransportProblem } from '../transport/transport-problem.ts';
-import type { SentError } from './sent-errors.ts';
 import type { Argument, ResultOf } from './thread-channel.ts';
 
 /** The options that are passed to the worker thread unchanged. */

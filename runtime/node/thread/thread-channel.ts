@@ -4,7 +4,7 @@
  */
 
 import { isBytes } from '../../base/value-kinds.ts';
-import { errorToSend, receivedError, type SentError } from './sent-errors.ts';
+import { errorToSend, receivedError, type SentError } from '../base/sent-errors.ts';
 
 /** The functions that one thread exposes to the other. Each takes at most one argument. */
 type Functions<Names> = { readonly [Name in keyof Names]: (argument: never) => unknown };

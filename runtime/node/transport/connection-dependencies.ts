@@ -3,10 +3,10 @@
 import type { Checksum } from '../../../generated/messages/byte-reader.ts';
 import type { NodeId } from '../../../generated/vocabulary.ts';
 import type { TransportEvents } from '../../raft/transport/transport.ts';
-import type { Network } from '../environment.ts';
-import type { Admission } from '../history/admission.ts';
+import type { Admission } from '../cluster/admission.ts';
+import type { ClusterVersion } from '../cluster/cluster-version.ts';
+import type { Network } from '../system/environment.ts';
 import type { TlsCredentials } from '../tls/credentials.ts';
-import type { ClusterVersion } from '../versions/cluster-version.ts';
 import type { Hello } from './handshake.ts';
 import type { HostLookup } from './host-lookup.ts';
 import type { Meetings } from './meetings.ts';

@@ -3,11 +3,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Card, hasHistory, plansAgree, takesMessage } from '../../../generated/admission-vocabulary.ts';
 import { type NodeId, type PeerMessage, simpleConfiguration } from '../../../generated/vocabulary.ts';
-import type { Admission, Decision } from '../history/admission.ts';
-import * as earlier from '../history/earlier-builds.ts';
-import { asHistory } from '../history/history.ts';
-import { foundsNoneText, mismatchText, type SentCard } from '../history/mismatch.ts';
-import { fromJson, toJson } from '../json.ts';
+import { fromJson, toJson } from '../base/json.ts';
+import type { Admission, Decision } from '../cluster/admission.ts';
+import { asHistory } from '../cluster/history.ts';
+import { foundsNoneText, mismatchText, type SentCard } from '../cluster/mismatch.ts';
+import * as earlier from './earlier-builds.ts';
 import { hostAndPort } from './endpoint.ts';
 import { type PeerQueryOptions, QueryConnection, rejectionOf } from './peer-query.ts';
 import type { PeerAddress } from './tcp-transport-options.ts';

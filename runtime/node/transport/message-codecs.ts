@@ -2,8 +2,8 @@
 
 import type { PeerCodec } from '../../../generated/messages/peer-codec.ts';
 import { MessageEncoder } from '../../raft/transport/message-frame.ts';
-import { messagesOf } from '../versions/cluster-version.ts';
-import { zlibChecksum } from './zlib-checksum.ts';
+import { zlibChecksum } from '../base/zlib-checksum.ts';
+import { messagesOf } from '../cluster/cluster-version.ts';
 
 export class MessageCodecs {
   readonly #wrap: (codec: PeerCodec) => PeerCodec;

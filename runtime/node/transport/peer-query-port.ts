@@ -1,10 +1,10 @@
 /** Serves peer queries on the peer port of a server that is not running yet. */
 
 import type { Socket } from 'node:net';
-import type { Network } from '../environment.ts';
+import { FrameAssembler } from '../base/frame-assembler.ts';
+import type { Network } from '../system/environment.ts';
 import type { TlsCredentials } from '../tls/credentials.ts';
 import { acceptPeersWithTls, listenForPeers } from './accept-peers.ts';
-import { FrameAssembler } from './frame-assembler.ts';
 import type { EarlyRejection } from './incoming-connection.ts';
 import {
   isPeerQuery,

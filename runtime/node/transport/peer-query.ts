@@ -10,11 +10,11 @@ import { ByteWriter } from '../../../generated/messages/byte-writer.ts';
 import { isError } from '../../base/value-kinds.ts';
 import type { Clock, RunningTimer } from '../../raft/clock/clock.ts';
 import { TransportFailedError } from '../../raft/transport/transport.ts';
-import type { Network } from '../environment.ts';
+import { FrameAssembler } from '../base/frame-assembler.ts';
+import type { Network } from '../system/environment.ts';
 import type { TlsCredentials } from '../tls/credentials.ts';
 import { dial, dialFailure } from './dial.ts';
 import { hostAndPort } from './endpoint.ts';
-import { FrameAssembler } from './frame-assembler.ts';
 import { ANONYMOUS, decodeReply, encodeHello } from './handshake.ts';
 import type { PeerAddress } from './tcp-transport-options.ts';
 

@@ -2,7 +2,7 @@
 
 import { Code } from '@connectrpc/connect';
 import { atLeast, type TypesOf, validateOptions, withDefaults } from '../../base/option-checks.ts';
-import type { ServedFaults } from '../../node/faults.ts';
+import type { ServedFaults } from '../../node/base/faults.ts';
 import { systemClock } from '../../node/system/system-clock.ts';
 import { TlsCredentials } from '../../node/tls/credentials.ts';
 import { type TlsOptions, tlsOptions } from '../../node/tls/tls-options.ts';

@@ -4,7 +4,7 @@ import type { NodeId } from '../../../generated/vocabulary.ts';
 import { OutcomeUnknownError } from '../../base/errors.ts';
 import { messageOf } from '../../base/value-kinds.ts';
 import type { RaftNode } from '../../member/raft-node.ts';
-import { fromJson } from '../../node/json.ts';
+import { fromJson } from '../../node/base/json.ts';
 import { type PeerQueryOptions, QueryConnection, rejectionOf } from '../../node/transport/peer-query.ts';
 
 /** Of the queries in api/peers/peer-queries.ts, whose dependencies the library must not import. */

@@ -1,6 +1,6 @@
 /** Random access to the content of a snapshot file. */
 import { createHash } from 'node:crypto';
-import { readFullySync, readingFileSystem } from '../../node/storage/file-system.ts';
+import { readFullySync, readingFileSystem } from '../../node/system/file-system.ts';
 import { progressOf } from './progress.ts';
 
 const CHUNK_BYTES = 1024 ** 2;

@@ -3,7 +3,7 @@ import { existsSync, rmSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { messageOf } from '../../base/value-kinds.ts';
 import { linkTarget } from '../../node/backup/link-target.ts';
-import { createPrivateFile, nodeFileSystem as files, writeAllSync } from '../../node/storage/file-system.ts';
+import { createPrivateFile, nodeFileSystem as files, writeAllSync } from '../../node/system/file-system.ts';
 import { systemEnvironment } from '../../node/system/system-environment.ts';
 import { CommandLineError } from '../command-line/command-errors.ts';
 

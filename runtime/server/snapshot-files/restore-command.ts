@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command, Option } from 'commander';
-import { VOTE_FILE } from '../../node/storage/file-system.ts';
+import { VOTE_FILE } from '../../node/system/file-system.ts';
 import { type Endpoint, hostAndPort, sameEndpoint, urlOf } from '../../node/transport/endpoint.ts';
 import { CommandLineError, say } from '../command-line/command-errors.ts';
 import { loadForCommand } from '../command-line/load-command.ts';

@@ -6,10 +6,10 @@ import type { LogEntry, LogIndex, LogPosition, NodeId, Term } from '../../../gen
 import { DamagedSnapshotError } from '../../base/errors.ts';
 import { codeOf, messageOf } from '../../base/value-kinds.ts';
 import { NodeMachine } from '../../member/node-machine.ts';
-import { VOTE_FILE } from '../../node/storage/file-system.ts';
+import { zlibChecksum } from '../../node/base/zlib-checksum.ts';
 import { readDirectory, type StoredData } from '../../node/storage/read-directory.ts';
+import { VOTE_FILE } from '../../node/system/file-system.ts';
 import { systemClock } from '../../node/system/system-clock.ts';
-import { zlibChecksum } from '../../node/transport/zlib-checksum.ts';
 import { restoreStateMachine } from '../../raft/effects/guarded-snapshots.ts';
 import { raisesVersion } from '../../raft/machine-version.ts';
 import { sealedEntryCodec } from '../../raft/storage/entry-codec.ts';

@@ -6,7 +6,7 @@
 import { closeSync, fstatSync, openSync } from 'node:fs';
 import { DamagedSnapshotError } from '../../base/errors.ts';
 import { codeOf, messageOf } from '../../base/value-kinds.ts';
-import { zlibChecksum } from '../../node/transport/zlib-checksum.ts';
+import { zlibChecksum } from '../../node/base/zlib-checksum.ts';
 import type { MachineState } from '../../store/machine-state.ts';
 import { KeyValueRestoration } from '../../store/snapshot-sink.ts';
 import { CommandLineError } from '../command-line/command-errors.ts';

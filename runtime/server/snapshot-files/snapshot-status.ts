@@ -1,6 +1,6 @@
 /** The output of `raftchart snapshot status`, in the formats of etcdctl. */
 
-import { zlibChecksum } from '../../node/transport/zlib-checksum.ts';
+import { zlibChecksum } from '../../node/base/zlib-checksum.ts';
 import type { ByteString } from '../../store/byte-string.ts';
 import type { KeyValueStore } from '../../store/key-value-store.ts';
 import type { HashResult } from '../../store/results.ts';

@@ -4,8 +4,8 @@
  */
 import { existsSync, readdirSync, realpathSync, renameSync, rmSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { nodeFileSystem as files, VOTE_FILE } from '../../node/storage/file-system.ts';
 import { snapshotPositionOf } from '../../node/storage/snapshots/snapshot-format.ts';
+import { nodeFileSystem as files, VOTE_FILE } from '../../node/system/file-system.ts';
 import { CommandLineError } from '../command-line/command-errors.ts';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;

@@ -34,7 +34,7 @@ function saveCommand(): Command {
 
 async function save(outputDir: string, { dataDir, machines: modules = [] }: SaveFlags): Promise<void> {
   const { saveTables } = await loadForCommand(() => import('../../node/backup/save-tables.ts'));
-  const { loadMachines } = await loadForCommand(() => import('../../node/load-machines.ts'));
+  const { loadMachines } = await loadForCommand(() => import('../../node/open/load-machines.ts'));
   const machines = (await Promise.all(modules.map((path) => loadMachines(pathToFileURL(path).href)))).flat();
   const onProgress = (line: string) => say(visibleText(line));
   const { tables, groups } = await saveTables({ dataDir, outputDir, machines, onProgress }).catch(

@@ -5,7 +5,7 @@ import type { KnownBug, Replacement } from './known-bug.ts';
 const store = 'runtime/member/machines/machine-store.ts';
 const evaluator = 'runtime/member/machines/leader-evaluator.ts';
 const sessions = 'runtime/raft/sessions/session-machine.ts';
-const versions = 'runtime/node/versions/machine-versions.ts';
+const versions = 'runtime/node/data-directory/versions/machine-versions.ts';
 
 /** Lets `early(effect)` in the evaluator respond to a call without an entry. */
 const earlyResponses: readonly Replacement[] = [

@@ -12,9 +12,9 @@ import {
   simpleConfiguration,
   type Term,
 } from '../../../generated/vocabulary.ts';
+import { zlibChecksum } from '../../../runtime/node/base/zlib-checksum.ts';
 import { FileStorage } from '../../../runtime/node/storage/file-storage.ts';
 import { roundUpToDiskBlock } from '../../../runtime/node/storage/sectors.ts';
-import { zlibChecksum } from '../../../runtime/node/transport/zlib-checksum.ts';
 import { sealedEntryCodec } from '../../../runtime/raft/storage/entry-codec.ts';
 import { continuesSnapshot } from '../../../runtime/raft/storage/snapshot-continuity.ts';
 import type { DiskImage } from '../../../runtime/raft/storage/storage.ts';

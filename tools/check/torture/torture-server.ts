@@ -3,7 +3,7 @@
 import { cpSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { DiskFileContent } from '../../../runtime/node/disks/disk-file.ts';
+import type { DiskFileContent } from '../../../runtime/node/data-directory/disks/disk-file.ts';
 import { urlOf } from '../../../runtime/node/transport/endpoint.ts';
 import type { ServerReport } from '../../../runtime/server/command-line/serve/parent-reports.ts';
 import { LocalServer } from '../../../runtime/server/command-line/start/local-server.ts';

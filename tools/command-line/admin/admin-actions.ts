@@ -3,18 +3,22 @@
 import { NoLeaderError, RaftError } from '../../../runtime/base/errors.ts';
 import { messageOf } from '../../../runtime/base/value-kinds.ts';
 import { jsonLine, visibleText } from '../../../runtime/base/visible-text.ts';
-import {
-  type AdminOptions,
-  askCluster,
-  throwIfSeveralHistories,
-} from '../../../runtime/node/admin/admin-client.ts';
-import type { AdminOutput, AdminRequest } from '../../../runtime/node/admin/admin-commands.ts';
-import type { AdminStatus } from '../../../runtime/node/admin/admin-status.ts';
-import type { Collection, Entry } from '../../../runtime/node/admin/stored-keys.ts';
 import { checkBackup, saveBackup } from '../../../runtime/node/backup/backup-contents.ts';
 import type { BackupSink } from '../../../runtime/node/backup/backup-file.ts';
 import { restoreBackup } from '../../../runtime/node/backup/restore-backup.ts';
 import type { RestoreProgress } from '../../../runtime/node/backup/restore-table.ts';
+import type { AdminStatus } from '../../../runtime/node/client-port/admin/admin-status.ts';
+import {
+  type AdminOptions,
+  askCluster,
+  throwIfSeveralHistories,
+} from '../../../runtime/node/clients/admin-client.ts';
+import type {
+  AdminOutput,
+  AdminRequest,
+  Collection,
+  Entry,
+} from '../../../runtime/node/clients/admin-protocol.ts';
 import { systemEnvironment } from '../../../runtime/node/system/system-environment.ts';
 import { readTextFile } from '../../../runtime/node/text-files/read-text-file.ts';
 import { CommandLineError } from '../../../runtime/server/command-line/command-errors.ts';

@@ -3,7 +3,7 @@
 import { addressIn, chartIn, idIn } from '../../../runtime/actors/addresses.ts';
 import type { Store } from '../../../runtime/actors/committer.ts';
 import { type ActorProblem, problemOf } from '../../../runtime/actors/problems.ts';
-import type { ActorStoreCall } from '../../../runtime/node/admin/actor-calls.ts';
+import type { ActorStoreCall } from '../../../runtime/node/clients/admin-protocol.ts';
 import { CommandLineError } from '../../../runtime/server/command-line/command-errors.ts';
 import { loadForCommand } from '../../../runtime/server/command-line/load-command.ts';
 import { columns } from './admin-tables.ts';

@@ -1,9 +1,9 @@
 /** Formats the results of `raftchart admin` for people. */
 
 import { visibleText } from '../../../runtime/base/visible-text.ts';
-import type { AdminStatus } from '../../../runtime/node/admin/admin-status.ts';
 import type { BackupContents } from '../../../runtime/node/backup/backup-contents.ts';
-import { describeHistory, type History } from '../../../runtime/node/history/history.ts';
+import type { AdminStatus } from '../../../runtime/node/client-port/admin/admin-status.ts';
+import { describeHistory, type History } from '../../../runtime/node/cluster/history.ts';
 import { padded, widthOf } from '../../lib/terminal/text-width.ts';
 import { bytesText } from '../top/table.ts';
 

@@ -17,7 +17,7 @@ const contexts: Readonly<Record<string, { readonly code: string; readonly file: 
   followerProgress: { code: '({ input }) => input', file: 'spec/rules/replication.ts' },
   lockRequest: { code: '({ input }) => input', file: 'runtime/member/locks/locks.ts' },
   migration: { code: '({ input }) => input', file: 'runtime/tables/migration.ts' },
-  admission: { code: '({ input }) => input', file: 'runtime/node/history/admission.ts' },
+  admission: { code: '({ input }) => input', file: 'runtime/node/cluster/admission.ts' },
 };
 
 /** The timers that the election timeout sets, with the numbers that stand for them in XState. */

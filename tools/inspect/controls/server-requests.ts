@@ -1,6 +1,6 @@
 /** Requests to one server: faults, triggers, puts and reads. A rejected request throws the server's error. */
 
-import type { FaultRequest } from '../../../runtime/node/faults.ts';
+import type { FaultRequest } from '../../../runtime/node/base/faults.ts';
 import {
   ClusterClient,
   reasonOf,

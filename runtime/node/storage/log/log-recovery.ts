@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { DamagedStorageError } from '../../../raft/storage/storage-errors.ts';
-import { type FileSystem, readFullySync, writeAllSync } from '../file-system.ts';
+import { type FileSystem, readFullySync, writeAllSync } from '../../system/file-system.ts';
 import { SHARED_BLOCKS_FORMAT } from '../format-version.ts';
 import { DISK_BLOCK_BYTES, isBlank, roundUpToDiskBlock, SECTOR_BYTES } from '../sectors.ts';
 import type { SyncRecord } from '../sync-record.ts';

@@ -6,7 +6,7 @@
 import type { LogEntry, LogIndex, LogPosition, Term } from '../../../../generated/vocabulary.ts';
 import type { EntryCodec } from '../../../raft/storage/entry-codec.ts';
 import { DamagedStorageError } from '../../../raft/storage/storage-errors.ts';
-import type { FileSystem } from '../file-system.ts';
+import type { FileSystem } from '../../system/file-system.ts';
 import { SHARED_BLOCKS_FORMAT } from '../format-version.ts';
 import { isBlank, isBlankSector, paddedTo, SECTOR_BYTES } from '../sectors.ts';
 import {

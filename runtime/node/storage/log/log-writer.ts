@@ -15,7 +15,7 @@ import {
   type WriteRequest,
   writeAll,
   writeAllSync,
-} from '../file-system.ts';
+} from '../../system/file-system.ts';
 import { DISK_BLOCK_BYTES } from '../sectors.ts';
 import { BatchBuffer, type BatchContent, type BatchSequence } from './batch-format.ts';
 import type { LogDirectory, RecoveredLog } from './log-recovery.ts';

@@ -9,7 +9,7 @@ import {
   ShortageError,
   StorageFailedError,
 } from '../../../raft/storage/storage-errors.ts';
-import { type FileSystem, readFullySync } from '../file-system.ts';
+import { type FileSystem, readFullySync } from '../../system/file-system.ts';
 import { DISK_BLOCK_BYTES } from '../sectors.ts';
 import { bodyChecksum, HEADER_BYTES, readBatchHeader, restorePart, withoutMarkers } from './batch-format.ts';
 

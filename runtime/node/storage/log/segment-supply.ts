@@ -2,9 +2,9 @@
 
 import { join } from 'node:path';
 import { isFullDisk, isShortage } from '../../../raft/storage/storage-errors.ts';
-import { type FileSystem, unlessShortage, writeAll } from '../file-system.ts';
+import { type FileSystem, unlessShortage, writeAll } from '../../system/file-system.ts';
+import { syncInSteps } from '../../system/slow-syncs.ts';
 import { DISK_BLOCK_BYTES } from '../sectors.ts';
-import { syncInSteps } from '../slow-syncs.ts';
 import type { LogDirectory } from './log-recovery.ts';
 import { segmentHeaderBlock, segmentName } from './segment-header.ts';
 

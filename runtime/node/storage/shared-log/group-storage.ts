@@ -16,11 +16,12 @@ import {
   ShortageError,
   StorageFailedError,
 } from '../../../raft/storage/storage-errors.ts';
-import type { FileSystem } from '../file-system.ts';
+import type { FileSystem } from '../../system/file-system.ts';
+import { VOTE_FILE } from '../../system/file-system.ts';
 import type { StorageIdentity } from '../log/segment-header.ts';
 import { removeLeftovers } from '../log/segment-supply.ts';
 import { SnapshotDirectory } from '../snapshots/snapshot-directory.ts';
-import { VOTE_FILE, VoteFile } from '../vote-file.ts';
+import { VoteFile } from '../vote-file.ts';
 import type { GroupLog } from './group-log.ts';
 import type { SharedLog } from './shared-log.ts';
 

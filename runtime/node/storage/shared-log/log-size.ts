@@ -3,7 +3,7 @@
 import { ByteReader } from '../../../../generated/messages/byte-reader.ts';
 import { type LogEntry, type LogIndex, LogRecord, type Term } from '../../../../generated/vocabulary.ts';
 import type { EntryCodec, OpenedEntry } from '../../../raft/storage/entry-codec.ts';
-import { zlibChecksum } from '../../transport/zlib-checksum.ts';
+import { zlibChecksum } from '../../base/zlib-checksum.ts';
 import { roundUpToDiskBlock } from '../sectors.ts';
 
 /** The approximate size of an encoded entry without its command. */

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { continuesSnapshot } from '../../../raft/storage/snapshot-continuity.ts';
 import { StorageFailedError } from '../../../raft/storage/storage-errors.ts';
-import { readingFileSystem as files } from '../file-system.ts';
+import { readingFileSystem as files } from '../../system/file-system.ts';
 import type { StoredData } from '../read-directory.ts';
 import { SnapshotDirectory } from '../snapshots/snapshot-directory.ts';
 import type { GroupLog } from './group-log.ts';

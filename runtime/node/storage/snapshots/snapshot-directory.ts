@@ -13,10 +13,10 @@ import {
   ShortageError,
   StorageFailedError,
 } from '../../../raft/storage/storage-errors.ts';
-import { type FileSystem, readFullySync, unlessShortage, writeAll } from '../file-system.ts';
+import { type FileSystem, readFullySync, unlessShortage, writeAll } from '../../system/file-system.ts';
+import { syncInSteps } from '../../system/slow-syncs.ts';
 import { formatsOf } from '../format-version.ts';
 import { checkOwner, type StorageIdentity } from '../log/segment-header.ts';
-import { syncInSteps } from '../slow-syncs.ts';
 import {
   BLOCK_BYTES,
   blockChecksum,

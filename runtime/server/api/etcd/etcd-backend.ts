@@ -1,7 +1,7 @@
 /** What the API server needs from a node. `raftBackend` implements it; the command line adds `space`. */
 
+import type { VersionReport } from '../../../node/data-directory/versions/machine-versions.ts';
 import type { Metric } from '../../../node/metrics/metric-text.ts';
-import type { VersionReport } from '../../../node/versions/machine-versions.ts';
 import type { Cancellation } from '../../../raft/requests/client-requests.ts';
 import type { SnapshotSource } from '../../../raft/state-machine.ts';
 import type { Access, ReadableAuth } from '../../../store/auth/auth-state.ts';

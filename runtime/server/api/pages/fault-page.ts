@@ -3,8 +3,8 @@
 import { Code } from '@connectrpc/connect';
 import * as z from 'zod';
 import { RaftError } from '../../../base/errors.ts';
-import type { FaultRequest, ServedFaults } from '../../../node/faults.ts';
-import { fromJson } from '../../../node/json.ts';
+import type { FaultRequest, ServedFaults } from '../../../node/base/faults.ts';
+import { fromJson } from '../../../node/base/json.ts';
 import type { CallRequest, CallResponse } from '../http/call.ts';
 import { errorBody, sendJson } from '../http/gateway/json-gateway.ts';
 import { readBody } from '../http/request-body.ts';

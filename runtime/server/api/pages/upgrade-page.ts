@@ -6,7 +6,7 @@
 import { Code, ConnectError } from '@connectrpc/connect';
 import * as z from 'zod';
 import { RaftError } from '../../../base/errors.ts';
-import { fromJson } from '../../../node/json.ts';
+import { fromJson } from '../../../node/base/json.ts';
 import type { EtcdBackend } from '../etcd/etcd-backend.ts';
 import { connectErrorOf } from '../etcd/etcd-errors.ts';
 import type { CallRequest, CallResponse } from '../http/call.ts';

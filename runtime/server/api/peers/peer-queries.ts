@@ -5,8 +5,8 @@
 
 import { Code, ConnectError } from '@connectrpc/connect';
 import * as z from 'zod';
-import { asStanding, withoutHistory } from '../../../node/history/standing.ts';
-import { fromJson } from '../../../node/json.ts';
+import { fromJson } from '../../../node/base/json.ts';
+import { asStanding, withoutHistory } from '../../../node/cluster/standing.ts';
 import type { DataHash } from '../etcd/corruption/background-hash.ts';
 
 const membersSchema = z.array(

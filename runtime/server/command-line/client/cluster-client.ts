@@ -4,7 +4,7 @@ import { type RequestOptions, request } from 'node:https';
 import { Readable } from 'node:stream';
 import { codeOf, isError, messageOf } from '../../../base/value-kinds.ts';
 import { visibleText } from '../../../base/visible-text.ts';
-import { fromJson } from '../../../node/json.ts';
+import { fromJson } from '../../../node/base/json.ts';
 import { reloadingAuthority } from '../../../node/tls/certificate-files.ts';
 import { TlsCredentials } from '../../../node/tls/credentials.ts';
 import { connectTrusting } from '../../../node/tls/same-name-authorities.ts';

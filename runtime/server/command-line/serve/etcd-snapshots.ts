@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import { Code, ConnectError } from '@connectrpc/connect';
 import type { Logger } from 'pino';
 import { messageOf } from '../../../base/value-kinds.ts';
-import { makeDirectory } from '../../../node/storage/file-system.ts';
+import { makeDirectory } from '../../../node/system/file-system.ts';
 import type { ConvertSnapshot } from '../../api/etcd/etcd-backend.ts';
 
 /**

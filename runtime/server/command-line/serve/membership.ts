@@ -6,8 +6,8 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
-import { clusterIdOf } from '../../../node/identity/cluster-id.ts';
-import { readIdentity } from '../../../node/identity/identity-file.ts';
+import { clusterIdOf } from '../../../node/cluster/cluster-id.ts';
+import { readIdentity } from '../../../node/data-directory/identity/identity-file.ts';
 import { systemEnvironment } from '../../../node/system/system-environment.ts';
 import {
   addressIn,

@@ -3,7 +3,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { Logger } from 'pino';
-import { VOTE_FILE } from '../../../node/storage/file-system.ts';
+import { VOTE_FILE } from '../../../node/system/file-system.ts';
 import { CommandLineError } from '../command-errors.ts';
 import type { ServeSettings } from '../settings/serve-settings.ts';
 import { DEFAULTS_PREFIX } from '../settings/setting-table.ts';

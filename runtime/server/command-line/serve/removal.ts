@@ -3,9 +3,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { membersOf } from '../../../../generated/vocabulary.ts';
 import type { RaftNode } from '../../../member/raft-node.ts';
-import { standingOf, witnessIn } from '../../../node/history/earlier-builds.ts';
-import { type HistoryKeeper, historyKeepers } from '../../../node/history/history-keeper.ts';
-import { addressOfPeer, tlsOfNode } from '../../../node/open-node.ts';
+import { type HistoryKeeper, historyKeepers } from '../../../node/data-directory/history-keeper.ts';
+import { addressOfPeer, tlsOfNode } from '../../../node/open/open-node.ts';
+import { standingOf, witnessIn } from '../../../node/transport/earlier-builds.ts';
 import { addressIn } from '../../../node/transport/endpoint.ts';
 import type { NodeStatus } from '../../../raft/node-status.ts';
 import { decodeMembers, decodeWitness, type Witness } from '../../api/peers/peer-queries.ts';

@@ -2,7 +2,7 @@
 
 import type { NodeStoppedError, RaftError } from '../../../base/errors.ts';
 import { codeOf, isError, messageOf } from '../../../base/value-kinds.ts';
-import { ClientPortError } from '../../../node/clients/open-client-port.ts';
+import { ClientPortError } from '../../../node/client-port/open-client-port.ts';
 import { type Endpoint, hostAndPort } from '../../../node/transport/endpoint.ts';
 import {
   ForeignStorageError,

@@ -2,9 +2,9 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { fromJson } from '../../../node/json.ts';
-import { nodeFileSystem as files } from '../../../node/storage/file-system.ts';
+import { fromJson } from '../../../node/base/json.ts';
 import { VoteFile } from '../../../node/storage/vote-file.ts';
+import { nodeFileSystem as files } from '../../../node/system/file-system.ts';
 
 /**
  * The token with which the directory was written. Undefined if it cannot be read, which opening the node then

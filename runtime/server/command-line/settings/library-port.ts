@@ -1,7 +1,7 @@
 /** --listen-library-url: the port for `raftchart/client`. It serves locks and maps, not etcd's keys. */
 
 import { messageOf } from '../../../base/value-kinds.ts';
-import type { ClientPortOptions } from '../../../node/clients/open-client-port.ts';
+import type { ClientPortOptions } from '../../../node/client-port/open-client-port.ts';
 import { readTextFile } from '../../../node/text-files/read-text-file.ts';
 import { isSelfSigned, type TlsOptions } from '../../../node/tls/tls-options.ts';
 import { hostAndPort, isThisMachine, urlOf } from '../../../node/transport/endpoint.ts';

@@ -2,7 +2,7 @@
 
 import { type ChildProcess, fork } from 'node:child_process';
 import { closeSync, constants, fstatSync, readFileSync } from 'node:fs';
-import { openDataFile } from '../../../node/storage/file-system.ts';
+import { openDataFile } from '../../../node/system/file-system.ts';
 import { signalServer } from '../../../node/system/windows.ts';
 import type { ServerReport } from '../serve/parent-reports.ts';
 import type { Environment } from '../settings/environment-settings.ts';

@@ -3,8 +3,8 @@
 import { join } from 'node:path';
 import { messageOf } from '../../../base/value-kinds.ts';
 import { visibleLines } from '../../../base/visible-text.ts';
-import { type Identity, readIdentity } from '../../../node/identity/identity-file.ts';
-import { makeDirectory } from '../../../node/storage/file-system.ts';
+import { type Identity, readIdentity } from '../../../node/data-directory/identity/identity-file.ts';
+import { makeDirectory } from '../../../node/system/file-system.ts';
 import { systemEnvironment } from '../../../node/system/system-environment.ts';
 import type { User } from '../client/client-settings.ts';
 import { CommandLineError, EXIT_REFUSED, say } from '../command-errors.ts';

@@ -6,8 +6,8 @@ import { createPeerCodec } from '../../../../generated/messages/peer-codec.ts';
 import { refusePeerMessage } from '../../../../generated/messages/refuse-messages.ts';
 import type { PeerMessage } from '../../../../generated/vocabulary.ts';
 import { crc32 } from '../../../../runtime/base/checksum.ts';
-import { FrameAssembler } from '../../../../runtime/node/transport/frame-assembler.ts';
-import { zlibChecksum } from '../../../../runtime/node/transport/zlib-checksum.ts';
+import { FrameAssembler } from '../../../../runtime/node/base/frame-assembler.ts';
+import { zlibChecksum } from '../../../../runtime/node/base/zlib-checksum.ts';
 import {
   FrameBuilder,
   FrameReader,

@@ -1,7 +1,7 @@
 /** Snapshots of the key-value store, from a leader or from the disk. */
 
 import { DamagedSnapshotError } from '../../../../runtime/base/errors.ts';
-import { zlibChecksum } from '../../../../runtime/node/transport/zlib-checksum.ts';
+import { zlibChecksum } from '../../../../runtime/node/base/zlib-checksum.ts';
 import { KeyValueMachine } from '../../../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../../../runtime/store/request-encoding.ts';
 import type { KvRequest } from '../../../../runtime/store/requests.ts';

@@ -1,5 +1,5 @@
 /**
- * One disk of a server in the model of admission. It runs the chart as runtime/node/history/admission.ts
+ * One disk of a server in the model of admission. It runs the chart as runtime/node/cluster/admission.ts
  * does.
  */
 

@@ -5,7 +5,7 @@ import { SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
 import { openMachine } from '../../../../runtime/member/machines/open-machine.ts';
 import type { NodeWithStore } from '../../../../runtime/member/maps/shared-map.ts';
 import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
-import { machineVersionsOf } from '../../../../runtime/node/open-node.ts';
+import { machineVersionsOf } from '../../../../runtime/node/open/open-node.ts';
 import type { SeededRandom } from '../../../lib/seeded-random.ts';
 import type { Program } from '../hosts/calling-program.ts';
 import type { ClientProgram } from '../hosts/client-program.ts';

@@ -3,10 +3,10 @@
 import { resolve } from 'node:path';
 import { RaftHost } from '../../../../runtime/groups/raft-host.ts';
 import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
-import { askCluster } from '../../../../runtime/node/admin/admin-client.ts';
-import type { AdminRequest } from '../../../../runtime/node/admin/admin-commands.ts';
 import { saveBackup } from '../../../../runtime/node/backup/backup-contents.ts';
 import type { BackupSink } from '../../../../runtime/node/backup/backup-file.ts';
+import { askCluster } from '../../../../runtime/node/clients/admin-client.ts';
+import type { AdminRequest } from '../../../../runtime/node/clients/admin-protocol.ts';
 import { openTable } from '../../../../runtime/tables/table.ts';
 import { ADMIN_SECRET, type ClientProgram, PORTS } from '../hosts/client-program.ts';
 import { ignoreRaftError } from '../restore-check.ts';

@@ -6,7 +6,7 @@ import {
   RaftError,
   RequestTooLargeError,
 } from '../../../../runtime/base/errors.ts';
-import type { Environment } from '../../../../runtime/node/environment.ts';
+import type { Environment } from '../../../../runtime/node/system/environment.ts';
 import { DifferentPartsError, NoSpaceError } from '../../../../runtime/tables/table-errors.ts';
 import type { Life } from '../life.ts';
 import type { World } from '../world.ts';

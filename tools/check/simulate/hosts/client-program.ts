@@ -1,7 +1,7 @@
 /** The machine of the operator and of the clients, which are no members. It never fails. */
 
-import { askCluster } from '../../../../runtime/node/admin/admin-client.ts';
-import type { AdminRequest } from '../../../../runtime/node/admin/admin-commands.ts';
+import { askCluster } from '../../../../runtime/node/clients/admin-client.ts';
+import type { AdminRequest } from '../../../../runtime/node/clients/admin-protocol.ts';
 import { connectIn } from '../../../../runtime/node/clients/connect.ts';
 import type { RaftClient } from '../../../../runtime/node/clients/raft-client.ts';
 import type { Life } from '../life.ts';

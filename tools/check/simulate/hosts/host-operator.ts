@@ -2,7 +2,7 @@
 
 import { membersOf } from '../../../../generated/vocabulary.ts';
 import { SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
-import type { AdminRequest } from '../../../../runtime/node/admin/admin-commands.ts';
+import type { AdminRequest } from '../../../../runtime/node/clients/admin-protocol.ts';
 import { dropTable } from '../../../../runtime/tables/drop-table.ts';
 import { openTable, type Table } from '../../../../runtime/tables/table.ts';
 import { TableDroppedError } from '../../../../runtime/tables/table-errors.ts';

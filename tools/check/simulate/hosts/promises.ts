@@ -4,7 +4,7 @@
  */
 
 import { DIRECTORY, RaftHost, SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
-import type { AdminStatus } from '../../../../runtime/node/admin/admin-status.ts';
+import type { AdminStatus } from '../../../../runtime/node/client-port/admin/admin-status.ts';
 import { SHARD_GROUP_PREFIX, tablesOfHosts } from '../../../../runtime/tables/host-tables.ts';
 import { activeShards } from '../../../../runtime/tables/table-record.ts';
 import type { ClientProgram } from './client-program.ts';

@@ -1,8 +1,8 @@
 /** The files of a machine. Syncs take time, calls can fail, and a power loss drops unsynced data. */
 
 import { dirname, parse, resolve } from 'node:path';
-import type { BackupFiles } from '../../../../runtime/node/environment.ts';
 import { SECTOR_BYTES } from '../../../../runtime/node/storage/sectors.ts';
+import type { BackupFiles } from '../../../../runtime/node/system/environment.ts';
 import { failure, type MemoryFile, MemoryFiles } from '../../../../runtime/node/testing/memory-files.ts';
 import type { SeededRandom } from '../../../lib/seeded-random.ts';
 import type { Life } from '../life.ts';

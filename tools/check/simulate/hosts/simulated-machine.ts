@@ -1,6 +1,6 @@
 /** One machine: an address, a disk and two clocks. Each process on it gets an `Environment`. */
 
-import type { Environment } from '../../../../runtime/node/environment.ts';
+import type { Environment } from '../../../../runtime/node/system/environment.ts';
 import type { SocketOwner } from '../../../../runtime/node/testing/memory-sockets.ts';
 import type { SeededRandom } from '../../../lib/seeded-random.ts';
 import { Life } from '../life.ts';

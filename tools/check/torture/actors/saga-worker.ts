@@ -8,7 +8,7 @@ import { actorStore, openActors } from '../../../../runtime/entry-points/actors.
 import { RaftError, type StateMap } from '../../../../runtime/entry-points/raftchart.ts';
 import { handlersOf } from '../../../../runtime/member/machines/define-machine.ts';
 import { connect } from '../../../../runtime/node/clients/connect.ts';
-import { type OpenNodeOptions, openNode } from '../../../../runtime/node/open-node.ts';
+import { type OpenNodeOptions, openNode } from '../../../../runtime/node/open/open-node.ts';
 import type { Outcome } from '../../workload/store.ts';
 import { fail, serve, workerOptions } from '../worker-side.ts';
 

@@ -6,9 +6,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { connect, openMachine, openMap } from '../../../../runtime/entry-points/client.ts';
 import { isTransient } from '../../../../runtime/member/named-job.ts';
-import { askCluster } from '../../../../runtime/node/admin/admin-client.ts';
 import { replaceBackup } from '../../../../runtime/node/backup/backup-file.ts';
 import { restoreBackup } from '../../../../runtime/node/backup/restore-backup.ts';
+import { askCluster } from '../../../../runtime/node/clients/admin-client.ts';
 import { systemEnvironment } from '../../../../runtime/node/system/system-environment.ts';
 import { freePortRun } from '../../../../runtime/server/command-line/start/cluster-ports.ts';
 import { CONNECT_CLIENT, CONNECT_MEMBER } from '../../../build/built-program.ts';

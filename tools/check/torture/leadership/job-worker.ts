@@ -6,7 +6,7 @@
 import { appendFileSync, existsSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Leadership, RaftError } from '../../../../runtime/entry-points/raftchart.ts';
-import { openNode } from '../../../../runtime/node/open-node.ts';
+import { openNode } from '../../../../runtime/node/open/open-node.ts';
 import { report, serve, workerOptions } from '../worker-side.ts';
 import { type Holding, TICK_MS, type WorkerOptions, type WorkerReport } from './job-messages.ts';
 

@@ -4,7 +4,7 @@
  */
 
 import { estimateP99Ms, Histogram, type HistogramBuckets } from '../../../../base/histogram.ts';
-import { diskSyncs } from '../../../../node/storage/disk-syncs.ts';
+import { diskSyncs } from '../../../../node/system/disk-syncs.ts';
 import type { ServedNodeStatus } from '../../etcd/etcd-backend.ts';
 import type { CallCounters } from './call-counters.ts';
 

@@ -1,0 +1,114 @@
+/** The result of `raftchart admin status`. */
+
+import { membersOf } from '../../../../generated/vocabulary.ts';
+import { NotLeaderError } from '../../../base/errors.ts';
+import { RaftHost } from '../../../groups/raft-host.ts';
+import { describeProblem, type HealthProblem } from '../../../member/health.ts';
+import type { RaftNode } from '../../../member/raft-node.ts';
+import { tablesOfHosts } from '../../../tables/host-tables.ts';
+import { clusterStatus, type TablesStatus } from '../../../tables/tables-status.ts';
+import type { History } from '../../cluster/history.ts';
+import { historyKeepers } from '../../data-directory/history-keeper.ts';
+import { actorProblems } from './actor-calls.ts';
+import { healthOfMembers } from './member-health.ts';
+
+export interface AdminTarget {
+  readonly member: RaftNode | RaftHost;
+  /** Why this member has last rejected each peer, or was rejected by it. */
+  readonly rejections: ReadonlyMap<string, string>;
+}
+
+export interface AdminStatus extends Partial<Pick<TablesStatus, 'hosts' | 'tables' | 'isSettled'>> {
+  /** The member that has responded. */
+  readonly member: string;
+  /** The version of the package that it runs. Members of version 0.1.0 omit it. */
+  readonly raftchartVersion?: string;
+  /** Null until the member knows it. Earlier releases omit it. */
+  readonly history?: History | null;
+  /** On hosts, the next four fields describe the group of locks, maps and typed machines. */
+  readonly leader: string | null;
+  readonly term: number;
+  readonly storeBytes: number;
+  readonly members: readonly {
+    readonly id: string;
+    readonly role: 'leader' | 'follower' | 'learner';
+    readonly address: string;
+    readonly isConnected: boolean;
+    /** The leader's entries that the member lacks. Null unless the leader has responded. */
+    readonly lag: number | null;
+  }[];
+  readonly problems: readonly string[];
+}
+
+export async function adminStatus(target: AdminTarget, atLeader: boolean): Promise<AdminStatus> {
+  const status = await groupStatus(target, atLeader);
+  const admission = historyKeepers.get(target.member)?.admission;
+  // A restored server that lacks the first snapshot knows no members, and a stranger need not be one.
+  const isNamed = (text: string) => status.problems.some((problem) => problem.includes(text));
+  const mismatches = [...(admission?.mismatches().values() ?? [])].filter((text) => !isNamed(text));
+  return { ...status, history: admission?.history ?? null, problems: [...status.problems, ...mismatches] };
+}
+
+async function groupStatus({ member, rejections }: AdminTarget, atLeader: boolean): Promise<AdminStatus> {
+  const node = member instanceof RaftHost ? await member.sharedNode() : member;
+  if (atLeader && node.status().leaderId !== node.id) throw new NotLeaderError('it is not the leader');
+  const ofStore = [...(node.isStoreFull ? [FULL] : []), ...actorProblems(node)];
+  if (member instanceof RaftHost) {
+    if (member.joinExisting && !tablesOfHosts.has(member)) {
+      const advice =
+        'It does so once it uses a table, lock or map. Check that it reaches a host in its peers.';
+      return { ...statusOf(node), problems: [`${member.id} has not joined the cluster. ${advice}`] };
+    }
+    const { hosts, tables, isSettled, problems } = await clusterStatus(member, { withOwnGroups: true });
+    return { ...statusOf(node), hosts, tables, isSettled, problems: [...problems, ...ofStore] };
+  }
+  const health = await healthOfMembers(node);
+  const status = statusOf(node);
+  return { ...status, problems: [...ofStore, ...memberProblems(status, health, rejections)] };
+}
+
+const FULL =
+  'Maps and typed machines are at their quota, and refuse new data. Delete keys, or raise quotaBytes.';
+
+function statusOf(node: RaftNode): Omit<AdminStatus, 'problems'> {
+  const { leaderId, currentTerm, configuration, followers, lastLogIndex, raftchartVersion } = node.status();
+  const leads = leaderId === node.id;
+  const members = membersOf(configuration).map((id) => {
+    const following = configuration.voters.includes(id) ? 'follower' : 'learner';
+    const { matchIndex = lastLogIndex } = followers[id] ?? {};
+    return {
+      id,
+      role: id === leaderId ? 'leader' : following,
+      address: configuration.addresses.find((each) => each.id === id)?.address ?? '',
+      isConnected: id === node.id || node.isReachable(id),
+      // A new leader knows nothing about a member that is down.
+      lag: leads && matchIndex > 0 ? lastLogIndex - matchIndex : null,
+    } as const;
+  });
+  const storeBytes = node.sharedStore.liveBytes;
+  return { member: node.id, raftchartVersion, leader: leaderId, term: currentTerm, storeBytes, members };
+}
+
+function memberProblems(
+  { member, leader, members }: Omit<AdminStatus, 'problems'>,
+  health: ReadonlyMap<string, HealthProblem | null>,
+  rejections: AdminTarget['rejections'],
+): readonly string[] {
+  const waiting =
+    'It waits for its data. If it is new, run add-member. After a restore, start the member whose id sorts first.';
+  const withoutQuorum = 'Start a majority of the voters. If they are gone for good, restore a backup.';
+  const rejected = (id: string) =>
+    rejections.has(id) && `${id} is not connected, and was rejected: ${rejections.get(id)}`;
+  return [
+    leader === null && `${member} knows no leader. ${members.length === 0 ? waiting : withoutQuorum}`,
+    ...[...health].map(
+      ([id, problem]) =>
+        problem !== null && (problem !== 'noLeader' || leader !== null) && describeProblem(id, problem),
+    ),
+    ...members.map(
+      ({ id, isConnected }) =>
+        !isConnected &&
+        (rejected(id) || `${id} is not connected. Start it, or remove it if its disk is gone for good.`),
+    ),
+  ].filter((problem) => problem !== false);
+}

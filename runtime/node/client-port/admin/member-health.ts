@@ -1,0 +1,38 @@
+/** Asks the members of a cluster of nodes whether they are healthy. Hosts put that into their reports. */
+
+import { membersOf, type NodeId } from '../../../../generated/vocabulary.ts';
+import type { HealthProblem } from '../../../member/health.ts';
+import type { RaftNode } from '../../../member/raft-node.ts';
+import { fromJson, toJson } from '../../base/json.ts';
+import { rejectionOf } from '../../transport/peer-query.ts';
+
+type QueryPeer = (peer: NodeId, query: Uint8Array, timeoutMs: number) => Promise<Uint8Array>;
+
+const QUERY_TIMEOUT_MS = 2000;
+
+/** How each node of `openNode` queries its peers. */
+export const peerQueries = new WeakMap<RaftNode, QueryPeer>();
+
+/** Handles a health query from a peer. Returns null for any other query. */
+export function answerHealthQuery(node: RaftNode, query: Uint8Array): Uint8Array | null {
+  return Object(fromJson(query)).ask === 'health' ? toJson({ problem: node.healthProblem }) : null;
+}
+
+/** The problem of `node` and of each connected member, or null for a healthy one. */
+export async function healthOfMembers(node: RaftNode): Promise<ReadonlyMap<string, HealthProblem | null>> {
+  const connected = membersOf(node.status().configuration).filter(
+    (id) => id !== node.id && node.isReachable(id),
+  );
+  const others = await Promise.all(connected.map(async (id) => [id, await problemOf(node, id)] as const));
+  return new Map([[node.id, node.healthProblem], ...others]);
+}
+
+async function problemOf(node: RaftNode, peer: NodeId): Promise<HealthProblem | null> {
+  try {
+    const response = await peerQueries.get(node)?.(peer, toJson({ ask: 'health' }), QUERY_TIMEOUT_MS);
+    return Object(response && fromJson(response)).problem ?? null;
+  } catch (thrown) {
+    // An earlier release rejects the query, and is judged by its connection alone.
+    return rejectionOf(thrown) === undefined ? 'silent' : null;
+  }
+}

@@ -1,0 +1,261 @@
+/** The option `clients` of a member: listens for clients on a TCP port, with or without TLS. */
+
+import { once } from 'node:events';
+import { isIP, type Server, type Socket } from 'node:net';
+import { invalidArgument, type TypesOf, withDefaults } from '../../base/option-checks.ts';
+import { messageOf } from '../../base/value-kinds.ts';
+import type { RaftHost } from '../../groups/raft-host.ts';
+import type { RaftNode } from '../../member/raft-node.ts';
+import { TransportFailedError } from '../../raft/transport/transport.ts';
+import {
+  type Connection,
+  type ConnectionEvents,
+  checkSecret,
+  MAX_REQUEST_BYTES,
+} from '../clients/protocol.ts';
+import { socketConnection } from '../clients/socket-connection.ts';
+import { historyKeepers } from '../data-directory/history-keeper.ts';
+import { openFiles } from '../system/open-files.ts';
+import { environmentOf } from '../system/system-environment.ts';
+import { TlsCredentials } from '../tls/credentials.ts';
+import { TlsAcceptor } from '../tls/tls-acceptor.ts';
+import { isSelfSigned, type TlsOptions, tlsOptions } from '../tls/tls-options.ts';
+import { REJECTIONS } from '../transport/default-callbacks.ts';
+import { addressIn, addressOf, hostAndPort, isThisMachine } from '../transport/endpoint.ts';
+import type { PeerAddress } from '../transport/tcp-transport-options.ts';
+import type { TransportProblem } from '../transport/transport-problem.ts';
+import { type ClientLimits, defaultClientLimits } from './client-calls.ts';
+import {
+  type AdminAccess,
+  ClientPort,
+  type ClientPortDependencies,
+  type ClientPortStatus,
+  type Handshake,
+} from './client-port.ts';
+import { MAX_ADDRESS_BYTES, MemberAddresses } from './member-addresses.ts';
+
+/** Unless it listens on loopback, the port needs `secrets`, or `tls` with a `trustedCaFile`. */
+export interface ClientPortOptions {
+  /** The address to listen on for clients, as 'host:port'. */
+  readonly listen: string;
+  /**
+   * The address at which clients reach this member, as 'host:port'. Other members pass it on to their
+   * clients. Default: the host of this member's peer address, with the port of `listen`.
+   */
+  readonly advertise?: string;
+  /**
+   * The certificate of this member. With `trustedCaFile`, clients need a certificate from that CA. Do not use
+   * the CA of the peers, or any client could act as a peer. Default: no TLS.
+   */
+  readonly tls?: TlsOptions;
+  /**
+   * A client must present one of these; each has 1 to 256 characters. List several to replace a secret
+   * without downtime. Without `tls`, the secret crosses the network in the clear. Default: none is required.
+   */
+  readonly secrets?: readonly string[];
+  /** Enables the commands of `raftchart admin`. Default: none. See docs/library/operations.md. */
+  readonly admin?: AdminAccess;
+  /** Default: 10,000, or fewer if the process may not open that many files. */
+  readonly maxConnections?: number;
+  /** The limits for each connection. See docs/library/clients.md. */
+  readonly limitsPerClient?: Partial<ClientLimits>;
+}
+
+const count = { least: 1, most: Number.MAX_SAFE_INTEGER, whole: true };
+
+const limitOptions: TypesOf<ClientLimits> = {
+  maxOpenRequests: count,
+  maxOpenBytes: count,
+  maxRequestBytes: { ...count, most: MAX_REQUEST_BYTES },
+  maxLockRequests: count,
+  maxWatches: count,
+};
+
+export const clientPortOptions: TypesOf<ClientPortOptions> = {
+  listen: 'text',
+  advertise: 'text',
+  tls: { options: tlsOptions },
+  secrets: 'any',
+  admin: { options: { secrets: 'any', commonNames: 'list' } satisfies TypesOf<AdminAccess> },
+  maxConnections: count,
+  limitsPerClient: { options: limitOptions },
+};
+
+const DEFAULT_MAX_CONNECTIONS = 10_000;
+const MAX_REJECTIONS = 100;
+const HANDSHAKE_MS = 5000;
+/** After a failover, all clients connect at once. */
+const BACKLOG = 4096;
+
+type Member = Pick<ClientPortDependencies, 'node' | 'tables' | 'cluster'>;
+
+/** How to get the status of the client port of a node or host, if it has one. */
+export const clientPorts = new WeakMap<
+  object,
+  () => ClientPortStatus | Promise<ClientPortStatus | undefined>
+>();
+
+export class ClientListener {
+  readonly #options: ClientPortOptions;
+  readonly #onProblem: (problem: TransportProblem) => void;
+  readonly #address: PeerAddress;
+  readonly #acceptor: TlsAcceptor | null;
+  /** Called with the socket that carries the frames, and with the result of the handshake. */
+  readonly #onHandshake = new WeakMap<Socket, (socket: Socket, handshake: Handshake) => void>();
+  readonly #rejections = new Map<string, string>();
+  #server: Server | null = null;
+  #port: ClientPort | null = null;
+
+  /** Only checks the options, so call it before anything is opened. Throws InvalidOptionsError. */
+  constructor(options: ClientPortOptions, onProblem: (problem: TransportProblem) => void) {
+    this.#options = options;
+    this.#onProblem = onProblem;
+    this.#address = addressOf('the client port (clients.listen)', options.listen ?? '');
+    checkAuthentication(options, this.#address);
+    if (options.advertise != null) checkAdvertised(options.advertise);
+    this.#acceptor = options.tls == null ? null : this.#acceptorFor(options.tls);
+  }
+
+  /** `owner` is what the application has opened. Rejects with TransportFailedError. */
+  async listen(owner: RaftNode | RaftHost, member: Member): Promise<void> {
+    const { secrets, maxConnections = DEFAULT_MAX_CONNECTIONS, limitsPerClient, admin } = this.#options;
+    const { backgroundClock, network } = environmentOf(owner);
+    const limits = withDefaults(defaultClientLimits, limitsPerClient);
+    const settings = { clock: backgroundClock, secrets: secrets ?? null, maxConnections, limits };
+    const addresses = new MemberAddresses(member.node, (peerAddress) => this.#advertised(peerAddress));
+    const port = new ClientPort({
+      ...member,
+      ...settings,
+      addresses,
+      history: () => historyKeepers.get(owner)?.history ?? null,
+      admin: admin == null ? undefined : { ...admin, member: owner, rejections: this.#rejections },
+    });
+    const server = network.createServer((socket) => this.#accept(port, socket));
+    this.#port = port;
+    this.#server = server;
+    clientPorts.set(owner, () => port.status);
+    const listening = server.listen({ ...this.#address, backlog: BACKLOG, exclusive: true });
+    await once(listening, 'listening').catch((cause: unknown) => {
+      throw new ClientPortError(
+        `Cannot listen for clients on ${hostAndPort(this.#address)}: ${messageOf(cause)}. Choose another ` +
+          'address in clients.listen, or stop the process that uses it.',
+        { cause },
+      );
+    });
+    server.on('error', ({ message }) => {
+      const detail = `Cannot accept a client: ${message}. Raise the limit on open files (ulimit -n).`;
+      this.#onProblem({ kind: 'acceptFailed', peer: null, detail });
+    });
+  }
+
+  /** Lets `raftchart admin status` tell a rejected peer from one that is down. */
+  notePeer({ kind, peer, detail }: TransportProblem): void {
+    // The id is not verified, so anyone can send new ones.
+    if (this.#rejections.size >= MAX_REJECTIONS) this.#rejections.clear();
+    if (peer !== null && REJECTIONS.includes(kind)) this.#rejections.set(peer, detail);
+  }
+
+  get hasClients(): boolean {
+    return (this.#port?.status.connections ?? 0) > 0;
+  }
+
+  /** Resolves when the address is free again. */
+  async close(): Promise<void> {
+    const server = this.#server;
+    this.#port?.close();
+    if (server !== null) await new Promise((resolve) => server.close(resolve));
+  }
+
+  #advertised(peerAddress: string): string {
+    const { host, port } = this.#address;
+    const peerHost = addressIn(peerAddress)?.host ?? host;
+    // A name is what a certificate has. But another IP address than the one in `listen` cannot be right.
+    const isBound = isIP(peerHost) !== 0 && !['0.0.0.0', '::'].includes(host);
+    return this.#options.advertise ?? hostAndPort({ host: isBound ? host : peerHost, port });
+  }
+
+  #accept(port: ClientPort, socket: Socket): void {
+    const files = openFiles();
+    socket.once('close', () => files.closed());
+    let handshake: Handshake = {};
+    const open = (events: ConnectionEvents): Connection => {
+      if (this.#acceptor === null) return socketConnection(socket, events, '');
+      // The port counts the connection from now on, so that unfinished handshakes are limited too.
+      let secure: Connection | undefined;
+      this.#onHandshake.set(socket, (carrier, result) => {
+        handshake = result;
+        secure = socketConnection(carrier, events, '');
+        carrier.resume();
+      });
+      socket.once('close', () => events.onClose(''));
+      this.#acceptor.accept(socket);
+      return {
+        write: (bytes, onWritten) => secure?.write(bytes, onWritten),
+        setPaused: (isPaused) => secure?.setPaused(isPaused),
+        close: () => (secure === undefined ? socket.destroy() : secure.close()),
+      };
+    };
+    port.accept(open, { hasFiles: files.opened(), handshake: () => handshake });
+  }
+
+  #acceptorFor(tls: TlsOptions): TlsAcceptor {
+    const onProblem = (detail: string) => this.#onProblem({ kind: 'certificateRefused', peer: null, detail });
+    return new TlsAcceptor({
+      credentials: new TlsCredentials(tls, onProblem),
+      handshakeMs: HANDSHAKE_MS,
+      onSecure: (socket, accepted) =>
+        this.#onHandshake.get(accepted)?.(socket, {
+          commonName: socket.authorized && socket.getPeerCertificate().subject?.CN,
+        }),
+      onPlain: (socket) => this.#onHandshake.get(socket)?.(socket, { denial: 'it requires TLS' }),
+      onUntrusted: (socket, { reason }, accepted) =>
+        this.#onHandshake.get(accepted)?.(socket, {
+          denial: `it does not accept the client's certificate: ${reason}`,
+        }),
+    });
+  }
+}
+
+/** Lets `raftchart serve` tell this port from the peer port, and name the right flag. */
+export class ClientPortError extends TransportFailedError {}
+
+function checkAdvertised(address: string): void {
+  addressOf('the client port (clients.advertise)', address);
+  if (Buffer.byteLength(address) > MAX_ADDRESS_BYTES)
+    throw invalidArgument(
+      `Cannot use clients.advertise: it has over ${MAX_ADDRESS_BYTES} bytes. Shorten it.`,
+    );
+}
+
+function checkSecrets(option: string, secrets: unknown): void {
+  if (secrets == null) return;
+  if (!Array.isArray(secrets) || secrets.length === 0)
+    throw invalidArgument(`Cannot use ${option}: it must be a list of at least one secret. Correct it.`);
+  for (const secret of secrets) checkSecret(option, secret);
+}
+
+function checkAdmin(
+  { secrets, commonNames }: AdminAccess,
+  ofClients: readonly string[],
+  hasCertificates: boolean,
+) {
+  checkSecrets('clients.admin.secrets', secrets);
+  const refuse = (reason: string) => invalidArgument(`Cannot use clients.admin: ${reason}`);
+  if (secrets == null && commonNames == null)
+    throw refuse('it admits no operator. Set secrets or commonNames.');
+  if (secrets?.some((secret) => ofClients.includes(secret)))
+    throw refuse('clients have one of its secrets too, and could remove members. Choose another.');
+  if (commonNames != null && !hasCertificates)
+    throw refuse('no CA verifies its commonNames. Set clients.tls.trustedCaFile.');
+}
+
+function checkAuthentication({ secrets, tls, admin }: ClientPortOptions, address: PeerAddress): void {
+  checkSecrets('clients.secrets', secrets);
+  const hasCertificates = tls != null && !isSelfSigned(tls) && tls.trustedCaFile != null;
+  if (admin != null) checkAdmin(admin, secrets ?? [], hasCertificates);
+  if (secrets != null || hasCertificates || isThisMachine(address.host)) return;
+  throw invalidArgument(
+    `Cannot listen for clients on ${hostAndPort(address)} without authentication: any machine that reaches it ` +
+      'could read and change all data. Set clients.secrets or clients.tls.trustedCaFile, or listen on 127.0.0.1.',
+  );
+}

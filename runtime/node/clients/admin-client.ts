@@ -1,0 +1,258 @@
+/** Sends an operator's command to the client ports of a cluster, until a member takes it. */
+
+import {
+  NoLeaderError,
+  NotLeaderError,
+  OutcomeUnknownError,
+  type RaftError,
+  ReconfigurationRefusedError,
+} from '../../base/errors.ts';
+import { invalidArgument } from '../../base/option-checks.ts';
+import { AbortError } from '../../member/abort.ts';
+import { fromJson, toJson } from '../base/json.ts';
+import { receivedError, type SentError } from '../base/sent-errors.ts';
+import { asHistory, describeHistory } from '../cluster/history.ts';
+import { type ClientEnvironment, repeat } from '../system/environment.ts';
+import { AccessDeniedError } from './access-denied.ts';
+import { type AdminOutput, type AdminRequest, OFFSET_BYTES } from './admin-protocol.ts';
+import { type ConnectOptions, diallersOf } from './connect.ts';
+import {
+  type Frame,
+  FrameStream,
+  type Greeting,
+  type Hello,
+  NO_CALL,
+  type OpenConnection,
+  PROTOCOL_VERSION,
+} from './protocol.ts';
+
+export type AdminOptions = Pick<ConnectOptions, 'endpoints' | 'secret' | 'tls'> & {
+  readonly environment: ClientEnvironment;
+};
+
+/** How long to look for a member that takes the command. It outlasts an election. */
+const SEARCH_MS = 5000;
+const RETRY_MS = 200;
+/** How long a silent endpoint may delay every command. */
+const SURVEY_MS = 500;
+const PING_MS = 1000;
+/** A member is given up after this many pings without a response: soon, unless it has the command. */
+const MAX_SILENT_PINGS = { connecting: 2, running: 15 };
+const MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
+const CALL_ID = 1;
+
+/** The member has not taken the command. The message completes "ENDPOINT: …". */
+class PassedOver extends Error {}
+
+/**
+ * Rejects with the member's error, with AccessDeniedError, or with NoLeaderError if no member takes the
+ * command within `searchMs`. `output` may start again if a member passes the command over. Its `signal`
+ * cancels the command at the member that has it, and otherwise ends the search with AbortError.
+ */
+export async function askCluster<Result>(
+  options: AdminOptions,
+  request: AdminRequest,
+  output: Partial<AdminOutput> = {},
+  searchMs = SEARCH_MS,
+): Promise<Result> {
+  const { clock, network } = options.environment;
+  const pause = () => new Promise<void>((resolve) => clock.startTimer(RETRY_MS, resolve));
+  const { endpoints, dialler } = diallersOf(network, options);
+  const problems = new Map<string, Error>();
+  let cluster: string | undefined;
+  /** For each address that a member has named, the history of that member. */
+  const expected = new Map<string, string | undefined>();
+  const onGreeting = (endpoint: string, greeting: Greeting) => {
+    cluster ??= greeting.cluster;
+    if (cluster !== greeting.cluster) throw new PassedOver('it belongs to another cluster');
+    // A member that was left behind still lists the addresses at which a restored cluster runs now.
+    const id = greeting.history?.id;
+    if ((expected.get(endpoint) ?? id) !== id) throw new PassedOver('it has another history');
+    for (const address of greeting.members ?? []) {
+      const open = endpoints.has(address) || problems.has(address) ? undefined : dialler(address);
+      if (open === undefined) continue;
+      endpoints.set(address, open);
+      expected.set(address, id);
+    }
+  };
+  for (let endMs: number | undefined; ; await pause()) {
+    // The iteration also visits the addresses that are learned meanwhile.
+    for (const [endpoint, open] of endpoints)
+      try {
+        throwIfAborted(output);
+        return (await askMember(
+          new AdminConnection(open, options),
+          request,
+          output,
+          onGreeting.bind(null, endpoint),
+        )) as Result;
+      } catch (cause) {
+        if (!isPassedOver(cause)) throw cause;
+        throwIfAborted(output, cause);
+        problems.set(endpoint, cause);
+        // Behind a load balancer, such addresses would use up the time in which it leads to the leader.
+        if (cause instanceof PassedOver && !options.endpoints.includes(endpoint)) endpoints.delete(endpoint);
+      }
+    endMs ??= clock.nowMs() + searchMs;
+    const failure = failureOf(request, problems);
+    if (failure instanceof AccessDeniedError || clock.nowMs() >= endMs) throw failure;
+  }
+}
+
+/**
+ * Throws InvalidOptionsError if the endpoints lead to two clusters that both have a leader. The first to
+ * respond may be a founder that has lost its disk.
+ */
+export async function throwIfSeveralHistories(options: AdminOptions): Promise<void> {
+  const { clock, network } = options.environment;
+  const { endpoints } = diallersOf(network, options);
+  if (endpoints.size < 2) return;
+  const greet = async ([endpoint, open]: [string, OpenConnection]) => {
+    const connection = new AdminConnection(open, options);
+    const timer = clock.startTimer(SURVEY_MS, () => connection.cancel());
+    const frame = await connection.next().catch(() => undefined);
+    timer.cancel();
+    connection.stream.close('');
+    const { role, history: sent } = Object(frame && fromJson(frame.payload));
+    const history = asHistory(sent);
+    return history === null || role === 'leaderless' ? [] : [{ endpoint, history }];
+  };
+  const found = (await Promise.all([...endpoints].map(greet))).flat();
+  if (found.every(({ history }) => history.id === found[0]?.history.id)) return;
+  const list = found.map(({ endpoint, history }) => `${endpoint} has ${describeHistory(history)}`);
+  throw invalidArgument(
+    `Cannot choose a cluster: ${list.join('; ')}. One has started with an empty directory, or was restored ` +
+      'or left behind. Find out which has your data, and pass only its endpoints.',
+  );
+}
+
+function throwIfAborted({ signal }: Partial<AdminOutput>, passedOver?: Error): void {
+  // A member that has lost its leader may have begun the command.
+  const outcome = passedOver === undefined || passedOver instanceof PassedOver ? 'refused' : 'unknown';
+  if (signal?.aborted === true) throw new AbortError(signal.reason, outcome);
+}
+
+/** An endpoint that is down must not hide a wrong secret. */
+function failureOf({ command }: AdminRequest, problems: ReadonlyMap<string, Error>): RaftError {
+  const list = [...problems]
+    .map(
+      ([endpoint, cause]) =>
+        `${endpoint}: ${cause instanceof NoLeaderError ? 'it reaches no leader' : cause.message}`,
+    )
+    .join('; ');
+  const responses = [...problems.values()].filter((cause) => !(cause instanceof PassedOver));
+  if (responses.length > 0 && responses.every((cause) => cause instanceof AccessDeniedError))
+    return new AccessDeniedError(
+      `Cannot run ${command} (${list}). Pass a secret of the members' option clients.admin, not one of clients, ` +
+        'with --secret-file or RAFTCHART_ADMIN_SECRET, or a certificate with --cert.',
+    );
+  return new NoLeaderError(
+    `Cannot run ${command} (${list}). Check that a majority of the members is running, and that the ` +
+      'endpoints are their client ports.',
+  );
+}
+
+function isPassedOver(cause: unknown): cause is Error {
+  if (cause instanceof ReconfigurationRefusedError) return cause.reason !== 'impossibleChange';
+  return [PassedOver, AccessDeniedError, NotLeaderError, NoLeaderError].some((kind) => cause instanceof kind);
+}
+
+async function askMember(
+  connection: AdminConnection,
+  request: AdminRequest,
+  output: Partial<AdminOutput>,
+  onGreeting: (greeting: Greeting) => void,
+): Promise<unknown> {
+  const cancel = () => connection.cancel();
+  output.signal?.addEventListener('abort', cancel);
+  try {
+    const { kind, payload } = await connection.next();
+    const greeting = Object(fromJson(payload));
+    if (kind !== 'greeting') throw new AccessDeniedError(greeting.reason);
+    if (greeting.hasAdmin !== true) throw new AccessDeniedError('its release has no commands for operators');
+    onGreeting(greeting);
+    throwIfAborted(output);
+    connection.begin(request);
+    for (;;) {
+      const { kind, payload } = await connection.next();
+      if (kind === 'result') return fromJson(payload);
+      if (kind === 'error') throw receivedError(fromJson(payload) as SentError);
+      if (kind === 'progress') output.progress?.(fromJson(payload) as string);
+      if (kind === 'entry') await output.entry?.(Object(fromJson(payload)));
+      if (kind === 'chunk')
+        await output.chunk?.(
+          payload.subarray(OFFSET_BYTES),
+          Buffer.from(payload.slice(0, OFFSET_BYTES)).readDoubleLE(),
+        );
+    }
+  } finally {
+    output.signal?.removeEventListener('abort', cancel);
+    connection.stream.close('');
+  }
+}
+
+/** Reads from the socket only while the caller waits for a frame, so a slow disk slows the member down. */
+class AdminConnection {
+  readonly stream: FrameStream;
+  readonly #frames: Frame[] = [];
+  #phase: keyof typeof MAX_SILENT_PINGS = 'connecting';
+  #silentPings = 0;
+  #closing: string | null = null;
+  /** Null unless `next` waits. */
+  #wake: (() => void) | null = null;
+
+  constructor(open: OpenConnection, { secret, environment: { clock } }: AdminOptions) {
+    const hello: Hello = { protocol: PROTOCOL_VERSION, secret, credential: '', isAdmin: true };
+    const stopPings = repeat(clock, PING_MS, () => this.#ping());
+    this.stream = new FrameStream(open, clock, {
+      onOpen: () => this.stream.send('hello', NO_CALL, toJson(hello)),
+      onData: () => {
+        this.#silentPings = 0;
+      },
+      onFrame: (frame) => {
+        this.#frames.push({ ...frame, payload: frame.payload.slice() });
+        this.stream.setPaused(true);
+        this.#wake?.();
+      },
+      onClose: (reason) => {
+        stopPings();
+        this.#closing = reason;
+        this.#wake?.();
+      },
+    });
+    this.stream.limitPayloads(MAX_RESPONSE_BYTES);
+  }
+
+  begin(request: AdminRequest): void {
+    this.#phase = 'running';
+    this.stream.send('admin', CALL_ID, toJson(request));
+  }
+
+  cancel(): void {
+    if (this.#phase === 'running') this.stream.send('cancel', CALL_ID);
+    else this.stream.close('the command was cancelled');
+  }
+
+  async next(): Promise<Frame> {
+    while (this.#frames.length === 0) {
+      if (this.#closing !== null && this.#phase === 'connecting') throw new PassedOver(this.#closing);
+      if (this.#closing !== null)
+        throw new OutcomeUnknownError(
+          `The member was lost during the command: ${this.#closing}. A change may still take effect, so check ` +
+            'the status. Then try again.',
+        );
+      this.stream.setPaused(false);
+      await new Promise<void>((resolve) => {
+        this.#wake = resolve;
+      });
+      this.#wake = null;
+    }
+    return this.#frames.shift() as Frame;
+  }
+
+  #ping(): void {
+    if (this.#wake !== null) this.#silentPings += 1;
+    if (this.#silentPings > MAX_SILENT_PINGS[this.#phase]) this.stream.close('it does not respond');
+    else if (this.#phase === 'running') this.stream.send('ping', NO_CALL);
+  }
+}

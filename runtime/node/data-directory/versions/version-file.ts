@@ -1,0 +1,124 @@
+/**
+ * The file `version.json`: since when this server has supported its highest machine version and cluster
+ * version, with which it has founded its cluster, and whether an operator has put the upgrade on hold.
+ */
+
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { messageOf } from '../../../base/value-kinds.ts';
+import { StorageFailedError } from '../../../raft/storage/storage-errors.ts';
+import { LATEST_CLUSTER_VERSION } from '../../cluster/cluster-version.ts';
+import type { Environment } from '../../system/environment.ts';
+import { replaceFileSync } from '../../system/replace-file.ts';
+
+interface VersionRecord {
+  readonly supported: number;
+  /** Unix time in milliseconds. */
+  readonly sinceMs: number;
+  readonly isHeld: boolean;
+  readonly clusterVersion: number;
+  /**
+   * The Unix time since which this server has supported `clusterVersion`. 0 if it founded its cluster with
+   * that version: it has no earlier build to roll back to, so any delay counts as over.
+   */
+  readonly clusterSinceMs: number;
+  /**
+   * The `clusterVersion` at a founder's first start. 1 if that was below 5, or if this server is no founder.
+   */
+  readonly foundedWith: number;
+  /**
+   * The directory's start count when this file was written. Builds up to cluster version 4 raise that count
+   * but do not update this field, so a gap shows that the server was rolled back to one in between.
+   */
+  readonly startCount: number;
+}
+
+interface StartRecord extends Partial<Pick<VersionRecord, 'foundedWith'>> {
+  readonly forMs: number;
+  readonly latestForMs: number;
+}
+
+export class VersionFile {
+  readonly #environment: Environment;
+  readonly #path: string;
+  readonly #isFounder: boolean;
+  readonly #disk: Pick<VersionRecord, 'startCount'>;
+  #record: VersionRecord | null = null;
+
+  /** `isFounder` is true at the first start of a member of a new cluster. */
+  constructor(
+    environment: Environment,
+    dataDir: string,
+    isFounder: boolean,
+    disk: Pick<VersionRecord, 'startCount'>,
+  ) {
+    this.#environment = environment;
+    this.#disk = disk;
+    this.#isFounder = isFounder;
+    this.#path = join(dataDir, 'version.json');
+  }
+
+  get isHeld(): boolean {
+    return this.#record?.isHeld === true;
+  }
+
+  /**
+   * Call this at each start, once the directory is locked. Returns for how many milliseconds this server has
+   * supported each version, so that restarts do not reset the upgrade delay. The delay starts now if the file
+   * is missing or unusable, and for the cluster version also after a rollback that `startCount` shows. Throws
+   * StorageFailedError if the write fails at a founder's first start, because a later start no longer knows
+   * that it is a founder.
+   */
+  noteStart(supported: number): StartRecord {
+    const nowMs = this.#environment.clock.unixMs();
+    const known = this.#read();
+    const { startCount } = this.#disk;
+    const { clusterVersion, clusterSinceMs } =
+      known !== null && known.clusterVersion >= LATEST_CLUSTER_VERSION && startCount <= known.startCount + 1
+        ? known
+        : { clusterVersion: LATEST_CLUSTER_VERSION, clusterSinceMs: this.#isFounder ? 0 : nowMs };
+    const machine =
+      known !== null && known.supported >= supported ? known : { supported, sinceMs: nowMs, isHeld: false };
+    const foundedWith = known?.foundedWith ?? (this.#isFounder ? LATEST_CLUSTER_VERSION : 1);
+    this.#record = { ...machine, clusterVersion, clusterSinceMs, foundedWith, startCount };
+    try {
+      if (!isDeepStrictEqual(this.#record, known)) this.#write(this.#record);
+    } catch (cause) {
+      // Any other server can start without the file. Its next log write reports a full or failing disk.
+      if (this.#isFounder) throw cause;
+    }
+    const forMs = Math.max(0, nowMs - machine.sinceMs);
+    return { forMs, latestForMs: Math.max(0, nowMs - clusterSinceMs), foundedWith };
+  }
+
+  /** Throws StorageFailedError. */
+  hold(): void {
+    this.#write({ ...(this.#record as VersionRecord), isHeld: true });
+  }
+
+  /** Null if there is no usable file. */
+  #read(): VersionRecord | null {
+    try {
+      const content = JSON.parse(this.#environment.files.readAll(this.#path).toString('utf8'));
+      const { supported, sinceMs, isHeld, clusterSinceMs = 0, startCount = 0 } = content;
+      // Builds with cluster version 5 write no `foundedWith`. They mark a founder by a `clusterSinceMs` of 0.
+      const { foundedWith = content.clusterSinceMs === 0 ? (content.clusterVersion ?? 0) : 1 } = content;
+      // After a rollback they keep the later version in the file, although they do not support it.
+      const clusterVersion = Math.min(content.clusterVersion ?? 0, 'foundedWith' in content ? Infinity : 5);
+      const numbers = { supported, sinceMs, clusterVersion, clusterSinceMs, foundedWith, startCount };
+      return Object.values(numbers).every(Number.isFinite) ? { ...numbers, isHeld: isHeld === true } : null;
+    } catch {
+      return null;
+    }
+  }
+
+  #write(record: VersionRecord): void {
+    try {
+      replaceFileSync(this.#environment.files, this.#path, `${JSON.stringify(record)}\n`);
+    } catch (cause) {
+      const message = `Cannot write ${this.#path}: ${messageOf(cause)}. Correct that, then try again.`;
+      throw new StorageFailedError(message, { cause });
+    }
+    this.#record = record;
+  }
+}

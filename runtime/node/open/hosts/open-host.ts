@@ -1,0 +1,410 @@
+/** Opens a host: a process that runs many Raft groups with one log, one port and shared connections. */
+
+import { createPeerCodec } from '../../../../generated/messages/peer-codec.ts';
+import {
+  type LogIndex,
+  membersOf,
+  type NodeId,
+  simpleConfiguration,
+  type Term,
+} from '../../../../generated/vocabulary.ts';
+import type { NodeStoppedError } from '../../../base/errors.ts';
+import { type TypesOf, validateOptions } from '../../../base/option-checks.ts';
+import { definedOptions } from '../../../base/passed-options.ts';
+import { LabelledCodec } from '../../../groups/group-messages.ts';
+import { HostClock } from '../../../groups/host-clock.ts';
+import type { HostStorage } from '../../../groups/host-storage.ts';
+import { HostTransport } from '../../../groups/host-transport.ts';
+import { DIRECTORY, RaftHost, type RaftHostDependencies, SHARED_GROUP } from '../../../groups/raft-host.ts';
+import { guardedCallback } from '../../../raft/node-problem.ts';
+import { MAX_TIMER_MS } from '../../../raft/option-ranges.ts';
+import { sealedEntryCodec } from '../../../raft/storage/entry-codec.ts';
+import { seedKeyIndexes } from '../../../store/key-index.ts';
+import { HostRemovedError } from '../../../tables/host-record.ts';
+import { HostTables } from '../../../tables/host-tables.ts';
+import { InternalGroups } from '../../../tables/internal-groups.ts';
+import { followDirectoryMembers } from '../../../tables/shared-members.ts';
+import { hasStagedBackup, useStagedBackup } from '../../backup/restore-backup.ts';
+import { initialVotersOf, restoreGroups, restoreTables } from '../../backup/start-restored.ts';
+import { requireMemberOptions } from '../../base/member-options.ts';
+import { zlibChecksum } from '../../base/zlib-checksum.ts';
+import { ClientListener, clientPortOptions } from '../../client-port/open-client-port.ts';
+import { TableRelay } from '../../client-port/table-relay.ts';
+import { Admission, type LogFacts } from '../../cluster/admission.ts';
+import { clusterIdOf, initialVotersId } from '../../cluster/cluster-id.ts';
+import {
+  ClusterVersion,
+  LATEST_CLUSTER_VERSION,
+  WITH_TYPED_MACHINES,
+} from '../../cluster/cluster-version.ts';
+import { DiskRegister, type RegisteredProgress } from '../../data-directory/disks/disk-register.ts';
+import { HistoryKeeper, historyKeepers } from '../../data-directory/history-keeper.ts';
+import { readIdentity, settleIdentity } from '../../data-directory/identity/identity-file.ts';
+import { VersionFile } from '../../data-directory/versions/version-file.ts';
+import type { StorageIdentity } from '../../storage/log/segment-header.ts';
+import { SharedLog } from '../../storage/shared-log/shared-log.ts';
+import type { Environment } from '../../system/environment.ts';
+import { watchSyncs } from '../../system/slow-syncs.ts';
+import { environments, systemEnvironment } from '../../system/system-environment.ts';
+import { tlsOptions } from '../../tls/tls-options.ts';
+import { progressOnStderr, warnOfFailure, warnOfProblem } from '../../transport/default-callbacks.ts';
+import { addressOf } from '../../transport/endpoint.ts';
+import { TcpTransport } from '../../transport/tcp-transport.ts';
+import { checkDataDir, firstStartOf, type OpenNodeOptions, peersOf, transportIn } from '../open-node.ts';
+import { labelOf } from './group-label.ts';
+import { finishRemovals, HostFiles } from './host-files.ts';
+import { hostQuota } from './host-quota.ts';
+import { NegotiatedVersions } from './negotiated-versions.ts';
+import { refusingRemovedHosts } from './removed-hosts.ts';
+
+export interface OpenHostOptions
+  extends Pick<
+    OpenNodeOptions,
+    | 'id'
+    | 'dataDir'
+    | 'clusterToken'
+    | 'listen'
+    | 'tls'
+    | 'machines'
+    | 'clients'
+    | 'onReachable'
+    | 'onProblem'
+  > {
+  /**
+   * The address of each host, including this one, as 'host:port' by id. These hosts are the default `members`
+   * of a group.
+   */
+  readonly peers: OpenNodeOptions['peers'];
+  /**
+   * True if this host joins an existing cluster. It then receives shards of tables, and can be added to other
+   * groups. `peers` must list this host and some of the others. Default: false.
+   */
+  readonly joinExisting?: boolean;
+  /**
+   * The memory, in bytes, that the live rows of tables on this host may use; at least 1 MiB. At the quota,
+   * writes to its shards reject with NoSpaceError. Default: 40 % of the process's memory limit, and
+   * less on machines with under 2.5 GiB.
+   */
+  readonly quotaBytes?: number;
+  /** The replicas of a host that is silent for this long are replaced; at least 1,000. Default: 300,000. */
+  readonly lostAfterMs?: number;
+  /**
+   * The table version and the cluster version rise once all hosts have supported the next one for this many
+   * milliseconds, or when a call needs it. Until then, hosts can be rolled back to the previous release.
+   * Default: 0.
+   */
+  readonly machineVersionDelayMs?: number;
+  /**
+   * Called once if the host stops all its groups. The process should then exit: with a non-zero code, unless
+   * the cause is a HostRemovedError.
+   */
+  readonly onFailure?: (error: NodeStoppedError) => void;
+}
+
+const openHostOptions: TypesOf<OpenHostOptions> = {
+  id: 'any',
+  dataDir: 'any',
+  clusterToken: 'any',
+  peers: 'any',
+  joinExisting: 'flag',
+  machines: 'list',
+  listen: 'text',
+  tls: { options: tlsOptions },
+  clients: { options: clientPortOptions },
+  onReachable: 'function',
+  onProblem: 'function',
+  onFailure: 'function',
+  quotaBytes: { least: 2 ** 20, most: Number.MAX_SAFE_INTEGER, whole: true },
+  lostAfterMs: { least: 1000, most: MAX_TIMER_MS, whole: true },
+  machineVersionDelayMs: { least: 0, most: MAX_TIMER_MS, whole: false },
+};
+
+/** The log keeps up to three segments that hold nothing, so they are smaller than those of a node. */
+const SEGMENT_BYTES = 8 * 1024 * 1024;
+
+/** Keeps hosts and standalone nodes from connecting to each other, even with the same cluster token. */
+const CLUSTER_SUFFIX = '/hosts';
+
+/** The options with which each host was opened, once it is open. */
+export const optionsOfHosts = new WeakMap<RaftHost, Pick<OpenHostOptions, 'clusterToken' | 'dataDir'>>();
+
+/**
+ * Opens the shared log in `dataDir` and listens for other hosts. Rejects with the same errors as `openNode`.
+ * See docs/library/groups.md.
+ */
+export function openHost(options: OpenHostOptions): Promise<RaftHost> {
+  return openHostIn(systemEnvironment, options);
+}
+
+export async function openHostIn(environment: Environment, options: OpenHostOptions): Promise<RaftHost> {
+  validateOptions('openHost', options, openHostOptions);
+  requireMemberOptions('openHost', options);
+  checkDataDir(options.dataDir);
+  const onProblem = guardedCallback('onProblem', options.onProblem ?? warnOfProblem);
+  const clients = options.clients == null ? null : new ClientListener(options.clients, onProblem);
+  const files = watchSyncs(environment.files, environment.backgroundClock, onProblem);
+  const { host, disk } = assemble({ ...environment, files }, options, onProblem, clients);
+  environments.set(host, environment);
+  historyKeepers.set(host, disk.history);
+  await start(host, disk, async () => {
+    const internalGroups = new InternalGroups(host);
+    await connect(host, options, disk);
+    await openShared(host, options, clients);
+    internalGroups.start();
+  });
+  optionsOfHosts.set(host, { clusterToken: options.clusterToken, dataDir: options.dataDir });
+  return host;
+}
+
+function assemble(
+  environment: Environment,
+  options: OpenHostOptions,
+  onProblem: TransportDependencies['common']['onProblem'],
+  clients: ClientListener | null,
+) {
+  const { id, dataDir, joinExisting = false } = options;
+  const { backgroundClock, random, probes } = environment;
+  const clusterId = clusterIdOf(`${clusterIdOf(options.clusterToken)}${CLUSTER_SUFFIX}`);
+  const clock = new HostClock(environment.clock);
+  const common = { clock, random, onProblem };
+  const register = new DiskRegister({ environment, id: id as NodeId, dataDir, onProblem });
+  const clusterVersion = new ClusterVersion(WITH_TYPED_MACHINES);
+  const onRemoved = () => host.stopWith(new HostRemovedError(id));
+  const reached = new Set<NodeId>();
+  const onReached = (peer: NodeId) => {
+    reached.add(peer);
+    if (isFounder) versions.followBuilds();
+  };
+  const history = keeperOf({ environment, register, clusterVersion }, options, () => logFactsOf(host, log));
+  const files = { environment, dataDir, register, clusterVersion, history };
+  const transport = createTransport(options, { ...files, common, clusterId, onRemoved, onReached });
+  const firstStart = firstStartOf(readIdentity(environment.files, dataDir), options);
+  const isFounder = firstStart === 'founder';
+  const { log, storage } = createStorage(files, { clusterId, nodeId: id }, clock);
+  const versions = new NegotiatedVersions(options, transport, {
+    delayMs: options.machineVersionDelayMs ?? 0,
+    clusterVersion,
+    clock: backgroundClock,
+    file: new VersionFile(environment, dataDir, isFounder, register),
+    hasJoined: joinExisting,
+    hasNeverRun: (peer) => isFounder && !reached.has(peer),
+    hasReplayed: () => isFounder || (optionsOfHosts.has(host) && host.hasReplayedCommands),
+  });
+  const host: RaftHost = new RaftHost({
+    ...common,
+    ...definedOptions(options, ['lostAfterMs', 'machines']),
+    id,
+    clusterId,
+    joinExisting,
+    peers: options.peers,
+    backgroundClock,
+    transport,
+    versions,
+    checksum: zlibChecksum,
+    probe: probes?.group,
+    storage,
+    quota: hostQuota(options.quotaBytes),
+    onFailure: guardedCallback('onFailure', options.onFailure ?? warnOfFailure, onProblem),
+    onGroupFailure: warnOfFailure,
+    onSharedNode: (node) => void followDirectoryMembers(host, node),
+    tokenFloor: () => history.tokenFloor,
+    onDirectory: (node) => history.follow(node),
+    hasClients: () => clients?.hasClients === true,
+    onClose: () => close(history, clients),
+  });
+  return { host, disk: { ...files, log, storage, versions, firstStart } satisfies HostDisk };
+}
+
+function close({ admission }: HistoryKeeper, clients: ClientListener | null): Promise<void> | undefined {
+  admission.close();
+  return clients?.close();
+}
+
+function keeperOf(
+  { environment, register, clusterVersion }: Pick<HostDisk, 'environment' | 'register' | 'clusterVersion'>,
+  options: OpenHostOptions,
+  log: () => LogFacts,
+): HistoryKeeper {
+  const { id, joinExisting: hasJoined = false } = options;
+  const hosts = [...peersOf(options).keys()];
+  const admission = new Admission({ id, log, register, founders: '', hasJoined, hosts });
+  return new HistoryKeeper(admission, environment, clusterVersion);
+}
+
+/** The groups that every host of a cluster runs. The shards follow from the directory. */
+const CLUSTER_GROUPS = [DIRECTORY, SHARED_GROUP];
+
+function logFactsOf(host: RaftHost, { groups }: SharedLog): LogFacts {
+  const directory = host.nodeOf(DIRECTORY);
+  return {
+    initialVoters: host.sharedVoters,
+    members: directory?.isRunning ? membersOf(directory.status().configuration) : [],
+    hasEntries: CLUSTER_GROUPS.some((name) => {
+      const { lastIndex = 0, initialVoters = [] } = groups.get(name) ?? {};
+      return lastIndex > 0 || initialVoters.length === 1;
+    }),
+    hasLog: CLUSTER_GROUPS.some((name) => groups.has(name)),
+  };
+}
+
+function createStorage(
+  { environment, dataDir: directory, register }: Pick<HostDisk, 'environment' | 'dataDir' | 'register'>,
+  identity: StorageIdentity,
+  clock: HostClock,
+) {
+  const location = { directory, files: environment.files };
+  const codec = sealedEntryCodec(createPeerCodec(zlibChecksum));
+  const log = new SharedLog({
+    ...identity,
+    ...location,
+    environment,
+    codec,
+    segmentBytes: SEGMENT_BYTES,
+    ...environment.limits?.log,
+    clock: clock.turnEnd,
+  });
+  const storage = new HostFiles({ ...location, identity, log }, register);
+  return { log, storage: environment.probes?.hostStorage(storage) ?? storage };
+}
+
+/** If the data directory has a backup, this starts a new cluster from it. */
+function connect(
+  host: RaftHost,
+  options: OpenHostOptions,
+  { environment, storage, clusterVersion, history }: HostDisk,
+): Promise<void> {
+  if (!hasStagedBackup(environment, options.dataDir)) return host.connect();
+  return useStagedBackup(environment, options, async (backup) => {
+    clusterVersion.raise(LATEST_CLUSTER_VERSION);
+    const member = { ...options, nowMs: environment.clock.unixMs(), randomBytes: environment.randomBytes };
+    history.admission.noteRestore(
+      environment,
+      options.dataDir,
+      initialVotersId(initialVotersOf(backup, member)),
+    );
+    await restoreGroups(storage, backup, member);
+    await host.connect();
+    await restoreTables(host, backup, progressOnStderr(environment));
+  });
+}
+
+/** Opens the shared group if it has data or the options need it, so that `openHost` rejects if that fails. */
+async function openShared(host: RaftHost, { machines }: OpenHostOptions, clients: ClientListener | null) {
+  if (host.hasGroup(SHARED_GROUP)) await host.openSharedGroup();
+  if (machines == null && clients === null) return;
+  const node = await host.sharedNode();
+  await clients?.listen(host, {
+    node,
+    cluster: host.clusterId as string,
+    tables: new TableRelay(() => HostTables.of(host)),
+  });
+}
+
+interface TransportDependencies
+  extends Pick<HostDisk, 'environment' | 'register' | 'clusterVersion' | 'history'> {
+  readonly common: Pick<RaftHostDependencies, 'clock' | 'random'> & {
+    readonly onProblem: NonNullable<OpenHostOptions['onProblem']>;
+  };
+  readonly clusterId: string;
+  /** Called if another host says that this one was removed. */
+  readonly onRemoved: () => void;
+  readonly onReached: (peer: NodeId) => void;
+}
+
+function createTransport(options: OpenHostOptions, dependencies: TransportDependencies): HostTransport {
+  const { common, clusterId, register, clusterVersion, history, onRemoved, onReached } = dependencies;
+  const id = options.id as NodeId;
+  const peers = peersOf(options);
+  const onReachable = guardedCallback('onReachable', options.onReachable, common.onProblem);
+  const refusedPeers = new Set<string>();
+  const labels = new LabelledCodec();
+  const clusterLabels = CLUSTER_GROUPS.map((name) => labelOf(name, []).group);
+  const link = new TcpTransport({
+    ...transportIn(dependencies.environment),
+    ...common,
+    ...definedOptions(options, ['tls']),
+    clusterId,
+    nodeId: id,
+    listen: addressOf(`host "${id}"`, options.listen ?? options.peers[id] ?? ''),
+    peers,
+    screening: refusingRemovedHosts(register, refusedPeers, onRemoved),
+    clusterVersion,
+    history,
+    isOwnGroup: () => !clusterLabels.includes(labels.label.group),
+    wrapCodec: (plain) => labels.wrap(plain),
+  });
+  return new HostTransport({
+    ...common,
+    id,
+    peers: [...peers.keys()],
+    link,
+    codec: labels,
+    labelOf,
+    refusedPeers,
+    onReachable: (peer, reachable) => {
+      if (reachable) onReached(peer);
+      else register.noticeLost(peer);
+      onReachable(peer, reachable);
+    },
+  });
+}
+
+interface HostDisk {
+  readonly environment: Environment;
+  readonly dataDir: string;
+  readonly log: SharedLog;
+  readonly storage: HostStorage;
+  readonly register: DiskRegister;
+  readonly clusterVersion: ClusterVersion;
+  readonly versions: NegotiatedVersions;
+  readonly history: HistoryKeeper;
+  readonly firstStart: ReturnType<typeof firstStartOf>;
+}
+
+/**
+ * Opens the log before connecting, because each new connection reports the state of the disk to the peer.
+ * Closes the host on failure.
+ */
+async function start(host: RaftHost, disk: HostDisk, onOpened: () => Promise<void>): Promise<void> {
+  const { dataDir, log, register, clusterVersion, versions, history, firstStart } = disk;
+  const { files, random } = disk.environment;
+  seedKeyIndexes(random);
+  try {
+    await log.open();
+    finishRemovals({ log, files, directory: dataDir });
+    register.open(0 as Term);
+    register.follow({ status: () => progressOf(log), stopWith: (cause) => host.stopWith(cause) });
+    versions.open();
+    history.admission.open(disk.environment, dataDir, firstStart);
+    // Last, because a start that finds the identity no longer records that it is a founder.
+    settleIdentity(files, dataDir, { id: host.id, initialVoters: [] });
+    clusterVersion.raise(log.clusterVersion);
+    // The transport registers its listener later, so this one runs first. A new cluster version is thus on
+    // disk before a peer can send data that requires it.
+    clusterVersion.onRaise((version) => log.raiseClusterVersion(version));
+    // A quiesced group must notice it too, to remove the calls of typed commands from its log.
+    clusterVersion.onRaise(() => host.wakeTypedMachines());
+    await onOpened();
+    versions.followBuilds();
+  } catch (cause) {
+    await host.close();
+    throw cause;
+  }
+}
+
+/**
+ * Reports the last record of the shared log as this disk's progress. Peers can then detect a data directory
+ * that was restored from an older copy, no matter which groups have changed since.
+ */
+function progressOf({ lastRecord }: SharedLog): RegisteredProgress {
+  const last = lastRecord as LogIndex;
+  const configuration = simpleConfiguration([]);
+  return {
+    lastLogIndex: last,
+    lastApplied: last,
+    commitIndex: last,
+    followers: {},
+    configuration,
+    committedConfiguration: configuration,
+  };
+}

@@ -65,7 +65,7 @@ describe('a planted violation is found:', () => {
     ['runtime/node/open/a.ts', "import { x } from '../new-folder/a.ts';"],
     ['runtime/base/a.ts', "import { x } from '../raft/raft-server.ts';"],
     ['runtime/entry-points/raftchart.ts', "export { x } from '../actors/actors.ts';"],
-    ['tools/trace/a.ts', "import { x } from '../check/simulate/plan.ts';"],
+    ['tools/trace/a.ts', "import { x } from '../verification/simulate/plan.ts';"],
     ['tools/check/a.ts', "import { x } from '../new-folder/a.ts';"],
     ['runtime/node/a.ts', "import { x } from '../../spec/state.ts';"],
     ['runtime/node/a.ts', "import { x } from '../../tools/generate/main.ts';"],
@@ -125,7 +125,9 @@ describe('a planted violation is found:', () => {
   });
 
   it('two unrelated files with one name', () => {
-    expect(repeatedNames(['tools/judge/search.ts', 'tools/check/search/search.ts'])).toEqual(['search.ts']);
+    expect(repeatedNames(['tools/judge/search.ts', 'tools/verification/search/search.ts'])).toEqual([
+      'search.ts',
+    ]);
   });
 
   it('an allowed import and a tidy file pass', () => {

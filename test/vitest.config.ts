@@ -20,8 +20,8 @@ const projects = [
   {
     name: 'protocol',
     include: ['test/{paper,scenarios}/**/*.test.ts'],
-    // An edit of the spec may change what these tests expect: see tools/check/verify/differences.
-    runner: './tools/check/verify/differences/protocol-test-runner.ts',
+    // An edit of the spec may change what these tests expect: see tools/verification/verify/differences.
+    runner: './tools/verification/verify/differences/protocol-test-runner.ts',
   },
   { name: 'cluster', include: ['test/server/killed-leader.test.ts'], globalSetup: bundledServer },
   { name: 'assembly', include: ['test/simulate/first-seeds.test.ts'] },

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { explore } from '../../tools/check/explore/explore-cluster.ts';
-import { presets } from '../../tools/check/explore/presets.ts';
+import { explore } from '../../tools/verification/explore/explore-cluster.ts';
+import { presets } from '../../tools/verification/explore/presets.ts';
 import { oneTerm, two } from './tiny-bounds.ts';
 
 describe('the explorer closes', () => {

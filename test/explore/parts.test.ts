@@ -1,15 +1,19 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeId } from '../../generated/vocabulary.ts';
 import { Fingerprint } from '../../runtime/base/fingerprint.ts';
-import { readCommandLine } from '../../tools/check/explore/command-line.ts';
-import { canonicalForm, namelessForm, renamed } from '../../tools/check/explore/engine/canonical-form.ts';
-import { PairMap } from '../../tools/check/explore/engine/pair-map.ts';
+import { readCommandLine } from '../../tools/verification/explore/command-line.ts';
+import {
+  canonicalForm,
+  namelessForm,
+  renamed,
+} from '../../tools/verification/explore/engine/canonical-form.ts';
+import { PairMap } from '../../tools/verification/explore/engine/pair-map.ts';
 import {
   collisionProbability,
   noParent,
   StateQueue,
   VisitedStates,
-} from '../../tools/check/explore/engine/visited-states.ts';
+} from '../../tools/verification/explore/engine/visited-states.ts';
 
 const fingerprint = new Fingerprint();
 const of = (...numbers: number[]) => fingerprint.take(Int32Array.from(numbers), 0, numbers.length);

@@ -3,12 +3,12 @@
 import { expect, test } from 'vitest';
 import type { LogIndex } from '../../generated/vocabulary.ts';
 import { generatedCore, type ServerCore } from '../../runtime/raft/server-core.ts';
-import { Cluster } from '../../tools/check/explore/cluster.ts';
-import { explore } from '../../tools/check/explore/explore-cluster.ts';
-import { historyAfter, noHistory, staleRead } from '../../tools/check/explore/history-variables.ts';
-import type { LocalEvent, LocalState } from '../../tools/check/explore/local-state.ts';
-import { localStep } from '../../tools/check/explore/local-step.ts';
-import { presets } from '../../tools/check/explore/presets.ts';
+import { Cluster } from '../../tools/verification/explore/cluster.ts';
+import { explore } from '../../tools/verification/explore/explore-cluster.ts';
+import { historyAfter, noHistory, staleRead } from '../../tools/verification/explore/history-variables.ts';
+import type { LocalEvent, LocalState } from '../../tools/verification/explore/local-state.ts';
+import { localStep } from '../../tools/verification/explore/local-step.ts';
+import { presets } from '../../tools/verification/explore/presets.ts';
 
 /** A leader that answers at once, without confirming its leadership. */
 const answersAtOnce: ServerCore = {

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { generatedCore, type ServerCore } from '../../runtime/raft/server-core.ts';
 import type { Invariant } from '../../spec/properties/invariants.ts';
-import type { Bounds } from '../../tools/check/explore/bounds.ts';
-import { Cluster } from '../../tools/check/explore/cluster.ts';
-import { initialState, Search } from '../../tools/check/explore/engine/breadth-first.ts';
-import { namelessForm } from '../../tools/check/explore/engine/canonical-form.ts';
-import type { ExploreOptions } from '../../tools/check/explore/engine/explore.ts';
-import { Successors } from '../../tools/check/explore/engine/successors.ts';
-import { Symmetry } from '../../tools/check/explore/engine/symmetry.ts';
-import { explore, modelOf } from '../../tools/check/explore/explore-cluster.ts';
-import { presets } from '../../tools/check/explore/presets.ts';
+import type { Bounds } from '../../tools/verification/explore/bounds.ts';
+import { Cluster } from '../../tools/verification/explore/cluster.ts';
+import { initialState, Search } from '../../tools/verification/explore/engine/breadth-first.ts';
+import { namelessForm } from '../../tools/verification/explore/engine/canonical-form.ts';
+import type { ExploreOptions } from '../../tools/verification/explore/engine/explore.ts';
+import { Successors } from '../../tools/verification/explore/engine/successors.ts';
+import { Symmetry } from '../../tools/verification/explore/engine/symmetry.ts';
+import { explore, modelOf } from '../../tools/verification/explore/explore-cluster.ts';
+import { presets } from '../../tools/verification/explore/presets.ts';
 import { oneTerm, two } from './tiny-bounds.ts';
 
 const plainly = { symmetry: false, forgetDead: false };

@@ -1,7 +1,7 @@
 /** Clusters that are explored within a second. */
 
-import type { Bounds } from '../../tools/check/explore/bounds.ts';
-import { faultFree } from '../../tools/check/explore/presets.ts';
+import type { Bounds } from '../../tools/verification/explore/bounds.ts';
+import { faultFree } from '../../tools/verification/explore/presets.ts';
 
 /** Three servers, the elections of one term, no faults. */
 export const oneTerm: Bounds = { ...faultFree, term: 1, log: 1, requests: 0 };

@@ -1,23 +1,23 @@
 /** Flipped bits and truncations of a small log: what recovery and a cluster make of them. */
 
 import { beforeAll, describe, expect, it } from 'vitest';
-import { proveCluster, proveEndings } from '../../tools/check/fuzz/exhaustive/cluster-proof.ts';
+import { proveCluster, proveEndings } from '../../tools/verification/fuzz/exhaustive/cluster-proof.ts';
 import {
   isShortened,
   joined,
   outcomeOf,
   type Survey,
   survey,
-} from '../../tools/check/fuzz/exhaustive/every-corruption.ts';
+} from '../../tools/verification/fuzz/exhaustive/every-corruption.ts';
 import {
   damageCount,
   damaged,
   kindOf,
   type Subject,
   subjectNamed,
-} from '../../tools/check/fuzz/exhaustive/subject.ts';
-import { BrokenPromise } from '../../tools/check/fuzz/target.ts';
-import { writeLog } from '../../tools/check/fuzz/written-log.ts';
+} from '../../tools/verification/fuzz/exhaustive/subject.ts';
+import { BrokenPromise } from '../../tools/verification/fuzz/target.ts';
+import { writeLog } from '../../tools/verification/fuzz/written-log.ts';
 
 const bytes = 20_480;
 

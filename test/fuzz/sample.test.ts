@@ -1,9 +1,9 @@
 /** A sample of what `npm run fuzz` does, and the proof that it can fail. */
 
 import { describe, expect, it } from 'vitest';
-import { fuzzTarget, inputOf } from '../../tools/check/fuzz/fuzz-target.ts';
-import { loadTargets, targetNamed } from '../../tools/check/fuzz/load-targets.ts';
-import { type FuzzTarget, mustHold } from '../../tools/check/fuzz/target.ts';
+import { fuzzTarget, inputOf } from '../../tools/verification/fuzz/fuzz-target.ts';
+import { loadTargets, targetNamed } from '../../tools/verification/fuzz/load-targets.ts';
+import { type FuzzTarget, mustHold } from '../../tools/verification/fuzz/target.ts';
 
 const targets = await loadTargets();
 const canaries = targets.filter(({ canary }) => canary !== undefined && canary !== 'hang');

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { repository } from '../../tools/build/repository.ts';
-import { regenerate } from '../../tools/check/bugs/regenerate.ts';
+import { regenerate } from '../../tools/verification/bugs/regenerate.ts';
 
 /** A file of spec/machines, a text in it, and its replacement. The refusal points to the first change. */
 type Change = readonly [file: string, text: string, replacement: string];

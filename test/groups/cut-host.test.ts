@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import type { GroupsCalls } from '../../tools/bench/groups-host.ts';
 import { GROUPS_HOST } from '../../tools/build/built-program.ts';
-import { Network } from '../../tools/check/torture/network.ts';
-import { WorkerProcess } from '../../tools/check/torture/worker-process.ts';
+import { Network } from '../../tools/verification/torture/network.ts';
+import { WorkerProcess } from '../../tools/verification/torture/worker-process.ts';
 import { newDirectory } from '../new-directory.ts';
 
 const COUNT = 12;

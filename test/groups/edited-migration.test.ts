@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import type { MigrationRun, migrate } from '../../runtime/tables/migration.ts';
-import { loadEdited } from '../../tools/check/bugs/edited-modules.ts';
-import { withGenerated } from '../../tools/check/bugs/regenerate.ts';
+import { loadEdited } from '../../tools/verification/bugs/edited-modules.ts';
+import { withGenerated } from '../../tools/verification/bugs/regenerate.ts';
 
 const path = 'spec/machines/migration.machine.ts';
 

@@ -1,6 +1,7 @@
 /** The parts of a migration as systems for the model checker, which tries every interleaving. */
 
 import { type AnyEventObject, assign, createMachine, enqueueActions } from 'xstate';
+import { type System, system } from '../../tools/kit/checker/index.ts';
 import {
   type Contexts,
   directory,
@@ -12,8 +13,7 @@ import {
   source,
   target,
   violations,
-} from '../../tools/check/search/models/migration-actors.ts';
-import { type System, system } from '../../tools/kit/checker/index.ts';
+} from '../../tools/verification/search/models/migration-actors.ts';
 
 /** Planted faults. The last three are ways to cancel that look right. */
 export type Fault =

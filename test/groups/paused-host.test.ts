@@ -6,7 +6,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import type { GroupsCalls } from '../../tools/bench/groups-host.ts';
 import { freePeers } from '../../tools/bench/with-servers.ts';
 import { GROUPS_HOST } from '../../tools/build/built-program.ts';
-import { WorkerProcess } from '../../tools/check/torture/worker-process.ts';
+import { WorkerProcess } from '../../tools/verification/torture/worker-process.ts';
 import { newDirectory } from '../new-directory.ts';
 
 it('a host that pauses for 300 ms wakes none of its 1000 quiesced groups', async () => {

@@ -11,7 +11,7 @@ import {
 } from '../../runtime/server/http2/frames.ts';
 import { ServerConnection } from '../../runtime/server/http2/server-connection.ts';
 import type { ServerStream } from '../../runtime/server/http2/server-stream.ts';
-import { MemorySocket } from '../../tools/check/fuzz/memory-socket.ts';
+import { MemorySocket } from '../../tools/verification/fuzz/memory-socket.ts';
 import { data, headers, request, settings } from './raw-client.ts';
 
 let socket: MemorySocket;

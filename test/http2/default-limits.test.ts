@@ -14,7 +14,7 @@ import {
 import { encodeHeaders } from '../../runtime/server/http2/hpack/header-encoder.ts';
 import { ServerConnection } from '../../runtime/server/http2/server-connection.ts';
 import type { ServerStream } from '../../runtime/server/http2/server-stream.ts';
-import { MemorySocket } from '../../tools/check/fuzz/memory-socket.ts';
+import { MemorySocket } from '../../tools/verification/fuzz/memory-socket.ts';
 import { data, headers, ping, type ReceivedFrame, request, requestFields, settings } from './raw-client.ts';
 
 const MIB = 1024 * 1024;

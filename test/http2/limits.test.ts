@@ -15,7 +15,7 @@ import { encodeHeaders } from '../../runtime/server/http2/hpack/header-encoder.t
 import { serveStream } from '../../runtime/server/http2/serve-stream.ts';
 import { ServerConnection } from '../../runtime/server/http2/server-connection.ts';
 import type { ServerStream } from '../../runtime/server/http2/server-stream.ts';
-import { MemorySocket } from '../../tools/check/fuzz/memory-socket.ts';
+import { MemorySocket } from '../../tools/verification/fuzz/memory-socket.ts';
 import {
   data,
   dataOf,

@@ -1,7 +1,7 @@
 /** The trace that the explorer writes for an injected bug. */
 
 import { generatedCore, type ServerCore } from '../../runtime/raft/server-core.ts';
-import { explore } from '../../tools/check/explore/explore-cluster.ts';
+import { explore } from '../../tools/verification/explore/explore-cluster.ts';
 import { two } from '../explore/tiny-bounds.ts';
 
 /** The bug: a follower commits every entry that it receives. */

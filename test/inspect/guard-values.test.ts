@@ -3,20 +3,20 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { generatedCore } from '../../runtime/raft/server-core.ts';
-import { parseScript } from '../../tools/check/scenario/script-lines.ts';
-import { listActions } from '../../tools/check/search/actions.ts';
-import { Run } from '../../tools/check/search/cluster-run.ts';
-import { nameOfServer } from '../../tools/check/search/cluster-settings.ts';
-import { takePhase } from '../../tools/check/search/phases.ts';
-import { recordRun } from '../../tools/check/search/record-run.ts';
-import { drawRound } from '../../tools/check/search/rounds.ts';
-import { RunEffects } from '../../tools/check/search/run-effects.ts';
 import { Playground } from '../../tools/inspect/playground/playground.ts';
 import { formatOf } from '../../tools/inspect/protocol/trace-format.ts';
 import { Timeline } from '../../tools/inspect/timeline/timeline.ts';
 import { type Condition, conditionsIn } from '../../tools/inspect/why/attempts.ts';
 import { Explainer } from '../../tools/inspect/why/explainer.ts';
 import { SeededRandom } from '../../tools/lib/seeded-random.ts';
+import { parseScript } from '../../tools/verification/scenario/script-lines.ts';
+import { listActions } from '../../tools/verification/search/actions.ts';
+import { Run } from '../../tools/verification/search/cluster-run.ts';
+import { nameOfServer } from '../../tools/verification/search/cluster-settings.ts';
+import { takePhase } from '../../tools/verification/search/phases.ts';
+import { recordRun } from '../../tools/verification/search/record-run.ts';
+import { drawRound } from '../../tools/verification/search/rounds.ts';
+import { RunEffects } from '../../tools/verification/search/run-effects.ts';
 
 /** Braces, names from the code, missing values, and long numbers without separators. */
 const UNREADABLE = /[{}[\]]|\bobject\b|undefined|nothing|NaN|null|[a-z][A-Z]|\d{5}|_/;

@@ -1,11 +1,11 @@
 /** The trace lines of all servers of a scenario, in order. */
 
 import { readdirSync, readFileSync } from 'node:fs';
-import { perform } from '../../tools/check/scenario/perform.ts';
-import { ScenarioCluster } from '../../tools/check/scenario/scenario-cluster.ts';
-import { parseScript } from '../../tools/check/scenario/script-lines.ts';
 import { TracedCores } from '../../tools/inspect/playground/traced-cores.ts';
 import type { TraceLine } from '../../tools/inspect/protocol/inspection.ts';
+import { perform } from '../../tools/verification/scenario/perform.ts';
+import { ScenarioCluster } from '../../tools/verification/scenario/scenario-cluster.ts';
+import { parseScript } from '../../tools/verification/scenario/script-lines.ts';
 
 export interface ServerLine {
   readonly server: string;

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { repository } from '../../tools/build/repository.ts';
-import { replayLine } from '../../tools/check/simulate/command-line.ts';
-import { judgeSimulation } from '../../tools/check/verify/safety/judge-simulation.ts';
 import { counterexampleOf } from '../../tools/inspect/watch/spec-watch.ts';
+import { replayLine } from '../../tools/verification/simulate/command-line.ts';
+import { judgeSimulation } from '../../tools/verification/verify/safety/judge-simulation.ts';
 
 it('--watch records the trace of a violation that verify has found with the simulator', async () => {
   const failure = {

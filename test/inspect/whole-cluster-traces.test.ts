@@ -2,12 +2,12 @@
 
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { drawPlan } from '../../tools/check/simulate/plan.ts';
-import { simulate } from '../../tools/check/simulate/simulation.ts';
 import { formatOf } from '../../tools/inspect/protocol/trace-format.ts';
 import { Timeline } from '../../tools/inspect/timeline/timeline.ts';
 import { lastEntries } from '../../tools/inspect/timeline/traced-log.ts';
 import { Explainer } from '../../tools/inspect/why/explainer.ts';
+import { drawPlan } from '../../tools/verification/simulate/plan.ts';
+import { simulate } from '../../tools/verification/simulate/simulation.ts';
 import { simulated } from '../trace/drawing/drawn-trace.ts';
 import { counterexampleLines } from './counterexample.ts';
 

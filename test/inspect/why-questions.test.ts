@@ -2,12 +2,12 @@
 
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { parseScript } from '../../tools/check/scenario/script-lines.ts';
 import { Playground } from '../../tools/inspect/playground/playground.ts';
 import { RunHistory } from '../../tools/inspect/run/run-history.ts';
 import { Timeline } from '../../tools/inspect/timeline/timeline.ts';
 import { Explainer } from '../../tools/inspect/why/explainer.ts';
 import type { Answer, Question } from '../../tools/inspect/why/questions/question.ts';
+import { parseScript } from '../../tools/verification/scenario/script-lines.ts';
 
 const scenario = (name: string) =>
   readFileSync(new URL(`../scenarios/${name}.scenario.txt`, import.meta.url), 'utf8');

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { Source } from '../../tools/check/bugs/syntax.ts';
-import { chartMutants } from '../../tools/check/mutate/chart/chart-mutants.ts';
-import { distinct } from '../../tools/check/mutate/mutant.ts';
+import { Source } from '../../tools/verification/bugs/syntax.ts';
+import { chartMutants } from '../../tools/verification/mutate/chart/chart-mutants.ts';
+import { distinct } from '../../tools/verification/mutate/mutant.ts';
 
 const path = 'spec/machines/door.machine.ts';
 const chart = `const closed = door.createStateConfig({

@@ -3,12 +3,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { namedBugs } from '../../tools/check/bugs/all-bugs.ts';
-import { loadEdited } from '../../tools/check/bugs/edited-modules.ts';
-import { type KnownBug, textsWith } from '../../tools/check/bugs/known-bug.ts';
-import { touchesChart, withGenerated } from '../../tools/check/bugs/regenerate.ts';
-import type { explore } from '../../tools/check/explore/explore-cluster.ts';
-import { presets } from '../../tools/check/explore/presets.ts';
+import { namedBugs } from '../../tools/verification/bugs/all-bugs.ts';
+import { loadEdited } from '../../tools/verification/bugs/edited-modules.ts';
+import { type KnownBug, textsWith } from '../../tools/verification/bugs/known-bug.ts';
+import { touchesChart, withGenerated } from '../../tools/verification/bugs/regenerate.ts';
+import type { explore } from '../../tools/verification/explore/explore-cluster.ts';
+import { presets } from '../../tools/verification/explore/presets.ts';
 
 const root = join(import.meta.dirname, '../..');
 
@@ -16,7 +16,7 @@ async function explorerWith(id: string): Promise<typeof explore> {
   const bug = namedBugs.find((each) => each.id === id) as KnownBug;
   const texts = textsWith(bug, (path) => readFileSync(join(root, path), 'utf8'));
   const overlay = touchesChart(texts) ? await withGenerated(texts) : texts;
-  const loaded = await loadEdited(overlay, ['tools/check/explore/explore-cluster.ts']);
+  const loaded = await loadEdited(overlay, ['tools/verification/explore/explore-cluster.ts']);
   return (loaded as { readonly explore: typeof explore }).explore;
 }
 

@@ -2,10 +2,10 @@
 
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { namedBugs } from '../../tools/check/bugs/all-bugs.ts';
-import { editSimulator } from '../../tools/check/bugs/edited-simulator.ts';
-import { allMutants, bugsForSimulator } from '../../tools/check/mutate/all-mutants.ts';
-import { LayerRunner } from '../../tools/check/mutate/layer-runner.ts';
+import { namedBugs } from '../../tools/verification/bugs/all-bugs.ts';
+import { editSimulator } from '../../tools/verification/bugs/edited-simulator.ts';
+import { allMutants, bugsForSimulator } from '../../tools/verification/mutate/all-mutants.ts';
+import { LayerRunner } from '../../tools/verification/mutate/layer-runner.ts';
 import { firstFailure } from '../simulate/first-failure.ts';
 
 const root = join(import.meta.dirname, '../..');

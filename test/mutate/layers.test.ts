@@ -2,9 +2,9 @@
 
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { allMutants } from '../../tools/check/mutate/all-mutants.ts';
-import type { LayerVerdict } from '../../tools/check/mutate/layer.ts';
-import { LayerRunner } from '../../tools/check/mutate/layer-runner.ts';
+import { allMutants } from '../../tools/verification/mutate/all-mutants.ts';
+import type { LayerVerdict } from '../../tools/verification/mutate/layer.ts';
+import { LayerRunner } from '../../tools/verification/mutate/layer-runner.ts';
 
 const root = join(import.meta.dirname, '../..');
 const mutants = allMutants(root);

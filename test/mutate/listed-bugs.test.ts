@@ -1,7 +1,7 @@
 /** Every bug of the original list is a mutant, or has a reason why it cannot be one. */
 
 import { expect, test } from 'vitest';
-import { inexpressibleBugs, namedBugs } from '../../tools/check/bugs/all-bugs.ts';
+import { inexpressibleBugs, namedBugs } from '../../tools/verification/bugs/all-bugs.ts';
 
 /** The ids of all bugs in the list. The missing numbers were never used. */
 const listed = [

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { allInjectableBugs, inexpressibleBugs, namedBugs } from '../../tools/check/bugs/all-bugs.ts';
-import { namedMutants } from '../../tools/check/mutate/all-mutants.ts';
+import { allInjectableBugs, inexpressibleBugs, namedBugs } from '../../tools/verification/bugs/all-bugs.ts';
+import { namedMutants } from '../../tools/verification/mutate/all-mutants.ts';
 
 const root = join(import.meta.dirname, '../..');
 const read = (path: string) => readFileSync(join(root, path), 'utf8');

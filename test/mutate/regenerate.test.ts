@@ -3,10 +3,10 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import type { Overlay } from '../../tools/check/bugs/bundle.ts';
-import { regenerate } from '../../tools/check/bugs/regenerate.ts';
-import { SpecCopy } from '../../tools/check/bugs/spec-copy.ts';
-import { allMutants } from '../../tools/check/mutate/all-mutants.ts';
+import type { Overlay } from '../../tools/verification/bugs/bundle.ts';
+import { regenerate } from '../../tools/verification/bugs/regenerate.ts';
+import { SpecCopy } from '../../tools/verification/bugs/spec-copy.ts';
+import { allMutants } from '../../tools/verification/mutate/all-mutants.ts';
 
 const root = join(import.meta.dirname, '../..');
 mkdirSync(join(root, '.cache'), { recursive: true });

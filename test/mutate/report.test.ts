@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { readCommandLine } from '../../tools/check/mutate/command-line.ts';
-import { type Judged, judged, type LayerVerdict } from '../../tools/check/mutate/layer.ts';
-import type { Mutant } from '../../tools/check/mutate/mutant.ts';
-import { textOf, unifiedDiff } from '../../tools/check/mutate/report.ts';
-import { scoreOf } from '../../tools/check/mutate/score.ts';
-import { hunksIn, selected } from '../../tools/check/mutate/select-mutants.ts';
+import { readCommandLine } from '../../tools/verification/mutate/command-line.ts';
+import { type Judged, judged, type LayerVerdict } from '../../tools/verification/mutate/layer.ts';
+import type { Mutant } from '../../tools/verification/mutate/mutant.ts';
+import { textOf, unifiedDiff } from '../../tools/verification/mutate/report.ts';
+import { scoreOf } from '../../tools/verification/mutate/score.ts';
+import { hunksIn, selected } from '../../tools/verification/mutate/select-mutants.ts';
 
 const path = 'spec/rules/a.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { Source } from '../../tools/check/bugs/syntax.ts';
-import { distinct } from '../../tools/check/mutate/mutant.ts';
-import { ruleMutants } from '../../tools/check/mutate/rules/rule-mutants.ts';
+import { Source } from '../../tools/verification/bugs/syntax.ts';
+import { distinct } from '../../tools/verification/mutate/mutant.ts';
+import { ruleMutants } from '../../tools/verification/mutate/rules/rule-mutants.ts';
 
 const path = 'spec/rules/count.ts';
 

@@ -11,10 +11,10 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { stepsOf } from '../../tools/check/prove/obligations.ts';
-import { firstFailure } from '../../tools/check/prove/prove.ts';
-import { openSolver } from '../../tools/check/prove/solver.ts';
-import { type Texts, Theory } from '../../tools/check/prove/theory.ts';
+import { stepsOf } from '../../tools/verification/prove/obligations.ts';
+import { firstFailure } from '../../tools/verification/prove/prove.ts';
+import { openSolver } from '../../tools/verification/prove/solver.ts';
+import { type Texts, Theory } from '../../tools/verification/prove/theory.ts';
 import { edited, root, runProve, texts } from './proof-texts.ts';
 
 const solver = await openSolver(500_000);
@@ -143,7 +143,7 @@ describe('npm run prove, with CRLF, a linked spec/ and an unusual path,', () => 
   function checkout(files: Texts): string {
     const folder = mkdtempSync(join(tmpdir(), 'proof [a] (b) '));
     onTestFinished(() => rmSync(folder, { recursive: true }));
-    for (const path of ['package.json', 'tools/lib', 'tools/check/prove'])
+    for (const path of ['package.json', 'tools/lib', 'tools/verification/prove'])
       cpSync(join(root, path), join(folder, path), { recursive: true });
     mkdirSync(join(folder, 'linked/proof'), { recursive: true });
     for (const [name, text] of Object.entries(files))

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { assertions, stepsOf } from '../../tools/check/prove/obligations.ts';
-import { findState, grounded } from '../../tools/check/prove/small-worlds.ts';
-import { openSolver } from '../../tools/check/prove/solver.ts';
-import { Theory } from '../../tools/check/prove/theory.ts';
+import { assertions, stepsOf } from '../../tools/verification/prove/obligations.ts';
+import { findState, grounded } from '../../tools/verification/prove/small-worlds.ts';
+import { openSolver } from '../../tools/verification/prove/solver.ts';
+import { Theory } from '../../tools/verification/prove/theory.ts';
 import { texts } from './proof-texts.ts';
 
 const solver = await openSolver(2_000_000);

@@ -1,9 +1,9 @@
 import type { Expression } from 'oxc-parser';
 import { expect, test } from 'vitest';
-import { Step } from '../../tools/check/prove/obligations.ts';
-import { findState } from '../../tools/check/prove/small-worlds.ts';
-import { openSolver } from '../../tools/check/prove/solver.ts';
-import { type Texts, Theory } from '../../tools/check/prove/theory.ts';
+import { Step } from '../../tools/verification/prove/obligations.ts';
+import { findState } from '../../tools/verification/prove/small-worlds.ts';
+import { openSolver } from '../../tools/verification/prove/solver.ts';
+import { type Texts, Theory } from '../../tools/verification/prove/theory.ts';
 import { edited, needs, texts } from './proof-texts.ts';
 
 const solver = await openSolver(20_000_000);

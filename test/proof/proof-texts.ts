@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { type Expression, parseSync, Visitor } from 'oxc-parser';
-import { readTexts, type Texts } from '../../tools/check/prove/theory.ts';
+import { readTexts, type Texts } from '../../tools/verification/prove/theory.ts';
 
 export const root = join(import.meta.dirname, '../..');
 export const texts = readTexts(root);
@@ -15,7 +15,7 @@ export function edited(file: keyof Texts, from: string | RegExp, to: string): Te
 }
 
 export function runProve(cwd: string, ...flags: string[]) {
-  const command = ['--import', 'tsx', 'tools/check/prove/main.ts', ...flags];
+  const command = ['--import', 'tsx', 'tools/verification/prove/main.ts', ...flags];
   return spawnSync(process.execPath, command, { cwd, encoding: 'utf8' });
 }
 

@@ -4,11 +4,11 @@ import { afterAll, expect, test, vi } from 'vitest';
 import * as proof from '../../spec/proof/invariants.ts';
 import * as model from '../../spec/proof/model.ts';
 import * as world from '../../spec/proof/world.ts';
-import { formula, value } from '../../tools/check/prove/formulas.ts';
-import { assertions, Step, stepsOf } from '../../tools/check/prove/obligations.ts';
-import { tuples } from '../../tools/check/prove/small-worlds.ts';
-import { Theory } from '../../tools/check/prove/theory.ts';
 import { SeededRandom } from '../../tools/lib/seeded-random.ts';
+import { formula, value } from '../../tools/verification/prove/formulas.ts';
+import { assertions, Step, stepsOf } from '../../tools/verification/prove/obligations.ts';
+import { tuples } from '../../tools/verification/prove/small-worlds.ts';
+import { Theory } from '../../tools/verification/prove/theory.ts';
 import { edited, needs, texts } from './proof-texts.ts';
 import { type Datum, Interpreter, type Operation } from './smt-interpreter.ts';
 

@@ -2,13 +2,16 @@
 
 import { Refinement } from '../../spec/proof/refinement.ts';
 import type { NodeId } from '../../spec/vocabulary.ts';
-import { type Expectation, revised } from '../../tools/check/scenario/expectations.ts';
-import { perform } from '../../tools/check/scenario/perform.ts';
-import { ScenarioCluster } from '../../tools/check/scenario/scenario-cluster.ts';
-import { defaultObserver, type ScenarioObserver } from '../../tools/check/scenario/scenario-observer.ts';
-import { ImpossibleCommand, ScenarioError } from '../../tools/check/scenario/script.ts';
-import { parseScript, type ScriptLine } from '../../tools/check/scenario/script-lines.ts';
-import type { Condition } from '../../tools/check/scenario/task-conditions.ts';
+import { type Expectation, revised } from '../../tools/verification/scenario/expectations.ts';
+import { perform } from '../../tools/verification/scenario/perform.ts';
+import { ScenarioCluster } from '../../tools/verification/scenario/scenario-cluster.ts';
+import {
+  defaultObserver,
+  type ScenarioObserver,
+} from '../../tools/verification/scenario/scenario-observer.ts';
+import { ImpossibleCommand, ScenarioError } from '../../tools/verification/scenario/script.ts';
+import { parseScript, type ScriptLine } from '../../tools/verification/scenario/script-lines.ts';
+import type { Condition } from '../../tools/verification/scenario/task-conditions.ts';
 
 type GuideLine = Extract<ScriptLine, { readonly kind: 'guide' }>;
 type CommandLine = Extract<ScriptLine, { readonly kind: 'command' }>;

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { delays } from '../../generated/delays.ts';
 import { chartEvents } from '../../generated/event-fields.ts';
 import type { NodeId, Term } from '../../spec/vocabulary.ts';
-import { ScenarioCluster } from '../../tools/check/scenario/scenario-cluster.ts';
+import { ScenarioCluster } from '../../tools/verification/scenario/scenario-cluster.ts';
 import { play, revise } from './play.ts';
 
 const anywhere = { type: null } as const;

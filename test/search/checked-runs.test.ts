@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { generatedCore } from '../../runtime/raft/server-core.ts';
-import type { Action } from '../../tools/check/search/actions.ts';
-import { CheckedRuns } from '../../tools/check/search/checked-runs.ts';
-import { repeatActions } from '../../tools/check/search/finding.ts';
-import { drawRound } from '../../tools/check/search/rounds.ts';
-import { RunEffects } from '../../tools/check/search/run-effects.ts';
 import { SeededRandom } from '../../tools/lib/seeded-random.ts';
+import type { Action } from '../../tools/verification/search/actions.ts';
+import { CheckedRuns } from '../../tools/verification/search/checked-runs.ts';
+import { repeatActions } from '../../tools/verification/search/finding.ts';
+import { drawRound } from '../../tools/verification/search/rounds.ts';
+import { RunEffects } from '../../tools/verification/search/run-effects.ts';
 
 it('an action counts as checked only after the same actions, and with the same settings', () => {
   const { settings } = drawRound(new SeededRandom(1));

@@ -2,16 +2,16 @@
 
 import { afterAll, expect, it } from 'vitest';
 import { generatedCore } from '../../runtime/raft/server-core.ts';
-import { Run } from '../../tools/check/search/cluster-run.ts';
-import { dangerOf } from '../../tools/check/search/danger.ts';
-import { checkQuiescence, severityOf } from '../../tools/check/search/finding.ts';
-import { takePhase } from '../../tools/check/search/phases.ts';
-import { drawDeepMix, drawRound } from '../../tools/check/search/rounds.ts';
-import { RunEffects } from '../../tools/check/search/run-effects.ts';
-import { search } from '../../tools/check/search/search.ts';
-import { plantedBug } from '../../tools/check/verify/self-check/planted-edits.ts';
-import { EditPlanter } from '../../tools/check/verify/self-check/search-edit.ts';
 import { SeededRandom } from '../../tools/lib/seeded-random.ts';
+import { Run } from '../../tools/verification/search/cluster-run.ts';
+import { checkQuiescence, severityOf } from '../../tools/verification/search/finding.ts';
+import { takePhase } from '../../tools/verification/search/phases.ts';
+import { drawDeepMix, drawRound } from '../../tools/verification/search/rounds.ts';
+import { RunEffects } from '../../tools/verification/search/run-effects.ts';
+import { search } from '../../tools/verification/search/search.ts';
+import { brokenLemmaRank } from '../../tools/verification/search/violation-distance.ts';
+import { plantedBug } from '../../tools/verification/verify/self-check/planted-edits.ts';
+import { EditPlanter } from '../../tools/verification/verify/self-check/search-edit.ts';
 
 /** The length of one search of `verify --deep`. */
 const PHASES = 100_000;
@@ -103,14 +103,14 @@ it('the deep search finds nothing in the unedited protocol', () => {
 });
 
 /** Otherwise the search would spend most of its time on ordinary states. */
-it('no state of the unedited protocol looks dangerous, or stalls when it quiesces', () => {
+it('no state of the unedited protocol looks close to a violation, or stalls when it quiesces', () => {
   const random = new SeededRandom(1);
   for (let runs = 0; runs < 300; runs += 1) {
     const run = Run.start(drawRound(random).settings, { core: generatedCore, effects: new RunEffects() });
     const mix = drawDeepMix(random, []);
     for (let phases = 0; phases < 20; phases += 1) {
       takePhase(run, random, mix);
-      expect([dangerOf(run), checkQuiescence(run)]).toEqual([0, null]);
+      expect([brokenLemmaRank(run), checkQuiescence(run)]).toEqual([0, null]);
     }
   }
 });

@@ -4,11 +4,11 @@ import { expect, it, onTestFinished } from 'vitest';
 import { eventFields, type FieldType } from '../../generated/event-fields.ts';
 import type { NodeId, ServerMessage } from '../../generated/vocabulary.ts';
 import { generatedCore } from '../../runtime/raft/server-core.ts';
-import { Run } from '../../tools/check/search/cluster-run.ts';
-import { inventMessage } from '../../tools/check/search/invented-messages.ts';
-import { drawRound } from '../../tools/check/search/rounds.ts';
-import { RunEffects } from '../../tools/check/search/run-effects.ts';
 import { SeededRandom } from '../../tools/lib/seeded-random.ts';
+import { Run } from '../../tools/verification/search/cluster-run.ts';
+import { inventMessage } from '../../tools/verification/search/invented-messages.ts';
+import { drawRound } from '../../tools/verification/search/rounds.ts';
+import { RunEffects } from '../../tools/verification/search/run-effects.ts';
 
 const [n1, n2] = ['n1', 'n2'] as [NodeId, NodeId];
 const type = 'RequestVoteResponse';

@@ -9,18 +9,18 @@ import { forcedClusters } from '../../spec/lemmas/forced-cluster.ts';
 import { lockSafety } from '../../spec/lemmas/locks.ts';
 import { lostDisks } from '../../spec/lemmas/lost-disks.ts';
 import { repository } from '../../tools/build/repository.ts';
-import { type LoadedModules, loadEdited } from '../../tools/check/bugs/edited-modules.ts';
-import { touchesChart, withGenerated } from '../../tools/check/bugs/regenerate.ts';
-import { admissionModel } from '../../tools/check/search/models/admission-model.ts';
-import { diskModel } from '../../tools/check/search/models/disk-model.ts';
-import { forcedClusterModel } from '../../tools/check/search/models/forced-cluster-model.ts';
-import { lockModel } from '../../tools/check/search/models/lock-model.ts';
-import { migrationModel } from '../../tools/check/search/models/migration-model.ts';
-import { quorumModel } from '../../tools/check/search/models/quorum-model.ts';
-import { play, type RandomModel, searchModel } from '../../tools/check/search/models/random-runs.ts';
-import { allCharts, chartOf, searchedBranches } from '../../tools/check/search/searched-branches.ts';
 import { SeededRandom } from '../../tools/lib/seeded-random.ts';
 import { machines } from '../../tools/paths/machines.ts';
+import { type LoadedModules, loadEdited } from '../../tools/verification/bugs/edited-modules.ts';
+import { touchesChart, withGenerated } from '../../tools/verification/bugs/regenerate.ts';
+import { admissionModel } from '../../tools/verification/search/models/admission-model.ts';
+import { diskModel } from '../../tools/verification/search/models/disk-model.ts';
+import { forcedClusterModel } from '../../tools/verification/search/models/forced-cluster-model.ts';
+import { lockModel } from '../../tools/verification/search/models/lock-model.ts';
+import { migrationModel } from '../../tools/verification/search/models/migration-model.ts';
+import { quorumModel } from '../../tools/verification/search/models/quorum-model.ts';
+import { play, type RandomModel, searchModel } from '../../tools/verification/search/models/random-runs.ts';
+import { allCharts, chartOf, searchedBranches } from '../../tools/verification/search/searched-branches.ts';
 import { type ModelEdit, modelEdits } from './model-edits.ts';
 
 type AnyModel = RandomModel<unknown, unknown>;
@@ -36,7 +36,7 @@ async function modelWith({ path, from, to }: ModelEdit): Promise<AnyModel> {
   const sources = { [`spec/${path}`]: text.replace(from, to) };
   const overlay = touchesChart(sources) ? await withGenerated(sources) : sources;
   const name = /lock|disk|forced-cluster|migration/.exec(path)?.[0] ?? 'admission';
-  const exported = await loadEdited(overlay, [`tools/check/search/models/${name}-model.ts`], kept);
+  const exported = await loadEdited(overlay, [`tools/verification/search/models/${name}-model.ts`], kept);
   return Object.values(exported)[0];
 }
 

@@ -2,18 +2,18 @@
 
 import { expect, it } from 'vitest';
 import { generatedCore, type ServerCore } from '../../runtime/raft/server-core.ts';
-import { Run } from '../../tools/check/search/cluster-run.ts';
-import { nameOfServer, serverTimers } from '../../tools/check/search/cluster-settings.ts';
-import { explainLivenessViolation } from '../../tools/check/search/explain-liveness.ts';
-import { livenessViolationOf } from '../../tools/check/search/fair-run.ts';
-import { checkFailures, checkLiveness, type Finding } from '../../tools/check/search/finding.ts';
-import { takePhase } from '../../tools/check/search/phases.ts';
-import { recordRun } from '../../tools/check/search/record-run.ts';
-import { drawDeepMix, drawRound } from '../../tools/check/search/rounds.ts';
-import { RunEffects } from '../../tools/check/search/run-effects.ts';
-import { leads } from '../../tools/check/search/safety-checker.ts';
-import { search } from '../../tools/check/search/search.ts';
 import { SeededRandom } from '../../tools/lib/seeded-random.ts';
+import { Run } from '../../tools/verification/search/cluster-run.ts';
+import { nameOfServer, serverTimers } from '../../tools/verification/search/cluster-settings.ts';
+import { explainLivenessViolation } from '../../tools/verification/search/explain-liveness.ts';
+import { livenessViolationOf } from '../../tools/verification/search/fair-run.ts';
+import { checkFailures, checkLiveness, type Finding } from '../../tools/verification/search/finding.ts';
+import { takePhase } from '../../tools/verification/search/phases.ts';
+import { recordRun } from '../../tools/verification/search/record-run.ts';
+import { drawDeepMix, drawRound } from '../../tools/verification/search/rounds.ts';
+import { RunEffects } from '../../tools/verification/search/run-effects.ts';
+import { leads } from '../../tools/verification/search/safety-checker.ts';
+import { search } from '../../tools/verification/search/search.ts';
 
 it('finds and explains a stall that needs a server to stay down', () => {
   // With three voters, n2 and n3 cannot elect each other.

@@ -2,13 +2,13 @@
 
 import { expect, it } from 'vitest';
 import { generatedCore, type ServerCore } from '../../runtime/raft/server-core.ts';
-import { slowDisk } from '../../tools/check/search/actions.ts';
-import { Run } from '../../tools/check/search/cluster-run.ts';
-import { isAsBefore, PhaseComparison } from '../../tools/check/search/phase-comparison.ts';
-import { drawRound } from '../../tools/check/search/rounds.ts';
-import { RunEffects } from '../../tools/check/search/run-effects.ts';
-import { search } from '../../tools/check/search/search.ts';
 import { SeededRandom } from '../../tools/lib/seeded-random.ts';
+import { slowDisk } from '../../tools/verification/search/actions.ts';
+import { Run } from '../../tools/verification/search/cluster-run.ts';
+import { isAsBefore, PhaseComparison } from '../../tools/verification/search/phase-comparison.ts';
+import { drawRound } from '../../tools/verification/search/rounds.ts';
+import { RunEffects } from '../../tools/verification/search/run-effects.ts';
+import { search } from '../../tools/verification/search/search.ts';
 
 const compareWith = (core: ServerCore) =>
   search({ core, oldCore: generatedCore, seed: 1, mayContinue: (phases) => phases < 2000 }).comparison;

@@ -3,15 +3,15 @@
 import { expect, it } from 'vitest';
 import type { ServerEvent } from '../../generated/vocabulary.ts';
 import { generatedCore as core } from '../../runtime/raft/server-core.ts';
-import { slowDisk, slowSnapshot } from '../../tools/check/search/actions.ts';
-import { Run } from '../../tools/check/search/cluster-run.ts';
-import { followPath } from '../../tools/check/search/follow-path.ts';
-import { LemmaChecker } from '../../tools/check/search/lemma-checker.ts';
-import { deliver } from '../../tools/check/search/phases.ts';
-import { RunEffects } from '../../tools/check/search/run-effects.ts';
-import { nameOfBranch, searchedBranches } from '../../tools/check/search/searched-branches.ts';
 import { SeededRandom } from '../../tools/lib/seeded-random.ts';
 import { deriveCorePaths } from '../../tools/paths/server/core-paths.ts';
+import { slowDisk, slowSnapshot } from '../../tools/verification/search/actions.ts';
+import { Run } from '../../tools/verification/search/cluster-run.ts';
+import { followPath } from '../../tools/verification/search/follow-path.ts';
+import { LemmaChecker } from '../../tools/verification/search/lemma-checker.ts';
+import { deliver } from '../../tools/verification/search/phases.ts';
+import { RunEffects } from '../../tools/verification/search/run-effects.ts';
+import { nameOfBranch, searchedBranches } from '../../tools/verification/search/searched-branches.ts';
 import { play } from '../scenarios/play.ts';
 
 const limits = {

@@ -5,7 +5,7 @@ import type { Server, StepEffects } from '../../generated/server/role.ts';
 import type { Answer } from '../../generated/vocabulary.ts';
 import { generatedCore, type ServerCore } from '../../runtime/raft/server-core.ts';
 import { EffectRecorder } from '../../runtime/raft/trace/effect-recorder.ts';
-import { search } from '../../tools/check/search/search.ts';
+import { search } from '../../tools/verification/search/search.ts';
 
 type Faults = (effects: StepEffects) => Partial<StepEffects>;
 

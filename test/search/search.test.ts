@@ -4,15 +4,15 @@ import { describe, expect, it } from 'vitest';
 import type { LogIndex } from '../../generated/vocabulary.ts';
 import { generatedCore, type ServerCore } from '../../runtime/raft/server-core.ts';
 import { isLeader } from '../../spec/properties/cluster-view.ts';
-import { Run } from '../../tools/check/search/cluster-run.ts';
-import { nameOfServer } from '../../tools/check/search/cluster-settings.ts';
-import { type Finding, findingIn, LIVENESS, repeat } from '../../tools/check/search/finding.ts';
-import { deliver } from '../../tools/check/search/phases.ts';
-import { recordRun } from '../../tools/check/search/record-run.ts';
-import { drawRound } from '../../tools/check/search/rounds.ts';
-import { RunEffects } from '../../tools/check/search/run-effects.ts';
-import { search } from '../../tools/check/search/search.ts';
 import { SeededRandom } from '../../tools/lib/seeded-random.ts';
+import { Run } from '../../tools/verification/search/cluster-run.ts';
+import { nameOfServer } from '../../tools/verification/search/cluster-settings.ts';
+import { type Finding, findingIn, LIVENESS, repeat } from '../../tools/verification/search/finding.ts';
+import { deliver } from '../../tools/verification/search/phases.ts';
+import { recordRun } from '../../tools/verification/search/record-run.ts';
+import { drawRound } from '../../tools/verification/search/rounds.ts';
+import { RunEffects } from '../../tools/verification/search/run-effects.ts';
+import { search } from '../../tools/verification/search/search.ts';
 import { withFault } from '../explore/faulty-core.ts';
 
 const searchWith = (core: ServerCore, phases = 5_000) =>

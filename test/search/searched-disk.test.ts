@@ -17,10 +17,10 @@ import { type EffectHandlers, OrderedEffects } from '../../runtime/raft/effects/
 import { OrderedSaves } from '../../runtime/raft/effects/ordered-saves.ts';
 import { MemoryStorage } from '../../runtime/raft/storage/memory-storage.ts';
 import type { DiskImage } from '../../runtime/raft/storage/storage.ts';
-import { type EffectReceiver, RunEffects } from '../../tools/check/search/run-effects.ts';
-import { SearchedDisk } from '../../tools/check/search/searched-disk.ts';
-import type { SearchedServer } from '../../tools/check/search/searched-server.ts';
-import { ownSnapshot } from '../../tools/check/search/snapshot-writes.ts';
+import { type EffectReceiver, RunEffects } from '../../tools/verification/search/run-effects.ts';
+import { SearchedDisk } from '../../tools/verification/search/searched-disk.ts';
+import type { SearchedServer } from '../../tools/verification/search/searched-server.ts';
+import { ownSnapshot } from '../../tools/verification/search/snapshot-writes.ts';
 
 const peer = 'n2' as NodeId;
 const configuration = simpleConfiguration([peer]);

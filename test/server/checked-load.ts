@@ -3,8 +3,8 @@
  */
 
 import { expect, onTestFinished } from 'vitest';
-import { Clients } from '../../tools/check/torture/clients.ts';
-import { differences } from '../../tools/check/torture/final-check.ts';
+import { Clients } from '../../tools/verification/torture/clients.ts';
+import { differences } from '../../tools/verification/torture/final-check.ts';
 import { HUNG_MS } from './eventually.ts';
 
 interface Cluster {

@@ -3,11 +3,11 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { expect, onTestFinished } from 'vitest';
-import { Clients } from '../../tools/check/torture/clients.ts';
-import { awaitProgress, differences } from '../../tools/check/torture/final-check.ts';
-import { Gateway } from '../../tools/check/torture/gateway.ts';
-import { TortureCluster } from '../../tools/check/torture/torture-cluster.ts';
-import type { TortureServer } from '../../tools/check/torture/torture-server.ts';
+import { Clients } from '../../tools/verification/torture/clients.ts';
+import { awaitProgress, differences } from '../../tools/verification/torture/final-check.ts';
+import { Gateway } from '../../tools/verification/torture/gateway.ts';
+import { TortureCluster } from '../../tools/verification/torture/torture-cluster.ts';
+import type { TortureServer } from '../../tools/verification/torture/torture-server.ts';
 import { newDirectory } from '../new-directory.ts';
 import { eventually, HUNG_MS } from './eventually.ts';
 import { PROGRAM } from './server-process.ts';

@@ -3,7 +3,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, type TestContext } from 'vitest';
-import type { TortureServer } from '../../tools/check/torture/torture-server.ts';
+import type { TortureServer } from '../../tools/verification/torture/torture-server.ts';
 import { DiskedCluster } from './disked-cluster.ts';
 import { eventually } from './eventually.ts';
 import { valueAt } from './gateway-client.ts';

@@ -1,7 +1,7 @@
 /** Single calls to the JSON gateway of a server. */
 
-import { Gateway, type StoredKey } from '../../tools/check/torture/gateway.ts';
-import type { Outcome } from '../../tools/check/workload/store.ts';
+import { Gateway, type StoredKey } from '../../tools/verification/torture/gateway.ts';
+import type { Outcome } from '../../tools/verification/workload/store.ts';
 import { HUNG_MS, pollPause, whenAvailable } from './eventually.ts';
 
 type Send<Result> = (gateway: Gateway) => Promise<Outcome<Result>>;

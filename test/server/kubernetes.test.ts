@@ -162,7 +162,7 @@ test('Kubernetes accepts the manifest for a program that uses the library', asyn
 });
 
 test('Kubernetes accepts the Job for long searches', async () => {
-  expect(await applyRestricted('tools/check/long-search.yaml', 'search')).toBe(1);
+  expect(await applyRestricted('tools/verification/long-search.yaml', 'search')).toBe(1);
 });
 
 test('Kubernetes accepts the manifests, and reads lists from its cache', async () => {

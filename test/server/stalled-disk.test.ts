@@ -1,7 +1,7 @@
 /** A leader whose disk stalls. A small write blocks the process, and a large one runs in the background. */
 
 import { expect, it } from 'vitest';
-import type { TortureServer } from '../../tools/check/torture/torture-server.ts';
+import type { TortureServer } from '../../tools/verification/torture/torture-server.ts';
 import { DiskedCluster } from './disked-cluster.ts';
 import { eventually, HUNG_MS } from './eventually.ts';
 import { valueAt } from './gateway-client.ts';

@@ -3,10 +3,10 @@
  */
 
 import { expect, it } from 'vitest';
-import { injectableActorBugs } from '../../tools/check/bugs/all-bugs.ts';
-import { editHostSimulator } from '../../tools/check/bugs/edited-simulator.ts';
-import type { KnownBug } from '../../tools/check/bugs/known-bug.ts';
-import { drawHostsPlan } from '../../tools/check/simulate/hosts/hosts-plan.ts';
+import { injectableActorBugs } from '../../tools/verification/bugs/all-bugs.ts';
+import { editHostSimulator } from '../../tools/verification/bugs/edited-simulator.ts';
+import type { KnownBug } from '../../tools/verification/bugs/known-bug.ts';
+import { drawHostsPlan } from '../../tools/verification/simulate/hosts/hosts-plan.ts';
 
 const TICKS = 10_000;
 const SEEDS = 100;

@@ -1,11 +1,11 @@
 /** Typed machines in the simulator, with programs that change between restarts. */
 
 import { describe, expect, it } from 'vitest';
-import { injectableDeployBugs } from '../../tools/check/bugs/all-bugs.ts';
-import { editHostSimulator } from '../../tools/check/bugs/edited-simulator.ts';
-import type { KnownBug } from '../../tools/check/bugs/known-bug.ts';
-import { readCommandLine, replayLine } from '../../tools/check/simulate/command-line.ts';
-import { drawHostsPlan } from '../../tools/check/simulate/hosts/hosts-plan.ts';
+import { injectableDeployBugs } from '../../tools/verification/bugs/all-bugs.ts';
+import { editHostSimulator } from '../../tools/verification/bugs/edited-simulator.ts';
+import type { KnownBug } from '../../tools/verification/bugs/known-bug.ts';
+import { readCommandLine, replayLine } from '../../tools/verification/simulate/command-line.ts';
+import { drawHostsPlan } from '../../tools/verification/simulate/hosts/hosts-plan.ts';
 
 const TICKS = 5000;
 const SEEDS = 200;

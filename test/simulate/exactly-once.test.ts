@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { SessionCommand, SessionStatus } from '../../runtime/raft/sessions/envelope.ts';
 import { encodeCommand, encodeNumber, encodeSessionResponse } from '../../runtime/raft/sessions/envelope.ts';
-import { type Applied, ExactlyOnce } from '../../tools/check/simulate/exactly-once.ts';
-import { drawPlan } from '../../tools/check/simulate/plan.ts';
+import { type Applied, ExactlyOnce } from '../../tools/verification/simulate/exactly-once.ts';
+import { drawPlan } from '../../tools/verification/simulate/plan.ts';
 
 const bytes = (...values: readonly number[]) => Uint8Array.from(values);
 

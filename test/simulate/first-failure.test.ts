@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { generatedCore, type ServerCore } from '../../runtime/raft/server-core.ts';
-import { medianDistance } from '../../tools/check/simulate/bug-detection.ts';
-import { SimulatedNetwork } from '../../tools/check/simulate/simulated-network.ts';
+import { medianDistance } from '../../tools/verification/simulate/bug-detection.ts';
+import { SimulatedNetwork } from '../../tools/verification/simulate/simulated-network.ts';
 import { preVote } from '../paper/events.ts';
 import { firstFailure } from './first-failure.ts';
 

@@ -1,8 +1,8 @@
 /** Runs seeds one after the other until one fails, to test a changed core. */
 
-import { drawPlan, type PlanLimits } from '../../tools/check/simulate/plan.ts';
-import type { Outcome } from '../../tools/check/simulate/run-outcome.ts';
-import { type SimulationOptions, simulate } from '../../tools/check/simulate/simulation.ts';
+import { drawPlan, type PlanLimits } from '../../tools/verification/simulate/plan.ts';
+import type { Outcome } from '../../tools/verification/simulate/run-outcome.ts';
+import { type SimulationOptions, simulate } from '../../tools/verification/simulate/simulation.ts';
 
 export interface SeedSearch extends SimulationOptions {
   readonly ticks: number;

@@ -1,8 +1,8 @@
 /** A few short runs of real nodes and hosts, for the default tier. The other files here search for bugs. */
 
 import { expect, it } from 'vitest';
-import { simulateHosts } from '../../tools/check/simulate/hosts/host-simulation.ts';
-import { drawHostsPlan } from '../../tools/check/simulate/hosts/hosts-plan.ts';
+import { simulateHosts } from '../../tools/verification/simulate/hosts/host-simulation.ts';
+import { drawHostsPlan } from '../../tools/verification/simulate/hosts/hosts-plan.ts';
 
 const TICKS = 2000;
 

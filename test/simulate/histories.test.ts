@@ -1,10 +1,10 @@
 /** The simulator's operator wipes, restores and revives members by mistake. */
 
 import { expect, it } from 'vitest';
-import { injectableHistoryBugs } from '../../tools/check/bugs/all-bugs.ts';
-import { editHostSimulator } from '../../tools/check/bugs/edited-simulator.ts';
-import type { KnownBug } from '../../tools/check/bugs/known-bug.ts';
-import { drawHostsPlan } from '../../tools/check/simulate/hosts/hosts-plan.ts';
+import { injectableHistoryBugs } from '../../tools/verification/bugs/all-bugs.ts';
+import { editHostSimulator } from '../../tools/verification/bugs/edited-simulator.ts';
+import type { KnownBug } from '../../tools/verification/bugs/known-bug.ts';
+import { drawHostsPlan } from '../../tools/verification/simulate/hosts/hosts-plan.ts';
 
 const TICKS = 30_000;
 const SEEDS = 50;

@@ -7,8 +7,8 @@ import {
   type HostsPlan,
   type PlannedGroup,
   type TablePlan,
-} from '../../tools/check/simulate/hosts/hosts-plan.ts';
-import type { LifeStep } from '../../tools/check/simulate/hosts/life-plan.ts';
+} from '../../tools/verification/simulate/hosts/hosts-plan.ts';
+import type { LifeStep } from '../../tools/verification/simulate/hosts/life-plan.ts';
 
 interface Story {
   readonly promise: string;

@@ -1,11 +1,11 @@
 /** Hosts with groups and tables in the simulator. */
 
 import { describe, expect, it } from 'vitest';
-import { injectableHostBugs } from '../../tools/check/bugs/all-bugs.ts';
-import { editHostSimulator } from '../../tools/check/bugs/edited-simulator.ts';
-import type { KnownBug } from '../../tools/check/bugs/known-bug.ts';
-import { readCommandLine, replayLine } from '../../tools/check/simulate/command-line.ts';
-import { drawHostsPlan } from '../../tools/check/simulate/hosts/hosts-plan.ts';
+import { injectableHostBugs } from '../../tools/verification/bugs/all-bugs.ts';
+import { editHostSimulator } from '../../tools/verification/bugs/edited-simulator.ts';
+import type { KnownBug } from '../../tools/verification/bugs/known-bug.ts';
+import { readCommandLine, replayLine } from '../../tools/verification/simulate/command-line.ts';
+import { drawHostsPlan } from '../../tools/verification/simulate/hosts/hosts-plan.ts';
 import { stories } from './host-stories.ts';
 
 const SEED = 1;

@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { ALL_ASPECTS } from '../../spec/properties/server-changes.ts';
-import { injectableBugs } from '../../tools/check/bugs/all-bugs.ts';
-import { type EditedSimulator, editSimulator } from '../../tools/check/bugs/edited-simulator.ts';
-import { changesOf, type KnownBug } from '../../tools/check/bugs/known-bug.ts';
-import { drawPlan } from '../../tools/check/simulate/plan.ts';
+import { injectableBugs } from '../../tools/verification/bugs/all-bugs.ts';
+import { type EditedSimulator, editSimulator } from '../../tools/verification/bugs/edited-simulator.ts';
+import { changesOf, type KnownBug } from '../../tools/verification/bugs/known-bug.ts';
+import { drawPlan } from '../../tools/verification/simulate/plan.ts';
 import { firstFailure } from './first-failure.ts';
 import { foundIn } from './seeds.ts';
 

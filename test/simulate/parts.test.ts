@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { LogEntry, LogIndex, NodeId, Term } from '../../generated/vocabulary.ts';
 import { simpleConfiguration } from '../../spec/rules/membership.ts';
-import type { Fault } from '../../tools/check/simulate/faults.ts';
-import { isCut } from '../../tools/check/simulate/partition.ts';
-import { drawPlan } from '../../tools/check/simulate/plan.ts';
-import { SimulatedDisk } from '../../tools/check/simulate/simulated-disk.ts';
-import { World } from '../../tools/check/simulate/world.ts';
 import { SeededRandom } from '../../tools/lib/seeded-random.ts';
+import type { Fault } from '../../tools/verification/simulate/faults.ts';
+import { isCut } from '../../tools/verification/simulate/partition.ts';
+import { drawPlan } from '../../tools/verification/simulate/plan.ts';
+import { SimulatedDisk } from '../../tools/verification/simulate/simulated-disk.ts';
+import { World } from '../../tools/verification/simulate/world.ts';
 
 const entry = (index: number, term: number): LogEntry => ({
   index: index as LogIndex,

@@ -7,17 +7,17 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
 import { generatedCore, type ServerCore } from '../../runtime/raft/server-core.ts';
-import { injectableBugs } from '../../tools/check/bugs/all-bugs.ts';
-import { editSimulator } from '../../tools/check/bugs/edited-simulator.ts';
-import type { KnownBug } from '../../tools/check/bugs/known-bug.ts';
-import { readCommandLine, replayLine } from '../../tools/check/simulate/command-line.ts';
-import { drawPlan } from '../../tools/check/simulate/plan.ts';
-import { Shrinker } from '../../tools/check/simulate/shrink.ts';
-import { simulate } from '../../tools/check/simulate/simulation.ts';
+import { injectableBugs } from '../../tools/verification/bugs/all-bugs.ts';
+import { editSimulator } from '../../tools/verification/bugs/edited-simulator.ts';
+import type { KnownBug } from '../../tools/verification/bugs/known-bug.ts';
+import { readCommandLine, replayLine } from '../../tools/verification/simulate/command-line.ts';
+import { drawPlan } from '../../tools/verification/simulate/plan.ts';
+import { Shrinker } from '../../tools/verification/simulate/shrink.ts';
+import { simulate } from '../../tools/verification/simulate/simulation.ts';
 import { firstFailure } from './first-failure.ts';
 import { runOne } from './seeds.ts';
 
-const program = join(import.meta.dirname, '../../tools/check/simulate/main.ts');
+const program = join(import.meta.dirname, '../../tools/verification/simulate/main.ts');
 
 /** The trace that another process writes. */
 function foreignTrace(seed: number, ticks: number): string {

@@ -1,11 +1,11 @@
 /** Backups under load in the simulator, and the clusters that are restored from them. */
 
 import { describe, expect, it } from 'vitest';
-import { injectableRestoreBugs } from '../../tools/check/bugs/all-bugs.ts';
-import { editHostSimulator } from '../../tools/check/bugs/edited-simulator.ts';
-import type { KnownBug } from '../../tools/check/bugs/known-bug.ts';
-import { readCommandLine, replayLine } from '../../tools/check/simulate/command-line.ts';
-import { drawHostsPlan } from '../../tools/check/simulate/hosts/hosts-plan.ts';
+import { injectableRestoreBugs } from '../../tools/verification/bugs/all-bugs.ts';
+import { editHostSimulator } from '../../tools/verification/bugs/edited-simulator.ts';
+import type { KnownBug } from '../../tools/verification/bugs/known-bug.ts';
+import { readCommandLine, replayLine } from '../../tools/verification/simulate/command-line.ts';
+import { drawHostsPlan } from '../../tools/verification/simulate/hosts/hosts-plan.ts';
 
 const TICKS = 3000;
 const SEEDS = 50;

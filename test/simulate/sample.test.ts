@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { branches } from '../../generated/server/branches.ts';
-import type { Outcome } from '../../tools/check/simulate/run-outcome.ts';
+import type { Outcome } from '../../tools/verification/simulate/run-outcome.ts';
 import { failuresOf, runSeeds, type SeedRange } from './seeds.ts';
 
 const sample: SeedRange = { from: 1, count: 120, ticks: 2000 };

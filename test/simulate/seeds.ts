@@ -1,9 +1,9 @@
 /** Runs seeds in this process, and says which failed and how to repeat them. */
 
-import { replayLine } from '../../tools/check/simulate/command-line.ts';
-import { drawPlan, type PlanLimits } from '../../tools/check/simulate/plan.ts';
-import type { Outcome } from '../../tools/check/simulate/run-outcome.ts';
-import { simulate } from '../../tools/check/simulate/simulation.ts';
+import { replayLine } from '../../tools/verification/simulate/command-line.ts';
+import { drawPlan, type PlanLimits } from '../../tools/verification/simulate/plan.ts';
+import type { Outcome } from '../../tools/verification/simulate/run-outcome.ts';
+import { simulate } from '../../tools/verification/simulate/simulation.ts';
 
 export interface SeedRange {
   readonly from: number;

@@ -1,12 +1,12 @@
 /** The simulator's checks of slow links and disks, and of hints that a peer is gone. */
 
 import { expect, it } from 'vitest';
-import { injectableSlowBugs } from '../../tools/check/bugs/all-bugs.ts';
-import { editHostSimulator, editSimulator } from '../../tools/check/bugs/edited-simulator.ts';
-import type { KnownBug } from '../../tools/check/bugs/known-bug.ts';
-import { drawHostsPlan } from '../../tools/check/simulate/hosts/hosts-plan.ts';
-import { drawPlan } from '../../tools/check/simulate/plan.ts';
-import { simulate } from '../../tools/check/simulate/simulation.ts';
+import { injectableSlowBugs } from '../../tools/verification/bugs/all-bugs.ts';
+import { editHostSimulator, editSimulator } from '../../tools/verification/bugs/edited-simulator.ts';
+import type { KnownBug } from '../../tools/verification/bugs/known-bug.ts';
+import { drawHostsPlan } from '../../tools/verification/simulate/hosts/hosts-plan.ts';
+import { drawPlan } from '../../tools/verification/simulate/plan.ts';
+import { simulate } from '../../tools/verification/simulate/simulation.ts';
 import { firstFailure } from './first-failure.ts';
 
 const TICKS = 30_000;

@@ -1,9 +1,5 @@
 /** The tools that meet new messages and events. new-messages.test.ts bundles them with an edited protocol. */
 
-import { fuzzTarget } from '../../tools/check/fuzz/fuzz-target.ts';
-import { targets } from '../../tools/check/fuzz/targets/peer-messages.ts';
-import { drawPlan } from '../../tools/check/simulate/plan.ts';
-import { simulate } from '../../tools/check/simulate/simulation.ts';
 import { sampleMessages } from '../../tools/lib/chart/sample-messages.ts';
 import { server } from '../../tools/paths/machines.ts';
 import { newEventGraphs } from '../../tools/paths/server/graphs.ts';
@@ -11,6 +7,10 @@ import { Survey } from '../../tools/paths/survey.ts';
 import { ClusterCheck } from '../../tools/trace/cluster-check.ts';
 import { describeEvent } from '../../tools/trace/drawing/traced-event.ts';
 import { TraceValidator } from '../../tools/trace/trace-validator.ts';
+import { fuzzTarget } from '../../tools/verification/fuzz/fuzz-target.ts';
+import { targets } from '../../tools/verification/fuzz/targets/peer-messages.ts';
+import { drawPlan } from '../../tools/verification/simulate/plan.ts';
+import { simulate } from '../../tools/verification/simulate/simulation.ts';
 
 export const tools = {
   sampleMessages,

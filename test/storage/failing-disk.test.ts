@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import type { SaveBatch } from '../../runtime/raft/storage/storage.ts';
 import { DiskFullError, StorageFailedError } from '../../runtime/raft/storage/storage-errors.ts';
-import { type FallibleCall, failure } from '../../tools/check/fuzz/memory-file-system.ts';
+import { type FallibleCall, failure } from '../../tools/verification/fuzz/memory-file-system.ts';
 import { entries, legible, mark, saving, snapshotData, takeSnapshot, vote } from './entries.ts';
 import { MemoryDisk } from './memory-disk.ts';
 import { recovered, storageIn } from './storage-directory.ts';

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { DiskFullError } from '../../runtime/raft/storage/storage-errors.ts';
-import { failure, MemoryFileSystem } from '../../tools/check/fuzz/memory-file-system.ts';
+import { failure, MemoryFileSystem } from '../../tools/verification/fuzz/memory-file-system.ts';
 import { entries, legible, saving, vote, voting } from './entries.ts';
 import { recovered, storageIn } from './storage-directory.ts';
 

@@ -10,7 +10,7 @@ import { type FileSystem, nodeFileSystem } from '../../runtime/node/system/file-
 import { thisProcess } from '../../runtime/node/system/lock/lock-holder.ts';
 import { isWindows } from '../../runtime/node/system/windows.ts';
 import { StorageLockedError } from '../../runtime/raft/storage/storage-errors.ts';
-import { failure } from '../../tools/check/fuzz/memory-file-system.ts';
+import { failure } from '../../tools/verification/fuzz/memory-file-system.ts';
 import { newDirectory } from '../new-directory.ts';
 import { entries, legible, vote, voting } from './entries.ts';
 import { imageIn, storageIn } from './storage-directory.ts';

@@ -1,7 +1,7 @@
 /** Simulates a process that can crash at any file operation. */
 
 import type { FileSystem } from '../../runtime/node/system/file-system.ts';
-import { failure, type MemoryFileSystem } from '../../tools/check/fuzz/memory-file-system.ts';
+import { failure, type MemoryFileSystem } from '../../tools/verification/fuzz/memory-file-system.ts';
 
 export interface Interruption {
   /** The number of operations that succeed. */

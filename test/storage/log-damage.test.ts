@@ -6,7 +6,7 @@ import { VOTE_FILE } from '../../runtime/node/system/file-system.ts';
 import type { DiskImage } from '../../runtime/raft/storage/storage.ts';
 import { DamagedStorageError } from '../../runtime/raft/storage/storage-errors.ts';
 import type { LogEntry } from '../../spec/vocabulary.ts';
-import { MemoryFileSystem } from '../../tools/check/fuzz/memory-file-system.ts';
+import { MemoryFileSystem } from '../../tools/verification/fuzz/memory-file-system.ts';
 import { entries, entry, legible, saving, vote } from './entries.ts';
 import { type Files, flipped, recovered, storageIn, withFile } from './storage-directory.ts';
 

@@ -2,7 +2,11 @@
 
 import { resolve } from 'node:path';
 import { DISK_BLOCK_BYTES, SECTOR_BYTES } from '../../runtime/node/storage/sectors.ts';
-import { failure, type MemoryFile, MemoryFileSystem } from '../../tools/check/fuzz/memory-file-system.ts';
+import {
+  failure,
+  type MemoryFile,
+  MemoryFileSystem,
+} from '../../tools/verification/fuzz/memory-file-system.ts';
 
 /** The persistence state of a file. */
 interface Saved {

@@ -21,7 +21,7 @@ import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import type { RangeRequest } from '../../runtime/store/requests.ts';
 import { decodeResult } from '../../runtime/store/result-encoding.ts';
 import type { KvResult } from '../../runtime/store/results.ts';
-import { keyOf, range } from '../../tools/check/fuzz/key-value-requests.ts';
+import { keyOf, range } from '../../tools/verification/fuzz/key-value-requests.ts';
 import { newDirectory } from '../new-directory.ts';
 
 const names = ['n1', 'n2', 'n3'] as const;

@@ -12,7 +12,7 @@ import { sealedEntryCodec } from '../../runtime/raft/storage/entry-codec.ts';
 import type { Storage } from '../../runtime/raft/storage/storage.ts';
 import { DiskFullError, StorageFailedError } from '../../runtime/raft/storage/storage-errors.ts';
 import { MemoryNetwork } from '../../runtime/raft/transport/memory-transport.ts';
-import { type FallibleCall, failure } from '../../tools/check/fuzz/memory-file-system.ts';
+import { type FallibleCall, failure } from '../../tools/verification/fuzz/memory-file-system.ts';
 import { whenPossible } from '../groups/opened-hosts.ts';
 import {
   entries,

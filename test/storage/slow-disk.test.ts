@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { systemEnvironment } from '../../runtime/node/system/system-environment.ts';
-import { MemoryFileSystem } from '../../tools/check/fuzz/memory-file-system.ts';
+import { MemoryFileSystem } from '../../tools/verification/fuzz/memory-file-system.ts';
 import { entry, saving, vote, voting } from './entries.ts';
 import { imageIn, storageIn } from './storage-directory.ts';
 

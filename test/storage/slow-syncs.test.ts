@@ -13,7 +13,7 @@ import { systemEnvironment } from '../../runtime/node/system/system-environment.
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import type { NodeProblem } from '../../runtime/raft/node-problem.ts';
 import { DiskFullError, StorageFailedError } from '../../runtime/raft/storage/storage-errors.ts';
-import { failure } from '../../tools/check/fuzz/memory-file-system.ts';
+import { failure } from '../../tools/verification/fuzz/memory-file-system.ts';
 import { entries, entry, mark, saving, starting, takeSnapshot, vote, voting } from './entries.ts';
 import { MemoryDisk } from './memory-disk.ts';
 import { plainEntryCodec } from './plain-entry-codec.ts';

@@ -8,7 +8,7 @@ import {
   ForeignStorageError,
   OutdatedStorageError,
 } from '../../runtime/raft/storage/storage-errors.ts';
-import { MemoryFileSystem } from '../../tools/check/fuzz/memory-file-system.ts';
+import { MemoryFileSystem } from '../../tools/verification/fuzz/memory-file-system.ts';
 import {
   entries,
   mark,

@@ -4,7 +4,7 @@ import { expect, it, vi } from 'vitest';
 import type { NodeId } from '../../generated/vocabulary.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import { restoreStateMachine } from '../../runtime/raft/effects/guarded-snapshots.ts';
-import { MemoryFileSystem } from '../../tools/check/fuzz/memory-file-system.ts';
+import { MemoryFileSystem } from '../../tools/verification/fuzz/memory-file-system.ts';
 import { mark, snapshotData, takeSnapshot, vote, voting } from './entries.ts';
 import { storageIn } from './storage-directory.ts';
 

@@ -4,7 +4,7 @@ import { copyFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { FileStorage, type FileStorageOptions } from '../../runtime/node/storage/file-storage.ts';
 import type { DiskImage } from '../../runtime/raft/storage/storage.ts';
-import { MemoryFileSystem } from '../../tools/check/fuzz/memory-file-system.ts';
+import { MemoryFileSystem } from '../../tools/verification/fuzz/memory-file-system.ts';
 import { newDirectory } from '../new-directory.ts';
 import { plainEntryCodec } from './plain-entry-codec.ts';
 

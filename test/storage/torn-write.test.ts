@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { DISK_BLOCK_BYTES, SECTOR_BYTES } from '../../runtime/node/storage/sectors.ts';
 import type { LogEntry } from '../../spec/vocabulary.ts';
-import { failure } from '../../tools/check/fuzz/memory-file-system.ts';
+import { failure } from '../../tools/verification/fuzz/memory-file-system.ts';
 import { entries, entry, legible, saving, vote } from './entries.ts';
 import { MemoryDisk } from './memory-disk.ts';
 import { type Files, recovered, storageIn } from './storage-directory.ts';

@@ -4,7 +4,7 @@
  */
 
 import { repository } from '../../tools/build/repository.ts';
-import { bundleProgram } from '../../tools/check/torture/released-program.ts';
+import { bundleProgram } from '../../tools/verification/torture/released-program.ts';
 
 export async function setup(): Promise<void> {
   await bundleProgram(repository, 'test/thread/paced-thread.ts');

@@ -1,7 +1,7 @@
 /** The documents refer to files and sections that exist, and quote the sources correctly. */
 
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { expect, it } from 'vitest';
 import { manualFiles, ownManifest } from '../../tools/build/packages/manifest.ts';
 import { repository } from '../../tools/build/repository.ts';
@@ -141,8 +141,12 @@ it('architecture.md lists the folders in the order in which they may import each
   const text = readFileSync(join(repository, 'docs/internals/architecture.md'), 'utf8');
 
   const listed = Object.keys(floors).map((top) => {
-    const [, folders = ''] = new RegExp(`^${top}/\n((?: .*\n)+)`, 'm').exec(text) ?? [];
-    return [top, Array.from(folders.matchAll(/^ {2}([\w-]+)\//gm), ([, name]) => name)];
+    const depth = top.split('/').length;
+    const indented = (levels: number) => '  '.repeat(levels);
+    const section = `^${indented(depth - 1)}${posix.basename(top)}/.*\n((?:${indented(depth)}.*\n)+)`;
+    const [, folders = ''] = new RegExp(section, 'm').exec(text) ?? [];
+    const names = folders.matchAll(new RegExp(`^${indented(depth)}([\\w-]+)/`, 'gm'));
+    return [top, Array.from(names, ([, name]) => name)];
   });
 
   expect(Object.fromEntries(listed)).toEqual(floors);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { type AccountCall, accountModel } from '../../tools/check/torture/auth/account-model.ts';
 import { judge } from '../../tools/judge/judge.ts';
 import { UNKNOWN, type Unknown } from '../../tools/judge/operation.ts';
+import { type AccountCall, accountModel } from '../../tools/verification/torture/auth/account-model.ts';
 
 type Step = readonly [op: AccountCall['op'], password: string, output: boolean | Unknown];
 

@@ -1,7 +1,7 @@
 /** Durable actors in real processes that are killed, paused and cut off. */
 
 import { expect, it } from 'vitest';
-import { tortureActors } from '../../tools/check/torture/actors/torture-actors.ts';
+import { tortureActors } from '../../tools/verification/torture/actors/torture-actors.ts';
 import { shortRun } from './run-options.ts';
 
 it('every saga finishes with each event counted once, no early timer, and one key per effect', async () => {

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
-import { Clients } from '../../tools/check/torture/clients.ts';
 import { UNKNOWN } from '../../tools/judge/operation.ts';
+import { Clients } from '../../tools/verification/torture/clients.ts';
 import { eventually, HUNG_MS } from '../server/eventually.ts';
 import { type Failure, FakeGateway } from './fake-gateway.ts';
 

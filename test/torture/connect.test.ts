@@ -1,8 +1,8 @@
 /** Clients in real processes, while they and the members are killed, paused and cut off. */
 
 import { describe, expect, it } from 'vitest';
-import { ClientHistory, type ClientReport } from '../../tools/check/torture/connect/client-history.ts';
-import { tortureClients } from '../../tools/check/torture/connect/torture-clients.ts';
+import { ClientHistory, type ClientReport } from '../../tools/verification/torture/connect/client-history.ts';
+import { tortureClients } from '../../tools/verification/torture/connect/torture-clients.ts';
 import { shortRun } from './run-options.ts';
 
 it('clients keep their guarantees through each kind of fault, and after a restore', async () => {

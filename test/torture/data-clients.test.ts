@@ -4,10 +4,12 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import { checkLinearizability } from '../../tools/check/simulate/history.ts';
-import { DataClients } from '../../tools/check/torture/data-clients.ts';
-import { RegisterHistory } from '../../tools/check/workload/register-calls.ts';
-import { compareKeys, registerOf } from '../../tools/check/workload/registers.ts';
+import { casRegister } from '../../tools/judge/models/register.ts';
+import { SeededRandom } from '../../tools/lib/seeded-random.ts';
+import { checkLinearizability } from '../../tools/verification/simulate/history.ts';
+import { DataClients } from '../../tools/verification/torture/data-clients.ts';
+import { RegisterHistory } from '../../tools/verification/workload/register-calls.ts';
+import { compareKeys, registerOf } from '../../tools/verification/workload/registers.ts';
 import {
   type Change,
   type KeyRange,
@@ -17,9 +19,7 @@ import {
   type Store,
   sizeOf,
   valueWith,
-} from '../../tools/check/workload/store.ts';
-import { casRegister } from '../../tools/judge/models/register.ts';
-import { SeededRandom } from '../../tools/lib/seeded-random.ts';
+} from '../../tools/verification/workload/store.ts';
 import { eventually } from '../server/eventually.ts';
 
 type Bug = 'loses a key' | 'applies refused changes' | 'has no limit' | 'sorts by UTF-16' | null;

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { Clients } from '../../tools/check/torture/clients.ts';
-import { awaitProgress, differences } from '../../tools/check/torture/final-check.ts';
-import { type MemoryCheck, memoryViolations } from '../../tools/check/torture/memory.ts';
+import { Clients } from '../../tools/verification/torture/clients.ts';
+import { awaitProgress, differences } from '../../tools/verification/torture/final-check.ts';
+import { type MemoryCheck, memoryViolations } from '../../tools/verification/torture/memory.ts';
 import { HUNG_MS } from '../server/eventually.ts';
 import { FakeGateway } from './fake-gateway.ts';
 

@@ -1,5 +1,5 @@
 import { beforeEach, expect, it } from 'vitest';
-import { KeyHistory } from '../../tools/check/torture/history.ts';
+import { KeyHistory } from '../../tools/verification/torture/history.ts';
 
 let keyHistory: KeyHistory;
 const stored = (value: string, modRevision: number, version: number) => {

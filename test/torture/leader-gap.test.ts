@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { LeaderGap } from '../../tools/check/torture/leader-gap.ts';
+import { LeaderGap } from '../../tools/verification/torture/leader-gap.ts';
 
 it('measures the longest time during which no running server reports itself as the leader', () => {
   vi.useFakeTimers();

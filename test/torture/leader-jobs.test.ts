@@ -1,9 +1,9 @@
 /** `whileLeading` jobs in real processes that are paused, killed, blocked and partitioned. */
 
 import { describe, expect, it } from 'vitest';
-import { FencedResource, heldJobViolations } from '../../tools/check/torture/leadership/job-check.ts';
-import { holdings } from '../../tools/check/torture/leadership/job-messages.ts';
-import { tortureLeaderJobs } from '../../tools/check/torture/leadership/leader-jobs.ts';
+import { FencedResource, heldJobViolations } from '../../tools/verification/torture/leadership/job-check.ts';
+import { holdings } from '../../tools/verification/torture/leadership/job-messages.ts';
+import { tortureLeaderJobs } from '../../tools/verification/torture/leadership/leader-jobs.ts';
 import { HUNG_MS } from '../server/eventually.ts';
 import { shortRun } from './run-options.ts';
 

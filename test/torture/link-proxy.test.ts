@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
-import { LinkProxy } from '../../tools/check/torture/link-proxy.ts';
+import { LinkProxy } from '../../tools/verification/torture/link-proxy.ts';
 import { eventually } from '../server/eventually.ts';
 
 /** One end of a connection, and the text that it has received. */

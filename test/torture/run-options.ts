@@ -1,7 +1,7 @@
 /** The options that all runs in tests share. */
 
-import type { RunOptions } from '../../tools/check/torture/driver.ts';
-import type { TortureOptions } from '../../tools/check/torture/torture.ts';
+import type { RunOptions } from '../../tools/verification/torture/driver.ts';
+import type { TortureOptions } from '../../tools/verification/torture/torture.ts';
 import { newDirectory } from '../new-directory.ts';
 import { HUNG_MS } from '../server/eventually.ts';
 import { PROGRAM } from '../server/server-process.ts';

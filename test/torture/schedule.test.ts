@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { cutsOf, targetsOf } from '../../tools/check/torture/fault-targets.ts';
+import { cutsOf, targetsOf } from '../../tools/verification/torture/fault-targets.ts';
 import {
   drawSchedule,
   faultClasses,
   faultGroups,
   type ScheduledFault,
-} from '../../tools/check/torture/schedule.ts';
+} from '../../tools/verification/torture/schedule.ts';
 
 const TEN_MINUTES = 600_000;
 const schedule = drawSchedule({ seed: 7, forMs: TEN_MINUTES, faults: faultClasses });

@@ -3,9 +3,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { ScheduledFault, Targets } from '../../tools/check/torture/schedule.ts';
-import { torture } from '../../tools/check/torture/torture.ts';
 import { readHistory } from '../../tools/judge/formats/read-history.ts';
+import type { ScheduledFault, Targets } from '../../tools/verification/torture/schedule.ts';
+import { torture } from '../../tools/verification/torture/torture.ts';
 import { HUNG_MS } from '../server/eventually.ts';
 import { oneOf, printedSeed, seededRandom } from '../server/seeded-random.ts';
 import { serverRun } from './run-options.ts';

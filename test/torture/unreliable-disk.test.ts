@@ -11,8 +11,8 @@ import {
   type DiskFaults,
   noDiskFaults,
   writeDiskFaults,
-} from '../../tools/check/torture/disk-faults.ts';
-import { type RealFile, UnsyncedWrites } from '../../tools/check/torture/unsynced-writes.ts';
+} from '../../tools/verification/torture/disk-faults.ts';
+import { type RealFile, UnsyncedWrites } from '../../tools/verification/torture/unsynced-writes.ts';
 import { newDirectory } from '../new-directory.ts';
 import { TestProcess } from '../test-process.ts';
 

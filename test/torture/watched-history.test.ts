@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { WatchedHistory } from '../../tools/check/torture/watches/watched-history.ts';
+import { WatchedHistory } from '../../tools/verification/torture/watches/watched-history.ts';
 
 let history: WatchedHistory;
 const put = (revision: number, key: string, value = 'v') => ({ revision, key, value });

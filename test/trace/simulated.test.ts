@@ -2,11 +2,11 @@
 
 import { describe, expect, it } from 'vitest';
 import { generatedCore, type ServerCore } from '../../runtime/raft/server-core.ts';
-import { drawPlan } from '../../tools/check/simulate/plan.ts';
-import { type SimulationOptions, simulate } from '../../tools/check/simulate/simulation.ts';
 import { ClusterCheck } from '../../tools/trace/cluster-check.ts';
 import { IllegalTrace } from '../../tools/trace/malformed.ts';
 import { TraceValidator } from '../../tools/trace/trace-validator.ts';
+import { drawPlan } from '../../tools/verification/simulate/plan.ts';
+import { type SimulationOptions, simulate } from '../../tools/verification/simulate/simulation.ts';
 
 interface ValidatedSeed {
   /** Number of steps that the chart has taken. */

@@ -6,7 +6,7 @@ import {
   buildReleasedProgram,
   bundleProgram,
   NODE_ENTRY_POINT,
-} from '../../tools/check/torture/released-program.ts';
+} from '../../tools/verification/torture/released-program.ts';
 import { LibraryCluster } from '../backup/library-cluster.ts';
 import { whenPossible } from '../groups/opened-hosts.ts';
 import { newDirectory } from '../new-directory.ts';

@@ -14,7 +14,7 @@ import {
 import { openHost } from '../../runtime/node/open/hosts/open-host.ts';
 import { type OpenNodeOptions, openNode } from '../../runtime/node/open/open-node.ts';
 import { clusterVersionOf } from '../../runtime/node/storage/format-version.ts';
-import { buildReleasedProgram } from '../../tools/check/torture/released-program.ts';
+import { buildReleasedProgram } from '../../tools/verification/torture/released-program.ts';
 import { whenPossible } from '../groups/opened-hosts.ts';
 import { newDirectory } from '../new-directory.ts';
 import { pollPause } from '../server/eventually.ts';

@@ -20,7 +20,7 @@ import { sealedEntryCodec } from '../../runtime/raft/storage/entry-codec.ts';
 import type { Storage } from '../../runtime/raft/storage/storage.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import type { AuthChange } from '../../runtime/store/requests.ts';
-import { buildReleasedProgram } from '../../tools/check/torture/released-program.ts';
+import { buildReleasedProgram } from '../../tools/verification/torture/released-program.ts';
 import { wholeOf } from '../contracts/snapshot-pieces.ts';
 import { newDirectory } from '../new-directory.ts';
 import {

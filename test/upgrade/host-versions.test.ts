@@ -9,7 +9,7 @@ import { dropTable } from '../../runtime/tables/drop-table.ts';
 import { HostTables } from '../../runtime/tables/host-tables.ts';
 import { openTable } from '../../runtime/tables/table.ts';
 import { tablesStatus } from '../../runtime/tables/tables-status.ts';
-import { buildReleasedProgram } from '../../tools/check/torture/released-program.ts';
+import { buildReleasedProgram } from '../../tools/verification/torture/released-program.ts';
 import { OpenedHosts, whenPossible } from '../groups/opened-hosts.ts';
 import { inventory } from '../machines/inventory.ts';
 import { newDirectory } from '../new-directory.ts';

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { DIRECTORY } from '../../runtime/groups/raft-host.ts';
 import type { openHost } from '../../runtime/node/open/hosts/open-host.ts';
-import { buildReleasedProgram } from '../../tools/check/torture/released-program.ts';
+import { buildReleasedProgram } from '../../tools/verification/torture/released-program.ts';
 import { OpenedHosts } from '../groups/opened-hosts.ts';
 import { newDirectory } from '../new-directory.ts';
 import { releasedLibrarySource } from './released-source.ts';

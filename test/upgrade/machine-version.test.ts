@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import type { RaftNode } from '../../runtime/member/raft-node.ts';
 import type { openNode } from '../../runtime/node/open/open-node.ts';
 import type { StateMachine } from '../../runtime/raft/state-machine.ts';
-import { buildReleasedProgram } from '../../tools/check/torture/released-program.ts';
+import { buildReleasedProgram } from '../../tools/verification/torture/released-program.ts';
 import { newDirectory } from '../new-directory.ts';
 import { eventually } from '../server/eventually.ts';
 import { OpenedNodes, proposeText, readText, withoutTimeouts } from '../server/opened-nodes.ts';

@@ -1,8 +1,8 @@
 /** Servers of the released version and of the current one form a cluster of real processes. */
 
 import { expect, it } from 'vitest';
-import type { ScheduledFault } from '../../tools/check/torture/schedule.ts';
-import { torture } from '../../tools/check/torture/torture.ts';
+import type { ScheduledFault } from '../../tools/verification/torture/schedule.ts';
+import { torture } from '../../tools/verification/torture/torture.ts';
 import { serverRun } from '../torture/run-options.ts';
 import { releasedSource } from './released-source.ts';
 

@@ -10,9 +10,9 @@ import type { TransportProblem } from '../../runtime/node/transport/transport-pr
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { COMMAND_LINE } from '../../tools/build/built-program.ts';
 import { repository } from '../../tools/build/repository.ts';
-import { bundleProgram } from '../../tools/check/torture/released-program.ts';
 import { emitters } from '../../tools/generate/emitters.ts';
 import { run as generate } from '../../tools/generate/update-generated.ts';
+import { bundleProgram } from '../../tools/verification/torture/released-program.ts';
 import { run } from '../command-line/raftchart-process.ts';
 import { Workshop } from '../generate/workshop.ts';
 import { newDirectory } from '../new-directory.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import type * as Library from '../../runtime/entry-points/raftchart.ts';
-import { buildReleasedProgram } from '../../tools/check/torture/released-program.ts';
+import { buildReleasedProgram } from '../../tools/verification/torture/released-program.ts';
 import { anyScript, checkScript } from '../locks/lock-scripts.ts';
 import { NodeCluster } from '../raft-node/node-cluster.ts';
 import { releasedSource } from './released-source.ts';

@@ -12,7 +12,7 @@ import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import { encodeCommand, type SessionCommand } from '../../runtime/raft/sessions/envelope.ts';
 import type { SnapshotSource } from '../../runtime/raft/state-machine.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
-import { buildReleasedProgram } from '../../tools/check/torture/released-program.ts';
+import { buildReleasedProgram } from '../../tools/verification/torture/released-program.ts';
 import { wholeOf } from '../contracts/snapshot-pieces.ts';
 import { del, put, txn } from '../store/kv-driver.ts';
 import { anyRequest } from '../store/random-requests.ts';

@@ -6,7 +6,7 @@ import { openMap } from '../../runtime/member/maps/shared-map.ts';
 import type { openHost } from '../../runtime/node/open/hosts/open-host.ts';
 import { retireHost } from '../../runtime/tables/host-operations.ts';
 import { tablesStatus } from '../../runtime/tables/tables-status.ts';
-import { buildReleasedProgram } from '../../tools/check/torture/released-program.ts';
+import { buildReleasedProgram } from '../../tools/verification/torture/released-program.ts';
 import { OpenedHosts, whenPossible } from '../groups/opened-hosts.ts';
 import { newDirectory } from '../new-directory.ts';
 import { releasedLibrarySource } from './released-source.ts';

@@ -18,7 +18,7 @@ import { saveDirectory } from '../../runtime/server/snapshot-files/saved-directo
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import type { AuthChange } from '../../runtime/store/requests.ts';
-import { buildReleasedProgram } from '../../tools/check/torture/released-program.ts';
+import { buildReleasedProgram } from '../../tools/verification/torture/released-program.ts';
 import { newDirectory } from '../new-directory.ts';
 import { eventually } from '../server/eventually.ts';
 import { OpenedNodes } from '../server/opened-nodes.ts';

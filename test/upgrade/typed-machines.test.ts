@@ -9,7 +9,7 @@ import { openMachine } from '../../runtime/member/machines/open-machine.ts';
 import type { NodeWithStore } from '../../runtime/member/maps/shared-map.ts';
 import type { openNode } from '../../runtime/node/open/open-node.ts';
 import { repository } from '../../tools/build/repository.ts';
-import { buildReleasedProgram } from '../../tools/check/torture/released-program.ts';
+import { buildReleasedProgram } from '../../tools/verification/torture/released-program.ts';
 import { OpenedHosts, whenPossible } from '../groups/opened-hosts.ts';
 import { inventory } from '../machines/inventory.ts';
 import { newDirectory } from '../new-directory.ts';

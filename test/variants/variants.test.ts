@@ -1,12 +1,12 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { SpecCopy } from '../../tools/check/bugs/spec-copy.ts';
-import { readVariants } from '../../tools/check/bugs/variants.ts';
-import { severityOf } from '../../tools/check/search/finding.ts';
-import { isExpected, plantedEdits } from '../../tools/check/verify/self-check/planted-edits.ts';
-import { EditPlanter } from '../../tools/check/verify/self-check/search-edit.ts';
 import { ruleProblems } from '../../tools/generate/type-check.ts';
+import { SpecCopy } from '../../tools/verification/bugs/spec-copy.ts';
+import { readVariants } from '../../tools/verification/bugs/variants.ts';
+import { severityOf } from '../../tools/verification/search/finding.ts';
+import { isExpected, plantedEdits } from '../../tools/verification/verify/self-check/planted-edits.ts';
+import { EditPlanter } from '../../tools/verification/verify/self-check/search-edit.ts';
 
 const folder = join(import.meta.dirname, '../../spec/variants');
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { formatChange } from '../../tools/check/verify/differences/accepted-failures.ts';
-import { describeFailure } from '../../tools/check/verify/differences/describe-failure.ts';
+import { formatChange } from '../../tools/verification/verify/differences/accepted-failures.ts';
+import { describeFailure } from '../../tools/verification/verify/differences/describe-failure.ts';
 import { appendEntries } from '../paper/events.ts';
 import { members } from '../paper/members.ts';
 import { entriesOf, follower, type ServerUnderTest } from '../paper/server-fixture.ts';

@@ -2,11 +2,11 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { Difference } from '../../tools/check/verify/differences/difference.ts';
+import type { Difference } from '../../tools/verification/verify/differences/difference.ts';
 import {
   ALL_DIFFERENCES,
   reportDifferences,
-} from '../../tools/check/verify/differences/format-differences.ts';
+} from '../../tools/verification/verify/differences/format-differences.ts';
 
 let root = '';
 beforeEach(() => {

@@ -15,8 +15,8 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import {
   ACCEPTED_FAILURES,
   acceptDifferences,
-} from '../../tools/check/verify/differences/accepted-failures.ts';
-import { findDifferences } from '../../tools/check/verify/differences/find-differences.ts';
+} from '../../tools/verification/verify/differences/accepted-failures.ts';
+import { findDifferences } from '../../tools/verification/verify/differences/find-differences.ts';
 
 const repository = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -33,7 +33,7 @@ const files = {
   'test/scenarios/scenarios.test.ts': `
     import { readFileSync } from 'node:fs';
     import { describe, expect, test } from 'vitest';
-    import { SafetyViolationError } from '../../tools/check/scenario/scenario-observer.ts';
+    import { SafetyViolationError } from '../../tools/verification/scenario/scenario-observer.ts';
     const written = readFileSync(new URL('commit.scenario.txt', import.meta.url), 'utf8');
 
     describe('scenarios', () => {

@@ -5,12 +5,16 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { allCharts, nameOfBranch, searchedBranches } from '../../tools/check/search/searched-branches.ts';
-import { compareCharts } from '../../tools/check/verify/safety/chart-changes.ts';
-import { findEditedBranches } from '../../tools/check/verify/safety/edited-branches.ts';
-import { rulesOf } from '../../tools/check/verify/safety/rules-of-branch.ts';
-import { describeBaseline, findSpecEdit } from '../../tools/check/verify/safety/spec-edit.ts';
 import { allBranches } from '../../tools/lib/chart/all-branches.ts';
+import {
+  allCharts,
+  nameOfBranch,
+  searchedBranches,
+} from '../../tools/verification/search/searched-branches.ts';
+import { compareCharts } from '../../tools/verification/verify/safety/chart-changes.ts';
+import { findEditedBranches } from '../../tools/verification/verify/safety/edited-branches.ts';
+import { rulesOf } from '../../tools/verification/verify/safety/rules-of-branch.ts';
+import { describeBaseline, findSpecEdit } from '../../tools/verification/verify/safety/spec-edit.ts';
 
 const root = join(import.meta.dirname, '../..');
 let folder = '';

@@ -6,15 +6,18 @@ import { join, relative } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import { generatedCore, type ServerCore } from '../../runtime/raft/server-core.ts';
 import type { Violation } from '../../spec/properties/invariants.ts';
-import { type Action, slowDisk } from '../../tools/check/search/actions.ts';
-import { type Finding, repeatActions } from '../../tools/check/search/finding.ts';
-import { recordRun } from '../../tools/check/search/record-run.ts';
-import { RunEffects } from '../../tools/check/search/run-effects.ts';
-import { describeCluster } from '../../tools/check/search/run-notes.ts';
-import { search } from '../../tools/check/search/search.ts';
-import { type FirstEffect, firstEffectOf } from '../../tools/check/verify/safety/first-effect.ts';
-import { describeCounterexample, describeSafety } from '../../tools/check/verify/safety/format-safety.ts';
 import { allBranches } from '../../tools/lib/chart/all-branches.ts';
+import { type Action, slowDisk } from '../../tools/verification/search/actions.ts';
+import { type Finding, repeatActions } from '../../tools/verification/search/finding.ts';
+import { recordRun } from '../../tools/verification/search/record-run.ts';
+import { RunEffects } from '../../tools/verification/search/run-effects.ts';
+import { describeCluster } from '../../tools/verification/search/run-notes.ts';
+import { search } from '../../tools/verification/search/search.ts';
+import { type FirstEffect, firstEffectOf } from '../../tools/verification/verify/safety/first-effect.ts';
+import {
+  describeCounterexample,
+  describeSafety,
+} from '../../tools/verification/verify/safety/format-safety.ts';
 
 const root = join(import.meta.dirname, '../..');
 

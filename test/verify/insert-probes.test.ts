@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { transformSync } from 'esbuild';
 import { expect, it, onTestFinished } from 'vitest';
-import { probe, takeOutcomes } from '../../tools/check/search/probe.ts';
-import { findUnexercised, insertProbes } from '../../tools/check/verify/safety/insert-probes.ts';
+import { probe, takeOutcomes } from '../../tools/verification/search/probe.ts';
+import { findUnexercised, insertProbes } from '../../tools/verification/verify/safety/insert-probes.ts';
 
 const PATH = 'spec/rule.ts';
 const INPUTS = [0, 1, 2, 3, 4, 5];

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { judgeSimulation } from '../../tools/check/verify/safety/judge-simulation.ts';
+import { judgeSimulation } from '../../tools/verification/verify/safety/judge-simulation.ts';
 
 const failure = (id: string) => ({
   id,

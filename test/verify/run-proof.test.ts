@@ -2,7 +2,7 @@ import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { repository } from '../../tools/build/repository.ts';
-import { runProof } from '../../tools/check/verify/run-proof.ts';
+import { runProof } from '../../tools/verification/verify/run-proof.ts';
 import { newDirectory } from '../new-directory.ts';
 
 it('an earlier proof does not stand for a model that has been weakened since', async () => {

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import { type Outcome, runSteps, stepRunner } from '../../tools/check/verify/run-steps.ts';
-import { checks, type Step } from '../../tools/check/verify/steps.ts';
+import { type Outcome, runSteps, stepRunner } from '../../tools/check/run-steps.ts';
+import { checks, type Step } from '../../tools/check/static-steps.ts';
 
 const step = (name: string, isPrerequisite = false): Step => ({
   name,

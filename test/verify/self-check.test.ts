@@ -1,15 +1,15 @@
 /** The search finds bugs that are planted in the specification. */
 
 import { afterAll, describe, expect, it } from 'vitest';
-import type { SearchedEdit } from '../../tools/check/verify/self-check/edit-worker.ts';
-import { hiddenBugs } from '../../tools/check/verify/self-check/hidden-bugs.ts';
+import type { SearchedEdit } from '../../tools/verification/verify/self-check/edit-worker.ts';
+import { hiddenBugs } from '../../tools/verification/verify/self-check/hidden-bugs.ts';
 import {
   type PlantedEdit,
   plantedBug,
   plantedEdits,
-} from '../../tools/check/verify/self-check/planted-edits.ts';
-import { EditPlanter } from '../../tools/check/verify/self-check/search-edit.ts';
-import { describeSelfCheck, judged } from '../../tools/check/verify/self-check/self-check.ts';
+} from '../../tools/verification/verify/self-check/planted-edits.ts';
+import { EditPlanter } from '../../tools/verification/verify/self-check/search-edit.ts';
+import { describeSelfCheck, judged } from '../../tools/verification/verify/self-check/self-check.ts';
 
 const editOf = (id: string) => plantedEdits.find((edit) => edit.id === id) as PlantedEdit;
 

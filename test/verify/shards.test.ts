@@ -7,11 +7,11 @@ import { promisify } from 'node:util';
 import { afterAll, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { repository } from '../../tools/build/repository.ts';
-import { fuzzTarget } from '../../tools/check/fuzz/fuzz-target.ts';
-import { readCommandLine } from '../../tools/check/simulate/command-line.ts';
-import type { Report } from '../../tools/check/simulate/report.ts';
-import { searchDeeply } from '../../tools/check/verify/safety/search-deeply.ts';
-import { prepareSearch } from '../../tools/check/verify/safety/search-safety.ts';
+import { fuzzTarget } from '../../tools/verification/fuzz/fuzz-target.ts';
+import { readCommandLine } from '../../tools/verification/simulate/command-line.ts';
+import type { Report } from '../../tools/verification/simulate/report.ts';
+import { searchDeeply } from '../../tools/verification/verify/safety/search-deeply.ts';
+import { prepareSearch } from '../../tools/verification/verify/safety/search-safety.ts';
 import { newDirectory } from '../new-directory.ts';
 
 const run = promisify(execFile);
@@ -21,7 +21,7 @@ const shards = [1, 2, 3].map((number) => ({ number, count: 3 }));
 
 /** The JSON that a script prints for the whole search, and for each shard. */
 async function resultsOf<Result>(script: string, ...words: string[]): Promise<Result[]> {
-  const program = [`dist/tools/check/${script}/main.js`, '--json', ...words];
+  const program = [`dist/tools/verification/${script}/main.js`, '--json', ...words];
   const flags = [[], ...shards.map(({ number, count }) => ['--shard', `${number}/${count}`])];
   const results: Result[] = [];
   for (const more of flags) {
@@ -97,7 +97,7 @@ it('a shard without a seed is refused', () => {
 });
 
 it('the pods of the Job run the shards from 1 to N', async () => {
-  const { spec } = parse(readFileSync(join(repository, 'tools/check/long-search.yaml'), 'utf8'));
+  const { spec } = parse(readFileSync(join(repository, 'tools/verification/long-search.yaml'), 'utf8'));
   const [{ command, env }] = spec.template.spec.containers;
   mkdirSync(join(folder, 'raftchart'));
   for (const name of ['git', 'npm'])

@@ -4,9 +4,9 @@ import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
 import { repository } from '../../tools/build/repository.ts';
-import { nameOfBranch, searchedBranches } from '../../tools/check/search/searched-branches.ts';
-import { ProtocolCode } from '../../tools/check/verify/safety/code-units.ts';
-import { findUnchecked, readList } from '../../tools/check/verify/safety/unchecked-list.ts';
+import { nameOfBranch, searchedBranches } from '../../tools/verification/search/searched-branches.ts';
+import { ProtocolCode } from '../../tools/verification/verify/safety/code-units.ts';
+import { findUnchecked, readList } from '../../tools/verification/verify/safety/unchecked-list.ts';
 import { newDirectory } from '../new-directory.ts';
 
 let root = '';

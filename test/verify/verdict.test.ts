@@ -4,9 +4,14 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { type Difference, isSafetyCritical } from '../../tools/check/verify/differences/difference.ts';
-import { acceptanceOf, type Evidence, verdictOf, verdicts } from '../../tools/check/verify/edit-verdict.ts';
-import { accept } from '../../tools/check/verify/judge-edit.ts';
+import { type Difference, isSafetyCritical } from '../../tools/verification/verify/differences/difference.ts';
+import {
+  acceptanceOf,
+  type Evidence,
+  verdictOf,
+  verdicts,
+} from '../../tools/verification/verify/edit-verdict.ts';
+import { accept } from '../../tools/verification/verify/judge-edit.ts';
 
 const evidence: Evidence = {
   isProved: true,

@@ -15,7 +15,7 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
 import { repository } from '../../tools/build/repository.ts';
-import { ACCEPTED_FAILURES } from '../../tools/check/verify/differences/accepted-failures.ts';
+import { ACCEPTED_FAILURES } from '../../tools/verification/verify/differences/accepted-failures.ts';
 import { newDirectory } from '../new-directory.ts';
 
 const copied = ['spec', 'generated', 'runtime', 'tools', 'test', 'package.json', 'tsconfig.json'];
@@ -43,7 +43,7 @@ function edit(path: string, from: string, to: string): void {
 }
 
 async function verify(cwd: string, flag: string): Promise<{ code: number; verdict: string; text: string }> {
-  const words = ['--import', 'tsx', 'tools/check/verify/main.ts', '--json', flag];
+  const words = ['--import', 'tsx', 'tools/verification/verify/main.ts', '--json', flag];
   const {
     code = 0,
     stdout,

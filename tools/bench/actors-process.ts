@@ -10,7 +10,7 @@ import { assign, fromPromise, setup } from 'xstate';
 import { actorStore, openActors } from '../../runtime/entry-points/actors.ts';
 import { connect } from '../../runtime/node/clients/connect.ts';
 import { type OpenNodeOptions, openNode } from '../../runtime/node/open/open-node.ts';
-import { measureMemory } from '../check/torture/process-memory.ts';
+import { measureMemory } from '../verification/torture/process-memory.ts';
 
 export type ActorsRole =
   | { role: 'member'; node: Omit<OpenNodeOptions, 'clusterToken'> }

@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { COMMAND_LINE } from '../build/built-program.ts';
 import { repository } from '../build/repository.ts';
-import { buildReleasedProgram } from '../check/torture/released-program.ts';
+import { buildReleasedProgram } from '../verification/torture/released-program.ts';
 import { temporaryFolder } from './with-servers.ts';
 
 export interface ComparedProgram {

@@ -2,8 +2,8 @@
 
 import { join } from 'node:path';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
-import { WorkerProcess } from '../check/torture/worker-process.ts';
 import type { Subprocess } from '../lib/subprocess.ts';
+import { WorkerProcess } from '../verification/torture/worker-process.ts';
 import { type RedisClient, type RedlockPackages, startRedis } from './lock-systems.ts';
 import type { MachinesCalls } from './machines-member.ts';
 import { type CallLoad, makeCalls } from './measured-machine.ts';

@@ -2,7 +2,7 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { GROUPS_HOST } from '../build/built-program.ts';
-import type { WorkerProcess } from '../check/torture/worker-process.ts';
+import type { WorkerProcess } from '../verification/torture/worker-process.ts';
 import type { GroupsCalls } from './groups-host.ts';
 import { progress } from './progress.ts';
 import { withMembers } from './with-servers.ts';

@@ -5,7 +5,7 @@ import { RaftError } from '../../runtime/base/errors.ts';
 import type { RaftNode } from '../../runtime/member/raft-node.ts';
 import { openHost } from '../../runtime/node/open/hosts/open-host.ts';
 import type { StateMachine } from '../../runtime/raft/state-machine.ts';
-import { serve, workerOptions } from '../check/torture/worker-side.ts';
+import { serve, workerOptions } from '../verification/torture/worker-side.ts';
 import type { MemberOptions } from './with-servers.ts';
 
 const OPENED_AT_A_TIME = 50;

@@ -10,9 +10,9 @@ import { connect } from '../../runtime/node/clients/connect.ts';
 import type { RaftClient } from '../../runtime/node/clients/raft-client.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { CONNECT_MEMBER } from '../build/built-program.ts';
-import type { MemberCalls, MemberOptions } from '../check/torture/connect/member.ts';
-import { WorkerProcess } from '../check/torture/worker-process.ts';
 import type { Subprocess } from '../lib/subprocess.ts';
+import type { MemberCalls, MemberOptions } from '../verification/torture/connect/member.ts';
+import { WorkerProcess } from '../verification/torture/worker-process.ts';
 import { ComparedCluster, startServer } from './compared-cluster.ts';
 import { type ComparedProgram, installedEtcd } from './compared-program.ts';
 

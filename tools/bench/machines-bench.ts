@@ -1,7 +1,7 @@
 /** The rate and the CPU time of typed commands from a client, beside an earlier commit and Redis. */
 
 import { join } from 'node:path';
-import { buildWithLibrary } from '../check/torture/released-program.ts';
+import { buildWithLibrary } from '../verification/torture/released-program.ts';
 import type { BenchSettings } from './command-line.ts';
 import type { Report } from './comparison-reports.ts';
 import { type CounterSystem, raftchartCounter, redisCounter } from './counter-systems.ts';

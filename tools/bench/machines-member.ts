@@ -6,7 +6,7 @@
 import { openMachine } from '../../runtime/member/machines/open-machine.ts';
 import { connect } from '../../runtime/node/clients/connect.ts';
 import { openNode } from '../../runtime/node/open/open-node.ts';
-import { serve, workerOptions } from '../check/torture/worker-side.ts';
+import { serve, workerOptions } from '../verification/torture/worker-side.ts';
 import { type CallLoad, makeCalls, measured } from './measured-machine.ts';
 import type { MemberOptions } from './with-servers.ts';
 

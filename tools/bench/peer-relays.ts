@@ -9,7 +9,7 @@ import { connect, createServer } from 'node:net';
 import { pipeline } from 'node:stream';
 import { systemClock } from '../../runtime/node/system/system-clock.ts';
 import type { Clock } from '../../runtime/raft/clock/clock.ts';
-import { LinkProxy } from '../check/torture/link-proxy.ts';
+import { LinkProxy } from '../verification/torture/link-proxy.ts';
 
 /** Forwards connections from `port` to `serverPort`. `pids` returns the processes of the cluster. */
 export type StartRelay = (port: number, serverPort: number, pids: () => number[]) => Promise<Relay>;

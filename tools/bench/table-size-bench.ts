@@ -3,7 +3,7 @@
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { TABLES_HOST } from '../build/built-program.ts';
-import { WorkerProcess } from '../check/torture/worker-process.ts';
+import { WorkerProcess } from '../verification/torture/worker-process.ts';
 import { progress } from './progress.ts';
 import type { TablesCalls, TablesHostOptions } from './tables-host.ts';
 import { freePeers, temporaryFolder, withMembers, withServers } from './with-servers.ts';

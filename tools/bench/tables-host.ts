@@ -6,7 +6,7 @@ import { RaftError } from '../../runtime/entry-points/raftchart.ts';
 import { openHost } from '../../runtime/node/open/hosts/open-host.ts';
 import { openTable } from '../../runtime/tables/table.ts';
 import { tablesStatus } from '../../runtime/tables/tables-status.ts';
-import { serve, workerOptions } from '../check/torture/worker-side.ts';
+import { serve, workerOptions } from '../verification/torture/worker-side.ts';
 import type { MemberOptions } from './with-servers.ts';
 
 export interface TablesHostOptions extends MemberOptions {

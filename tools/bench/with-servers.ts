@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
-import { WorkerProcess, type WorkerProgram } from '../check/torture/worker-process.ts';
+import { WorkerProcess, type WorkerProgram } from '../verification/torture/worker-process.ts';
 
 /** A folder for bundled programs, which is removed when this process exits. */
 export function temporaryFolder(): string {

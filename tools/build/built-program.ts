@@ -8,9 +8,9 @@ const built = join(repository, 'dist');
 /** The `raftchart` command. */
 export const COMMAND_LINE = join(built, 'tools/command-line/main.js');
 /** Loaded into a server by `npm run torture`, to inject disk faults. */
-export const DISK_PRELOAD = join(built, 'tools/check/torture/disk-preload.js');
+export const DISK_PRELOAD = join(built, 'tools/verification/torture/disk-preload.js');
 /** Loaded into a server by `npm run torture`, to inject network faults. */
-export const LINK_PRELOAD = join(built, 'tools/check/torture/link-preload.js');
+export const LINK_PRELOAD = join(built, 'tools/verification/torture/link-preload.js');
 /** One server of the cluster in `npm run bench`. */
 export const BENCH_SERVER = join(built, 'tools/bench/cluster-server.js');
 /** The server that `npm run bench` restarts to measure recovery. */
@@ -18,17 +18,17 @@ export const RESTART_SERVER = join(built, 'tools/bench/restart-server.js');
 /** A host of many groups, in `npm run bench -- --groups`. */
 export const GROUPS_HOST = join(built, 'tools/bench/groups-host.js');
 /** A process that runs a leader job, in `npm run torture -- --leader-jobs`. */
-export const LEADER_JOB_WORKER = join(built, 'tools/check/torture/leadership/job-worker.js');
+export const LEADER_JOB_WORKER = join(built, 'tools/verification/torture/leadership/job-worker.js');
 /** A host with a table, in `npm run bench -- --tables`. */
 export const TABLES_HOST = join(built, 'tools/bench/tables-host.js');
 /** A host with a table, in `npm run torture -- --tables`. */
-export const TABLE_WORKER = join(built, 'tools/check/torture/tables/table-host.js');
+export const TABLE_WORKER = join(built, 'tools/verification/torture/tables/table-host.js');
 /** A member with a client port, in `npm run torture -- --connect` and `npm run bench -- --locks`. */
-export const CONNECT_MEMBER = join(built, 'tools/check/torture/connect/member.js');
+export const CONNECT_MEMBER = join(built, 'tools/verification/torture/connect/member.js');
 /** A client, in `npm run torture -- --connect`. */
-export const CONNECT_CLIENT = join(built, 'tools/check/torture/connect/client.js');
+export const CONNECT_CLIENT = join(built, 'tools/verification/torture/connect/client.js');
 /** A member or client that runs durable actors, in `npm run torture -- --actors`. */
-export const SAGA_WORKER = join(built, 'tools/check/torture/actors/saga-worker.js');
+export const SAGA_WORKER = join(built, 'tools/verification/torture/actors/saga-worker.js');
 /** A member or the application, in `npm run bench -- --actors`. */
 export const ACTORS_PROCESS = join(built, 'tools/bench/actors-process.js');
 /** A state machine for tests of `openNodeInThread`. */

@@ -1,8 +1,8 @@
-/** `npm run check` runs the static checks. The folders beside this file check behaviour. */
+/** `npm run check` runs the static checks. Those of behaviour are in tools/verification/. */
 
 import { repository } from '../build/repository.ts';
 import { reportFailure, scriptCommand } from '../lib/script-command.ts';
-import { runStaticChecks } from './verify/static-checks.ts';
+import { runStaticChecks } from './static-checks.ts';
 
 const command = scriptCommand('check')
   .description('Checks types, style, unused code and generated files.')

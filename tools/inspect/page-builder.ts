@@ -19,7 +19,7 @@ const groups = [
   {
     name: 'simulation',
     test: new RegExp(
-      `/(generated|runtime|spec|tools/check/scenario|tools/inspect/playground)/(?!${LOADED_LATER})`,
+      `/(generated|runtime|spec|tools/verification/scenario|tools/inspect/playground)/(?!${LOADED_LATER})`,
     ),
   },
   {

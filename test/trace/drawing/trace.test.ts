@@ -1,9 +1,9 @@
 /** `raftchart trace` draws traces of the simulator, the explorer and servers. */
 
 import { describe, expect, it } from 'vitest';
-import { drawPlan } from '../../../tools/check/simulate/plan.ts';
-import { simulate } from '../../../tools/check/simulate/simulation.ts';
 import { readBound } from '../../../tools/trace/drawing/trace-range.ts';
+import { drawPlan } from '../../../tools/verification/simulate/plan.ts';
+import { simulate } from '../../../tools/verification/simulate/simulation.ts';
 import { counterexampleLines } from '../../inspect/counterexample.ts';
 import { recordedLife } from '../traced-cluster.ts';
 import { drawn, simulated, traceFiles } from './drawn-trace.ts';

@@ -1,6 +1,6 @@
 /** A client that writes periodically, so that an unattended cluster has something to replicate. */
 
-import type { ScenarioCluster } from '../../check/scenario/scenario-cluster.ts';
+import type { ScenarioCluster } from '../../verification/scenario/scenario-cluster.ts';
 import type { Due } from './scheduled-events.ts';
 
 /** The time from the election of a leader to the next put. */

@@ -1,6 +1,6 @@
 /** Plays a tour, and finds for each step the moment that its caption describes. */
 
-import type { Target } from '../../check/scenario/guide.ts';
+import type { Target } from '../../verification/scenario/guide.ts';
 import type { RunHistory } from '../run/run-history.ts';
 import { lastStepAt } from '../timeline/last-step.ts';
 import type { Timeline } from '../timeline/timeline.ts';

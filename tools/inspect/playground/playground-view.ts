@@ -1,10 +1,10 @@
 /** The servers and messages of a playground, prepared for display. */
 
 import type { ServerMessage } from '../../../spec/messages.ts';
-import { formatEffects } from '../../check/scenario/format-transcript.ts';
-import type { ScenarioCluster } from '../../check/scenario/scenario-cluster.ts';
-import type { InFlight, ScenarioNetwork } from '../../check/scenario/scenario-network.ts';
 import { formatMessage } from '../../trace/format-message.ts';
+import { formatEffects } from '../../verification/scenario/format-transcript.ts';
+import type { ScenarioCluster } from '../../verification/scenario/scenario-cluster.ts';
+import type { InFlight, ScenarioNetwork } from '../../verification/scenario/scenario-network.ts';
 import type { Schedule } from './scheduled-events.ts';
 
 export interface PlaygroundServer {

@@ -6,11 +6,11 @@
 import type { ServerCore } from '../../../runtime/raft/server-core.ts';
 import type { Violation } from '../../../spec/properties/invariants.ts';
 import type { NodeId } from '../../../spec/vocabulary.ts';
-import { perform } from '../../check/scenario/perform.ts';
-import { ScenarioCluster } from '../../check/scenario/scenario-cluster.ts';
-import { type Command, parseCommand, ScenarioError } from '../../check/scenario/script.ts';
-import type { Condition } from '../../check/scenario/task-conditions.ts';
 import { formatMessage } from '../../trace/format-message.ts';
+import { perform } from '../../verification/scenario/perform.ts';
+import { ScenarioCluster } from '../../verification/scenario/scenario-cluster.ts';
+import { type Command, parseCommand, ScenarioError } from '../../verification/scenario/script.ts';
+import type { Condition } from '../../verification/scenario/task-conditions.ts';
 import { partitionNote } from '../protocol/cut-links.ts';
 import type { ClusterNote, TracedMoment } from '../protocol/inspection.ts';
 import { History, readInput } from './command-history.ts';
@@ -114,7 +114,7 @@ export class Playground {
   }
 
   /**
-   * Runs a user command (see tools/check/scenario/README.md). The first one must be `cluster`. An invalid
+   * Runs a user command (see tools/verification/scenario/README.md). The first one must be `cluster`. An invalid
    * command throws ScenarioError and changes nothing. If a server throws after some steps, the command fails
    * but stays in the history.
    */

@@ -5,11 +5,11 @@
 
 import { delays } from '../../../generated/delays.ts';
 import { type NodeId, timerLengthMs } from '../../../generated/vocabulary.ts';
-import type { ScenarioCluster } from '../../check/scenario/scenario-cluster.ts';
-import type { InFlight } from '../../check/scenario/scenario-network.ts';
 import { getOrInsert } from '../../lib/cache.ts';
 import { timerKey, timerKeyOf } from '../../lib/chart/child-and-timer-names.ts';
 import { SeededRandom } from '../../lib/seeded-random.ts';
+import type { ScenarioCluster } from '../../verification/scenario/scenario-cluster.ts';
+import type { InFlight } from '../../verification/scenario/scenario-network.ts';
 import type { TraceLine } from '../protocol/inspection.ts';
 
 const lengths = { electionTimeoutMs: 150, heartbeatIntervalMs: 50 };

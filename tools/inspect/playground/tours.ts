@@ -1,9 +1,9 @@
 /** Turns the scenarios of test/scenarios into guided tours: captions with their commands, and a task. */
 
-import type { Hint, Target } from '../../check/scenario/guide.ts';
-import { parseScript, type ScriptLine } from '../../check/scenario/script-lines.ts';
+import type { Hint, Target } from '../../verification/scenario/guide.ts';
+import { parseScript, type ScriptLine } from '../../verification/scenario/script-lines.ts';
 
-import type { Condition } from '../../check/scenario/task-conditions.ts';
+import type { Condition } from '../../verification/scenario/task-conditions.ts';
 
 export interface Tour {
   /** The name of the file: 'normal-election'. */

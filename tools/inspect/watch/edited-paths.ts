@@ -3,12 +3,12 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { repository } from '../../build/repository.ts';
-import { searchedBranches } from '../../check/search/searched-branches.ts';
-import { findEditedBranches } from '../../check/verify/safety/edited-branches.ts';
-import { baseOfEdit } from '../../check/verify/safety/spec-edit.ts';
 import { machines } from '../../paths/machines.ts';
 import { hints } from '../../paths/server/shortcut.ts';
 import { PathTests, testNameOf } from '../../paths/transition-paths.ts';
+import { searchedBranches } from '../../verification/search/searched-branches.ts';
+import { findEditedBranches } from '../../verification/verify/safety/edited-branches.ts';
+import { baseOfEdit } from '../../verification/verify/safety/spec-edit.ts';
 
 const HINTS = join(repository, '.cache/path-hints.json');
 

@@ -1,11 +1,11 @@
 /** A program that searches briefly near the edit, and prints its result as `verify --json` does. */
 
 import { repository } from '../../build/repository.ts';
-import { searchedBranches } from '../../check/search/searched-branches.ts';
-import { verdictOfFinding } from '../../check/verify/edit-verdict.ts';
-import { findEditedBranches } from '../../check/verify/safety/edited-branches.ts';
-import { describeCounterexample } from '../../check/verify/safety/format-safety.ts';
-import { prepareSearch, SearchProcess } from '../../check/verify/safety/search-safety.ts';
+import { searchedBranches } from '../../verification/search/searched-branches.ts';
+import { verdictOfFinding } from '../../verification/verify/edit-verdict.ts';
+import { findEditedBranches } from '../../verification/verify/safety/edited-branches.ts';
+import { describeCounterexample } from '../../verification/verify/safety/format-safety.ts';
+import { prepareSearch, SearchProcess } from '../../verification/verify/safety/search-safety.ts';
 
 const PHASES = 2000;
 

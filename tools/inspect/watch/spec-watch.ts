@@ -5,9 +5,9 @@ import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { build } from 'esbuild';
-import { bundleProgram } from '../../check/verify/safety/search-program.ts';
 import { type Watch, watchSpec } from '../../generate/watch.ts';
 import { isEditorFile } from '../../lib/source-file.ts';
+import { bundleProgram } from '../../verification/verify/safety/search-program.ts';
 import type { SpecBuild, SpecEdit } from './edit-progress.ts';
 import { GeneratorProcess, runTool } from './spec-process.ts';
 
@@ -122,7 +122,7 @@ async function judge(root: string, firstSearch: string, signal: AbortSignal, rep
   const first = await verdictFrom(root, [firstSearch], signal);
   if (first.status === 'unsafe') return report(first);
   report({ ...first, output: `${first.output}\n\nnpm run verify is running. That takes about a minute.` });
-  const last = await verdictFrom(root, ['tools/check/verify/main.ts', '--json'], signal);
+  const last = await verdictFrom(root, ['tools/verification/verify/main.ts', '--json'], signal);
   report(finalVerdict(first, last));
 }
 
@@ -181,7 +181,7 @@ export async function counterexampleOf(
     mkdirSync(dirname(trace), { recursive: true });
     rmSync(trace, { force: true });
     const flags = replay.replaceAll("'", '').split(' ');
-    await runTool(root, ['tools/check/simulate/main.ts', ...flags, '--trace', trace], signal);
+    await runTool(root, ['tools/verification/simulate/main.ts', ...flags, '--trace', trace], signal);
     return readFileSync(trace, 'utf8');
   }
   const path = /npm run inspect -- (.+\.ndjson)$/m.exec(output)?.[1];

@@ -8,10 +8,10 @@ import { noteGuess, type TreeEvent } from './actor-runner.ts';
 import type { ActorState, ChildState, SnapshotData } from './actor-state.ts';
 import { resolve } from './actor-tree.ts';
 import {
-  type Doubt,
   type Field,
   type InputBounds,
   type Invented,
+  type OpenReason,
   type Unoffered,
   valuesLine,
 } from './input-bounds.ts';
@@ -49,7 +49,7 @@ export class ActorEvents {
   readonly #invented = new Map<string, Invented>();
   readonly #unoffered: Unoffered[] = [];
   /** The fix for each problem. */
-  readonly #doubts = new Map<string, string>();
+  readonly #openReasons = new Map<string, string>();
   /** The fix for each thing that was sampled, and that a line of `values` does not settle. */
   readonly #gaps = new Map<string, string>();
   readonly #uncombined = new Map<string, Field>();
@@ -71,9 +71,9 @@ export class ActorEvents {
           `\`values\` has no list for '${key}'.`,
           'List at least one value, as in [0, 500].',
         );
-    const lacks = [...doubtsAboutBrowser(analysis), ...doubtsAboutInput(given, actor, analysis)];
+    const lacks = [...reasonsAboutBrowser(analysis), ...reasonsAboutInput(given, actor, analysis)];
     for (const { problem, fix, isRelevant } of lacks)
-      (isRelevant ? this.#doubts : this.#gaps).set(problem, fix);
+      (isRelevant ? this.#openReasons : this.#gaps).set(problem, fix);
     this.ofRoot = this.#eventsOf(this.#root);
   }
 
@@ -115,7 +115,7 @@ export class ActorEvents {
       }),
       hasOtherValues: this.#hasOtherValues,
       unoffered: this.#unoffered,
-      doubts: [...misspelt, ...[...this.#doubts].map(([problem, fix]) => ({ problem, fix }))],
+      doubts: [...misspelt, ...[...this.#openReasons].map(([problem, fix]) => ({ problem, fix }))],
       assumptions: [...this.#assumptions],
       machines: new Map([[actor, [...this.#ofMachines.keys()]]]),
     };
@@ -142,7 +142,7 @@ export class ActorEvents {
       return this.#listed.filter(({ type }) => !type.startsWith('xstate.'));
     }
     if (!this.#hasSource(machine) && external.length > 0)
-      this.#doubts.set(
+      this.#openReasons.set(
         `The source of the machine '${machine.id}' was not found, so the fields of its events are unknown.`,
         `List its events: outside: { ${this.#key}: [{ type: '…' }] }`,
       );
@@ -150,7 +150,7 @@ export class ActorEvents {
   }
 
   #notePattern(name: string, pattern: string): void {
-    this.#doubts.set(
+    this.#openReasons.set(
       `Of the event types ${pattern}, only '${name}' was offered to '${this.#actor}'.`,
       `Declare them as literal types, or list the events: outside: { ${this.#key}: [{ type: '${name}' }, …] }`,
     );
@@ -271,7 +271,7 @@ export class ActorEvents {
         (value) => value.isStringLiteral() && !senders.strings.has(value.value),
       );
       if (unsent?.isStringLiteral() && field.name !== 'type' && this.analysis.useOf([field.name]).isRelevant)
-        this.#doubts.set(
+        this.#openReasons.set(
           `No parent or child sends ${name} with the ${field.name} '${unsent.value}', and it was not offered to '${this.#actor}'.`,
           this.#fixFor(name),
         );
@@ -321,7 +321,7 @@ export class ActorEvents {
       missing.length === types.length && declared.filter((one) => one.name === name).length > 1;
     const sender = missing.find((one) => isOwnVariant || senders.tested.has(one));
     if (sender !== undefined)
-      this.#doubts.set(
+      this.#openReasons.set(
         `${name} from '${sender}', which is no actor, was never offered to '${this.#actor}'.`,
         this.#fixFor(name),
       );
@@ -494,9 +494,9 @@ const frozen = <Value>(values: readonly Value[]) =>
  * What an actor expects from its application, and does not get from the system. `isRelevant` is false
  * if no branch and no property seems to depend on what is missing.
  */
-type Lack = Doubt & { readonly isRelevant: boolean };
+type Lack = OpenReason & { readonly isRelevant: boolean };
 
-function doubtsAboutBrowser({ browserReads }: SystemAnalysis): readonly Lack[] {
+function reasonsAboutBrowser({ browserReads }: SystemAnalysis): readonly Lack[] {
   return [...browserReads]
     .filter(([name]) => !(name in globalThis))
     .map(([name, node]) => ({
@@ -509,7 +509,7 @@ function doubtsAboutBrowser({ browserReads }: SystemAnalysis): readonly Lack[] {
 }
 
 /** A machine often starts without its input, and then compares with `undefined` wherever it uses it. */
-function doubtsAboutInput(given: System, actor: string, analysis: SystemAnalysis): readonly Lack[] {
+function reasonsAboutInput(given: System, actor: string, analysis: SystemAnalysis): readonly Lack[] {
   const input = inputOf(given, actor);
   const type = analysis.source.typeOf(actor, given.actors[actor] as AnyStateMachine, 'input');
   const missing = (typeof input === 'object' && type !== null ? type.getProperties() : [])

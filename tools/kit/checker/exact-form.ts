@@ -1,6 +1,6 @@
 /** Serializes plain data so that no two values that a chart can tell apart look alike, and renames actors. */
 
-import type { Names } from '../../check/explore/engine/canonical-form.ts';
+import type { Names } from '../../verification/explore/engine/canonical-form.ts';
 
 /** Preserves the order of keys, maps and sets, because a chart can iterate over them. */
 export const exactForm = (value: unknown): string => formOf(value, (parts) => parts);

@@ -1,9 +1,9 @@
 /** Model-checks a system, and decides whether what was explored justifies a verdict. */
 
 import { type Coverage, coverageOf } from './coverage.ts';
-import { doubtsAbout } from './doubts.ts';
-import type { Doubt, InputBounds } from './input-bounds.ts';
+import type { InputBounds, OpenReason } from './input-bounds.ts';
 import { MissingFields } from './missing-fields.ts';
+import { openReasonsOf } from './open-reasons.ts';
 import { analysisOf, inputBoundsOf } from './outside-events.ts';
 import type { RunStep } from './run-step.ts';
 import { gapsOf } from './sample-gaps.ts';
@@ -34,14 +34,14 @@ export interface SystemExploration {
   readonly distinct: number;
   readonly seconds: number;
   /** Why the verdict is 'open'. Otherwise empty. */
-  readonly doubts: readonly Doubt[];
+  readonly doubts: readonly OpenReason[];
   /**
    * The bounds and assumptions under which no violation was found, one sentence each. For a violation, the
    * line of `values` that lists the invented values of its run.
    */
   readonly bounds: readonly string[];
   /** If no violation was found, what was only sampled. Empty if the verdict is 'safe'. */
-  readonly gaps: readonly Doubt[];
+  readonly gaps: readonly OpenReason[];
   /** Null if the search ended at a violation. */
   readonly coverage: Coverage | null;
 }
@@ -74,7 +74,7 @@ export function exploreSystem(given: System, limits: Limits): SystemExploration 
     return unsafe(found.counterexample, inputs);
   }
   const coverage = coverageOf(found, inputs);
-  const others = doubtsAbout(found, inputs, coverage);
+  const others = openReasonsOf(found, inputs, coverage);
   const missing = missingFieldsIn(found, behaviour);
   // Otherwise a state that the search has not reached may have the field.
   if (others.length === 0) reject(missing);
@@ -99,7 +99,7 @@ export function exploreSystem(given: System, limits: Limits): SystemExploration 
   };
 }
 
-function missingFieldsIn({ model: { graph } }: SearchResult, behaviour: Behaviour): readonly Doubt[] {
+function missingFieldsIn({ model: { graph } }: SearchResult, behaviour: Behaviour): readonly OpenReason[] {
   function* snapshots() {
     for (const local of new Set(graph.steps.list.flatMap(({ after, passed }) => [after, ...passed])))
       yield behaviour.snapshotOf(graph.steps.locals.valueOf(local));
@@ -107,7 +107,7 @@ function missingFieldsIn({ model: { graph } }: SearchResult, behaviour: Behaviou
   return behaviour.missingFields?.doubts(snapshots(), analysisOf(graph.given)) ?? [];
 }
 
-function reject([first]: readonly Doubt[]): void {
+function reject([first]: readonly OpenReason[]): void {
   if (first !== undefined) throw new SystemMistake(first.problem, first.fix);
 }
 

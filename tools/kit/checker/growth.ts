@@ -1,6 +1,6 @@
 /** Finds the context field that probably makes a state space infinite. */
 
-import type { InternedValues } from '../../check/explore/engine/interned-values.ts';
+import type { InternedValues } from '../../verification/explore/engine/interned-values.ts';
 import type { ActorState } from './actor-state.ts';
 
 export interface Growth {

@@ -9,7 +9,7 @@ export interface InputBounds {
   /** The fields whose values were not tried in every combination with those of the others. */
   readonly uncombined: readonly Field[];
   /** What else makes a search of these events a sample. */
-  readonly gaps: readonly Doubt[];
+  readonly gaps: readonly OpenReason[];
   /** The fields that the system lists in `values`. */
   readonly declared: readonly Field[];
   /** True if the second search has other values, or other forms of an object. */
@@ -17,14 +17,14 @@ export interface InputBounds {
   /** The events that a chart handles, and that were never offered to it. */
   readonly unoffered: readonly Unoffered[];
   /** What the system lacks, so that there is no verdict. */
-  readonly doubts: readonly Doubt[];
+  readonly doubts: readonly OpenReason[];
   readonly assumptions: readonly string[];
   /** For each actor, its root machine and the child machines that have run. */
   readonly machines: ReadonlyMap<string, readonly AnyStateMachine[]>;
 }
 
 /** A reason why a search that found no violation does not show the system to be safe. */
-export interface Doubt {
+export interface OpenReason {
   /** A sentence. */
   readonly problem: string;
   /** What would settle it: usually a line for system.ts. */

@@ -8,7 +8,7 @@ import { types } from 'node:util';
 import type { AnyActorRef, AnyMachineSnapshot } from 'xstate';
 import { getOrInsert, memoized } from '../../lib/cache.ts';
 import { nodesOf } from '../../lib/chart/state-nodes.ts';
-import type { Doubt } from './input-bounds.ts';
+import type { OpenReason } from './input-bounds.ts';
 import { originOf } from './sandbox.ts';
 import type { SystemAnalysis } from './source/system-analysis.ts';
 import { adviceFor } from './system-mistake.ts';
@@ -71,7 +71,7 @@ export class MissingFields {
   }
 
   /** `snapshots` yields all states of the search: one that no condition has read may have the field. */
-  doubts(snapshots: Iterable<AnyMachineSnapshot>, analysis: SystemAnalysis): readonly Doubt[] {
+  doubts(snapshots: Iterable<AnyMachineSnapshot>, analysis: SystemAnalysis): readonly OpenReason[] {
     if (this.#unknown(analysis).length === 0) return [];
     const visit = (snapshot: AnyMachineSnapshot) => {
       this.copyOf(snapshot);
@@ -81,7 +81,7 @@ export class MissingFields {
     return this.#unknown(analysis);
   }
 
-  #unknown({ fieldNames: { written, assigned, optional, spawned } }: SystemAnalysis): readonly Doubt[] {
+  #unknown({ fieldNames: { written, assigned, optional, spawned } }: SystemAnalysis): readonly OpenReason[] {
     const shapes = [...this.#shapes.values()].flatMap((byPath) => [...byPath.values()]);
     const isName = (key: string) => written.has(key) && !this.#actors.includes(key);
     const mayBeAbsent = ({ path, fields }: Shape, key: string) => {

@@ -7,7 +7,7 @@ import type { Coverage } from './coverage.ts';
 import { drawRun, textOfActor, textOfEvent } from './draw-run.ts';
 import { editedLines, editedPartsOf } from './edited-parts.ts';
 import type { SystemExploration } from './explore-system.ts';
-import type { Doubt } from './input-bounds.ts';
+import type { OpenReason } from './input-bounds.ts';
 import type { RunStep } from './run-step.ts';
 import type { SystemSimulation } from './simulate-system.ts';
 import { fileOf, type System } from './system.ts';
@@ -106,9 +106,9 @@ function textOfNoViolation(given: System, found: SystemExploration): string {
   const { verdict, doubts, gaps } = found;
   return [
     ...headlinesOf(given, verdict),
-    ...textOfDoubts(doubts),
+    ...textOfReasons(doubts),
     ...(gaps.length > 0 ? ['The search was not exhaustive:'] : []),
-    ...textOfDoubts(gaps).map((line) => `  ${line}`),
+    ...textOfReasons(gaps).map((line) => `  ${line}`),
     '',
     'Bounds and assumptions:',
     ...found.bounds.map((bound) => `  ${bound}`),
@@ -133,7 +133,7 @@ function headlinesOf({ never, agree, leadsTo }: System, verdict: SystemExplorati
 }
 
 /** Consecutive problems with the same fix share its line. */
-const textOfDoubts = (doubts: readonly Doubt[]) =>
+const textOfReasons = (doubts: readonly OpenReason[]) =>
   doubts.flatMap(({ problem, fix }, index) =>
     fix === doubts[index + 1]?.fix ? [problem] : [problem, `  Fix: ${fix}`],
   );

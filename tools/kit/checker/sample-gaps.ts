@@ -2,14 +2,18 @@
 
 import type { UnrunCode } from './actor-state.ts';
 import { provideIt } from './actor-tree.ts';
-import { type Doubt, type Field, type InputBounds, valuesLine } from './input-bounds.ts';
+import { type Field, type InputBounds, type OpenReason, valuesLine } from './input-bounds.ts';
 import { inputBoundsOf } from './outside-events.ts';
 import { sourceOfKey, sourceOfValue } from './plain-data.ts';
 import { isExhaustive, type SearchResult } from './search/search-system.ts';
 import type { System } from './system.ts';
 
 /** Empty if every input was tried and all code was run. `second` is the search of the other values. */
-export function gapsOf(given: System, first: SearchResult, second: SearchResult | null): readonly Doubt[] {
+export function gapsOf(
+  given: System,
+  first: SearchResult,
+  second: SearchResult | null,
+): readonly OpenReason[] {
   const ofInputs = gapsInInputs(inputBoundsOf(given));
   const all = [
     ...ofInputs,
@@ -19,7 +23,7 @@ export function gapsOf(given: System, first: SearchResult, second: SearchResult 
   return [...new Map(all.map((gap) => [gap.problem, gap])).values()];
 }
 
-function gapsInInputs({ invented, uncombined, declared, gaps }: InputBounds): readonly Doubt[] {
+function gapsInInputs({ invented, uncombined, declared, gaps }: InputBounds): readonly OpenReason[] {
   const nameOf = ({ actor, event, field }: Field) => `${actor}: ${event}.${field}`;
   const finite = uncombined.filter((field) => !invented.some((other) => nameOf(other) === nameOf(field)));
   const problems = [
@@ -46,7 +50,7 @@ function sizeOf(value: unknown): number | undefined {
 }
 
 /** Of finite inputs, only the second search tries an explicit `undefined`, so it must be exhaustive, too. */
-function gapsInUndefined(given: System, second: SearchResult): readonly Doubt[] {
+function gapsInUndefined(given: System, second: SearchResult): readonly OpenReason[] {
   if (isExhaustive(second) && gapsInInputs(inputBoundsOf(given, true)).length === 0) return [];
   return [
     {
@@ -57,7 +61,7 @@ function gapsInUndefined(given: System, second: SearchResult): readonly Doubt[] 
 }
 
 /** Code that no step reaches does not count, because XState would not run it either. */
-function gapsInCode({ model: { graph } }: SearchResult): readonly Doubt[] {
+function gapsInCode({ model: { graph } }: SearchResult): readonly OpenReason[] {
   const seen = new Map<string, Set<unknown>>();
   return graph.steps.list.flatMap(({ result: { before, notRun = [] } }) =>
     notRun.flatMap((unrun) => {
@@ -72,7 +76,7 @@ function gapsInCode({ model: { graph } }: SearchResult): readonly Doubt[] {
 /** There is nothing to run in `() => {}`. Its parameters must be plain, because destructuring can throw. */
 const emptyFunction = /^[\w$\s]*(\([\w$,\s]*\))?\s*(=>)?\s*\{\s*\}$/;
 
-function gapOf(actor: string, { kind, name, code }: UnrunCode): Doubt {
+function gapOf(actor: string, { kind, name, code }: UnrunCode): OpenReason {
   const key = sourceOfKey(name ?? 'NAME');
   // XState skips such an action, but the application may provide an assignment for it.
   if (code === undefined)

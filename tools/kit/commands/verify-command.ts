@@ -8,7 +8,7 @@ import { StatusLine } from '../../lib/terminal/status-line.ts';
 import { SystemSource } from '../checker/chart-source.ts';
 import { compareCompiled } from '../checker/compare-compiled.ts';
 import type { SystemExploration } from '../checker/explore-system.ts';
-import type { Doubt } from '../checker/input-bounds.ts';
+import type { OpenReason } from '../checker/input-bounds.ts';
 import type { System } from '../checker/system.ts';
 import { CompiledChartDiffers } from '../compiler/compare-with-chart.ts';
 import { type GenerateResult, generatedHeader, loadCompiled } from '../compiler/generate-project.ts';
@@ -63,7 +63,7 @@ async function verify(folder: string, options: SearchOptions): Promise<number> {
   return isOutdated ? exitCodes.open : exitCodeOf(found, options);
 }
 
-function withGaps(found: SystemExploration, gaps: readonly Doubt[]): SystemExploration {
+function withGaps(found: SystemExploration, gaps: readonly OpenReason[]): SystemExploration {
   const verdict = found.verdict === 'safe' && gaps.length > 0 ? 'sampled' : found.verdict;
   return { ...found, verdict, gaps: [...found.gaps, ...gaps] };
 }
@@ -103,7 +103,7 @@ interface ComparisonReport {
   readonly lines: readonly string[];
   readonly differs?: true;
   /** One for each actor whose compiled chart the verdict says nothing about. */
-  readonly gaps?: readonly Doubt[];
+  readonly gaps?: readonly OpenReason[];
 }
 
 async function compare(folder: string, given: System, generated: GenerateResult): Promise<ComparisonReport> {
@@ -125,7 +125,7 @@ async function compare(folder: string, given: System, generated: GenerateResult)
   }
 }
 
-const gapOf = (actor: string): Doubt => ({
+const gapOf = (actor: string): OpenReason => ({
   problem: `${actor}: no event was compared with its compiled chart, because of custom actions, children or opaque values.`,
   fix: 'Test the compiled chart yourself. To check it in XState only, pass machine.provide({}) in system.ts.',
 });

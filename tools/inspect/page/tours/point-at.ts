@@ -1,7 +1,7 @@
 /** Highlights the elements that a tour step is about, and asks its question. */
 
 import { useEffect, useRef } from 'preact/hooks';
-import type { Target } from '../../../check/scenario/guide.ts';
+import type { Target } from '../../../verification/scenario/guide.ts';
 import { openQuestions, questionText } from '../../why/questions/open-questions.ts';
 import { run } from '../run-state.ts';
 import { shownMoment, timeline } from '../view-state.ts';

@@ -3,7 +3,7 @@
  * properties depend only on them, so each transition between them is judged once.
  */
 
-import type { InternedValues, Permutation } from '../../../check/explore/engine/interned-values.ts';
+import type { InternedValues, Permutation } from '../../../verification/explore/engine/interned-values.ts';
 import { unorderedForm } from '../exact-form.ts';
 import type { System } from '../system.ts';
 import type { Behaviour } from '../system-behaviour.ts';

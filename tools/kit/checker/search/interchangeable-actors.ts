@@ -7,7 +7,7 @@ import {
   InternedValues,
   type Permutation,
   permutationsOf,
-} from '../../../check/explore/engine/interned-values.ts';
+} from '../../../verification/explore/engine/interned-values.ts';
 import { exactForm, renamed } from '../exact-form.ts';
 import { inputOf, type System } from '../system.ts';
 

@@ -1,8 +1,8 @@
 /** Numbers the states and inputs of actors, and runs each input only once in each state. */
 
 import type { AnyTransitionDefinition } from 'xstate';
-import type { InternedValues } from '../../../check/explore/engine/interned-values.ts';
-import { PairMap } from '../../../check/explore/engine/pair-map.ts';
+import type { InternedValues } from '../../../verification/explore/engine/interned-values.ts';
+import { PairMap } from '../../../verification/explore/engine/pair-map.ts';
 import { type ActorState, type Message, type SystemEvent, unstarted } from '../actor-state.ts';
 import { exactForm } from '../exact-form.ts';
 import { isSilent } from '../run-step.ts';

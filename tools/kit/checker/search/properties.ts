@@ -1,6 +1,6 @@
 /** The properties of a system, evaluated on numbered local states. */
 
-import type { InternedValues } from '../../../check/explore/engine/interned-values.ts';
+import type { InternedValues } from '../../../verification/explore/engine/interned-values.ts';
 import type { Now, System } from '../system.ts';
 import { SystemMistake } from '../system-mistake.ts';
 import type { SystemViolation } from '../violation.ts';

@@ -76,13 +76,13 @@ it.each([
   ['`spec/missing.xyz`, `spec/paper.md:12` and `follower.hearing`', ['spec/missing.xyz']],
   ['`missing/`, `lemmas/` and `spec/paper.md/`', ['missing/', 'spec/paper.md/']],
   ['`node/missing`, `node/storage` and `node/stor`', ['node/missing', 'node/stor']],
-  ['`test/{paper,missing}/`', ['test/missing/']],
+  ['`test/{spec,missing}/`', ['test/missing/']],
   ['`spec/*.missing.ts` and `spec/**/*.machine.ts`', ['spec/*.missing.ts']],
   ['`tools/paper.md`, although spec/paper.md exists', ['tools/paper.md']],
   ['See tools/missing.', ['tools/missing']],
   ['```sh\nnode dist/tools/missing.js dist/tools/generate/main.js\n```', ['dist/tools/missing.js']],
   ['```\nspec/\n  missing/   a folder\n  rules/     another\n```', ['missing/']],
-  ['| In `test/` | Covers |\n|---|---|\n| `paper`, `lemmas` | `other` |', ['test/lemmas']],
+  ['| In `test/` | Covers |\n|---|---|\n| `spec`, `lemmas` | `other` |', ['test/lemmas']],
 ])('a missing path is found in %j', (text, missing) => {
   expect(missingPaths({ path: 'a.md', text }, paths, exceptions)).toEqual(missing);
 });

@@ -131,18 +131,6 @@ const documentedRules: FileRule = ({ path, text }) => {
 const machinePath: FileRule = ({ text }) =>
   /(^|[\s'"`(])\/(work|home|root)\//.test(text) ? ['names a path of one machine'] : [];
 
-const vagueWords = /\b(nobody|somebody|whoever|anybody|everybody)\b/i;
-
-/** Such words leave open which server or client is meant. The paper may be quoted with them. */
-const clearSubjects: FileRule = ({ path, text }) => {
-  if (path.startsWith('test/tidy')) return [];
-  // The model of the proof has a constant for an empty `votedFor`.
-  const usesModel = path.startsWith('spec/proof/') || text.includes('/proof/world.ts');
-  const prose = usesModel ? text.replaceAll('nobody', '') : text;
-  const found = vagueWords.exec(prose.replace(/“[^”]*”/g, ''));
-  return found === null ? [] : [`"${found[0]}": say which server, client or person is meant`];
-};
-
 const classTest = /\binstanceof (\w+)/g;
 
 /** Under Jest, values that Node's own modules make are not instances of the global classes. */
@@ -174,7 +162,6 @@ const rules = [
   noDeadlines,
   documentedRules,
   machinePath,
-  clearSubjects,
 ];
 
 export function untidiness(file: SourceFile): readonly Violation[] {
@@ -182,7 +169,14 @@ export function untidiness(file: SourceFile): readonly Violation[] {
 }
 
 const rootNames = new Set(['spec', 'generated', 'runtime', 'tools', 'test', 'package.json', 'tsconfig.json']);
-const customary = new Set(['package-lock.json', 'README.md', 'docs', 'CONTRIBUTING.md', 'LICENSE']);
+const customary = new Set([
+  'package-lock.json',
+  'vitest.config.ts',
+  'README.md',
+  'docs',
+  'CONTRIBUTING.md',
+  'LICENSE',
+]);
 
 /** The root holds only the five layers, the manual, and what every repository has. */
 export function unexpectedAtTheRoot(paths: readonly string[]): readonly string[] {

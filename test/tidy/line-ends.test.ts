@@ -32,7 +32,7 @@ function cloned(path: string, bytes: Uint8Array): Buffer {
 it.each([
   'generated/server/step.ts',
   'generated/transitions.md',
-  'test/scenarios/one.scenario.txt',
+  'test/spec/scenarios/one.scenario.txt',
   '.ci/run',
 ])('%s keeps its line ends', (path) => {
   const bytes = Buffer.from('one\ntwo\n');
@@ -40,8 +40,11 @@ it.each([
   expect(cloned(path, bytes)).toEqual(bytes);
 });
 
-it.each(['test/judge/fixtures/windows.edn', 'test/storage/log.tgz'])('%s keeps every byte', (path) => {
-  const bytes = Buffer.from('caf\xe9\r\ntwo\n', 'latin1');
+it.each(['test/tools/judge/fixtures/windows.edn', 'test/runtime/node/storage/log.tgz'])(
+  '%s keeps every byte',
+  (path) => {
+    const bytes = Buffer.from('caf\xe9\r\ntwo\n', 'latin1');
 
-  expect(cloned(path, bytes)).toEqual(bytes);
-});
+    expect(cloned(path, bytes)).toEqual(bytes);
+  },
+);

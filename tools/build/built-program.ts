@@ -32,12 +32,12 @@ export const SAGA_WORKER = join(built, 'tools/verification/torture/actors/saga-w
 /** A member or the application, in `npm run bench -- --actors`. */
 export const ACTORS_PROCESS = join(built, 'tools/bench/actors-process.js');
 /** A state machine for tests of `openNodeInThread`. */
-export const JOURNAL_MACHINE = join(built, 'test/thread/journal-machine.js');
+export const JOURNAL_MACHINE = join(built, 'test/runtime/node/thread/journal-machine.js');
 /** A program whose job blocks its thread, for tests of `openNodeInThread`. */
-export const BLOCKING_PROGRAM = join(built, 'test/thread/blocking-program.js');
+export const BLOCKING_PROGRAM = join(built, 'test/runtime/node/thread/blocking-program.js');
 /** A process that locks a directory, for tests of the lock. */
-export const LOCK_HOLDER = join(built, 'test/storage/storage-holding-process.js');
+export const LOCK_HOLDER = join(built, 'test/runtime/node/storage/storage-holding-process.js');
 /** A process that responds to lock probes, for tests of the lock. */
-export const LOCK_ANSWERER = join(built, 'test/storage/lock-answering-process.js');
+export const LOCK_ANSWERER = join(built, 'test/runtime/node/system/lock-answering-process.js');
 /** A process that writes to a storage until it is killed, for tests of the lock. */
-export const STORAGE_WRITER = join(built, 'test/storage/storage-process.js');
+export const STORAGE_WRITER = join(built, 'test/runtime/node/storage/storage-process.js');

@@ -39,12 +39,12 @@ function addVersions(path: string): void {
   writeManifest(path, { ...template, devDependencies });
 }
 
-const sources = ['runtime', 'tools', 'test/paper', 'test/scenarios'];
+const sources = ['runtime', 'tools', 'test/spec/paper', 'test/spec/scenarios'];
 /**
  * Sources left out of the archive. The kit already has the built inspector and the templates, and a project
  * need not keep the spec's README up to date, which that test checks.
  */
-const omitted = ['tools/inspect/page/', 'tools/kit/', 'test/paper/spec-readme.test.ts'];
+const omitted = ['tools/inspect/page/', 'tools/kit/', 'test/spec/paper/spec-readme.test.ts'];
 
 /**
  * Adds the sources, other than spec/ and generated/, that verify and run a modified Raft. They form one
@@ -59,7 +59,7 @@ export function addRaftSources(kit: string): void {
     for (const path of filesIn(join(repository, folder)).map((each) => relative(repository, each)))
       if (extname(path) !== '.png' && !omitted.some((each) => path.startsWith(each))) add(path);
   add('test/tsconfig.json');
-  add('test/vitest.config.ts');
+  add('vitest.config.ts');
   files['package.json'] = JSON.stringify({ name: 'raftchart', version: ownManifest.version, type: 'module' });
   const { references }: { readonly references: readonly { readonly path: string }[] } = JSON.parse(
     readFileSync(join(repository, 'tsconfig.json'), 'utf8'),

@@ -36,7 +36,7 @@ export function TopBar() {
             </Button>
             <Button
               class="copy-scenario"
-              title="Copy the commands as a script for test/scenarios"
+              title="Copy the commands as a script for test/spec/scenarios"
               onClick={async () => (await sharing()).copyScenario()}
             >
               Copy as scenario

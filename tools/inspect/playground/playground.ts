@@ -177,7 +177,7 @@ export class Playground {
     return other;
   }
 
-  /** The text of a scenario for test/scenarios, with the trace of each command. */
+  /** The text of a scenario for test/spec/scenarios, with the trace of each command. */
   script(): string {
     return this.#history.script();
   }

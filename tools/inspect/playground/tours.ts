@@ -1,4 +1,4 @@
-/** Turns the scenarios of test/scenarios into guided tours: captions with their commands, and a task. */
+/** Turns the scenarios of test/spec/scenarios into guided tours: captions with their commands, and a task. */
 
 import type { Hint, Target } from '../../verification/scenario/guide.ts';
 import { parseScript, type ScriptLine } from '../../verification/scenario/script-lines.ts';

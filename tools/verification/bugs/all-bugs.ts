@@ -20,7 +20,7 @@ import { unlistedBugs } from './unlisted-bugs.ts';
 
 /**
  * The bugs with an id such as B01, from the list of bugs of real implementations.
- * `test/mutate/found-bugs.test.ts` checks that each is found.
+ * `test/tools/verification/mutate/found-bugs.system.test.ts` checks that each is found.
  */
 export const namedBugs: readonly KnownBug[] = [
   ...electionBugs,
@@ -81,7 +81,7 @@ export const inexpressibleBugs: readonly Pick<KnownBug, 'id' | 'why'>[] = [
   },
   {
     id: 'B83',
-    why: 'Sessions are a part of the state machine, not of the protocol; test/sessions checks their snapshots.',
+    why: 'Sessions are a part of the state machine, not of the protocol; test/runtime/raft/sessions checks their snapshots.',
   },
   { id: 'B92', why: 'Check quorum and leader stickiness cannot be switched off, so every lease has them.' },
   { id: 'B104', why: 'The applied index is not stored, so it cannot be written separately from the data.' },

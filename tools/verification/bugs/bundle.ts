@@ -43,8 +43,8 @@ const changedPaths = [
   'spec/state.ts',
   'generated/server/',
   'generated/follower-progress/',
-  'test/paper/',
-  'test/scenarios/',
+  'test/spec/paper/',
+  'test/spec/scenarios/',
 ];
 
 function overlaid(root: string, overlay: Overlay): Plugin {

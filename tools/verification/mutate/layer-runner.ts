@@ -97,9 +97,9 @@ export class LayerRunner {
 
 const TEST_RUNNER = './tools/verification/mutate/test-runner.ts';
 
-/** The entry point of the bundle, which runs all files of test/paper and test/scenarios. */
+/** The entry point of the bundle, which runs all files of test/spec/paper and test/spec/scenarios. */
 function entryFor(root: string): string {
-  const files = ['test/paper', 'test/scenarios'].flatMap((folder) =>
+  const files = ['test/spec/paper', 'test/spec/scenarios'].flatMap((folder) =>
     readdirSync(join(root, folder))
       .filter((name) => name.endsWith('.test.ts'))
       .sort()

@@ -3,8 +3,8 @@
 import type { Mutant } from './mutant.ts';
 
 /**
- * These names appear in the output of `--json`. The layer `sentences` runs the tests in test/paper and
- * test/scenarios.
+ * These names appear in the output of `--json`. The layer `sentences` runs the tests in test/spec/paper and
+ * test/spec/scenarios.
  */
 export const layers = ['generator', 'types', 'sentences'] as const;
 

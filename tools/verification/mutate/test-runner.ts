@@ -1,5 +1,5 @@
 /**
- * A minimal stand-in for vitest. It runs test/paper and test/scenarios in one process with vitest's
+ * A minimal stand-in for vitest. It runs test/spec/paper and test/spec/scenarios in one process with vitest's
  * assertions, and avoids vitest's startup time for every mutant.
  */
 

@@ -55,7 +55,7 @@ export interface VerifyOptions {
 /** How many lines of a failed step's output are shown. */
 const MAX_LINES = 40;
 /** It searches every interleaving of a migration, within small bounds. */
-const MIGRATION_SEARCH = 'test/groups/migration-chart.test.ts';
+const MIGRATION_SEARCH = 'test/runtime/tables/migration-chart.system.test.ts';
 
 export interface VerifyResult {
   readonly verdict: Verdict;
@@ -253,9 +253,9 @@ async function withTests(
   const ownTests = new Set(unchecked.flatMap(({ tests }) => tests));
   if (searchedBranches.some((branch) => affected.has(branch.number) && chartOf(branch) === 'migration'))
     ownTests.add(MIGRATION_SEARCH);
-  // `findDifferences` runs those in test/paper. A project created from the Raft template lacks some others.
+  // `findDifferences` runs those in test/spec/paper. A project created from the Raft template lacks some others.
   const moreTests = [...ownTests].filter(
-    (path) => !path.startsWith('test/paper/') && existsSync(join(root, path)),
+    (path) => !path.startsWith('test/spec/paper/') && existsSync(join(root, path)),
   );
   const others = [...(moreTests.length === 0 ? [] : [testStep(moreTests)]), ...qualityChecks(root)];
   const steps = runSteps(others, stepRunner(root), () => undefined);

@@ -42,7 +42,7 @@ export const simulation: Step = {
 export const testStep = (paths: readonly string[]): Step => ({
   name: `tests (${paths.join(', ')})`,
   question: 'Does the code that no lemma covers pass its tests?',
-  command: ['vitest', 'run', '--config=test/vitest.config.ts', '--root=.', '--reporter=dot', ...paths],
+  command: ['vitest', 'run', '--reporter=dot', ...paths],
 });
 
 export const proof: Step = {

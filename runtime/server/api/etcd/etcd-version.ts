@@ -1,7 +1,7 @@
 /**
  * The version of etcd that this API follows. Clients parse each part as a number, and rely on the fixes up to
  * it: kubeadm requires 3.5.24, and Kubernetes reads from its cache only from 3.5.13 on. Before raising it, go
- * through etcd's changelog, and extend test/api/etcd-fixes.test.ts.
+ * through etcd's changelog, and extend test/runtime/server/api/etcd-fixes.system.test.ts.
  */
 export const ETCD_VERSION = '3.5.30';
 

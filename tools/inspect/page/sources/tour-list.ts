@@ -1,4 +1,4 @@
-/** The tours, which are the files of test/scenarios. */
+/** The tours, which are the files of test/spec/scenarios. */
 
 import { type PlayedStep, playTour } from '../../playground/played-tour.ts';
 import { Playground } from '../../playground/playground.ts';
@@ -6,7 +6,7 @@ import { readTour } from '../../playground/tours.ts';
 import { showTour } from '../tours/tour-state.ts';
 import { openSimulation } from './open-simulation.ts';
 
-const files = import.meta.glob<string>('../../../../test/scenarios/*.scenario.txt', {
+const files = import.meta.glob<string>('../../../../test/spec/scenarios/*.scenario.txt', {
   query: '?raw',
   import: 'default',
 });

@@ -4,7 +4,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Change, Difference } from './difference.ts';
 
-export const ACCEPTED_FAILURES = 'test/paper/accepted-differences.txt';
+export const ACCEPTED_FAILURES = 'test/spec/paper/accepted-differences.txt';
 
 const header = `# Tests that are expected to fail, and the values that differ: expected → actual.
 # Each must fail in exactly this way. \`npm run verify -- --accept\` writes this file.
@@ -13,7 +13,7 @@ const header = `# Tests that are expected to fail, and the values that differ: e
 /** The changes of each test, formatted by `formatChange` and keyed by `testKey`. */
 export type AcceptedFailures = ReadonlyMap<string, readonly string[]>;
 
-/** `test/paper/elections.test.ts: a duplicate vote counts once (§5.2)`. */
+/** `test/spec/paper/elections.test.ts: a duplicate vote counts once (§5.2)`. */
 export function testKey(path: string, testName: string): string {
   return `${path}: ${testName}`;
 }
@@ -48,7 +48,7 @@ function writeAcceptedFailures(root: string, accepted: AcceptedFailures): void {
 
 /**
  * Writes the new transcripts to the scenario files, and the failing tests to
- * `test/paper/accepted-differences.txt`. Returns the changed paths, relative to the root. Differences of the
+ * `test/spec/paper/accepted-differences.txt`. Returns the changed paths, relative to the root. Differences of the
  * kind `failure` cannot be accepted and are skipped.
  */
 export function acceptDifferences(root: string, differences: readonly Difference[]): readonly string[] {

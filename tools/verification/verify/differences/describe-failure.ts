@@ -90,7 +90,7 @@ const abbreviations: readonly (readonly [RegExp, string])[] = [
   [/^(\w+)\((\w+)\)$/, '$1'],
   [/^\w+\.(\w+)\('(\w+)'\)/, '$1 of $2'],
   [/\.get\('(\w+)' as NodeId\)/, '.$1'],
-  // Translate the field names of test/paper/orders.ts into the terms that the report uses.
+  // Translate the field names of test/spec/paper/orders.ts into the terms that the report uses.
   [/^orders$/, 'effects'],
   [/^sent\b/, 'messages'],
   [/^started$/, 'started timers'],

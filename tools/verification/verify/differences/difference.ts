@@ -17,7 +17,7 @@ interface InFile {
   readonly path: string;
 }
 
-/** A test in `test/paper`, or an internal invariant, that now fails. */
+/** A test in `test/spec/paper`, or an internal invariant, that now fails. */
 export interface TestDifference extends InFile {
   readonly kind: 'test';
   /** The title of the test, with its citation. */
@@ -65,7 +65,7 @@ const SAFETY_CITATION = /§(3\.8|4|5\.4|6(?!\.[12]))|Figure [38]\b/;
 /** Durability has no section of its own, and not every test cites one. */
 const SAFETY_WORDS =
   /\b(leases?|promises?|reads?|durable|crash|(a|its) restart|keeps its vote|written|halts)\b/;
-/** The files of test/paper in which every test counts. */
+/** The files of test/spec/paper in which every test counts. */
 const SAFETY_FILES = [
   /\/(lease|leadership|needed-vote|locks|clocks|reads|evaluation)/,
   /\/((re)?configuration|member-changes|removed-members|future-voters|forced-cluster|well-formed)/,

@@ -19,15 +19,13 @@ export interface FindOptions {
 
 const vitestArguments = [
   'run',
-  '--config=test/vitest.config.ts',
-  '--root=.',
   '--project=protocol',
   '--maxWorkers=1',
   '--reporter=./tools/verification/verify/differences/outcome-reporter.ts',
 ];
 
 /**
- * Runs the tests of `test/paper` and `test/scenarios`, and returns each difference between what they expect
+ * Runs the tests of `test/spec/paper` and `test/spec/scenarios`, and returns each difference between what they expect
  * and what happens. The result is empty for the unedited specification, and after `acceptDifferences`.
  * `generated/` must match the specification. Rejects if the tests cannot run.
  */
@@ -45,7 +43,7 @@ export async function findDifferences(
 
 /** Runs only the scenarios, and returns those that end in a safety violation. */
 export async function findViolatedScenarios(root: string): Promise<readonly Difference[]> {
-  const outcomes = await runTests(root, () => undefined, ['test/scenarios/scenarios']);
+  const outcomes = await runTests(root, () => undefined, ['test/spec/scenarios/scenarios']);
   return outcomes.flatMap(differencesIn).filter((one) => one.kind === 'failure' && one.isViolation);
 }
 
@@ -94,7 +92,7 @@ function differencesIn({ path, failed, errors }: FileOutcome): readonly Differen
 
 function differenceOf(path: string, { testName, failure, message }: FailedTest): Difference {
   const [, title = testName, scenario] = /^scenarios (.*) \[(.*)\]$/.exec(testName) ?? [];
-  const own = scenario === undefined ? path : `test/scenarios/${scenario}`;
+  const own = scenario === undefined ? path : `test/spec/scenarios/${scenario}`;
   if (failure === undefined) return { kind: 'failure', path: own, title, isViolation: false, message };
   if (failure.kind === 'scenario' || failure.kind === 'failure') return { path: own, title, ...failure };
   return { path, testName, ...failure };

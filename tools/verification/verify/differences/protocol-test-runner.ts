@@ -1,5 +1,5 @@
 /**
- * The vitest runner for `test/paper` and `test/scenarios`: see `runner` in test/vitest.config.ts. A test with
+ * The vitest runner for `test/spec/paper` and `test/spec/scenarios`: see `runner` in vitest.config.ts. A test with
  * an accepted failure must fail exactly as recorded. Other failures are described for `findDifferences`.
  */
 
@@ -35,7 +35,7 @@ declare module 'vitest' {
   }
 }
 
-const SCENARIO_TESTS = 'test/scenarios/scenarios.test.ts';
+const SCENARIO_TESTS = 'test/spec/scenarios/scenarios.test.ts';
 const hint = 'If this is intended, run `npm run verify -- --accept`.';
 
 function failureOf(path: string, error: ExpectationError): TestFailure {

@@ -1,1 +1,0 @@
-export * from '../../../../../../spec/machines/lift-child-rules.ts';

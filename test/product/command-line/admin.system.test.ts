@@ -1,0 +1,369 @@
+/** `raftchart admin` against nodes and hosts in this process. */
+
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { type AddressInfo, connect, createServer } from 'node:net';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { createMachine } from 'xstate';
+import { packageVersion } from '../../../runtime/base/package-version.ts';
+import { actorStore, openActors } from '../../../runtime/entry-points/actors.ts';
+import { openMachine } from '../../../runtime/member/machines/open-machine.ts';
+import { openMap } from '../../../runtime/member/maps/shared-map.ts';
+import type { RaftNode } from '../../../runtime/member/raft-node.ts';
+import { toJson } from '../../../runtime/node/base/json.ts';
+import { encodeHeader } from '../../../runtime/node/clients/protocol.ts';
+import { DiskFullError } from '../../../runtime/raft/storage/storage-errors.ts';
+import { openTable } from '../../../runtime/tables/table.ts';
+import { tablesStatus } from '../../../runtime/tables/tables-status.ts';
+import { whenPossible } from '../../runtime/groups/opened-hosts.ts';
+import {
+  certificateDirectory,
+  certificateFrom,
+  makeAuthority,
+} from '../../runtime/node/tls/test-certificates.ts';
+import { newDirectory } from '../../setup/new-directory.ts';
+import { ADMIN_SECRET, bank, CLIENT_SECRET, LibraryCluster, newFile } from '../backup/library-cluster.ts';
+import { RaftchartProcess, run } from './raftchart-process.ts';
+
+function operatorOf(cluster: LibraryCluster, ids = cluster.founders, secret = ADMIN_SECRET) {
+  const environment = {
+    RAFTCHART_ADMIN_ENDPOINTS: ids.map((id) => cluster.endpointOf(id)).join(),
+    RAFTCHART_ADMIN_SECRET: secret,
+  };
+  const start = (...words: string[]) => new RaftchartProcess(['admin', ...words], environment);
+  const admin = async (...words: string[]) => {
+    const command = start(...words);
+    return { ...(await command.ended), text: command.stdout + command.stderr };
+  };
+  const json = async (...words: string[]) => JSON.parse((await admin(...words, '--json')).text);
+  return { admin, json, start };
+}
+
+async function withKeys(...founders: string[]) {
+  const cluster = await LibraryCluster.prepare(...founders);
+  const nodes = await cluster.nodes();
+  await whenPossible(() => openMap(nodes[0], 'settings').set('colour', 'green'));
+  return { cluster, nodes, ...operatorOf(cluster) };
+}
+
+describe('on nodes', () => {
+  it('reports the version of raftchart, as the status of a node does', async () => {
+    const { nodes, admin, json } = await withKeys('n1');
+
+    const { text } = await admin('status');
+
+    expect(text).toContain(`\nn1 runs raftchart ${packageVersion()}.\n`);
+    expect(await json('status')).toMatchObject({ raftchartVersion: packageVersion() });
+    expect(nodes[0].status().raftchartVersion).toBe(packageVersion());
+  });
+
+  it('replaces a dead member, and refuses to remove a live one meanwhile', async () => {
+    const { cluster, nodes, admin, json } = await withKeys('n1', 'n2', 'n3');
+    await nodes[0].stop();
+
+    await expect
+      .poll(() => admin('status'))
+      .toMatchObject({ code: 1, text: expect.stringMatching(/leads.*n1 is not connected/s) });
+    await expect
+      .poll(async () => (await admin('remove-member', 'n2')).text)
+      .toContain('which is no majority');
+    expect(await admin('remove-member', 'n1')).toMatchObject({ code: 0 });
+    expect(await admin('add-member', 'n4', cluster.addressOf('n4'))).toMatchObject({ code: 0 });
+    const n4 = await cluster.node('n4');
+
+    await expect.poll(() => n4.status().configuration.voters).toEqual(['n2', 'n3', 'n4']);
+    await expect.poll(() => json('status')).toMatchObject({ problems: [], members: { length: 3 } });
+    expect((await admin('add-member', 'n4', 'host:1')).text).toContain('it is a member already');
+    expect((await admin('add-member', 'n5', 'nowhere')).text).toContain('not an address');
+    expect((await admin('remove-member', 'n1')).text).toContain('the members are n2, n3, n4');
+  });
+
+  it.each([
+    ['has a full disk', () => Promise.reject(new DiskFullError('data', 'entries', 'ENOSPC')), 'is full'],
+    ['does not catch up', () => new Promise<void>(() => undefined), 'is behind'],
+  ])('names a follower that %s, and does not count it for a removal', async (_, write, words) => {
+    const { nodes, admin } = await withKeys('n1', 'n2', 'n3');
+    await expect.poll(() => nodes.every((node) => node.isReady())).toBe(true);
+    const [unhealthy, other] = nodes.filter((node) => node.status().leaderId !== node.id) as [
+      RaftNode,
+      RaftNode,
+    ];
+    const { storage } = Object(unhealthy).settings;
+    vi.spyOn(storage, 'write').mockImplementation(write);
+    vi.spyOn(storage, 'hasRoom').mockReturnValue(words !== 'is full');
+
+    await openMap(other, 'settings').set('colour', 'red');
+
+    const text = expect.stringContaining(`${unhealthy.id} ${words}`);
+    await expect.poll(() => admin('status')).toMatchObject({ code: 1, text });
+    expect(await admin('remove-member', other.id)).toMatchObject({ code: 1, text });
+    expect(await admin('remove-member', unhealthy.id)).toMatchObject({ code: 0 });
+  });
+
+  it('shows the problems of actors, and resumes, skips and stops them', async () => {
+    const cluster = await LibraryCluster.prepare('n1');
+    const node = await cluster.node('n1', { machines: [actorStore] });
+    const { admin, json } = operatorOf(cluster);
+    const mail = () => Promise.reject(Object.assign(new Error('no such mailbox'), { isPermanent: true }));
+    const orders = openActors(node, createMachine({ id: 'order', entry: 'mail' }, { actions: { mail } }));
+    const worker = orders.work({ onError() {} });
+    onTestFinished(() => worker.close());
+    for (const id of ['a', 'b']) await whenPossible(() => orders.start(id));
+
+    await expect
+      .poll(() => admin('status'))
+      .toMatchObject({ code: 1, text: expect.stringContaining('actors have 2 problems') });
+    expect(await admin('resume-actor', 'order/a')).toMatchObject({ code: 0 });
+    await expect
+      .poll(async () => (await admin('actors')).text)
+      .toMatch(/order\/a +task +mail +2 +- +Error: no such mailbox/);
+    expect(await admin('skip-actor', 'order/a')).toMatchObject({ code: 0 });
+    expect(await admin('stop-actor', 'order/b')).toMatchObject({ code: 0 });
+
+    expect(await json('actors')).toEqual({ problems: [], hasMore: false });
+    expect((await orders.getSnapshot('b'))?.status).toBe('stopped');
+    expect(await admin('stop-actor', 'order/c')).toMatchObject({
+      code: 1,
+      text: expect.stringContaining('Cannot find'),
+    });
+  });
+
+  it('finds the leader through a follower', async () => {
+    const { cluster, nodes } = await withKeys('n1', 'n2', 'n3');
+
+    for (const { id } of nodes)
+      await expect
+        .poll(() => operatorOf(cluster, [id]).json('status'))
+        .toSatisfy(({ member, leader }) => member === leader);
+  });
+
+  it('says that a member was rejected, and that the store is full', async () => {
+    const cluster = await LibraryCluster.prepare('n1');
+    const node = await cluster.node('n1', { quotaBytes: 100_000 });
+    const { admin } = operatorOf(cluster);
+    await whenPossible(() => openMap(node, 'filler').set('key', 'x'.repeat(102_000)));
+    await admin('add-member', 'n2', cluster.addressOf('n2'));
+
+    await cluster.node('n2', { joinExisting: false });
+
+    await expect
+      .poll(async () => (await admin('status')).text)
+      .toMatch(/at their quota.*n2 is not connected, and was rejected.*joinExisting/s);
+    expect((await admin('add-member', 'n3', cluster.addressOf('n2'))).text).toContain('n2 has the address');
+  });
+
+  it('shows the status without a quorum', async () => {
+    const { nodes, admin } = await withKeys('n1', 'n2');
+
+    await nodes[0].stop();
+
+    await expect.poll(async () => (await admin('status')).text).toContain('n2 knows no leader');
+  });
+
+  it('lists and reads maps and machines, and shows keys as text', async () => {
+    const { nodes, admin, json } = await withKeys('n1');
+    await openMachine(nodes[0], bank).commands.deposit({ name: 'ann\u001B[2J', amount: 7 });
+    for (let at = 10; at < 50; at += 1) await openMap(nodes[0], 'a/ü').set(`k${at}`, { at });
+
+    expect(await json('list')).toEqual([
+      { kind: 'map', name: 'a/ü', keys: 40 },
+      { kind: 'map', name: 'settings', keys: 1 },
+      { kind: 'machine', name: 'bank.balances', keys: 1 },
+    ]);
+    expect((await admin('get', 'map', 'settings', 'colour')).text).toBe('KEY     VALUE\ncolour  "green"\n');
+    expect((await admin('get', 'machine', 'bank.balances')).text).toMatch(/^ann[ -~␛]+ 7$/m);
+    expect(await json('get', 'map', 'a/ü')).toMatchObject({ entries: { length: 40 }, hasMore: false });
+    expect(await json('get', 'map', 'a/ü', '--prefix', 'k2')).toMatchObject({ entries: { length: 10 } });
+    expect(await json('get', 'map', 'a/ü', '--limit', '1')).toEqual({
+      entries: [{ key: 'k10', value: { at: 10 } }],
+      hasMore: true,
+    });
+    expect(await admin('get', 'map', 'settings', 'color')).toMatchObject({
+      code: 1,
+      text: expect.stringMatching(/no key color/),
+    });
+    expect((await admin('get', 'map', 'setings', 'colour')).text).toContain('it does not exist');
+  });
+
+  it('saves, verifies and restores a backup that is larger than the buffers', async () => {
+    const { nodes, admin } = await withKeys('n1');
+    for (let at = 0; at < 20; at += 1) await openMap(nodes[0], 'filler').set(`${at}`, 'x'.repeat(1_000_000));
+    const [file, next] = [newFile(), await LibraryCluster.prepare('new')];
+
+    expect((await admin('backup', file)).text).toMatch(/maps and machines +19\.\d MiB/);
+    expect(await run('admin', 'verify', file)).toMatchObject({ code: 0 });
+    expect(await run('admin', 'restore', file, '--data-dir', next.dataDirOf('new'))).toMatchObject({
+      code: 0,
+    });
+
+    const [restored] = await next.nodes();
+    expect((await whenPossible(() => openMap(restored, 'filler').entries())).size).toBe(20);
+  });
+});
+
+it('`raftchart snapshot save` says that it leaves out the maps of a node', async () => {
+  const { cluster, nodes } = await withKeys('n1');
+  await nodes[0].stop();
+
+  const { stderr } = await run('snapshot', 'save', newFile(), '--data-dir', cluster.dataDirOf('n1'));
+
+  expect(stderr).toContain('does NOT include the maps');
+});
+
+describe('on hosts', () => {
+  async function withTable(...founders: string[]) {
+    const cluster = await LibraryCluster.prepare(...founders);
+    const hosts = await cluster.hosts();
+    const open = hosts.map((host) =>
+      whenPossible(() => openTable(host, 'carts', { splitBy: 'hash', copies: 1 })),
+    );
+    const [table] = await Promise.all(open);
+    for (const key of ['ann/1', 'ann/2', 'bob/1'])
+      await whenPossible(async () => await table?.set(key, [key]));
+    return { cluster, hosts, ...operatorOf(cluster) };
+  }
+
+  it('reads a table, retires a host, and removes a dead one', async () => {
+    const { cluster, hosts, admin, json } = await withTable('h1', 'h2', 'h3');
+    const joined = await cluster.host('h4');
+    await expect.poll(() => tablesStatus(joined)).toMatchObject({ isSettled: true });
+
+    expect((await admin('status')).text).toMatch(/^h4 +active +live.*^carts +\d+ +1 of 1/ms);
+    expect((await admin('remove-host', 'h1')).text).toContain('it is running. Call retire-host');
+    expect((await admin('remove-member', 'h1')).text).toContain('use retire-host or remove-host');
+    expect(await json('retire-host', 'h1')).toEqual({ retired: 'h1' });
+    await hosts[0].close();
+    expect(await json('get', 'table', 'carts', '--prefix', 'ann/')).toMatchObject({ entries: { length: 2 } });
+    expect(await json('get', 'table', 'carts', 'bob/1')).toMatchObject({ entries: [{ value: ['bob/1'] }] });
+    await expect.poll(() => tablesStatus(joined)).toMatchObject({ isSettled: true });
+    await joined.close();
+    await expect.poll(() => admin('remove-host', 'h4', '--allow-data-loss')).toMatchObject({ code: 0 });
+  });
+
+  it("names a host on which one of the application's groups is not ready", async () => {
+    const { hosts, json } = await withTable('h1', 'h2');
+
+    await hosts[1]?.openGroup('own');
+
+    await expect
+      .poll(async () => (await json('status')).problems)
+      .toEqual([expect.stringContaining('h2 is not connected to a leader in own.')]);
+  });
+
+  it('takes a retirement back at Ctrl-C', async () => {
+    const { hosts, start } = await withTable('h1', 'h2');
+    // A host with a group of the application cannot finish its retirement.
+    await hosts[1]?.openGroup('own', { members: ['h2'] });
+    const stateOfH2 = async () => (await tablesStatus(hosts[0])).hosts[1]?.state;
+    const command = start('retire-host', 'h2');
+    await expect.poll(stateOfH2).toBe('retiring');
+
+    command.signal('SIGINT');
+
+    expect([(await command.ended).code, command.stdout]).toEqual([1, 'h2 is active again.\n']);
+    expect(await stateOfH2()).toBe('active');
+  });
+
+  it('retires no host if Ctrl-C comes while the first endpoint is silent', async () => {
+    const { cluster, hosts } = await withTable('h1', 'h2');
+    const silent = createServer((socket) => socket.on('error', () => undefined).resume());
+    onTestFinished(() => void silent.close());
+    await once(silent.listen(0, '127.0.0.1'), 'listening');
+    const endpoints = [`127.0.0.1:${(silent.address() as AddressInfo).port}`, cluster.endpointOf('h1')];
+    const command = operatorOf(cluster).start('retire-host', 'h2', '--endpoints', endpoints.join());
+    await once(silent, 'connection');
+
+    command.signal('SIGINT');
+
+    expect([(await command.ended).code, command.stderr]).toEqual([
+      1,
+      expect.stringContaining('Nothing was changed'),
+    ]);
+    expect((await tablesStatus(hosts[0])).hosts[1]?.state).toBe('active');
+  });
+});
+
+describe('access', () => {
+  it("is denied with a client's secret, and on a port without the option", async () => {
+    const cluster = await LibraryCluster.prepare('n1', 'n2');
+    await cluster.node('n1');
+    await cluster.node('n2', { clients: { listen: cluster.endpointOf('n2') } });
+
+    const asClient = await operatorOf(cluster, ['n1'], CLIENT_SECRET).admin('status');
+    const withoutOption = await operatorOf(cluster, ['n2']).admin('status');
+
+    expect([asClient.code, asClient.text]).toEqual([1, expect.stringContaining('the secret is wrong')]);
+    expect(withoutOption.text).toContain('it has no option clients.admin');
+  });
+
+  it('closes the connection of an admitted client that sends a command of operators', async () => {
+    const { cluster, nodes } = await withKeys('n1');
+    const [host, port] = cluster.endpointOf('n1').split(':');
+    const socket = connect(Number(port), host).on('error', () => undefined);
+    const send = (kind: 'hello' | 'admin', id: number, payload: Uint8Array) =>
+      socket.write(Buffer.concat([encodeHeader({ kind, id, shard: 0, payload }), payload]));
+    send('hello', 0, toJson({ protocol: 1, secret: CLIENT_SECRET, credential: '' }));
+    await once(socket, 'data');
+
+    send('admin', 1, toJson({ command: 'add-member', id: 'n2', address: 'host:1' }));
+
+    await new Promise((resolve) => socket.resume().once('close', resolve));
+    expect((nodes[0] as RaftNode).status().configuration.learners).toEqual([]);
+  });
+
+  it("is granted to the operator's certificate, and to no other of the same CA", async () => {
+    const [cluster, authority] = [await LibraryCluster.prepare('n1'), makeAuthority()];
+    const tls = certificateDirectory(authority);
+    const listen = cluster.endpointOf('n1');
+    await cluster.node('n1', { clients: { listen, tls, admin: { commonNames: ['operator'] } } });
+    const listAs = async (name: string) => {
+      const { certFile, keyFile } = certificateDirectory(authority, certificateFrom(authority, name));
+      const flags = ['--cacert', tls.trustedCaFile, '--cert', certFile, '--key', keyFile];
+      return await run('admin', 'list', '--endpoints', listen, ...flags);
+    };
+
+    expect(await listAs('operator')).toMatchObject({ code: 0 });
+    expect((await listAs('worker')).stderr).toContain("it requires an operator's certificate");
+  });
+
+  it('takes the secret from a file', async () => {
+    const { cluster } = await withKeys('n1');
+    const file = join(newDirectory(), 'secret');
+    writeFileSync(file, `${ADMIN_SECRET}\r\n`);
+
+    const { code } = await run(
+      'admin',
+      'list',
+      '--endpoints',
+      cluster.endpointOf('n1'),
+      '--secret-file',
+      file,
+    );
+
+    expect(code).toBe(0);
+  });
+
+  it.each([
+    [{}, 'it admits no operator'],
+    [{ secrets: [CLIENT_SECRET] }, 'clients have one of its secrets too'],
+    [{ secrets: [undefined] }, 'check that the variable is set'],
+    [{ commonNames: ['operator'] }, 'no CA verifies'],
+  ])('is not configured with %j', async (admin, words) => {
+    const cluster = await LibraryCluster.prepare('n1');
+    const clients = { listen: cluster.endpointOf('n1'), secrets: [CLIENT_SECRET], admin: admin as never };
+
+    await expect(cluster.node('n1', { clients })).rejects.toThrow(words);
+  });
+});
+
+it('names the history, and refuses endpoints that lead to two', async () => {
+  const [real, empty] = [await withKeys('a'), await withKeys('a')];
+  const [file, { history }] = [newFile(), await real.json('status')];
+  const endpoints = [empty, real].map(({ cluster }) => cluster.endpointOf('a')).join();
+
+  const refused = await real.admin('backup', file, '--endpoints', endpoints);
+
+  expect(refused.text).toMatch(new RegExp(`Cannot choose a cluster: .*${history.id}`));
+  expect((await real.admin('backup', file)).text).toContain(`It has the history "${history.id}"`);
+});

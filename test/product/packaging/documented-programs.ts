@@ -1,0 +1,37 @@
+/** Extracts the example programs from documents, and compiles them as the manual tells its readers to. */
+
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { repository } from '../../../tools/build/repository.ts';
+import { typeScriptBlocks } from '../../tidy/documents.ts';
+import type { SourceFile } from '../../tidy/source-file.ts';
+import { linkPackage } from './packed-package.ts';
+
+/** A block that begins with a file name is a program of its own. The other blocks of a page form one. */
+export function programsIn({ path: page, text }: SourceFile): readonly SourceFile[] {
+  // test/tools/kit/commands follows this tutorial in a real project.
+  if (page === 'docs/kit.md') return [];
+  const blocks = typeScriptBlocks(text).filter(({ isExcerpt }) => !isExcerpt);
+  const named = blocks.flatMap(({ file, code }) =>
+    file === undefined ? [] : [{ path: join(dirname(page), file), text: code }],
+  );
+  const rest = blocks.flatMap(({ file, code }) => (file === undefined ? [code] : [])).join('\n');
+  return rest === '' ? named : [...named, { path: `${page}.ts`, text: rest }];
+}
+
+/** Compiles the programs in a folder from which `raftchart` resolves. Returns the compiler's errors. */
+export function compilePrograms(folder: string, programs: readonly SourceFile[]): string {
+  for (const name of ['@types/node', '@statelyai/inspect', 'xstate', 'zod']) linkPackage(folder, name);
+  writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
+  for (const { path, text } of programs) {
+    mkdirSync(dirname(join(folder, path)), { recursive: true });
+    writeFileSync(join(folder, path), text);
+  }
+  const instructions = readFileSync(join(repository, 'docs/library/nodes.md'), 'utf8');
+  const [, documented = ''] = /npx tsc job\.ts (.*) &&/.exec(instructions) ?? [];
+  const flags = [...documented.split(' '), '--strict', '--skipLibCheck', '--pretty', 'false'];
+  const tsc = join(repository, 'node_modules/typescript/bin/tsc');
+  const files = programs.map(({ path }) => path);
+  return spawnSync(process.execPath, [tsc, ...files, ...flags], { cwd: folder, encoding: 'utf8' }).stdout;
+}

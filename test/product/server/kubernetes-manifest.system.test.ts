@@ -1,0 +1,66 @@
+/** The pods of the server's manifest form a cluster and scale up, also with the manual's advice on TLS. */
+
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import {
+  image,
+  inManual,
+  shipped,
+  type Variables,
+  variablesIn,
+} from '../../runtime/server/deploy/shipped-files.ts';
+import { newDirectory } from '../../setup/new-directory.ts';
+import { isInstalled } from '../../setup/programs.ts';
+import { TestProcess } from '../../setup/test-process.ts';
+import { LocalPods, NAMESPACE } from './local-pods.ts';
+import { PROGRAM } from './server-process.ts';
+
+const COMMANDS = /(?<=```sh\n).*?(?=```)/s;
+
+/** Runs the manual's commands, mounts the Secret that they create, and returns the ConfigMap's variables. */
+async function followTlsAdvice(pods: LocalPods): Promise<Variables> {
+  const cwd = newDirectory();
+  const names = inManual('deployment.md', 'TLS on Kubernetes', /subjectAltName=.*/).replaceAll(
+    'default',
+    NAMESPACE,
+  );
+  const script = [
+    'kubectl() { echo "$@"; }',
+    inManual('security.md', 'TLS', COMMANDS).replace(/subjectAltName=[^']+/, names),
+    inManual('deployment.md', 'TLS on Kubernetes', COMMANDS),
+  ];
+  const calls = await new TestProcess(['sh', '-ec', script.join('\n')], { cwd }).succeeded();
+  const { volumes, containers } = pods.statefulSet.spec.template.spec;
+  const { name, secret } = volumes.find((volume: object) => 'secret' in volume);
+  expect(calls).toContain(`create secret generic ${secret.secretName} `);
+  for (const file of calls.match(/(?<=--from-file=)\S+/g) ?? [])
+    for (const pod of pods.names) copyFileSync(join(cwd, file), join(pods.volume(`${name}-${pod}`), file));
+  const [, configMap, file = ''] = /create configmap (\S+) --from-env-file=(\S+)/.exec(calls) ?? [];
+  expect(containers[0].envFrom).toContainEqual({ configMapRef: { name: configMap, optional: true } });
+  return variablesIn(readFileSync(join(cwd, file), 'utf8'));
+}
+
+test.for(['http', 'https'])('with %s, three pods get ready, and a fourth joins', async (scheme, { skip }) => {
+  skip(scheme === 'https' && !isInstalled('openssl'), 'openssl is not installed');
+  const directory = newDirectory();
+  writeFileSync(join(directory, 'raftchart'), `#!/bin/sh\nexec node ${PROGRAM} "$@"\n`, { mode: 0o755 });
+  const pods = await LocalPods.prepare(
+    shipped('kubernetes.yaml').replace('replicas: 3', 'replicas: 4'),
+    directory,
+    {},
+  );
+  pods.variables = { ...image.variables, ...(scheme === 'https' && (await followTlsAdvice(pods))) };
+
+  for (const group of [pods.names.slice(0, 3), pods.names.slice(3)]) {
+    for (const pod of group) await pods.start(pod);
+    for (const pod of group) await pods.ready(pod);
+  }
+
+  for (const pod of pods.names) {
+    expect(await pods.probe(pod, 'livenessProbe')).toBe(true);
+    const { output } = pods.current(pod).running;
+    expect(output).toContain(`"clientEndpoints":["${scheme}://${pod}.raftchart-peers.${NAMESPACE}.svc:`);
+    expect(output).not.toContain('no effect');
+  }
+});

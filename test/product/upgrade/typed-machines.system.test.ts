@@ -1,0 +1,95 @@
+/** Typed machines on real files and sockets, where the first command raises the cluster version. */
+
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { expect, it } from 'vitest';
+import { CommandRefusedError } from '../../../runtime/base/errors.ts';
+import { openMachine } from '../../../runtime/member/machines/open-machine.ts';
+import type { NodeWithStore } from '../../../runtime/member/maps/shared-map.ts';
+import type { openNode } from '../../../runtime/node/open/open-node.ts';
+import { repository } from '../../../tools/build/repository.ts';
+import { buildReleasedProgram } from '../../../tools/verification/torture/released-program.ts';
+import { OpenedHosts, whenPossible } from '../../runtime/groups/opened-hosts.ts';
+import { inventory } from '../../runtime/member/machines/inventory.ts';
+import { ThreadNodes } from '../../runtime/node/thread/thread-nodes.ts';
+import { newDirectory } from '../../setup/new-directory.ts';
+import { HUNG_MS } from '../server/eventually.ts';
+import { Journal, OpenedNodes, proposeOnce } from '../server/opened-nodes.ts';
+import { releasedSource } from './released-source.ts';
+
+const typed = { machines: [inventory] };
+const patient = { requestLimits: { requestTimeoutMs: HUNG_MS } };
+
+/** Adds pears through one process, and reads them through another. Elections may interrupt either call. */
+async function expectToWork(writer: NodeWithStore, reader: NodeWithStore): Promise<void> {
+  const total = await whenPossible(() => openMachine(writer, inventory).commands.restock({ sku: 'pear' }));
+  const found = await whenPossible(() => openMachine(reader, inventory).queries.available('pear'));
+  expect(found).toBeGreaterThanOrEqual(total);
+}
+
+it('a released member blocks typed commands, and the first one locks that release out', async () => {
+  const path = await buildReleasedProgram(releasedSource, newDirectory(), 'runtime/node/index.ts');
+  const released: { readonly openNode: typeof openNode } = await import(path);
+  const cluster = await OpenedNodes.prepare(['n1', 'n2']);
+  const options = { clusterToken: 'opened nodes', peers: cluster.peers, dataDir: cluster.directoryOf('n2') };
+  const openReleased = () => released.openNode({ id: 'n2', ...options, stateMachine: new Journal() });
+  const [node, old] = await Promise.all([cluster.open('n1', { ...typed, ...patient }), openReleased()]);
+  const { commands } = openMachine(node, inventory);
+
+  await expect.poll(() => commands.time().catch(String)).toMatch(/^UnsupportedVersionError: .* n2/);
+  expect(await proposeOnce(node, 'a')).toBe('1');
+  await old.stop();
+  await (await openReleased()).stop();
+
+  const replaced = await cluster.open('n2', typed);
+  await expectToWork(node, replaced);
+  await replaced.stop();
+  await expect(openReleased()).rejects.toMatchObject({ name: 'OutdatedStorageError' });
+});
+
+it('two of three new members accept commands, and the third one catches up', async () => {
+  const cluster = await OpenedNodes.prepare(['n1', 'n2', 'n3']);
+  const [one, other] = await Promise.all([cluster.open('n1', typed), cluster.open('n2', typed)]);
+
+  await expectToWork(one, other);
+
+  await expectToWork(await cluster.open('n3', typed), one);
+});
+
+it('hosts run typed machines, with the time of their system', async () => {
+  const hosts = await OpenedHosts.stopped(typed);
+  const [one, other] = await Promise.all([hosts.start('h1'), hosts.start('h2')]);
+
+  await expectToWork(one, other);
+
+  expect(await whenPossible(() => openMachine(one, inventory).commands.time())).toBeGreaterThan(
+    Date.UTC(2020),
+  );
+});
+
+it('a node in a thread runs the machines that a module exports', async () => {
+  const path = join(newDirectory(), 'machines.mjs');
+  const library = pathToFileURL(join(repository, 'dist/runtime/member/machines/define-machine.js'));
+  writeFileSync(
+    path,
+    `import { defineMachine } from '${library}';
+    const commands = { time: () => 7, discard() { throw new Error('sold out'); } };
+    export const inventory = defineMachine({ name: 'inventory', state: {}, commands });`,
+  );
+  const nodes = await ThreadNodes.prepare('n1');
+  await expect(nodes.open('n1', { machines: [library] })).rejects.toThrow(
+    /exports no result of defineMachine/,
+  );
+
+  const { commands } = openMachine(
+    await nodes.open('n1', { machines: [pathToFileURL(path)], ...patient }),
+    inventory,
+  );
+
+  expect(await whenPossible(() => commands.time())).toBe(7);
+  await expect(commands.discard('pear')).rejects.toBeInstanceOf(CommandRefusedError);
+  await expect
+    .poll(() => commands.restock({ sku: 'pear' }).catch((error) => error instanceof CommandRefusedError))
+    .toBe(true);
+});

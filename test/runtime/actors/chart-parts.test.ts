@@ -1,0 +1,48 @@
+/** The hash by which a process tells whether a part of a chart was edited. */
+
+import { expect, it } from 'vitest';
+import { and, assign, createMachine, not, raise, sendTo } from 'xstate';
+import { findInlineAction, hashOf, inlineActionsOf } from '../../../runtime/actors/chart-parts.ts';
+
+function parts(): unknown[] {
+  const circular = { self: {} };
+  circular.self = circular;
+  return [
+    ...['remind', 'expire'].flatMap((type) => [raise({ type }), sendTo('child', { type }), not(type), type]),
+    ...[assign({ count: 1 }), assign({ count: () => 1 }), assign({ count: () => 2 })],
+    ...[and(['one', 'two']), and(['one', () => true])],
+    ...[1n, 2n, circular].map((params) => ({ type: 'charge', params })),
+  ];
+}
+
+it('is the same for the same source, and differs otherwise', () => {
+  const hashes = parts().map(hashOf);
+
+  expect(parts().map(hashOf)).toEqual(hashes);
+  expect(new Set(hashes).size).toBe(hashes.length);
+});
+
+it('an inline action is not taken for a new one beside the named action that has replaced it', () => {
+  const [before] = inlineActionsOf(createMachine({ id: 'm', entry: () => 'charge' })).values();
+  const after = createMachine({ id: 'm', entry: ['charge', () => 'count'] });
+
+  expect(findInlineAction(after, before as NonNullable<typeof before>)).toBeUndefined();
+});
+
+it('one of two inline actions with the same source is found beside a new named action', () => {
+  const mail = (text: string) => () => text;
+  const [hello, goodbye] = [mail('hello'), mail('goodbye')];
+  const [before] = inlineActionsOf(createMachine({ id: 'm', entry: hello, exit: goodbye })).values();
+  const after = createMachine({ id: 'm', entry: ['count', hello], exit: goodbye });
+
+  expect(findInlineAction(after, before as NonNullable<typeof before>)).toBe(hello);
+});
+
+it('an action is not found in the place of a branch whose guard differs only in its parameters', () => {
+  const mail = (tier: string) => () => tier;
+  const branch = (tier: string) => ({ guard: { type: 'isTier', params: tier }, actions: mail(tier) });
+  const chart = (tiers: string[]) => createMachine({ id: 'm', on: { go: tiers.map(branch) } });
+  const [gold] = inlineActionsOf(chart(['gold', 'silver'])).values();
+
+  expect(findInlineAction(chart(['silver', 'gold']), gold as NonNullable<typeof gold>)).toBeUndefined();
+});

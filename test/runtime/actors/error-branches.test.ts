@@ -1,0 +1,312 @@
+/** An error takes the branch that it takes in XState, or none. A success is never taken for an error. */
+
+import assert from 'node:assert/strict';
+import { describe, expect, it } from 'vitest';
+import {
+  type AnyActorRef,
+  type AnyStateMachine,
+  assign,
+  createMachine,
+  forwardTo,
+  fromPromise,
+} from 'xstate';
+import { decode, encode } from '../../../runtime/actors/values.ts';
+import { openActors } from '../../../runtime/entry-points/actors.ts';
+import { all, isDone, problemsOf, startCluster, startWorker } from './opened-actors.ts';
+
+type Scope = { self: AnyActorRef; system: AnyActorRef['system'] };
+
+const final = { type: 'final' } as const;
+
+/** An order that is `shipped` once its child is done, and `unpaid` if that fails. */
+const orderWith = (src: unknown, onDone: object = {}) =>
+  createMachine({
+    id: 'order',
+    context: {},
+    initial: 'paying',
+    states: {
+      paying: { invoke: { id: 'payment', src, onDone: { target: 'shipped', ...onDone }, onError: 'unpaid' } },
+      shipped: final,
+      unpaid: final,
+    },
+  } as never) as AnyStateMachine;
+
+const paymentWith = (entry: unknown) =>
+  createMachine({ initial: 'end', states: { end: { ...final, entry } } } as never);
+
+async function open(order: AnyStateMachine) {
+  const cluster = await startCluster();
+  return { cluster, orders: openActors(cluster, order) };
+}
+
+describe('an action of a child whose parent has an onError', () => {
+  const decline = () => assert.fail('declined');
+  const between = (src: AnyStateMachine) =>
+    createMachine({ initial: 'a', states: { a: { invoke: { src, onDone: 'b' } }, b: final } });
+
+  it.each([
+    ['through another function', paymentWith(decline)],
+    ['under a name', paymentWith('decline').provide({ actions: { decline } })],
+    ['in a grandchild', between(paymentWith(decline))],
+    ['in assign', paymentWith(assign(decline))],
+  ])('takes it within the step if it throws %s', async (_, payment) => {
+    const { orders } = await open(orderWith(payment));
+
+    expect((await orders.start('a')).value).toBe('unpaid');
+  });
+
+  it('runs once for each actor, and not for a start that is repeated', async () => {
+    const calls: string[] = [];
+    const { orders } = await open(
+      orderWith(paymentWith(({ self }: Scope) => calls.push(self._parent?.id ?? ''))),
+    );
+
+    for (const id of ['a', 'a', 'b']) await orders.start(id);
+
+    expect(calls).toEqual(['a', 'b']);
+  });
+
+  type Mail = (call: { key: string; count: number }) => unknown;
+  type Step = Scope & { context: { count: number } };
+  it.each<[string, (mail: Mail) => (step: Step) => unknown]>([
+    [
+      'itself',
+      (mail) =>
+        ({ self, context }) =>
+          mail({ key: self.sessionId, ...context }),
+    ],
+    [
+      'in a promise',
+      (mail) =>
+        ({ self, context }) =>
+          Promise.resolve().then(() => mail({ key: self.sessionId, ...context })),
+    ],
+  ])(
+    'has its effect once, after the commit, if it reads its key %s, despite conflicts',
+    async (_, action) => {
+      const calls: Parameters<Mail>[0][] = [];
+      const count = assign({ count: ({ context }) => context.count + 1 });
+      const actions = [count, action((call) => calls.push(call))];
+      const src = createMachine({ context: { count: 0 }, on: { mail: { actions } } } as never);
+      const on = { mail: { actions: forwardTo('mailer') } };
+      const order = createMachine({ id: 'order', invoke: { id: 'mailer', src, onError: {} }, on });
+      const { cluster, orders } = await open(order);
+      await orders.start('a');
+      await Promise.all([1, 2, 3].map(() => openActors(cluster, order).send('a', { type: 'mail' })));
+      expect(calls).toEqual([]);
+
+      startWorker(orders);
+
+      await expect.poll(() => calls.map(({ count }) => count)).toEqual([1, 2, 3]);
+      expect(new Set(calls.map(({ key }) => key)).size).toBe(3);
+    },
+  );
+
+  it('runs after the commit if it is async', async () => {
+    const calls: string[] = [];
+    const { orders } = await open(orderWith(paymentWith(async () => calls.push('mail'))));
+
+    expect([(await orders.start('a')).value, calls]).toEqual(['shipped', []]);
+
+    startWorker(orders);
+    await expect.poll(() => calls).toEqual(['mail']);
+  });
+
+  it.each([
+    ['not again if that resolves', () => Promise.resolve(), 1],
+    ['again if that rejects', () => Promise.reject(new Error('down')), 2],
+  ])('is called within the step if it returns a promise, and %s', async (_, first, expected) => {
+    let calls = 0;
+    const { orders } = await open(
+      orderWith(paymentWith(() => (++calls === 1 ? first() : Promise.resolve()))),
+    );
+    await orders.start('a');
+    expect(calls).toBe(1);
+
+    startWorker(orders);
+
+    await expect.poll(async () => (await orders.metrics()).stored.tasks).toBe(0);
+    expect(calls).toBe(expected);
+  });
+
+  it('takes it if it throws only sometimes, and otherwise returns a promise', async () => {
+    let isDeclined = false;
+    const check = () => {
+      assert(!isDeclined);
+      return Promise.resolve();
+    };
+    const { orders } = await open(orderWith(paymentWith(check)));
+    expect((await orders.start('a')).value).toBe('shipped');
+
+    isDeclined = true;
+
+    expect((await orders.start('b')).value).toBe('unpaid');
+  });
+
+  it('gets a key in work that it leaves running', async () => {
+    const keys: string[] = [];
+    const mail = ({ self }: Scope) => queueMicrotask(() => keys.push(self.sessionId));
+    const { orders } = await open(orderWith(paymentWith(mail)));
+
+    await orders.start('a');
+
+    expect(keys).toEqual([expect.any(String)]);
+  });
+
+  it('leaves its data intact for the worker if it is interrupted', async () => {
+    const posts: unknown[] = [];
+    const post = ({ context, self }: Scope & { context: { lines: number[] } }) =>
+      posts.push([context.lines.splice(0), self.sessionId]);
+    const payment = paymentWith([assign(() => ({ lines: [1, 2] })), 'post']);
+    const { orders } = await open(orderWith(payment.provide({ actions: { post: post as never } })));
+    startWorker(orders);
+
+    await orders.start('a');
+
+    await expect.poll(() => posts).toEqual([[[1, 2], expect.any(String)]]);
+  });
+
+  it('stops the children of its machine when it throws', async () => {
+    const src = createMachine({ after: { 1000: { actions: () => {} } } });
+    const payment = createMachine({ invoke: { src }, on: { fail: { actions: decline } } });
+    const on = { fail: { actions: forwardTo('payment') } };
+    const invoke = { id: 'payment', src: payment, onError: {} };
+    const { cluster, orders } = await open(createMachine({ id: 'order', invoke, on }));
+    await orders.start('a');
+
+    await orders.send('a', { type: 'fail' });
+
+    await cluster.advance(60_000);
+    expect((await orders.metrics()).overdueMs).toBe(0);
+  });
+
+  it('runs in a process that has not seen a class in its context', async () => {
+    class Invoice {}
+    const invoice = decode(encode('event', new Invoice()).replace('Invoice', 'Bill'));
+    const { orders } = await open(orderWith(paymentWith([assign({ invoice }), () => {}])));
+
+    expect((await orders.start('a')).value).toBe('shipped');
+  });
+
+  it('fails the step if raftchart refuses what it does', async () => {
+    const send = ({ system }: { system: { get(id: string): AnyActorRef } }) =>
+      system.get('ledger/a').send({ type: 'book' });
+    const { orders } = await open(orderWith(paymentWith(send)));
+
+    await expect(orders.start('a')).rejects.toThrow('the event would not be stored');
+  });
+
+  it('fails the step if that onError is not taken, instead of ending the actor', async () => {
+    const invoke = { src: paymentWith(decline), onError: { guard: () => false } };
+    const { orders } = await open(createMachine({ id: 'order', invoke }));
+
+    await expect(orders.start('a')).rejects.toThrow('declined');
+  });
+});
+
+it('an action of the root runs after the commit, and cannot veto its transition', async () => {
+  const { orders } = await open(orderWith(paymentWith([]), { actions: () => assert.fail('too late') }));
+
+  expect((await orders.start('a')).value).toBe('shipped');
+
+  startWorker(orders);
+  expect(await problemsOf(orders)).toMatchObject([{ kind: 'task' }]);
+});
+
+it.each<[string, (scope: Scope) => unknown]>([
+  ['sends to its parent', ({ self }) => self._parent?.send({ type: 'progress' })],
+  ['looks for a child', ({ system }) => system.get('printer')?.send({ type: 'print' })],
+  ['subscribes', ({ self }) => self.subscribe(() => {})],
+  [
+    'wraps such an error',
+    ({ self }) =>
+      Promise.resolve()
+        .then(() => self.getSnapshot())
+        .catch((cause) => Promise.reject(new Error('Cannot pay', { cause }))),
+  ],
+])('a promise that %s is a problem, and does not take onError', async (_, run) => {
+  const { orders } = await open(orderWith(fromPromise(async (scope) => run(scope as never))));
+  startWorker(orders);
+
+  await orders.start('a');
+
+  expect(await problemsOf(orders)).toMatchObject([{ kind: 'task', attempts: 1, retryInMs: undefined }]);
+  expect((await orders.getSnapshot('a'))?.value).toBe('paying');
+});
+
+describe('a result that cannot be stored', () => {
+  const respond = fromPromise(async () => new Response('paid'));
+
+  it('takes onDone if the chart does not read it, and its actions run', async () => {
+    const types: string[] = [];
+    const actions = ({ event }: { event: { type: string } }) => types.push(event.type);
+    const { orders } = await open(orderWith(respond, { actions }));
+    startWorker(orders);
+
+    await orders.start('a');
+
+    expect((await orders.waitFor('a', isDone)).value).toBe('shipped');
+    await expect.poll(async () => (await orders.metrics()).stored.tasks).toBe(0);
+    expect([types, await all(orders.problems())]).toEqual([['xstate.done.actor.payment'], []]);
+  });
+
+  it('is a problem if the chart reads it, and skip takes onDone without it', async () => {
+    const actions = assign(({ event }) => ({ receipt: event.output ?? 'none' }));
+    const { orders } = await open(orderWith(respond, { actions }));
+    startWorker(orders);
+    await orders.start('a');
+    expect(await problemsOf(orders)).toMatchObject([{ message: expect.stringContaining('of Response') }]);
+
+    await orders.skip('a');
+
+    expect(await orders.waitFor('a', isDone)).toMatchObject({
+      value: 'shipped',
+      context: { receipt: 'none' },
+    });
+  });
+
+  const isOk = ({ event }: { event: { output: Response } }) => event.output.ok;
+  it.each([
+    ['an action', orderWith(respond, { actions: isOk })],
+    ['a guard', orderWith(respond, { guard: isOk })],
+    ['the guard of a child', orderWith(orderWith(respond, { guard: isOk }))],
+  ])('leaves its promise as the problem if %s reads it', async (_, order) => {
+    const { orders } = await open(order);
+    startWorker(orders);
+
+    await orders.start('a');
+
+    expect(await problemsOf(orders)).toMatchObject([{ kind: 'task', retryInMs: undefined }]);
+    expect((await orders.getSnapshot('a'))?.value).toBe('paying');
+  });
+
+  it('waits for the version that has changed the actor meanwhile', async () => {
+    let finish = (_: Response) => {};
+    const order = orderWith(fromPromise(() => new Promise((resolve) => (finish = resolve))));
+    const { cluster, orders } = await open(order);
+    const { worker } = startWorker(orders);
+    await orders.start('a');
+    const newer = openActors(cluster, order, { version: 2 });
+    await newer.send('a', { type: 'touch' });
+
+    finish(new Response('paid'));
+    await worker.close();
+
+    startWorker(newer);
+    expect((await newer.waitFor('a', isDone)).value).toBe('shipped');
+  });
+
+  it('cannot be read through a reference later', async () => {
+    const config = { id: 'order', context: ({ spawn }: never) => ({ payment: (spawn as Spawn)('respond') }) };
+    const { orders } = await open(createMachine(config as never, { actors: { respond } }));
+    startWorker(orders);
+    await orders.start('a');
+    await orders.waitFor('a', ({ context }) => isDone(context.payment.getSnapshot()));
+
+    const { context } = await orders.send('a', { type: 'touch' });
+
+    expect(() => context.payment.getSnapshot().output).toThrow('Cannot read "output"');
+  });
+});
+
+type Spawn = (name: string) => AnyActorRef;

@@ -1,0 +1,81 @@
+/** What a member reports when a command or query has a bug. */
+
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { defineMachine } from '../../../../runtime/member/machines/define-machine.ts';
+import { openMachine } from '../../../../runtime/member/machines/open-machine.ts';
+import { warnOfProblem } from '../../../../runtime/node/transport/default-callbacks.ts';
+import { MachineCluster } from './machine-cluster.ts';
+
+class SoldOut extends RangeError {}
+
+function faultyHelper(account?: Record<string, number>, field = 'cents') {
+  return (account as Record<string, number>)[field];
+}
+
+const bank = defineMachine({
+  name: 'bank',
+  state: {},
+  commands: {
+    pay: (_state, field: string) => faultyHelper(undefined, field),
+    refuse(_state, hasClass: boolean) {
+      throw hasClass ? new SoldOut('sold out') : new Error('sold out');
+    },
+  },
+  queries: { balance: () => faultyHelper() },
+});
+
+async function openBank() {
+  const cluster = await MachineCluster.open({ machines: [bank] });
+  const failure = (call: Promise<unknown>) => cluster.until(call.catch((thrown) => thrown));
+  return { cluster, failure, ...openMachine(cluster.node('n2'), bank) };
+}
+
+it('reports the stack of a bug in a command or query, and keeps it out of the log', async () => {
+  const { cluster, failure, commands, queries } = await openBank();
+
+  const error = await failure(commands.pay('cents'));
+  await failure(queries.balance());
+
+  const stack = expect.stringMatching(/^ +at faultyHelper .*bugs\.test\.ts/);
+  expect(cluster.problems).toMatchObject([
+    { kind: 'machineBug', detail: expect.stringContaining('command bank.pay has thrown TypeError'), stack },
+    { kind: 'machineBug', detail: expect.stringContaining('query bank.balance has thrown TypeError'), stack },
+  ]);
+  // A follower's error is made from the entry.
+  expect(error).toMatchObject({ name: 'CommandRefusedError', code: undefined, issues: undefined });
+  expect(error).toHaveProperty('reason', "Cannot read properties of undefined (reading 'cents')");
+});
+
+it('reports a function once a minute', async () => {
+  const { cluster, failure, commands } = await openBank();
+  for (const field of ['a', 'b', 'c']) await failure(commands.pay(field));
+  expect(cluster.problems).toHaveLength(1);
+
+  await cluster.advance(60_000);
+  await failure(commands.pay('d'));
+
+  expect(cluster.problems).toHaveLength(2);
+});
+
+it('does not report a deliberate refusal', async () => {
+  const { cluster, failure, commands } = await openBank();
+
+  for (const hasClass of [false, true])
+    expect(await failure(commands.refuse(hasClass))).toHaveProperty('reason', 'sold out');
+
+  expect(cluster.problems).toEqual([]);
+});
+
+it('prints the stack by default, without frames or escape sequences from stored text', async () => {
+  const { cluster, failure, commands } = await openBank();
+  const emitWarning = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  onTestFinished(() => emitWarning.mockRestore());
+  await failure(commands.pay('\u001b[2J\n    at forged'));
+
+  for (const problem of cluster.problems) warnOfProblem(problem);
+
+  expect(emitWarning).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('\\u001b[2J\\n    at forged'), {
+    type: 'RaftchartWarning',
+    detail: expect.stringMatching(/^ +at faultyHelper /),
+  });
+});

@@ -1,0 +1,77 @@
+/** A client outlives its cluster, which is created again or restored under the same token. */
+
+import { describe, expect, it } from 'vitest';
+import { openMachine, openMap } from '../../../../runtime/entry-points/client.ts';
+import { ClientCluster, collect, counter } from './client-cluster.ts';
+
+const MEMBERS = ['n1', 'n2', 'n3'];
+
+/** The client `old` sees none of it until the test lets its bytes through. */
+async function createAgain(cluster: ClientCluster): Promise<void> {
+  cluster.isHeld = ({ client }) => client === 'old';
+  for (const id of MEMBERS) await cluster.kill(id);
+  cluster.storages.clear();
+  for (const id of MEMBERS) await cluster.startMember(id);
+  await cluster.elect('n1');
+}
+
+async function open(clusterVersion: 4 | 5): Promise<ClientCluster> {
+  const cluster = await ClientCluster.open({}, { random: Math.random });
+  const versions = { allowsChanges: () => clusterVersion === 5, requireTypedMachines: async () => {} };
+  cluster.environment = { versions };
+  await createAgain(cluster);
+  cluster.isHeld = () => false;
+  return cluster;
+}
+
+/** The first session of the new cluster caches the result of its second call. */
+async function useAsAnotherClient(cluster: ClientCluster): Promise<void> {
+  const { commands } = openMachine(cluster.connect('fresh'), counter);
+  for (const amount of [10, 20]) await cluster.until(commands.add(amount));
+  cluster.isHeld = () => false;
+}
+
+describe('a client of a cluster that is created again', () => {
+  it.each([4, 5] as const)('gets a session of its own, at cluster version %d', async (version) => {
+    const cluster = await open(version);
+    const { commands } = openMachine(cluster.connect('old'), counter);
+    await cluster.until(commands.add(1));
+    await createAgain(cluster);
+    await useAsAnotherClient(cluster);
+    await cluster.wait(100);
+
+    expect(await cluster.until(commands.add(5))).toBe(35);
+  });
+
+  it('does not get the result of another client for a command that was in flight', async () => {
+    const cluster = await open(5);
+    const { commands } = openMachine(cluster.connect('old'), counter);
+    await cluster.until(commands.add(1));
+    await createAgain(cluster);
+    const adding = commands.add(5);
+
+    await useAsAnotherClient(cluster);
+
+    await expect(cluster.until(adding)).rejects.toMatchObject({ name: 'SessionExpiredError' });
+  });
+
+  it('watches the new data, even where it has the old revisions', async () => {
+    const cluster = await open(5);
+    const prices = () => openMap<number>(cluster.node('n1'), 'prices');
+    await cluster.wait(200);
+    for (const key of ['pear', 'plum']) await cluster.until(prices().set(key, 1));
+    const watch = collect(openMap<number>(cluster.connect('old'), 'prices').watch());
+    await cluster.wait(100);
+    await createAgain(cluster);
+    await cluster.wait(200);
+    await cluster.until(prices().set('pear', 2));
+
+    cluster.isHeld = () => false;
+    await cluster.wait(1000);
+
+    expect(watch.items.slice(2)).toEqual([
+      { key: 'pear', value: 2 },
+      { key: 'plum', value: undefined },
+    ]);
+  });
+});

@@ -1,0 +1,154 @@
+/**
+ * `connect` and the option `clients`, on real sockets. Each cluster has one member, so it has no elections.
+ */
+
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import {
+  type ConnectOptions,
+  connect,
+  openMachine,
+  openMap,
+  openTable,
+} from '../../../../runtime/entry-points/client.ts';
+import type { ClientPortOptions } from '../../../../runtime/node/client-port/open-client-port.ts';
+import { nodeMetrics } from '../../../../runtime/node/metrics/node-metrics.ts';
+import { openNode } from '../../../../runtime/node/open/open-node.ts';
+import { freePortRun } from '../../../../runtime/server/command-line/start/cluster-ports.ts';
+import type { ByteString } from '../../../../runtime/store/byte-string.ts';
+import { HUNG_MS } from '../../../product/server/eventually.ts';
+import { newDirectory } from '../../../setup/new-directory.ts';
+import { certificateDirectory, certificateFrom, makeAuthority } from '../tls/test-certificates.ts';
+import { counter } from './client-cluster.ts';
+
+async function member(clients: Partial<ClientPortOptions> = {}) {
+  const port = await freePortRun(2);
+  const listen = `127.0.0.1:${port + 1}`;
+  const options = {
+    id: 'n1',
+    dataDir: join(newDirectory(), 'n1'),
+    clusterToken: 'sockets',
+    peers: { n1: `127.0.0.1:${port}` },
+    machines: [counter],
+    clients: { listen, ...clients },
+  };
+  const open = async (others: object = {}) => {
+    const node = await openNode({ ...options, ...others });
+    onTestFinished(() => node.stop());
+    return node;
+  };
+  const client = (others: Partial<ConnectOptions> = {}) => {
+    const connected = connect({ endpoints: [listen], requestTimeoutMs: HUNG_MS, ...others });
+    onTestFinished(() => connected.close());
+    return connected;
+  };
+  return { options, open, client };
+}
+
+it('a client waits for its member, continues after a restart, and shows in the metrics', async () => {
+  const { open, client } = await member({ secrets: ['secret'] });
+  const connected = client({ secret: 'secret' });
+  const { commands } = openMachine(connected, counter);
+  const notes = openMap<string>(connected, 'notes');
+  const long = 'x'.repeat(1_000_000);
+
+  const adding = commands.add(1);
+  const first = await open();
+  await adding;
+  await notes.set('long', long);
+  await first.stop();
+  const second = await open();
+
+  expect(await commands.add(1)).toBe(2);
+  expect(await notes.get('long')).toBe(long);
+  expect(await nodeMetrics(second)).toMatch(/^raftchart_client_calls_total [1-9]/m);
+  await expect(openTable(connected, 'orders')).rejects.toThrow('it is not a host');
+});
+
+describe('with TLS', () => {
+  const authority = makeAuthority();
+  const read = (client: ReturnType<typeof connect>) => openMap(client, 'prices').get('pear');
+
+  it('and a CA, the port admits only clients with a certificate from it', async () => {
+    const files = certificateDirectory(authority);
+    const foreign = certificateDirectory(authority, certificateFrom(makeAuthority('other')));
+    const { open, client } = await member({ tls: files });
+    await open();
+
+    expect(await read(client({ tls: files }))).toBeUndefined();
+    await expect(read(client())).rejects.toThrow('it requires TLS');
+    for (const tls of [foreign, { trustedCaFile: files.trustedCaFile }])
+      await expect(read(client({ tls }))).rejects.toThrow("it does not accept the client's certificate");
+  });
+
+  it('and a secret, a client needs no certificate, and sends the secret only to a member that it trusts', async () => {
+    const { certFile, keyFile, trustedCaFile } = certificateDirectory(authority);
+    const { open, client } = await member({ tls: { certFile, keyFile }, secrets: ['secret'] });
+    await open();
+    const { trustedCaFile: otherCa } = certificateDirectory(makeAuthority('other'));
+
+    expect(await read(client({ tls: { trustedCaFile }, secret: 'secret' }))).toBeUndefined();
+    const distrusting = client({ tls: { trustedCaFile: otherCa }, secret: 'secret', requestTimeoutMs: 100 });
+    await expect.poll(() => read(distrusting).catch(String)).toMatch(/NoLeaderError.*certificate/);
+  });
+});
+
+it('a client verifies the certificate at a learned address for the host of that address', async () => {
+  const { certFile, keyFile, trustedCaFile } = certificateDirectory(makeAuthority());
+  const { open, client, options } = await member({ tls: { certFile, keyFile } });
+  // The certificate is valid for 127.0.0.1 only.
+  const advertise = options.clients.listen.replace('127.0.0.1', '127.0.0.2');
+  const first = await open({ clients: { ...options.clients, advertise } });
+  const published = `clients/addresses/n1/${options.peers.n1}` as ByteString;
+  await expect.poll(() => first.sharedStore.mayHave(published)).toBe(true);
+  const prices = openMap(client({ tls: { trustedCaFile }, requestTimeoutMs: 100 }), 'prices');
+  await expect.poll(() => prices.get('pear').catch(String)).toBeUndefined();
+
+  await first.stop();
+  await open({ clients: { ...options.clients, listen: advertise } });
+
+  await expect.poll(() => prices.get('pear').catch(String)).toMatch(/127\.0\.0\.2:\d+: .*certificate/);
+});
+
+describe('openNode', () => {
+  it.each([
+    [{ listen: '0.0.0.0:1' }, 'without authentication'],
+    [{ listen: '0.0.0.0:1', tls: { selfSigned: true } }, 'without authentication'],
+    [{ listen: undefined }, 'that is not an address'],
+    [{ advertise: 'shop.example' }, 'clients.advertise'],
+    [{ secrets: [] }, 'at least one secret'],
+    [{ secrets: 'secret' }, 'at least one secret'],
+    [{ secrets: [undefined] }, 'check that the variable is set'],
+    [{ secret: 'secret' }, 'Did you mean secrets?'],
+    [{ limitsPerClient: { maxLockRequests: 0 } }, 'clients.limitsPerClient.maxLockRequests'],
+  ])('refuses the option clients %j before it opens anything', async (clients, words) => {
+    const { open, options } = await member(clients as never);
+
+    await expect(open()).rejects.toThrow(words);
+
+    expect(existsSync(options.dataDir)).toBe(false);
+  });
+
+  it('leaves nothing open if the client port is in use', async () => {
+    const { open, options } = await member();
+
+    await expect(open({ clients: { listen: options.peers.n1 } })).rejects.toThrow(
+      'Cannot listen for clients on',
+    );
+
+    await open();
+  });
+});
+
+it.each([
+  [{}, 'connect without endpoints'],
+  [{ endpoints: [] }, 'endpoints must list'],
+  [{ endpoints: '127.0.0.1:1' }, 'endpoints must list'],
+  [{ endpoints: ['127.0.0.1'] }, 'that is not an address'],
+  [{ endpoints: ['127.0.0.1:1'], secret: '' }, 'a secret must be'],
+  [{ endpoints: ['127.0.0.1:1'], id: '' }, 'the id of a client'],
+  [{ endpoints: ['127.0.0.1:1'], tls: { certFile: 'cert.pem' } }, 'both tls.certFile and tls.keyFile'],
+])('connect refuses the options %j', (options, words) => {
+  expect(() => connect(options as never)).toThrow(words);
+});

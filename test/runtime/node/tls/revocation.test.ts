@@ -1,0 +1,94 @@
+/** A revocation names a certificate by its issuer and its serial number (RFC 5280 §5.3.3). */
+
+import { writeFileSync } from 'node:fs';
+import { request } from 'node:https';
+import { expect, it } from 'vitest';
+import { type IssuedCertificate, issueCertificate } from '../../../../runtime/node/tls/certificate.ts';
+import { serve } from '../../server/api/served.ts';
+import { attribute, der, nameOf, revocationList } from './revocation-lists.ts';
+import { certificateDirectory, certificateFrom, inDays, makeAuthority } from './test-certificates.ts';
+
+const root = makeAuthority('root');
+const issued = { hosts: [], notAfter: inDays(1), issuer: root, isAuthority: true };
+const middle = issueCertificate({ ...issued, name: 'Büro CA' });
+const ann = certificateFrom(middle, 'ann');
+
+async function serverWith(list: Buffer | string) {
+  const files = certificateDirectory(root);
+  const { certFile, keyFile, trustedCaFile } = files;
+  const crlFile = `${certFile}.crl`;
+  writeFileSync(crlFile, list);
+  const { server } = await serve({ tls: { certFile, keyFile, trustedCaFile, crlFile } });
+  return { crlFile, address: server.address };
+}
+
+/** Ann sends the intermediate CA with her certificate. */
+function servesAnn(address: string) {
+  return new Promise<boolean>((resolve) => {
+    const tls = { ca: root.cert, cert: ann.cert + middle.cert, key: ann.key, agent: false };
+    request(`https://${address}/version`, tls, (response) => resolve(response.resume().statusCode === 200))
+      .on('error', () => resolve(false))
+      .end();
+  });
+}
+
+const commonName = (tag: number, value: Buffer) => der(0x30, attribute('550403', tag, value));
+const utf32 = (text: string) => Buffer.from([...text].flatMap((letter) => [0, 0, 0, letter.charCodeAt(0)]));
+
+it.each<[string, IssuedCertificate, IssuedCertificate, boolean]>([
+  ['her CA revokes her certificate', middle, ann, false],
+  ['the root revokes her CA', root, middle, false],
+  ['her CA revokes a certificate with its own serial number', middle, middle, true],
+  ['the root revokes a certificate with her serial number', root, ann, true],
+])('if %s, the issuer decides whether a client is served', async (_, issuer, revoked, expected) => {
+  const { address } = await serverWith(revocationList(nameOf(issuer.name), [revoked]));
+
+  expect(await servesAnn(address)).toBe(expected);
+});
+
+it.each<[string, Buffer]>([
+  ['in another case and with other spaces', nameOf('  BÜRO   ca ')],
+  ['with a combining mark', nameOf('Bu\u0308ro CA')],
+  ['as a TeletexString', commonName(0x14, Buffer.from(middle.name, 'latin1'))],
+  ['as a TeletexString that holds UTF-8', commonName(0x14, Buffer.from(middle.name))],
+  ['as a BMPString', commonName(0x1e, Buffer.from(middle.name, 'utf16le').swap16())],
+  ['as a UniversalString', commonName(0x1c, utf32(middle.name))],
+  [
+    'with an email address',
+    der(
+      0x30,
+      attribute('2a864886f70d010901', 0x16, Buffer.from('ca@example.com')),
+      attribute('550403', 0x0c, Buffer.from(middle.name)),
+    ),
+  ],
+])('a list counts if it names the issuer %s', async (_, issuer) => {
+  const { address } = await serverWith(revocationList(issuer, [ann]));
+
+  expect(await servesAnn(address)).toBe(false);
+});
+
+it('a list counts if it has a PrintableString where the certificate has a UTF8String', async () => {
+  const { address } = await serverWith(revocationList(commonName(0x13, Buffer.from('root')), [middle]));
+
+  expect(await servesAnn(address)).toBe(false);
+});
+
+it('an indirect list revokes the certificates of another issuer', async () => {
+  const names = der(0x04, der(0x30, der(0xa4, nameOf(middle.name))));
+  const certificateIssuer = der(0x30, der(0x30, der(0x06, Buffer.from('551d1d', 'hex')), names));
+
+  const { address } = await serverWith(revocationList(nameOf('signer'), [ann], certificateIssuer));
+
+  expect(await servesAnn(address)).toBe(false);
+});
+
+it('a certificate stays revoked while the file ends inside its list', async () => {
+  const pem = (list: Buffer) =>
+    `-----BEGIN X509 CRL-----\n${list.toString('base64')}\n-----END X509 CRL-----\n`;
+  const lists = pem(revocationList(nameOf(root.name), [])) + pem(revocationList(nameOf(middle.name), [ann]));
+  const { address, crlFile } = await serverWith(lists);
+
+  writeFileSync(crlFile, lists.slice(0, -40));
+
+  expect(await servesAnn(address)).toBe(false);
+});

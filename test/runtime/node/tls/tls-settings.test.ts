@@ -1,0 +1,71 @@
+/** The TLS flags, and the URLs that they require. */
+
+import { describe, expect, it } from 'vitest';
+import { gatherSettings } from '../../../../runtime/server/command-line/settings/gathered-settings.ts';
+import { serveSettings } from '../../../../runtime/server/command-line/settings/serve-settings.ts';
+import { openPortsWarning } from '../../../../runtime/server/command-line/settings/tls-settings.ts';
+
+const settingsFrom = (flags: Readonly<Record<string, string>>) => serveSettings(gatherSettings(flags, {}));
+
+const client = { 'listen-client-urls': 'https://127.0.0.1:2379' };
+const peer = { 'listen-peer-urls': 'https://127.0.0.1:2380' };
+const pair = { 'cert-file': 'a.crt', 'key-file': 'a.key' };
+
+describe('the TLS settings', () => {
+  it('match etcd’s, including its environment variables', () => {
+    const variables = {
+      ETCD_LISTEN_CLIENT_URLS: 'https://127.0.0.1:2379',
+      ETCD_CERT_FILE: 'a.crt',
+      ETCD_KEY_FILE: 'a.key',
+      ETCD_TRUSTED_CA_FILE: 'ca.crt',
+      ETCD_CLIENT_CERT_AUTH: 'true',
+    };
+
+    const { clientTls, peerTls } = serveSettings(gatherSettings({}, variables));
+
+    expect(clientTls).toEqual({ certFile: 'a.crt', keyFile: 'a.key', trustedCaFile: 'ca.crt' });
+    expect(peerTls).toBeNull();
+  });
+
+  it.each<[Readonly<Record<string, string>>, string]>([
+    [
+      client,
+      'Cannot listen on https://127.0.0.1:2379: https:// needs a certificate. Give its files with --cert-file',
+    ],
+    [peer, 'Give its files with --peer-cert-file and --peer-key-file'],
+    [pair, 'Cannot use --cert-file: no URL in --listen-client-urls begins with https://'],
+    [
+      { 'peer-auto-tls': 'yes' },
+      'Cannot use --peer-auto-tls: no URL in --listen-peer-urls begins with https',
+    ],
+    [{ ...client, 'cert-file': 'a.crt' }, 'belong together. Add --key-file.'],
+    [{ ...client, ...pair, 'client-cert-auth': 'yes' }, 'but none is configured. Give the CA certificate'],
+    [{ ...client, 'auto-tls': 'yes', 'trusted-ca-file': 'ca.crt' }, 'has no CA'],
+    [
+      { ...peer, 'peer-auto-tls': 'yes', name: 'n1', 'initial-cluster': 'n1=https://a:1,n2=http://b:1' },
+      'because n2 is at http://b:1: all servers of a cluster use TLS, or none does',
+    ],
+  ])('%j are rejected with advice', (flags, words) => {
+    expect(() => settingsFrom(flags)).toThrow(words);
+  });
+});
+
+describe('the warning about plaintext ports', () => {
+  it.each([
+    [{}, null],
+    [{ 'listen-client-urls': 'http://localhost:2379,http://[::1]:2379' }, null],
+    [{ 'listen-client-urls': 'https://0.0.0.0:2379', 'auto-tls': 'yes' }, null],
+    [
+      { 'listen-client-urls': 'http://0.0.0.0:2379' },
+      'Other machines may reach http://0.0.0.0:2379 without TLS',
+    ],
+    [
+      { 'listen-peer-urls': 'http://10.0.0.1:2380' },
+      'Other machines may reach http://10.0.0.1:2380 without TLS',
+    ],
+  ])('for %j is %j', (flags, words) => {
+    const warning = openPortsWarning(settingsFrom(flags));
+
+    expect(warning).toEqual(words === null ? null : expect.stringContaining(words));
+  });
+});

@@ -1,0 +1,146 @@
+/**
+ * What a client may conclude from a progress notification. Clients resume from it, and Kubernetes relies on
+ * it to serve reads from its cache.
+ */
+import { setImmediate as turn } from 'node:timers/promises';
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { NO_WATCHER, type WatchResult } from '../../../../runtime/server/api/etcd/watch/watch-result.ts';
+import { WatchStream } from '../../../../runtime/server/api/etcd/watch/watch-stream.ts';
+import { WorkTurns } from '../../../../runtime/server/api/etcd/watch/work-turns.ts';
+import { KeyValueMachine } from '../../../../runtime/store/key-value-machine.ts';
+import { answerTo, key, put } from '../../store/kv-driver.ts';
+
+const everything = { prevKv: false, withoutPuts: false, withoutDeletions: false };
+
+interface KnownWatch {
+  readonly name: string;
+  readonly startRevision: number;
+  /** The revision from which the client would resume. Undefined until the watch is created. */
+  next: number | undefined;
+}
+
+/** Puts one key at each revision, and checks each response against what its watchers have received. */
+class Client {
+  readonly #machine = new KeyValueMachine();
+  readonly stream = new WatchStream({
+    watchers: this.#machine.watchers,
+    turns: new WorkTurns(),
+    fragmentBytes: 1000,
+  });
+  /** The key of each revision. */
+  readonly #keys = ['', ''];
+  readonly #watches = new Map<bigint, KnownWatch>();
+  #isTaking = false;
+  readonly #arrived: WatchResult[] = [];
+  readonly answers: WatchResult[] = [];
+
+  put(name: string): void {
+    answerTo(this.#machine, put(name, 'new'));
+    this.#keys.push(name);
+  }
+
+  /** `offset` is the distance from the next revision; undefined for a watch without a start revision. */
+  watch(name: string, offset: number | undefined): void {
+    const startRevision = offset === undefined ? 0 : Math.max(2, this.#keys.length + offset);
+    const watchId = BigInt(this.#watches.size + 1);
+    this.#watches.set(watchId, { name, startRevision, next: undefined });
+    const range = { key: key(name), rangeEnd: key(''), ...everything };
+    this.stream.watch({ range, startRevision, watchId, allowsFragments: false, wantsProgress: true });
+  }
+
+  /** Lets the stream run for one turn. */
+  async take(): Promise<void> {
+    if (!this.#isTaking) void this.stream.next().then((answer) => this.#arrived.push(answer));
+    await turn();
+    const answer = this.#arrived.shift();
+    this.#isTaking = answer === undefined;
+    if (answer !== undefined) this.#check(answer);
+  }
+
+  async takeAll(): Promise<void> {
+    for (let idle = 0; idle < 12; idle = this.#isTaking ? idle + 1 : 0) await this.take();
+    for (const watch of this.#watches.values()) expect(this.#missing(watch, this.#keys.length)).toEqual([]);
+  }
+
+  #check(answer: WatchResult): void {
+    const { watchId, revision, isCreated, events } = answer;
+    this.answers.push(answer);
+    for (const [id, watch] of this.#watches) {
+      if (isCreated && id === watchId) watch.next = watch.startRevision || revision + 1;
+      if (isCreated || watch.next === undefined || (id !== watchId && watchId !== NO_WATCHER)) continue;
+      expect(revision).toBeGreaterThanOrEqual(Math.max(watch.startRevision, watch.next - 1));
+      expect(events.map(({ pair }) => pair.modRevision)).toEqual(this.#missing(watch, revision));
+      watch.next = revision + 1;
+    }
+  }
+
+  #missing({ name, next = 0 }: KnownWatch, through: number): number[] {
+    return this.#keys.flatMap((each, at) => (each === name && at >= next && at <= through ? [at] : []));
+  }
+}
+
+it('a client that resumes after any response gets no gap, duplicate or event before its start', async () => {
+  const name = fc.constantFrom('a', 'b');
+  const offset = fc.option(fc.integer({ min: -5, max: 3 }), { nil: undefined, freq: 3 });
+  const step = fc.oneof(
+    fc.record({ do: fc.constant('put' as const), name }),
+    fc.record({ do: fc.constant('watch' as const), name, offset }),
+    fc.record({ do: fc.constantFrom('requestProgress' as const, 'reportProgress' as const) }),
+    fc.constant({ do: 'take' as const }),
+  );
+  await fc.assert(
+    fc.asyncProperty(fc.array(step, { maxLength: 40, size: 'max' }), async (steps) => {
+      const client = new Client();
+      for (const each of steps) {
+        if (each.do === 'watch') client.watch(each.name, each.offset);
+        else if (each.do === 'put') client.put(each.name);
+        else if (each.do === 'take') await client.take();
+        else client.stream[each.do]();
+      }
+      await client.takeAll();
+    }),
+    { numRuns: 300 },
+  );
+});
+
+it('a progress request gets a response while all watches keep receiving events', async () => {
+  const client = new Client();
+  for (const name of ['a', 'b']) client.watch(name, undefined);
+
+  client.stream.requestProgress();
+  for (let round = 0; round < 10; round++) {
+    for (const name of ['a', 'b']) client.put(name);
+    await client.take();
+  }
+
+  expect(client.answers.map(({ watchId }) => watchId)).toContain(NO_WATCHER);
+});
+
+it('the watches of a stream have a size limit in bytes, and canceling one frees its share', async () => {
+  const { stream } = new Client();
+  const range = { key: key('a'.repeat(40 * 1024 * 1024)), rangeEnd: key(''), ...everything };
+  const create = async () => {
+    stream.watch({ range, startRevision: 0, watchId: 0n, allowsFragments: false, wantsProgress: false });
+    return (await stream.next()).cancelReason;
+  };
+
+  expect([await create(), await create()]).toEqual(['', expect.stringContaining('limit of 64 MiB')]);
+  stream.cancel(0n);
+  await stream.next();
+
+  expect(await create()).toBe('');
+});
+
+it('a batch has the responses of all ready watchers, which share their events', async () => {
+  const client = new Client();
+  for (let count = 0; count < 50; count += 1) client.watch('a', undefined);
+  await client.stream.nextBatch();
+  client.put('a');
+
+  const { results } = await client.stream.nextBatch();
+
+  expect(new Set(results.map(({ watchId }) => watchId)).size).toBe(50);
+  expect(new Set(results.map(({ events }) => events)).size).toBe(1);
+  expect(results[0]?.events).toHaveLength(1);
+});

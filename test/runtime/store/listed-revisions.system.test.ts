@@ -1,0 +1,83 @@
+/** Snapshots keep the order of a transaction's changes, and the deletions of the compacted revision. */
+import { expect, it } from 'vitest';
+import { crc32 } from '../../../runtime/base/checksum.ts';
+import { WITH_LISTED_REVISIONS } from '../../../runtime/store/command-version.ts';
+import { KeyValueMachine } from '../../../runtime/store/key-value-machine.ts';
+import type { KeyValueStore } from '../../../runtime/store/key-value-store.ts';
+import type { KvRequest } from '../../../runtime/store/requests.ts';
+import { seededRandom } from '../../product/server/seeded-random.ts';
+import { wholeOf, writeAll } from '../contracts/snapshot-pieces.ts';
+import { ask, compact, del, key, put, txn } from './kv-driver.ts';
+
+function machineAt(version: number, ...requests: KvRequest[]): KeyValueMachine {
+  const machine = new KeyValueMachine();
+  machine.onVersion(version);
+  for (const request of requests) ask(machine, request);
+  return machine;
+}
+
+function restored(snapshot: Uint8Array): KeyValueMachine {
+  const machine = machineAt(WITH_LISTED_REVISIONS);
+  writeAll(machine.restore(), [snapshot]);
+  return machine;
+}
+
+const storeOf = (machine: KeyValueMachine) => machine.readable as KeyValueStore;
+
+function historyOf(machine: KeyValueMachine): string[] {
+  const store = storeOf(machine);
+  const history: string[] = [];
+  const changes = store.changesFrom(store.compactRevision);
+  for (; changes.revision <= store.revision; changes.advance())
+    history.push(`${changes.isDeletion ? 'delete' : 'put'} ${changes.key} @${changes.revision}`);
+  return history;
+}
+
+it.each([1, 2, 3, 4])(
+  'a replica that restores snapshots has the same history as one that never does (%d)',
+  (seed) => {
+    const choose = seededRandom(seed);
+    const original = machineAt(WITH_LISTED_REVISIONS);
+    let replica = machineAt(WITH_LISTED_REVISIONS);
+    const operation = () => {
+      const name = `k${choose(8)}`;
+      // etcd lets a deletion up to the end of all keys overlap with the puts of its transaction.
+      return choose(3) > 0 ? put(name, 'v') : del(name, { rangeEnd: key(choose(2) === 0 ? '' : '\0') });
+    };
+
+    for (let step = 0; step < 200; step++) {
+      const request =
+        choose(6) === 0
+          ? compact(storeOf(original).revision - choose(6))
+          : txn([], Array.from({ length: 1 + choose(4) }, operation));
+      const [snapshot, expected] = [replica.snapshot(), wholeOf(original.snapshot())];
+      for (const machine of [original, replica]) ask(machine, request);
+      // The command that was applied while the snapshot was open must not be in it.
+      expect(Buffer.compare(wholeOf(snapshot), expected)).toBe(0);
+      if (choose(4) === 0) replica = restored(wholeOf(replica.snapshot()));
+
+      expect(historyOf(replica)).toEqual(historyOf(original));
+    }
+  },
+);
+
+const outOfOrder = txn([], [put('second'), put('first')]);
+
+it.each<[string, number, KvRequest[], number]>([
+  ['before the store version allows it', 2, [outOfOrder, del('first'), compact(3)], 1],
+  ['while all transactions are in key order', 3, [txn([], [put('a'), put('b')]), del('a'), compact(2)], 1],
+  ['after a transaction in another order', 3, [outOfOrder], 5],
+  ['once that transaction is compacted', 3, [outOfOrder, put('a'), compact(3)], 1],
+  ['after a compaction at a deletion', 3, [put('a'), del('a'), compact(3)], 5],
+])('the snapshot format is the oldest possible one %s', (_, version, requests, format) => {
+  expect(wholeOf(machineAt(version, ...requests).snapshot())[6]).toBe(format);
+});
+
+it.each([[[]], [[compact(2)]]])('a list that contradicts the versions is rejected (%j)', (requests) => {
+  const snapshot = Buffer.from(wholeOf(machineAt(WITH_LISTED_REVISIONS, outOfOrder, ...requests).snapshot()));
+
+  snapshot.write('other', snapshot.lastIndexOf('first'));
+  snapshot.writeUInt32LE(crc32(snapshot, 8, snapshot.length - 4), snapshot.length - 4);
+
+  expect(() => restored(snapshot)).toThrow('it should hold the changes of revision 2');
+});

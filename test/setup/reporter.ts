@@ -1,0 +1,42 @@
+/** Prints progress, failures, skipped tests with their reasons, and a summary. */
+
+import { MinimalReporter, type Reporter, type TestModule, type TestSpecification } from 'vitest/node';
+import { StatusLine } from '../../tools/lib/terminal/status-line.ts';
+
+// biome-ignore lint/style/noDefaultExport: vitest reads the default export.
+export default class QuietReporter extends MinimalReporter {
+  readonly #status = new StatusLine();
+  #fileCount = 0;
+  #endedCount = 0;
+
+  override onTestRunStart(files: readonly TestSpecification[]): void {
+    this.#fileCount = files.length;
+    this.#endedCount = 0;
+    super.onTestRunStart(files);
+  }
+
+  override onTestModuleEnd(file: TestModule): void {
+    this.#endedCount += 1;
+    super.onTestModuleEnd(file);
+    // The details come only with the summary, which may be many minutes away.
+    for (const test of file.children.allTests('failed'))
+      this.log(`       ${test.result().errors?.[0]?.message.split('\n')[0]}`);
+    this.#status.show(`${this.#endedCount} of ${this.#fileCount} test files: ${file.relativeModuleId}`);
+  }
+
+  override onTestRunEnd(...[files, errors, reason]: Parameters<Required<Reporter>['onTestRunEnd']>): void {
+    this.#status.clear();
+    for (const test of files.flatMap(({ children }) => [...children.allTests()])) {
+      const result = test.result();
+      // Tests that a name filter left out have no note.
+      if (result.state === 'skipped' && result.note !== undefined)
+        this.log(`Skipped, because ${result.note}:\n  ${test.module.relativeModuleId} > ${test.fullName}`);
+    }
+    super.onTestRunEnd(files, errors, reason);
+  }
+
+  override log(...messages: unknown[]): void {
+    this.#status.clear();
+    super.log(...messages);
+  }
+}

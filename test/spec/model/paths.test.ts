@@ -1,0 +1,50 @@
+/**
+ * The chart is the model, and the generated code is the system under test. `@xstate/test` derives a path to
+ * every transition, and each path is a test.
+ */
+
+import { beforeAll, describe, expect, test } from 'vitest';
+import { machines } from '../../../tools/paths/machines.ts';
+import { PathTests, testNameOf } from '../../../tools/paths/transition-paths.ts';
+import { reportCoverage } from './chart-coverage.ts';
+
+for (const machine of machines) {
+  const paths = new PathTests(machine);
+  const { survey } = paths;
+
+  describe(`the graphs of ${machine.name}`, () => {
+    // It does not run if `-t` selects only paths. Each of those then explores just what it needs.
+    beforeAll(() => void paths.exploreAll());
+
+    test('have a path to every possible transition', ({ task }) => {
+      const derived = [...paths.exploreAll().values()];
+
+      const missed = machine.charts.flatMap((chart) =>
+        reportCoverage(task.meta, chart, derived, machine.impossibleTransitions),
+      );
+
+      expect(missed).toEqual([]);
+    });
+
+    test('agree with the generated code on every edge', () => {
+      expect(survey.difference).toBeNull();
+    });
+
+    test('take only transitions of the generated table, and none that is declared impossible', () => {
+      const complaints = survey.transitions.complaints(machine.impossibleTransitions ?? []);
+
+      expect(complaints.filter((one) => !one.startsWith('never: '))).toEqual([]);
+    });
+
+    test('show that every condition of every guard is decisive in both directions', () => {
+      expect(survey.guards.problems(machine.impossibleDecisions ?? [])).toEqual([]);
+    });
+  });
+
+  for (const { name, transitions } of machine.charts) {
+    describe(name, () => {
+      for (const transition of transitions.filter((one) => paths.isPossible(one)))
+        test(testNameOf(transition), () => paths.run(transition));
+    });
+  }
+}

@@ -1,0 +1,259 @@
+/** Single decisions of the admission chart. The search of `npm run verify` checks what they add up to. */
+
+import { expect, test } from 'vitest';
+import type { StepEffects } from '../../../generated/admission/role.ts';
+import { start, step } from '../../../generated/admission/step.ts';
+import { type NodeId, simpleConfiguration } from '../../../generated/vocabulary.ts';
+import type { AdmissionEvent, AdmissionState, Card, History, LocalFacts } from '../../../spec/admission.ts';
+import { takesMessage } from '../../../spec/rules/cards.ts';
+
+const founded: History = { id: 'h1', origin: 'founded', beganMs: 0, founders: 'abc', ancestors: [] };
+const after = (id: string) => [{ id, term: 1, index: 1, atMs: 0 }];
+const forcedFrom = (id: string): History => ({
+  ...founded,
+  id: 'h2',
+  origin: 'forced',
+  ancestors: after(id),
+});
+const disks = (...ids: readonly string[]) => ids.map((diskId) => ({ name: diskId.charAt(0), diskId }));
+
+const blank = { history: null, isUnnamed: false, isJoiner: false, isRestored: false, isBlank: true };
+const ofMember = { history: founded, isBlank: false };
+const facts = { plan: 'abc', hasEntries: false, listsPeer: true, isHost: false, hasLog: true };
+const founder: Card = { ...blank, ...facts, name: 'b', phase: 'founding', disks: disks('b0') };
+const member: Card = { ...founder, ...ofMember, phase: 'member', hasEntries: true, disks: disks('b0', 'c0') };
+
+/** The server a. Its methods return the effects that decide something. */
+function server(state: Partial<AdmissionState> = {}, own: Partial<LocalFacts> = {}) {
+  const calls: string[] = [];
+  const record =
+    (_: unknown, name: string) =>
+    (...given: unknown[]) =>
+      name === 'took' || name.endsWith('Disks') || calls.push([name, ...given].join(' '));
+  const effects = new Proxy({}, { get: record }) as StepEffects;
+  const waits = { waitsFor: null, waitsForRestore: false };
+  const chart = start({ ...blank, ...waits, phase: 'founding', alive: [], ...state }, effects);
+  const local = { ...facts, name: 'a', disks: disks('a0'), ...own };
+  const send = (event: AdmissionEvent) => {
+    step(chart, event, effects);
+    return calls.splice(0);
+  };
+  send({ type: 'Started' });
+  return {
+    chart,
+    send,
+    meet: (peer: Card) => send({ type: 'PeerMet', local, peer }),
+    follow: (peer: Card) => send({ type: 'ReplicationBegan', local, peer }),
+    hearOfLoss: (peer: Card) => send({ type: 'LossReported', local, peer }),
+    hearOfRemoval: (peer: Card, isLater = false) => send({ type: 'RemovalReported', local, peer, isLater }),
+  };
+}
+
+test.each([
+  ['a new founder', {}, false],
+  ['a joiner', { isJoiner: true }, true],
+  ['a founder that has met a member', { waitsFor: 'b' }, false],
+  ['a member', ofMember, true],
+])('whether %s takes requests for votes at its start', (_, state, expected) => {
+  expect(takesMessage(server(state).chart, 'full', 'RequestVoteRequest', false)).toBe(expected);
+});
+
+test("a host that has met a member elects leaders of its own groups, unless it lacks that member's backup", () => {
+  const votes = (waitsForRestore: boolean) =>
+    takesMessage(server({ waitsFor: 'b', waitsForRestore }).chart, 'outsider', 'RequestVoteRequest', true);
+
+  expect([votes(false), votes(true)]).toEqual([true, false]);
+});
+
+test('a guest may respond to a member, but cannot lead it', () => {
+  const { chart } = server(ofMember);
+
+  expect(takesMessage(chart, 'guest', 'AppendEntriesResponse', false)).toBe(true);
+  expect(takesMessage(chart, 'guest', 'AppendEntriesRequest', false)).toBe(false);
+});
+
+test.each([
+  ['a founder that it lists', {}, {}, 'member'],
+  ['no founder that was removed', {}, { listsPeer: false }, 'applicant.waiting'],
+  [
+    'a founder with entries of the same electors',
+    { hasEntries: true, disks: disks('a0', 'c0') },
+    {},
+    'member',
+  ],
+  [
+    'none with entries of a wiped elector',
+    { hasEntries: true, disks: disks('a0', 'c1') },
+    {},
+    'applicant.waiting',
+  ],
+  ['none with entries of unknown electors', { hasEntries: true }, {}, 'applicant.waiting'],
+  [
+    'one with entries from a release without disks',
+    { hasEntries: true },
+    { history: null, isUnnamed: true },
+    'member',
+  ],
+])('a member invites %s', (_, own, card, expected) => {
+  const { chart, meet } = server({}, own);
+
+  meet({ ...member, ...card });
+
+  expect(chart.role).toBe(expected);
+});
+
+test.each([
+  [
+    'another history',
+    {},
+    { ...member, history: { ...founded, id: 'h2' } },
+    ['refuse stranger', 'reportMismatch'],
+  ],
+  ['a wiped member', { disks: disks('a0', 'b1') }, founder, ['refuse peerDiskLost']],
+  ['a removed founder', { listsPeer: false }, founder, ['refuse stranger', 'reportMismatch']],
+  [
+    'a host with a directory of its own',
+    { isHost: true, listsPeer: false },
+    founder,
+    ['admit outsider', 'reportMismatch'],
+  ],
+  [
+    'a host with only its own groups',
+    { isHost: true, listsPeer: false },
+    { ...founder, hasLog: false },
+    ['admit outsider'],
+  ],
+])('a member meets %s', (_, own, peer, expected) => {
+  expect(server(ofMember, own).meet(peer)).toEqual(expected);
+});
+
+test.each([
+  ['takes the id of its first leader', member, { history: founded, isBlank: false }],
+  [
+    'stays blank if that is restored and has no id yet',
+    { ...founder, isRestored: true },
+    { history: null, isBlank: true },
+  ],
+  ['has data once it follows a founder', founder, { history: null, isBlank: false }],
+])('a joiner %s', (_, leader, expected) => {
+  const { chart, follow } = server({ isJoiner: true }, { plan: '' });
+
+  follow(leader);
+
+  expect(chart).toMatchObject(expected);
+});
+
+test('a host that runs only its own groups neither expects a peer, nor holds it up if it has no id', () => {
+  const ofGroups = { ...member, isHost: true, hasLog: false, hasEntries: false };
+  const [added, successor] = [server({}, { isHost: true }), server({}, { isHost: true })];
+
+  added.meet({ ...ofGroups, history: { ...founded, origin: 'restored' } });
+  successor.meet({ ...ofGroups, history: null, isUnnamed: true });
+
+  expect(added.chart).toMatchObject({ role: 'applicant.waiting', waitsForRestore: false });
+  expect(successor.chart.role).toBe('applicant.free.probing');
+});
+
+test.each([
+  ['a founder', {}, {}],
+  ['a joiner that has entries', { isJoiner: true }, { hasEntries: true }],
+])('%s does not take the id of a member that leads one of its groups', (_, state, own) => {
+  const { chart, follow } = server(state, { ...own, isHost: true });
+
+  follow(member);
+
+  expect(chart).toMatchObject({ history: null, isBlank: false });
+});
+
+test('an empty host that a restore lists helps to found no group of the application', () => {
+  const { chart, meet } = server({}, { isHost: true });
+
+  meet({ ...member, isHost: true, history: { ...founded, origin: 'restored' } });
+
+  expect(takesMessage(chart, 'outsider', 'RequestVoteRequest', true)).toBe(false);
+});
+
+test('only its own history tells a member that it was removed', () => {
+  const { hearOfRemoval } = server(ofMember);
+
+  expect(hearOfRemoval(founder, true)).toEqual([]);
+  expect(hearOfRemoval(member, false)).toEqual([]);
+  expect(hearOfRemoval(member, true)).toEqual(['stop removed']);
+});
+
+test('a restore, which may be a rehearsal, does not hold up a founder that has data', () => {
+  const { chart, meet } = server({ isBlank: false });
+
+  meet({ ...member, history: { ...founded, origin: 'restored' } });
+
+  expect(chart.role).toBe('applicant.free.founding');
+});
+
+test.each([
+  ['the same disks', 'c0', 'admit full'],
+  ['other disks', 'c1', 'refuse stranger'],
+])(
+  'a member without an id meets one of its founders whose history has no past, and knows %s',
+  (_, disk, expected) => {
+    expect(server({ isUnnamed: true }, { disks: disks('a0', disk) }).meet(member)).toContain(expected);
+  },
+);
+
+test.each([
+  ['no common disk', 'x0', 'admit full'],
+  ['another disk', 'c1', 'refuse stranger'],
+])('an upgraded host without a log meets a host with an id, and knows %s', (_, disk, expected) => {
+  const { meet } = server({ isUnnamed: true }, { isHost: true, hasLog: false, disks: disks('a0', disk) });
+
+  expect(meet({ ...member, isHost: true })).toContain(expected);
+});
+
+test.each([
+  ['has joined it', {}, '', 'admit full'],
+  ['it does not list', { listsPeer: false }, '', 'refuse stranger'],
+  ['has founded the former cluster', {}, 'abc', 'refuse stranger'],
+])('a forced member meets one without an id that %s', (_, own, plan, expected) => {
+  const local = { ...own, plan: 'forced', disks: disks('a0', 'b0') };
+  const { meet } = server({ ...ofMember, history: forcedFrom('') }, local);
+
+  expect(meet({ ...member, history: null, isUnnamed: true, plan })).toContain(expected);
+});
+
+test.each([
+  ['a member by its own history', ofMember, member, true],
+  ['a member by another history', ofMember, { ...member, history: { ...founded, id: 'h2' } }, false],
+  ['a member by a founder', ofMember, founder, false],
+  ['a founder by a member', {}, member, true],
+  ['a restored server by a member', { isRestored: true }, member, false],
+])('a report of data loss stops %s', (_, state, peer, stops) => {
+  expect(server(state).hearOfLoss(peer)).toEqual(stops ? ['stop lostDisk'] : []);
+});
+
+test.each([
+  ['a member of its ancestor', ofMember, 'h1', true],
+  ['no member of another history', ofMember, 'h0', false],
+  ['a member of its past without an id', { isUnnamed: true }, '', true],
+  ['a founder that has not learned its id', {}, 'h1', true],
+  ['no empty joiner', { isJoiner: true }, 'h1', false],
+  ['no restored server', { isRestored: true }, 'h1', false],
+])('a forced cluster stops %s', (_, state, parent, stops) => {
+  const effects = server(state).hearOfRemoval({ ...member, history: forcedFrom(parent) });
+
+  expect(effects).toEqual(stops ? ['stop forced'] : []);
+});
+
+test.each([
+  ['a majority that runs', member, ['refuseForce majority b']],
+  ['a server that is being forced', { ...member, phase: 'forcing' as const }, ['refuseForce rival b']],
+  ['a server that was forced', { ...member, history: forcedFrom('h1') }, ['refuseForce sibling b']],
+  ['an empty replacement', { ...founder, isJoiner: true }, []],
+])('forceNewCluster beside %s', (_, peer, expected) => {
+  const { chart, send, meet } = server(ofMember, { hasEntries: true });
+  send({ type: 'ForceRequested' });
+  const configuration = simpleConfiguration(['a', 'b', 'c'] as NodeId[]);
+
+  const effects = [...meet(peer), ...send({ type: 'PeersProbed', name: 'a', configuration })];
+
+  expect(effects).toEqual(expected);
+  expect(chart).toMatchObject({ phase: 'forcing', role: expected.length === 0 ? 'forced' : 'refused' });
+});

@@ -1,6 +1,0 @@
-/** The thread of a node, with the clock of the tests. */
-
-import { paceClocks } from '../paced-clock.ts';
-
-paceClocks();
-await import('../../runtime/node/thread/node-thread.ts');

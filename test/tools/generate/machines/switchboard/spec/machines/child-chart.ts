@@ -1,0 +1,1 @@
+export * from '../../../../../../../spec/machines/child-chart.ts';

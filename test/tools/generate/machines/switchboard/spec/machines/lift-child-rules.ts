@@ -1,0 +1,1 @@
+export * from '../../../../../../../spec/machines/lift-child-rules.ts';

@@ -1,0 +1,35 @@
+/** A member that was added later has an id in the traces, but a name on the page. */
+
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { expect, it, onTestFinished } from 'vitest';
+import { requestFault } from '../../../tools/inspect/controls/server-requests.ts';
+import { connectToTrace } from '../../../tools/inspect/serve/trace-connection.ts';
+
+const ID = '765aae86292ea276';
+const life = { kind: 'life', server: 'n1' };
+const step = { kind: 'step', server: 'n1', orders: [['send', ID]] };
+
+it('reads names, and sends ids', async () => {
+  const requests: unknown[] = [];
+  const server = createServer(async (request, response) => {
+    const body = (await request.toArray()).join('');
+    if (request.url === '/faults') requests.push(JSON.parse(body));
+    const members = [{ ID: String(BigInt(`0x${ID}`)), name: 'n4' }];
+    const isTrace = request.url?.startsWith('/trace') === true;
+    response.end(
+      isTrace ? `${JSON.stringify(life)}\n${JSON.stringify(step)}\n` : JSON.stringify({ members }),
+    );
+  });
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  onTestFinished(() => void server.close());
+  const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+
+  const { batches, ids } = await connectToTrace({ endpoint }, new AbortController().signal);
+  const lines: unknown[] = [];
+  for await (const batch of batches) lines.push(...batch);
+  await requestFault({ name: 'n1', endpoint, ids }, { order: 'transfer', to: 'n4' });
+
+  expect(lines).toEqual([life, { ...step, orders: [['send', 'n4']] }]);
+  expect(requests).toEqual([{ order: 'transfer', to: ID }]);
+});

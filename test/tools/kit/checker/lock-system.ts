@@ -1,0 +1,36 @@
+/** The example project, a lock with leases: the correct version and two buggy ones. */
+
+import { createMachine } from 'xstate';
+import { system } from '../../../../tools/kit/checker/index.ts';
+import { client } from '../../../../tools/kit/templates/lock/spec/client.machine.ts';
+import { server } from '../../../../tools/kit/templates/lock/spec/server.machine.ts';
+
+export const lock = system({
+  actors: { server, ann: client, bob: client, eve: client },
+  network: { delayMs: [1, 15_000] },
+  crashes: 1,
+  disk: { server: ['token', 'written'] },
+  never: {
+    'a write replaces that of a newer holder': (now, before) =>
+      now.server.context.written < before.server.context.written,
+  },
+  leadsTo: {
+    'a waiting client gets the lock': [
+      ({ ann }) => ann.matches('waiting'),
+      ({ ann }) => ann.matches('holding'),
+    ],
+  },
+  until: ({ server }) => server.context.token > 2,
+});
+
+/** The server accepts every write. */
+export const careless = server.provide({ guards: { tokenIsNewest: () => true } });
+
+/** The server's lease never expires. */
+export const patient = withoutLease(server);
+
+function withoutLease(machine: typeof server): typeof server {
+  const { after: _, ...lent } = machine.config.states?.lent ?? {};
+  const states = { ...machine.config.states, lent };
+  return createMachine({ ...machine.config, states } as never, machine.implementations as never) as never;
+}

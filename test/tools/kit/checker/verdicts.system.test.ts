@@ -1,0 +1,316 @@
+/** Small systems whose verdicts depend on one feature of the links, the faults, the timers or fairness. */
+
+import { describe, expect, it } from 'vitest';
+import { type AnyStateMachine, assign, createMachine, emit } from 'xstate';
+import { exploreSystem } from '../../../../tools/kit/checker/explore-system.ts';
+import { system } from '../../../../tools/kit/checker/index.ts';
+import { textOfExploration } from '../../../../tools/kit/checker/report.ts';
+import type { System } from '../../../../tools/kit/checker/system.ts';
+
+/** Explores a system without external events, unless it lists some. */
+function check(definition: System) {
+  const none = Object.fromEntries(Object.keys(definition.actors).map((name) => [name, []]));
+  const given = system({ ...definition, outside: { ...none, ...definition.outside } });
+  const found = exploreSystem(given, { maxStates: 20_000 });
+  return { ...found, text: textOfExploration(given, found) };
+}
+
+const machine = (config: object): AnyStateMachine => createMachine(config as never);
+const send = (type: string, to = 'receiver') => emit({ type, to });
+const increment = assign({ count: ({ context }) => context.count + 1 });
+const below = (limit: number) => (args: { context: { count: number } }) => args.context.count < limit;
+
+const once = machine({ entry: [send('First'), send('Second')] });
+const retrying = machine({
+  initial: 'sending',
+  states: { sending: { entry: send('First'), after: { 1000: { target: 'sending', reenter: true } } } },
+});
+const ordered = machine({
+  initial: 'empty',
+  states: {
+    empty: { on: { First: 'half', Second: 'confused' } },
+    half: { on: { Second: 'full' } },
+    full: {},
+    confused: {},
+  },
+});
+const counter = machine({ context: { count: 0 }, on: { First: { guard: below(9), actions: increment } } });
+const counts = (limit: number): Pick<System, 'never'> => ({
+  never: { 'it counts too far': ({ receiver }) => receiver?.context.count > limit },
+});
+const eventually = (holds: NonNullable<System['until']>): Pick<System, 'leadsTo'> => ({
+  leadsTo: { 'it gets there': [() => true, holds] },
+});
+
+describe('links', () => {
+  const actors = { sender: once, receiver: ordered };
+  const never: System['never'] = { 'it is confused': ({ receiver }) => receiver?.value === 'confused' };
+  const fills = eventually(({ receiver }) => receiver?.value === 'full');
+
+  it.each([
+    [{ loss: 0 }, 'unsafe'],
+    [{ order: 'fifo' }, 'unsafe'],
+    [{ order: 'fifo', loss: 0 }, 'safe'],
+  ] as const)('with %j, the order of two messages is %s', (network, verdict) => {
+    expect(check({ actors, network, never }).verdict).toBe(verdict);
+  });
+
+  it('lose messages by default, and the lasso names them', () => {
+    const { text } = check({ actors, network: { order: 'fifo' }, ...fills });
+
+    expect(text).toMatch(/Messages lost: .*to receiver\.\nNothing more has to happen\./);
+  });
+
+  it('deliver every message if they are reliable', () => {
+    expect(check({ actors, network: { order: 'fifo', loss: 0 }, ...fills }).verdict).toBe('safe');
+  });
+
+  it.each([
+    [0, 'safe'],
+    [3, 'safe'],
+    [4, 'unsafe'],
+    [Number.POSITIVE_INFINITY, 'unsafe'],
+  ])('with %d duplicates, at most four deliveries of a message is %s', (duplicates, verdict) => {
+    const found = check({
+      actors: { sender: once, receiver: counter },
+      network: { duplicates },
+      ...counts(4),
+    });
+
+    expect(found.verdict).toBe(verdict);
+  });
+
+  it('hold any number of equal retries', () => {
+    const sender = machine({
+      ...retrying.config,
+      after: { 7500: '.quiet' },
+      states: { ...retrying.config.states, quiet: { entry: send('Reset') } },
+    });
+    const receiver = machine({
+      ...counter.config,
+      initial: 'old',
+      states: { old: { on: { Reset: 'renewed' } }, renewed: { entry: assign({ count: 0 }) } },
+    });
+    const lateAbove = (limit: number) =>
+      check({
+        actors: { sender, receiver },
+        never: { late: (now) => now.receiver?.value === 'renewed' && now.receiver.context.count > limit },
+      }).verdict;
+
+    expect([lateAbove(7), lateAbove(8)]).toEqual(['unsafe', 'safe']);
+  });
+
+  it('need no bound for retries if the order does not matter', () => {
+    const found = check({
+      actors: { sender: retrying, receiver: counter },
+      network: { order: 'fifo' },
+      ...counts(9),
+    });
+
+    expect(found.verdict).toBe('safe');
+  });
+
+  it('give no verdict for unbounded FIFO queues whose order matters, until they have a capacity', () => {
+    const sender = machine({
+      initial: 'sending',
+      states: { sending: { ...once.config, after: { 1000: { target: 'sending', reenter: true } } } },
+    });
+    const definition = { actors: { sender, receiver: ordered }, never };
+
+    const open = check({ ...definition, network: { order: 'fifo', loss: 0 } });
+    const bounded = check({ ...definition, network: { order: 'fifo', loss: 0, capacity: 3 } });
+
+    expect([open.verdict, bounded.verdict]).toEqual(['open', 'safe']);
+    expect(open.text).toContain("network: { order: 'fifo', capacity: 3 }");
+    expect(bounded.text).toContain('Runs with more than 3 messages in flight on one link were not explored.');
+  });
+});
+
+describe('crashes', () => {
+  const hears = eventually(({ receiver }) => receiver?.context.count > 0);
+  const actors = { sender: retrying, receiver: counter };
+
+  it('are overcome by retries, unless the actor stays down', () => {
+    const down = check({ actors, crashes: 1, staysDown: ['sender'], ...hears });
+
+    expect(check({ actors, crashes: 1, ...hears }).verdict).toBe('safe');
+    expect(down.text).toContain('crashes and stays down');
+  });
+
+  it('make an actor miss messages, even on reliable links', () => {
+    const receiver = machine({
+      ...counter.config,
+      context: ({ input }: { input: object }) => ({ count: 0, ...input }),
+    });
+    const definition = {
+      actors: { sender: once, receiver },
+      network: { loss: 0 },
+      disk: { receiver: ['count'] },
+      ...hears,
+    };
+
+    expect([0, 1].map((crashes) => check({ ...definition, crashes }).verdict)).toEqual(['safe', 'unsafe']);
+  });
+});
+
+describe('timers', () => {
+  const call = (reminderMs: number) =>
+    machine({
+      initial: 'ringing',
+      states: {
+        ringing: {
+          after: { 60000: 'ended' },
+          initial: 'quiet',
+          states: { quiet: { after: { [reminderMs]: 'reminded' } }, reminded: {} },
+        },
+        ended: {},
+      },
+    });
+  const never: System['never'] = {
+    'it ends without a reminder': (now, before) =>
+      now.call?.value === 'ended' && before.call?.matches({ ringing: 'quiet' }) === true,
+  };
+
+  it.each([
+    [59_999, undefined, 'safe'],
+    [59_999, { drift: 0.1 }, 'safe'],
+    [60_001, undefined, 'unsafe'],
+  ])('of one actor fire in order: %d ms before 60,000 with %j is %s', (ms, clocks, verdict) => {
+    expect(check({ actors: { call: call(ms) }, never, ...(clocks && { clocks }) }).verdict).toBe(verdict);
+  });
+
+  it.each([
+    [0.11, 'safe'],
+    [0.112, 'unsafe'],
+  ])('accumulate drift: with %d, 8 ticks before 10 of another actor is %s', (drift, verdict) => {
+    const ticks = (limit: number) =>
+      machine({
+        context: { count: 0 },
+        initial: 'counting',
+        states: {
+          counting: {
+            entry: increment,
+            after: { 1000: [{ guard: below(limit), target: 'counting', reenter: true }, { target: 'over' }] },
+          },
+          over: {},
+        },
+      });
+
+    const found = check({
+      actors: { client: ticks(8), server: ticks(10) },
+      clocks: { drift },
+      never: {
+        'the lease ends early': ({ client, server }) => server?.value === 'over' && client?.value !== 'over',
+      },
+    });
+
+    expect(found.verdict).toBe(verdict);
+    expect(found.run.at(-1)?.timeMs).toBe(verdict === 'safe' ? undefined : 8880);
+  });
+});
+
+describe('fairness', () => {
+  const editor = machine({
+    initial: 'dirty',
+    states: {
+      dirty: { on: { Type: { target: 'dirty', reenter: true } }, after: { 500: 'saved' } },
+      saved: {},
+    },
+  });
+  const saves = eventually(({ editor }) => editor?.value === 'saved');
+
+  it('lets external events restart a timer forever', () => {
+    const { text } = check({ actors: { editor }, outside: { editor: [{ type: 'Type' }] }, ...saves });
+
+    expect(text).toMatch(/The cycle starts here\.\n.*Type\n\nThis cycle can repeat forever\./);
+  });
+
+  it('fires the timer if they are excluded, and says so', () => {
+    const { verdict, text } = check({ actors: { editor }, excluded: { editor: ['Type'] }, ...saves });
+
+    expect(verdict).toBe('safe');
+    expect(text).toContain('editor: Type never comes from outside.');
+    expect(text).toMatch(/Coverage: 1 of 2 transitions were taken\. No step took:\n {2}editor +dirty × Type/);
+    expect(text).toContain('No step handled these events: Type of editor.');
+  });
+
+  describe('with a timeout that gives up on the response', () => {
+    const sender = machine({
+      initial: 'asking',
+      states: {
+        asking: { entry: send('First'), on: { Reply: 'served' }, after: { 1000: 'resting' } },
+        resting: { after: { 500: 'asking' } },
+        served: {},
+      },
+    });
+    const receiver = machine({ on: { First: { actions: send('Reply', 'sender') } } });
+    const served = { actors: { sender, receiver }, ...eventually((now) => now.sender?.value === 'served') };
+
+    it.each([{}, { loss: 0 }, { order: 'fifo', capacity: 2 }] as const)(
+      'assumes on links with %j that the response is in time eventually, and says so',
+      (network) => {
+        expect(check({ ...served, network }).text).toMatch(/^SAFE.*faster than timers.*synchrony: 'none'/s);
+        expect(check({ ...served, network, synchrony: 'none' }).verdict).toBe('unsafe');
+      },
+    );
+
+    it('does not assume so if the fastest round trip is too slow', () => {
+      expect(check({ ...served, network: { delayMs: [600, 700] } }).verdict).toBe('unsafe');
+    });
+
+    it('finds a livelock although endless messages leave no time for the timers', () => {
+      const echo = machine({ entry: send('Ping', 'echo'), on: { Ping: { actions: send('Ping', 'echo') } } });
+      const actors = { sender, receiver: counter, echo };
+
+      expect(check({ ...served, actors, network: { loss: 0 } }).verdict).toBe('unsafe');
+    });
+  });
+
+  it('gives no verdict if every run reaches `until` first', () => {
+    const spinner = machine({
+      context: { count: 0 },
+      initial: 'trying',
+      states: { trying: { entry: increment, after: { 10: { target: 'trying', reenter: true } } } },
+    });
+
+    const found = check({
+      actors: { spinner },
+      until: (now) => now.spinner?.context.count > 3,
+      ...eventually(() => false),
+    });
+
+    expect(found.verdict).toBe('open');
+    expect(found.text).toContain('Every run leaves the bounds before the second condition holds');
+  });
+});
+
+describe('states are distinct if they differ in', () => {
+  it.each([
+    ['the order of keys', { a: 1, b: 1 }, { b: 1, a: 1 }],
+    ['the order of a set', new Set([1, 2]), new Set([2, 1])],
+    ['a type', 1, '1'],
+    ['the place of a comma', ['a,b'], ['a', 'b']],
+  ])('%s', (_name, one, other) => {
+    const box = machine({
+      context: { held: null },
+      on: {
+        One: { actions: assign({ held: () => one }) },
+        Other: { actions: assign({ held: () => other }) },
+      },
+    });
+
+    const found = check({
+      actors: { box },
+      outside: { box: [{ type: 'One' }, { type: 'Other' }] },
+      never: { 'it holds the other': (now) => now.box?.context.held === other },
+    });
+
+    expect(found.verdict).toBe('unsafe');
+  });
+});
+
+it('a condition that forgets to return gives no verdict', () => {
+  const found = check({ actors: { once, receiver: ordered }, never: { 'it fails': (() => {}) as never } });
+
+  expect(found.verdict).toBe('open');
+});

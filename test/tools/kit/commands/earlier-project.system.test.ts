@@ -1,0 +1,57 @@
+/** A Raft project of an earlier kit, whose spec lacks rules that the present runtime calls. */
+
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { expect, it } from 'vitest';
+import { prepareTools, runRaftTool } from '../../../../tools/kit/commands/raft/raft-tools.ts';
+import { linkPackage } from '../../../product/packaging/packed-package.ts';
+import { newDirectory } from '../../../setup/new-directory.ts';
+
+function earlierProject(explorer = 'tools/check/explore/main.ts'): string {
+  const project = newDirectory();
+  for (const name of ['spec', 'package', 'packages']) mkdirSync(join(project, name));
+  const sources = gzipSync(
+    JSON.stringify({ 'tools/generate/main.ts': 'earlier', [explorer]: 'process.exitCode = 7;' }),
+  );
+  writeFileSync(join(project, 'package/raft-sources.json.gz'), sources);
+  execFileSync('tar', ['-czf', 'packages/raftchart-kit-0.1.0.tgz', 'package'], { cwd: project });
+  linkPackage(project, 'tsx');
+  return project;
+}
+
+const generatorOf = (project: string) =>
+  readFileSync(join(prepareTools(project), 'tools/generate/main.ts'), 'utf8');
+
+it('runs with the tools of the kit that created it, also once that is replaced', () => {
+  const project = earlierProject();
+
+  expect(generatorOf(project)).toBe('earlier');
+  rmSync(join(project, 'packages'), { recursive: true });
+  expect(generatorOf(project)).toBe('earlier');
+});
+
+it.each(['check', 'cluster'])(
+  'runs a tool in tools/%s, without the steps that its kit lacks',
+  async (folder) => {
+    expect(await runRaftTool(earlierProject(`tools/${folder}/explore/main.ts`), 'explore', [])).toBe(7);
+  },
+);
+
+it('runs with its own tools if its spec has the properties, but not the proved model', () => {
+  const project = earlierProject();
+  const kitOf = (version: string) => join(project, `packages/raftchart-kit-${version}.tgz`);
+  renameSync(kitOf('0.1.0'), kitOf('0.2.0'));
+  mkdirSync(join(project, 'spec/properties'));
+  writeFileSync(join(project, 'spec/properties/invariant-checker.ts'), '');
+
+  expect(generatorOf(project)).toBe('earlier');
+});
+
+it('names the kit that it needs, if that is gone', () => {
+  const project = earlierProject();
+  rmSync(join(project, 'packages'), { recursive: true });
+
+  expect(() => prepareTools(project)).toThrow('needs the tools of raftchart-kit 0.1.0');
+});

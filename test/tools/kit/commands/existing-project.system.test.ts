@@ -1,0 +1,211 @@
+/** `verify` in a project that was not made for the kit: it checks the machines in place, and runs nothing. */
+
+import { spawnSync } from 'node:child_process';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import { assembleKit } from '../../../../tools/build/packages/kit-package.ts';
+import { repository } from '../../../../tools/build/repository.ts';
+
+const root = mkdtempSync(join(tmpdir(), 'raftchart-existing-'));
+afterAll(() => rmSync(root, { recursive: true, force: true }));
+
+/** Writes a project whose kit is the repository's dist/, and returns its folder. */
+function project(name: string, files: Readonly<Record<string, string>>): string {
+  const folder = join(root, name);
+  const manifest = { type: 'module', exports: './dist/tools/kit/checker/index.js' };
+  const kit = { 'node_modules/raftchart-kit/package.json': JSON.stringify(manifest) };
+  for (const [path, text] of Object.entries({ ...files, ...kit })) {
+    mkdirSync(dirname(join(folder, path)), { recursive: true });
+    writeFileSync(join(folder, path), text);
+  }
+  symlinkSync(join(repository, 'dist'), join(folder, 'node_modules/raftchart-kit/dist'), 'junction');
+  for (const each of ['xstate', 'zod'])
+    symlinkSync(join(repository, 'node_modules', each), join(folder, 'node_modules', each), 'junction');
+  return folder;
+}
+
+function verify(cwd: string, ...flags: readonly string[]) {
+  const command = JSON.stringify(['verify', ...flags]);
+  const program = `const { runProjectCommand } = await import(process.argv[1]);
+    process.exit(await runProjectCommand({ words: ${command}, raftchart: '', hasOwnRaft: false }));`;
+  const commands = join(repository, 'dist/tools/kit/commands/project-commands.js');
+  const words = ['--input-type=module', '--eval', program, commands];
+  const { status, stdout, stderr } = spawnSync(process.execPath, words, { cwd, encoding: 'utf8' });
+  return { code: status, text: stdout + stderr };
+}
+
+const application = {
+  'tsconfig.json': '{ "files": [], "references": [{ "path": "./tsconfig.app.json" }] }',
+  'tsconfig.app.json': '{ /* as in Vite */ "compilerOptions": { "paths": { "@/*": ["./src/*"] } } }',
+  'spec/other-tool.txt': '',
+  'generated/other-tool.txt': '',
+  'src/cart.css': 'a { color: red }',
+  'src/rules/index.ts': `import { z } from 'zod';
+export enum Coupon { None, Half }
+export const FREE_FROM = 50;
+export const Item = z.object({ gift: z.boolean() });
+export type Item = z.infer<typeof Item>;`,
+  'src/checkout.tsx': `import { assign, createActor, fromPromise, setup } from 'xstate';
+import { Coupon, FREE_FROM, type Item } from '@/rules';
+import './cart.css';
+export const createCheckout = (shipping: number) => setup({
+  types: {
+    context: {} as { shipping: number; paidAt?: number },
+    events: {} as { type: 'Order'; price: number; coupon: Coupon; item: Item },
+  },
+  actors: { pay: fromPromise(async () => console.log('EFFECT')) },
+  guards: { isAllowed: () => false },
+}).createMachine({
+  context: { shipping },
+  entry: () => console.log('EFFECT'),
+  initial: 'cart',
+  states: {
+    cart: {
+      on: {
+        Order: {
+          guard: ({ event }) => event.price > FREE_FROM && event.coupon === Coupon.Half && event.item.gift,
+          target: 'paying',
+          actions: assign({ shipping: 0 }),
+        },
+      },
+    },
+    paying: { invoke: { src: 'pay', onDone: { guard: 'isAllowed', target: 'paid' } } },
+    paid: { entry: assign({ paidAt: () => Date.now() }) },
+  },
+});
+export const started = createActor(createCheckout(5)).start();`,
+  'system.ts': `import { system } from 'raftchart-kit';
+import { createCheckout } from './src/checkout';
+const checkout = createCheckout(5).provide({ guards: { isAllowed: () => true } });
+export default system({
+  actors: { checkout },
+  never: { 'shipping is free': ({ checkout }) => checkout.matches('paid') && checkout.context.shipping === 0 },
+});`,
+};
+
+it.each(['module', 'commonjs'])('finds a violation in a project of the type %s', (type) => {
+  const folder = project(type, { ...application, 'package.json': JSON.stringify({ type }) });
+
+  const { code, text } = verify(folder);
+
+  expect(text).toContain('UNSAFE. It happens that shipping is free.');
+  expect(text).toContain('src/checkout.tsx:25');
+  expect(text).not.toContain('EFFECT');
+  expect(readdirSync(join(folder, 'generated'))).toEqual(['other-tool.txt']);
+  expect(code).toBe(1);
+});
+
+it('compares compiled charts with XState without running their custom actions', () => {
+  const folder = project('compiled', {
+    'package.json': '{ "type": "module", "scripts": { "generate": "raftchart generate" } }',
+    'spec/mail.ts':
+      "export const sendMail = () => Reflect.get(globalThis, 'process').stdout.write('EFFECT');",
+    'spec/order.machine.ts': `import { assign, raise, setup } from 'xstate';
+import { sendMail } from './mail.ts';
+export const order = setup({
+  types: { context: {} as { wei: bigint }, events: {} as { type: 'Pay' } | { type: 'Ship' } },
+}).createMachine({
+  context: { wei: 0n },
+  initial: 'open',
+  states: {
+    open: { on: { Pay: { target: 'paid', actions: assign({ wei: 1n }) } } },
+    paid: { entry: raise({ type: 'Ship' }, { delay: 10 }), on: { Ship: 'shipped' } },
+    shipped: { entry: () => void sendMail() },
+  },
+});`,
+    'system.ts': `import { system } from 'raftchart-kit';
+import { order } from './spec/order.machine.ts';
+export default system({ actors: { order }, never: { 'it is overdrawn': ({ order }) => order.context.wei < 0n } });`,
+  });
+
+  const { code, text } = verify(folder);
+
+  expect(text).toMatch(/The compiled charts match XState in \d+ distinct steps. 2 more have custom actions/);
+  expect(text).not.toContain('EFFECT');
+  expect(code).toBe(0);
+});
+
+it('does not call an actor SAFE of which no event was compared with its compiled chart', () => {
+  const files = (machine: string) => ({
+    'package.json': '{ "type": "module", "scripts": { "generate": "raftchart generate" } }',
+    'spec/bell.machine.ts': `import { setup } from 'xstate';
+export const bell = setup({ types: { events: {} as { type: 'Ring' } }, actions: { ring: () => {} } })
+  .createMachine({ on: { Ring: { actions: 'ring' } } });`,
+    'system.ts': `import { system } from 'raftchart-kit';
+import { bell } from './spec/bell.machine.ts';
+export default system({ actors: { bell: ${machine} }, never: { 'it ends': ({ bell }) => bell.status === 'done' } });`,
+  });
+
+  const compiled = verify(project('uncompared', files('bell')), '--strict');
+  const interpreted = verify(project('interpreted', files('bell.provide({})')), '--strict');
+
+  expect(compiled.text).toMatch(/^NO VIOLATION FOUND.*bell: no event was compared with its compiled chart/s);
+  expect(interpreted.text).toMatch(/^SAFE.*Checked in XState only.*: bell\./s);
+  expect([compiled.code, interpreted.code]).toEqual([2, 0]);
+});
+
+it('is installed without a change to the version or the place of XState', async () => {
+  const folder = join(root, 'kit');
+
+  await assembleKit(folder);
+
+  const { peerDependencies } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
+  expect(peerDependencies).toEqual({ xstate: '<6' });
+  expect(readFileSync(join(folder, 'README.md'), 'utf8')).not.toMatch(/npm install -D[^`]*xstate/);
+});
+
+it.each(['4.38.3', '5.9.1', '5.18.2'])('refuses XState %s, and names the oldest that works', (version) => {
+  const manifest = { 'app/node_modules/xstate/package.json': JSON.stringify({ version }) };
+
+  const { code, text } = verify(join(project(version, manifest), 'app'));
+
+  expect(text).toContain(`needs XState 5.19.0 or later, and this project has ${version}.`);
+  expect(code).toBe(2);
+});
+
+it('prints only UNSAFE if a random run finds a violation beyond the bounds of the search', () => {
+  const folder = project('bounded', {
+    'package.json': '{ "type": "module" }',
+    'system.ts': `import { system } from 'raftchart-kit';
+import { assign, createMachine } from 'xstate';
+const counter = createMachine({
+  context: { count: 0 },
+  on: { Add: { actions: assign({ count: ({ context }) => context.count + 1 }) } },
+});
+export default system({
+  actors: { counter },
+  until: ({ counter }) => counter.context.count === 1,
+  never: { 'it overflows': ({ counter }) => counter.context.count > 2 },
+});`,
+  });
+
+  const { code, text } = verify(folder);
+
+  expect(text.match(/^(UNSAFE|SAFE|OPEN)\b/gm)).toEqual(['UNSAFE']);
+  expect(code).toBe(1);
+});
+
+it("finds the bug in the manual's durable actor as the page shows, and none after the page's fix", () => {
+  const page = readFileSync(join(repository, 'docs/library/actors.md'), 'utf8');
+  const blockAfter = (line: string) => page.split(`${line}\n`)[1]?.split('```')[0] ?? '';
+  const files = { 'package.json': '{ "type": "module" }', 'system.ts': blockAfter('// system.ts') };
+  const order = blockAfter('// order.ts');
+  const [, fix = ''] = /The fix is `(.*)`/.exec(page) ?? [];
+  const fixed = order.replace("after: { [7 * DAY]: 'cancelled' }", fix);
+
+  const before = verify(project('order', { ...files, 'order.ts': order }));
+  const after = verify(project('fixed', { ...files, 'order.ts': fixed }));
+
+  expect(before.text).toContain(blockAfter('$ npx raftchart verify'));
+  expect([before.code, after.code], after.text).toEqual([1, 0]);
+});

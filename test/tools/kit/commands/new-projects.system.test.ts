@@ -1,0 +1,290 @@
+/** Projects that `raftchart new` creates, with both packages as users install them. */
+
+import { spawnSync } from 'node:child_process';
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { repository } from '../../../../tools/build/repository.ts';
+import { compilerWords } from '../../../product/packaging/typescript-programs.ts';
+import { putForSure } from '../../../product/server/gateway-client.ts';
+import { LaunchedCluster } from '../../../product/server/launched-cluster.ts';
+import { brokenLinksIn, fileTreeOf } from '../../../tidy/documents.ts';
+import { compiledCharts, untypedCharts } from '../compiler/corner-cases.ts';
+import { KitProcess } from './kit-process.ts';
+import { type Ended, KitProjects, runRaftchart } from './kit-projects.ts';
+
+let projects: KitProjects;
+let created: Ended;
+/** The example, as `raftchart new` writes it. */
+let lock: string;
+let kit: KitProcess;
+beforeAll(async () => {
+  projects = await KitProjects.open();
+  created = projects.create('lock');
+  lock = projects.install('lock');
+  kit = new KitProcess(lock);
+});
+afterAll(() => {
+  void kit.end();
+  projects.remove();
+});
+
+const edit = (path: string, from: string | RegExp, to: string) =>
+  writeFileSync(path, readFileSync(path, 'utf8').replace(from, to));
+
+/** Runs a program of a package, such as the compiler. */
+function run(cwd: string, ...words: readonly string[]): Ended {
+  const { status, stdout, stderr } = spawnSync(process.execPath, words, { cwd, encoding: 'utf8' });
+  return { code: status, text: stdout + stderr };
+}
+
+it('the installed kit has the manual, with no broken link or image', () => {
+  const installed = fileTreeOf(join(lock, 'node_modules/raftchart-kit'));
+  // The links of a template are for the project that is made from it.
+  const documents = installed.documents.filter(({ path }) => !path.startsWith('templates/'));
+
+  expect(installed.paths).toEqual(expect.arrayContaining(['README.md', 'docs/kit.md']));
+  expect(brokenLinksIn(installed, documents)).toEqual([]);
+});
+
+describe('the example', () => {
+  it('is complete even if npm cannot install its packages, and says how to go on', () => {
+    expect(created.text).toContain(
+      'Created the project in lock, but cannot install its packages: npm cannot reach its registry.',
+    );
+    expect(created.text).toContain('cd lock && npm install');
+    expect(created.code).toBe(2);
+  });
+
+  it('is not created in a folder with files, or with a name that npm refuses', () => {
+    const again = projects.create('lock');
+    const misnamed = projects.create('My Lock');
+
+    expect(again.text).toContain('Cannot create a project in lock: the folder contains ');
+    expect(misnamed.text).toContain('"My Lock" cannot be the name of a package.');
+    expect(misnamed.text).toContain('raftchart new my-lock');
+    expect([again.code, misnamed.code]).toEqual([2, 2]);
+  });
+
+  it('has compiled charts that match, whose tests take every transition', async () => {
+    const generated = await kit.run(lock, 'generate', '--check');
+    const tested = run(lock, 'node_modules/vitest/vitest.mjs', 'run');
+
+    expect(generated).toEqual({ code: 0, text: '' });
+    expect(tested.text).toMatch(/Tests .*passed/);
+    expect(tested.code).toBe(0);
+  });
+
+  it('is safe, even with --strict', async () => {
+    const { code, text } = await kit.run(lock, 'verify', '--strict');
+
+    expect(text).toMatch(/^SAFE/);
+    expect(code).toBe(0);
+  });
+
+  it('is unsafe if the server accepts old tokens, and verify shows the shortest run', async () => {
+    const careless = projects.copy(lock, 'careless');
+    edit(join(careless, 'spec/server.machine.ts'), 'token >= context.written', 'true');
+
+    const { code, text } = await kit.run(careless, 'verify');
+
+    expect(text).toContain('UNSAFE. It happens that a write replaces that of a newer holder.');
+    expect(text).toMatch(/^ +9 .* Write token 1 .*VIOLATION$/m);
+    expect(code).toBe(1);
+  });
+});
+
+it('a sample passes, except with --strict, which the scripts of a new project use', async () => {
+  const sampled = projects.copy(lock, 'sampled');
+  edit(join(sampled, 'system.ts'), ', bob: client, eve: client', '');
+  edit(join(sampled, 'spec/client.machine.ts'), "type: 'Wanted'", "type: 'Wanted'; note: string");
+  const { scripts } = JSON.parse(readFileSync(join(lock, 'package.json'), 'utf8'));
+
+  for (const command of ['verify', 'explore']) {
+    const lenient = await kit.run(sampled, command);
+    const strict = await kit.run(sampled, ...scripts[command].split(' ').slice(1));
+
+    expect(lenient.text).toMatch(/^NO VIOLATION FOUND in a sample\n.*values: { ann: { 'Wanted.note'/ms);
+    expect([lenient.code, strict.code]).toEqual([0, 2]);
+  }
+});
+
+it('every supported feature compiles with the tsconfig.json of a new project', async () => {
+  const all = projects.copy(lock, 'features');
+  // With a system, the type errors that some corner cases have on purpose would be refused.
+  rmSync(join(all, 'system.ts'));
+  cpSync(join(repository, 'test/tools/kit/compiler/machines/ordinary/spec'), join(all, 'spec'), {
+    recursive: true,
+  });
+  for (const [name, text] of Object.entries({ ...compiledCharts, ...untypedCharts }))
+    writeFileSync(join(all, `spec/${name}.machine.ts`), text);
+
+  const generated = await kit.run(all, 'generate');
+  const checked = await kit.run(all, 'generate', '--check');
+  const compiled = run(all, ...compilerWords('typescript'));
+
+  expect(generated).toEqual({ code: 0, text: expect.stringContaining('generated/parallel.ts') });
+  expect(checked).toEqual({ code: 0, text: '' });
+  expect(compiled.text.match(/^generated\/.*/gm)).toBeNull();
+});
+
+describe('the tutorial', () => {
+  const guide = readFileSync(join(repository, 'docs/kit.md'), 'utf8');
+  const files = [...guide.matchAll(/^```ts\n\/\/ (\S+)\n(.*?)^```/gms)].map(([, path = '', text = '']) => ({
+    path,
+    text,
+  }));
+  /** The line that replaces the one with the bug. */
+  const [, correction = ''] = /^```js\n(assign.*)$/m.exec(guide) ?? [];
+  const write = (folder: string, written: typeof files) => {
+    for (const { path, text } of written) {
+      mkdirSync(dirname(join(folder, path)), { recursive: true });
+      writeFileSync(join(folder, path), text);
+    }
+  };
+
+  let shop: string;
+  let corrected: string;
+  beforeAll(() => {
+    const [, removed = ''] = /^rm -r (.*)$/m.exec(guide) ?? [];
+    shop = projects.copy(lock, 'shop');
+    for (const name of removed.split(' ')) rmSync(join(shop, name), { recursive: true });
+    write(shop, files);
+    corrected = projects.copy(shop, 'corrected');
+    edit(join(corrected, 'spec/shop.machine.ts'), /assign\({ paid.*/, correction);
+  });
+
+  it('begins with a bug, which verify shows as printed there', async () => {
+    const { code, text } = await kit.run(shop, 'verify');
+
+    const [, printed = ''] = /^\$ npm run verify\n(.*?)^```/ms.exec(guide) ?? [];
+    expect(text.slice(0, printed.length)).toBe(printed);
+    expect(code).toBe(1);
+  });
+
+  it('corrects it, and runs the compiled machines in a program', async () => {
+    const verified = await kit.run(corrected, 'verify', '--strict');
+    const program = run(corrected, 'node_modules/tsx/dist/cli.mjs', 'program.ts');
+
+    expect(verified.text).toContain('SAFE.');
+    expect(verified.text).toContain('Nothing was violated. 100 random runs');
+    expect(verified.code).toBe(0);
+    expect(program.text).toMatch(
+      /^ann → shop { type: 'Pay' }\n(.*\n)*shop → ann { type: 'Paid' } arrives\n$/,
+    );
+  });
+
+  it('is not called safe while generated/ has older charts, because one cannot be compiled', async () => {
+    const edited = projects.copy(corrected, 'edited');
+    const chart = join(edited, 'spec/customer.machine.ts');
+    edit(chart, 'emit, setup', 'emit, fromCallback, setup');
+    edit(
+      chart,
+      "id: 'customer',",
+      "id: 'customer', invoke: { src: fromCallback(() => {}), onSnapshot: {} },",
+    );
+
+    const verified = await kit.run(edited, 'verify');
+
+    expect(verified.text).toContain('`onSnapshot` is not supported.');
+    expect(verified.text).toContain('generated/ is outdated');
+    expect(verified.code).toBe(2);
+  });
+
+  it.each(['typescript-oldest', 'typescript'])('compiles with %s', (compiler) => {
+    // Version 5.2 does not know this option.
+    edit(join(corrected, 'tsconfig.json'), '"erasableSyntaxOnly": true,', '');
+    // Without those of Node, it takes half the time.
+    edit(join(corrected, 'tsconfig.json'), '"types": ["node"]', '"types": []');
+
+    const { text } = run(corrected, ...compilerWords(compiler));
+
+    expect(text).toBe('');
+  });
+});
+
+describe('a project made from Raft', () => {
+  let raft: string;
+  let createdRaft: Ended;
+  beforeAll(() => {
+    createdRaft = projects.create('my-raft', '--from', 'raft');
+    raft = projects.install('my-raft');
+  });
+
+  it('has the pages about its spec, whose links lead to the manual of the installed kit', () => {
+    const kitFolder = 'node_modules/raftchart-kit';
+    const own = fileTreeOf(raft);
+    const manual = fileTreeOf(join(raft, kitFolder));
+    const reachable = {
+      paths: [...own.paths, ...manual.paths.map((path) => `${kitFolder}/${path}`)],
+      documents: [
+        ...own.documents,
+        ...manual.documents.map(({ path, text }) => ({ path: `${kitFolder}/${path}`, text })),
+      ],
+    };
+
+    expect(own.paths).toEqual(expect.arrayContaining(['spec/README.md', 'spec/paper.md']));
+    expect(brokenLinksIn(reachable, own.documents)).toEqual([]);
+  });
+
+  it('compiles its own protocol, and a cluster of three runs it', async () => {
+    edit(join(raft, 'spec/machines/follower.ts'), 'The request comes from', 'An edited comment about');
+    edit(join(raft, 'spec/rules/elections.ts'), 'state.currentTerm + 1', 'state.currentTerm + 1000');
+    const { scripts } = JSON.parse(readFileSync(join(raft, 'package.json'), 'utf8'));
+
+    const { code, text } = runRaftchart(raft, ['generate']);
+    const cluster = new LaunchedCluster(join(raft, 'data'), 0, raft);
+    const answer = await putAndRead(cluster).finally(() => cluster.end('SIGTERM'));
+
+    expect(createdRaft.code).toBe(0);
+    expect(scripts.start).toBe('raftchart generate && raftchart start --allow-faults --view now');
+    expect(text).toMatch(/^changed generated\//);
+    expect(code).toBe(0);
+    expect(answer).toMatchObject({
+      header: { raft_term: expect.stringMatching(/000$/) },
+      kvs: [{ value: btoa('a value') }],
+    });
+    // The later steps of `verify` run it from there.
+    expect(existsSync(join(raft, '.raftchart/node_modules/vitest/vitest.mjs'))).toBe(true);
+  });
+
+  it('gets a safety violation from a scenario whose run is too rare for the search', () => {
+    const path = join(raft, 'spec/rules/reconfiguration.ts');
+    const original = readFileSync(path, 'utf8');
+    onTestFinished(() => writeFileSync(path, original));
+    const updatesOverlap = `changeIsUnderWay(state: ServerState, event: unknown): boolean {
+  const { changes } = (event ?? {}) as Partial<ReconfigurationRequested>;
+  if (changes?.length === 1 && changes[0]?.kind === 'update') return state.pendingChange !== null;`;
+    edit(path, 'changeIsUnderWay(state: ServerState): boolean {', updatesOverlap);
+
+    const { code, text } = runRaftchart(raft, ['verify', '--json']);
+
+    // The search's trace shows another run.
+    expect(text).not.toContain('"trace":');
+    expect(text).toMatch(/SAFETY VIOLATION in a scenario.*overlapping-promotion.*also broken/s);
+    expect(code).toBe(1);
+  });
+
+  it('is searched for safety violations', () => {
+    const canVote = 'state.votedFor === null || state.votedFor === event.candidateId';
+    edit(join(raft, 'spec/rules/elections.ts'), canVote, 'event.candidateId !== state.id');
+
+    const { code, text } = runRaftchart(raft, ['verify']);
+    const json = runRaftchart(raft, ['verify', '--json']).text;
+
+    expect(text).toContain('SAFETY VIOLATION. This property does not hold: ');
+    expect(code).toBe(1);
+    const { verdict, violation, trace } = JSON.parse(/^\{.*/m.exec(json)?.[0] ?? json);
+    expect(verdict).toBe('unsafe');
+    expect(readFileSync(join(raft, trace), 'utf8')).toContain(violation.name);
+  });
+});
+
+/** Puts a key at the first server, and reads it at the last one. */
+async function putAndRead(cluster: LaunchedCluster): Promise<unknown> {
+  await cluster.ready();
+  const [first = '', , last] = cluster.endpoints;
+  await putForSure(first, 'a key', 'a value');
+  const body = JSON.stringify({ key: btoa('a key') });
+  return (await fetch(`${last}/v3/kv/range`, { method: 'POST', body })).json();
+}

@@ -1,0 +1,294 @@
+/** `raftchart trace` draws traces of the simulator, the explorer and servers. */
+
+import { describe, expect, it } from 'vitest';
+import { readBound } from '../../../../tools/trace/drawing/trace-range.ts';
+import { drawPlan } from '../../../../tools/verification/simulate/plan.ts';
+import { simulate } from '../../../../tools/verification/simulate/simulation.ts';
+import { counterexampleLines } from '../../inspect/counterexample.ts';
+import { recordedLife } from '../traced-cluster.ts';
+import { drawn, simulated, traceFiles } from './drawn-trace.ts';
+
+const ask = 'RequestVoteRequest n1 t2 last 0@0';
+const heartbeat = 'AppendEntriesRequest n1 t2 s1 after 1@2 +0 commit 0';
+const response = 'AppendEntriesResponse n2 t2 s1 ok after 1 match 1 conflict 0@0';
+
+/** An election, a lost message, a duplicate message and a crash. */
+const story = [
+  { tick: 0, what: 'plan', seed: 1 },
+  simulated(10, 'n1', 'boot', { term: 1 }),
+  simulated(10, 'n2', 'boot', { term: 1 }),
+  simulated(10, 'n3', 'boot', { term: 1 }),
+  simulated(40, 'n1', 'Timeout electionTimeout', {
+    role: 'candidate',
+    term: 2,
+    vote: 'n1',
+    sent: [`n2 ${ask}`, `n3 ${ask}`],
+  }),
+  { tick: 41, what: 'fault', kind: 'clog', shape: 'isolate', target: 'n3', ticks: 88 },
+  simulated(45, 'n2', ask, { term: 2, vote: 'n1' }),
+  simulated(46, 'n2', 'EntriesSaved 0@0 in 2', {
+    term: 2,
+    vote: 'n1',
+    sent: ['n1 RequestVoteResponse n2 t2 yes'],
+  }),
+  simulated(50, 'n1', 'RequestVoteResponse n2 t2 yes', {
+    role: 'leader.supported.heartbeat',
+    term: 2,
+    vote: 'n1',
+    last: 1,
+    sent: [`n2 ${heartbeat}`],
+  }),
+  simulated(55, 'n2', heartbeat, { term: 2, vote: 'n1', last: 1, sent: [`n1 ${response}`] }),
+  simulated(57, 'n2', heartbeat, { term: 2, vote: 'n1', last: 1 }),
+  simulated(58, 'n1', response, { role: 'leader.supported', term: 2, vote: 'n1', last: 1, commit: 1 }),
+  simulated(60, 'n1', 'crash', { role: 'down', term: 2, vote: 'n1', last: 1 }),
+  simulated(61, 'n2', 'ClientRead 1+1', { term: 2, vote: 'n1', last: 1 }),
+];
+
+describe('a trace of the simulator', () => {
+  it('has a lane for each server, arrows for messages, and the changes of each server', async () => {
+    const rows = await drawn(traceFiles(story));
+
+    expect(rows).toEqual([
+      '   step    seconds  n1    n2    n3',
+      '      1      0.010  □     │     │  starts  ⇒ follower, term 1, log 0, commit 0',
+      '      2      0.010  │     □     │  starts  ⇒ follower, term 1, log 0, commit 0',
+      '      3      0.010  │     │     □  starts  ⇒ follower, term 1, log 0, commit 0',
+      '      4      0.040  ◆     │     │  electionTimeout  ⇒ candidate, term 2, votes for n1',
+      '                    ├╌╌╌╌╌╌╌╌╌╌✕│  RequestVoteRequest t2 last 0@0 (never arrives)',
+      '                    ╎     │     │  fault: clog (isolate) of n3 for 88',
+      '      5      0.045  ├─────▶     │  RequestVoteRequest t2 last 0@0  ⇒ term 2, votes for n1',
+      '      7      0.050  ◀─────┤     │  RequestVoteResponse t2 yes  ⇒ leader, log 1',
+      '      8      0.055  ├─────▶     │  AppendEntriesRequest t2 after 1@2 +0 commit 0  ⇒ log 1',
+      '      9      0.057  ├─────▶     │  AppendEntriesRequest t2 after 1@2 +0 commit 0 (again)',
+      '     10      0.058  ◀─────┤     │  AppendEntriesResponse t2 ok after 1 match 1 (sent in 8)  ⇒ commit 1',
+      '     11      0.060  ■     │     │  crashes',
+      '     12      0.061        ●     │  ClientRead 1+1',
+    ]);
+  });
+
+  it('can be drawn from a step to a time, with the same rows as in the whole diagram', async () => {
+    const [path] = traceFiles(story) as [string];
+
+    const rows = await drawn([path], { from: { step: 8 }, to: { afterMs: 57 } });
+    const none = await drawn([path], { from: { step: 800 } });
+
+    expect(rows).toEqual([
+      '   step    seconds  n1    n2    n3',
+      '      8      0.055  ├─────▶     │  AppendEntriesRequest t2 after 1@2 +0 commit 0  ⇒ log 1',
+      '      9      0.057  ├─────▶     │  AppendEntriesRequest t2 after 1@2 +0 commit 0 (again)',
+    ]);
+    expect(none).toEqual(['(no steps in this range)']);
+  });
+
+  it('can be drawn for some servers, with the names of other senders', async () => {
+    const rows = await drawn(traceFiles(story), { only: ['n2', 'n3'], from: { step: 7 }, to: { step: 8 } });
+
+    expect(rows).toEqual([
+      '   step    seconds  n2    n3',
+      '      8      0.055  ●     │  n1: AppendEntriesRequest t2 after 1@2 +0 commit 0  ⇒ log 1',
+    ]);
+  });
+
+  it('is cut to the given width', async () => {
+    const rows = await drawn(traceFiles(story), { width: 40 });
+
+    expect(rows[4]).toBe('      4      0.040  ◆     │     │  elec…');
+    expect(Math.max(...rows.map(({ length }) => length))).toBe(40);
+  });
+
+  it('of a whole run has a row for each step, except for confirmations of the disk', async () => {
+    const lines: string[] = [];
+    await simulate(drawPlan(7, 600), { trace: (line) => void lines.push(line) });
+    const steps = lines.map((line) => JSON.parse(line)).filter(({ kind }) => kind === 'step');
+    const silent = steps.filter(({ event }) =>
+      /^(EntriesSaved|EntriesApplied|SnapshotSaved)/.test(event.type),
+    );
+
+    const rows = await drawn(traceFiles(lines), { width: 400 });
+
+    const numbers = rows.flatMap((row) => /^ *(\d+) +\d+\.\d{3} /.exec(row)?.[1] ?? []).map(Number);
+    expect(numbers.length).toBeGreaterThan(100);
+    expect(numbers.length).toBeGreaterThanOrEqual(steps.length - silent.length);
+    expect(
+      numbers.every((number, position) => position === 0 || number > (numbers[position - 1] as number)),
+    ).toBe(true);
+    expect(rows.filter((row) => row.includes('n1    n2')).length).toBe(
+      Math.ceil(rows.filter((row) => /[│┃╎●◆□■▶◀├┤]/.test(row)).length / 50),
+    );
+  });
+});
+
+describe('a trace of the explorer', () => {
+  it('has steps without times', async () => {
+    const lines = counterexampleLines();
+
+    const rows = await drawn(traceFiles(lines), { width: 100 });
+
+    expect(rows).toEqual([
+      '   step  n1    n2',
+      '      0  □     │  starts  ⇒ follower, term 0, log 0, commit 0',
+      '      0  │     □  starts  ⇒ follower, term 0, log 0, commit 0',
+      '      1  ◆     │  ElectionRequested  ⇒ candidate, term 1, votes for n1',
+      '      2  ├─────▶  RequestVoteRequest term 1, last 0@0, forced  ⇒ term 1, votes for n1',
+      '      3  ◀─────┤  RequestVoteResponse term 1, granted  ⇒ leader, log 1',
+      '      4  ├─────▶  AppendEntriesRequest term 1, after 0@0: 1 entry; commit 0  ⇒ log 1, commit 1',
+      '         ┃✕╌╌╌╌┤  AppendEntriesResponse term 1, matches up to 1 (never arrives)',
+      expect.stringMatching(/^ {9}┃ {5}│ {2}VIOLATION I8 on n2: /),
+    ]);
+    await expect(drawn(traceFiles(lines), { from: { afterMs: 5 } })).rejects.toThrow(
+      'Cannot find a time in this trace: its steps have no times. Give the number of a step.',
+    );
+  });
+
+  it('shows a confirmation of the disk if a violation follows it', async () => {
+    const lines = counterexampleLines();
+    const saved = lines.findIndex((line) => line.includes('"EntriesSaved"'));
+
+    const rows = await drawn(traceFiles([...lines.slice(0, saved + 1), ...lines.slice(-1)]));
+
+    expect(rows.slice(-2).join('\n')).toMatch(/EntriesSaved up to 0@0, term 1\n.*VIOLATION/);
+  });
+
+  it('can have a step that loses a message', async () => {
+    const vote = { type: 'RequestVoteRequest', from: 'n1', term: 1, lastLogIndex: 0, lastLogTerm: 0 };
+    const after = {
+      running: true,
+      role: 'candidate.nominee',
+      currentTerm: 1,
+      votedFor: 'n1',
+      logStart: { index: 0 },
+      log: [],
+      commitIndex: 0,
+    };
+    const sent = [{ to: 'n2', message: vote }];
+    const rows = await drawn(
+      traceFiles([
+        {
+          step: 1,
+          kind: 'offer',
+          server: 'n1',
+          steps: [{ event: { type: 'ElectionRequested' }, sent, after }],
+        },
+        { step: 2, kind: 'loss', server: 'n2', steps: [{ event: vote }] },
+      ]),
+    );
+
+    expect(rows.slice(1)).toEqual([
+      '      1  ◆     │  ElectionRequested  ⇒ candidate, term 1, votes for n1, log 0, commit 0',
+      '      2  ├╌╌╌╌✕│  RequestVoteRequest term 1, last 0@0 (is lost)',
+    ]);
+  });
+});
+
+describe('traces of servers', () => {
+  it('are merged by their clocks, and show when a server was killed and started again', async () => {
+    const { traces } = await recordedLife();
+    const files = [...traces.values()].map(({ lines }) => lines);
+
+    const rows = await drawn(traceFiles(...files), { width: 130 });
+
+    expect(rows.slice(4, 10)).toEqual([
+      '      4      0.001  ◆     │     │  ElectionRequested  ⇒ candidate, term 1, votes for n1',
+      '      6      0.002  ├─────▶     │  RequestVoteRequest term 1, last 0@0, forced (sent in 4)  ⇒ term 1, votes for n1',
+      '      7      0.002  ├─────┼─────▶  RequestVoteRequest term 1, last 0@0, forced (sent in 4)  ⇒ term 1, votes for n1',
+      '     10      0.003  ◀─────┤     │  RequestVoteResponse term 1, granted (sent in 6)  ⇒ leader, log 1',
+      '     11      0.003  ◀─────┼─────┤  RequestVoteResponse term 1, granted (sent in 7)',
+      '     13      0.004  ├─────▶     │  AppendEntriesRequest term 1, after 0@0: 1 entry; commit 0 (sent in 10)  ⇒ log 1',
+    ]);
+    const killed = rows.findIndex((row) => row.includes('was killed'));
+    expect(rows.slice(killed, killed + 2).map((row) => row.slice(20))).toEqual([
+      '┃     │     ■  was killed some time before',
+      '┃     │     □  starts  ⇒ follower, term 1, votes for n1, log 5, commit 0',
+    ]);
+  });
+
+  it('can be drawn for one server alone, whose messages do not count as lost', async () => {
+    const { traces } = await recordedLife();
+
+    const rows = await drawn(traceFiles(traces.get('n1')?.lines ?? []), { to: { step: 4 } });
+
+    expect(rows.slice(2, 6)).toEqual([
+      '      2      0.001  ◆     │     │  ElectionRequested  ⇒ candidate, term 1, votes for n1',
+      '                    ├─────▶     │  RequestVoteRequest term 1, last 0@0, forced',
+      '                    ├─────┼─────▶  RequestVoteRequest term 1, last 0@0, forced',
+      '      4      0.003  ◀─────┤     │  RequestVoteResponse term 1, granted  ⇒ leader, log 1',
+    ]);
+  });
+
+  it('may have different clocks, so that a message arrives before it was sent', async () => {
+    const { traces } = await recordedLife();
+    const late = (traces.get('n1')?.lines ?? []).map((line) => {
+      const fields = JSON.parse(line);
+      return fields.time === undefined ? line : JSON.stringify({ ...fields, time: fields.time + 0.5 });
+    });
+    const files = [late, ...['n2', 'n3'].map((id) => traces.get(id)?.lines ?? [])];
+
+    const lost = (rows: readonly string[]) => rows.filter((row) => row.includes('never arrives')).length;
+    const straight = await drawn(traceFiles(...[...traces.values()].map(({ lines }) => lines)));
+    const shifted = await drawn(traceFiles(...files));
+
+    expect(lost(shifted)).toBe(lost(straight));
+  });
+});
+
+describe('the command refuses, with the line of the error,', () => {
+  const broken = [...story.slice(0, 5), '{"tick":41,"what":"st'];
+  const life = '{"kind":"life","format":"raftchart-trace","version":1}';
+  const cases: readonly [string, readonly (string | object)[], RegExp][] = [
+    [
+      'a file that is not a trace',
+      ['{"name":"raftchart"}'],
+      /:1: the file is not a trace\. Give a file that `raftchart serve --trace`/,
+    ],
+    ['a file that is not JSON', ['step by step'], /:1: this is not JSON: /],
+    ['an empty file', [], /:1: the file is empty\./],
+    ['a line that is cut off', broken, /:6: this is not JSON: /],
+    [
+      'a step with a field of the wrong type',
+      [...story, { ...simulated(70, 'n1', 'boot'), term: '1' }],
+      /:15: .*\(term: /,
+    ],
+    [
+      'a line without a server',
+      [...story, { what: 'step' }],
+      /:15: this is not a valid line of a simulator's trace/,
+    ],
+    ['a trace of another version', [life], /:1: this is not a valid trace line/],
+  ];
+
+  it.each(cases)('%s', async (_, lines, message) => {
+    await expect(drawn(traceFiles(lines))).rejects.toThrow(message);
+  });
+
+  it('a message without a required field', async () => {
+    const { traces } = await recordedLife();
+    const lines = [...(traces.get('n2')?.lines ?? [])];
+    const index = lines.findIndex((line) => line.includes('"event":{"type":"RequestVoteRequest"'));
+    const damaged = lines.with(index, (lines[index] as string).replace('"lastLogIndex"', '"last"'));
+
+    await expect(drawn(traceFiles(damaged))).rejects.toThrow(
+      `:${index + 1}: the RequestVoteRequest is incomplete (lastLogIndex: `,
+    );
+  });
+
+  it('a missing file, an unknown server, and traces of two clusters', async () => {
+    const [path, other] = traceFiles(story, story) as [string, string];
+
+    await expect(drawn(['nowhere.ndjson'])).rejects.toThrow(
+      /^Cannot read nowhere\.ndjson: ENOENT.*Give the path/,
+    );
+    await expect(drawn([path], { only: ['n9'] })).rejects.toThrow(
+      'Cannot draw only n9: the trace has no server with this name. Choose from n1, n2, n3 with --only.',
+    );
+    await expect(drawn([path, other])).rejects.toThrow(/^Cannot draw 2 files together: .*Give it alone\.$/);
+  });
+});
+
+describe('a bound of the drawn range', () => {
+  it('is a step or a time', () => {
+    const bounds = ['120', '250ms', '2.5s', '1.5', 'n1', '-1', '3h'].map(readBound);
+
+    expect(bounds).toEqual([{ step: 120 }, { afterMs: 250 }, { afterMs: 2500 }, null, null, null, null]);
+  });
+});

@@ -1,0 +1,133 @@
+/** From a broken lemma to a violation that users would see. */
+
+import { afterAll, expect, it } from 'vitest';
+import { generatedCore } from '../../../../runtime/raft/server-core.ts';
+import { SeededRandom } from '../../../../tools/lib/seeded-random.ts';
+import { Run } from '../../../../tools/verification/search/cluster-run.ts';
+import { checkQuiescence, severityOf } from '../../../../tools/verification/search/finding.ts';
+import { takePhase } from '../../../../tools/verification/search/phases.ts';
+import { drawDeepMix, drawRound } from '../../../../tools/verification/search/rounds.ts';
+import { RunEffects } from '../../../../tools/verification/search/run-effects.ts';
+import { search } from '../../../../tools/verification/search/search.ts';
+import { brokenLemmaRank } from '../../../../tools/verification/search/violation-distance.ts';
+import { plantedBug } from '../../../../tools/verification/verify/self-check/planted-edits.ts';
+import { EditPlanter } from '../../../../tools/verification/verify/self-check/search-edit.ts';
+
+/** The length of one search of `verify --deep`. */
+const PHASES = 100_000;
+
+const planter = new EditPlanter();
+afterAll(() => planter.close());
+
+const plant = (file: string, from: string, to: string) =>
+  planter.plant(plantedBug({ id: file, name: file, why: '', path: `spec/rules/${file}`, from, to }));
+
+it.each([
+  {
+    name: 'a lease returns after a failed transfer',
+    edit: [
+      'transfer.ts',
+      '  if (transfer.token !== null) effects',
+      '  state.leaseIsRevoked = false;\n  if (transfer.token !== null) effects',
+    ],
+  },
+  {
+    name: 'a snapshot replaces the configurations after it',
+    edit: [
+      'install-snapshot.ts',
+      'forgetConfigurationsBefore(state, index);',
+      'restartConfigurations(state, index, snapshot.configuration);',
+    ],
+  },
+  {
+    name: 'an entry of an earlier term commits once all voters have it',
+    edit: [
+      'commitment.ts',
+      'index > state.commitIndex && termAt(state, index) === state.currentTerm;',
+      `index > state.commitIndex && (termAt(state, index) === state.currentTerm ||
+        [...state.configuration.voters, ...state.configuration.oldVoters].every((id) =>
+          (id === state.id ? state.durableIndex : (state.followers.get(id)?.matchIndex ?? 0)) >= index));`,
+    ],
+  },
+] as const)(
+  'if $name, a lemma breaks first, and the deep search finds a safety violation',
+  async ({ edit }) => {
+    const [file, from, to] = edit;
+    const searchEdit = await plant(file, from, to);
+    const severityWith = (seed: number, isDeep: boolean) => {
+      const { finding } = searchEdit({
+        seed,
+        isDeep,
+        phasesAfterFinding: 0,
+        mayContinue: (phases) => phases < PHASES,
+      });
+      return finding && severityOf(finding);
+    };
+
+    expect(severityWith(1, false)).toBe('lemma');
+    // The searches of `verify --deep 6`. A single one misses such a violation up to half of the time.
+    expect([1, 2, 3, 4, 5, 6].some((seed) => severityWith(seed, true) === 'safety')).toBe(true);
+  },
+  // The usual limit against a hang is for one search.
+  6 * 900_000,
+);
+
+it.each([
+  [' && hasFinishedItsWork(state);', ';', /n\d never applies entry/],
+  ['futureVoters.includes(id) || ', '', /n\d is never promoted/],
+  [' && isMajority(state.configuration, new Set([state.id, ...connected]))', '', /never steps down/],
+])('a cluster that quiesces without `%s` stalls', async (from, to, expected) => {
+  const searchEdit = await plant('rest.ts', from, to);
+
+  const { finding } = searchEdit({
+    seed: 1,
+    isDeep: true,
+    mayContinue: (phases) => phases < PHASES,
+  });
+
+  expect(finding).toMatchObject({
+    severity: 'liveness',
+    violation: { id: 'quiescence', seen: expect.stringMatching(expected) },
+  });
+});
+
+it('the deep search finds nothing in the unedited protocol', () => {
+  const { finding } = search({
+    core: generatedCore,
+    seed: 1,
+    isDeep: true,
+    mayContinue: (phases) => phases < 15_000,
+  });
+
+  expect(finding).toBeNull();
+});
+
+/** Otherwise the search would spend most of its time on ordinary states. */
+it('no state of the unedited protocol looks close to a violation, or stalls when it quiesces', () => {
+  const random = new SeededRandom(1);
+  for (let runs = 0; runs < 300; runs += 1) {
+    const run = Run.start(drawRound(random).settings, { core: generatedCore, effects: new RunEffects() });
+    const mix = drawDeepMix(random, []);
+    for (let phases = 0; phases < 20; phases += 1) {
+      takePhase(run, random, mix);
+      expect([brokenLemmaRank(run), checkQuiescence(run)]).toEqual([0, null]);
+    }
+  }
+});
+
+it('finds a read that misses an entry which only a follower has applied (thesis §6.4)', async () => {
+  const searchEdit = await planter.plant(
+    plantedBug({
+      id: 'read-skips-slow-disk',
+      name: 'a read does not wait for the disk of the leader',
+      why: 'The followers may have shown the entry to clients.',
+      path: 'spec/rules/reads.ts',
+      from: 'Math.max(state.commitIndex, noopIndex)',
+      to: 'Math.max(Math.min(state.commitIndex, state.durableIndex), noopIndex)',
+    }),
+  );
+
+  const { finding } = searchEdit({ seed: 1, isDeep: true, mayContinue: (phases) => phases < PHASES });
+
+  expect(finding?.violation.id).toBe('I15');
+});

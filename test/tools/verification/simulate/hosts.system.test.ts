@@ -1,0 +1,53 @@
+/** Hosts with groups and tables in the simulator. */
+
+import { describe, expect, it } from 'vitest';
+import { injectableHostBugs } from '../../../../tools/verification/bugs/all-bugs.ts';
+import { editHostSimulator } from '../../../../tools/verification/bugs/edited-simulator.ts';
+import type { KnownBug } from '../../../../tools/verification/bugs/known-bug.ts';
+import { readCommandLine, replayLine } from '../../../../tools/verification/simulate/command-line.ts';
+import { drawHostsPlan } from '../../../../tools/verification/simulate/hosts/hosts-plan.ts';
+import { stories } from './host-stories.ts';
+
+const SEED = 1;
+const SEEDS = 200;
+
+/** The shipped code. It shares most modules with the edited simulators, which saves much time. */
+const { simulateHosts } = await editHostSimulator({ id: 'none', name: 'no bug', why: '', changes: [] });
+
+describe('hosts keep each promise, and the simulator finds a bug that breaks it:', () => {
+  it.each(stories.map((story) => [story.promise, story] as const))('%s', async (_, story) => {
+    const { bug, check, firstSeed = 1, planOf } = story;
+    const edited = await editHostSimulator(injectableHostBugs.get(bug) as KnownBug);
+    let seed = firstSeed;
+    while ((await edited.simulateHosts(planOf(seed))).failure?.id !== check) {
+      seed += 1;
+      if (seed === firstSeed + SEEDS) throw new Error(`No seed finds ${bug} by the check ${check}.`);
+    }
+
+    expect((await simulateHosts(planOf(seed))).failure, `seed ${seed}`).toBeNull();
+  });
+
+  it('every bug of hosts has such a test', () => {
+    expect(stories.map(({ bug }) => bug).toSorted()).toEqual([...injectableHostBugs.keys()].toSorted());
+  });
+});
+
+describe('a run with a table', () => {
+  it('is repeated by the command that the report prints, with the same trace', async () => {
+    const limits = { hosts: 'tables', servers: 3, clients: 2 } as const;
+    const command = replayLine(SEED, 2000, limits, null);
+    const again = readCommandLine(command.split(' ').slice(4));
+    const plans = [drawHostsPlan(SEED, 2000, limits), drawHostsPlan(again.seed, again.ticks, again.limits)];
+    const runs = [];
+
+    for (const plan of plans) {
+      const lines: string[] = [];
+      const { failure, digest, history } = await simulateHosts(plan, { trace: (line) => lines.push(line) });
+      runs.push({ failure, digest, calls: history.length, trace: lines.join('\n') });
+    }
+
+    expect(runs[0]?.failure, command).toBeNull();
+    expect(runs[0]?.calls).toBeGreaterThan(20);
+    expect(runs[1]).toEqual(runs[0]);
+  });
+});

@@ -1,0 +1,55 @@
+/** The simulator's checks of slow links and disks, and of hints that a peer is gone. */
+
+import { expect, it } from 'vitest';
+import { injectableSlowBugs } from '../../../../tools/verification/bugs/all-bugs.ts';
+import { editHostSimulator, editSimulator } from '../../../../tools/verification/bugs/edited-simulator.ts';
+import type { KnownBug } from '../../../../tools/verification/bugs/known-bug.ts';
+import { drawHostsPlan } from '../../../../tools/verification/simulate/hosts/hosts-plan.ts';
+import { drawPlan } from '../../../../tools/verification/simulate/plan.ts';
+import { simulate } from '../../../../tools/verification/simulate/simulation.ts';
+import { firstFailure } from './first-failure.ts';
+
+const TICKS = 30_000;
+const SEEDS = 50;
+const noBug: KnownBug = { id: 'none', name: 'no bug', why: '', changes: [] };
+
+/** Each bug, the check that finds it, and the seed at which the search begins, to save time. */
+const stories = [
+  ['heartbeats-wait-behind-data', 'deposed', 4],
+  ['responses-wait-for-all-writes', 'deposed', 15],
+  ['yields-to-equally-slow', 'deposed', 18],
+  ['elections-ignore-syncs', 'takeover', 12],
+  ['timeouts-resend-writes', 'resent', 6],
+  ['window-ignores-the-link', 'lock', 20],
+] as const;
+
+const planOf = (seed: number) => drawHostsPlan(seed, TICKS, { slow: true });
+
+it.each(stories)('the product passes a seed that finds %s', async (id, check, firstSeed) => {
+  const broken = await editHostSimulator(injectableSlowBugs.get(id) as KnownBug);
+  let seed: number = firstSeed;
+  while ((await broken.simulateHosts(planOf(seed))).failure?.id !== check) {
+    seed += 1;
+    if (seed === firstSeed + SEEDS) throw new Error(`No seed finds ${id} by the check ${check}.`);
+  }
+
+  const { failure } = await (await editHostSimulator(noBug)).simulateHosts(planOf(seed));
+
+  expect(failure, `seed ${seed}`).toBeNull();
+});
+
+it('a wrong hint that the leader is gone must not end its lease (thesis §6.4.1)', async () => {
+  const ticks = 2500;
+  const seeds = Array.from({ length: 300 }, (_, at) => at + 1).filter((seed) => {
+    const { transport, leaseReads } = drawPlan(seed, ticks);
+    return transport.hints && leaseReads !== null;
+  });
+  const from = 'return leaseLimits !== null &&';
+  const changes = [{ path: 'spec/rules/takeover.ts', from, to: 'return false &&' }];
+  const { simulate: run } = await editSimulator({ ...noBug, id: 'hint-ends-a-lease', changes });
+
+  const { outcome } = await firstFailure(seeds, { ticks, run });
+
+  expect(outcome?.failure?.id).toBe('lease');
+  expect((await simulate(drawPlan(outcome?.seed as number, ticks))).failure).toBeNull();
+});

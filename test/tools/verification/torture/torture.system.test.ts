@@ -1,0 +1,113 @@
+/** Short runs with real processes: some must find no violation, the others must find an injected bug. */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { readHistory } from '../../../../tools/judge/formats/read-history.ts';
+import type { ScheduledFault, Targets } from '../../../../tools/verification/torture/schedule.ts';
+import { torture } from '../../../../tools/verification/torture/torture.ts';
+import { HUNG_MS } from '../../../product/server/eventually.ts';
+import { oneOf, printedSeed, seededRandom } from '../../../product/server/seeded-random.ts';
+import { serverRun } from './run-options.ts';
+
+function fault(
+  kind: ScheduledFault['kind'],
+  targets: Targets,
+  [atMs, forMs]: [atMs: number, forMs: number],
+): ScheduledFault {
+  return { number: 0, kind, targets, atMs, forMs, strength: 30, draw: 1 };
+}
+
+/** Runs one round for each element of `targets`, and expects no violation. */
+async function expectSafeRounds(kind: 'kill' | 'pause', targets: readonly Targets[], seed: number) {
+  const schedule = targets.map((each, i) => ({
+    ...fault(kind, each, [0, 0]),
+    number: i + 1,
+    draw: seed + i,
+  }));
+
+  const result = await torture({ ...serverRun(schedule), seed, inRounds: true });
+
+  expect(result.violations).toEqual([]);
+  expect(result.history.verdict).toBe('ok');
+  expect(result.faults).toEqual({ [kind]: schedule.length });
+}
+
+describe('three servers', () => {
+  // Each round has its own deadline to detect a hang. On a busy machine, together they exceed a test's
+  // timeout.
+  it('lose or duplicate no acknowledged write in 30 kills under load', {
+    timeout: 8 * HUNG_MS,
+  }, async () => {
+    const seed = printedSeed('30 kills');
+    const choose = seededRandom(seed);
+    const choices = ['leader', 'leader', 'follower', 'follower', 'all'] as const;
+
+    await expectSafeRounds(
+      'kill',
+      Array.from({ length: 30 }, () => oneOf(choices, choose)),
+      seed,
+    );
+  });
+
+  it('replace a paused leader, which serves no stale read and loses no write when it resumes', async () => {
+    await expectSafeRounds('pause', ['leader', 'leader', 'leader', 'leader'], printedSeed('Paused leaders'));
+  });
+
+  it('stay linearizable and lose no write under process, network, disk and membership faults', async () => {
+    const { program: _bundle, ...options } = serverRun([
+      fault('slow-disk', 'all', [0, 500]),
+      fault('kill', 'leader', [100, 500]),
+      fault('failed-sync', 'leader', [700, 300]),
+      fault('isolate-leader', 'leader', [900, 700]),
+      fault('pause', 'leader', [1300, 400]),
+      fault('full-disk', 'one', [1600, 300]),
+      fault('new-member', 'one', [0, 1500]),
+      fault('hand-over', 'one', [1700, 100]),
+    ]);
+
+    const result = await torture({ ...options, traces: true });
+
+    expect(result.violations).toEqual([]);
+    expect(result.history.verdict).toBe('ok');
+    expect(Object.keys(result.faults)).toHaveLength(options.schedule.length);
+    expect(result.watches.revisions).toBeGreaterThan(100);
+    expect(result.traces.length).toBeGreaterThanOrEqual(options.serverCount);
+    const written = readHistory(readFileSync(join(options.directory, 'history.ndjson'), 'utf8'));
+    expect(written.judge({})).toMatchObject({ verdict: 'ok', operations: result.history.operations });
+  });
+
+  it('keep large values, users and backups intact with authentication and mutual TLS', async () => {
+    const schedule = [
+      fault('backup', 'one', [0, 0]),
+      fault('new-member', 'one', [0, 1000]),
+      fault('kill', 'leader', [500, 100]),
+    ];
+
+    const result = await torture({
+      ...serverRun(schedule),
+      usesAuth: true,
+      usesTls: true,
+      largeBytesPerSecond: 1e6,
+    });
+
+    expect(result).toMatchObject({ violations: [], data: { undecided: 0 }, auth: { undecided: 0 } });
+    expect(result.data?.writtenBytes).toBeGreaterThan(4e6);
+    expect(result.auth?.denied).toBeGreaterThan(0);
+  });
+
+  it('lose acknowledged writes when syncs save nothing, and the checks detect it', async () => {
+    const result = await torture({
+      ...serverRun([fault('kill', 'all', [0, 100])]),
+      injectedBug: 'lying-disk',
+    });
+
+    expect(result.violations.join('\n')).toMatch(/is lost|was put \d+ times|is not linearizable/);
+  });
+
+  it('send every event to watchers: the checks detect a response that is lost in transit', async () => {
+    const result = await torture({ ...serverRun([]), injectedBug: 'lost-events' });
+
+    expect(result.violations.join('\n')).toMatch(/Watcher \d received revision \d+, but not \d+/);
+  });
+});

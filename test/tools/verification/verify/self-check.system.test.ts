@@ -1,0 +1,158 @@
+/** The search finds bugs that are planted in the specification. */
+
+import { afterAll, describe, expect, it } from 'vitest';
+import type { SearchedEdit } from '../../../../tools/verification/verify/self-check/edit-worker.ts';
+import { hiddenBugs } from '../../../../tools/verification/verify/self-check/hidden-bugs.ts';
+import {
+  type PlantedEdit,
+  plantedBug,
+  plantedEdits,
+} from '../../../../tools/verification/verify/self-check/planted-edits.ts';
+import { EditPlanter } from '../../../../tools/verification/verify/self-check/search-edit.ts';
+import { describeSelfCheck, judged } from '../../../../tools/verification/verify/self-check/self-check.ts';
+
+const editOf = (id: string) => plantedEdits.find((edit) => edit.id === id) as PlantedEdit;
+
+const foundNothing: SearchedEdit = {
+  violation: null,
+  severity: null,
+  seen: null,
+  seed: 2,
+  isNearEdit: false,
+  seconds: 15,
+  phases: 100_000,
+};
+const foundStaleRead: SearchedEdit = {
+  ...foundNothing,
+  violation: 'I15',
+  severity: 'safety',
+  seen: 'It is stale.',
+  seconds: 0.4,
+};
+const foundStall: SearchedEdit = {
+  ...foundNothing,
+  violation: 'standstill',
+  severity: 'liveness',
+  seen: 'It stands.',
+};
+
+describe('the self-check', () => {
+  it.each([
+    ['B85', foundStaleRead, 'found'],
+    ['B85', foundStall, 'found'],
+    ['B85', foundNothing, 'missed'],
+    ['B20', foundNothing, 'hidden'],
+    ['witness', foundStall, 'found'],
+    ['witness', foundStaleRead, 'missed'],
+    ['unedited', foundNothing, 'silent'],
+    ['flexible-quorums', { ...foundNothing, violation: 'model', severity: 'lemma' }, 'silent'],
+    ['flexible-quorums', foundStaleRead, 'false alarm'],
+    ['unedited', foundStall, 'false alarm'],
+  ] as const)('judges %s with %o: %s', (id, found, judgement) => {
+    expect(judged(editOf(id), found).judgement).toBe(judgement);
+  });
+
+  it('reports which edits were found, and gives reasons for the others', () => {
+    const edits = [
+      judged(editOf('B85'), foundStaleRead),
+      judged(editOf('B87'), foundNothing),
+      judged(editOf('B20'), foundNothing),
+      judged(editOf('unedited'), foundStaleRead),
+    ];
+
+    const text = describeSelfCheck(edits, 6).join('\n');
+
+    expect(text).toContain('Found: 1 of 3 planted bugs');
+    expect(text).toContain('0.4 s  B85 a read is answered before');
+    expect(text).toContain(`B20 all election timeouts are equal\n    ${hiddenBugs.get('B20')}`);
+    expect(text).toContain('6 named bugs');
+    expect(text).toContain('FALSE ALARMS: 1\n  unedited specification\n    It is stale.');
+    expect(text).toContain('MISSED: 1\n  B87 ');
+  });
+
+  it('gives reasons only for bugs that it plants', () => {
+    expect([...hiddenBugs.keys()].filter((id) => editOf(id) === undefined)).toEqual([]);
+  });
+});
+
+/** About as many as a search of `npm run verify` takes on a slow machine. */
+const PHASES = 100_000;
+
+describe('the search soon finds', () => {
+  const planter = new EditPlanter();
+  afterAll(() => planter.close());
+
+  /** One of each group of bugs. */
+  it.each(['B05', 'B10', 'B21', 'B12', 'B35', 'B41', 'B42', 'B53', 'B60', 'B63', 'B65'])('%s', async (id) => {
+    const search = await planter.plant(editOf(id));
+
+    const { finding } = search({ seed: 1, phasesAfterFinding: 0, mayContinue: (phases) => phases < PHASES });
+
+    expect(finding).not.toBeNull();
+  });
+
+  /** Each needs an unusual input, or a lemma that asks the server before the rare situation occurs. */
+  it.each([
+    ['I24', 'machines/follower.ts', "and(['mayBecomeCandidate', 'diskHasRoom'])", "'diskHasRoom'"],
+    ['I57', 'rules/replication.ts', 'command.byteLength === 0 ?', 'command.byteLength <= 1 ?'],
+    ['halt', 'rules/install-snapshot.ts', 'mark.bytes === bytes', 'mark.bytes <= bytes'],
+    ['I48', 'rules/reconfiguration.ts', 'supporters = []', 'supporters = membersOf(configuration)'],
+    ['I58', 'rules/rest.ts', 'futureVoters.includes(id) ||', ''],
+    ['I14', 'rules/durability.ts', 'message.installed ? message.lastIncludedIndex : 0', '0'],
+    ['I55', 'rules/leadership.ts', 'ledTerm(state) !== term ||', 'state.currentTerm !== term ||'],
+    ['I73', 'boot.ts', 'log[before]?.term === start.term ?', 'before >= 0 ?'],
+    [
+      'I73',
+      'boot.ts',
+      'log[before]?.term === start.term ?',
+      '(log[before] as LogEntry).term >= start.term ?',
+    ],
+  ])('%s, after an edit of %s', async (id, file, from, to) => {
+    const search = await planter.plant(plantedBug({ id, name: id, why: '', path: `spec/${file}`, from, to }));
+
+    const { finding } = search({ seed: 1, phasesAfterFinding: 0, mayContinue: (phases) => phases < PHASES });
+
+    expect(finding?.violation.id).toBe(id);
+  });
+
+  /** Each violates several properties, and the seed decides which of them a search meets first. */
+  it.each([
+    ['answer', 'rules/clients.ts', 'next.token += share;', 'next.token += 1;'],
+    ['I54', 'rules/leases.ts', 'yieldsToOperator !== true', 'yieldsToOperator === false'],
+  ])('%s among others, after an edit of %s', async (id, file, from, to) => {
+    const bug = { id, name: id, why: '', path: `spec/${file}`, from, to };
+    const search = await planter.plant(plantedBug(bug));
+    const options = { phasesAfterFinding: 0, mayContinue: (phases: number) => phases < PHASES };
+
+    const found = Array.from({ length: 5 }, (_, seed) => search({ ...options, seed }).finding?.violation.id);
+
+    expect(found).toContain(id);
+    expect(found).not.toContain(undefined);
+  });
+
+  it.each([
+    ['exercises/forget-vote', 'a server keeps its vote throughout the term'],
+    ['exercises/count-every-vote', /counts only durable votes|is elected by a quorum/],
+    ['exercises/read-at-commit-index', /^a read .* term/],
+    ['commit-old-terms', /only of an entry of its own term/],
+  ])('the condition of the model that %s breaks, without knowing the edit', async (id, condition) => {
+    const search = await planter.plant(editOf(id));
+
+    const { finding } = search(
+      { seed: 1, phasesAfterFinding: 0, mayContinue: (phases) => phases < PHASES },
+      false,
+    );
+
+    expect(finding?.violation).toMatchObject({ id: 'model', name: expect.stringMatching(condition) });
+  });
+
+  it('a majority that is too small only for six or more voters', async () => {
+    const [from, to] = ['Math.floor(voters.length / 2)', 'Math.round(voters.length * 0.4)'];
+    const bug = { id: 'quorum', name: '', why: '', path: 'spec/rules/quorum.ts', from, to };
+    const search = await planter.plant(plantedBug(bug));
+
+    const { finding } = search({ seed: 1, mayContinue: (phases) => phases < 300 });
+
+    expect(finding?.violation.id).toBe('I74');
+  });
+});

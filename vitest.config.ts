@@ -1,0 +1,174 @@
+import { execFileSync } from 'node:child_process';
+import { posix } from 'node:path';
+import { defineConfig, type Plugin } from 'vitest/config';
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
+
+const bundledServer = './test/product/server/bundle-program.ts';
+const bundledThread = './test/runtime/node/thread/bundle-thread.ts';
+const externalPrograms = './test/setup/programs.ts';
+const pacedClock = './test/setup/use-paced-clock.ts';
+const assertions = './test/setup/fail-on-assertions.ts';
+
+/** A file's name says its tier: `npm run test:system` runs these, and `npm test` all others. */
+const SYSTEM_TESTS = '**/*.system.test.ts';
+const systemTestsIn = (...folders: string[]) => folders.map((folder) => `test/${folder}/${SYSTEM_TESTS}`);
+const defaultTestsIn = (...folders: string[]) => folders.map((folder) => `test/${folder}/**/*.test.ts`);
+
+/**
+ * A file's folder says what it needs: it belongs to the first project that includes it. The projects outside
+ * `system:*` need only Node and git, and have three minutes on two cores.
+ *
+ * Projects do not share processes. That matters for `runtime`, whose tests create many buffers: V8 scans the
+ * whole heap after every 64 MiB of them, which is slow beside the compiler and graphs of states.
+ */
+const projects = [
+  {
+    name: 'system:browser',
+    include: systemTestsIn('product/browser'),
+    globalSetup: [bundledServer, './test/product/browser/prepare.ts'],
+  },
+  {
+    name: 'system:processes',
+    include: systemTestsIn(
+      'product/!(packaging|windows)',
+      'runtime/node/thread',
+      'tools/verification/torture',
+    ),
+    globalSetup: [bundledServer, bundledThread, externalPrograms],
+  },
+  {
+    name: 'system:runtime',
+    include: systemTestsIn('runtime', 'tools/verification/fuzz'),
+    globalSetup: bundledThread,
+    setupFiles: [pacedClock, assertions],
+  },
+  {
+    name: 'system:tools',
+    include: [`test/${SYSTEM_TESTS}`],
+    globalSetup: bundledThread,
+    setupFiles: pacedClock,
+  },
+  {
+    name: 'protocol',
+    include: defaultTestsIn('spec/paper', 'spec/scenarios'),
+    // An edit of the spec may change what these tests expect: see tools/verification/verify/differences.
+    runner: './tools/verification/verify/differences/protocol-test-runner.ts',
+  },
+  { name: 'cluster', include: defaultTestsIn('product'), globalSetup: bundledServer },
+  { name: 'assembly', include: defaultTestsIn('tools/verification') },
+  { name: 'runtime', include: defaultTestsIn('runtime'), setupFiles: [pacedClock, assertions] },
+  { name: 'model', include: ['test/**/*.test.ts'] },
+];
+
+/**
+ * These files start first in their project, in this order. A core would be idle at the end if one of them
+ * started last. Projects start in the order of their names.
+ */
+const longFiles = [
+  'variants/variants',
+  'model/paths',
+  'kit/commands/new-projects',
+  'packaging/packed-package',
+  'windows/windows',
+  'model/server/cluster-sizes',
+  'simulate/injected-bugs',
+  'verify/self-check',
+  'generate/single-errors',
+  'mutate/found-bugs',
+  'simulate/hosts',
+  'explore/closed',
+  'simulate/sample',
+  'contracts/storage',
+  'api/kv-responses',
+];
+
+/** Files that are not listed keep their order behind the others. */
+function placeOf({ moduleId }: TestSpecification): number {
+  const place = longFiles.findIndex((name) => moduleId.includes(`/${name}.`));
+  return place < 0 ? longFiles.length : place;
+}
+
+class LongFilesFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const sorted = await super.sort(files);
+    return [...new Set(sorted.map(({ project }) => project))].flatMap((project) =>
+      sorted.filter((file) => file.project === project).sort((one, other) => placeOf(one) - placeOf(other)),
+    );
+  }
+}
+
+const root = import.meta.dirname.replaceAll('\\', '/');
+/** `tsc -b` writes no code for the page, and the others import TypeScript while they run. */
+const onlyAsSource =
+  /^tools\/(inspect\/page|generate|verification\/(bugs|mutate|verify)|kit\/(?!checker)\w+)\//;
+
+/**
+ * With `--mode compiled`, tests import what `tsc -b` has written to dist/, as users do. From the sources,
+ * vitest compiles each module again for each project, and reads each imported name through a getter.
+ */
+const compiledModules: Plugin = {
+  name: 'compiled-modules',
+  enforce: 'pre',
+  resolveId(name, importer = '') {
+    // The generator imports spec/ as source, and must find the same rules in the machines.
+    if (!/^\..*\.ts$/.test(name) || !/^(test|tools)\//.test(posix.relative(root, importer))) return null;
+    const path = posix.relative(root, posix.join(importer, '..', name));
+    if (!/^(spec|generated|runtime|tools)\//.test(path) || onlyAsSource.test(path)) return null;
+    return `${root}/dist/${path.replace(/ts$/, 'js')}`;
+  },
+};
+
+/** Each project reads this file anew, in the same process. */
+const shared = globalThis as { helpOfV8?: string };
+
+/** Each version of V8 has other options, and Node does not start with an unknown one. */
+function knownToV8(options: readonly string[]): string[] {
+  shared.helpOfV8 ??= execFileSync(process.execPath, ['--v8-options'], { encoding: 'utf8' });
+  return options.filter((option) => shared.helpOfV8?.includes(`${option.split('=')[0]} (`));
+}
+
+const v8Options = knownToV8([
+  // Tests create many objects and buffers. With more room for them, V8 collects less often.
+  '--max-semi-space-size=64',
+  '--initial-old-space-size=1024',
+  '--external-memory-accounted-in-global-limit',
+  // Most code of tests runs too briefly to repay its optimization.
+  '--interrupt-budget=700000',
+  '--invocation-count-for-turbofan=30000',
+]);
+
+// biome-ignore lint/style/noDefaultExport: vitest reads the default export.
+export default defineConfig(({ mode }) => ({
+  plugins: mode === 'compiled' ? [compiledModules] : [],
+  test: {
+    reporters: ['./test/setup/reporter.ts', ['json', { outputFile: '.cache/test-report.json' }]],
+    // These limits only end what hangs. No test makes a claim about speed.
+    testTimeout: 900_000,
+    hookTimeout: 900_000,
+    expect: { poll: { timeout: 240_000 } },
+    pool: 'forks',
+    execArgv: v8Options,
+    env: {
+      // Each process would read these certificates when it starts. The tests bring their own.
+      NODE_EXTRA_CA_CERTS: '',
+      // For the one test that needs the npm registry.
+      MACHINE_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS ?? '',
+      // The compiler and esbuild, which are written in Go, collect less often, too.
+      GOGC: '400',
+    },
+    // Node imports compiled modules and bundles itself, which is faster.
+    server: { deps: { external: [/\/dist\/(spec|generated|runtime|tools)\//, /\.mjs$/] } },
+    // Files share processes, because reading the same modules anew takes longer than most of their tests.
+    isolate: false,
+    // Twice the processors of a small machine, because tests of real processes often wait.
+    maxWorkers: 4,
+    sequence: { sequencer: LongFilesFirst },
+    projects: projects.map((project, index) => ({
+      extends: true as const,
+      // Each project reads this file anew, and needs the mode for that. `protocol` always imports the
+      // sources.
+      ...(project.name !== 'protocol' && { mode }),
+      test: { ...project, exclude: projects.slice(0, index).flatMap(({ include }) => include) },
+    })),
+  },
+}));

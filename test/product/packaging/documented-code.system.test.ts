@@ -40,6 +40,7 @@ it('an error in an example is found', () => {
 it.each([
   ['orders', 2],
   ['order', 1],
+  ['queue', 1],
 ])('the example %s.test.ts passes without a network', (name, count) => {
   const { status, stdout } = spawnSync(
     process.execPath,

@@ -1,6 +1,7 @@
 /** Reads batches back from the log, with read-ahead and a cache, because entries are needed in sequence. */
 
 import { type LogEntry, LogRecord, type StoredEntries } from '../../../../generated/vocabulary.ts';
+import { rethrowIfBroken } from '../../../base/assert.ts';
 import { messageOf } from '../../../base/value-kinds.ts';
 import { type EntryCodec, type OpenedEntry, viewBefore } from '../../../raft/storage/entry-codec.ts';
 import {
@@ -122,7 +123,9 @@ export class OpenedBatches {
       restorePart(part, start, read(payloadEnd, contentBytes), payloadEnd);
       const opened = this.#codec.open(part, 0, part.length);
       return 'refusal' in opened ? null : { entry: opened.entry, next: start + opened.next };
-    } catch {
+    } catch (cause) {
+      // An I/O error, which reading the whole batch meets again.
+      rethrowIfBroken(cause);
       return null;
     }
   }

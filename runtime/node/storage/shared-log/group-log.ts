@@ -1,6 +1,7 @@
 /** The term, vote and log of one group, built by applying the records of the shared log. */
 
 import type { LogEntry, NodeId, Term } from '../../../../generated/vocabulary.ts';
+import { defined } from '../../../base/assert.ts';
 import { BrokenInvariantError } from '../../../base/errors.ts';
 import type { LogStart, SaveBatch } from '../../../raft/storage/storage.ts';
 import type { Extent } from './extent.ts';
@@ -102,7 +103,7 @@ export class GroupLog {
       const present = this.#extents[at];
       if (present === undefined || next < present.first)
         this.#insert(copied.within(next, Math.min(last, (present?.first ?? last + 1) - 1)), at);
-      next = (this.#extents[at] as Extent).last + 1;
+      next = defined(this.#extents[at]).last + 1;
     }
   }
 
@@ -141,7 +142,7 @@ export class GroupLog {
     let [low, high] = [0, this.#extents.length];
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if ((this.#extents[middle] as Extent).last < index) low = middle + 1;
+      if (defined(this.#extents[middle]).last < index) low = middle + 1;
       else high = middle;
     }
     return low;

@@ -12,8 +12,6 @@ export type ServerRequest =
       readonly id: string;
       readonly dataDir: string;
       readonly peers: Readonly<Record<string, string>>;
-      /** If true, the server streams its steps at /trace. */
-      readonly isWatchable: boolean;
     }
   | { readonly kind: 'propose'; readonly load: LoadOptions }
   | { readonly kind: 'status' }
@@ -24,8 +22,6 @@ export type ServerReport =
   | { readonly kind: 'leader'; readonly leaderId: string | null }
   | {
       readonly kind: 'status';
-      readonly lastApplied: number;
-      readonly firstLogIndex: number;
       /** CPU time since the process started. */
       readonly processorMicroseconds: number;
     }

@@ -25,8 +25,6 @@ export class ClusterProcess extends ForkedProgram<ServerRequest, ServerReport> {
 }
 
 interface ClusterOptions {
-  /** If true, the servers stream their steps at /trace. */
-  readonly isWatchable?: boolean;
   readonly servers?: number;
   /** The directory of the raftchart checkout that the servers run. */
   readonly checkout?: string;
@@ -63,16 +61,15 @@ export class BenchCluster {
 
   async start(): Promise<void> {
     this.#peers = await freePeers(this.#names);
-    await Promise.all(this.#names.map((_, position) => this.startServer(position)));
+    await Promise.all(this.#names.map((_, position) => this.#startServer(position)));
   }
 
-  /** Starts a server, or restarts a killed one with its data. */
-  async startServer(position: number): Promise<void> {
-    const { isWatchable = false, checkout = repository } = this.#options;
+  async #startServer(position: number): Promise<void> {
+    const { checkout = repository } = this.#options;
     const id = this.#names[position] as string;
     const server = new ClusterProcess(checkout, () => this.#onLeader());
     this.processes[position] = server;
-    const settings = { id, dataDir: join(this.#folder, id), peers: this.#peers, isWatchable };
+    const settings = { id, dataDir: join(this.#folder, id), peers: this.#peers };
     this.endpoints[position] = (await server.request({ kind: 'open', ...settings }, 'opened')).endpoint;
   }
 

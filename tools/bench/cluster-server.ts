@@ -3,9 +3,8 @@
 import type { RaftNode } from '../../runtime/member/raft-node.ts';
 import { zlibChecksum } from '../../runtime/node/base/zlib-checksum.ts';
 import { openNode } from '../../runtime/node/open/open-node.ts';
-import { LiveTrace } from '../../runtime/node/trace/live-trace.ts';
 import { ApiServer } from '../../runtime/server/api/api-server.ts';
-import { raftBackend, servedTrace } from '../../runtime/server/raft-backend.ts';
+import { raftBackend } from '../../runtime/server/raft-backend.ts';
 import { put as putRequest } from '../../runtime/store/build-requests.ts';
 import { byteString } from '../../runtime/store/byte-string.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
@@ -20,14 +19,12 @@ const report = (message: ServerReport) => process.send?.(message);
 async function open(request: Extract<ServerRequest, { kind: 'open' }>) {
   const { id, dataDir, peers } = request;
   const machine = new KeyValueMachine({ later: setImmediate, checksum: zlibChecksum });
-  const live = request.isWatchable ? new LiveTrace() : null;
   const node = await openNode({
     id,
     dataDir,
     clusterToken: CLUSTER_TOKEN,
     peers,
     stateMachine: machine,
-    ...(live === null ? {} : { core: live.core }),
     onLeader: (leaderId) => report({ kind: 'leader', leaderId }),
     onFailure: (reason) => {
       console.error(reason.message);
@@ -38,7 +35,6 @@ async function open(request: Extract<ServerRequest, { kind: 'open' }>) {
     host: '127.0.0.1',
     port: 0,
     node: raftBackend(node, machine, CLUSTER_TOKEN),
-    ...(live === null ? {} : { trace: servedTrace(live, node) }),
   });
   report({ kind: 'opened', endpoint: `http://${api.address}` });
   return node;
@@ -69,9 +65,8 @@ process.on('message', async (request: ServerRequest) => {
     });
     report({ kind: 'figures', figures });
   } else if (request.kind === 'status') {
-    const { lastApplied, firstLogIndex } = opened.status();
     const { user, system } = process.cpuUsage();
-    report({ kind: 'status', lastApplied, firstLogIndex, processorMicroseconds: user + system });
+    report({ kind: 'status', processorMicroseconds: user + system });
   } else {
     monitor ??= new LoopMonitor();
     report({ kind: 'longest block', longest: monitor.takeLongest() });

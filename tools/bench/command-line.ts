@@ -5,18 +5,10 @@ import { scriptCommand } from '../lib/script-command.ts';
 
 /** Benchmarks that run only on request, with the default of their argument N. */
 const defaultCounts = {
-  'catch-up': 1_000_000,
-  restart: 1_000_000,
-  watched: 7,
   blocked: 100_000,
   etcd: 3,
-  memory: 700_000,
-  keys: 1_000_000,
   groups: 1000,
-  tables: 10_000,
-  locks: 5,
   machines: 5,
-  actors: 100_000,
   compare: 5,
 } as const;
 
@@ -31,41 +23,23 @@ export function benchCommand(): Command {
     )
     .argument('[N]', 'size of the benchmark that a flag selects')
     .option('--quick', 'measure the core, the cluster and comparisons for a shorter time')
-    .option('--catch-up', 'a follower that is N entries (1000000) behind catches up under load')
-    .option('--restart', 'a killed server starts with a log of N entries (1000000), and with N/10 records')
-    .option('--watched', 'the cost of watching a cluster in the inspector, in N rounds (7)')
     .option(
       '--blocked',
       'how long each kind of request blocks the event loop of a server with N keys (100000)',
     )
     .option('--etcd', 'raftchart and an installed etcd side by side, with mutual TLS, in N rounds (3)')
     .option('--compare <version>', 'puts and reads of a built checkout or a commit; also with --etcd')
-    .option('--rows <names>', 'what --etcd, --compare and --keys measure, such as txn:64,list,starved:20')
+    .option('--rows <names>', 'what --etcd and --compare measure, such as txn:64,list,starved:20')
     .addOption(
       new Option(
         '--load-client <name>',
         'for --etcd and --compare: the client of etcd (the default of --etcd, if installed) or of this benchmark',
       ).choices(['go', 'node']),
     )
-    .option('--memory', 'memory of the leader after N puts (700000), compared with etcd; also with --compare')
-    .option('--keys', 'puts with N keys (1000000), compared with 10000 keys')
     .option('--groups', 'N groups (1000) in three processes: idle, busy, after a kill and after a restart')
-    .option(
-      '--tables',
-      '100 clients write to a table with N keys (10000) while it is split; then the cost of its size',
-    )
-    .option('--locks', 'locks of raftchart/client, etcd3 and redlock side by side, in N rounds (5)')
-    .option(
-      '--redlock <folder>',
-      'for --locks and --machines: a folder in which ioredis and redlock are installed',
-    )
+    .option('--redis <folder>', 'for --machines: a folder in which ioredis is installed')
     .option('--machines', 'typed commands from a client, also beside Redis, in N rounds (5)')
-    .option(
-      '--actors',
-      'workflows of durable actors and of Restate side by side; then N sleeping actors (100000)',
-    )
     .option('--against <commit>', 'for --machines: also measure this commit, in turns')
-    .option('--megabytes <count>', 'the size of the large table for --tables', '3000')
     .option('--clients <counts>', 'numbers of clients for puts and reads without --rows', '1,64,256,1000')
     .option('--json', 'print one JSON object instead of text');
 }
@@ -75,9 +49,7 @@ export function readCommandLine(words: readonly string[], command = benchCommand
   command.parse(words, { from: 'user' });
   const flags = command.opts<Readonly<Record<string, boolean | string>>>();
   const { quick = false, json = false, compare = null } = flags;
-  const names = (Object.keys(defaultCounts) as SingleBenchmark[]).filter(
-    (name) => flags[name === 'catch-up' ? 'catchUp' : name] !== undefined,
-  );
+  const names = (Object.keys(defaultCounts) as SingleBenchmark[]).filter((name) => flags[name] !== undefined);
   const name = oneOf(names);
   const [count] = command.args;
   if (name === undefined && count !== undefined)
@@ -98,9 +70,8 @@ export function readCommandLine(words: readonly string[], command = benchCommand
     /** A checkout or a commit of raftchart to compare with. */
     other: compare as string | null,
     loadClient: (flags.loadClient ?? null) as 'go' | 'node' | null,
-    redlock: (flags.redlock ?? null) as string | null,
+    redis: (flags.redis ?? null) as string | null,
     against: (flags.against ?? null) as string | null,
-    megabytes: countOf('--megabytes', String(flags.megabytes)),
     clientCounts: String(flags.clients)
       .split(',')
       .map((text) => countOf('--clients', text)),
@@ -111,7 +82,7 @@ export function readCommandLine(words: readonly string[], command = benchCommand
 function oneOf(names: readonly SingleBenchmark[]): SingleBenchmark | undefined {
   const others = names.filter((name) => name !== 'compare');
   const [name] = others;
-  const isAllowed = name === undefined || name === 'etcd' || name === 'memory';
+  const isAllowed = name === undefined || name === 'etcd';
   if (others.length <= 1 && (names.length === others.length || isAllowed)) return name ?? names[0];
   throw new Error(`Choose one of --${names.join(' and --')}: each is measured alone.`);
 }

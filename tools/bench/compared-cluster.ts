@@ -43,8 +43,6 @@ type RelayedMember = Member & { readonly listener: Endpoint; readonly relay: Rel
 export interface ClusterOptions {
   /** Default: 3. */
   readonly size?: number;
-  /** Whether the servers and their clients use mutual TLS. Default: true. */
-  readonly hasTls?: boolean;
   readonly flags?: Readonly<Record<string, string>>;
   /** Default: the members connect to each other directly. */
   readonly startRelay?: StartRelay;
@@ -52,7 +50,7 @@ export interface ClusterOptions {
 
 export class ComparedCluster {
   readonly program: ComparedProgram;
-  readonly tls: ClientTls | undefined;
+  readonly tls: ClientTls;
   readonly #folder: string;
   readonly #options: ClusterOptions;
   readonly #members: RelayedMember[] = [];
@@ -66,8 +64,7 @@ export class ComparedCluster {
     this.#folder = folder;
     this.#options = options;
     mkdirSync(folder, { recursive: true });
-    const { flags, tls } =
-      options.hasTls === false ? { flags: {}, tls: undefined } : issueCertificates(folder);
+    const { flags, tls } = issueCertificates(folder);
     this.tls = tls;
     this.#tlsFlags = flags;
   }
@@ -154,7 +151,7 @@ export class ComparedCluster {
   /** Chooses the ports of the next member, and starts its relay. */
   async #planMember() {
     const first = await freePortRun(3);
-    const at = (port: number) => ({ host: '127.0.0.1', port, ...(this.tls && { isTls: true as const }) });
+    const at = (port: number) => ({ host: '127.0.0.1', port, isTls: true as const });
     const pids = () => this.#servers.flatMap(({ process }) => (process.isRunning && process.child.pid) || []);
     const relay = await this.#options.startRelay?.(first + 2, first + 1, pids);
     const [name, peer] = [`n${this.#members.length + 1}`, at(relay ? first + 2 : first + 1)];

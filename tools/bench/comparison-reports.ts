@@ -1,4 +1,4 @@
-/** The benchmarks that compare raftchart with etcd, with another version, or with more keys. */
+/** The benchmarks that compare raftchart with etcd, or with another version. */
 
 import type { BenchSettings } from './command-line.ts';
 import { type ComparedProgram, installedEtcd, otherVersion, raftchart } from './compared-program.ts';
@@ -9,7 +9,6 @@ import {
   type ProgramFigures,
 } from './comparison-bench.ts';
 import { goClientFor } from './go-client.ts';
-import { benchKeys, benchMemory } from './growth-bench.ts';
 import { NETWORK_METHOD, networkWorkloads } from './network-workloads.ts';
 
 export interface Report {
@@ -17,8 +16,6 @@ export interface Report {
   /** The figures as text. */
   readonly lines: readonly string[];
 }
-
-const ROUNDS_OF_KEYS = 5;
 
 /** The load of Kubernetes. The fixed rate follows the fastest loads, so that it runs on warm code. */
 const KUBERNETES_ROWS = [
@@ -55,18 +52,6 @@ export async function reportComparison(rounds: number, settings: BenchSettings):
   const goClient = await goClientFor(settings);
   const figures = await benchComparison(programs, { rounds, rows, isQuick: settings.isQuick, goClient });
   return { figures, lines: linesOfComparison(figures) };
-}
-
-export async function reportMemory(puts: number, { other }: BenchSettings): Promise<Report> {
-  const figures = await benchMemory(await programsWith(true, other), puts);
-  const title = `Memory of the leader after ${puts.toLocaleString('en-US')} puts of the Node.js client`;
-  return { figures, lines: linesOfMemory(title, figures.leaderMemoryBytes) };
-}
-
-export async function reportKeys(keys: number, settings: BenchSettings): Promise<Report> {
-  const rows = settings.rows ?? rowsOf(['put'], settings);
-  const figures = await benchKeys(keys, { rounds: ROUNDS_OF_KEYS, rows, isQuick: settings.isQuick });
-  return { figures, lines: linesOfRows(ROUNDS_OF_KEYS, figures) };
 }
 
 const [NAME_WIDTH, FIGURE_WIDTH] = [20, 11];

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import type { Subprocess } from '../lib/subprocess.ts';
 import { WorkerProcess } from '../verification/torture/worker-process.ts';
-import { type RedisClient, type RedlockPackages, startRedis } from './lock-systems.ts';
 import type { MachinesCalls } from './machines-member.ts';
 import { type CallLoad, makeCalls } from './measured-machine.ts';
+import { type RedisClass, type RedisClient, startRedis } from './redis.ts';
 
 export interface CounterSystem {
   readonly name: string;
@@ -46,7 +46,7 @@ const INCREMENT =
   "local n = tonumber(redis.call('get', KEYS[1]) or 0) + 1; redis.call('set', KEYS[1], n); return n";
 
 /** A primary with two replicas. The calls of one turn share a pipeline, which ends with one WAIT. */
-export function redisCounter({ Redis }: RedlockPackages, folder: string): CounterSystem {
+export function redisCounter(Redis: RedisClass, folder: string): CounterSystem {
   let [servers, clients]: [Subprocess[], RedisClient[]] = [[], []];
   let script = '';
   let turn: { readonly commands: string[][]; readonly done: Promise<unknown> } | null = null;

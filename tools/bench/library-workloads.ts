@@ -7,7 +7,7 @@ import { transformSync } from 'esbuild';
 import { TABLES_HOST } from '../build/built-program.ts';
 import { repository } from '../build/repository.ts';
 import { programIn } from './compared-program.ts';
-import { killedHost } from './table-size-bench.ts';
+import { killedHost } from './killed-host.ts';
 import { temporaryFolder } from './with-servers.ts';
 import type { Measurement, Workload } from './workloads.ts';
 

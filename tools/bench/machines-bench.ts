@@ -6,22 +6,22 @@ import type { BenchSettings } from './command-line.ts';
 import type { Report } from './comparison-reports.ts';
 import { type CounterSystem, raftchartCounter, redisCounter } from './counter-systems.ts';
 import { median } from './load.ts';
-import { installedRedlock } from './lock-systems.ts';
 import { type CallLoad, scramble } from './measured-machine.ts';
 import { inTurns } from './progress.ts';
+import { installedRedis } from './redis.ts';
 import { temporaryFolder, withServers } from './with-servers.ts';
 
 const MEMBER = 'tools/bench/machines-member.ts';
 
 export async function reportMachines(rounds: number, settings: BenchSettings): Promise<Report> {
-  const { isQuick, against, redlock } = settings;
+  const { isQuick, against, redis } = settings;
   const bundles = temporaryFolder();
   const own = await buildWithLibrary(null, join(bundles, 'own'), MEMBER);
   const other = against && (await buildWithLibrary(against, join(bundles, 'other'), MEMBER));
   const create = (folder: string) => [
     raftchartCounter('this checkout', own, join(folder, 'own')),
     ...(other ? [raftchartCounter(against, other, join(folder, 'other'))] : []),
-    ...(redlock ? [redisCounter(installedRedlock(redlock), folder)] : []),
+    ...(redis ? [redisCounter(installedRedis(redis), folder)] : []),
   ];
   const figures = await withServers(create, async (systems) => {
     const rows = [];

@@ -13,24 +13,20 @@ export const DISK_PRELOAD = join(built, 'tools/verification/torture/disk-preload
 export const LINK_PRELOAD = join(built, 'tools/verification/torture/link-preload.js');
 /** One server of the cluster in `npm run bench`. */
 export const BENCH_SERVER = join(built, 'tools/bench/cluster-server.js');
-/** The server that `npm run bench` restarts to measure recovery. */
-export const RESTART_SERVER = join(built, 'tools/bench/restart-server.js');
 /** A host of many groups, in `npm run bench -- --groups`. */
 export const GROUPS_HOST = join(built, 'tools/bench/groups-host.js');
 /** A process that runs a leader job, in `npm run torture -- --leader-jobs`. */
 export const LEADER_JOB_WORKER = join(built, 'tools/verification/torture/leadership/job-worker.js');
-/** A host with a table, in `npm run bench -- --tables`. */
+/** A host with a table, in the row `killed-host` of `npm run bench`. */
 export const TABLES_HOST = join(built, 'tools/bench/tables-host.js');
 /** A host with a table, in `npm run torture -- --tables`. */
 export const TABLE_WORKER = join(built, 'tools/verification/torture/tables/table-host.js');
-/** A member with a client port, in `npm run torture -- --connect` and `npm run bench -- --locks`. */
+/** A member with a client port, in `npm run torture -- --connect`. */
 export const CONNECT_MEMBER = join(built, 'tools/verification/torture/connect/member.js');
 /** A client, in `npm run torture -- --connect`. */
 export const CONNECT_CLIENT = join(built, 'tools/verification/torture/connect/client.js');
 /** A member or client that runs durable actors, in `npm run torture -- --actors`. */
 export const SAGA_WORKER = join(built, 'tools/verification/torture/actors/saga-worker.js');
-/** A member or the application, in `npm run bench -- --actors`. */
-export const ACTORS_PROCESS = join(built, 'tools/bench/actors-process.js');
 /** A state machine for tests of `openNodeInThread`. */
 export const JOURNAL_MACHINE = join(built, 'test/runtime/node/thread/journal-machine.js');
 /** A program whose job blocks its thread, for tests of `openNodeInThread`. */

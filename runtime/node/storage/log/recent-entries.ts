@@ -3,6 +3,8 @@
  * need them. Older entries are read from disk when a slow follower needs them.
  */
 
+import { defined } from '../../../base/assert.ts';
+
 /**
  * Evicted writes are removed from the array this many at a time: shifting an array of 50,000 items takes
  * longer than a disk write.
@@ -36,7 +38,7 @@ export class RecentEntries<Write extends { readonly byteLength: number }> {
 
   /** Evicts the oldest writes early, up to the first one that is still needed. */
   releaseWhile(isUnneeded: (write: Write) => boolean): void {
-    while (this.#released < this.#writes.length && isUnneeded(this.#writes[this.#released] as Write))
+    while (this.#released < this.#writes.length && isUnneeded(defined(this.#writes[this.#released])))
       this.#releaseFirst();
   }
 
@@ -48,7 +50,7 @@ export class RecentEntries<Write extends { readonly byteLength: number }> {
   }
 
   #releaseFirst(): void {
-    const write = this.#writes[this.#released] as Write;
+    const write = defined(this.#writes[this.#released]);
     this.#byteLength -= write.byteLength;
     this.#release(write);
     this.#released += 1;

@@ -3,6 +3,7 @@
 import { ByteReader } from '../../../../generated/messages/byte-reader.ts';
 import { ByteWriter } from '../../../../generated/messages/byte-writer.ts';
 import type { LogEntry, LogIndex, NodeId, Term } from '../../../../generated/vocabulary.ts';
+import { defined } from '../../../base/assert.ts';
 import type { EntryCodec } from '../../../raft/storage/entry-codec.ts';
 import type { LogStart, SaveBatch } from '../../../raft/storage/storage.ts';
 
@@ -104,7 +105,7 @@ export function encodeSaved(
   }
   writer.integer(entries.length);
   if (entries.length === 0) return writer.bytes(recordStart);
-  writer.integer((entries[0] as LogEntry).index);
+  writer.integer(defined(entries[0]).index);
   const copy = (source: Uint8Array, start: number, end: number) => writer.rawPart(source, start, end);
   if (codec.copySealed !== undefined) codec.copySealed(entries, copy);
   else for (const entry of entries) writer.raw(codec.sealed(entry));

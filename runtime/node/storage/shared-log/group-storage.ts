@@ -134,6 +134,7 @@ export class GroupStorage implements Storage {
   }
 
   async close(): Promise<void> {
+    // The caller of `write` gets its error.
     await this.#pendingWrite?.catch(() => undefined);
     this.#log = null;
     this.#votes?.close();

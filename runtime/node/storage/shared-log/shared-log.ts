@@ -10,7 +10,8 @@ import {
   simpleConfiguration,
   type Term,
 } from '../../../../generated/vocabulary.ts';
-import { InvalidOptionsError } from '../../../base/errors.ts';
+import { defined } from '../../../base/assert.ts';
+import { BrokenInvariantError, InvalidOptionsError } from '../../../base/errors.ts';
 import type { Clock } from '../../../raft/clock/clock.ts';
 import { netEntries } from '../../../raft/storage/net-entries.ts';
 import type { LogStart, SaveBatch } from '../../../raft/storage/storage.ts';
@@ -90,8 +91,9 @@ export class SharedLog {
   readonly #groups = new Map<string, GroupLog>();
   readonly #byNumber = new Map<number, GroupLog>();
   readonly #removed = new Set<string>();
+  /** Above the number of every group that has existed, so that a late record of a removed one is ignored. */
   #nextGroup = 1;
-  /** The index of the last record. */
+  /** The index of the last durable record. The state in memory reflects exactly the records up to it. */
   #lastRecord = 0;
   readonly #size: LogSize;
   /**
@@ -100,7 +102,9 @@ export class SharedLog {
    */
   #copies: QueuedRecord[] = [];
   #queue: QueuedRecord[] = [];
+  /** The truncation that the next batch carries. Set only once the checkpoint that covers it is durable. */
   #newStart: LogStart | null = null;
+  /** At most one of these two is true, so that only one batch is formed or written at a time. */
   #isScheduled = false;
   #isWriting = false;
   /** True if the log has grown by a mark, or a group has dropped entries, since the last check. */
@@ -112,7 +116,7 @@ export class SharedLog {
   );
   /** The first unreadable region that was found when the log was opened. */
   #damage: DamagedStorageError | null = null;
-  /** Why a live entry could not be copied. The log cannot be compacted any more, so all writes fail. */
+  /** Why a compaction has failed for good. The log cannot be compacted any more, so all writes fail. */
   #failure: unknown = null;
 
   constructor(options: SharedLogOptions) {
@@ -230,7 +234,7 @@ export class SharedLog {
     const group = this.#nextGroup;
     this.#nextGroup += 1;
     await this.#append(() => encodeOpened({ group, name, initialVoters }));
-    return this.#groups.get(name) as GroupLog;
+    return defined(this.#groups.get(name));
   }
 
   /** Resolves once the removal is durable. The name can never be reused. */
@@ -311,7 +315,7 @@ export class SharedLog {
       // Keep the records of one write in one batch. A batch is atomic, so a crash or a full disk loses all of
       // them or none.
       while (queue.length > 0 && (bytes < BYTES_PER_BATCH || records.at(-1)?.queued.continues === true)) {
-        const next = queue.shift() as QueuedRecord;
+        const next = defined(queue.shift());
         const command = this.#encode(next);
         bytes += command?.length ?? 0;
         if (command === null) next.written(null);
@@ -346,9 +350,9 @@ export class SharedLog {
       this.#size.dropUpTo(logStart.index);
     }
     const applied = list === null ? entries : entries.slice(1);
-    if (list !== null) this.#apply(entries[0] as LogEntry);
+    if (list !== null) this.#apply(defined(entries[0]));
     for (const [at, { queued }] of records.entries())
-      queued.written(this.#apply(applied[at] as LogEntry, queued.entries));
+      queued.written(this.#apply(defined(applied[at]), queued.entries));
   }
 
   /** Applies a durable record to the state in memory, and returns its extent. */
@@ -422,10 +426,12 @@ export class SharedLog {
     const cut = this.#size.cutFor(liveBytes);
     if (cut === undefined) return;
     this.#isCompacting = true;
-    // Ignore the error. After a shortage, a later write triggers another attempt. Any other I/O error fails
-    // the storage, and so is reported by the groups' next writes.
     void this.#compact(cut)
-      .catch(() => undefined)
+      .catch((cause: unknown) => {
+        // After a shortage, a later write triggers another attempt. Any other I/O error fails the storage,
+        // and so is reported by the groups' next writes. So is a bug.
+        if (cause instanceof BrokenInvariantError) this.#failure ??= cause;
+      })
       .finally(() => {
         this.#isCompacting = false;
       });

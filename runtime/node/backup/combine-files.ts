@@ -1,5 +1,6 @@
 /** Decides whether several files belong together, and which is the newest. */
 
+import { defined } from '../../base/assert.ts';
 import { invalidArgument } from '../../base/option-checks.ts';
 import { DIRECTORY } from '../../groups/raft-host.ts';
 import { descendsFrom, describeHistory, NO_ID } from '../cluster/history.ts';
@@ -70,8 +71,7 @@ export function mixtureIn(items: readonly StoredItem[]): string | null {
 
 /** Orders copies of a table. The directory may stand still between two of them. */
 export function newestFirst(copies: readonly StoredItem<BackupHeader>[], all: readonly StoredItem[]) {
-  const markOfFile = ({ file }: StoredItem) =>
-    markOf((all.find((item) => item.file === file) as StoredItem).header);
+  const markOfFile = ({ file }: StoredItem) => markOf(defined(all.find((item) => item.file === file)).header);
   return copies.toSorted((one, other) => {
     const [mine, theirs] = [markOfFile(one), markOfFile(other)];
     return (theirs?.index ?? 0) - (mine?.index ?? 0) || (theirs?.atMs ?? 0) - (mine?.atMs ?? 0);

@@ -1,5 +1,6 @@
 /** Where in which history a backup was taken, and so which files it may replace. See README.md. */
 
+import { defined } from '../../base/assert.ts';
 import { DIRECTORY } from '../../groups/raft-host.ts';
 import { describeHistory, leaving, NO_ID, type Point } from '../cluster/history.ts';
 import type { Header, Mark } from './backup-headers.ts';
@@ -39,7 +40,7 @@ export function reasonToKeep(old: readonly Header[], next: readonly Header[]): s
   const [before, now] = [marksOf(old), marksOf(next)];
   const common = [...before].filter(([group]) => now.has(group));
   if (common.length === 0 && before.size > 0) return 'it has only groups that the new backup lacks';
-  return common.flatMap(([group, mark]) => reasonOf(mark, now.get(group) as Mark) ?? [])[0] ?? null;
+  return common.flatMap(([group, mark]) => reasonOf(mark, defined(now.get(group))) ?? [])[0] ?? null;
 }
 
 function subjectOf(header: Header | undefined): string {

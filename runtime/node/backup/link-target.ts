@@ -8,6 +8,7 @@ const MAX_LINKS = 40;
 
 /** The path that the links lead to. Unlike `realpath`, this also works if no file is there yet. */
 export async function linkTarget(files: BackupFiles, path: string, linksLeft = MAX_LINKS): Promise<string> {
+  // This fails if the path is missing or is not a link. The write reports any other cause.
   const target = await files.readlink(path).catch(() => null);
   if (target === null) return path;
   if (linksLeft === 0) throw new Error('it leads through too many symbolic links');

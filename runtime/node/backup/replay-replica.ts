@@ -1,6 +1,7 @@
 /** Rebuilds the state of a replica from the data directory of a stopped host. */
 
 import { type NodeId, savedConfigurations } from '../../../generated/vocabulary.ts';
+import { defined } from '../../base/assert.ts';
 import { DamagedSnapshotError } from '../../base/errors.ts';
 import { TABLE_VERSION } from '../../groups/host-versions.ts';
 import { handlersOf } from '../../member/machines/define-machine.ts';
@@ -68,7 +69,7 @@ export function replay(
         log.groups.get(name)?.initialVoters ??
         [],
       read: (request) => decodeResult(stateMachine.localStore.query(encodePage(request, DEFAULT_PAGE_BYTES))),
-      snapshot: stateMachine.snapshot as () => SnapshotSource,
+      snapshot: defined(stateMachine.snapshot),
     };
   });
 }

@@ -3,6 +3,7 @@
  * would read differently. So only the first voter of each group writes a snapshot, and the others receive it.
  */
 
+import { defined } from '../../base/assert.ts';
 import { invalidArgument } from '../../base/option-checks.ts';
 import type { HostStorage } from '../../groups/host-storage.ts';
 import { TABLE_VERSION } from '../../groups/host-versions.ts';
@@ -13,7 +14,7 @@ import { writeRestoredGroup } from '../../member/restored-group.ts';
 import { TOKENS_PER_MS, tokenFloorAt } from '../../member/token-floor.ts';
 import { absentMachine } from '../../raft/absent-machine.ts';
 import { restoredMarker } from '../../raft/restored-marker.ts';
-import type { SnapshotSource, StateMachine } from '../../raft/state-machine.ts';
+import type { StateMachine } from '../../raft/state-machine.ts';
 import type { Storage } from '../../raft/storage/storage.ts';
 import { HostTables } from '../../tables/host-tables.ts';
 import { toJson } from '../base/json.ts';
@@ -95,7 +96,7 @@ export async function restoreGroup(storage: Storage, name: string, backup: Backu
 }
 
 function* emptySnapshot(version: number) {
-  const source = NodeSnapshotSource.of(absentMachine.snapshot?.() as SnapshotSource, null, version);
+  const source = NodeSnapshotSource.of(defined(absentMachine.snapshot?.()), null, version);
   for (let chunk = source.next(); chunk !== null; chunk = source.next()) yield chunk;
 }
 

@@ -1,10 +1,11 @@
 /** Writes the rows of a backup to a table that is being restored. */
 
+import { defined } from '../../base/assert.ts';
 import { RequestTooLargeError } from '../../base/errors.ts';
 import type { Clock } from '../../raft/clock/clock.ts';
 import { ifUnchanged, put } from '../../store/build-requests.ts';
 import type { Operation } from '../../store/requests.ts';
-import type { KeyValue, RangeResult } from '../../store/results.ts';
+import type { RangeResult } from '../../store/results.ts';
 import { SeparatedKeys, type ShardClient } from '../../tables/shard-client.ts';
 import { changeIf, readState, rowKey, stateIn } from '../../tables/shard-state.ts';
 import { includes } from '../../tables/table-record.ts';
@@ -25,7 +26,7 @@ export async function writeRows(table: TableAccess, rows: readonly Row[], clock:
 }
 
 async function write(table: TableAccess, rows: readonly Row[], clock: Clock): Promise<void> {
-  const first = rows[0] as Row;
+  const first = defined(rows[0]);
   const success = rows.map(({ key, value }) => put(rowKey(key), value));
   const operation: Operation = { kind: 'txn', comparisons: [], success, failure: [] };
   let send = (shard: ShardClient): Promise<unknown> => shard.change(first.key, operation);
@@ -52,7 +53,7 @@ async function write(table: TableAccess, rows: readonly Row[], clock: Clock): Pr
 async function writeLargeRow({ store }: ShardClient, { key, value }: Row): Promise<true | undefined> {
   const response = await store.read(readState);
   if (!includes(stateIn(response)?.places ?? null, key)) return undefined;
-  const state = (response as RangeResult).kvs[0] as KeyValue;
+  const state = defined((response as RangeResult).kvs[0]);
   const { comparisons, success } = ifUnchanged(state.key, state.modRevision, put(rowKey(key), value));
   return (await changeIf(store, comparisons, success)).succeeded || undefined;
 }

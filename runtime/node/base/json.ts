@@ -2,6 +2,9 @@
 
 export const toJson = (value: unknown): Uint8Array => Buffer.from(JSON.stringify(value));
 
+/** The fields of parsed JSON before they are validated. */
+export type Unchecked<Shape> = { readonly [Name in keyof Shape]?: unknown };
+
 /** Undefined if the input is not JSON. */
 export function fromJson(json: Uint8Array | string): unknown {
   try {

@@ -172,13 +172,14 @@ export class ClientCalls {
 
   #relay({ kind, id, shard, payload }: Frame): Promise<Uint8Array> {
     const { node, tables, owner } = this.#dependencies;
+    const storeKind = kind === 'command' ? kind : 'query';
     if (kind === 'table' || shard !== SHARED_STORE) {
       if (tables === null)
         throw invalidArgument(`Cannot use a table through ${node.id}: it is not a host. Use openHost there.`);
-      return kind === 'table' ? tables.record(payload) : tables.relay(kind as 'command', shard, payload);
+      return kind === 'table' ? tables.record(payload) : tables.relay(storeKind, shard, payload);
     }
-    const lock = checkSharedRequest(kind as 'command', payload, owner);
-    const relay = () => node.sharedStore.relay(kind as 'command', payload, this.#open.get(id)?.abort);
+    const lock = checkSharedRequest(storeKind, payload, owner);
+    const relay = () => node.sharedStore.relay(storeKind, payload, this.#open.get(id)?.abort);
     return lock === null ? relay() : this.#lockRequests.run(lock, relay);
   }
 

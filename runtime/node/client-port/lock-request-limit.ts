@@ -1,5 +1,6 @@
 /** Limits the lock requests that one client has in the store. Each costs memory on every member. */
 
+import { defined } from '../../base/assert.ts';
 import { QueueFullError } from '../../base/errors.ts';
 import type { LockCommand } from '../../member/locks/lock-commands.ts';
 import type { SharedStore } from '../../member/shared-store.ts';
@@ -31,7 +32,7 @@ export class LockRequestLimit {
     try {
       return await propose();
     } finally {
-      this.#keys.set(key, (this.#keys.get(key) as number) - 1);
+      this.#keys.set(key, defined(this.#keys.get(key)) - 1);
       // The store decides, not the command: a deletion in an expired session, for example, has no effect.
       this.#forgetIfGone(key);
     }

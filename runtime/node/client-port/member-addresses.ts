@@ -52,7 +52,7 @@ export class MemberAddresses {
     // At an earlier cluster version, a member may have no store, and pass the put to its state machine.
     if (!node.isReady() || !node.logsChanges) return;
     this.#isPublishing = true;
-    // After a failure, the next refresh tries again.
+    // This fails without a quorum, and the next refresh tries again. A node that stops reports why itself.
     await node.sharedStore.attempt(put(keyOf(own), bytesOfText(address))).catch(() => undefined);
     this.#isPublishing = false;
   }

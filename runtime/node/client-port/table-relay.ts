@@ -45,12 +45,13 @@ export class TableRelay {
     );
     // The shard may have been moved or merged during a scan. Its replicas are kept for the scan's revision.
     if (record === undefined && continuesScan(kind, bytes))
+      // This fails if the replicas are removed meanwhile. One that stops for another cause reports it itself.
       return await (await tables.retiredStore(id)).relay(kind, bytes).catch(() => throwUnusedShard(id));
     if (record === undefined || record.restoring !== undefined) throwUnusedShard(id);
     const command = checkRequest(kind, bytes)?.command;
     if (command !== undefined && !isShardCommand(command, record)) throw invalidRequest(kind);
     // A scan must be able to take its hold on a full host, so that the table can be read and cleaned up.
-    if (command?.kind === 'txn' && takesSpace(command) && !isHoldChange(command.success[0] as Operation))
+    if (command?.kind === 'txn' && takesSpace(command) && !command.success.every(isHoldChange))
       tables.space.checkSpace(tables.activeShard(id)?.members ?? []);
     const { store } = await tables.shard(id);
     return await store.relay(kind, bytes).catch((cause: unknown) => {

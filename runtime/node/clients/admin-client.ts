@@ -110,6 +110,7 @@ export async function throwIfSeveralHistories(options: AdminOptions): Promise<vo
   const greet = async ([endpoint, open]: [string, OpenConnection]) => {
     const connection = new AdminConnection(open, options);
     const timer = clock.startTimer(SURVEY_MS, () => connection.cancel());
+    // A member that is down or too slow is left out of the comparison.
     const frame = await connection.next().catch(() => undefined);
     timer.cancel();
     connection.stream.close('');
@@ -234,7 +235,9 @@ class AdminConnection {
   }
 
   async next(): Promise<Frame> {
-    while (this.#frames.length === 0) {
+    for (;;) {
+      const frame = this.#frames.shift();
+      if (frame !== undefined) return frame;
       if (this.#closing !== null && this.#phase === 'connecting') throw new PassedOver(this.#closing);
       if (this.#closing !== null)
         throw new OutcomeUnknownError(
@@ -247,7 +250,6 @@ class AdminConnection {
       });
       this.#wake = null;
     }
-    return this.#frames.shift() as Frame;
   }
 
   #ping(): void {

@@ -68,6 +68,7 @@ export class HistoryKeeper {
     const propose = () => {
       if (!node.isRunning || node.status().leaderId !== node.id) return;
       if (this.history !== null && stored()?.id === this.history.id) return;
+      // This fails if leadership is lost. A node that stops reports why itself.
       this.settle(node, this.history).catch(() => clock.startTimer(RETRY_MS, propose));
     };
     this.#clusterVersion.onRaise(() => clock.defer(propose));

@@ -2,6 +2,7 @@
 
 import { statfs } from 'node:fs/promises';
 import { countsAsLearner } from '../../../generated/vocabulary.ts';
+import { defined } from '../../base/assert.ts';
 import { diskSyncs } from '../system/disk-syncs.ts';
 import type { OpenedNode } from '../thread/opened-node.ts';
 import { clientPortMetrics } from './client-metrics.ts';
@@ -56,7 +57,7 @@ export function chartMetrics(status: MeasuredStatus): readonly Metric[] {
     {
       name: 'raftchart_role',
       help: 'The active state of the chart, and its top-level state as the role.',
-      samples: [[{ role: role.split('.')[0] as string, state: role }, 1]],
+      samples: [[{ role: defined(role.split('.')[0]), state: role }, 1]],
     },
     metric('raftchart_current_term', 'The term of this server.', status.term),
     metric(
@@ -128,6 +129,7 @@ export function diskMetrics(): Metric {
  * available; it is excluded from the size too.
  */
 export async function diskSpaceMetrics(dataDir: string | undefined): Promise<readonly Metric[]> {
+  // A directory that is gone or unreadable must not fail the other metrics.
   const found = dataDir === undefined ? null : await statfs(dataDir).catch(() => null);
   if (found === null) return [];
   const { blocks, bfree, bavail, bsize } = found;

@@ -68,6 +68,7 @@ function limitInProc(): number | undefined {
     const [, soft] = /^Max open files +(\d+)/m.exec(readFileSync('/proc/self/limits', 'latin1')) ?? [];
     return soft === undefined ? undefined : Number(soft);
   } catch {
+    // This system has no /proc.
     return undefined;
   }
 }
@@ -86,6 +87,7 @@ function entriesOf(directory: string): number | undefined {
   try {
     return readdirSync(directory).length;
   } catch {
+    // This system has no such directory, or no descriptor is left to read it.
     return undefined;
   }
 }

@@ -76,6 +76,7 @@ function textOrEmpty(path: string): string {
   try {
     return readFileSync(path, 'utf8');
   } catch {
+    // This system has no cgroups, or this level has no such file.
     return '';
   }
 }

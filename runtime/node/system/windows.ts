@@ -19,7 +19,7 @@ export const directoryFlags = () => (isWindows() ? 'r+' : 'r');
  */
 export function cannotSyncDirectory(cause: unknown): boolean {
   if (!isWindows()) return codeOf(cause) === 'EACCES' && (cause as NodeJS.ErrnoException).syscall === 'open';
-  return ['EACCES', 'EPERM', 'EISDIR', 'EINVAL', 'ENOTSUP'].includes(codeOf(cause) as string);
+  return ['EACCES', 'EPERM', 'EISDIR', 'EINVAL', 'ENOTSUP'].includes(codeOf(cause));
 }
 
 /** As in SQLite: ten pauses that grow by this much, 1.4 s in all. */
@@ -32,7 +32,7 @@ export function despiteScanners<Result>(change: () => Result): Result {
     try {
       return change();
     } catch (cause) {
-      const isInUse = isWindows() && ['EPERM', 'EBUSY', 'EACCES'].includes(codeOf(cause) as string);
+      const isInUse = isWindows() && ['EPERM', 'EBUSY', 'EACCES'].includes(codeOf(cause));
       if (!isInUse || retry > RETRIES) throw cause;
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, retry * RETRY_STEP_MS);
     }

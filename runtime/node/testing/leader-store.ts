@@ -75,10 +75,11 @@ export class LeaderStore implements MapStore {
     const { range, reader } = watch;
     watch.follower?.close();
     const leader = await this.#leader().catch(() => undefined);
+    if (leader === undefined) return;
     // A new leader may not have applied what the reader has already seen.
-    if (!(await leader?.sharedStore.isUpToDate()) || !this.#watches.has(watch)) return;
+    if (!(await leader.sharedStore.isUpToDate()) || !this.#watches.has(watch)) return;
     watch.follower?.close();
-    watch.follower = (leader as RaftNode).sharedStore.follow(range, {
+    watch.follower = leader.sharedStore.follow(range, {
       begin: (_, clock) => reader.begin(undefined, clock),
       pairs: (pairs) => reader.pairs(pairs),
       end: () => reader.end(),

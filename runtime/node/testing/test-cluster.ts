@@ -167,7 +167,7 @@ export class TestCluster {
       dataDir: resolve('/', id),
       clusterToken: 'test',
       peers: Object.fromEntries(this.ids.map((each) => [each, `${hostOf(each)}:2380`])),
-      stateMachine: merged.stateMachine?.(id) as StateMachine,
+      ...(merged.stateMachine && { stateMachine: merged.stateMachine(id) }),
       onLeader: (leaderId) => leaderId === id && this.#store.moveWatches(),
       // The test itself causes the problems with peers.
       onProblem: (problem) => problem.peer ?? (merged.onProblem ?? warnOfProblem)(problem as NodeProblem),

@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, gunzipSync } from 'node:zlib';
+import { defined } from '../../base/assert.ts';
 import { codeOf } from '../../base/value-kinds.ts';
 import { decodeText, TextTooLongError } from './decode-text.ts';
 import { gzipDamage, isGzip, START_BYTES, throwIfPacked, throwIfPackedTwice } from './packed-files.ts';
@@ -73,7 +74,7 @@ async function peekStart(iterator: AsyncIterator<Buffer>): Promise<[Buffer, Asyn
     first.push(value);
     bytes += value.length;
   }
-  const start = first.length === 1 ? (first[0] as Buffer) : Buffer.concat(first);
+  const start = first.length === 1 ? defined(first[0]) : Buffer.concat(first);
   return [start, wholeOf(start, iterator)];
 }
 

@@ -2,6 +2,7 @@
 
 import { constants } from 'node:buffer';
 import { createReadStream } from 'node:fs';
+import { defined } from '../../base/assert.ts';
 import { decodeAs, encodingOf, NotUtf8Error, type TextEncoding, TextTooLongError } from './decode-text.ts';
 import { unpackedChunks } from './read-text-file.ts';
 
@@ -101,7 +102,7 @@ class LineSplitter {
   }
 
   #split(block: Buffer): readonly TextLine[] {
-    const encoding = this.#encoding as TextEncoding;
+    const encoding = defined(this.#encoding);
     try {
       return this.#numbered(decodeAs(encoding, block, this.#number));
     } catch (cause) {

@@ -1,5 +1,6 @@
 /** Application thread: the proxy for the store behind the maps of a node that runs in a worker thread. */
 
+import { defined } from '../../base/assert.ts';
 import type { Abort } from '../../member/abort.ts';
 import type { CallWindows } from '../../member/call-window.ts';
 import { END_OF_LISTING, type UnreadChange } from '../../member/maps/map-changes.ts';
@@ -36,11 +37,11 @@ export class MainStore implements MapStore {
   }
 
   async read(query: KvQuery, abort?: Abort): Promise<KvResult> {
-    return decodeResult(await this.#send('readStore', encodeRequest(query), abort)) as KvResult;
+    return defined(decodeResult(await this.#send('readStore', encodeRequest(query), abort)));
   }
 
   async change(command: KvCommand, abort?: Abort): Promise<KvResult> {
-    return decodeResult(await this.#send('changeStore', encodeRequest(command), abort)) as KvResult;
+    return defined(decodeResult(await this.#send('changeStore', encodeRequest(command), abort)));
   }
 
   follow(range: KeyRange, reader: RangeReader): { close(): void } {

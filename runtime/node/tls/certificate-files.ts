@@ -2,6 +2,7 @@
 
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
+import { defined } from '../../base/assert.ts';
 import { InvalidOptionsError } from '../../base/errors.ts';
 import { codeOf, messageOf } from '../../base/value-kinds.ts';
 import { isShortage } from '../../raft/storage/storage-errors.ts';
@@ -278,7 +279,7 @@ function contentIn({ role, text, path }: PemFile): Explanation {
     return ['it is a certificate signing request', 'Have a CA sign it, and use the result'];
   if (has('PKCS7')) return ['it is in PKCS #7', `Convert it with \`openssl pkcs7 -print_certs -in ${path}\``];
   if (labels.length > 0)
-    return [`it has no ${expected}, but ${aOrAn(labels[0] as string)}`, `Name the file with the ${expected}`];
+    return [`it has no ${expected}, but ${aOrAn(defined(labels[0]))}`, `Name the file with the ${expected}`];
   return [
     `it has no ${expected} in PEM, which begins with -----BEGIN ${expected.toUpperCase()}-----`,
     'Name another file',

@@ -116,7 +116,7 @@ function valuesIn(der: Buffer): DerValue[] {
     if (start > der.length || lengthBytes > 4 || first === 128) throw notAList();
     const end = start + (lengthBytes === 0 ? first : der.readUIntBE(at + 2, lengthBytes));
     if (end > der.length) throw notAList();
-    values.push({ tag: der[at] as number, content: der.subarray(start, end) });
+    values.push({ tag: der.readUInt8(at), content: der.subarray(start, end) });
     at = end;
   }
   return values;

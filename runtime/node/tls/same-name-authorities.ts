@@ -69,6 +69,7 @@ export function isTrusted(socket: TLSSocket, trusted: Certificates, role: Role):
     createSecureContext({ cert: chain.join('') });
     return chain.every((link, depth) => isUsable(link, depth, role) && !isListed(link, trusted));
   } catch {
+    // A chain that is too weak, or cannot be parsed or verified, is not trusted.
     return false;
   }
 }

@@ -123,7 +123,7 @@ export function peekStart(socket: Socket, timeoutMs: number, onStart: (start: Bu
   const onTimeout = () => socket.destroy();
   socket.setTimeout(timeoutMs, onTimeout);
   const peek = () => {
-    const start = socket.read(TLS_START_BYTES) as Buffer | null;
+    const start: Buffer | null = socket.read(TLS_START_BYTES);
     if (start === null) return;
     socket.unshift(start);
     socket.off('readable', peek);

@@ -1,5 +1,6 @@
 /** A bounded queue of trace lines. */
 
+import { defined } from '../../base/assert.ts';
 import type { TraceOutput } from '../../raft/trace/tracing-core.ts';
 
 /** Buffers lines up to a limit. A series is an iterator whose lines are generated lazily, on dequeue. */
@@ -70,7 +71,7 @@ export abstract class QueuedTrace implements TraceOutput {
 
   /** Returns null at the end of a series. */
   #lineAt(position: number): string | null {
-    const next = this.#queue[position] as string | Iterator<string>;
+    const next = defined(this.#queue[position]);
     if (typeof next === 'string') {
       this.#queuedCharacters -= next.length + 1;
       return next;

@@ -142,6 +142,7 @@ export function describeBootstrap(admission: Admission, isForced: boolean): Uint
  * For a server that has no disk to put on a card yet. Earlier builds tell only whether they are successors.
  */
 export async function standingAt(to: Omit<PeerQueryOptions, 'kind'>): Promise<Standing | undefined> {
+  // The query fails if the server is unreachable or rejects it.
   const response = await sendPeerQuery(INITIAL_VOTERS, { ...to, kind: 'transport' }).catch(() => '');
   return asStanding({ founders: '', ...Object(fromJson(response)) });
 }

@@ -1,5 +1,6 @@
 /** Parses and compares server addresses, given as etcd-style URLs or as host:port. */
 
+import { defined } from '../../base/assert.ts';
 import { InvalidOptionsError } from '../../base/errors.ts';
 import type { PeerAddress } from './tcp-transport-options.ts';
 
@@ -25,7 +26,7 @@ export function urlProblem(url: string): string | null {
 export function endpointOf(url: string): Endpoint {
   const [, scheme, bracketed, plain, port] = form.exec(url) as RegExpExecArray;
   // In a URL the % before a network interface is written as %25 (RFC 6874).
-  const host = (bracketed?.replace(/%25(?=.)/, '%') ?? plain) as string;
+  const host = bracketed?.replace(/%25(?=.)/, '%') ?? defined(plain);
   return { host, port: Number(port), ...(scheme?.toLowerCase() === 'https' ? { isTls: true } : {}) };
 }
 

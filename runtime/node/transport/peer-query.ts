@@ -97,12 +97,13 @@ export async function servePeerQuery(
     // The sender would take a larger frame as a sign that this is not a raftchart server.
     return response.length <= MAX_RESPONSE_BYTES ? response : encodeResponse('failed', nothing);
   } catch {
+    // The handler may be the application's, and throw anything. The sender reports the failure.
     return encodeResponse('failed', nothing);
   }
 }
 
 /** False if the response frame rejects its query. */
-export const isAnswered = (response: Uint8Array) => RESULTS[response[4] as number] === 'answered';
+export const isAnswered = (response: Uint8Array) => response[4] === RESULTS.indexOf('answered');
 
 /** Returns the response frame that rejects a query for a TLS-level reason. */
 export const rejectPeerQuery = (rejection: 'tlsRequired' | 'untrustedCertificate') =>

@@ -9,6 +9,7 @@ import type { KnownDisk } from '../../../../generated/admission-vocabulary.ts';
 import type { DiskDescription, RememberedDisk } from '../../../../generated/disk-vocabulary.ts';
 import { messageOf } from '../../../base/value-kinds.ts';
 import { isFullDisk, StorageFailedError } from '../../../raft/storage/storage-errors.ts';
+import type { Unchecked } from '../../base/json.ts';
 import type { Environment } from '../../system/environment.ts';
 import { type FileSystem, isMissing } from '../../system/file-system.ts';
 import { replaceFile, replaceFileSync } from '../../system/replace-file.ts';
@@ -102,7 +103,7 @@ const textOf = (content: DiskFileContent) => `${JSON.stringify(content)}\n`;
 
 function isContent(value: unknown): value is DiskFileContent {
   if (typeof value !== 'object' || value === null) return false;
-  const { diskId, startCount, starts, others } = value as Partial<DiskFileContent>;
+  const { diskId, startCount, starts, others }: Unchecked<DiskFileContent> = value;
   return (
     typeof diskId === 'string' &&
     Number.isSafeInteger(startCount) &&

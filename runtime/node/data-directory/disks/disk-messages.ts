@@ -1,7 +1,7 @@
 /** The JSON query with which a server describes its disk to a peer, and the response. */
 
 import type { DiskDescription, DiskLoss, RememberedDisk } from '../../../../generated/disk-vocabulary.ts';
-import { fromJson, toJson } from '../../base/json.ts';
+import { fromJson, toJson, type Unchecked } from '../../base/json.ts';
 
 export interface DiskQuery {
   readonly ask: 'rememberDisk';
@@ -48,7 +48,7 @@ export function decodeDiskResponse(bytes: Uint8Array): DiskResponse | null {
 
 export function isRememberedDisk(value: unknown): value is RememberedDisk {
   if (typeof value !== 'object' || value === null) return false;
-  const { diskId, start, startCount, currentTerm, heldIndex } = value as Partial<RememberedDisk>;
+  const { diskId, start, startCount, currentTerm, heldIndex }: Unchecked<RememberedDisk> = value;
   return (
     typeof diskId === 'string' &&
     typeof start === 'string' &&
@@ -58,8 +58,8 @@ export function isRememberedDisk(value: unknown): value is RememberedDisk {
 
 function isDescription(value: unknown): value is DiskDescription {
   if (typeof value !== 'object' || value === null) return false;
-  const { diskId, startCount, starts, currentTerm, lastLogIndex, heldIndex } =
-    value as Partial<DiskDescription>;
+  const { diskId, startCount, starts, currentTerm, lastLogIndex, heldIndex }: Unchecked<DiskDescription> =
+    value;
   return (
     typeof diskId === 'string' &&
     Array.isArray(starts) &&

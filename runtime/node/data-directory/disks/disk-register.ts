@@ -128,6 +128,7 @@ export class DiskRegister implements PeerScreening {
     const last = this.#reported.get(peer);
     const isEarly = last !== undefined && this.#clock.nowMs() - last.atMs < REPORT_MS;
     if (this.#own === null || isEarly || last?.heldIndex === this.#status?.lastApplied) return;
+    // The query fails if the peer is unreachable or rejects it.
     const response = await this.#describe(peer, send, false).catch(() => null);
     // Repeat a failed report, even if there is no further progress.
     if (response === null) this.#reported.set(peer, { heldIndex: null, atMs: this.#clock.nowMs() });
@@ -177,6 +178,7 @@ export class DiskRegister implements PeerScreening {
     try {
       return this.#node?.status() ?? null;
     } catch {
+      // The node has not started yet, or has stopped and reported why.
       return null;
     }
   }
@@ -232,6 +234,7 @@ export class DiskRegister implements PeerScreening {
     this.#saving = this.#saving.then(async () => {
       this.#isQueued = false;
       if (own === null) return;
+      // A write that fails, as on a full disk, is repeated.
       await this.#file.write({ ...own, others: this.#memory.content }).catch(() => this.#saveSoon());
     });
     return this.#saving;

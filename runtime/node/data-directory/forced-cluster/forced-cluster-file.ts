@@ -6,6 +6,7 @@
 import { join } from 'node:path';
 import { codeOf, messageOf } from '../../../base/value-kinds.ts';
 import { StorageFailedError } from '../../../raft/storage/storage-errors.ts';
+import type { Unchecked } from '../../base/json.ts';
 import { asHistory, type History } from '../../cluster/history.ts';
 import { type FileSystem, isMissing } from '../../system/file-system.ts';
 import { replaceFileSync } from '../../system/replace-file.ts';
@@ -59,7 +60,7 @@ export function writeForcedCluster(files: FileSystem, dataDir: string, record: F
 
 function isRecord(content: unknown): content is ForcedClusterRecord {
   if (typeof content !== 'object' || content === null) return false;
-  const { name, formerMembers, phase, history } = content as Partial<ForcedClusterRecord>;
+  const { name, formerMembers, phase, history }: Unchecked<ForcedClusterRecord> = content;
   return (
     typeof name === 'string' &&
     Array.isArray(formerMembers) &&

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { codeOf, messageOf } from '../../../base/value-kinds.ts';
 import { StorageFailedError } from '../../../raft/storage/storage-errors.ts';
+import type { Unchecked } from '../../base/json.ts';
 import type { FileSystem } from '../../system/file-system.ts';
 import { replaceFileSync } from '../../system/replace-file.ts';
 
@@ -69,7 +70,7 @@ function writeIdentity(files: FileSystem, dataDir: string, identity: Identity): 
 
 function isIdentityFile(content: unknown): content is IdentityFile {
   if (typeof content !== 'object' || content === null) return false;
-  const { id, founders } = content as Partial<IdentityFile>;
+  const { id, founders }: Unchecked<IdentityFile> = content;
   return (
     typeof id === 'string' && Array.isArray(founders) && founders.every((name) => typeof name === 'string')
   );

@@ -5,6 +5,7 @@
 
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { defined } from '../../../base/assert.ts';
 import { messageOf } from '../../../base/value-kinds.ts';
 import { StorageFailedError } from '../../../raft/storage/storage-errors.ts';
 import { LATEST_CLUSTER_VERSION } from '../../cluster/cluster-version.ts';
@@ -93,7 +94,7 @@ export class VersionFile {
 
   /** Throws StorageFailedError. */
   hold(): void {
-    this.#write({ ...(this.#record as VersionRecord), isHeld: true });
+    this.#write({ ...defined(this.#record), isHeld: true });
   }
 
   /** Null if there is no usable file. */

@@ -1,7 +1,7 @@
 /** The JSON queries and responses with which servers agree on the machine version. */
 
 import type { NodeId } from '../../../../generated/vocabulary.ts';
-import { fromJson, toJson } from '../../base/json.ts';
+import { fromJson, toJson, type Unchecked } from '../../base/json.ts';
 import { WITH_CHANGES } from '../../cluster/cluster-version.ts';
 import { rejectionOf } from '../../transport/peer-query.ts';
 
@@ -44,10 +44,10 @@ export const encodeVersionMessage: (message: VersionQuery | SupportedVersion) =>
 
 /** Returns null for any other kind of query. */
 export function decodeVersionQuery(bytes: Uint8Array): VersionQuery | null {
-  const query = fromJson(bytes) as Partial<VersionQuery> | null | undefined;
-  if (query?.ask === 'machineVersion') return { ask: query.ask };
-  if (query?.ask !== 'raiseMachineVersion' || !Number.isSafeInteger(query.version)) return null;
-  return query as VersionQuery;
+  const { ask, version }: { ask?: unknown; version?: unknown } = fromJson(bytes) ?? {};
+  if (ask === 'machineVersion') return { ask };
+  if (ask !== 'raiseMachineVersion' || typeof version !== 'number') return null;
+  return Number.isSafeInteger(version) ? { ask, version } : null;
 }
 
 /** Parses a peer's response to the version query. Never rejects. */
@@ -87,6 +87,6 @@ const NO_RESPONSE: SupportedVersion = {
 const FIRST_RELEASES: SupportedVersion = { ...NO_RESPONSE, supported: 1 };
 
 function isSupport(value: unknown): value is SupportedVersion {
-  const { supported, clusterVersion, forMs } = (value ?? {}) as Partial<SupportedVersion>;
+  const { supported, clusterVersion, forMs }: Unchecked<SupportedVersion> = value ?? {};
   return [supported, clusterVersion].every(Number.isSafeInteger) && typeof forMs === 'number';
 }

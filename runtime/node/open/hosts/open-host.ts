@@ -8,6 +8,7 @@ import {
   simpleConfiguration,
   type Term,
 } from '../../../../generated/vocabulary.ts';
+import { defined } from '../../../base/assert.ts';
 import type { NodeStoppedError } from '../../../base/errors.ts';
 import { type TypesOf, validateOptions } from '../../../base/option-checks.ts';
 import { definedOptions } from '../../../base/passed-options.ts';
@@ -295,7 +296,7 @@ async function openShared(host: RaftHost, { machines }: OpenHostOptions, clients
   const node = await host.sharedNode();
   await clients?.listen(host, {
     node,
-    cluster: host.clusterId as string,
+    cluster: defined(host.clusterId),
     tables: new TableRelay(() => HostTables.of(host)),
   });
 }

@@ -359,6 +359,7 @@ function isLocal(directory: string): boolean {
   try {
     return LOCAL_FILE_SYSTEMS.has(statfsSync(directory).type);
   } catch {
+    // `statfs` is unsupported, or the directory is unreadable.
     return true;
   }
 }
@@ -449,6 +450,7 @@ function loadSystemCall(): SystemCall | null {
       return koffi.errno() === koffi.os.errno.EAGAIN ? 'held' : 'unknown';
     };
   } catch {
+    // The C library cannot be loaded, or has no `flock`.
     return null;
   }
 }

@@ -3,6 +3,7 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { codeOf } from '../../../base/value-kinds.ts';
+import type { Unchecked } from '../../base/json.ts';
 
 /** Pids are reused, but the combination of pid, boot id and process start time is unique. */
 export interface LockHolder {
@@ -37,7 +38,7 @@ export function holderIn(text: string): LockHolder | null {
     return null;
   }
   if (typeof parsed !== 'object' || parsed === null) return null;
-  const { pid, boot, start, pidNamespace, hasKernelLock, host } = parsed as Record<string, unknown>;
+  const { pid, boot, start, pidNamespace, hasKernelLock, host }: Unchecked<LockHolder> = parsed;
   if (!Number.isInteger(pid) || Number(pid) < 1) return null;
   return {
     pid: Number(pid),
@@ -72,6 +73,7 @@ function ownPidNamespace(): string | null {
   try {
     return readlinkSync('/proc/self') === String(process.pid) ? readlinkSync('/proc/self/ns/pid') : null;
   } catch {
+    // This system has no /proc.
     return null;
   }
 }
@@ -91,6 +93,7 @@ function threadsOf(pid: number): string[] {
   try {
     return readdirSync(`/proc/${pid}/task`);
   } catch {
+    // The process has been reaped meanwhile.
     return [];
   }
 }
@@ -108,6 +111,7 @@ function readSystemFile(path: string): string | null {
   try {
     return readFileSync(path, 'utf8');
   } catch {
+    // This system has no such file, or the process is gone or hidden.
     return null;
   }
 }

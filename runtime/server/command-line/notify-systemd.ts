@@ -15,6 +15,7 @@ export async function notifyServiceManager(state: string): Promise<void> {
   if (path === '') return;
   // Call libc through koffi: Node cannot send datagrams to Unix sockets, and by default systemd ignores
   // messages from a child process such as systemd-notify.
+  // The import fails if that optional package is not installed.
   const koffi = await import('koffi').then(
     (module) => module.default,
     () => null,

@@ -1,5 +1,6 @@
 /** Checks the header of a request, and converts it to the form that Node's HTTP servers use (RFC 9113 §8). */
 import type { IncomingHttpHeaders } from 'node:http';
+import { defined } from '../../base/assert.ts';
 import type { HeaderField } from './hpack/header-field.ts';
 
 /** The only field that usually differs between a client's calls. */
@@ -98,7 +99,7 @@ const isDeadline = ({ name }: HeaderField): boolean => name === DEADLINE;
 function areRepeated(fields: readonly HeaderField[], { fields: known, deadlineAt }: KnownHead): boolean {
   if (fields.length !== known.length) return false;
   for (let at = 0; at < fields.length; at += 1) {
-    const [field, other] = [fields[at] as HeaderField, known[at] as HeaderField];
+    const [field, other] = [defined(fields[at]), defined(known[at])];
     if (field === other) continue;
     if (field.name !== other.name) return false;
     if (at === deadlineAt ? !field.isValid : field.value !== other.value) return false;

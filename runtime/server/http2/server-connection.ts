@@ -1,6 +1,7 @@
 /** The server's side of an HTTP/2 connection: its life cycle, and the client's frames (RFC 9113 §5, §6). */
 
 import type { Duplex } from 'node:stream';
+import { defined } from '../../base/assert.ts';
 import { ByteBudget } from './byte-budget.ts';
 import type { CallPacer, PacedConnection } from './call-pacer.ts';
 import { ConnectionError } from './connection-error.ts';
@@ -577,7 +578,7 @@ class HeaderBlock {
   }
 
   get bytes(): Buffer {
-    return this.#fragments.length === 1 ? (this.#fragments[0] as Buffer) : Buffer.concat(this.#fragments);
+    return this.#fragments.length === 1 ? defined(this.#fragments[0]) : Buffer.concat(this.#fragments);
   }
 }
 

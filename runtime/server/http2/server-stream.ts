@@ -1,6 +1,7 @@
 /** One request and its response (RFC 9113 §5.1). */
 
 import type { Duplex } from 'node:stream';
+import { defined } from '../../base/assert.ts';
 import type { ByteBudget } from './byte-budget.ts';
 import type { ReachedLimit } from './connection-limits.ts';
 import {
@@ -313,7 +314,7 @@ export class ServerStream {
 
   /** Removes and returns up to `maxBytes` bytes of the data that is not sent yet. */
   take(maxBytes: number): Buffer {
-    const chunk = this.#chunks[0] as Chunk;
+    const chunk = defined(this.#chunks[0]);
     const bytes = chunk.bytes.subarray(0, maxBytes);
     chunk.bytes = chunk.bytes.subarray(bytes.length);
     this.#stalledChecks = 0;

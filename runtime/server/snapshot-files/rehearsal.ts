@@ -93,7 +93,7 @@ function temporaryIn(directory: string): string {
   try {
     return mkdtempSync(join(directory, 'raftchart-rehearsal-'));
   } catch (thrown) {
-    throw dataDirError(thrown as Error, directory);
+    throw dataDirError(thrown, directory);
   }
 }
 

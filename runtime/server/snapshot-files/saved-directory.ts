@@ -132,5 +132,5 @@ function explainFailure(thrown: unknown, dataDir: string): unknown {
     );
   }
   const isSystemError = thrown instanceof StorageFailedError || codeOf(thrown) !== '';
-  return isSystemError ? dataDirError(thrown as Error, dataDir) : thrown;
+  return isSystemError ? dataDirError(thrown, dataDir) : thrown;
 }

@@ -4,6 +4,7 @@
  * SHA-256.
  */
 import { closeSync, fstatSync, openSync } from 'node:fs';
+import { defined } from '../../base/assert.ts';
 import { DamagedSnapshotError } from '../../base/errors.ts';
 import { codeOf, messageOf } from '../../base/value-kinds.ts';
 import { zlibChecksum } from '../../node/base/zlib-checksum.ts';
@@ -83,7 +84,7 @@ function readSections(reader: FileReader): MachineState {
     position += section.length;
   }
   sink.finish();
-  return restored[0] as MachineState;
+  return defined(restored[0]);
 }
 
 function openedFile(path: string): number {

@@ -1,6 +1,7 @@
 /** The fast path, which handles small requests and responses without protobuf message objects. */
 
 import { setImmediate as turn } from 'node:timers/promises';
+import { defined } from '../../../base/assert.ts';
 import { callerPrefix } from '../../../store/auth/caller.ts';
 import { onlyKey } from '../../../store/build-requests.ts';
 import type { ByteString } from '../../../store/byte-string.ts';
@@ -202,7 +203,7 @@ export class FastReads {
     const header = this.#backend.headerWriter();
     const { gate } = this.#backend;
     for (let at = start; at < end; at += 1) {
-      const { key, call } = reads[at] as FastRead;
+      const { key, call } = defined(reads[at]);
       if (call.aborted) continue;
       const rejection = gate.authorize(call.client, READ_LOCALLY, onlyKey(key));
       const record = store?.latest(key);

@@ -151,6 +151,7 @@ function unescaped(text: string): string {
   try {
     return JSON.parse(`"${text}"`);
   } catch {
+    // An escape sequence is invalid. A space is not base64, so the caller rejects the text.
     return ' ';
   }
 }

@@ -32,7 +32,7 @@ export function serveTrace(trace: ServedTrace | null, url: string, response: Cal
   if (response.headersSent || response.destroyed) return;
   response.writeHead(200, { 'content-type': 'application/x-ndjson' });
   try {
-    trace.watch(response as StreamSink, text === null ? Number.MAX_SAFE_INTEGER : Number(text));
+    trace.watch(response, text === null ? Number.MAX_SAFE_INTEGER : Number(text));
   } catch (thrown) {
     // The node has stopped, so nothing will be written.
     response.destroy();

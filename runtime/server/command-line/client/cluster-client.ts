@@ -80,7 +80,7 @@ export class ClusterClient {
     return new Promise((resolve, reject) => {
       const servername = serverNameOf(new URL(url).hostname);
       const sent = request(url, { ...this.#tls(), ...options, servername }, (response) => {
-        const content = Readable.toWeb(response) as ReadableStream;
+        const content = Readable.toWeb(response);
         const { statusCode: status = 500 } = response;
         // The Response constructor throws for a status that cannot have a body. The promise turns that into a
         // rejection.

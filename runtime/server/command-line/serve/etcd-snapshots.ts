@@ -18,7 +18,7 @@ export function etcdSnapshots(dataDir: string, log: Logger): ConvertSnapshot {
   const directory = join(dataDir, 'export.tmp');
   const [own, exported] = [join(directory, 'raftchart.db'), join(directory, 'etcd.db')];
   const remove = () => rm(directory, { recursive: true, force: true });
-  // A crash leaves the files behind.
+  // A crash leaves the files behind. If they cannot be removed now, each conversion tries again.
   let previous = remove().catch(() => undefined);
   const convert = async (blobs: () => AsyncIterable<Uint8Array>, signal: AbortSignal) => {
     try {
@@ -38,6 +38,7 @@ export function etcdSnapshots(dataDir: string, log: Logger): ConvertSnapshot {
   };
   return async function* (blobs, signal) {
     const converting = previous.then(() => convert(blobs, signal));
+    // The error is thrown below. The next conversion only waits for its turn.
     previous = converting.then(
       () => undefined,
       () => undefined,

@@ -133,6 +133,7 @@ export function stderrWithoutBlocking(): number {
   try {
     return openSync('/proc/self/fd/2', O_WRONLY | O_APPEND | O_NONBLOCK | O_NOCTTY);
   } catch {
+    // This system has no /proc, or stderr cannot be reopened, as with a socket.
     return STDERR;
   }
 }

@@ -2,8 +2,9 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { membersOf } from '../../../../generated/vocabulary.ts';
+import { defined } from '../../../base/assert.ts';
 import type { RaftNode } from '../../../member/raft-node.ts';
-import { type HistoryKeeper, historyKeepers } from '../../../node/data-directory/history-keeper.ts';
+import { historyKeepers } from '../../../node/data-directory/history-keeper.ts';
 import { addressOfPeer, tlsOfNode } from '../../../node/open/open-node.ts';
 import { standingOf, witnessIn } from '../../../node/transport/earlier-builds.ts';
 import { addressIn } from '../../../node/transport/endpoint.ts';
@@ -28,6 +29,7 @@ export async function untilRemoved(node: RaftNode, token: string, signal: AbortS
     const status = node.status();
     const removal = status.leaderId === null ? await removalOf(status, node, token) : null;
     if (removal !== null) return removal;
+    // Only an abort rejects the delay, and that ends the loop.
     await delay(CHECK_MS, undefined, { signal, ref: false }).catch(() => undefined);
   }
   return await new Promise<never>(() => undefined);
@@ -35,7 +37,7 @@ export async function untilRemoved(node: RaftNode, token: string, signal: AbortS
 
 /** What this server tells another one that asks whether it was removed. */
 export function witnessOf(node: RaftNode): Omit<Witness, 'members'> {
-  const standing = standingOf((historyKeepers.get(node) as HistoryKeeper).admission, null);
+  const standing = standingOf(defined(historyKeepers.get(node)).admission, null);
   return { standing, configurationIndex: node.configurationIndex };
 }
 
@@ -52,7 +54,8 @@ async function removalOf(
     const response = address && (await queryServer(address, { ask: 'members', asWitness: true }, settings));
     return (response && removalIn(response, other.id, node)) ?? Promise.reject(new Error('It is a member.'));
   });
-  // The first confirmation is enough; the other queries may take long to fail.
+  // The first confirmation is enough; the other queries may take long to fail. All of them reject if no peer
+  // is reachable, or none confirms the removal.
   return await Promise.any(rejections).catch(() => null);
 }
 
@@ -61,7 +64,7 @@ function removalIn(response: Uint8Array, from: string, node: RaftNode): Removal 
   const witness = decodeWitness(response);
   const members = witness?.members ?? decodeMembers(response);
   if (members === undefined || members.some(({ nodeId }) => nodeId === node.id)) return undefined;
-  const { admission, exchangesIds } = historyKeepers.get(node) as HistoryKeeper;
+  const { admission, exchangesIds } = defined(historyKeepers.get(node));
   // An earlier release sends only its members. It cannot be a member once ids are exchanged.
   if (witness === undefined && exchangesIds) return undefined;
   const isListed = membersOf(node.status().configuration).some((member) => member === node.id);

@@ -50,6 +50,7 @@ export async function serve(settings: ServeSettings): Promise<void> {
   // A server that is still waiting for its peers has not opened anything that needs closing.
   if (typeof membership === 'string') return void log.info({ event: 'stopped' }, `Stopped: ${membership}`);
   const opening = openServer({ settings, membership, log });
+  // `removal` reports a failure to open. The wait for readiness is aborted when the server stops.
   void opening.then(({ node, ending }) => notifyWhenReady(node, ending.signal, log)).catch(() => undefined);
   const removal = opening.then(({ node, ending }) =>
     untilRemoved(node, membership.clusterToken, ending.signal),

@@ -109,8 +109,8 @@ export function stopText({ message, cause }: NodeStoppedError): string {
 /**
  * The error for a failed access to the data directory. `thrown` is the system error or has it as its cause.
  */
-export function dataDirError(thrown: Error, dataDir: string): RaftError {
-  const cause = isError(thrown.cause) ? thrown.cause : thrown;
+export function dataDirError(thrown: unknown, dataDir: string): RaftError {
+  const cause = isError(thrown) && isError(thrown.cause) ? thrown.cause : thrown;
   const step = storageSteps[codeOf(cause)] ?? 'Correct that, then start again.';
   return new CommandLineError(`Cannot use the data directory ${dataDir}: ${messageOf(cause)}. ${step}`, {
     cause: thrown,

@@ -1,5 +1,6 @@
 /** Parses --initial-cluster: n1=http://a:2380,n2=http://b:2380 */
 
+import { defined } from '../../../base/assert.ts';
 import {
   canonicalHost,
   type Endpoint,
@@ -29,7 +30,7 @@ export function clusterListOf(list: string): ClusterList {
       throw new InvalidValueError(
         `it gives ${address} to both ${other} and ${name}. Give every server its own address`,
       );
-    cluster.set(name, preferredPeerUrl([cluster.get(name) ?? endpoint, endpoint]) as Endpoint);
+    cluster.set(name, defined(preferredPeerUrl([cluster.get(name) ?? endpoint, endpoint])));
     nameOfAddress.set(address, name);
   }
   return cluster;

@@ -12,7 +12,7 @@ export function settingNamed(name: string): string | undefined {
 }
 
 export const isSettingName = (name: string): name is SettingName =>
-  (settingNames as readonly string[]).includes(name);
+  settingNames.some((each) => each === name);
 
 /** Converts RAFTCHART_DATA_DIR to data-dir. */
 export function nameOfVariable(variable: string, prefix: string): string {

@@ -1,4 +1,5 @@
 /** Writes a new bbolt file from sorted entries. Each tree is built bottom-up, one page at a time. */
+import { defined } from '../../../base/assert.ts';
 import {
   BRANCH,
   BUCKET_BYTES,
@@ -75,7 +76,7 @@ class PageWriter {
       const child = this.append(nodePage(kind, group));
       parents.push({ key: group[0]?.key ?? NO_VALUE, value: NO_VALUE, child });
     }
-    return parents.length === 1 ? (parents[0]?.child as number) : this.appendTree(parents, PAGE_KIND.branch);
+    return parents.length === 1 ? defined(parents[0]?.child) : this.appendTree(parents, PAGE_KIND.branch);
   }
 }
 

@@ -1,10 +1,11 @@
 /** `raftchart snapshot export`: converts a snapshot to a file that etcd can restore. */
 import { existsSync } from 'node:fs';
 import { create, toBinary } from '@bufbuild/protobuf';
+import { defined } from '../../../base/assert.ts';
 import { type ByteString, bytesOf } from '../../../store/byte-string.ts';
 import type { KeyVersion } from '../../../store/key-record.ts';
 import type { KeyValueStore } from '../../../store/key-value-store.ts';
-import type { Lease, LeaseTable } from '../../../store/lease-table.ts';
+import type { LeaseTable } from '../../../store/lease-table.ts';
 import type { KeyValue } from '../../../store/results.ts';
 import { keyValueMessage } from '../../api/etcd/watch/watch-translation.ts';
 import { KeyValueSchema } from '../../api/protocol/kv_pb.ts';
@@ -66,7 +67,7 @@ function metaEntries({ compactRevision: revision }: KeyValueStore): Entry[] {
 
 function* leaseEntries(leases: LeaseTable): Generator<Entry> {
   for (const name of leases.namesFrom(FIRST_KEY, leases.count)) {
-    const { id, ttl } = leases.named(name) as Lease;
+    const { id, ttl } = defined(leases.named(name));
     yield [
       int64Bytes(id),
       toBinary(StoredLeaseSchema, create(StoredLeaseSchema, { ID: id, TTL: BigInt(ttl) })),

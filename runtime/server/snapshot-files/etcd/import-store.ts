@@ -1,4 +1,5 @@
 /** Converts the database of etcd to the state of the key-value store. */
+import { defined } from '../../../base/assert.ts';
 import { type ByteString, byteString } from '../../../store/byte-string.ts';
 import type { ListedChange } from '../../../store/change-history.ts';
 import { KeyTable } from '../../../store/key-table.ts';
@@ -145,7 +146,7 @@ function readLeases(database: BoltReader, leases: LeaseTable): void {
 
 /** Returns false if the key has lost its lease. etcd logs an error for such a key, and never expires it. */
 function addKey(builder: StoreBuilder, file: FileReader, key: ByteString, index: ChangeIndex): boolean {
-  const changes = index.changes.get(key) as StoredChange[];
+  const changes = defined(index.changes.get(key));
   const { leases } = builder;
   let before = NO_VERSION;
   let hasLease = true;

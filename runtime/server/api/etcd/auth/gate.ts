@@ -153,6 +153,7 @@ export class Gate {
   }
 
   #attempt(): Promise<boolean> {
+    // This fails without a quorum. A node that stops reports why itself.
     return this.#dependencies.confirm(AbortSignal.timeout(ATTEMPT_MS)).then(
       () => true,
       () => false,

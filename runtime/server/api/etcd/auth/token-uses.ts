@@ -32,6 +32,7 @@ export class TokenUses {
     try {
       return statSync(this.#pathOf(token), { throwIfNoEntry: false })?.mtimeMs ?? 0;
     } catch {
+      // An unreadable file counts as no use, so the token can only expire earlier.
       return 0;
     }
   }
@@ -46,6 +47,7 @@ export class TokenUses {
 
   /** Persists a use of the token. Never rejects. */
   save(token: string, nowMs: number): Promise<void> {
+    // If the disk is full or fails, the token can only expire earlier after a restart.
     this.#last = this.#last.then(() => this.#write(this.#pathOf(token), nowMs)).catch(() => undefined);
     return this.#last;
   }
@@ -58,6 +60,7 @@ export class TokenUses {
 
   async #removeExpired(nowMs: number): Promise<void> {
     // Do not create parent directories: that would recreate a data directory that was just deleted.
+    // This fails if the directory exists. `readdir` fails too if there is another cause.
     await mkdir(this.#directory, { mode: 0o700 }).catch(() => undefined);
     for (const name of await readdir(this.#directory)) {
       const path = join(this.#directory, name);

@@ -35,7 +35,8 @@ export async function announce(
       if (!isSame) await node.propose(command);
       return;
     } catch {
-      // There is no leader at the moment. Try again.
+      // There is no leader at the moment, or the node has stopped and reported why. Only an abort rejects the
+      // delay, and that ends the loop.
       await delay(RETRY_MS, undefined, { signal, ref: false }).catch(() => undefined);
     }
   }

@@ -64,6 +64,7 @@ export class BackgroundHash {
       const { hashRevision, compactRevision, hash } = result;
       return { revision: hashRevision, compactRevision, hash };
     } catch {
+      // The revision is compacted or not applied yet, or the node has stopped and reported why.
       return undefined;
     }
   }

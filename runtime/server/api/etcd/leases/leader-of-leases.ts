@@ -1,4 +1,5 @@
 /** Sends lease queries to the leader, which is either this server or a peer. */
+import { defined, rethrowIfBroken } from '../../../../base/assert.ts';
 import { decodeLeaseTimes, encodePeerQuery, type LeaseQuery } from '../../peers/peer-queries.ts';
 import { type BackendClient, unlessAborted } from '../backend-client.ts';
 import type { EtcdBackend, ServedLeases } from '../etcd-backend.ts';
@@ -53,7 +54,7 @@ class LeaseLeader {
 
   async #queryRemainingTimes(ids: readonly bigint[]): Promise<readonly number[]> {
     const ask = 'remainingTime';
-    const times = [...(await this.#query({ ask, id: ids[0] as bigint, moreIds: ids.slice(1) }))];
+    const times = [...(await this.#query({ ask, id: defined(ids[0]), moreIds: ids.slice(1) }))];
     for (let start = times.length; start < ids.length; start += MAX_SINGLE_QUERIES) {
       const singles = ids.slice(start, start + MAX_SINGLE_QUERIES).map((id) => this.#query({ ask, id }));
       times.push(...(await Promise.all(singles)).flat());
@@ -67,6 +68,7 @@ class LeaseLeader {
       const { signal } = this.#leaderChange;
       const times = await queryOnce(this.#backend, query);
       if (times !== undefined) return times;
+      // A new leader aborts the pause.
       await pause(RETRY_MS, signal).catch(() => undefined);
     }
     throw etcdError(this.#backend.status().leaderId === null ? 'noLeader' : 'timeout');
@@ -76,6 +78,7 @@ class LeaseLeader {
 async function queryOnce(backend: BackendClient, query: LeaseQuery): Promise<readonly number[] | undefined> {
   const { leaderId, memberId } = backend.status();
   if (leaderId === memberId) return leaseTimes(backend.requireLeases(), query);
+  // This fails if the leader is unknown or unreachable. The caller retries.
   const result = await backend.askLeader(encodePeerQuery(query)).catch(() => undefined);
   return result === undefined ? undefined : decodeLeaseTimes(result);
 }
@@ -90,7 +93,8 @@ export async function leaseTimes(
     const ids = [query.id, ...(query.moreIds ?? [])];
     const times = await Promise.all(ids.map((id) => leases?.remainingMs(id)));
     return times.every((time) => time !== undefined) ? times : undefined;
-  } catch {
+  } catch (cause) {
+    rethrowIfBroken(cause);
     // The leader has no quorum at the moment. The query is safe to retry.
     return undefined;
   }

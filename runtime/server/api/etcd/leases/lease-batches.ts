@@ -38,6 +38,7 @@ export class LeaseBatches {
       if (this.#next?.ids === ids) this.#next = undefined;
       return this.#send(ids);
     });
+    // The callers of `add` get the error. The next batch only waits for its turn.
     this.#previous = times.catch(() => undefined);
     return { ids, times };
   }

@@ -1,3 +1,5 @@
+import { defined } from '../../../../base/assert.ts';
+
 /** Maximum number of concurrent requests per stream. */
 const MAX_OPEN = 1000;
 
@@ -24,10 +26,11 @@ export async function* respondInOrder<Request, Response>(
               next,
               ...(first === undefined ? [] : [first.then(() => 'answered' as const)]),
             ]);
-      if (event === 'answered') yield await (open.shift() as Promise<Response>);
+      if (event === 'answered') yield await defined(open.shift());
       else if (event.done === true) next = undefined;
       else {
         const responding = result(event.value);
+        // The error is thrown when it is the turn of this response.
         responding.catch(() => undefined);
         open.push(responding);
         next = iterator.next();

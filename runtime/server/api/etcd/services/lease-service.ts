@@ -52,6 +52,7 @@ export class LeaseService {
    * them fail.
    */
   async leaseRevoke({ ID: id }: rpc.LeaseRevokeRequest, call: Call): Promise<rpc.LeaseRevokeResponse> {
+    // A keepalive's error goes to its own stream.
     await this.#keepAlives.get(id)?.catch(() => undefined);
     const request = { kind: 'revokeLease', id, expiryToken: 0 } as const;
     const { revision } = await this.#backend.ask('done', request, call);

@@ -2,6 +2,7 @@
  * Shares the event loop among watch streams. One put can produce events for thousands of streams, so the work
  * runs in time slices, between which heartbeats and other calls are served.
  */
+import { defined } from '../../../../base/assert.ts';
 import { WorkMeter } from '../../../../store/work-meter.ts';
 
 /** About 5 ms of work. */
@@ -33,7 +34,7 @@ export class WorkTurns {
     const jobs = this.#waiting;
     this.#waiting = [];
     let done = 0;
-    while (done < jobs.length && !this.meter.isSpent) (jobs[done++] as Job)();
+    while (done < jobs.length && !this.meter.isSpent) defined(jobs[done++])();
     if (done < jobs.length) this.#waiting = [...jobs.slice(done), ...this.#waiting];
     this.#schedule();
   }

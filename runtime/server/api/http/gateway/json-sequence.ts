@@ -23,7 +23,7 @@ export async function* objectsIn(request: CallRequest, maxBytes: number): AsyncG
   // Without `destroyOnReturn: false`, the iterator would close the connection if the response ends before the
   // request.
   for await (const chunk of request.iterator({ destroyOnReturn: false })) {
-    yield* splitter.add(decoder.write(chunk as Buffer));
+    yield* splitter.add(decoder.write(chunk));
     if (splitter.rest.length > maxBytes) throw etcdError('requestTooLarge');
   }
   if (splitter.rest.trim() !== '') yield splitter.rest;

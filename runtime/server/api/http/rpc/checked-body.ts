@@ -12,6 +12,7 @@ import {
   createContextKey,
   type Interceptor,
 } from '@connectrpc/connect';
+import { defined } from '../../../../base/assert.ts';
 import { etcdError } from '../../etcd/etcd-errors.ts';
 import { type CallRequest, hold } from '../call.ts';
 import { readRequest } from '../json-request.ts';
@@ -68,7 +69,7 @@ export async function* checkedBody(
   if ('stream' in request && !request.stream.hasRequest)
     throw new ConnectError('the request is incomplete', Code.Canceled);
   if (held.length === 0) return;
-  const body = held.length === 1 ? (held[0] as Uint8Array) : Buffer.concat(held);
+  const body = held.length === 1 ? defined(held[0]) : Buffer.concat(held);
   await turnAfterCopy(bytes);
   const isCompressed = isEnveloped
     ? ((body[0] as number) & COMPRESSED) !== 0

@@ -11,6 +11,7 @@ import {
   toBinary,
 } from '@bufbuild/protobuf';
 import { Code, ConnectError } from '@connectrpc/connect';
+import { defined } from '../../../../base/assert.ts';
 import { backgroundClock } from '../../../../node/system/system-clock.ts';
 import type { Clock, RunningTimer } from '../../../../raft/clock/clock.ts';
 import { MAX_TIMER_MS } from '../../../../raft/option-ranges.ts';
@@ -110,8 +111,9 @@ function methodOf<Request extends DescMessage, Response extends DescMessage>(
  * library.
  */
 function timeoutMsOf(header: string): number {
-  if (!TIMEOUT.test(header)) return 0;
-  return Number.parseInt(header, 10) * (MS_PER_UNIT[header.slice(-1)] as number);
+  const unitMs = MS_PER_UNIT[header.slice(-1)];
+  if (unitMs === undefined || !TIMEOUT.test(header)) return 0;
+  return Number.parseInt(header, 10) * unitMs;
 }
 
 /** Larger messages go to the Connect handler, which yields to the event loop between copying and parsing. */
@@ -228,6 +230,7 @@ class DirectCall implements StreamReceiver, FastCall, LimitedCall {
     try {
       call = this.#options.method(body.subarray(PREFIX_BYTES));
     } catch {
+      // The message cannot be decoded. The Connect handler reports that.
       return this.#passOnAll();
     }
     void this.#respond(call);
@@ -260,7 +263,7 @@ class DirectCall implements StreamReceiver, FastCall, LimitedCall {
   }
 
   handOver(): void {
-    this.#callMethod(this.#body() as Buffer);
+    this.#callMethod(defined(this.#body()));
   }
 
   fail(thrown: unknown): void {

@@ -77,6 +77,7 @@ export class ServerCounters {
     if (!this.history.isDue(timeMs)) return;
     this.history.noteValues(this.#isStoreFull, timeMs);
     if (this.history.values.length === 0) return;
+    // If the store cannot be read now, the last value stays.
     hasNoSpace(this.#node).then(
       (isFull) => {
         this.#isStoreFull = isFull;

@@ -3,6 +3,7 @@
  * what happened before it was opened. Served at `/metrics?history`.
  */
 
+import { defined } from '../../../../base/assert.ts';
 import { estimateP99Ms, Histogram, type HistogramBuckets } from '../../../../base/histogram.ts';
 import { diskSyncs } from '../../../../node/system/disk-syncs.ts';
 import type { ServedNodeStatus } from '../../etcd/etcd-backend.ts';
@@ -65,7 +66,7 @@ export class ServerHistory {
   /** Records the role if it has changed. Call it frequently. */
   noteRole({ role, term, leaderId, members }: ServedNodeStatus, timeMs: number): void {
     const now = {
-      role: role.split('.')[0] as string,
+      role: defined(role.split('.')[0]),
       term,
       leaderId: leaderId?.toString(16) ?? null,
       unreachable: members.filter(({ isReachable }) => !isReachable).map(({ id }) => id.toString(16)),

@@ -1,6 +1,6 @@
 /** Builders for store requests. Omitted fields have etcd's defaults. */
 
-import type { ByteString } from './byte-string.ts';
+import { type ByteString, EMPTY_KEY } from './byte-string.ts';
 import type {
   CallRequest,
   Comparison,
@@ -15,7 +15,7 @@ import type {
 const nothing = new Uint8Array(0);
 
 export function onlyKey(key: ByteString): KeyRange {
-  return { key, rangeEnd: '' as ByteString };
+  return { key, rangeEnd: EMPTY_KEY };
 }
 
 export function put(key: ByteString, value: Uint8Array): PutRequest {

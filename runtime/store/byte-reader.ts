@@ -1,5 +1,5 @@
 /** Decodes commands and results. Never throws: invalid input makes {@link ByteReader.isValid} false. */
-import { type ByteString, byteString, isByteString } from './byte-string.ts';
+import { type ByteString, byteString, EMPTY_KEY, isByteString } from './byte-string.ts';
 
 const EMPTY = new Uint8Array(0);
 const scratch = new DataView(new ArrayBuffer(8));
@@ -9,7 +9,7 @@ export class ByteReader {
   #offset = 0;
   #isValid = true;
   /** A transaction usually names its key several times. */
-  #lastKey = '' as ByteString;
+  #lastKey = EMPTY_KEY;
 
   constructor(bytes: Uint8Array) {
     this.#bytes = bytes;
@@ -56,7 +56,7 @@ export class ByteReader {
   key(): ByteString {
     const length = this.length();
     const start = this.#offset;
-    if (length === 0 || !this.#take(length)) return '' as ByteString;
+    if (length === 0 || !this.#take(length)) return EMPTY_KEY;
     if (!isByteString(this.#bytes, start, this.#offset, this.#lastKey))
       this.#lastKey = byteString(this.#bytes, start, this.#offset);
     return this.#lastKey;

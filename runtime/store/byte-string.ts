@@ -9,6 +9,9 @@ declare const brand: unique symbol;
  */
 export type ByteString = string & { readonly [brand]: 'ByteString' };
 
+/** Sorts before all other keys. */
+export const EMPTY_KEY = '' as ByteString;
+
 /** Engines limit the number of arguments per call. */
 const CHUNK_BYTES = 1024;
 
@@ -29,6 +32,11 @@ export function isByteString(bytes: Uint8Array, start: number, end: number, text
   // Backwards, because keys often have a common prefix.
   for (let i = text.length - 1; i >= 0; i--) if (bytes[start + i] !== text.charCodeAt(i)) return false;
   return true;
+}
+
+/** The smallest key that sorts after `key`. */
+export function keyAfter(key: ByteString): ByteString {
+  return `${key}\0` as ByteString;
 }
 
 /** Writes the bytes of `text` into `target` at `offset`. `target` must be large enough. */

@@ -1,6 +1,7 @@
 /** The history of which keys changed at which revision, used by compactions and watchers. */
 
-import type { ByteString } from './byte-string.ts';
+import { defined } from '../base/assert.ts';
+import { type ByteString, EMPTY_KEY } from './byte-string.ts';
 import type { KeyRecord } from './key-record.ts';
 
 const BLOCK_CHANGES = 1024;
@@ -65,12 +66,12 @@ export class ChangeHistory {
     if (blocks.length === 0 || length > 0) blocks.unshift(compacted);
     this.#blocks = blocks;
     for (const [at, block] of blocks.entries()) block.next = blocks[at + 1];
-    this.#next = new ChangeCursor(blocks[0] as ChangeBlock, length);
+    this.#next = new ChangeCursor(defined(blocks[0]), length);
   }
 
   /** Records a change. The version that it replaces, if any, must already be `record.older`. */
   add(record: KeyRecord, revision: number, isDeletion: boolean): void {
-    let block = this.#blocks.at(-1) as ChangeBlock;
+    let block = defined(this.#blocks.at(-1));
     if (block.keys.length >= BLOCK_CHANGES) {
       block.next = newChangeBlock(revision, true);
       block = block.next;
@@ -98,7 +99,7 @@ export class ChangeHistory {
       else high = middle;
     }
     // The previous block may end with changes of this revision.
-    const cursor = new ChangeCursor(this.#blocks[Math.max(0, low - 1)] as ChangeBlock);
+    const cursor = new ChangeCursor(defined(this.#blocks[Math.max(0, low - 1)]));
     cursor.skipBefore(revision);
     return cursor;
   }
@@ -185,7 +186,7 @@ export function reorderChanges(block: ChangeBlock, revision: number, list: reado
     one.key < other.key ? -1 : +(one.key > other.key),
   );
   for (const [from, { change, to }] of inKeyOrder.entries()) {
-    const key = keys[from] as ByteString;
+    const key = defined(keys[from]);
     const moved = numbers.subarray(CHANGE_NUMBERS * from, CHANGE_NUMBERS * (from + 1));
     if (key !== change.key || moved[0] !== (change.isDeletion ? -revision : revision)) return false;
     block.keys[to] = key;
@@ -202,7 +203,7 @@ function ensureSorted(block: ChangeBlock): void {
   const { keys, numbers } = block;
   const order = keys.map((_, at) => at);
   order.sort((one, other) => revisionAt(block, one) - revisionAt(block, other));
-  block.keys = order.map((at) => keys[at] as ByteString);
+  block.keys = order.map((at) => defined(keys[at]));
   block.numbers = new Float64Array(numbers.length);
   for (const [to, at] of order.entries()) {
     block.numbers[CHANGE_NUMBERS * to] = numbers[CHANGE_NUMBERS * at] as number;
@@ -231,7 +232,7 @@ export class ListedRevisions {
   /** Ascending, and none is before the compacted revision. */
   #revisions: number[];
   #lastRevision = 0;
-  #lastKey = '' as ByteString;
+  #lastKey = EMPTY_KEY;
 
   constructor(revisions: number[] = []) {
     this.#revisions = revisions;

@@ -1,5 +1,7 @@
 /** Values that have been spilled from memory to a file. */
+
 import type { Checksum } from '../../generated/messages/byte-reader.ts';
+import { defined } from '../base/assert.ts';
 import { messageOf } from '../base/value-kinds.ts';
 import { StorageFailedError } from '../raft/storage/storage-errors.ts';
 
@@ -47,7 +49,7 @@ export class DiskValues {
 
   /** The position of the next block. */
   get byteLength(): number {
-    return this.#starts.at(-1) as number;
+    return defined(this.#starts.at(-1));
   }
 
   /**
@@ -59,6 +61,7 @@ export class DiskValues {
       this.#file ??= this.#files.create();
       await this.#file.append(bytes);
     } catch {
+      // The disk is full or has failed. The values stay in memory.
       return false;
     }
     this.#add(bytes, ends);
@@ -71,6 +74,7 @@ export class DiskValues {
       this.#file ??= this.#files.create();
       this.#file.appendSync(bytes);
     } catch {
+      // The disk is full or has failed. The values stay in memory.
       return false;
     }
     this.#add(bytes, ends);
@@ -118,8 +122,8 @@ export class DiskValues {
 
   #readBlock(position: number): void {
     const at = this.#blockWith(position);
-    const start = this.#starts[at] as number;
-    const byteLength = (this.#starts[at + 1] as number) - start;
+    const start = defined(this.#starts[at]);
+    const byteLength = defined(this.#starts[at + 1]) - start;
     const block = this.#readFile(start, byteLength);
     if (block.length < byteLength || this.#checksum(block, 0, byteLength) !== this.#checksums[at])
       throw failure('its bytes have changed');
@@ -128,8 +132,9 @@ export class DiskValues {
   }
 
   #readFile(start: number, byteLength: number): Uint8Array {
+    const file = defined(this.#file);
     try {
-      return (this.#file as ValueFile).read(start, byteLength);
+      return file.read(start, byteLength);
     } catch (cause) {
       throw failure(messageOf(cause), cause);
     }

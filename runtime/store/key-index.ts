@@ -1,4 +1,5 @@
 /** Finds the row of a key. */
+import { defined } from '../base/assert.ts';
 import type { ByteString } from './byte-string.ts';
 
 /** The top bits of a hash select one of several tables, so that a resize blocks the server only briefly. */
@@ -48,7 +49,7 @@ export class KeyIndex {
   /** The key must exist, and still be in its row. */
   delete(key: ByteString): void {
     const hash = this.#hashOf(key);
-    const table = this.#tables[tableOf(hash)] as Int32Array;
+    const table = defined(this.#tables[tableOf(hash)]);
     const mask = table.length - 1;
     let hole = this.#find(table, key, hash);
     // A search ends at an empty slot, so later entries move into the hole unless they belong after it.

@@ -3,6 +3,7 @@
  * values, and with an object per key that takes three times as long.
  */
 
+import { defined } from '../base/assert.ts';
 import type { ByteString } from './byte-string.ts';
 import type { DiskValues } from './disk-values.ts';
 import { KeyIndex } from './key-index.ts';
@@ -95,7 +96,7 @@ export class KeyRecords {
   /** Adds a new key, without a version. */
   add(key: ByteString): KeyRecord {
     if (this.#withRoom.length === 0) this.#withRoom.push(this.#blocks.length);
-    const index = this.#withRoom.at(-1) as number;
+    const index = defined(this.#withRoom.at(-1));
     this.#blocks[index] ??= new Block();
     const block = this.#blocks[index];
     const at = block.keys.indexOf(undefined, block.firstFree);
@@ -112,7 +113,7 @@ export class KeyRecords {
   remove({ key, row }: KeyRecord): void {
     this.#rows.delete(key);
     const index = Math.floor(row / BLOCK_ROWS);
-    const block = this.#blocks[index] as Block;
+    const block = defined(this.#blocks[index]);
     const at = row % BLOCK_ROWS;
     block.keys[at] = undefined;
     block.doubles.fill(0, at * ROW_DOUBLES, (at + 1) * ROW_DOUBLES);
@@ -139,6 +140,7 @@ export class KeyRecord implements KeyVersion {
   constructor(block: Block, row: number) {
     this.#block = block;
     this.#at = row % BLOCK_ROWS;
+    // Not an assertion: the arena also looks at free rows, which have no key, and reads only their chunk.
     this.key = block.keys[this.#at] as ByteString;
     this.row = row;
   }

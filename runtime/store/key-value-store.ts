@@ -3,7 +3,8 @@
  * compaction.
  */
 
-import type { ByteString } from './byte-string.ts';
+import { defined } from '../base/assert.ts';
+import { type ByteString, keyAfter } from './byte-string.ts';
 import type { ChangeCursor, ChangeHistory, ListedRevisions } from './change-history.ts';
 import type { KeyRecord, KeyRecords, KeyVersion } from './key-record.ts';
 import type { LeaseTable } from './lease-table.ts';
@@ -143,8 +144,8 @@ export class KeyValueStore {
   /** Deletes consecutive existing keys; at least one. */
   deleteKeys(keys: readonly ByteString[]): void {
     const revision = this.#writeRevision();
-    for (const key of keys) this.#markDeleted(this.#records.get(key) as KeyRecord, revision);
-    this.#live.remove(keys[0] as ByteString, `${keys.at(-1)}\0` as ByteString);
+    for (const key of keys) this.#markDeleted(defined(this.#records.get(key)), revision);
+    this.#live.remove(defined(keys[0]), keyAfter(defined(keys.at(-1))));
   }
 
   /** The number of existing keys in a range. */
@@ -174,7 +175,7 @@ export class KeyValueStore {
   /** The first `limit` pairs of a range, at the current revision. */
   pairs(range: KeyRange, limit?: number, hasValues = true): KeyValue[] {
     return this.liveKeys(range, limit).map((key) =>
-      this.pair(key, this.#records.get(key) as KeyRecord, hasValues),
+      this.pair(key, defined(this.#records.get(key)), hasValues),
     );
   }
 
@@ -314,7 +315,7 @@ export class KeyValueStore {
 
   /** Like {@link keysFrom}, but returns records and has no end. */
   recordsFrom(from: ByteString, limit: number): KeyRecord[] {
-    return this.keysFrom(from, undefined, limit).map((key) => this.#records.get(key) as KeyRecord);
+    return this.keysFrom(from, undefined, limit).map((key) => defined(this.#records.get(key)));
   }
 
   /** The version of a key at a revision; undefined if the key did not exist then. */
@@ -394,7 +395,7 @@ export class KeyValueStore {
   }
 
   #forgetDeletion(key: ByteString): void {
-    this.#deleted.remove(key, `${key}\0` as ByteString);
+    this.#deleted.remove(key, keyAfter(key));
     this.#deletedKeyBytes = Math.max(0, this.#deletedKeyBytes - key.length - KEY_BYTES - VERSION_BYTES);
   }
 

@@ -1,8 +1,8 @@
 /** Executes lease requests. */
 
-import type { ByteString } from './byte-string.ts';
+import { defined } from '../base/assert.ts';
+import { EMPTY_KEY } from './byte-string.ts';
 import type { KeyValueStore } from './key-value-store.ts';
-import type { Lease } from './lease-table.ts';
 import type {
   LeaseCommand,
   LeaseQuery,
@@ -20,8 +20,6 @@ export const ITEMS_PER_PAGE = 5000;
 const KEYS_AT_A_TIME = 128;
 /** The cost, in WorkMeter units, of finding a key, detaching it from its lease and deleting it. */
 const UNITS_PER_KEY = 4;
-
-const nothing = '' as ByteString;
 
 export function executeLeaseRequest(store: KeyValueStore, request: LeaseCommand | LeaseQuery): KvResult {
   const { leases, revision } = store;
@@ -61,8 +59,8 @@ function revoke(store: KeyValueStore, request: RevokeLeaseRequest): KvResult {
   const refusal = checkRevocation(store, request);
   if (refusal !== undefined) return { kind: 'refused', refusal };
   store.begin();
-  const lease = store.leases.get(request.id) as Lease;
-  for (const key of lease.keys?.slice(nothing, undefined) ?? []) store.deleteKeys([key]);
+  const lease = defined(store.leases.get(request.id));
+  for (const key of lease.keys?.slice(EMPTY_KEY, undefined) ?? []) store.deleteKeys([key]);
   store.leases.remove(lease);
   return { kind: 'done', revision: store.revision };
 }
@@ -74,9 +72,9 @@ export function* writeRevocation(
 ): Steps<Rejection | undefined> {
   const rejection = checkRevocation(store, request);
   if (rejection !== undefined) return rejection;
-  const lease = store.leases.get(request.id) as Lease;
+  const lease = defined(store.leases.get(request.id));
   for (;;) {
-    const keys = lease.keys?.slice(nothing, undefined, KEYS_AT_A_TIME) ?? [];
+    const keys = lease.keys?.slice(EMPTY_KEY, undefined, KEYS_AT_A_TIME) ?? [];
     if (keys.length === 0) break;
     if (meter.isSpent) yield;
     meter.countItems(keys.length * UNITS_PER_KEY);
@@ -90,13 +88,13 @@ export function* writeRevocation(
 function readLease({ leases, readView }: KeyValueStore, { id, withKeys, from }: LeaseRequest): KvResult {
   const lease = leases.get(id);
   const keys = withKeys ? (lease?.keys?.slice(from, undefined, ITEMS_PER_PAGE + 1) ?? []) : [];
-  const next = keys.length > ITEMS_PER_PAGE ? (keys.pop() as ByteString) : nothing;
+  const next = keys.length > ITEMS_PER_PAGE ? defined(keys.pop()) : EMPTY_KEY;
   return { kind: 'lease', revision: readView.revision, ttl: lease?.ttl ?? 0, keys, next };
 }
 
 function readLeases({ leases, readView }: KeyValueStore, { from }: LeasesRequest): KvResult {
   const names = leases.namesFrom(from, ITEMS_PER_PAGE + 1);
-  const next = names.length > ITEMS_PER_PAGE ? (names.pop() as ByteString) : nothing;
-  const ids = names.map((name) => (leases.named(name) as Lease).id);
+  const next = names.length > ITEMS_PER_PAGE ? defined(names.pop()) : EMPTY_KEY;
+  const ids = names.map((name) => defined(leases.named(name)).id);
   return { kind: 'leases', revision: readView.revision, ids, next };
 }

@@ -1,6 +1,7 @@
 /** The leases of a store, and the keys that are attached to them. */
 
-import { type ByteString, byteString } from './byte-string.ts';
+import { defined } from '../base/assert.ts';
+import { type ByteString, byteString, EMPTY_KEY, keyAfter } from './byte-string.ts';
 import { KeyTable } from './key-table.ts';
 import { mergeKeys, OrderedKeys } from './ordered-keys.ts';
 
@@ -97,7 +98,7 @@ export class LeaseTable {
     for (const held of this.#held) held.keep(name, lease);
     this.#leaseCount -= 1;
     this.#leases.delete(name);
-    this.#names.remove(name, `${name}\0` as ByteString);
+    this.#names.remove(name, keyAfter(name));
     this.observer?.onRevoked(lease);
   }
 
@@ -110,19 +111,19 @@ export class LeaseTable {
 
   /** The number of keys that are attached to a lease. */
   keyCount(id: bigint): number {
-    return this.get(id)?.keys?.count('' as ByteString, undefined) ?? 0;
+    return this.get(id)?.keys?.count(EMPTY_KEY, undefined) ?? 0;
   }
 
   /** Attaches a key, which has no lease, to a lease that exists. */
   attach(key: ByteString, id: bigint): void {
-    const lease = this.get(id) as Lease;
+    const lease = defined(this.get(id));
     lease.keys ??= new OrderedKeys();
     lease.keys.insert(key);
   }
 
   /** Detaches a key from its lease. */
   detach(key: ByteString, id: bigint): void {
-    this.get(id)?.keys?.remove(key, `${key}\0` as ByteString);
+    this.get(id)?.keys?.remove(key, keyAfter(key));
   }
 
   /** Pins the current leases for a snapshot, until {@link release}. */
@@ -154,7 +155,7 @@ export class HeldLeases {
   readonly #revoked = new Map<ByteString, Lease>();
   readonly #revokedNames = new OrderedKeys();
   /** The first lease name (see `leaseName`) that the snapshot has not read yet. */
-  #next = '' as ByteString;
+  #next = EMPTY_KEY;
 
   constructor(table: LeaseTable, lastGrant: number) {
     this.expiryToken = table.expiryToken;
@@ -178,7 +179,7 @@ export class HeldLeases {
     const names = mergeKeys(present, this.#revokedNames.slice(this.#next, undefined, limit), limit);
     const last = names.at(-1);
     if (last === undefined) return undefined;
-    this.#next = `${last}\0` as ByteString;
+    this.#next = keyAfter(last);
     // A lease that was revoked and granted again appears twice in `names`.
     return [...new Set(names)].map((name) => this.#leaseOf(name)).filter((lease) => lease !== undefined);
   }

@@ -3,6 +3,7 @@
  * values that were overwritten during one period, in key order, which is the order in which snapshots and
  * queries read them.
  */
+import { defined } from '../base/assert.ts';
 import type { ByteString } from './byte-string.ts';
 import type { ChangeCursor } from './change-history.ts';
 import {
@@ -81,8 +82,7 @@ export class OlderValueMover {
     const writer = new OlderValueWriter(this.#values, this.#disk);
     let isWritten = true;
     for (const at of comparator) {
-      for (const row of rows[at] as readonly number[])
-        if (isWritten && writer.add(row)) isWritten = await writer.flush();
+      for (const row of defined(rows[at])) if (isWritten && writer.add(row)) isWritten = await writer.flush();
     }
     isWritten = isWritten && (await writer.flush());
     writer.end();

@@ -1,5 +1,7 @@
 /** Writes the values of old versions to files, and frees their memory. */
+
 import type { Checksum } from '../../generated/messages/byte-reader.ts';
+import { defined } from '../base/assert.ts';
 import { DiskValues, type ValueFiles } from './disk-values.ts';
 import type { OlderVersions } from './older-versions.ts';
 import type { ValueArena } from './value-arena.ts';
@@ -88,7 +90,7 @@ export class OlderValueWriter {
     const { arena } = this.#values;
     if (isWritten) {
       for (const [at, row] of this.#rows.entries())
-        arena.moveToDisk(row, this.#disk, start + (this.#offsets[at] as number));
+        arena.moveToDisk(row, this.#disk, start + defined(this.#offsets[at]));
     }
     this.#ends = [];
     this.#rows = [];

@@ -2,6 +2,7 @@
  * The old versions of all keys, as rows in typed arrays. An object per version would take twice the memory,
  * and the garbage collector would have to scan and copy them all.
  */
+import { defined } from '../base/assert.ts';
 import { DiskValues } from './disk-values.ts';
 import type { KeyRecord, KeyVersion, StoredValue, ValueLocation } from './key-record.ts';
 
@@ -61,7 +62,7 @@ export class OlderVersions {
     this.#lastRow += 1;
     const row = this.#lastRow;
     const at = row % BLOCK_ROWS;
-    const block = at === 0 || row === 1 ? this.#beginBlock() : (this.#blocks.at(-1) as Block);
+    const block = at === 0 || row === 1 ? this.#beginBlock() : defined(this.#blocks.at(-1));
     const { doubles, integers, chunks } = block;
     const start = at * ROW_DOUBLES;
     doubles[start + MOD_REVISION] = record.modRevision;
@@ -106,7 +107,7 @@ export class OlderVersions {
   remove(row: number): KeyVersion | undefined {
     const version = this.read(row);
     if (version === undefined) return undefined;
-    const block = this.#blockOf(row) as Block;
+    const block = defined(this.#blockOf(row));
     block.doubles[(row % BLOCK_ROWS) * ROW_DOUBLES + MOD_REVISION] = 0;
     block.chunks[row % BLOCK_ROWS] = undefined;
     block.used -= 1;
@@ -126,7 +127,7 @@ export class OlderVersions {
 
   /** Records the new location of a value. */
   move(row: number, { chunk, offset }: Pick<StoredValue, 'chunk' | 'offset'>): void {
-    const block = this.#blockOf(row) as Block;
+    const block = defined(this.#blockOf(row));
     const at = row % BLOCK_ROWS;
     block.chunks[at] = chunk;
     block.integers[2 * (at * ROW_DOUBLES + VALUE_SPAN)] = offset;

@@ -1,5 +1,6 @@
 /** An ordered set of keys, compared bytewise. */
-import type { ByteString } from './byte-string.ts';
+import { defined } from '../base/assert.ts';
+import { type ByteString, EMPTY_KEY } from './byte-string.ts';
 
 /**
  * A block with more keys is split. Larger blocks make insertions slower, smaller ones make counting slower.
@@ -23,12 +24,12 @@ export class OrderedKeys {
   /** Never empty. A block may be empty only if it is the only one. */
   readonly #blocks: ByteString[][] = [[]];
   /** The first key of each block, in one array for CPU cache locality. The first item is always ''. */
-  readonly #firsts: ByteString[] = ['' as ByteString];
+  readonly #firsts: ByteString[] = [EMPTY_KEY];
 
   /** Adds a new key. */
   insert(key: ByteString): void {
     const { block: at, offset } = this.#lowerBound(key);
-    const block = this.#blocks[at] as ByteString[];
+    const block = this.#blockAt(at);
     if (offset === block.length) block.push(key);
     else block.splice(offset, 0, key);
     if (block.length > BLOCK_KEYS) this.#split(at, offset);
@@ -36,7 +37,7 @@ export class OrderedKeys {
 
   /** Adds a key that comes after all others. */
   append(key: ByteString): void {
-    const block = this.#blocks.at(-1) as ByteString[];
+    const block = defined(this.#blocks.at(-1));
     if (block.length < BLOCK_KEYS) {
       block.push(key);
     } else {
@@ -47,7 +48,7 @@ export class OrderedKeys {
 
   /** The last key; empty if there is none. */
   get last(): ByteString {
-    return this.#blocks.at(-1)?.at(-1) ?? ('' as ByteString);
+    return this.#blocks.at(-1)?.at(-1) ?? EMPTY_KEY;
   }
 
   /** The number of keys in `[start, end)`. An undefined `end` is unbounded. */
@@ -102,10 +103,10 @@ export class OrderedKeys {
         this.#blocks.splice(at, 1);
         this.#firsts.splice(at, 1);
       } else {
-        this.#firsts[at] = block[0] ?? ('' as ByteString);
+        this.#firsts[at] = block[0] ?? EMPTY_KEY;
       }
     }
-    this.#firsts[0] = '' as ByteString;
+    this.#firsts[0] = EMPTY_KEY;
   }
 
   /**
@@ -116,7 +117,7 @@ export class OrderedKeys {
     const block = this.#blockAt(at);
     const upper = block.splice(insertedAt === block.length - 1 ? insertedAt : block.length >>> 1);
     this.#blocks.splice(at + 1, 0, upper);
-    this.#firsts.splice(at + 1, 0, upper[0] as ByteString);
+    this.#firsts.splice(at + 1, 0, defined(upper[0]));
   }
 
   #upTo(end: ByteString | undefined): Position {
@@ -145,7 +146,7 @@ export class OrderedKeys {
   }
 
   #blockAt(at: number): ByteString[] {
-    return this.#blocks[at] as ByteString[];
+    return defined(this.#blocks[at]);
   }
 }
 

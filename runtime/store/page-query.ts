@@ -2,7 +2,8 @@
  * A page query limits its ranges by bytes as well as by keys. It is encoded as a kind, the byte limit and the
  * query, and never enters the log.
  */
-import type { ByteString } from './byte-string.ts';
+import { defined } from '../base/assert.ts';
+import { type ByteString, keyAfter } from './byte-string.ts';
 import type { KeyValueStore } from './key-value-store.ts';
 import { endOf } from './range-arrangement.ts';
 import { encodeRequest } from './request-encoding.ts';
@@ -57,7 +58,7 @@ function pageOf(store: KeyValueStore, request: RangeRequest, maxBytes: number): 
     if (version === undefined) continue;
     bytes += key.length + version.length;
     const isFull = limit === request.limit || (limit > 0 && bytes > maxBytes);
-    if (isFull) return { limit, rangeEnd: `${key}\0` as ByteString };
+    if (isFull) return { limit, rangeEnd: keyAfter(key) };
     limit += 1;
   }
   return {};
@@ -69,6 +70,6 @@ function* keysOf(store: KeyValueStore, { key, rangeEnd, limit }: RangeRequest): 
     const keys = store.keysFrom(from, endOf(rangeEnd), limit + 1);
     yield* keys;
     if (keys.length <= limit) return;
-    from = `${keys.at(-1)}\0` as ByteString;
+    from = keyAfter(defined(keys.at(-1)));
   }
 }

@@ -1,6 +1,7 @@
 /** Stateless validation of requests, so that invalid ones are rejected before they enter the log. */
 
-import type { ByteString } from './byte-string.ts';
+import { defined } from '../base/assert.ts';
+import { type ByteString, keyAfter } from './byte-string.ts';
 import { WITH_LARGE_TXNS } from './command-version.ts';
 import type { DeleteRangeRequest, KvRequest, Operation, TxnRequest } from './requests.ts';
 import type { Rejection } from './results.ts';
@@ -183,7 +184,7 @@ class DeletedKeys {
    * onwards, matches no key, not even `key`. etcd has the same quirk.
    */
   add({ key, rangeEnd }: DeleteRangeRequest): void {
-    const end = rangeEnd === '' ? (`${key}\0` as ByteString) : rangeEnd;
+    const end = rangeEnd === '' ? keyAfter(key) : rangeEnd;
     if (key < end) this.#added.push({ start: key, end });
   }
 
@@ -211,7 +212,7 @@ class DeletedKeys {
     while (old < this.#intervals.length || fresh < added.length) {
       const [one, other] = [this.#intervals[old], added[fresh]];
       const takesOld = one !== undefined && (other === undefined || one.start <= other.start);
-      append(merged, (takesOld ? one : other) as Interval);
+      append(merged, defined(takesOld ? one : other));
       if (takesOld) old += 1;
       else fresh += 1;
     }

@@ -101,8 +101,7 @@ export class ResultWriter {
     this.#chunks = [];
     const whole = new Uint8Array(this.#chunkBytes + last.length);
     let length = 0;
-    for (let at = 0; at < chunks.length; at++) {
-      const chunk = chunks[at] as Uint8Array;
+    for (const [at, chunk] of chunks.entries()) {
       whole.set(chunk, length);
       length += chunk.length;
       chunks[at] = last;

@@ -1,6 +1,7 @@
 /** Reads ranges of any size in time slices. The results are byte-identical to those of `readRange`. */
 
-import { type ByteString, compareBytes } from './byte-string.ts';
+import { defined } from '../base/assert.ts';
+import { type ByteString, compareBytes, keyAfter } from './byte-string.ts';
 import type { KeyVersion } from './key-record.ts';
 import type { KeyValueStore, ReadableStore } from './key-value-store.ts';
 import { endOf, fetchLimit, isWithinBounds } from './range-arrangement.ts';
@@ -41,7 +42,7 @@ export function* visitPairs(
   revision: number,
   visit: Visit,
 ): Steps {
-  const end = rangeEnd === '' ? (`${first}\0` as ByteString) : endOf(rangeEnd);
+  const end = rangeEnd === '' ? keyAfter(first) : endOf(rangeEnd);
   for (let from = first; ; ) {
     const keys = store.keysFrom(from, end, KEYS_AT_A_TIME);
     for (const key of keys) {
@@ -51,7 +52,7 @@ export function* visitPairs(
       if (version !== undefined && !visit(key, version)) return;
     }
     if (keys.length < KEYS_AT_A_TIME) return;
-    from = `${keys.at(-1)}\0` as ByteString;
+    from = keyAfter(defined(keys.at(-1)));
   }
 }
 
@@ -119,7 +120,7 @@ function* writeSorted(execution: SlicedExecution, { request, at, count }: RangeA
     if (execution.meter.isSpent) yield;
     execution.meter.countItems(1);
     const key = keyAt(position);
-    writeFound(execution, request, key, execution.store.versionAt(key, at) as KeyVersion);
+    writeFound(execution, request, key, defined(execution.store.versionAt(key, at)));
   }
   return { count: count ?? all, within: ranked.length, written };
 }
@@ -239,7 +240,7 @@ class LongList<Item> {
 
   push(item: Item): void {
     if (this.#length % BLOCK_ITEMS === 0) this.#blocks.push([]);
-    (this.#blocks.at(-1) as Item[]).push(item);
+    defined(this.#blocks.at(-1)).push(item);
     this.#length += 1;
   }
 

@@ -1,7 +1,7 @@
 /** Parses the content of a snapshot into a store, checking each item against the store's invariants. */
 import { DamagedSnapshotError } from '../base/errors.ts';
 import { type ItemReader, readAuth } from './auth/auth-items.ts';
-import type { ByteString } from './byte-string.ts';
+import { type ByteString, EMPTY_KEY } from './byte-string.ts';
 import type { ListedChange } from './change-history.ts';
 import { ContentReader, type Waiting } from './content-reader.ts';
 import type { LeaseTable } from './lease-table.ts';
@@ -137,7 +137,7 @@ export class SnapshotContent {
   /** Returns the kind of the next item. */
   *#readKeys(firstItem: number, store: StoreBuilder, bounds: Bounds): Waiting<number> {
     const input = this.#input;
-    let last = '' as ByteString;
+    let last = EMPTY_KEY;
     let item = firstItem;
     while (item === ITEM.key) {
       const key = input.hasKey ? input.bufferedKey() : yield* input.key();

@@ -1,9 +1,11 @@
 /** Writes a snapshot of the key-value store incrementally, while the store continues to change. */
+
 import type { Checksum } from '../../generated/messages/byte-reader.ts';
+import { defined } from '../base/assert.ts';
 import type { SnapshotSource } from '../raft/state-machine.ts';
 import { writeAuth } from './auth/auth-items.ts';
 import type { AuthContents, AuthState } from './auth/auth-state.ts';
-import type { ByteString } from './byte-string.ts';
+import { type ByteString, EMPTY_KEY, keyAfter } from './byte-string.ts';
 import type { KeyRecord, KeyVersion } from './key-record.ts';
 import type { KeyValueStore } from './key-value-store.ts';
 import type { HeldLeases } from './lease-table.ts';
@@ -135,7 +137,7 @@ function* write(state: SnapshotState): Generator<void, void> {
 
 function* writeAnnouncements({ sections, announced }: SnapshotState): Generator<void, void> {
   for (const member of [...announced.keys()].sort()) {
-    const { name, clientUrls } = announced.get(member) as Announcement;
+    const { name, clientUrls } = defined(announced.get(member));
     sections.byte(ITEM.announcement);
     sections.key(member);
     sections.key(name);
@@ -186,7 +188,7 @@ function* writeChanges({ sections, store }: SnapshotState, revision: number): Ge
  * snapshot's keys is removed meanwhile.
  */
 function* recordsOf({ store, hold }: SnapshotState): Generator<KeyRecord, void> {
-  for (let from = '' as ByteString; ; ) {
+  for (let from = EMPTY_KEY; ; ) {
     const records = store.recordsFrom(from, RECORDS_AT_A_TIME);
     for (const record of records) {
       if (record.key > hold.lastKey) return;
@@ -194,7 +196,7 @@ function* recordsOf({ store, hold }: SnapshotState): Generator<KeyRecord, void> 
     }
     const last = records.at(-1);
     if (last === undefined) return;
-    from = `${last.key}\0` as ByteString;
+    from = keyAfter(last.key);
   }
 }
 

@@ -1,4 +1,5 @@
 /** Builds a store from the versions of its keys, which must arrive in key order. */
+import { defined } from '../base/assert.ts';
 import type { ByteString } from './byte-string.ts';
 import {
   addChange,
@@ -113,7 +114,7 @@ export class StoreBuilder {
 
   /** Moves the latest version, if any, to the old versions, and returns the record for the next one. */
   #next(modRevision: number, isDeletion: boolean): KeyRecord {
-    const record = this.#record as KeyRecord;
+    const record = defined(this.#record);
     if (record.modRevision > 0) {
       this.#contents.older.add(record);
       this.#contents.arena.handOver(record);

@@ -1,6 +1,6 @@
 /** A hash over the versions of all keys. It is the same on all servers with the same history. */
 import type { Checksum } from '../../generated/messages/byte-reader.ts';
-import type { ByteString } from './byte-string.ts';
+import { type ByteString, EMPTY_KEY } from './byte-string.ts';
 import { ByteWriter } from './byte-writer.ts';
 import type { KeyRecord, KeyVersion } from './key-record.ts';
 import type { KeyValueStore } from './key-value-store.ts';
@@ -38,7 +38,7 @@ export function* hashPage(hashed: HashedStore, request: HashRequest): Steps<Hash
   const hashRevision = request.revision > 0 ? request.revision : revision;
   const records = store.recordsFrom(request.from, MAX_KEYS + 1);
   const page: PageState = { hash: request.seed, versions: 0, bytes: 0 };
-  let next = records.length > MAX_KEYS ? (records[MAX_KEYS] as KeyRecord).key : ('' as ByteString);
+  let next = records[MAX_KEYS]?.key ?? EMPTY_KEY;
   for (const record of records.slice(0, MAX_KEYS)) {
     if (page.versions > MAX_VERSIONS || page.bytes > MAX_VALUE_BYTES) {
       next = record.key;

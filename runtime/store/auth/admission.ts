@@ -1,6 +1,6 @@
 /** Decodes commands and queries, and rejects those that the caller is not authorized to send. */
 
-import { type ByteString, byteString, isByteString } from '../byte-string.ts';
+import { type ByteString, byteString, EMPTY_KEY, isByteString } from '../byte-string.ts';
 import { WITH_KEY_ROTATION, WITH_USERS } from '../command-version.ts';
 import { lengthAt } from '../plain-put.ts';
 import { decodeCommand, decodeQuery } from '../request-encoding.ts';
@@ -78,7 +78,7 @@ export function mayWrite(auth: AuthState, command: Uint8Array, key: ByteString):
   if (writer !== undefined && isByteString(command, NAME_START, end - SINCE_BYTES, writer.name))
     return writer.keys === undefined || writer.keys.has(key);
   const caller = { name: byteString(command, NAME_START, end - SINCE_BYTES), since };
-  return auth.checkAccess(caller, 'write', { key, rangeEnd: '' as ByteString }) === undefined;
+  return auth.checkAccess(caller, 'write', { key, rangeEnd: EMPTY_KEY }) === undefined;
 }
 
 const numberBytes = new Uint8Array(8);

@@ -1,5 +1,6 @@
 /** The snapshot items for users and roles. The format is in `../README.md`. */
-import type { ByteString } from '../byte-string.ts';
+import { defined } from '../../base/assert.ts';
+import { type ByteString, EMPTY_KEY } from '../byte-string.ts';
 import type { ContentReader, Waiting } from '../content-reader.ts';
 import { PERMISSION_TYPES, type Permission } from '../requests.ts';
 import type { SectionWriter } from '../section-writer.ts';
@@ -13,7 +14,7 @@ export function* writeAuth(sections: SectionWriter, contents: AuthContents): Gen
   sections.byte(contents.isEnabled ? 1 : 0);
   sections.value(contents.secret);
   for (const name of [...contents.roles.keys()].sort()) {
-    const permissions = contents.roles.get(name) as readonly Permission[];
+    const permissions = defined(contents.roles.get(name));
     sections.byte(ITEM.role);
     sections.key(name);
     sections.count(permissions.length);
@@ -25,7 +26,7 @@ export function* writeAuth(sections: SectionWriter, contents: AuthContents): Gen
     while (sections.isFull) yield;
   }
   for (const name of [...contents.users.keys()].sort()) {
-    const { password, since, roles } = contents.users.get(name) as User;
+    const { password, since, roles } = defined(contents.users.get(name));
     sections.byte(ITEM.user);
     sections.key(name);
     sections.value(password);
@@ -69,7 +70,7 @@ type Roles = AuthContents['roles'];
 function* readRoles({ input, next, must }: ItemReader): Waiting<[Roles, number]> {
   const roles = new Map<ByteString, Permission[]>();
   let item = yield* next();
-  for (let last = '' as ByteString; item === ITEM.role; item = yield* next()) {
+  for (let last = EMPTY_KEY; item === ITEM.role; item = yield* next()) {
     const name = yield* input.key();
     must(name > last, 'a role that sorts after the previous one', 'another');
     last = name;
@@ -95,7 +96,7 @@ function* readUsers(
 ): Waiting<[Map<ByteString, User>, number]> {
   const users = new Map<ByteString, User>();
   let item = firstItem;
-  for (let last = '' as ByteString; item === ITEM.user; item = yield* next()) {
+  for (let last = EMPTY_KEY; item === ITEM.user; item = yield* next()) {
     const name = yield* input.key();
     must(name > last, 'a user that sorts after the previous one', 'another');
     last = name;

@@ -1,5 +1,6 @@
 /** The users and roles of a cluster. Changes follow etcd's rules. */
 
+import { defined } from '../../base/assert.ts';
 import { type ByteString, byteString } from '../byte-string.ts';
 import type { AuthChange, KeyRange, Permission } from '../requests.ts';
 import type { Rejection } from '../results.ts';
@@ -211,7 +212,7 @@ export class AuthState implements ReadableAuth {
     // order of the map differs after a restore, and the replicas would then assign different values.
     for (const name of [...this.#users.keys()].sort()) {
       this.#bumpRevision();
-      this.#users.set(name, { ...(this.#users.get(name) as User), since: this.#revision });
+      this.#users.set(name, { ...defined(this.#users.get(name)), since: this.#revision });
     }
   }
 

@@ -1,5 +1,5 @@
 /** A set of keys as sorted, disjoint intervals. Overlapping and adjacent ranges are merged, as in etcd. */
-import type { ByteString } from '../byte-string.ts';
+import { type ByteString, EMPTY_KEY, keyAfter } from '../byte-string.ts';
 import type { KeyRange } from '../requests.ts';
 
 /** The keys in [start, end). Unbounded if `end` is undefined. */
@@ -39,7 +39,7 @@ export class KeyIntervals {
   /** The complement of this set, in order. */
   gaps(): Interval[] {
     const gaps: Interval[] = [];
-    let from: ByteString | undefined = '' as ByteString;
+    let from: ByteString | undefined = EMPTY_KEY;
     for (const { start, end } of this.#intervals) {
       if (from !== undefined && from < start) gaps.push({ start: from, end: start });
       from = end;
@@ -64,7 +64,7 @@ export class KeyIntervals {
 /** An empty or inverted range is treated as the single key `key`. */
 function intervalOf({ key, rangeEnd }: KeyRange): Interval {
   if (rangeEnd === ALL_KEYS_FROM) return { start: key, end: undefined };
-  return { start: key, end: rangeEnd > key ? rangeEnd : (`${key}\0` as ByteString) };
+  return { start: key, end: rangeEnd > key ? rangeEnd : keyAfter(key) };
 }
 
 function laterEnd(one: ByteString | undefined, other: ByteString | undefined): ByteString | undefined {

@@ -1,6 +1,6 @@
 /** Authorizes requests, requiring the same permissions as etcd. */
 
-import type { ByteString } from '../byte-string.ts';
+import { EMPTY_KEY } from '../byte-string.ts';
 import type { KeyValueStore } from '../key-value-store.ts';
 import { ITEMS_PER_PAGE } from '../lease-execution.ts';
 import type { KvRequest, LeasesRequest, Operation, TxnRequest } from '../requests.ts';
@@ -92,7 +92,7 @@ function authorizeOperation(
   const { auth } = context;
   if (operation.kind === 'txn') return authorizeTxn(context, caller, operation);
   if (operation.kind === 'range') return auth.checkAccess(caller, 'read', operation);
-  const range = { key: operation.key, rangeEnd: operation.kind === 'put' ? nothing : operation.rangeEnd };
+  const range = { key: operation.key, rangeEnd: operation.kind === 'put' ? EMPTY_KEY : operation.rangeEnd };
   const rejection =
     auth.checkAccess(caller, 'write', range) ??
     (operation.prevKv ? auth.checkAccess(caller, 'read', range) : undefined);
@@ -112,5 +112,3 @@ function authorizeTxn(context: AuthContext, caller: Caller, request: TxnRequest)
   }
   return undefined;
 }
-
-const nothing = '' as ByteString;

@@ -1,6 +1,7 @@
 /** Reads the changes to a key range from the store's history, always in whole revisions. */
 
-import type { ByteString } from '../byte-string.ts';
+import { defined } from '../../base/assert.ts';
+import { type ByteString, keyAfter } from '../byte-string.ts';
 import type { ChangeCursor } from '../change-history.ts';
 import { DiskValues } from '../disk-values.ts';
 import type { KeyVersion } from '../key-record.ts';
@@ -110,7 +111,7 @@ class BatchBuilder {
   constructor(store: KeyValueStore, range: WatchedRange, from: number) {
     this.#store = store;
     this.#range = range;
-    this.#end = range.rangeEnd === '' ? (`${range.key}\0` as ByteString) : endOf(range.rangeEnd);
+    this.#end = range.rangeEnd === '' ? keyAfter(range.key) : endOf(range.rangeEnd);
     this.#from = from;
     this.#revision = from;
   }
@@ -126,9 +127,9 @@ class BatchBuilder {
   *sortRevision(meter: WorkMeter): Steps {
     if (this.#isSorted || this.#range.inOperationOrder === true) return;
     const events = this.#events.splice(this.#eventsBefore);
-    const comparator = byKey((position) => (events[position] as KeyEvent).pair.key);
+    const comparator = byKey((position) => defined(events[position]).pair.key);
     for (const position of yield* sortInSlices(events.length, comparator, meter))
-      this.#events.push(events[position] as KeyEvent);
+      this.#events.push(defined(events[position]));
     this.#isSorted = true;
   }
 
@@ -151,7 +152,7 @@ class BatchBuilder {
     const pair = version === undefined ? deletedPair(key, revision) : this.#pair(key, version, meter);
     const previous =
       version?.createRevision === revision ? undefined : this.#pairBefore(key, revision, meter);
-    if (this.#events.length > this.#eventsBefore && key < (this.#events.at(-1) as KeyEvent).pair.key)
+    if (this.#events.length > this.#eventsBefore && key < defined(this.#events.at(-1)).pair.key)
       this.#isSorted = false;
     this.#events.push({ kind: isDeletion ? 'delete' : 'put', pair, previous });
     this.#bytes += key.length + pair.value.length + (previous?.value.length ?? 0);

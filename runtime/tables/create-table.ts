@@ -1,5 +1,6 @@
 /** Creates the record of a table, and its first shards. */
 
+import { defined } from '../base/assert.ts';
 import type { CallOptions } from '../member/abort.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import { waitForDrop } from './drop-table.ts';
@@ -70,14 +71,15 @@ export async function createTable(
   do {
     await waitForDrop(tables, name);
     // Several hosts may create the table at once. The first record wins, and the other shard ids stay unused.
-    record = (await tables.change(name, (known) => {
+    const changed = await tables.change(name, (known) => {
       if (known !== undefined && known.parts.length > 0) return known;
       const parts = withEqualRanges(placed(tables.view(polled), ids, copies)).map((shard, at) => ({
         ...shard,
         start: layout?.starts[at] ?? shard.start,
       }));
       return { ...countersAfter(known), ...settings, parts, underWay: [] };
-    })) as TableRecord;
+    });
+    record = defined(changed);
   } while (record.isDropped);
   // Wait until the new shards have elected leaders. Failures are ignored: some hosts may not be up yet.
   await Promise.allSettled(

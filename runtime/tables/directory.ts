@@ -1,6 +1,7 @@
 /** The directory: a Raft group that stores the records of all tables and hosts. Every host follows it. */
 
 import { membersOf } from '../../generated/vocabulary.ts';
+import { defined } from '../base/assert.ts';
 import { decode, encode } from '../member/maps/map-values.ts';
 import { openMap } from '../member/maps/shared-map.ts';
 import type { RaftNode } from '../member/raft-node.ts';
@@ -115,7 +116,7 @@ export class Directory implements Desired {
   async newShardIds(count: number): Promise<number[]> {
     if (count === 0) return [];
     const lastIds = openMap<number>(this.node, 'last ids');
-    const last = (await lastIds.update('part', (before = 0) => before + count)) as number;
+    const last = defined(await lastIds.update('part', (before = 0) => before + count));
     return Array.from({ length: count }, (_, at) => last - count + 1 + at);
   }
 

@@ -164,6 +164,7 @@ export class HostSpace {
       () => false,
       (cause: unknown) => cause instanceof NotLeaderError,
     );
+    // If the directory is unavailable, the next upkeep tries again.
     if (isAbandoned) await this.#flags.delete(host).catch(() => undefined);
   }
 

@@ -58,6 +58,7 @@ export class InternalGroups {
     this.#readDirectory();
     this.#invite();
     // A removed host learns of its removal when it connects, unless this host had not read of it by then.
+    // If the connection is lost, the next check calls again.
     for (const peer of host.links.refused as NodeId[])
       if (host.links.isReachable(peer))
         host.links.calls.call(peer, 'removed', nothing).catch(() => undefined);
@@ -79,6 +80,7 @@ export class InternalGroups {
     const onRead = () => {
       this.#readAtMs ??= this.#host.clock.nowMs();
     };
+    // The read fails while the directory has no leader. The next check tries again.
     tablesOfHosts
       .get(this.#host)
       ?.directory.refresh()

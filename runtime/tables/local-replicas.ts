@@ -1,5 +1,6 @@
 /** Opens a replica of each shard of which this host is a member, and deletes those no longer in use. */
 
+import { defined } from '../base/assert.ts';
 import { InvalidOptionsError, type NodeStoppedError, type RaftError } from '../base/errors.ts';
 import { isTransientFailure, OWN_GROUPS, type RaftHost } from '../groups/raft-host.ts';
 import type { RaftNode } from '../member/raft-node.ts';
@@ -115,7 +116,7 @@ export class LocalReplicas {
     const tables = this.#tables;
     const node = await this.#host.openOwnGroup(`${SHARD_GROUP_PREFIX}${id}`, {
       members,
-      priorities: { [members[0] as string]: 1 },
+      priorities: { [defined(members[0])]: 1 },
       onFailure: (error: NodeStoppedError) => this.#onStopped(replica, error),
       compactionLimits: shardCompactionLimits,
     });
@@ -141,6 +142,7 @@ export class LocalReplicas {
       // This host has already removed the shard. After a restart it replays old records, which still list the
       // shard, so fetch the current ones. If these list it too, the planner rebuilds the replica.
       replica.state = 'damaged';
+      // If the directory is unavailable, its watch delivers the records later.
       await this.#tables.directory.refresh(replica.name).catch(() => undefined);
     } else if (cause instanceof DamagedStorageError || isTransientFailure(cause))
       this.#recover(replica, cause);

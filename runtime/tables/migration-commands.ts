@@ -6,7 +6,7 @@
 import type { SharedStore } from '../member/shared-store.ts';
 import { bytesOfText, textOfBytes } from '../member/store-keys.ts';
 import { onlyKey, put, range } from '../store/build-requests.ts';
-import type { ByteString } from '../store/byte-string.ts';
+import { type ByteString, EMPTY_KEY, keyAfter } from '../store/byte-string.ts';
 import type { Comparison, DeleteRangeRequest, Operation } from '../store/requests.ts';
 import {
   cancellationKey,
@@ -141,7 +141,7 @@ export async function deleteMigratedRows(source: SharedStore, { number, places }
   for (let { key } = rows; key !== rows.rangeEnd; ) {
     const found = await source.read(range({ ...rows, key }, { limit: ROWS_PER_DELETE, keysOnly: true }));
     const last = found.kind === 'range' && found.more ? found.kvs.at(-1) : undefined;
-    const next = last === undefined ? rows.rangeEnd : (`${last.key}\0` as ByteString);
+    const next = last === undefined ? rows.rangeEnd : keyAfter(last.key);
     const dropped = { kind: 'deleteRange', key, rangeEnd: next, prevKv: false } as const;
     if (!(await changeIf(source, comparisons, [dropped])).succeeded) return;
     key = next;
@@ -159,7 +159,7 @@ export async function deleteStrayRows(store: SharedStore, ended: number): Promis
   const { start, end } = known.places;
   const operations = [
     put(INCOMING, fencingTokenOf(ended, Number.MAX_SAFE_INTEGER)),
-    ...(start === '' ? [] : [allRowsOf({ start: '' as ByteString, end: start })]),
+    ...(start === '' ? [] : [allRowsOf({ start: EMPTY_KEY, end: start })]),
     ...(end === null ? [] : [allRowsOf({ start: end, end: null })]),
   ];
   const comparisons = [isState(known), hasTokenBelow(fencingTokenOf(ended + 1, 0))];

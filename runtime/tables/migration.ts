@@ -5,6 +5,7 @@
 
 import type { StepEffects } from '../../generated/migration/role.ts';
 import { start, step } from '../../generated/migration/step.ts';
+import { defined } from '../base/assert.ts';
 import {
   activate,
   cancel,
@@ -130,7 +131,7 @@ class Attempt {
 
   async activateTarget(): Promise<MigrationEvent> {
     const { target, migration } = this.#shards;
-    const last = await (this.#copy as RowCopy).drain(this.#sealedAt);
+    const last = await defined(this.#copy).drain(this.#sealedAt);
     const isActive = last !== null && (await activate(target, migration, this.#claim, last));
     return isActive ? { type: 'TargetActivated' } : FAILED;
   }

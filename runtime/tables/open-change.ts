@@ -3,6 +3,7 @@
  * old shard has turned down would be sent again behind a later one, and overwrite it.
  */
 
+import { defined } from '../base/assert.ts';
 import type { ShardClient } from './shard-client.ts';
 
 export class OpenChange {
@@ -35,7 +36,7 @@ export class OpenChange {
     let { earlier } = this;
     for (; earlier !== undefined && earlier.#shard === undefined; earlier = this.earlier)
       await earlier.#nextStep();
-    this.#shard = earlier === undefined ? candidate : (earlier.#shard as ShardClient);
+    this.#shard = earlier === undefined ? candidate : defined(earlier.#shard);
     this.#wakeNext();
     try {
       return await send(this.#shard);

@@ -33,6 +33,7 @@ export class RunningAttempts {
       ([response]) => {
         isRunning = response === 1;
       },
+      // A host that is lost or refuses the call is not waited for.
       () => undefined,
     );
     await settledWithin(backgroundClock, PATIENCE_MS, call);

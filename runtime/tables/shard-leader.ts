@@ -1,5 +1,6 @@
 /** The background loop of a replica. On the leader it runs migrations, and advises the planner. */
 
+import { defined } from '../base/assert.ts';
 import { NodeStoppedError } from '../base/errors.ts';
 import type { RaftNode } from '../member/raft-node.ts';
 import type { HostContext } from './host-context.ts';
@@ -37,7 +38,8 @@ export async function runShard(shard: LocalShard): Promise<void> {
       const migration = migrationOf(shard);
       if (isLeading) await (migration === undefined ? cleanUpTarget(shard) : runMigration(shard, migration));
     } catch (cause) {
-      // Unless the node has stopped, the next iteration retries, for example after a timeout.
+      // Unless the node has stopped, the next iteration retries, for example after a timeout. Nothing awaits
+      // this loop, so even a broken invariant is only retried: throwing it would end the user's process.
       if (cause instanceof NodeStoppedError) break;
     }
     await tables.changed(mayTakeOver(shard) ? RETRY_MS : POLL_INTERVAL_MS);
@@ -46,7 +48,7 @@ export async function runShard(shard: LocalShard): Promise<void> {
 
 /** A replica is opened because a record lists it, and records are never deleted. */
 function recordOf({ name, tables }: LocalShard): TableRecord {
-  return tables.record(name) as TableRecord;
+  return defined(tables.record(name));
 }
 
 function leads(node: RaftNode): boolean {

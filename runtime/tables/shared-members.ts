@@ -19,6 +19,8 @@ const AWAITED_INTERVAL_MS = 100;
 export async function followDirectoryMembers(host: RaftHost, node: RaftNode): Promise<void> {
   const pause = () =>
     new Promise<void>((resolve) => host.backgroundClock.startTimer(CHECK_INTERVAL_MS, resolve));
+  // A step fails during an election or another membership change, and is then planned again. Nothing awaits
+  // this loop, so it must not reject: a node that stops reports its own failure.
   while (node.isRunning) await takeStep(host, node).catch(pause);
 }
 

@@ -1,5 +1,6 @@
 /** A sharded key-value table. Each shard is a Raft group. Keys are strings, and values are stored as JSON. */
 
+import { defined } from '../base/assert.ts';
 import { formatValue } from '../base/format-value.ts';
 import { invalidArgument, type TypesOf, validateOptions } from '../base/option-checks.ts';
 import { definedOptions } from '../base/passed-options.ts';
@@ -185,7 +186,7 @@ export class Table<Value> extends TableData<Value> {
   }
 
   async #newShardId(): Promise<number> {
-    return (await this.#tables.directory.newShardIds(1))[0] as number;
+    return defined((await this.#tables.directory.newShardIds(1))[0]);
   }
 
   #migrate(plan: (record: TableRecord) => MigrationPlan | null, signal?: AbortSignal): Promise<boolean> {

@@ -1,5 +1,6 @@
 /** The background loop of a host. On the leader of the directory, it takes the steps of the planner. */
 
+import { defined } from '../../base/assert.ts';
 import type { HostContext } from '../host-context.ts';
 import { withHost } from '../host-record.ts';
 import { closeShard } from '../migration-commands.ts';
@@ -89,10 +90,10 @@ async function editTable(
 ): Promise<void> {
   const count = steps.filter((step) => step.kind !== 'cancel' && step.to === undefined).length;
   const ids = await tables.directory.newShardIds(count);
-  const planned = view.desired.tables.get(name) as TableRecord;
+  const planned = defined(view.desired.tables.get(name));
   const next = steps.reduce((record, step) => {
     if (step.kind === 'cancel') return requestCancellation(record, step.number);
-    const { from, to = ids.shift() as number, members, places } = step;
+    const { from, to = defined(ids.shift()), members, places } = step;
     return addMigration(record, { from, to, members, places });
   }, planned);
   await replaceIfCurrent(tables, name, planned, next);
@@ -100,7 +101,7 @@ async function editTable(
 
 /** Shards are closed first. Otherwise a host with a stale record could acknowledge a write after the drop. */
 async function drop(tables: HostContext, view: ClusterView, { table, shards }: DropStep): Promise<void> {
-  const planned = view.desired.tables.get(table) as TableRecord;
+  const planned = defined(view.desired.tables.get(table));
   const handovers = planned.handovers + 1;
   await Promise.all(shards.map(async (id) => closeShard((await tables.shard(id)).store, handovers)));
   const next = { ...planned, version: planned.version + 1, handovers, parts: [], underWay: [] };

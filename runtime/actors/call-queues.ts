@@ -1,5 +1,6 @@
 /** The calls of this process for each actor. They wait in order, so they do not conflict with each other. */
 
+import { defined } from '../base/assert.ts';
 import { AbortError, onAbort } from '../member/abort.ts';
 
 export class Call<Request, Result> {
@@ -72,7 +73,7 @@ export class CallQueues<Waiting extends Pick<Call<unknown, never>, 'hasEnded' | 
     this.#queues.set(address, queue);
     for (let at = 0; at >= 0; at = queue.findIndex(({ hasEnded }) => !hasEnded)) {
       queue.splice(0, at);
-      const first = queue[0] as Waiting;
+      const first = defined(queue[0]);
       if (!first.hasEnded) await this.#serve(address, queue).catch((error) => first.reject(error));
     }
     this.#queues.delete(address);

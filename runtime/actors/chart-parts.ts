@@ -13,6 +13,7 @@ function isPromise(logic: AnyActorLogic): boolean {
     const resolved = logic.transition({ status: 'active' }, { type: 'xstate.promise.resolve' }, {} as never);
     return resolved.status === 'done';
   } catch {
+    // Other kinds of logic may use the scope, which is empty here.
     return false;
   }
 }

@@ -97,10 +97,8 @@ const unnamedCharts = new WeakMap<object, Chart>();
 export function checkNameIsFree(cluster: object, chart: Chart): void {
   if (chart.machine.config.id !== undefined) return;
   const other = unnamedCharts.get(cluster) ?? chart;
-  const [own, others] = [chart, other].map(({ machine }) => statesOf(machine.root).map(({ id }) => id)) as [
-    string[],
-    string[],
-  ];
+  const stateIdsOf = ({ machine }: Chart) => statesOf(machine.root).map(({ id }) => id);
+  const [own, others] = [stateIdsOf(chart), stateIdsOf(other)];
   const isEdit =
     chart.version !== other.version ||
     others.every((id) => own.includes(id)) ||

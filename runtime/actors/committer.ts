@@ -1,6 +1,7 @@
 /** The one way to change an actor: compute steps here, and commit them unless another process was first. */
 
 import { EventEmitter } from 'node:events';
+import { defined } from '../base/assert.ts';
 import type { OpenedMachine } from '../member/machines/open-machine.ts';
 import { NoSuchActorError } from './actor-errors.ts';
 import { errorKey, taskKey } from './addresses.ts';
@@ -139,7 +140,7 @@ export class Committer {
       const view = await this.#loadFor(address, queue);
       if (queue[0]?.hasEnded) return;
       if (view.line !== undefined || conflicts >= ATTEMPTS_BEFORE_TURN) turnId ??= environment.randomUUID();
-      const position = view.line?.indexOf(turnId as string) ?? -1;
+      const position = view.line?.indexOf(defined(turnId)) ?? -1;
       // Other callers are ahead in line. Pause only a millisecond for each: once this caller's turn begins,
       // no other can commit, so oversleeping would block the actor.
       if (position > 0) {
@@ -161,7 +162,7 @@ export class Committer {
    * discarded, and the call is planned again after a read.
    */
   #guess(address: string, queue: readonly ActorCall[]): Plan | undefined {
-    const { request, readMs } = queue[0] as ActorCall;
+    const { request, readMs } = defined(queue[0]);
     // A call that has a `readMs` has found messages or timers, and there may be more.
     const record = readMs === undefined ? this.#cache.get(address) : undefined;
     const view = 'edit' in request ? request.guess : record && { record, nowMs: record.atMs, isGuess: true };
@@ -169,6 +170,7 @@ export class Committer {
       const plan = view && planFor(this.chart, address, view, queue);
       return plan?.change === undefined ? undefined : plan;
     } catch {
+      // If the error is real, or a broken invariant, the plan after the read throws it to the caller.
       return undefined;
     }
   }

@@ -3,6 +3,7 @@
  * a synchronous action throws must reach an `onError` within the step, before the parent can take `onDone`.
  */
 
+import { defined } from '../base/assert.ts';
 import { isPromise } from '../member/machines/machine-handler.ts';
 import { absentSystem, Reference } from './reference.ts';
 import type { ActionCall, PromiseCall } from './stored-actor.ts';
@@ -71,7 +72,7 @@ const MAX_EARLY_CALLS = 1000;
 
 export function keepEarlyCall(key: string, early: Promise<boolean>): void {
   earlyCalls.set(key, early);
-  if (earlyCalls.size > MAX_EARLY_CALLS) takeEarlyCall(earlyCalls.keys().next().value as string);
+  if (earlyCalls.size > MAX_EARLY_CALLS) takeEarlyCall(defined(earlyCalls.keys().next().value));
 }
 
 export function takeEarlyCall(key: string): Promise<boolean> | undefined {

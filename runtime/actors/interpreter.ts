@@ -14,6 +14,7 @@ import type {
   AnyStateNode,
   InspectionEvent,
 } from 'xstate';
+import { defined, rethrowIfBroken } from '../base/assert.ts';
 import { ChartChangedError, isRefusal, NotDurableError } from './actor-errors.ts';
 import { chartIn, idIn } from './addresses.ts';
 import type { Chart } from './chart.ts';
@@ -81,7 +82,7 @@ export class ActorTree {
   readonly #calls: [AnyActor, RecordedCall][] = [];
   readonly messages: { to: Reference; event: AnyEventObject }[] = [];
   /** What an inspector may see once the step is committed: the restored actors, and the step itself. */
-  readonly inspected = { restored: [] as InspectionEvent[], step: [] as InspectionEvent[] };
+  readonly inspected: Record<'restored' | 'step', InspectionEvent[]> = { restored: [], step: [] };
   /** The types of the pending events for which a chart of this version has had a transition. */
   readonly expected = new Set<string>();
   readonly #chart: Chart;
@@ -170,7 +171,7 @@ export class ActorTree {
   settle(task: string, outcomeFor: (name: string) => Outcome): void {
     for (const [actor, { source }] of this.#members)
       if (actor.getSnapshot().task === task) {
-        const outcome = this.#link(outcomeFor(source.at(-1) as string));
+        const outcome = this.#link(outcomeFor(defined(source.at(-1))));
         if (outcome.status === 'error') this.#rejections.add(outcome.error);
         const snapshot = storedInPart.has(outcome) ? { status: 'done', output: LOST } : outcome;
         return this.#deliver(actor, { type: SETTLE, outcome: snapshot });
@@ -181,9 +182,10 @@ export class ActorTree {
   convertOutputs(convert: (output: unknown, name: string) => unknown): void {
     for (const actor of this.#referencedActors() as Set<AnyActor>) {
       const name = this.#members.get(actor)?.source.at(-1);
-      const snapshot = name === undefined ? undefined : actor.getSnapshot();
-      if (snapshot?.status === 'done' && !storedInPart.has(snapshot))
-        snapshot.output = convert(snapshot.output, name as string);
+      if (name === undefined) continue;
+      const snapshot = actor.getSnapshot();
+      if (snapshot.status === 'done' && !storedInPart.has(snapshot))
+        snapshot.output = convert(snapshot.output, name);
     }
   }
 
@@ -233,7 +235,7 @@ export class ActorTree {
     addTask: (call: PromiseCall) => string,
     isReferenced: (child: AnyActor) => boolean,
   ): StoredActor {
-    const { logic, source, self } = this.#members.get(actor) as Member;
+    const { logic, source, self } = defined(this.#members.get(actor));
     const snapshot = actor.getSnapshot();
     const src = source.at(-1);
     if (storedInPart.has(snapshot)) return withoutOutput({ status: 'done', src });
@@ -491,6 +493,7 @@ export class ActorTree {
       if (order) snapshot._nodes.sort((one, other) => order.indexOf(one.id) - order.indexOf(other.id));
       return snapshot;
     } catch (cause) {
+      rethrowIfBroken(cause);
       if (cause instanceof ChartChangedError) throw cause;
       throw new ChartChangedError(
         `Cannot restore ${this.#address} in the state ${JSON.stringify(stored.value)}: ${(cause as Error).message}. Undo that change of the chart, or raise the option version and convert the state in migrate.`,
@@ -506,7 +509,7 @@ export class ActorTree {
   }
 
   #restoring(machine: AnyStateMachine): Restoring {
-    const { convert, mayDrop } = this.#restored as Restored;
+    const { convert, mayDrop } = defined(this.#restored);
     return { address: this.#address, machine, isNewVersion: convert !== undefined, mayDrop };
   }
 

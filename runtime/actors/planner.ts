@@ -3,6 +3,7 @@
  */
 
 import type { AnyMachineSnapshot } from 'xstate';
+import { defined } from '../base/assert.ts';
 import { ActorFinishedError, ActorStuckError, ChartChangedError, NoSuchActorError } from './actor-errors.ts';
 import type { Call } from './call-queues.ts';
 import type { Chart } from './chart.ts';
@@ -27,6 +28,7 @@ export type Done = {
   readonly isDue: boolean;
 };
 export type ActorCall = Call<Request, Done>;
+type DeliveryCall = Call<Delivery, Done>;
 
 /** What to commit, if anything, and the calls that this completes: none if it delivers a message or timer. */
 export interface Plan {
@@ -43,7 +45,7 @@ export const MAX_SHARED_EVENTS = 100;
 
 /** Throws the error of the first call. */
 export function planFor(chart: Chart, address: string, view: View, queue: readonly ActorCall[]): Plan {
-  const first = queue[0] as ActorCall;
+  const first = defined(queue[0]);
   if ('edit' in first.request) {
     const draft = new Draft(chart, address, view);
     return {
@@ -76,11 +78,21 @@ export function planFor(chart: Chart, address: string, view: View, queue: readon
   }
 }
 
-/** The deliveries at the head of the queue. One that is not dated needs a commit that the store checks. */
-function callsToShare(queue: readonly ActorCall[], isChecked: boolean): ActorCall[] {
-  const end = queue.findIndex(({ request, isDated }) => 'edit' in request || !(isChecked || isDated));
-  return queue.slice(0, end < 0 ? undefined : end).filter(({ hasEnded }) => !hasEnded);
+/** The calls at the head of the queue that can go into one commit. `isGuess` is that of its `Change`. */
+function callsToShare(queue: readonly ActorCall[], isGuess: boolean): DeliveryCall[] {
+  const calls: DeliveryCall[] = [];
+  for (const call of queue) {
+    // An edit needs a commit of its own.
+    if (!isDelivery(call)) break;
+    // The read may have missed a message or timer that was due before this call was made. The call could
+    // overtake it, unless the change is a guess, which the store rejects if anything is due.
+    if (!call.isDated && !isGuess) break;
+    if (!call.hasEnded) calls.push(call);
+  }
+  return calls;
 }
+
+const isDelivery = (call: ActorCall): call is DeliveryCall => !('edit' in call.request);
 
 /**
  * The plan that replaces the first call's delivery, if any: no change if its key shows that it is a retry, or
@@ -107,12 +119,12 @@ function planBefore(address: string, draft: Draft, view: View, first: ActorCall)
 /** Adds each call to `delivered` once its step has succeeded. It may stop before the last. */
 function deliverAll(
   draft: Draft,
-  calls: readonly ActorCall[],
+  calls: readonly DeliveryCall[],
   delivered: [ActorCall, AnyMachineSnapshot][],
 ): Change | undefined {
   let hasStepped = false;
   for (const call of calls) {
-    const { message, key, lent } = call.request as Delivery;
+    const { message, key, lent } = call.request;
     if (hasStepped && (message === undefined || !draft.prepareNext())) break;
     if (message !== undefined && !draft.hasKey(key)) {
       draft.deliver(message, key, lent?.());

@@ -192,9 +192,10 @@ export function finish(state: State, request: Finish, { nowMs }: CallContext): C
   if (!removeTask(state, key)) state.problems.delete(key);
   else if (message !== undefined)
     post(state, { address, message, version, isResult: isEvent ? undefined : true }, nowMs);
-  const task = next === undefined ? undefined : state.tasks.get(taskKey(address, next));
+  if (next === undefined) return undefined;
+  const nextKey = taskKey(address, next);
+  const task = state.tasks.get(nextKey);
   if (task === undefined || task.owner !== undefined) return undefined;
-  const nextKey = taskKey(address, next as string);
   if (claim !== undefined && fits(task, claim)) return lease(state, [nextKey, task], claim, nowMs);
   putTask(state, nextKey, { ...task, dueMs: nowMs }, nowMs);
   return undefined;

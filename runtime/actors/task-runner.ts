@@ -1,6 +1,7 @@
 /** Runs the work of one task that a worker has claimed: a promise, the actions of a step, or a message. */
 
 import type { AnyActorLogic, AnyEventObject, AnyStateMachine } from 'xstate';
+import { defined } from '../base/assert.ts';
 import { RaftError } from '../base/errors.ts';
 import { MAX_TIMER_MS } from '../raft/option-ranges.ts';
 import {
@@ -67,12 +68,12 @@ export class TaskRun {
 
   async perform(owner: string, actionTimeoutMs: number): Promise<Ending> {
     this.controller.signal.throwIfAborted();
-    const work = decode<Work>(this.#task.work as string);
+    const work = decode<Work>(defined(this.#task.work));
     checkVersion(this.#committer.chart, work.version ?? 1, `run a task of ${addressIn(this.key)}`);
     if ('promise' in work) return await this.#runPromise(work.promise, work.version);
     if ('unknown' in work) return this.#postAgain(work.unknown);
     for (this.cursor = this.#task.cursor ?? 0; this.cursor < work.actions.length; this.cursor += 1) {
-      const call = work.actions[this.cursor] as ActionCall;
+      const call = defined(work.actions[this.cursor]);
       [this.name, this.hasStarted] = [call.type, false];
       // A worker has died on this task before, so store which action runs next. If that kills this worker
       // too, the problem names it, and `skip` discards only that action.
@@ -104,7 +105,7 @@ export class TaskRun {
   async #runPromise(call: PromiseCall, version: number | undefined): Promise<Ending> {
     const { chart } = this.#committer;
     const [address, task] = [addressIn(this.key), taskIdIn(this.key)];
-    const name = call.source.at(-1) as string;
+    const name = defined(call.source.at(-1));
     this.name = name;
     if (this.#task.isCurrent !== true || (version ?? 1) !== chart.version) {
       // A timeout that has passed, or a message, may end the state that awaits it.
@@ -264,7 +265,7 @@ export function encodeRejection(task: string, error: unknown): string {
   try {
     return encode('event', { task, outcome: { status: 'error', error } } satisfies Message);
   } catch {
-    // Each attempt keeps less of it.
+    // The error is too large, or has a value that cannot be stored. Each attempt keeps less of it.
     const mark = [storedInPart, oversized].find((marked) => !marked.has(error as object));
     if (mark === undefined || typeof error !== 'object' || Array.isArray(error))
       return encodeRejection(task, new Error(describeError(error)));

@@ -222,7 +222,10 @@ export class Worker implements ActorWorker, LocalWorker {
       const keys = runs.map(({ key }) => key);
       const lost = (await renew({ keys, ...this.#lease }).catch((error) => this.report(error))) ?? [];
       // This worker may have claimed a lost task again during the renewal. That new run must not be aborted.
-      for (const key of lost) if (runs.includes(this.#executing.get(key) as TaskRun)) this.cancel(key);
+      for (const key of lost) {
+        const run = this.#executing.get(key);
+        if (run !== undefined && runs.includes(run)) this.cancel(key);
+      }
     }
     this.#isRenewing = false;
   }

@@ -17,6 +17,7 @@ function installedVersion(): string | undefined {
     const isBundled = !/(node[/\\]module-file\.[jt]s|bundle[/\\]module-file\.chunk\.js)$/.test(file);
     return isBundled ? undefined : module.createRequire(file)('xstate/package.json').version;
   } catch {
+    // The package cannot be resolved from here. The caller then checks XState's exports instead.
     return undefined;
   }
 }

@@ -44,6 +44,7 @@ function textOf(thrown: unknown): string {
   try {
     return isError(thrown) ? `${thrown.name}: ${thrown.message}` : String(thrown);
   } catch {
+    // The value has no toString, or its toString or a getter has thrown.
     return `a value that cannot be converted to a string (${kindOf(thrown)})`;
   }
 }

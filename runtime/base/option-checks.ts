@@ -76,7 +76,8 @@ export function validateOptions<Options extends object>(
   given: unknown,
   types: TypesOf<Options>,
 ): void {
-  validateGroup({ call, root: types as OptionTypes, path: [] }, given, types as OptionTypes);
+  const root = types as OptionTypes;
+  validateGroup({ call, root, path: [] }, given, root);
 }
 
 /**

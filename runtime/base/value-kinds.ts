@@ -10,6 +10,7 @@ export function kindOf(value: unknown): string {
   try {
     return Object.prototype.toString.call(value).slice('[object '.length, -1);
   } catch {
+    // A revoked proxy, or a getter of Symbol.toStringTag that throws.
     return 'Object';
   }
 }

@@ -3,6 +3,7 @@
  * activity of the server starts a timer or defers a task, so `startTimer` and `defer` wake the group.
  */
 
+import { defined } from '../base/assert.ts';
 import type { Clock, RunningTimer } from '../raft/clock/clock.ts';
 
 export class GroupClock implements Clock {
@@ -95,7 +96,7 @@ class PausableTimer implements RunningTimer {
   /** Removes the timer from the list in constant time, by moving the last one into its slot. */
   #remove(): void {
     if (this.#timers[this.#position] !== this) return;
-    const last = this.#timers.pop() as PausableTimer;
+    const last = defined(this.#timers.pop());
     if (last === this) return;
     this.#timers[this.#position] = last;
     last.#position = this.#position;

@@ -3,6 +3,7 @@
  * and coalesces their timers, because a busy group starts and cancels over a hundred timers per second.
  */
 
+import { defined } from '../base/assert.ts';
 import type { Clock, RunningTimer } from '../raft/clock/clock.ts';
 
 /** Deadlines are rounded up to a multiple of this, so that many timers share one system timer. */
@@ -74,7 +75,7 @@ export class HostClock implements Clock {
     this.#isRunning = true;
     let count = 0;
     while (count < tasks.length && (count === 0 || this.#clock.nowMs() < endMs)) {
-      this.#run(tasks[count] as Task);
+      this.#run(defined(tasks[count]));
       count += 1;
     }
     if (count < tasks.length) this.#tasks = [...tasks.slice(count), ...this.#tasks];

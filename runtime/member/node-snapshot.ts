@@ -8,6 +8,7 @@
  * 4. the application's snapshot.
  */
 
+import { defined } from '../base/assert.ts';
 import { DamagedSnapshotError } from '../base/errors.ts';
 import { joinBytes } from '../base/join-bytes.ts';
 import { isBytes } from '../base/value-kinds.ts';
@@ -24,7 +25,7 @@ export class NodeSnapshotSource implements SnapshotSource {
   readonly #store: SnapshotSource | null;
   readonly #version: number;
   /** Chunks that are waiting to be returned. */
-  #ready: Uint8Array[] = [];
+  #ready: (Uint8Array | null)[] = [];
   #state: 'start' | 'store' | 'machine' = 'start';
 
   private constructor(machine: SnapshotSource, store: SnapshotSource | null, version: number) {
@@ -73,7 +74,7 @@ export class NodeSnapshotSource implements SnapshotSource {
       // Pass on the end of the snapshot, or an invalid value, which the node then reports.
       if (!isBytes(chunk)) {
         if (start.length > 0) this.#ready.push(start);
-        this.#ready.push(chunk as unknown as Uint8Array);
+        this.#ready.push(chunk);
         return;
       }
       start = start.length === 0 ? chunk : joinBytes([start, chunk]);
@@ -83,7 +84,7 @@ export class NodeSnapshotSource implements SnapshotSource {
   }
 
   #nextOfStore(): Uint8Array {
-    const chunk = (this.#store as SnapshotSource).next();
+    const chunk = defined(this.#store).next();
     if (chunk === null) this.#state = 'machine';
     // The store's time slice ended without output. Write no length prefix: 0 would mark the end of the store.
     else if (chunk.length === 0) return chunk;

@@ -3,6 +3,8 @@
  * collecting the garbage of that turn takes time for each object that survives. Here the calls share the
  * functions that settle their promises, so that a leader's event loop is blocked for a third less.
  */
+
+import { defined } from '../base/assert.ts';
 export class PackedCalls<Item, Result> {
   readonly #items: Item[] = [];
   readonly #bytes: number[] = [];
@@ -29,7 +31,7 @@ export class PackedCalls<Item, Result> {
 
   /** Passes each call to `enqueue`, in order. */
   unpack(enqueue: (item: Item, bytes: number) => Promise<Result>): void {
-    this.#results = this.#items.map((item, index) => enqueue(item, this.#bytes[index] as number)).values();
+    this.#results = this.#items.map((item, index) => enqueue(item, defined(this.#bytes[index]))).values();
     this.#onUnpacked();
   }
 

@@ -172,12 +172,17 @@ export class StoreAdmission {
         const output = await runner.time(handler, () => validArgument(handler, bytesOfText(call.argument)));
         calls[position] = { fullName: call.fullName, argument: textOfBytes(output) };
       };
+      // A call that its schema refuses ends the batch. Its caller gets the error when it is sent alone.
       if (handler.schema !== undefined) validations.push(validate().catch(() => undefined));
     }
     // The caller sends nothing behind a batch, so one asynchronous schema must not hold it up.
     if (validations.length > 0) await settledWithin(clock, BATCH_BUDGET_MS, Promise.all(validations));
-    const valid = [...calls, null];
-    return encodeBatch(valid.slice(0, valid.indexOf(null)) as BatchedCall[]);
+    const valid: BatchedCall[] = [];
+    for (const call of calls) {
+      if (call === null) break;
+      valid.push(call);
+    }
+    return encodeBatch(valid);
   }
 
   #handlerOf(kind: Handler['kind'], fullName: string): Handler {

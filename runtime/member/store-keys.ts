@@ -13,10 +13,10 @@ export const MAX_NAME_BYTES = 1024;
  * Its value names the history of the group. Clients cannot write it. Commit fae4b2ef deletes the keys with
  * this prefix when it restores a backup, so a cluster that it restores does not pass for the original.
  */
-export const HISTORY_KEY = 'clients/addresses/history' as ByteString;
+export const HISTORY_KEY = keyOfText('clients/addresses/history');
 
 /** See token-offset.ts. A restore deletes it because of its prefix, and raises the log index instead. */
-export const TOKEN_OFFSET_KEY = 'clients/addresses/token-offset' as ByteString;
+export const TOKEN_OFFSET_KEY = keyOfText('clients/addresses/token-offset');
 
 export function isName(value: unknown): value is string {
   if (typeof value !== 'string' || value === '') return false;
@@ -65,7 +65,9 @@ export function textOfBytes(bytes: Uint8Array): string {
 }
 
 /** ASCII is its own encoding. */
-const isAscii = (text: string) => !/[\u0080-\uffff]/.test(text);
+function isAscii(text: string): boolean {
+  return !/[\u0080-\uffff]/.test(text);
+}
 
 export function keyOfText(text: string): ByteString {
   return isAscii(text) ? (text as ByteString) : byteString(bytesOfText(text));
@@ -74,6 +76,12 @@ export function keyOfText(text: string): ByteString {
 export function textOfKey(key: ByteString): string {
   return isAscii(key) ? key : textOfBytes(bytesOf(key));
 }
+
+export const keyUnder = (prefix: ByteString, text: string) => (prefix + keyOfText(text)) as ByteString;
+
+/** The inverse of {@link keyUnder}. */
+export const textUnder = (prefix: ByteString, key: ByteString): string =>
+  textOfKey(key.slice(prefix.length) as ByteString);
 
 /**
  * The key prefix of one lock or map. The name is preceded by its length, because it may contain any
@@ -132,7 +140,7 @@ const entryRangeOptions: TypesOf<EntryRange & { signal: unknown }> = {
 export function keyRangeOf(prefix: ByteString, entries: EntryRange): KeyRange & { readonly limit: number } {
   validateOptions('entries', entries, entryRangeOptions);
   const { from, to, limit = Number.POSITIVE_INFINITY } = entries;
-  const key = (prefix + keyOfText(from ?? '')) as ByteString;
-  const end = typeof to === 'string' ? ((prefix + keyOfText(to)) as ByteString) : keysWith(prefix).rangeEnd;
+  const key = keyUnder(prefix, from ?? '');
+  const end = typeof to === 'string' ? keyUnder(prefix, to) : keysWith(prefix).rangeEnd;
   return { key, rangeEnd: end < key ? key : end, limit };
 }

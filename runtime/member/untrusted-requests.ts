@@ -89,6 +89,7 @@ export function isJson(value: Uint8Array): boolean {
     decode(value);
     return true;
   } catch {
+    // The SyntaxError of JSON.parse.
     return false;
   }
 }

@@ -24,6 +24,7 @@ import {
 } from '../../generated/vocabulary.ts';
 import { atLeast, numbersAs, type TypesOf, validateOptions, withDefaults } from '../base/option-checks.ts';
 import { type HeldSend, type OrderedBatch, OrderedSaves } from './effects/ordered-saves.ts';
+import { NO_TERM } from './empty-log.ts';
 import { MemoryLog } from './storage/memory-log.ts';
 import type { DiskImage } from './storage/storage.ts';
 
@@ -50,7 +51,7 @@ const defaults: Required<Omit<BootImage, 'id' | 'configuration'>> = {
   batchLimits: { maxBatchBytes: UNLIMITED, maxBatchEntries: 65_536 },
   flowLimits: { maxInFlightMessages: UNLIMITED, maxInFlightBytes: UNLIMITED, maxUncommittedBytes: UNLIMITED },
   compactionLimits: { maxEntries: UNLIMITED, maxBytes: UNLIMITED, keptEntries: 0, pieceBytes: 1_048_576 },
-  currentTerm: 0 as Term,
+  currentTerm: NO_TERM,
   votedFor: null,
   snapshot: null,
   log: [],

@@ -53,7 +53,7 @@ const triggers: readonly NodeTrigger['type'][] = [
 /** Throws InvalidOptionsError. An invalid event that reached the core would stop the server. */
 export function validateTrigger(event: unknown): void {
   const type: unknown = Object(event).type;
-  if ((triggers as readonly unknown[]).includes(type)) return;
+  if (triggers.some((trigger) => trigger === type)) return;
   throw new InvalidOptionsError(
     `Cannot trigger ${type === undefined ? kindOf(event) : formatValue(type)}: the events are ` +
       `${triggers.join(', ')}. Pass { type: '${triggers[0]}' }, for example.`,

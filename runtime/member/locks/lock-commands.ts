@@ -13,6 +13,7 @@ import {
   bytesOfText,
   isName,
   keysWith,
+  keyUnder,
   prefixOf,
   textOfBytes,
   textOfKey,
@@ -35,7 +36,7 @@ export const allLocks = keysWith('lock/');
 export const lockPrefix = (name: string): ByteString => prefixOf('lock', name);
 
 export function requestKey(name: string, mode: LockMode, uniqueName: string): ByteString {
-  return `${lockPrefix(name)}${mode === 'shared' ? SHARED : ''}${uniqueName}` as ByteString;
+  return keyUnder(lockPrefix(name), mode === 'shared' ? SHARED + uniqueName : uniqueName);
 }
 
 /** The key prefix of the lock that a request is for. The rest of the key contains no slash. */
@@ -74,6 +75,7 @@ export function readValue(bytes: Uint8Array): LockRequestValue {
     const isValid = typeof ttlMs === 'number' && ttlMs > 0 && ttlMs <= MAX_TTL_MS;
     return isValid && typeof server === 'string' ? { ttlMs, server } : invalidValue;
   } catch {
+    // The value is not JSON, or is null.
     return invalidValue;
   }
 }
@@ -87,7 +89,7 @@ export function joinCommand(key: ByteString, value: LockRequestValue, ifAvailabl
 function conflictingKeys(key: ByteString): KeyRange {
   const lock = lockOf(key);
   if (modesConflict(modeOf(key), 'shared')) return keysWith(lock);
-  return { key: lock, rangeEnd: `${lock}${SHARED}` as ByteString };
+  return { key: lock, rangeEnd: keyUnder(lock, SHARED) };
 }
 
 export interface LockCommand {

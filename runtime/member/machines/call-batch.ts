@@ -3,13 +3,13 @@
  * member and the leader may each cut the batch short, and the caller then sends the rest again.
  */
 
-import type { ByteString } from '../../store/byte-string.ts';
+import { defined } from '../../base/assert.ts';
 import { MAX_BATCH_CALLS } from '../call-window.ts';
-import { bytesOfText, textOfBytes } from '../store-keys.ts';
+import { bytesOfText, keyOfText, textOfBytes } from '../store-keys.ts';
 import { type Effect, OUTCOMES } from './change-entry.ts';
 
 /** No command can have this name, because the full name of a command contains a dot. */
-export const BATCH_NAME = 'raftchart/batch' as ByteString;
+export const BATCH_NAME = keyOfText('raftchart/batch');
 
 /**
  * How long the receiving member may spend on the schemas of a batch, and the leader on its commands. Both
@@ -33,7 +33,7 @@ export function decodeBatch(bytes: Uint8Array): BatchedCall[] {
   const lines = textOfBytes(bytes).split('\n', 2 * MAX_BATCH_CALLS);
   const calls: BatchedCall[] = [];
   for (let at = 1; at < lines.length; at += 2)
-    calls.push({ fullName: lines[at - 1] as string, argument: lines[at] as string });
+    calls.push({ fullName: defined(lines[at - 1]), argument: defined(lines[at]) });
   return calls;
 }
 

@@ -11,6 +11,7 @@ import type { ByteString } from '../../store/byte-string.ts';
 import { ByteWriter } from '../../store/byte-writer.ts';
 import { decodeCall, encodeRequest } from '../../store/request-encoding.ts';
 import type { CallRequest } from '../../store/requests.ts';
+import { keyOfText } from '../store-keys.ts';
 import { hasPrefix, isForStore, withoutMark } from '../store-prefix.ts';
 
 /** Applying a command stores this record. The next change names it as its predecessor. */
@@ -47,12 +48,12 @@ export interface Change {
 }
 
 /** No command can have this name, because the full name of a command contains a dot. */
-const CHANGE_NAME = 'raftchart/5' as ByteString;
+const CHANGE_NAME = keyOfText('raftchart/5');
 
 /** The result of a change that did not apply. No result of the store is encoded like this. */
 export const NO_OP: Uint8Array = Uint8Array.of(255);
 
-export const partKey = (position: number) => `machines/parts/${position}` as ByteString;
+export const partKey = (position: number) => keyOfText(`machines/parts/${position}`);
 
 const writer = new ByteWriter();
 const buffer = new SharedBuffer();

@@ -63,6 +63,7 @@ export class ClockPolls {
     // propose a response to every old request in it.
     clock.defer(() => {
       const response = put(responseKey(id), encodePlain([revision, localStore.time.ownMs], 'The time'));
+      // Nobody awaits the response. If it fails, as without a leader, the poll counts this member as silent.
       if (revision === this.#respondedTo) store.attempt(response).catch(() => undefined);
     });
   }
@@ -76,6 +77,7 @@ export class ClockPolls {
       readings: new Map([[id, { earliest: own, latest: own }]]),
     };
     if (majorityHasReadClock(alone)) return undefined;
+    // A poll that fails, as without a quorum, has no result. The pause keeps the next one from spinning.
     return this.#askUntilConclusive(alone, known, own).catch(
       () => new Promise((resolve) => clock.startTimer(RETRY_MS, () => resolve(null))),
     );

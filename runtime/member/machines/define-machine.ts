@@ -7,7 +7,7 @@ import { ignoreRejection } from '../../raft/effects/machine-result.ts';
 import { versionRange } from '../../raft/option-ranges.ts';
 import type { ByteString } from '../../store/byte-string.ts';
 import type { KeyRange } from '../../store/requests.ts';
-import { keyOfText, statePrefix, textOfKey } from '../store-keys.ts';
+import { keyUnder, statePrefix, textUnder } from '../store-keys.ts';
 import {
   type CallContext,
   type Handler,
@@ -200,7 +200,7 @@ function callDirectly(
   const stored = new Map<ByteString, Uint8Array>();
   for (const { name, entries, prefix } of maps)
     for (const [key, value] of entries)
-      stored.set((prefix + keyOfText(key)) as ByteString, encodePlain(value, `A value of ${name}`));
+      stored.set(keyUnder(prefix, key), encodePlain(value, `A value of ${name}`));
   const keysIn = ({ key: start, rangeEnd }: KeyRange) =>
     [...stored.keys()].filter((key) => key >= start && key < rangeEnd).sort();
   const draft = new StateDraft(
@@ -216,7 +216,7 @@ function callDirectly(
   for (const { entries, prefix } of maps)
     for (const [key, value] of draft.changes) {
       if (!key.startsWith(prefix)) continue;
-      const text = textOfKey(key.slice(prefix.length) as ByteString);
+      const text = textUnder(prefix, key);
       if (value === undefined) entries.delete(text);
       else entries.set(text, decodePlain(value));
     }

@@ -3,13 +3,8 @@
  * the `keptEntries` of small commands on one large value would take gigabytes.
  */
 
-import {
-  entryAt,
-  type LogEntry,
-  type LogIndex,
-  LogRecord,
-  type ServerState,
-} from '../../../generated/vocabulary.ts';
+import { entryAt, type LogIndex, LogRecord, type ServerState } from '../../../generated/vocabulary.ts';
+import { defined } from '../../base/assert.ts';
 
 const MAX_KEPT_BYTES = 64 * 1024 * 1024;
 
@@ -25,7 +20,7 @@ export class KeptChanges {
     this.#snapshot = snapshot;
     let bytes = 0;
     for (let index: number = snapshot.lastIncludedIndex; index > logStart.index; index -= 1) {
-      bytes += LogRecord.sizeOf(entryAt(server, index) as LogEntry);
+      bytes += LogRecord.sizeOf(defined(entryAt(server, index)));
       if (bytes > MAX_KEPT_BYTES) return index as LogIndex;
     }
     return null;

@@ -149,6 +149,7 @@ function detailsOf(thrown: unknown): RefusalDetails {
       issues: thrown instanceof InvalidArgument ? thrown.issues : undefined,
     };
   } catch {
+    // A getter or a proxy of the application has thrown.
     return { reason: 'It has thrown a value that cannot be read.' };
   }
 }

@@ -18,7 +18,7 @@ import type { KeyValueStore, ReadableStore } from '../../store/key-value-store.t
 import { decodeCall } from '../../store/request-encoding.ts';
 import type { CallRequest } from '../../store/requests.ts';
 import { encodeResult } from '../../store/result-encoding.ts';
-import { bytesOfText, textOfKey } from '../store-keys.ts';
+import { bytesOfText, keyOfText, textOfKey } from '../store-keys.ts';
 import { StoreQuota } from '../store-quota.ts';
 import { decodeTokenFloor } from '../token-floor.ts';
 import {
@@ -36,7 +36,7 @@ import { type CallContext, type Handler, runHandler, stackOfBug } from './machin
 import { decodePlain, encodePlain } from './plain-json.ts';
 import { StateDraft, type StoredState } from './state-draft.ts';
 
-export const PROGRESS = 'machines/progress' as ByteString;
+export const PROGRESS = keyOfText('machines/progress');
 const FIRST_PART = partKey(0);
 /** The number of recent digests that a replica keeps, to compare them with those in the log. */
 const KEPT_DIGESTS = 1024;

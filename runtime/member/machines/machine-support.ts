@@ -4,6 +4,7 @@
  */
 
 import { type Configuration, isMajority, membersOf, type NodeId } from '../../../generated/vocabulary.ts';
+import { defined } from '../../base/assert.ts';
 import {
   RaftError,
   ReplayDivergedError,
@@ -215,7 +216,7 @@ export class MachineSupport {
     if (revision !== undefined && revision !== this.#announced.get(id)?.revision)
       this.#announced.set(id, {
         revision,
-        names: decodePlain(valueIn(store, key) as Uint8Array) as string[],
+        names: decodePlain(defined(valueIn(store, key))) as string[],
       });
     return this.#announced.get(id)?.names;
   }

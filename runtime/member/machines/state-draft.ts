@@ -2,7 +2,7 @@
 
 import type { ByteString } from '../../store/byte-string.ts';
 import type { KeyRange } from '../../store/requests.ts';
-import { checkName, type EntryRange, keyOfText, keyRangeOf, keysWith, textOfKey } from '../store-keys.ts';
+import { checkName, type EntryRange, keyRangeOf, keysWith, keyUnder, textUnder } from '../store-keys.ts';
 import { decodePlain, deepFreeze, encodePlain } from './plain-json.ts';
 import { ReadValues } from './read-values.ts';
 
@@ -189,10 +189,10 @@ export class DraftMap implements StateMap<unknown> {
 
   #keyOf(key: string): ByteString {
     checkName(`a key of ${this.#name}`, key);
-    return (this.#prefix + keyOfText(key)) as ByteString;
+    return keyUnder(this.#prefix, key);
   }
 
   #textOf(key: ByteString): string {
-    return textOfKey(key.slice(this.#prefix.length) as ByteString);
+    return textUnder(this.#prefix, key);
   }
 }

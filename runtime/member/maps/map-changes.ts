@@ -1,11 +1,13 @@
 /** Buffers the changes that a reader has not consumed yet, keeping only the latest one for each key. */
 
+import { defined } from '../../base/assert.ts';
 import { crc32 } from '../../base/checksum.ts';
 import type { Clock } from '../../raft/clock/clock.ts';
 import type { ByteString } from '../../store/byte-string.ts';
 import type { KeyValue } from '../../store/results.ts';
 import type { KeyEvent } from '../../store/watch/change-reader.ts';
 import type { RangeReader, ReadValue } from '../range-follower.ts';
+import { keyOfText } from '../store-keys.ts';
 
 export interface UnreadChange {
   readonly key: ByteString;
@@ -31,7 +33,7 @@ const SLICE_MS = 5;
 /**
  * With `marksListing`, a change of this key follows the entries of the first listing. No real key is empty.
  */
-export const END_OF_LISTING = '' as ByteString;
+export const END_OF_LISTING = keyOfText('');
 
 export const sizeOf = ({ key, value }: Unread | UnreadChange) =>
   CHANGE_OVERHEAD_BYTES + key.length + (value?.length ?? 0);
@@ -128,7 +130,7 @@ export class MapChanges implements RangeReader, AsyncIterable<UnreadChange> {
   *takeWhile(fits: (change: UnreadChange) => boolean): Generator<UnreadChange, void, undefined> {
     while (this.#unread.size > 0) {
       if (this.#order.length === 0) this.#order = [...this.#unread.keys()].reverse();
-      const key = this.#order.at(-1) as ByteString;
+      const key = defined(this.#order.at(-1));
       // The key may have been dropped since `#order` was filled.
       const unread = this.#unread.get(key);
       const isReadNow = unread !== undefined && unread.value === undefined;
@@ -209,7 +211,7 @@ export class MapChanges implements RangeReader, AsyncIterable<UnreadChange> {
   }
 
   #forget(key: ByteString): void {
-    this.#unreadBytes -= sizeOf(this.#unread.get(key) as Unread);
+    this.#unreadBytes -= sizeOf(defined(this.#unread.get(key)));
     this.#unread.delete(key);
     if (!this.#isFull) this.#onRoom();
   }

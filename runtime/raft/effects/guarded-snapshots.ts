@@ -47,8 +47,8 @@ export function takeSnapshot(machine: StateMachine, watch: Stopwatch): SnapshotS
       rest = chunk.subarray(MAX_CHUNK_BYTES);
       return chunk.subarray(0, MAX_CHUNK_BYTES);
     },
-    lendChunks: () => quietly(() => (source as Partial<SnapshotSource>).lendChunks?.()),
-    close: () => quietly(() => (source as Partial<SnapshotSource>).close?.()),
+    lendChunks: () => quietly(() => hasMethod(source, 'lendChunks') && source.lendChunks()),
+    close: () => quietly(() => hasMethod(source, 'close') && source.close()),
   };
 }
 
@@ -81,7 +81,7 @@ export function beginRestore(
   return {
     write: (chunk) => void attempt('write() of a snapshot', () => sink.write(chunk)),
     finish: () => void attempt('finish() of a snapshot', () => sink.finish()),
-    abandon: () => quietly(() => (sink as Partial<SnapshotSink>).abandon?.()),
+    abandon: () => quietly(() => hasMethod(sink, 'abandon') && sink.abandon()),
   };
 }
 

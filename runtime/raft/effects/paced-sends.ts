@@ -4,6 +4,7 @@
  */
 
 import { LogRecord, type NodeId, type PeerMessage, travelsExpress } from '../../../generated/vocabulary.ts';
+import { defined } from '../../base/assert.ts';
 import type { Clock } from '../clock/clock.ts';
 import { ShortageError } from '../storage/storage-errors.ts';
 import type { Transport } from '../transport/transport.ts';
@@ -80,8 +81,7 @@ export class PacedSends implements Pick<Transport, 'send' | 'flush'> {
     if (this.#waiting.size === 0) return;
     this.#budget.begin();
     for (const [to, messages] of this.#waiting) {
-      while (messages.length > 0 && !this.#budget.isSpent())
-        this.#sendNow(to, messages.shift() as PeerMessage);
+      while (messages.length > 0 && !this.#budget.isSpent()) this.#sendNow(to, defined(messages.shift()));
       if (messages.length === 0) this.#waiting.delete(to);
     }
     this.flush();

@@ -10,6 +10,7 @@ import {
   type Term,
   tookOverFromLastLeader,
 } from '../../../generated/vocabulary.ts';
+import { defined } from '../../base/assert.ts';
 import type { Clock } from '../clock/clock.ts';
 import type { MachineResult } from '../effects/machine-result.ts';
 import { TurnBudget } from '../effects/turn-budget.ts';
@@ -121,7 +122,7 @@ export class WaitingCalls<Request extends Call> {
       this.#repeated.delete(request);
     }
     for (const [caller, queue] of this.#new) {
-      const request = queue.values().next().value as Request;
+      const request = defined(queue.values().next().value);
       request.dropIfCancelled();
       if (!request.isSettled) yield request;
       queue.delete(request);

@@ -11,7 +11,8 @@ import {
   rememberDisk,
   withAcknowledged,
 } from '../../../generated/disk-vocabulary.ts';
-import { type LogIndex, membersOf, type Term } from '../../../generated/vocabulary.ts';
+import { membersOf } from '../../../generated/vocabulary.ts';
+import { NO_INDEX, NO_TERM } from '../empty-log.ts';
 import type { NodeStatus } from '../node-status.ts';
 
 /** The status of the local node, or null while it is not running. */
@@ -41,8 +42,8 @@ export class DiskMemory {
       diskId,
       start: '',
       startCount: 0,
-      currentTerm: 0 as Term,
-      heldIndex: 0 as LogIndex,
+      currentTerm: NO_TERM,
+      heldIndex: NO_INDEX,
     });
     return true;
   }

@@ -3,6 +3,7 @@
 import type { LogEntry, SnapshotMetadata, Term } from '../../../generated/vocabulary.ts';
 import { BrokenInvariantError } from '../../base/errors.ts';
 import { atLeast, type TypesOf, validateOptions } from '../../base/option-checks.ts';
+import { NO_TERM } from '../empty-log.ts';
 import { MemoryLog } from './memory-log.ts';
 import {
   assertNewerSnapshot,
@@ -222,7 +223,7 @@ function diskFull(): DiskFullError {
 function contentsOf(image: MemoryStorageOptions['image']): Contents {
   if (image === undefined) {
     const log = MemoryLog.of({ log: [], snapshot: null });
-    return { currentTerm: 0 as Term, votedFor: null, snapshot: null, log };
+    return { currentTerm: NO_TERM, votedFor: null, snapshot: null, log };
   }
   const { currentTerm, votedFor, snapshot: metadata } = image;
   const snapshot = metadata === null ? null : { metadata, data: image.snapshotData };

@@ -105,12 +105,13 @@ function runAt(items: readonly unknown[], position: number, own: OwnLog | null):
   const first = items[position] as Partial<LogEntry> | null;
   if (own === null || typeof first !== 'object' || first?.index === undefined) return null;
   const { logStart, log } = own;
-  if (log[first.index - logStart.index - 1] !== first) return null;
+  const inLog = log[first.index - logStart.index - 1];
+  if (inLog === undefined || inLog !== first) return null;
   let last = first.index;
   for (let next = position + 1; next < items.length; next += 1) {
     const entry = log[last - logStart.index];
     if (entry === undefined || items[next] !== entry || entry.term !== first.term) break;
     last = entry.index;
   }
-  return { log: [first.index, last], term: first.term as number };
+  return { log: [first.index, last], term: inLog.term };
 }

@@ -6,6 +6,7 @@
 import { chartDigests } from '../../../generated/chart-digests.ts';
 import type { Server, StepEffects, Timeout } from '../../../generated/server/role.ts';
 import type { LogEntry, LogPosition, ServerEvent, ServerState } from '../../../generated/vocabulary.ts';
+import { defined } from '../../base/assert.ts';
 import { InvalidOptionsError } from '../../base/errors.ts';
 import { atLeast, type TypesOf, validateOptions } from '../../base/option-checks.ts';
 import { messageOf } from '../../base/value-kinds.ts';
@@ -178,7 +179,7 @@ export class TracingCore implements ServerCore {
     event: ServerEvent | Timeout | { type: 'Booted' },
     threw?: string,
   ): void {
-    const recorder = this.recorder as EffectRecorder;
+    const recorder = defined(this.recorder);
     const { orders } = recorder;
     recorder.orders = [];
     const step = this.steps;
@@ -210,7 +211,7 @@ export class TracingCore implements ServerCore {
 
   /** Drops a step. Once the output has space again, writes a gap line with the whole state. */
   private drop(server: Server, orders: readonly TracedEffect[]): void {
-    const gap = this.gap as Gap;
+    const gap = defined(this.gap);
     gap.dropped += 1;
     for (const effect of orders) gap.keptTo = Math.min(gap.keptTo, keptBy(effect));
     if (!this.options.output.hasRoom) return;
